@@ -62,6 +62,7 @@ char *format_text_list(char *out, size_t capacity, const char *format, va_list a
 {
     struct output output = {out, out + capacity - 1};
     uint32_t cause = reason_cause(format);
+
     for (format = reason_sentence(format); *format != '\0'; format++) {
         if (*format != '%') {
             put(&output, *format);
@@ -74,6 +75,7 @@ char *format_text_list(char *out, size_t capacity, const char *format, va_list a
         for (; *format == 'l'; format++) {
             longs++;
         }
+
         if (*format == 's') {
             const char *text = va_arg(arguments, const char *);
             cause = reason_cause(text) != CAUSE_NONE ? reason_cause(text) : cause;
@@ -98,6 +100,7 @@ char *format_text_list(char *out, size_t capacity, const char *format, va_list a
             break; /* The type of its argument is unknown, so no later one can be read. */
         }
     }
+
     *output.at = '\0';
     return mark(out, capacity, cause);
 }

@@ -30,12 +30,15 @@ static enum rt_error choose_slot(struct disk_order *order, uint32_t disk, uint32
             taken[next->slots[part]] = true;
         }
     }
+
     for (uint32_t slot = 0; slot < slot_count; slot++) {
         if (!taken[slot] && (controller == DISKS_ANY || controller == slot / RT_SCSI_SLOTS)) {
             next->slots[disk] = (uint16_t)slot;
             return RT_OK;
         }
     }
+
+    /* No slot is free where the disk may go. What remains is to say why. */
     if (controller < next->controllers) {
         return disk_order_refuse(order, REASON(LIMIT, "SCSI controller %u already has %u disks"),
                                  controller + 1, RT_SCSI_SLOTS);

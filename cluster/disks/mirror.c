@@ -127,16 +127,20 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
     if (part->changed_count == 0 || !goes_on(mirror)) {
         return;
     }
+
     RT_ASSERT(mirror->rt, mirror->copies == 0);                        /* M1 */
     RT_ASSERT(mirror->rt, part->mirrors || part->rounds < ROUNDS_MAX); /* M2 */
     RT_ASSERT(mirror->rt, part->changed_count <= part->block_count);
+
     part->rounds++;
     part->is_short_round =
         mirror->held_at != 0 || (part->rounds > 1 && part->changed_count <= SHORT_BLOCKS);
     mirror->round_left_bytes = changed_bytes(part);
+
     memcpy(part->round, part->changed, bitmap_bytes(part)); /* M1 */
     memset(part->changed, 0, bitmap_bytes(part));
     part->changed_count = 0;
+
     (void)mirror_ask_source(part, &flush); /* M4 */
     for (uint64_t end = 0; end < part->block_count && mirror->error == RT_OK;) {
         uint64_t first = find_block(part, end, true);
@@ -144,6 +148,7 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
         copy_pages(part, first * part->block_pages, least(end * part->block_pages, part->pages));
     }
     mirror->round_left_bytes = 0;
+
     if (await_copies(mirror, 0, 0)) {
         const int64_t values[] = {(int64_t)mirror->options.request,
                                   part->number,
@@ -267,6 +272,7 @@ static void add_part(struct mirror *mirror, uint32_t number)
     if (bytes == 0) {
         bytes = volume->vhd != 0 ? volume->vhd_bytes : volume->sectors * 512;
     }
+
     *part = (struct mirrored_part){
         .tap = mirror_tap,
         .mirror = mirror,
@@ -279,10 +285,13 @@ static void add_part(struct mirror *mirror, uint32_t number)
         part->first_pieces_left = FOLDER_FIRST_PIECES;
         part->empty_pieces_left = FOLDER_EMPTY_PIECES;
     }
+
+    /* A larger part gets larger blocks, which bounds the size of the bitmaps. */
     while (part->pages > part->block_pages * BLOCKS_MAX) {
         part->block_pages *= 2;
     }
     part->block_count = (part->pages + part->block_pages - 1) / part->block_pages;
+
     part->changed = rt_alloc(mirror->rt, bitmap_bytes(part));
     part->round = rt_alloc(mirror->rt, bitmap_bytes(part));
     if (part->changed == NULL || part->round == NULL) {

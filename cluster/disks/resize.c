@@ -28,6 +28,7 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
     const struct layout *layout = order->vm->current;
     const struct layout_location *at =
         &order->vm->settings->locations[layout->locations[options->disk]];
+
     if (options->bytes < layout->sizes[options->disk]) {
         return disk_order_refuse(
             order, REASON(WRONG_STATE, "the disk is larger already, and cannot shrink"));
@@ -42,6 +43,7 @@ static enum rt_error check(struct disk_order *order, const struct resize_options
                                  REASON(INCOMPATIBLE, "the disk is on %s, which %s does not reach"),
                                  at->place, rt_id(order->vm->rt));
     }
+
     bool is_vhd = at->volume->vhd != 0 && at->volume->vhd_format == VHD_FORMAT_VHD;
     const char *why = NULL;
     if (options->online == RESIZE_ONLINE_NONE) {
@@ -115,10 +117,12 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
     bool resyncs = options->is_replicated && vms_is_off(order->record);
     RT_ASSERT(vm->rt, order->operation.kind == VMS_RESIZE);
     RT_ASSERT(vm->rt, options->bytes <= vm->settings->sizes_max[disk]);
+
     enum rt_error err = options->bytes != vm->current->sizes[disk] ? check(order, options) : RT_OK;
     if (err != RT_OK || options->bytes == vm->current->sizes[disk]) {
         return err;
     }
+
     err = storage_lift_overlay(vm->service, vm->settings->vm, disks_deadline(vm));
     if (err != RT_OK) {
         return disk_order_refuse(
@@ -127,15 +131,18 @@ enum rt_error disk_order_resize(struct disk_order *order, const struct resize_op
                 ? REASON(WRONG_STATE, "the VM has snapshots; delete them, and wait for the merge")
                 : REASON(STORAGE_OFFLINE, "the VM's snapshots cannot be read"));
     }
+
     order->next->sizes[disk] = options->bytes;
     record(order, DISKS_RESIZING, disk);
     err = enlarge_file(order, disk);
     err = err != RT_OK ? err : disk_order_commit(order);
     storage_lower_overlay(vm->service, vm->settings->vm);
+
     if (err == RT_OK) {
         record(order, DISKS_RESIZED, disk);
         layout_plug(vm, vm->current);
     }
+
     /* Hyper-V cannot tell what else was done to the file of a VM that is off. Here no content has
      * changed, so it does no harm if the log stays. */
     if (err == RT_OK && resyncs) {

@@ -217,17 +217,20 @@ static bool grow(struct ext4 *fs, uint64_t sectors)
         ext4_min(ext4_group_start(fs, UINT32_MAX / fs->group_inodes),
                  ext4_has(fs, SUPER_INCOMPAT, INCOMPAT_64BIT) ? EXT4_BYTES_MAX / fs->block_bytes
                                                               : UINT32_MAX);
+
     if (blocks < fs->blocks) {
         return EXT4_REFUSE(fs, "the file system cannot shrink");
     }
     if (blocks > limit) {
         return EXT4_REFUSE(fs, "the file system has no block numbers for that size");
     }
+
     fs->medium.info.sectors = sectors;
     blocks = ext4_usable_blocks(fs, blocks);
     if (blocks <= fs->blocks) {
         return true;
     }
+
     /* The resize inode lists the reserved blocks of every backup, and would miss those of a new one. */
     uint32_t last = ext4_group_of(fs, blocks - 1);
     bool fits = last / fs->descriptors_per_block < fs->table_blocks &&
@@ -239,6 +242,7 @@ static bool grow(struct ext4 *fs, uint64_t sectors)
     while (ok && fs->blocks < blocks) {
         ok = add_groups(fs, blocks);
     }
+
     fs->fragmented = false;
     return ok && ext4_commit(fs) && ext4_back_up_super(fs);
 }

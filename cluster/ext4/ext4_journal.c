@@ -86,16 +86,19 @@ bool ext4_journal_open(struct ext4 *fs)
     if (blocks < JOURNAL_BLOCKS_MIN) {
         return EXT4_DAMAGED(fs, "the journal's inode has only %" PRIu64 " blocks", blocks);
     }
+
     uint64_t home = home_of(fs, 0);
     if (!ext4_read(fs, home * fs->block_bytes, journal->super, fs->block_bytes)) {
         return false;
     }
+
     journal->first = get_be32(super + JOURNAL_FIRST);
     journal->end = get_be32(super + JOURNAL_END);
     journal->sequence = get_be32(super + JOURNAL_SEQUENCE);
     journal->features = get_be32(super + JOURNAL_INCOMPAT);
     journal->seed = ext4_crc(fs, UINT32_MAX, super + JOURNAL_UUID, UUID_BYTES);
     uint32_t start = get_be32(super + JOURNAL_START);
+
     if (get_be32(super) != JOURNAL_MAGIC || get_be32(super + HEADER_TYPE) != JOURNAL_SUPER ||
         get_be32(super + JOURNAL_BLOCK_BYTES) != fs->block_bytes || journal->end > blocks ||
         journal->first == 0 || journal->first >= journal->end || start >= journal->end ||
@@ -107,6 +110,7 @@ bool ext4_journal_open(struct ext4 *fs)
         return EXT4_DAMAGED(fs, "the journal's superblock (block %" PRIu64 ") has a wrong checksum",
                             home);
     }
+
     uint32_t others = journal->features &
                       ~(uint32_t)(JOURNAL_HAS_REVOKE | JOURNAL_HAS_64BIT | JOURNAL_HAS_CHECKSUMS);
     if (others == JOURNAL_HAS_ASYNC_COMMIT) {
@@ -115,6 +119,7 @@ bool ext4_journal_open(struct ext4 *fs)
     if (others != 0) {
         return EXT4_REFUSE(fs, "the journal has the unknown features 0x%x", others);
     }
+
     if (get_be32(super + JOURNAL_ERRNO) != 0) {
         fs->read_only = true;
         ext4_explain(fs, "the journal was aborted after an error; `e2fsck -fy` repairs it");
@@ -309,6 +314,7 @@ bool ext4_commit(struct ext4 *fs)
         RT_ASSERT(fs->rt, freed.count == 0); /* E3 */
         return true;
     }
+
     /* The planted bug treats freed blocks as their next owner will, only too early. */
     if (RT_PLANTED(ext4_reuse_before_commit) && !ext4_zero_runs(fs, &freed)) {
         return false;
@@ -316,17 +322,20 @@ bool ext4_commit(struct ext4 *fs)
     if (!ext4_cache_write_unreferenced(fs)) {
         return false;
     }
+
     RT_SOMETIMES(freed.count > 0, "a transaction frees blocks");
     /* Formatting has no journal yet, and writes the logged blocks home at its end. */
     if (fs->journal.started && (!ext4_super_stage(fs) || !log_transaction(fs))) {
         return false;
     }
+
     memcpy(fs->committed_super, fs->super, SUPER_BYTES);
     fs->transaction.freed = (struct ext4_runs){0};
     ext4_cache_commit(fs);
     ext4_cache_trim(fs);
     RT_SOMETIMES(fs->journal.started, "a transaction is committed");
     RT_SOMETIMES(freed.count > 0, "freed blocks can be used again");
+
     /* A thin LUN gets the space back. */
     bool ok = !fs->medium.thin || ext4_zero_runs(fs, &freed);
     ext4_runs_free(fs, &freed);

@@ -24,6 +24,7 @@ static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search 
     RT_ASSERT(fs->rt, fs->transaction.freed.count == 0);
     RT_ASSERT(fs->rt, out->count == 0);
     RT_ASSERT(fs->rt, search->remainder < search->alignment);
+
     if (!ext4_group_read(fs, number, &group)) {
         return false;
     }
@@ -33,6 +34,7 @@ static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search 
     if (!ext4_bitmap_read(fs, &group, BLOCK_BITMAP, bits)) {
         return false;
     }
+
     uint64_t base = ext4_group_start(fs, number);
     uint32_t size = ext4_group_size(fs, number);
     for (uint32_t end = search->at != 0 ? (uint32_t)(search->at - base)
@@ -45,6 +47,7 @@ static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search 
         if (first >= size || (search->at != 0 && base + first != search->at)) {
             break;
         }
+
         end =
             ext4_bits_find(bits, first, (uint32_t)ext4_min(size, first + search->count_max), true);
         if (end - first >= search->count_min) {

@@ -68,6 +68,7 @@ static bool check_features(struct ext4 *fs)
                                       ext4_get32(fs->super, SUPER_INCOMPAT),
                                       ext4_get32(fs->super, SUPER_RO_COMPAT)};
     char refused[EXT4_WHY_BYTES] = "", missing[EXT4_WHY_BYTES] = "";
+
     if ((unknown[RO_COMPAT] & RO_COMPAT_METADATA_CSUM) == 0) {
         unknown[RO_COMPAT] &= ~RO_COMPAT_UNINIT_BG; /* adding metadata_csum removes this feature */
     }
@@ -79,6 +80,7 @@ static bool check_features(struct ext4 *fs)
             add_name(present ? refused : missing, feature->name);
         }
     }
+
     if (refused[0] != '\0') {
         return EXT4_REFUSE(fs, "the file system has ext4 features that are not supported: %s%s%s",
                            refused, missing[0] != '\0' ? "; and it lacks " : "", missing);

@@ -52,6 +52,7 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
     struct rt *rt = group->groups->rt;
     struct power_request *request = &group->request;
     bool has_lease = groups_have_lease(group->groups);
+
     if (request->state == REQUEST_OPEN && order != NULL && order->id != 0 &&
         order->id < request->id) {
         /* This older order was first given to another member. It ends as if it had arrived here
@@ -60,6 +61,7 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
         request->orders = order;
         return;
     }
+
     *request = (struct power_request){.state = REQUEST_OPEN,
                                       .power = power,
                                       .serial = request->serial + 1,
@@ -71,6 +73,7 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
                                       .follows = group_power_version(group),
                                       .had_lease = has_lease,
                                       .made_at = rt_wall_clock(rt)};
+
     if (order != NULL) {
         order->next = request->orders;
         request->orders = order;
@@ -79,6 +82,7 @@ void group_request_power(struct group *group, enum vms_power power, struct vms_o
     if (order != NULL && order->patience_ns > 0) { /* the order may have been queued */
         request->deadline = (has_lease ? rt_uptime(rt) : order->given_at) + order->patience_ns;
     }
+
     group_wake(group);
 }
 
@@ -196,6 +200,7 @@ void group_request_task(struct rt *rt, void *context)
         struct power_entry last;
         bool has_last = read_last(group, &last);
         RT_ASSERT(rt, group->requesting);
+
         if (request->id != 0 && request->id == last.order_id) {
             RT_REACHED("the cluster has an order for power already");
             group_close_request(group, REQUEST_DONE);
@@ -214,6 +219,7 @@ void group_request_task(struct rt *rt, void *context)
             group_close_request(group, REQUEST_DONE);
         }
     }
+
     request->had_lease = false; /* a request that is still open has outlived its lease */
     group->requesting = false;
     group_wake(group);

@@ -300,10 +300,12 @@ RT_BLOCKS static void take_disks(struct group *group)
 {
     RT_ASSERT(group->groups->rt, !group->holds_disks && !group->disks_in_transit);
     RT_ASSERT(group->groups->rt, group->vm != NULL || group_is_mine(group)); /* G4 */
+
     struct storage_service *storage = group->groups->with.storage;
     const struct group_settings *own = group->settings;
     uint64_t epoch = group->entry.epoch;
     enum rt_error err = RT_OK;
+
     if (storage != NULL && group->vm == NULL) { /* else it has run here since the cluster began */
         RT_SOMETIMES(own->mount_ns > 0, "a new owner takes the LUN of a VM");
         group->disks_in_transit = group->holds_luns = true;
@@ -311,15 +313,18 @@ RT_BLOCKS static void take_disks(struct group *group)
         err = storage_arrive(storage, own->name, in(group, GROUPS_DISK_NS / 2 + own->mount_ns));
         group->disks_in_transit = false;
     }
+
     if (group->entry.epoch != epoch) {
         RT_REACHED("a VM changes its epoch while its disks are taken");
         return;
     }
+
     if (err == RT_OK) {
         group->holds_luns = false;
         group_set_holds_disks(group, true);
         return;
     }
+
     group->cannot_start = true;
     group_record_wait(group, REASON(STORAGE_OFFLINE, "the owner cannot reach the LUN"));
     groups_sleep(group->groups, GROUPS_S);
@@ -425,16 +430,19 @@ RT_BLOCKS static void boot_vm(struct group *group)
     RT_ASSERT(group->groups->rt, !group->entry.moving);                       /* A2 */
     RT_ASSERT(group->groups->rt,
               group->entry.state == GROUP_ONLINE && !group->leave.wanted); /* G5 */
+
     const char *why = "";
     if (!vms_is_off(group->record)) {
         RT_REACHED("a boot finds the remains of a migration");
         vms_turn_off(group->record); /* half filled by a migration whose source is lost */
     }
+
     group->boot_epoch = group->entry.epoch;
     group->ready_at = in(group, group->groups->settings->start_delay_ns);
     group->groups->booting++;
     enum rt_error err = vms_boot(group->record, &why);
     group->groups->booting--;
+
     if (err == RT_CANCELLED && group_vm_is_current(group) &&
         group->entry.state == GROUP_TURNED_OFF) { /* G6 */
         stop_vm(group);
@@ -632,6 +640,7 @@ static step *step_without_vm(struct group *group)
     if (group->entry.moving && !group->leave.wanted && !bundle_migrates(group)) {
         return close_migration;
     }
+
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
         if (has_to_release_to_leave(group)) {
             RT_SOMETIMES(!has_to_release(group), "a group leaves before its disks were taken");
@@ -645,6 +654,7 @@ static step *step_without_vm(struct group *group)
         }
         return group->entry.state == GROUP_ONLINE ? park : NULL;
     }
+
     if (bundle_migrates(group)) {
         return NULL;
     }
@@ -666,6 +676,7 @@ static step *next_step(struct group *group)
 {
     bool mine = group_is_mine(group);
     bool unclaimed = group->entry.incarnation == 0 && group->entry.owner != MEMBER_NONE;
+
     if (group->request.resets && groups_have_lease(group->groups)) {
         return reset;
     }
@@ -675,6 +686,7 @@ static step *next_step(struct group *group)
     if (group->hold.ticket != 0) {
         return step_while_held(group);
     }
+
     if (group->vm != NULL && !group_vm_is_current(group)) {
         return !unclaimed ? discard_vm : group->doomed ? turn_off_doomed : NULL;
     }
@@ -685,6 +697,7 @@ static step *next_step(struct group *group)
         (!mine || group->disks_incarnation != group->entry.incarnation)) {
         return release_disks;
     }
+
     if ((!mine && group->vm == NULL) || !groups_have_lease(group->groups)) {
         return NULL;
     }

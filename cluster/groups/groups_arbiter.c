@@ -76,6 +76,7 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
 {
     struct groups *groups = group->groups;
     RT_ASSERT(groups->rt, ticket != 0);
+
     rt_time deadline = rt_now(groups->rt) + groups->settings->lease_ns;
     uint32_t member = member_named(groups, target);
     if (member == MEMBER_NONE) {
@@ -86,6 +87,7 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
             target);
         return false;
     }
+
     while (!is_at_rest(group) && groups_wait(groups, deadline)) {
     }
     while (is_at_rest(group) && rt_now(groups->rt) < deadline) {
@@ -93,6 +95,7 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
         if (bundle_refuses(group, member, true, why)) {
             return false;
         }
+
         entry.ticket = ticket;
         entry.moving = true;
         entry.peer = member;
@@ -103,6 +106,7 @@ RT_BLOCKS static bool depart(struct group *group, uint64_t ticket, const char *t
         }
         end(group, ticket);
     }
+
     format_text(
         why, ARBITER_WHY_BYTES, "%s",
         groups_have_lease(groups)

@@ -227,21 +227,25 @@ void groups_balance(struct rt *rt, void *context)
     if (mode == BALANCE_OFF) {
         return;
     }
+
     rest(&balance, rt_now(rt) + balance.groups->settings->lease_ns); /* ignores the founders */
     for (;;) {
         balance.placement = measure(&balance) ? groups_placement(balance.groups) : NULL;
         if (balance.placement == NULL) {
             continue;
         }
+
         if (mode == BALANCE_MOVE && last.group != NULL) {
             record(&balance, GROUPS_BALANCED, &last);
         }
+
         struct move move = choose(&balance);
         if (move.group != NULL && (mode == BALANCE_MOVE || last.group == NULL)) {
             record(&balance, GROUPS_BALANCE, &move);
         }
         rt_free(rt, balance.placement);
         last = move;
+
         if (mode == BALANCE_MOVE && move.group != NULL && !carry_out(&move)) {
             last.group = NULL;
         }

@@ -74,12 +74,14 @@ static void on_group(void *context, const char *key)
     if (group == NULL) {
         return;
     }
+
     const struct group_entry before = group->entry;
     read_group(group, db_get(groups->db, key));
     if (group->entry.epoch < before.epoch ||
         (group->entry.epoch == before.epoch && group->entry.owner != before.owner)) {
         group_record(group, GROUPS_REVERTED, (int64_t)before.epoch);
     }
+
     group->orphan_since = group->unplaced_since = 0;
     if (group->entry.epoch != before.epoch) {
         group->end = GUEST_LIVES;
@@ -89,6 +91,7 @@ static void on_group(void *context, const char *key)
         group->state_file = STATE_FILE_UNKNOWN;
         group->owned_since = rt_now(groups->rt);
     }
+
     if (group_vm_is_current(group)) {
         group_renew_lease(group); /* the VM may be newly claimed, or turned off */
     }

@@ -78,12 +78,14 @@ static bool waits_for_owner(struct group *group)
     const struct group_entry *entry = &group->entry;
     rt_time now = rt_now(groups->rt), grace_ns = 2 * groups->settings->lease_ns;
     char why[PLACEMENT_WHY_BYTES];
+
     if (entry->owner == MEMBER_NONE) {
         return false;
     }
     if (entry->incarnation == 0 && rt_uptime(groups->rt) < grace_ns) {
         return true; /* the lease of groups_adopt may last */
     }
+
     struct member_info owner = groups_member(groups, entry->owner);
     group->orphan_since = group->orphan_since != 0 ? group->orphan_since : now;
     if (entry->state == GROUP_PARKED && (groups->keeping_members >> entry->owner & 1U) != 0 &&
@@ -96,6 +98,7 @@ static bool waits_for_owner(struct group *group)
     if (groups->settings->ha.is_on && group_ha_waits(group, &owner)) {
         return true;
     }
+
     if (owner.state != MEMBER_FENCED) {
         return false;
     }
@@ -108,6 +111,7 @@ static bool waits_for_owner(struct group *group)
                                owner.name));
         return true;
     }
+
     /* An owner in view is about to be admitted again. Without this wait, the first node back
      * after a power cut would get all VMs. */
     return owner.in_view && !owner.has_resigned && now - group->orphan_since < grace_ns / 4;
@@ -262,9 +266,11 @@ static void place(struct pass *pass, struct group *group)
         .walks = reason == REASON_VM_FAILED || reason == REASON_STORAGE_LOST ||
                  (reason == REASON_OWNER_LOST && group->preferred.count > 0),
     };
+
     if (stays_off(group)) {
         pass->placement->groups[request.group].online = false;
     }
+
     uint32_t member = choose(pass, group, &request);
     groups_note_overfill(pass->groups, pass->placement, &request);
     if (member == MEMBER_NONE) {
@@ -274,6 +280,7 @@ static void place(struct pass *pass, struct group *group)
         assign(pass, group, member);
         return;
     }
+
     if (group->unplaced_since == 0) {
         group->unplaced_since = rt_now(pass->groups->rt);
     }

@@ -27,6 +27,7 @@ void groups_ha_note_members(struct groups *groups)
     if (!groups->settings->ha.is_on || !groups_have_lease(groups)) {
         return;
     }
+
     const bool begins =
         groups->ha.leased_at == 0 || now - groups->ha.leased_at > LAPSE_LEASES * lease_ns;
     const uint32_t master = groups->ha.master;
@@ -35,6 +36,7 @@ void groups_ha_note_members(struct groups *groups)
         groups_member(groups, groups->ha.master).state != MEMBER_IN) {
         groups->ha.master = groups->status.leader;
     }
+
     for (uint32_t member = 0; member < groups->status.count; member++) {
         struct absence *absence = &groups->hosts[member].absence;
         const struct member_info info = groups_member(groups, member);
@@ -51,6 +53,7 @@ void groups_ha_note_members(struct groups *groups)
             absence->until = now;
         }
     }
+
     vms_hold_starts(groups->with.vms, false);
 }
 

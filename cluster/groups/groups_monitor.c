@@ -45,12 +45,14 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
     struct rt_vm_info info = {.name = ""};
     struct rt_vm *vm = NULL;
     struct rt_host_memory own;
+
     rt_memory_host(rt, &own);
     /* A commit that has timed out may still land, and change the entry later. */
     if (own.spare == groups->spare_seen && entry.foreign_pages == groups->foreign_seen &&
         rt_memory_list(rt, NULL, 0) == 0) {
         return;
     }
+
     entry.foreign_pages = placement_unusable(
         groups->settings, groups_member(groups, groups->status.self).pages, own.withheld);
     while (rt_vm_next(rt, info.name, &vm) == RT_OK) {
@@ -62,6 +64,7 @@ RT_BLOCKS static void publish_foreign_memory(struct groups *groups)
                 groups->settings, is_dynamic ? groups_committed_pages(memory) : info.pages);
         }
     }
+
     if (entry.foreign_pages == host->entry.foreign_pages ||
         host_commit(groups, groups->status.self, &entry, NULL)) {
         groups->spare_seen = own.spare;

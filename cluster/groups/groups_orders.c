@@ -51,6 +51,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
                     REASON(NO_MEMORY, "the cluster service is out of memory"));
         return MEMBER_NONE;
     }
+
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (group->entry.moving) { /* memory reserved at the migration's peer counts only once */
             placement->members[group->entry.peer].free_pages +=
@@ -62,6 +63,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
             placement->groups[group_index(group)].assigned_pages = memory.assigned;
         }
     }
+
     uint32_t member = placement_choose(placement, &request);
     groups_note_overfill(first->groups, placement, &request);
     if (member == MEMBER_NONE) {
@@ -69,6 +71,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         placement_explain(placement, &request, nodes);
         format_reason(why, PLACEMENT_WHY_BYTES, CAUSE_NO_TARGET, nodes);
     }
+
     rt_free(groups->rt, placement);
     return member;
 }
@@ -477,10 +480,12 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
     if (!announce_shutdown(groups)) {
         return false;
     }
+
     if (how == SHUTDOWN_MIGRATE || how == SHUTDOWN_SAVE) {
         (void)evacuate((struct evacuation){
             .groups = groups, .reason = REASON_HOST_SHUT_DOWN, .saves_all = how == SHUTDOWN_SAVE});
     }
+
     groups->parks_here = keeps_vms || how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
     groups->parks_saved = how != SHUTDOWN_WAIT && how != SHUTDOWN_FAIL_OVER && !is_patched;
     for (uint32_t i = 0; !groups->parks_here && i < groups->settings->count; i++) {
@@ -488,9 +493,11 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
             bundle_leave(&groups->all[i], MEMBER_NONE, REASON_HOST_SHUT_DOWN);
         }
     }
+
     groups->parking = how == SHUTDOWN_CLUSTER ? PARKING_CLUSTER : PARKING_NODE;
     groups->expects_stops = how == SHUTDOWN_CLUSTER;
     groups_wake_all(groups);
+
     rt_time announced_by = rt_now(groups->rt) + ANNOUNCE_NS;
     rt_time deadline = rt_now(groups->rt) + STOP_NS, last_deadline = deadline + SAVE_NS;
     while (!is_quiet(groups)) {
@@ -498,11 +505,13 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
             (void)announce_shutdown(groups); /* the node was removed, and has joined again */
             continue;
         }
+
         bool saves = groups->saving > 0 && rt_now(groups->rt) < last_deadline;
         deadline = saves ? rt_now(groups->rt) + STOP_NS : deadline;
         if (groups_wait(groups, groups->expects_stops ? announced_by : deadline)) {
             continue;
         }
+
         if (!groups->expects_stops) {
             return false;
         }

@@ -176,10 +176,12 @@ void group_restore(struct group *group)
                                       .patience_ns = GROUPS_S};
     uint64_t epoch = group->entry.epoch;
     struct rt_vm *instance = NULL;
+
     if (vms_disks_are_busy(group->record) || vms_begin(group->record, &operation) != NULL) {
         groups_sleep(groups, GROUPS_S);
         return;
     }
+
     const char *why = "";
     group_follow_mark(group);
     enum rt_error err = read_state(group, &instance, &why);
@@ -189,6 +191,7 @@ void group_restore(struct group *group)
         group_fail_start(group, why);
         return;
     }
+
     bool is_filled = err == RT_OK;
     if (drop_mark(group, epoch, is_filled) && is_filled && await_lease(group) && is_wanted(group) &&
         vms_state(group->record) == VMS_ARRIVING) {

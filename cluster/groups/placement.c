@@ -155,6 +155,7 @@ enum obstacle placement_obstacle(const struct placement *placement,
     if (find_unmovable(placement, request) != NULL) {
         return OBSTACLE_NO_MIGRATION;
     }
+
     do {
         const struct group_settings *own = settings_of(placement, group);
         uint32_t booted_on = placement->groups[group].booted_on;
@@ -169,6 +170,7 @@ enum obstacle placement_obstacle(const struct placement *placement,
         }
         group = own->next_in_bundle;
     } while (group != request->group);
+
     if (placement->members[member].unavailable != OBSTACLE_NONE) {
         return placement->members[member].unavailable;
     }
@@ -180,6 +182,7 @@ enum obstacle placement_obstacle(const struct placement *placement,
         (placement_ha_rivals(placement, group) >> member & 1) != 0) {
         return OBSTACLE_RIVAL;
     }
+
     int64_t need = bundle_need(placement, group, member, request->migrates);
     return need > 0 && need > placement->members[member].free_pages ? OBSTACLE_MEMORY
                                                                     : OBSTACLE_NONE;
@@ -363,6 +366,7 @@ void placement_explain(const struct placement *placement, const struct placement
                     unmovable->name);
         return;
     }
+
     format_text(why, PLACEMENT_WHY_BYTES, "there is no other node");
     for (uint32_t member = 0; member < placement->member_count; member++) {
         enum obstacle obstacle = placement_obstacle(placement, request, member);
@@ -371,6 +375,7 @@ void placement_explain(const struct placement *placement, const struct placement
             !describe(placement, request, member, obstacle, clause)) {
             continue;
         }
+
         if (length + strlen(clause) + 2 + sizeof more > PLACEMENT_WHY_BYTES) {
             memcpy(why + length, more, sizeof more);
             return;

@@ -104,6 +104,7 @@ RT_BLOCKS static enum rt_error publish_progress(struct members *m, uint32_t memb
     if (bytes == NULL) {
         return RT_OK;
     }
+
     uint32_t done = 0, left = 0;
     for (uint32_t lun = 0; lun < m->settings->lun_count; lun++) {
         if (!is_left(object, lun)) {
@@ -116,6 +117,7 @@ RT_BLOCKS static enum rt_error publish_progress(struct members *m, uint32_t memb
             left++;
         }
     }
+
     enum rt_error err = RT_OK;
     if (done > 0) {
         memcpy(bytes, object->bytes, BITS_AT);
@@ -123,6 +125,7 @@ RT_BLOCKS static enum rt_error publish_progress(struct members *m, uint32_t memb
                                          object->version, bytes, left > 0 ? unfenced_bytes(m) : 0};
         err = db_commit(&m->db, &change, 1, rt_now(m->rt) + m->silence_ns);
     }
+
     rt_free(m->rt, bytes);
     return err;
 }
@@ -210,6 +213,7 @@ RT_BLOCKS static enum rt_error fence_one(struct members *m, uint32_t member,
     struct roster_entry entry = m->peers[member].entry;
     RT_ASSERT(m->rt, entry.phase == PHASE_EXPIRED); /* M3 */
     RT_ASSERT(m->rt, verdict->count + 2 <= 2 * MEMBERS_MAX && verdict->left[member] == NULL);
+
     rt_time deadline = rt_now(m->rt) + m->silence_ns;
     for (uint32_t lun = 0; lun < verdict->reach; lun++) {
         enum rt_error err =
@@ -221,11 +225,13 @@ RT_BLOCKS static enum rt_error fence_one(struct members *m, uint32_t member,
             return err;
         }
     }
+
     entry.phase = PHASE_FENCED;
     verdict->changes[verdict->count++] = roster_put(m, member, &entry, verdict->entries[member]);
     if (verdict->reach == m->settings->lun_count || entry.incarnation == 0) {
         return RT_OK;
     }
+
     uint8_t *bytes = verdict->left[member] = rt_alloc(m->rt, unfenced_bytes(m));
     if (bytes == NULL) {
         return RT_NO_MEMORY;

@@ -143,6 +143,7 @@ void leases_grant(struct members *m, uint32_t member)
     const struct roster_entry *entry = &m->peers[member].entry;
     struct supervision *s = &m->peers[member].supervision;
     RT_ASSERT(m->rt, phase_is_in(entry->phase));
+
     rt_time from = RT_PLANTED(lease_without_majority) ? s->latest.after : lease_start(m, member);
     rt_time duration_ns = from + m->lease_ns - s->latest.before;
     if (duration_ns > m->lease_ns) {
@@ -150,6 +151,7 @@ void leases_grant(struct members *m, uint32_t member)
         const rt_time excess_ns = duration_ns - m->lease_ns;
         duration_ns -= stretched(m, excess_ns) - excess_ns;
     }
+
     /* One renewal for each round of heartbeats is enough. */
     bool renews =
         from > s->granted_from && (from - s->granted_from >= m->interval_ns ||
@@ -158,11 +160,13 @@ void leases_grant(struct members *m, uint32_t member)
         (!renews && s->grant.incarnation == entry->incarnation)) {
         return;
     }
+
     RT_ASSERT(m->rt, raft_leads(raft));
     RT_ASSERT(m->rt, duration_ns < 2 * m->lease_ns);
     RT_ASSERT(m->rt, from <= raft->confirmed_at ||
                          from <= raft_confirmed_with(raft, member, from) ||
                          RT_PLANTED(lease_without_majority)); /* A3 */
+
     s->granted_from = time_max(s->granted_from, from);
     s->grant = (struct lease_grant){entry->boot, entry->incarnation, s->latest.stamp, duration_ns,
                                     raft->commit};
@@ -282,6 +286,7 @@ void leases_turn(struct members *m)
 {
     struct lease *lease = &m->lease;
     rt_time now = rt_uptime(m->rt);
+
     if (lease->incarnation != 0 && !is_in_as(m, lease->incarnation)) {
         RT_REACHED("a node finds that its membership has ended");
         set_quorum(m, false, now);
@@ -292,6 +297,7 @@ void leases_turn(struct members *m)
         members_notify(m, MEMBERS_CHANGED);
         orders_acknowledge_eviction(m);
     }
+
     if (now >= lease->quorum_until) {
         set_quorum(m, false, now);
     }
@@ -301,6 +307,7 @@ void leases_turn(struct members *m)
     if (!lease->quorum) {
         return;
     }
+
     rt_time overdue_at = lease->quorum_until - m->lease_ns + m->interval_ns * 3 / 2;
     if (lease->overdue != (now >= overdue_at)) {
         lease->overdue = !lease->overdue;

@@ -160,6 +160,7 @@ RT_BLOCKS static enum rt_error save_snapshot(struct rt *rt, struct log_store *st
     RT_REACHED("a snapshot of the database is stored");
     uint32_t slot = store->slot ^ 1;
     RT_ASSERT(rt, log->base.index > store->base);
+
     for (uint32_t offset = 0; offset < log->snapshot.length; offset += RT_STORE_BYTES_MAX) {
         char key[KEY_BYTES];
         uint32_t length = part_at(key, slot, offset, log->snapshot.length);
@@ -168,6 +169,9 @@ RT_BLOCKS static enum rt_error save_snapshot(struct rt *rt, struct log_store *st
             return err;
         }
     }
+
+    /* The base names the new slot only once all parts are there. Until then a crash leaves the old
+     * snapshot in force. */
     uint8_t bytes[BASE_BYTES];
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
     encode_u64(&out, log->base.term);
@@ -189,20 +193,24 @@ enum rt_error log_store_save(struct rt *rt, struct log_store *store, struct raft
 {
     char key[KEY_BYTES];
     struct raft_log *log = &raft->log;
+
     /* The term comes first, except before the snapshot that begins a generation: a node that had
      * forced quorum and kept only the term could never stand again (raft.h A5). */
     bool new_generation = raft_generation(log->base.index) > raft_generation(store->term);
     enum rt_error err = new_generation ? RT_OK : save_vote(rt, store, raft);
+
     while (err == RT_OK && store->last > log->stored) {
         err = rt_store_remove(rt, entry_key(key, store->last), RT_FOREVER);
         store->last -= err == RT_OK ? 1 : 0;
     }
+
     if (err == RT_OK && store->base != log->base.index) {
         err = save_snapshot(rt, store, log);
     }
     if (err == RT_OK) {
         err = save_vote(rt, store, raft);
     }
+
     while (err == RT_OK && store->last < raft_log_last(log).index) {
         RT_ASSERT(rt, store->last >= store->base); /* L1 */
         RT_ASSERT(rt, store->term == raft->term);
@@ -211,6 +219,7 @@ enum rt_error log_store_save(struct rt *rt, struct log_store *store, struct raft
                            RT_FOREVER);
         store->last += err == RT_OK ? 1 : 0;
     }
+
     if (err == RT_OK) {
         RT_ASSERT(rt, store->base == log->base.index); /* L2 */
         RT_ASSERT(rt, store->vote == raft->vote);

@@ -198,28 +198,35 @@ RT_BLOCKS static enum rt_error take_turn(struct members *m)
     if (m->force_wanted && !force_quorum(m)) {
         return RT_NO_MEMORY;
     }
+
     take_inbox(m);
     if (m->disk != NULL) {
         witness_disk_turn(m->disk);
     }
+
+    /* The vote and the log are stored before any message that relies on them is sent. */
     enum rt_error err = log_store_save(m->rt, &m->store, raft);
     if (err != RT_OK) {
         return err;
     }
+
     if (raft->role == RAFT_LEADER && raft->term != m->leadership.term) {
         supervisor_begin_term(m);
     }
     if (m->settings->observe_vote != NULL) {
         m->settings->observe_vote(m->settings->observer, raft->term, raft->vote);
     }
+
     send_messages(m);
     if (!apply_up_to(m, raft->commit)) {
         return RT_NO_MEMORY;
     }
     compact(m);
+
     heartbeats_turn(m);
     supervisor_turn(m);
     proposals_turn(m);
+
     bool unstored = raft->log.stored < raft_log_last(&raft->log).index;
     members_wake_by(m, unstored ? RAFT_LONG_AGO : raft_next_tick(raft));
     return RT_OK;
@@ -326,11 +333,13 @@ struct members *members_start(struct rt *rt, const struct members_settings *sett
     RT_ASSERT(rt, settings->node_count <= MEMBERS_MAX);
     RT_ASSERT(rt, settings->heartbeat_threshold >= 3);
     RT_ASSERT(rt, settings->quarantine_threshold <= MEMBERS_QUARANTINE_THRESHOLD_MAX);
+
     struct members *m = rt_alloc(rt, sizeof *m);
     if (m == NULL || !spawn_detached(rt, "cluster", run, m)) {
         rt_free(rt, m);
         return NULL;
     }
+
     m->rt = rt;
     m->settings = settings;
     m->storage = storage;
@@ -341,9 +350,11 @@ struct members *members_start(struct rt *rt, const struct members_settings *sett
     /* A heartbeat counts as missed when the next one is due. */
     m->silence_ns = m->lease_ns + m->interval_ns;
     m->announced.leader = RAFT_NOBODY;
+
     m->db = (struct database){.rt = rt, .members = m};
     m->db_watch = (struct db_watch){.prefix = "", .changed = on_written, .context = m};
     db_watch(&m->db, &m->db_watch);
+
     for (uint32_t i = 0; i < settings->node_count; i++) {
         uint32_t threshold = settings->nodes[i].threshold;
         RT_ASSERT(rt, threshold <= settings->heartbeat_threshold);
@@ -354,6 +365,7 @@ struct members *members_start(struct rt *rt, const struct members_settings *sett
     for (uint32_t i = 0; i < settings->network_count; i++) {
         m->networks_used |= settings->networks[i].role != NETWORK_ROLE_NONE ? set_of(i) : 0;
     }
+
     init_raft(m);
     fencing_init(m);
     return m;

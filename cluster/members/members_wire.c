@@ -169,6 +169,7 @@ enum refusal members_wire_decode(struct rt *rt, const uint8_t *bytes, uint32_t l
     if (get_be32(bytes + length - CRC_BYTES) != rt_crc32c(rt, 0, bytes, length - CRC_BYTES)) {
         return REFUSAL_GARBLED;
     }
+
     struct decoder body = {.bytes = bytes, .length = length - CRC_BYTES};
     if (decode_u8(&body) != MEMBERS_WIRE_VERSION) {
         return REFUSAL_VERSION;
@@ -183,6 +184,7 @@ enum refusal members_wire_decode(struct rt *rt, const uint8_t *bytes, uint32_t l
         out->from == out->to) {
         return REFUSAL_MALFORMED;
     }
+
     out->kind = (enum datagram_kind)kind;
     switch (out->kind) {
     case DATAGRAM_HEARTBEAT:

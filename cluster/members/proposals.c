@@ -55,6 +55,7 @@ enum rt_error db_commit(struct database *db, const struct db_change *changes, ui
         measure.length > RAFT_ENTRY_BYTES_MAX - DB_BATCH_HEADER_BYTES) {
         return RT_INVALID;
     }
+
     /* A copy, because the changes may point into objects that are replaced while this task waits. */
     struct proposal proposal = {
         .transaction = {.bytes = rt_alloc(m->rt, measure.length), .capacity = measure.length}};
@@ -62,6 +63,7 @@ enum rt_error db_commit(struct database *db, const struct db_change *changes, ui
         return RT_NO_MEMORY;
     }
     db_encode_transaction(&proposal.transaction, changes, count);
+
     *link_to(&m->proposals, NULL) = &proposal;
     members_wake(m);
     const rt_time began = rt_now(m->rt);
@@ -71,6 +73,7 @@ enum rt_error db_commit(struct database *db, const struct db_change *changes, ui
         deadline = began + COMMIT_ROUND_TRIPS * members_round_trip_ns(m);
         err = deadline > rt_now(m->rt) ? rt_wait(m->rt, &proposal.finished, deadline) : err;
     }
+
     rt_free(m->rt, proposal.transaction.bytes);
     if (proposal.done) {
         return proposal.succeeded ? RT_OK : RT_WRONG_STATE;

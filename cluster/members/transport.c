@@ -104,6 +104,7 @@ static enum refusal deliver(struct members *m, const struct members_datagram *da
     struct db_batch batch;
     uint32_t network = network_of(m, datagram->from, ip4);
     bool from_node = datagram->from != RAFT_WITNESS;
+
     if (datagram->cluster != m->cluster_id) {
         return REFUSAL_OTHER_CLUSTER;
     }
@@ -121,6 +122,7 @@ static enum refusal deliver(struct members *m, const struct members_datagram *da
     if (from_node && !set_has(m->networks_used, network)) {
         return REFUSAL_NONE;
     }
+
     if (datagram->kind == DATAGRAM_HEARTBEAT) {
         heartbeats_take(m, datagram, network);
     } else if (datagram->kind == DATAGRAM_CLOSED) {

@@ -233,12 +233,14 @@ RT_BLOCKS static void carry_out(struct witness_disk *disk, struct raft_message r
     if (!read_header(disk, &header)) {
         return;
     }
+
     bool quiet = began - disk->seen_at >= m->raft.options.election_ns; /* W4 */
     if (request.type == RAFT_PRE_VOTE && quiet &&
         raft_is_newer(header.state.last, request.position)) {
         read_copy(disk, &header);
         return;
     }
+
     if (request.type == RAFT_APPEND &&
         (m->raft.role != RAFT_LEADER || m->raft.term != request.term)) {
         return;
@@ -247,12 +249,14 @@ RT_BLOCKS static void carry_out(struct witness_disk *disk, struct raft_message r
         RT_REACHED("the database is copied to the disk witness");
         request.position = raft_log_last(&m->raft.log); /* that is what the copy will hold */
     }
+
     struct raft_position had = header.state.last;
     struct raft_witness_result result = raft_witness_step(&header.state, &request, quiet);
     bool has_grown = raft_is_newer(header.state.last, had);
     if (has_grown && !write_copy(disk, &header)) {
         return;
     }
+
     /* A leader that has no majority even with the disk leaves the disk to other nodes, which
      * would take any write for a defence (W4). A heartbeat needs no write: it only checks that
      * no later term has begun. */

@@ -70,11 +70,13 @@ RT_BLOCKS static bool answer(struct rt *rt, const struct witness_store *store, s
     if (share->is_unreadable || share->tenure == 0) {
         return false;
     }
+
     struct raft_witness state = share->state;
     bool quiet = message->from == share->defender ||
                  rt_now(rt) - share->defended_at >= share->election_ns ||
                  message->reach > share->defender_reach;
     struct raft_witness_result result = raft_witness_step(&state, message, quiet);
+
     if (result.changed) {
         uint8_t bytes[STATE_BYTES];
         struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
@@ -90,12 +92,14 @@ RT_BLOCKS static bool answer(struct rt *rt, const struct witness_store *store, s
         share->was_put = true;
         share->state = state;
     }
+
     if (result.defended) {
         share->defender = message->from;
         /* A candidate does not yet know whom it reaches. */
         share->defender_reach = message->type == RAFT_APPEND ? message->reach : RAFT_PEERS;
         share->defended_at = rt_now(rt) - message->overdue_ns;
     }
+
     *message = result.reply;
     return message->type != RAFT_NO_MESSAGE;
 }

@@ -310,6 +310,7 @@ void migration_disks_end(struct migration_source *m, bool has_left)
     if (disks == NULL) {
         return;
     }
+
     check_stream(disks, RT_CANCELLED); /* from now on no task touches the stream */
     if (disks->stream != NULL) {
         rt_close(rt, disks->stream);
@@ -319,10 +320,12 @@ void migration_disks_end(struct migration_source *m, bool has_left)
         mirror_stop(disks->mirror);
     }
     disks->stopped = true;
+
     /* The copier ends, for its stream is closed and its mirror is stopped. */
     if (disks->copier != NULL && rt_join(rt, disks->copier, RT_FOREVER) != RT_OK) {
         return; /* the copier still refers to `disks`, so it is freed with the node */
     }
+
     if (disks->mirror != NULL) {
         uint64_t incarnation = layout_incarnation(disks->move.vm);
         mirror_free(disks->mirror);
@@ -331,6 +334,7 @@ void migration_disks_end(struct migration_source *m, bool has_left)
             move_clean_up(&disks->move, disks->from, incarnation);
         }
     }
+
     rt_free(rt, disks->from);
     rt_free(rt, disks->to);
     rt_free(rt, disks);

@@ -304,6 +304,7 @@ RT_BLOCKS static enum rt_error fill_with(struct receiver *receiver,
     const bool is_ours = message->id == filling->incoming->entry.id;
     const bool is_live = is_ours && !filling->incoming->by_disk;
     struct migration_filled result = {0};
+
     if (is_ours && message->type == MIGRATION_ROUND_END) {
         return migration_say(receiver->rt, receiver->stream, MIGRATION_ROUND_OK, message->id,
                              receiver->entries, RT_FOREVER);
@@ -319,6 +320,7 @@ RT_BLOCKS static enum rt_error fill_with(struct receiver *receiver,
         filling->pass = receiver->pass > filling->pass ? receiver->pass : filling->pass;
         return RT_OK;
     }
+
     if (is_live && message->type == MIGRATION_PREPARE) {
         uint64_t flag = message->version >= MIGRATION_VERSION_PAUSED ? MIGRATION_STAYS_PAUSED : 0;
         result.stays_paused = (message->argument & flag) != 0;
@@ -396,6 +398,7 @@ static struct receiver *add_receiver(struct migration_incoming *incoming,
         rt_free(rt, receiver);
         return NULL;
     }
+
     if (!joins) {
         *filling = (struct migration_filling){.service = incoming->service,
                                               .incoming = incoming,
@@ -403,6 +406,7 @@ static struct receiver *add_receiver(struct migration_incoming *incoming,
                                                   (first->argument & MIGRATION_WITH_STREAMS) != 0};
         incoming->filling = filling;
     }
+
     const uint32_t workers = first->argument >> MIGRATION_WORKERS_SHIFT & MIGRATION_WORKERS_MASK;
     const bool by_rdma = joins && (first->argument & MIGRATION_BY_RDMA) != 0;
     receiver->rt = rt;
@@ -410,6 +414,7 @@ static struct receiver *add_receiver(struct migration_incoming *incoming,
     receiver->workers = workers < MIGRATION_WORKERS_MAX ? workers : MIGRATION_WORKERS_MAX;
     receiver->page_cost_ns = (by_rdma ? transport->rdma : transport->tcp).receive_ns;
     receiver->meter.number = joins ? (uint8_t)(first->argument >> MIGRATION_NUMBER_SHIFT) : 1;
+
     receiver->next = filling->receivers;
     filling->receivers = receiver;
     return receiver;
@@ -451,6 +456,7 @@ bool migration_fill(struct migration_incoming *incoming, struct rt_stream *strea
     if (receiver == NULL) {
         return !joins;
     }
+
     struct migration_filling *filling = receiver->filling;
     const uint64_t flags = !joins && filling->has_streams ? MIGRATION_WITH_STREAMS : 0;
     receiver->stream = stream;
@@ -460,15 +466,19 @@ bool migration_fill(struct migration_incoming *incoming, struct rt_stream *strea
                RT_OK) {
         receive(receiver, timeouts);
     }
+
     if (receiver->packer != NULL) {
         migration_packer_stop(receiver->packer);
     }
+
+    /* The last of several streams waits a while, so that a new stream can still join. */
     if (is_last(receiver) && filling->has_streams && !filling->is_over) {
         (void)!rt_sleep_until(rt, rt_now(rt) + REJOIN_NS);
     }
     if (is_last(receiver)) {
         decide(receiver, *out);
     }
+
     const bool ends = receiver->has_decided;
     if (ends) {
         end_filling(rt, filling);

@@ -132,12 +132,14 @@ RT_BLOCKS static enum rt_error send_batch(struct migration_source *m)
     const uint32_t count = m->batch.count;
     const uint32_t zeroes = count - m->batch.page_count;
     const uint64_t bytes = migration_batch_bytes(&m->batch);
+
     enum rt_error err = migration_sender_keep_pace(m);
     err = err != RT_OK ? err : wait_for_turn(m, migration_sender_book(m->service, bytes));
     err = err != RT_OK ? err : migration_source_wanted(m);
     if (err != RT_OK) {
         return err;
     }
+
     rt_time began = rt_now(rt);
     rt_charge(rt, m->order.policy.zero_page_cost_ns * zeroes);
     err = m->streams != NULL ? migration_streams_put(m->streams, &m->batch)
@@ -145,6 +147,7 @@ RT_BLOCKS static enum rt_error send_batch(struct migration_source *m)
     if (err != RT_OK) {
         return err;
     }
+
     count_pace(m, bytes, began);
     if (m->order.policy.continuous) {
         migration_policy_sent(&m->progress, rt_now(rt), bytes);
@@ -153,6 +156,7 @@ RT_BLOCKS static enum rt_error send_batch(struct migration_source *m)
         m->busy_ns = rt_busy(rt);
         migration_cores_look(rt, &m->service->cores);
     }
+
     m->entries_sent += count;
     m->sent.pages += count;
     m->sent.zero_pages += zeroes;

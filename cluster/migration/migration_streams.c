@@ -603,6 +603,7 @@ void migration_streams_stop(struct migration_source *m)
     if (all == NULL) {
         return;
     }
+
     struct rt *rt = all->rt;
     all->phase = STREAMS_STOP;
     for (uint32_t i = 0; i < all->count; i++) {
@@ -613,6 +614,7 @@ void migration_streams_stop(struct migration_source *m)
             RT_ASSERT(rt, err == RT_OK); /* nobody cancels a migration's task */
         }
     }
+
     while (all->queue.count > 0) {
         finish_job(all, pop(&all->queue));
     }
@@ -620,11 +622,13 @@ void migration_streams_stop(struct migration_source *m)
     while (all->spare.count > 0) {
         rt_free(rt, pop(&all->spare));
     }
+
     m->stream = all->first != NULL ? all->first : m->stream;
     if (m->stream == NULL && !all->has_failed) {
         (void)!rt_connect(rt, m->order.target.addresses[all->heard_path],
                           rt_now(rt) + MIGRATION_ASK_NS, &m->stream);
     }
+
     m->streams = NULL;
     rt_free(rt, all);
 }

@@ -164,12 +164,14 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
         .vm = change->vm,
         .change = {change->subject, rest, digest},
     };
+
     const char *why = NULL;
     RT_ASSERT(orders->rt, change->job == NULL);
     if (orders_find_job(orders, order.id) == NULL) {
         change->job = orders_add_job(orders, &order);
         why = change->job == NULL ? REASON(NO_MEMORY, "the node has no memory left") : NULL;
     }
+
     if (change->job != NULL) {
         change->job->is_taken = change->job->is_at_work = true;
         if (order.in_cluster) {
@@ -178,6 +180,7 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
             (void)job_store(change->job);
         }
     }
+
     if (why == NULL && !change->is_wanted(change->context)) {
         why = REASON(CANCELLED, "the order was given up");
     }

@@ -116,6 +116,7 @@ static struct last_order last_order_like(const struct orders *orders,
         format_text(last.key, sizeof last.key, LAST_PREFIX "volume/%u", order->file.volume);
         break;
     }
+
     const struct db_object *object = db_get(database_of(orders), last.key);
     if (object != NULL) {
         struct decoder in = {.bytes = object->bytes, .length = object->length};
@@ -414,6 +415,7 @@ bool job_take_in_cluster(struct job *job)
     bool has_caught_up = false;
     bool is_prepared = kind->prepare == NULL;
     RT_ASSERT(orders->rt, job->order.in_cluster && !job->is_taken);
+
     while (entry_of(job) == NULL) {
         const struct last_order last = last_order_of(job);
         const char *objection = kind->refuse != NULL ? kind->refuse(job) : NULL;
@@ -456,6 +458,7 @@ bool job_take_in_cluster(struct job *job)
             propose(job, &last);
         }
     }
+
     job->is_taken = true;
     orders_notify(orders);
     return true;

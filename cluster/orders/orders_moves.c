@@ -134,6 +134,7 @@ static bool may_begin(const struct job *job, const struct order_move *move)
     struct {
         uint32_t all, from_source, at_source, at_target, between, on_its_lun;
     } count = {0};
+
     for (uint32_t i = 0; i < job->order.move_count; i++) {
         const struct order_move *other = &job->order.moves[i];
         if (other->state == MOVE_UNDER_WAY) {
@@ -147,6 +148,7 @@ static bool may_begin(const struct job *job, const struct order_move *move)
             count.on_its_lun += settings->vms[other->vm].company == settings->vms[move->vm].company;
         }
     }
+
     bool has_room = is_below(count.all, job->order.parallel);
     if (move->is_quick) {
         return has_room || count.on_its_lun > 0;

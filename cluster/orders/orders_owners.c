@@ -146,6 +146,7 @@ void job_hand_over(struct job *job)
     bool migrates = job->order.kind == ORDER_MOVE_VM;
     enum { UNTRIED, GIVEN, KEPT } attempt = UNTRIED;
     char why[PLACEMENT_WHY_BYTES];
+
     while (job_read_with_lease(job)) {
         bool host_lives = job_member_lives(job, job->order.finisher);
         bool is_host = host_lives && job->order.host == orders->settings->self;

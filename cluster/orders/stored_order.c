@@ -141,6 +141,7 @@ void stored_order_encode(const struct stored_order *order, struct encoder *out)
         encode_u64(out, order->incarnations[i]);
     }
     encode_u64(out, (uint64_t)order->limit_ns);
+
     if (order->kind == ORDER_PATCH) {
         encode_patch(&order->patch, out);
     } else if (order->kind == ORDER_VM_CHANGE) {
@@ -161,6 +162,7 @@ void stored_order_encode(const struct stored_order *order, struct encoder *out)
         encode_u8(out, (uint8_t)order->pool.verb);
         drive_set_encode(out, &order->pool.drives);
     }
+
     encode_u32(out, order->move_count);
     for (uint32_t i = 0; i < order->move_count; i++) {
         const struct order_move *move = &order->moves[i];
@@ -190,6 +192,7 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
         out->incarnations[i] = decode_u64(in);
     }
     out->limit_ns = (rt_time)decode_u64(in);
+
     if (out->kind == ORDER_PATCH) {
         decode_patch(in, format, &out->patch);
     } else if (out->kind == ORDER_VM_CHANGE) {
@@ -210,6 +213,7 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
         out->pool.verb = (enum pool_verb)decode_below(in, POOL_VERBS);
         out->pool.drives = drive_set_decode(in);
     }
+
     out->move_count = decode_u32(in);
     return format == format_of(out) && !in->failed &&
            in->length - in->at == (uint64_t)out->move_count * ORDER_MOVE_BYTES;

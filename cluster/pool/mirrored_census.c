@@ -71,11 +71,13 @@ struct census census_take(const struct mirrored *mirror)
         bool is_current = mirrored_is_current(mirror, i),
              is_usable = is_current && link->state == LINK_READY;
         const bool is_blank = link->state == LINK_ADMITTED && !link->has_label;
+
         drive_set_put(&census.usable, i, is_usable);
         drive_set_put(&census.kept, i, is_current && !is_blank && !link->is_missed);
         if (is_usable || is_blank) {
             drive_set_put(&census.blank, i, !is_usable);
         }
+
         census.present += link->state != LINK_DOWN;
         drive_set_put(&census.answering, i, link->state != LINK_DOWN);
         census.is_preparing |=
@@ -85,12 +87,14 @@ struct census census_take(const struct mirrored *mirror)
                                drive_set_has(&mirrored_volume(mirror)->entry.attached, i) &&
                                pool_has_stopped(mirror->service, link->session->member);
         census.awaits |= is_current && may_yet_come(link);
+
         const bool holds = mirror->shape->held[i] > 0;
         census.expected += holds || (is_added(link) && !drive_set_has(&mirror->retired, i));
         if (holds && health_by(link, is_usable) > census.health) {
             census.health = health_by(link, is_usable);
         }
     }
+
     if (2 * census.present < census.expected && !RT_PLANTED(pool_ignores_quorum)) {
         census.health = POOL_NO_QUORUM;
     } else if (!drive_set_includes(&census.usable, &mirror->enough) &&

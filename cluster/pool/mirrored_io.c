@@ -164,6 +164,7 @@ enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *requ
             (void)mirrored_miss(mirror, sector, missing);
             continue;
         }
+
         const struct pool_copy copy = mirrored_copies(mirror, sector)[*source];
         struct drive_link *link = &mirror->links[copy.drive];
         mirrored_show(mirror, (struct pool_sight){.what = POOL_READS,
@@ -173,6 +174,7 @@ enum rt_error mirrored_get(struct mirrored *mirror, struct rt_disk_request *requ
         request->sector = pool_drive_sector(mirror->layout, copy, sector);
         enum rt_error err = link_run(link, request);
         request->sector = sector;
+
         if (request->op == RT_DISK_BLOCK_STATUS &&
             mirrored_copies(mirror, sector)[*source].drive != copy.drive) {
             continue; /* a status request holds no claim, and the copy has moved */
@@ -202,25 +204,30 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
     const uint32_t count = mirror->shape->copies;
     struct target targets[POOL_COPIES_MAX] = {{0}};
     uint32_t reached = 0;
+
     for (uint32_t i = 0; i < count; i++) {
         targets[i] = (struct target){copies[i].drive,
                                      pool_drive_sector(mirror->layout, copies[i], piece->sector)};
     }
+
     if (!marks_set(mirror, piece->sector, end)) {
         return false;
     }
     mirrored_show(mirror, (struct pool_sight){.what = POOL_WRITES,
                                               .sector = piece->sector,
                                               .sectors = piece->sectors});
+
     const rt_time began = rt_now(mirror->rt);
     if (!mirrored_put(mirror, piece, targets, count, &reached)) {
         return false;
     }
+
     const uint32_t missed = ((1U << count) - 1) & ~reached;
     for (uint64_t region = piece->sector / region_sectors;
          missed != 0 && region * region_sectors < end; region++) {
         marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
     }
+
     mirrored_show(mirror,
                   (struct pool_sight){.what = POOL_ANSWERS,
                                       .waited_ns = rt_now(mirror->rt) - began,

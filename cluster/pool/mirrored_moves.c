@@ -134,9 +134,11 @@ enum rt_error moves_commit(struct mirrored *mirror)
     struct mirror_entry next = volume->entry;
     RT_ASSERT(mirror->rt, batch->users == 0 && !mirror->has_open_drop);                   /* P10 */
     RT_ASSERT(mirror->rt, next.plan == mirror->service->plan.number && !next.is_settled); /* P11 */
+
     for (uint32_t at = volume->moved; at < batch->end; at++) {
         batch->is_spoiled |= !may_make(mirror, volume->moves.items[at]);
     }
+
     if (batch->step == BATCH_IS_PROPOSED || !batch->is_spoiled) {
         batch->step = BATCH_IS_PROPOSED;
         next.moved = batch->end;
@@ -151,6 +153,7 @@ enum rt_error moves_commit(struct mirrored *mirror)
         if (err != RT_OK || mirror->is_over) {
             return err;
         }
+
         RT_REACHED("copies of a mirror move to other drives");
         for (uint32_t at = volume->moved; at < batch->end; at++) {
             marks_forgive(mirror, volume->moves.items[at]);
@@ -158,6 +161,7 @@ enum rt_error moves_commit(struct mirrored *mirror)
         pool_apply_moves(volume, batch->end);
         mirror->enough = mirror->shape->drives;
     }
+
     batch->step = BATCH_NONE;
     mirrored_changed(mirror);
     return RT_OK;

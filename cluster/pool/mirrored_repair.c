@@ -250,6 +250,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
         .op = RT_DISK_BLOCK_STATUS, .sector = *at, .sectors = end - *at};
     struct transfer done = {.targets = EMPTY_COPY, .empty = to};
     uint32_t source = 0;
+
     /* A scaled pool has as many slabs as at full size, so a run of empty slabs does not count as
      * pieces of a copy. */
     if (!mirror->repair.is_in_hole || *at % mirror->layout->slab_sectors != 0) {
@@ -259,6 +260,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
         pace(mirror, 0);
         return false;
     }
+
     const bool is_hole = !request.allocated;
     request.sectors = is_hole ? request.allocated_sectors
                               : pool_min(request.allocated_sectors, mirror->layout->region_sectors);
@@ -275,6 +277,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
         mirror->repair.has_failed |= err == RT_MEDIUM;
         goes_on = err == RT_OK && done.targets != 0;
     }
+
     mirrored_release(mirror, &claim);
     *at += request.sectors;
     mirror->repair.is_in_hole = done.bytes == 0;

@@ -122,6 +122,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
         mirror->current = next->current;
         mirrored_changed(mirror);
     }
+
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         if (mirrored_is_current(mirror, i) && !drive_set_has(&next->current, i)) {
             mirror->has_open_drop = true;
@@ -129,6 +130,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
                                       .what = POOL_DROPS, .drive = i, .version = next->version});
         }
     }
+
     enum rt_error err = pool_commit(mirrored_volume(mirror), next);
     links_void_proofs(mirror);
     for (uint32_t i = 0; i < mirror->layout->drive_count && err == RT_OK; i++) {
@@ -139,6 +141,7 @@ RT_BLOCKS static enum rt_error commit(struct mirrored *mirror, const struct mirr
             link_break(link);
         }
     }
+
     if (err == RT_OK) {
         RT_SOMETIMES(!drive_sets_equal(&mirror->current, &next->current),
                      "a drive of a pool is dropped");
@@ -264,17 +267,20 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     if (mirror->batch.step == BATCH_IS_PROPOSED) {
         return moves_commit(mirror);
     }
+
     *next_look = census_tend_drives(mirror);
     if (!moves_tend(mirror)) {
         return RT_NO_MEMORY;
     }
     promote_repaired(mirror);
+
     const struct census census = census_take(mirror);
     const bool can_serve = census.health < POOL_NO_COPY;
     mirror->enough = can_serve ? census.usable : mirror->enough;
     if (awaits_drives(mirror, &census, next_look)) {
         return RT_OK;
     }
+
     if (census.health != POOL_HEALTHY) {
         census_record(mirror, &census); /* a loss of health is recorded before the commit */
     }
@@ -283,6 +289,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
         mirrored_fail(mirror);
         return RT_OK;
     }
+
     const enum rt_error err = can_serve ? check_drop(mirror, &census) : RT_OK;
     if (err != RT_OK) {
         return err == RT_WRONG_STATE ? RT_OK : err; /* each answer wakes the keeper */
@@ -291,6 +298,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     if (!is_committed(mirror, &next)) {
         return commit(mirror, &next);
     }
+
     census_record(mirror, &census);
     if (can_serve && !mirror->is_online) {
         go_online(mirror);
@@ -364,6 +372,7 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
     if (mirror == NULL) {
         return NULL;
     }
+
     *mirror =
         (struct mirrored){.rt = service->rt,
                           .service = service,
@@ -377,6 +386,7 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
                           .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
                           .chunk_count = chunks};
     add_links(mirror);
+
     bool has_started =
         mirrored_spawn(mirror, "pool keeper", keeper_task, mirror, &mirror->keeper) &&
         mirrored_spawn(mirror, "pool sweeper", sweeper_task, mirror, NULL);
@@ -385,6 +395,7 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
         has_started = session->link_count == 0 ||
                       mirrored_spawn(mirror, "pool link", session_task, session, NULL);
     }
+
     volume->mirror = mirror;
     if (!has_started) {
         mirrored_fail(mirror);

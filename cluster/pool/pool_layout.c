@@ -275,10 +275,13 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
     struct node nodes[NODES_MAX] = {{0}};
     struct domain domains[NODES_MAX] = {{0}};
     uint32_t count = 0;
+
+    /* The labels and marks of all mirrors come first on a drive, and the slots after them. */
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         layout->mirrors[i].label_sector = layout->slot_sector;
         layout->slot_sector += POOL_PAGE_SECTORS + pool_mark_sectors(layout, &layout->mirrors[i]);
     }
+
     for (uint32_t i = 0; i < layout->drive_count; i++) {
         struct pool_drive *drive = &layout->drives[i];
         uint64_t room =
@@ -288,6 +291,7 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
         if (drive->joins != POOL_FROM_START) {
             continue;
         }
+
         if (count == 0 || drive->member != layout->drives[nodes[count - 1].first_drive].member) {
             domains[drive->domain].nodes |= 1U << count;
             nodes[count++] = (struct node){.first_drive = i, .domain = &domains[drive->domain]};
@@ -297,6 +301,7 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
         node->free_slots += drive->slots;
         node->domain->free_slots += drive->slots;
     }
+
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         struct pool_mirror *mirror = &layout->mirrors[i];
         for (*fitted_slabs = 0; *fitted_slabs < pool_slab_count(layout, mirror); ++*fitted_slabs) {

@@ -517,6 +517,7 @@ bool pool_send_local(struct session *session, const struct csv_message *message)
     for (uint32_t i = 0; i < data->count; i++) {
         plain_bytes += data->items[i].bytes != NULL ? data->items[i].length : 0;
     }
+
     struct job *job = data->count == 0 || iscsi_slices_reserve(rt, &own, data->count)
                           ? job_for(session, message, plain_bytes)
                           : NULL;
@@ -524,6 +525,7 @@ bool pool_send_local(struct session *session, const struct csv_message *message)
         rt_release_all(rt, &own);
         return false;
     }
+
     for (uint8_t *room = (uint8_t *)(job + 1); own.count < data->count; own.count++) {
         struct rt_slice slice = data->items[own.count];
         if (slice.bytes != NULL) {
@@ -535,6 +537,7 @@ bool pool_send_local(struct session *session, const struct csv_message *message)
         }
         own.items[own.count] = slice;
     }
+
     job->request.slices = own;
     begin_job(session, job, message);
     return true;

@@ -34,6 +34,7 @@ static bool load_entry(struct pool_volume *volume)
     if (object == NULL || object->version == entry->version) {
         return false;
     }
+
     struct decoder in = {.bytes = object->bytes, .length = object->length};
     uint8_t version = decode_u8(&in);
     entry->version = object->version;
@@ -50,6 +51,7 @@ static bool load_entry(struct pool_volume *volume)
     entry->is_settled = decode_u8(&in) != 0;
     entry->cannot_move = decode_u8(&in) != 0;
     RT_ASSERT(volume->service->rt, version == ENTRY_VERSION && decode_finished(&in));
+
     pool_show(volume->service, (struct pool_sight){.what = POOL_APPLIES,
                                                    .mirror = volume->number,
                                                    .epoch = entry->epoch,
@@ -319,9 +321,11 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
     if (service == NULL || layout == NULL) {
         return NULL;
     }
+
     const struct drive_set first = pool_first_drives(settings->layout);
     *layout = *settings->layout;
     layout->mirrors = memcpy(layout + 1, layout->mirrors, count * sizeof *layout->mirrors);
+
     members_status(members, &status);
     *service = (struct pool_service){
         .rt = rt,
@@ -337,6 +341,7 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
     if (!pool_start_server(service)) {
         return NULL;
     }
+
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
         *volume = (struct pool_volume){.service = service,
@@ -348,6 +353,7 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
         (void)load_entry(volume);
         csv_set_medium(volumes, layout->mirrors[i].volume, &medium_kind, volume);
     }
+
     pool_load_orders(service);
     db_watch(members_database(members), &service->db_watch);
     members_watch(members, &service->members_watch);

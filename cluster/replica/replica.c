@@ -212,6 +212,7 @@ struct replica_service *replica_service_start(struct rt *rt,
     if (service == NULL) {
         return NULL;
     }
+
     service->rt = rt;
     service->settings = settings;
     service->storage = storage;
@@ -221,10 +222,12 @@ struct replica_service *replica_service_start(struct rt *rt,
     storage_add_filter(storage, &service->filter);
     service->parting = (struct storage_parting){.part = part_with_vm, .context = service};
     storage_add_parting(storage, &service->parting);
+
     bool started = rt_listen(rt, (struct rt_address){.port = REPLICA_PORT}, BACKLOG,
                              &service->listener) == RT_OK &&
                    spawn_detached(rt, "replica", site_accept, service) &&
                    vms_watch(vms, &service->watch);
+
     for (uint32_t i = 0; i < settings->vm_count; i++) {
         struct relation *relation = &service->relations[i];
         *relation = (struct relation){.service = service, .vm = &settings->vms[i]};

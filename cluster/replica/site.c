@@ -300,6 +300,7 @@ enum rt_error site_open(struct relation *relation)
     if (site == NULL) {
         return RT_NO_MEMORY;
     }
+
     site->rt = site->spool.rt = rt;
     site->relation = relation;
     site->vm = relation->vm;
@@ -307,12 +308,14 @@ enum rt_error site_open(struct relation *relation)
     site->spool.context = site;
     site->spool.pages = site->vm->journal_pages;
     site->sender.prompt = true;
+
     enum rt_error err = spool_open(&site->spool, bytes);
     if (!site_host_may_open(relation)) {
         RT_REACHED("a node loses a VM while it reads its journal");
         rt_free(rt, site);
         return RT_DENIED;
     }
+
     if (err == RT_NOT_FOUND) {
         begin_anew(site);
     } else if (err != RT_OK || !restore(site, bytes)) {
@@ -321,11 +324,13 @@ enum rt_error site_open(struct relation *relation)
         rt_free(rt, site);
         return err;
     }
+
     RT_ASSERT(site->rt, relation->site == NULL); /* R9 */
     site->is_primary_durably = site->state.role == SITE_PRIMARY;
     relation->site = site_ref(site);
     relation->unlogged = false;
     announce(site);
+
     for (uint32_t i = 0; i < task_count(site); i++) {
         if (!spawn_detached(rt, "replica", run_task, site)) {
             site_close(site);

@@ -186,6 +186,7 @@ enum rt_error site_survey_until(struct site *site, uint32_t peers, rt_time deadl
     if (poll == NULL) {
         return RT_NO_MEMORY;
     }
+
     poll->site = site_ref(site);
     poll->users = 1;
     struct question *question = poll->questions;
@@ -198,9 +199,11 @@ enum rt_error site_survey_until(struct site *site, uint32_t peers, rt_time deadl
             poll->error = is_put ? poll->error : RT_NO_MEMORY;
         }
     }
+
     while (is_open(poll) && rt_now(rt) < deadline) {
         site_wait(rt, &poll->changed, deadline);
     }
+
     enum rt_error err = poll->error;
     *out = poll->found;
     leave_poll(rt, poll);

@@ -38,6 +38,7 @@ enum rt_error site_scan_many(struct site *site, struct site_scan *scan, struct b
     const uint32_t depth = rt_copy_depth(site->rt, 1);
     const uint32_t wanted = scan->width > 0 ? scan->width : FIRST_WIDTH;
     const uint32_t width = wanted < depth ? wanted : depth;
+
     struct site_scan *last = step.scans;
     /* The last scan takes all the remaining pages, and so skips a hole of any length. */
     for (; last + 1 < step.scans + width && last->end - last->at > BATCH_PAGES; last++) {
@@ -46,16 +47,19 @@ enum rt_error site_scan_many(struct site *site, struct site_scan *scan, struct b
         last->end = end;
         last->allocated_to = last->allocated_to < end ? last->allocated_to : end;
     }
+
     if (depth > 1) {
         rt_copy_rest(site->rt);
     }
     const rt_time began = rt_now(site->rt);
     const enum rt_error err = run_step(&step, (uint32_t)(last - step.scans) + 1, scan_one);
+
     /* What follows a scan that has stopped early is read again. */
     const struct site_scan *reached = step.scans;
     while (reached < last && reached->at == reached->end) {
         reached++;
     }
+
     /* The receiver gets no data during a step, so a slow disk is given fewer batches. */
     const uint32_t next = rt_now(site->rt) - began < SITE_SECOND ? 2 * width : (width + 1) / 2;
     *scan = (struct site_scan){reached->at, scan->end, reached->allocated_to, next};

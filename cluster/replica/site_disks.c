@@ -238,6 +238,7 @@ enum rt_error site_scan(struct site *site, struct site_scan *scan, struct batch 
     uint64_t first = scan->at;
     enum rt_error err = RT_OK;
     batch_clear(site->rt, out);
+
     while (err == RT_OK && scan->at < scan->end && out->count <= BATCH_PAGES / 2 &&
            (scan->at == first || rt_now(site->rt) < until)) {
         if (site_lacks_page(site, scan->at) || site_too_small_for(site, scan->at) != NULL) {
@@ -250,11 +251,13 @@ enum rt_error site_scan(struct site *site, struct site_scan *scan, struct batch 
             err = look_ahead(site, scan);
             continue;
         }
+
         uint32_t before = out->count;
         uint64_t left = on_one_disk(site, scan->at, scan->allocated_to - scan->at);
         uint32_t count = left < BATCH_PAGES - before ? (uint32_t)left : BATCH_PAGES - before;
         RT_ASSERT(site->rt, count > 0 && scan->at + count <= scan->end);
         RT_ASSERT(site->rt, !site_lacks_page(site, scan->at + count - 1)); /* R10 */
+
         rt_copy_begin(site->rt);
         err = site_read(site, scan->at, count, out);
         (void)rt_copy_pass(site->rt); /* The copy's pause overlaps with sending these pages. */

@@ -159,6 +159,7 @@ static enum rt_error run_disk(struct rt *rt, struct place *place, struct rt_disk
 {
     struct filter *filter = (struct filter *)place;
     struct relation *relation = filter->relation;
+
     if (request->op == RT_DISK_READ && is_undoing(relation) && !is_own(relation, request)) {
         return RT_DENIED;
     }
@@ -170,6 +171,7 @@ static enum rt_error run_disk(struct rt *rt, struct place *place, struct rt_disk
         request->op == RT_DISK_BLOCK_STATUS) {
         return run_below(rt, place, request, deadline);
     }
+
     if (!is_within(filter, request)) {
         return RT_INVALID;
     }
@@ -182,17 +184,20 @@ static enum rt_error run_disk(struct rt *rt, struct place *place, struct rt_disk
     if (RT_PLANTED(replica_misses_last_sectors)) {
         write.end = filter->first_page + end_sector / BATCH_PAGE_SECTORS;
     }
+
     enum rt_error err =
         is_own(relation, request) ? admit_own(relation) : admit_guest(relation, &write, deadline);
     if (err != RT_OK) {
         return err;
     }
+
     RT_ASSERT(rt, relation->unlogged || (relation->site != NULL && relation->site->log.open));
     write.next = relation->writes;
     relation->writes = &write;
     while (overlaps_older(&write) && err == RT_OK) {
         err = rt_wait(rt, &relation->landed, deadline);
     }
+
     if (err == RT_OK) {
         err = run_below(rt, place, request, deadline);
         log_write(rt, filter, &write, err, deadline);

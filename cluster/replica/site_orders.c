@@ -157,6 +157,7 @@ RT_BLOCKS static const char *change_role(struct job *job)
         !RT_PLANTED(replica_skips_last_changes) && !RT_PLANTED(replica_source_runs_on)) {
         return REASON(OVERTAKEN, "the VM was started again");
     }
+
     RT_ASSERT(site->rt, state->out.phase == SITE_TRACKING && state->out.cut.id == 0); /* R6 */
     uint32_t peer = state->out.to;
     uint64_t cut = state->out.base;
@@ -168,6 +169,7 @@ RT_BLOCKS static const char *change_role(struct job *job)
     state->reverse = job->order.reverse;
     state->start = (struct site_start){
         .request = job->order.request, .cut = cut, .answer_by = site_clock(site) + SITE_POWER_NS};
+
     RT_ASSERT(site->rt, !site_is_active(site)); /* R6 */
     site_say_commit(site);
     job->answered_later = site_commit(site);
@@ -244,6 +246,7 @@ RT_BLOCKS static const char *planned(struct job *job)
     struct site *site = job->site;
     uint64_t checked_pages = site_present_pages(site);
     struct vms_operation operation = {.kind = VMS_FAILOVER, .doing = SITE_FAILING_OVER};
+
     site_step(site, "check");
     const char *why = check_can_hand_over(site);
     why = why != NULL ? why : check_replica(job);
@@ -254,6 +257,7 @@ RT_BLOCKS static const char *planned(struct job *job)
     if (why != NULL) {
         return why;
     }
+
     /* A disk may have grown meanwhile. From here on none does. */
     if (site_present_pages(site) != checked_pages) {
         why = check_replicates(site) != NULL ? check_replicates(site) : check_replica(job);
@@ -264,6 +268,7 @@ RT_BLOCKS static const char *planned(struct job *job)
         job->site->state.start.due = false;
         site_commit(job->site);
     }
+
     vms_end(&operation);
     if (job->relation->site != NULL) {
         rt_signal_all(job->site->rt, &job->relation->site->changed);
@@ -400,6 +405,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     if (why != NULL) {
         return why;
     }
+
     job->begun = true;
     RT_ASSERT(site->rt, state->role == SITE_REPLICA && state->in.work == SITE_IDLE);
     site_test_end(site, REASON(OVERTAKEN, "the replica's disks were needed"));
@@ -408,12 +414,14 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
         site_fail_start(site, SITE_REPLACED);
         site_extend(site);
     }
+
     state->start = (struct site_start){.cut = named_cut(job)};
     state->in.work = SITE_ROLLING_BACK;
     rt_signal_all(site->rt, &site->changed);
     if (job->order.verb == REPLICA_REVERT) {
         return site_commit(site) ? finish_work(job) : LOST_SITE;
     }
+
     site_step(site, REPLICA_STEP_FAIL_OVER);
     state->start = (struct site_start){.due = true,
                                        .how = REPLICA_HOW_UNPLANNED,
@@ -425,6 +433,7 @@ RT_BLOCKS static const char *go_to_point(struct job *job)
     latest = replica_life_is_later(job->after, latest) ? job->after : latest;
     state->life_before = state->life;
     state->life = (struct replica_life){latest.unplanned + 1, latest.number + 1, site->vm->site};
+
     site_sender_interrupt(site);
     site_say_commit(site);
     job->answered_later = site_commit(site);

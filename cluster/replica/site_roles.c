@@ -121,6 +121,7 @@ RT_BLOCKS static void start_vm(struct site *site)
     if (!site_is_active(site)) {
         return;
     }
+
     if (start->how != REPLICA_HOW_NONE) {
         SITE_SAY(site, REPLICA_LIFE, "", start->request, (int64_t)start->cut, start->how,
                  site->state.life.number);
@@ -128,11 +129,13 @@ RT_BLOCKS static void start_vm(struct site *site)
         start->how = REPLICA_HOW_NONE;
         site_commit(site);
     }
+
     const char *why = NULL;
     if (!site_host_has_vm(site->relation)) {
         site_step(site, "start");
         site_log_close(site);
     }
+
     /* A start without a request only undoes a stop, and an administrator may have switched the
      * VM off since. */
     bool is_wanted = start->request != 0
@@ -144,12 +147,14 @@ RT_BLOCKS static void start_vm(struct site *site)
     } else if (!is_wanted && vms_is_ordered_off(site->relation->record)) {
         why = REASON(SWITCHED_OFF, "the VM has failed over, but was switched off during its start");
     }
+
     if (start->request != 0 && !site->closed && site_is_active(site)) {
         relation_answer(site->relation, start->request, why, REPLICA_FAILED);
     }
     if (!await_start_request(site)) {
         return;
     }
+
     start->due = false;
     /* If the site has closed, the reopened site finishes the start. */
     site->relation->has_started = !site->closed;

@@ -284,6 +284,7 @@ RT_BLOCKS static enum rt_error send_cut(struct site_call *call)
     enum rt_error err = unless_interrupted(call, RT_OK);
     call->line->compress = site->vm->compress;
     call->line->rate_bps = first_rate > 0 ? first_rate : site->vm->rate_bps;
+
     if (err == RT_OK && out->phase == SITE_COPYING && position < pages) {
         site_step(site, REPLICA_STEP_COPY);
         err = unless_interrupted(call, site_send_disks(call, position));
@@ -291,11 +292,13 @@ RT_BLOCKS static enum rt_error send_cut(struct site_call *call)
     if (err == RT_OK && drops_for_disks(site)) {
         return RT_CANCELLED;
     }
+
     if (err == RT_OK && out->cut.id == 0) {
         position = pages;
         make_cut(site);
         err = unless_interrupted(call, out->cut.id != 0 ? RT_OK : RT_IN_USE);
     }
+
     if (err == RT_OK) {
         site_step(site, REPLICA_STEP_SEND);
         err = unless_interrupted(call, site_send_log(call, position > pages ? position : pages));
@@ -303,6 +306,7 @@ RT_BLOCKS static enum rt_error send_cut(struct site_call *call)
     if (err != RT_OK) {
         return err;
     }
+
     site_step(site, "commit");
     const struct replica_message commit = {.op = REPLICA_OP_COMMIT,
                                            .base = out->base,
@@ -483,6 +487,7 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
     struct site_sender *sender = &site->sender;
     uint32_t status = err == RT_DENIED ? call->answer.status : 0;
     char why[REPLICA_REASON_BYTES];
+
     if (err == RT_CANCELLED) {
         return SITE_SECOND;
     }
@@ -500,6 +505,7 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
         site_sender_succeeds(site);
         return err == RT_OK ? 0 : err == RT_IN_USE ? RETRY_NS_MAX : SITE_SECOND;
     }
+
     if (strcmp(site_call_why(call, err, why), sender->trouble) != 0) {
         SITE_SAY(site, REPLICA_ERROR, why, reason_cause(why));
     }
@@ -508,6 +514,7 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
         RT_ASSERT(site->rt, call->epoch == sender->epoch); /* or the call would be CANCELLED */
         format_text(sender->halt, sizeof sender->halt, "%s", why);
     }
+
     sender->refusal = status;
     sender->failures++;
     return rested < SITE_RETRY_NS      ? SITE_RETRY_NS
@@ -524,9 +531,11 @@ void site_sender(struct site *site)
         bool is_aimed = site->state.out.to != REPLICA_NO_SITE;
         bool speaks = is_aimed && site_host_speaks(site->relation);
         bool is_due = speaks && (site->sender.prompt || (wants && rt_now(rt) >= rest_until));
+
         if (!is_due || !needs_turn(site)) {
             give_turn_up(site);
         }
+
         if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
             site_wait(rt, &site->changed, RT_FOREVER); /* until site_sender_aim, or give_turn_up */
         } else if (!speaks) {

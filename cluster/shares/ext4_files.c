@@ -291,6 +291,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     if (err != RT_OK) {
         return err;
     }
+
     err = ext4_lookup(in->fs, path, &entry, RT_FOREVER);
     err = err == RT_OK && entry.type != EXT4_FILE ? RT_INVALID : err;
     struct file *file = err == RT_OK ? find_file(in, entry.inode) : NULL;
@@ -305,6 +306,7 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     if (file == NULL) {
         return leave(in, err != RT_OK ? err : RT_NO_MEMORY);
     }
+
     file->users++;
     err = file_map_read(in->rt, in->fs, entry.inode, &file->map, RT_FOREVER);
     file->base.status.bytes = err == RT_OK ? entry.bytes : file->base.status.bytes;

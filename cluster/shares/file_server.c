@@ -100,6 +100,7 @@ static void keep_watch(struct rt *rt, void *context)
     const uint32_t number = server->settings->number;
     uint64_t heard = 0;
     rt_time heard_at = rt_now(rt);
+
     do {
         uint64_t beat = read_number(rt, beat_keys[number]);
         /* A controller without links writes no heartbeat, and does not time its partner out. */
@@ -107,11 +108,13 @@ static void keep_watch(struct rt *rt, void *context)
         if (beat != UNKNOWN && !is_cut_off) {
             write_number(rt, beat_keys[number], ++beat);
         }
+
         uint64_t other = read_number(rt, beat_keys[1 - number]), term = read_term(server);
         if (other != heard || is_cut_off) {
             heard = other;
             heard_at = rt_now(rt);
         }
+
         bool is_silent = rt_now(rt) - heard_at >= server->settings->takeover_ns &&
                          !RT_PLANTED(no_share_takeover);
         if (term != UNKNOWN && beat != UNKNOWN && !is_cut_off &&
@@ -120,6 +123,7 @@ static void keep_watch(struct rt *rt, void *context)
             RT_REACHED("the shares of a file server change their controller");
             begin_term(server, term, beat);
         }
+
         server->hands_over = false;
         rt_signal(rt, &server->changed);
     } while (rt_sleep_until(rt, rt_now(rt) + BEAT_NS) == RT_OK);

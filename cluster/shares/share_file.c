@@ -68,6 +68,7 @@ RT_BLOCKS static enum rt_error run_piece(struct hold *hold, struct rt_disk_reque
                                     .fua = request->fua,
                                     .sector = request->sector + *done,
                                     .sectors = is_bounded && left > most ? most : left};
+
     bool borrows = !writes || piece.sectors == request->sectors;
     if (borrows) {
         piece.slices = request->slices;
@@ -77,12 +78,14 @@ RT_BLOCKS static enum rt_error run_piece(struct hold *hold, struct rt_disk_reque
     } else {
         return RT_NO_MEMORY;
     }
+
     enum rt_error err = persist(hold, request_changes_blocks(request), send_request, &piece);
     if (borrows) {
         request->slices = piece.slices;
     } else {
         rt_free(rt, piece.slices.items);
     }
+
     request->allocated = piece.allocated;
     request->allocated_sectors = piece.allocated_sectors;
     *done += piece.sectors;
@@ -234,6 +237,7 @@ RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
     struct mount *mount = hold->mount;
     const struct shares_service *service = mount->service;
     const bool writes = purpose != FILE_TO_SHARE;
+
     struct remote_file *file = *find_file(mount, path);
     while (vm_incarnation(service, hold->disk->vm) == 0 ||
            (file != NULL && file->users == 0 && file->is_changing) ||
@@ -245,6 +249,7 @@ RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
         }
         file = *find_file(mount, path);
     }
+
     if (file == NULL && (file = rt_alloc(mount->rt, sizeof *file)) != NULL) {
         *find_file(mount, path) = file;
         rt_signal(mount->rt, &mount->has_news);
@@ -252,6 +257,7 @@ RT_BLOCKS static enum rt_error take_file(struct hold *hold, const char *path,
     if (file == NULL) {
         return RT_NO_MEMORY;
     }
+
     if (file->users++ == 0) {
         *file = (struct remote_file){
             .next = file->next,

@@ -254,6 +254,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
     if (service == NULL) {
         return NULL;
     }
+
     *service = (struct shares_service){
         .rt = rt,
         .members = members,
@@ -263,11 +264,13 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
                    is_cut_off, NULL},
         .watch = {.happened = on_members, .context = service},
     };
+
     for (uint32_t i = 0; i < settings->count; i++) {
         if (!start_mount(service, &settings->shares[i])) {
             return NULL;
         }
     }
+
     if (members != NULL) {
         spare_lone_vms(service);
         members_watch(members, &service->watch);

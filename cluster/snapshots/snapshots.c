@@ -146,6 +146,7 @@ static enum rt_error make_tree(struct keeper *keeper)
         rt_free(keeper->rt, disks);
         return RT_UNREACHABLE;
     }
+
     const struct vm_layout *layout = layout_find(storage, vm->name);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         uint64_t grown = layout != NULL ? layout_size(layout->current, i) / 512 : 0;
@@ -159,12 +160,14 @@ static enum rt_error make_tree(struct keeper *keeper)
         disks[i].file = vm->disks[i].file;
         disks[i].format = vm->disks[i].format;
     }
+
     kept->disks = disks;
     tree_init(&kept->tree, keeper->rt, folder, disks, vm->disk_count);
     kept->tree.identity = vm->identity;
     kept->tree.hardware = vm->hardware;
     kept->tree.committed = on_committed;
     kept->tree.context = keeper;
+
     keeper->tree = &kept->tree;
     keeper->swept = false;
     keeper->merging = 0;

@@ -47,6 +47,7 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
     struct rt_vm *vm = NULL;
     struct saved_vm saved;
     const char *refusal = NULL;
+
     enum rt_error err = folder->kind->open(folder, tree_memory_name(state, name), false,
                                            tree_deadline(keeper->tree), &file);
     if (err == RT_OK) {
@@ -61,6 +62,7 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
         }
         file->kind->close(file);
     }
+
     *why = vm == NULL && refusal != NULL ? refusal
            : err == RT_NOT_FOUND || err == RT_INVALID
                ? REASON(DAMAGED, "its file is missing or damaged, or the VM was turned off")

@@ -118,6 +118,7 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
     if (err != RT_OK) {
         return err;
     }
+
     keeper_step(keeper, "freeze");
     struct rt_vm *vm = vms_instance(keeper->record);
     bool quiesced = memory == NULL && vm != NULL &&
@@ -131,6 +132,7 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
                         REASON(VM_LOST, "the VM was stopped, or failed over"));
         }
     }
+
     if (err == RT_OK) {
         if (order->reached != NULL) {
             order->reached(order->context);
@@ -144,6 +146,7 @@ enum rt_error keeper_freeze(struct keeper *keeper, struct snapshot_order *order,
         manifest_branch(manifest, layer->number);
         err = tree_save(keeper->tree);
     }
+
     keeper_open_gate(keeper);
     if (quiesced) {
         /* Releasing a quiesced guest never waits. */
@@ -159,6 +162,7 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
     struct manifest *manifest = &keeper->tree->manifest;
     struct layer *layer = manifest_layer(manifest, manifest->active);
     struct saved_vm_capture memory = {0};
+
     if (manifest_snapshots(manifest) >= SNAPSHOTS_MAX) {
         return snapshot_refuse(
             order, REASON(LIMIT, "the VM has %u snapshots, which is the limit; delete one first"),
@@ -168,11 +172,13 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
         return snapshot_refuse(order, REASON(IN_USE, "the VM has a snapshot '%s' already"),
                                order->name);
     }
+
     enum rt_error err = keeper_freeze(keeper, order, order->with_memory ? &memory : NULL);
     if (err == RT_OK && layer->memory_bytes > 0) {
         err = keeper_save_memory(keeper, layer, &memory);
     }
     saved_vm_release(keeper->rt, &memory);
+
     if (err == RT_OK) {
         err = snapshot_announce(order, keeper_digest(keeper) + digest_of_name(keeper, order->name),
                                 REST_NONE);
@@ -180,6 +186,7 @@ RT_BLOCKS static enum rt_error take(struct keeper *keeper, struct snapshot_order
     if (err != RT_OK) {
         return err;
     }
+
     keeper_step(keeper, SNAPSHOT_STEP_NAME);
     RT_ASSERT(keeper->rt, layer->state != 0 && layer->number != manifest->active); /* S1 */
     format_text(layer->name, sizeof layer->name, "%s", order->name);
@@ -246,6 +253,7 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
     if (snapshot == NULL) {
         return RT_REFUSED;
     }
+
     uint32_t parent = RT_PLANTED(apply_keeps_changes) ? manifest->active : snapshot->number;
     enum rt_error err = prepare_branch(keeper, order, parent);
     if (err == RT_OK) {
@@ -255,12 +263,14 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
     if (err != RT_OK) {
         return err;
     }
+
     keeper_step(keeper, SNAPSHOT_STEP_TURN_OFF);
     err = keeper_close_gate(keeper);
     err = err != RT_OK ? err : reserve_memory(keeper, order, snapshot);
     err = err != RT_OK ? err : keeper_prepare_revert(keeper, order, "a snapshot was applied");
     struct rt_vm *vm = err == RT_OK ? vms_instance(keeper->record) : NULL;
     vms_destroy(keeper->record, vm);
+
     if (err == RT_OK) {
         keeper_step(keeper, SNAPSHOT_STEP_REVERT);
         manifest->applies++;
@@ -269,6 +279,7 @@ RT_BLOCKS static enum rt_error apply(struct keeper *keeper, struct snapshot_orde
         manifest_branch(manifest, parent);
         err = keeper_commit(keeper, order);
     }
+
     keeper_open_gate(keeper);
     uint32_t state = err == RT_OK && snapshot->memory_bytes > 0 ? snapshot->state : 0;
     state += RT_PLANTED(apply_resumes_newer_memory);

@@ -50,6 +50,7 @@ RT_BLOCKS static enum rt_error copy_and_commit(struct transfer *transfer)
     struct snapshot_order *order = transfer->order;
     struct tree_copy *copy = &transfer->copy;
     bool imports = order->verb == SNAPSHOT_IMPORT;
+
     keeper_step(keeper, SNAPSHOT_STEP_COPY);
     enum rt_error err = tree_copy(copy);
     if (err == RT_OK && imports) {
@@ -59,12 +60,14 @@ RT_BLOCKS static enum rt_error copy_and_commit(struct transfer *transfer)
     if (err != RT_OK) {
         return err;
     }
+
     if (imports && order->reached != NULL) {
         order->reached(order->context);
     }
     keeper_step(keeper, "complete");
     copy->to->manifest.incomplete = false;
     err = imports ? keeper_commit(keeper, order) : tree_save(copy->to);
+
     if (err == RT_OK) {
         const int64_t values[] = {keeper->vm->number, (int64_t)copy->bytes, imports};
         rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_COPIED], values, "");
@@ -88,6 +91,7 @@ RT_BLOCKS static enum rt_error run_transfer(struct keeper *keeper, struct snapsh
     if (transfer == NULL) {
         return RT_NO_MEMORY;
     }
+
     struct tree *other = &transfer->other;
     tree_init(other, keeper->rt, order->folder, transfer->disks, own->disk_count);
     other->identity = own->manifest.identity;
@@ -98,6 +102,7 @@ RT_BLOCKS static enum rt_error run_transfer(struct keeper *keeper, struct snapsh
         transfer->disks[i].format = own->disks[i].format;
     }
     enum rt_error err = tree_load(other, tree_deadline(other));
+
     transfer->keeper = keeper;
     transfer->order = order;
     transfer->due = rt_now(keeper->rt);
@@ -108,10 +113,12 @@ RT_BLOCKS static enum rt_error run_transfer(struct keeper *keeper, struct snapsh
     transfer->copy.progress = pace;
     transfer->copy.discard_base = discard_base;
     transfer->copy.context = transfer;
+
     err = err != RT_OK ? err : copy_and_commit(transfer);
     if (err == RT_INVALID) {
         format_text(order->note, sizeof order->note, "%s", other->why);
     }
+
     tree_close(other, 0);
     rt_free(keeper->rt, transfer);
     return err;
@@ -140,6 +147,7 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
                 rt_id(keeper->rt));
         }
     }
+
     enum rt_error err = keeper_close_gate(keeper);
     if (vms_instance(keeper->record) != NULL && !order->turns_off) {
         err = snapshot_refuse(
@@ -150,6 +158,7 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         err = snapshot_refuse(order, REASON(CANCELLED, "the order was given up"));
     }
     err = err != RT_OK ? err : keeper_prepare_revert(keeper, order, "an import replaced its disks");
+
     bool is_whole = false;
     if (err == RT_OK) {
         bool was_on = vms_instance(keeper->record) != NULL;
@@ -158,6 +167,7 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
         if (was_on) {
             keeper_step(keeper, SNAPSHOT_STEP_TURN_OFF);
         }
+
         /* Record the VM as off. A cluster would boot a VM that has merely lost its instance,
          * even on half-imported disks. */
         const char *why = order->turns_off ? keeper_set_power(keeper, VMS_TURN_OFF) : NULL;
@@ -165,9 +175,11 @@ enum rt_error keeper_import(struct keeper *keeper, struct snapshot_order *order)
             RT_REACHED("a restore cannot store that its VM is off");
             format_text(order->note, sizeof order->note, "%s; its disks are unchanged", why);
         }
+
         err = why != NULL ? RT_WRONG_STATE : run_transfer(keeper, order, 0);
         is_whole = err == RT_OK || (was_on && why == NULL && !keeper->tree->manifest.incomplete);
     }
+
     keeper_open_gate(keeper);
     enum rt_error started = keeper_restart(keeper, order, 0, is_whole && order->starts);
     return err != RT_OK ? err : started;

@@ -213,6 +213,7 @@ RT_BLOCKS static enum rt_error name_parent(struct tree *tree, header_writer *wri
     struct vhd *real = NULL;
     struct vhd_info info = {0};
     enum rt_error err = RT_NOT_FOUND;
+
     if (options->format == VHD_FORMAT_VHDX && base != NULL &&
         options->parent_relative_path == base) {
         err = tree->folder->kind->open(tree->folder, base, false, deadline, &opened);
@@ -225,9 +226,11 @@ RT_BLOCKS static enum rt_error name_parent(struct tree *tree, header_writer *wri
         vhd_info(real, &info);
         named.parent = info.format == VHD_FORMAT_VHDX ? real : named.parent;
     }
+
     if (err == RT_OK || err == RT_NOT_FOUND || err == RT_INVALID) {
         err = write(tree, file, &named, deadline);
     }
+
     if (real != NULL) {
         vhd_abandon(tree->rt, real);
     }
@@ -250,6 +253,7 @@ RT_BLOCKS static enum rt_error open_vhd(struct tree *tree, const struct layer *l
     struct vhd_file view = growing_file_view(&out->growing);
     view.has_spare_room = tree->folder->kind->grows_slowly;
     view.keeps_identifier = true;
+
     enum rt_error err = growing_file_mend(rt, &out->growing, deadline);
     if (err == RT_OK && layer->stale_header) {
         err = name_parent(tree, rewrite_header, &view, options, of->file, deadline);
@@ -260,6 +264,7 @@ RT_BLOCKS static enum rt_error open_vhd(struct tree *tree, const struct layer *l
     if (err != RT_OK) {
         return err;
     }
+
     vhd_info(out->vhd, &info);
     if (info.kind == VHD_DIFFERENCING && options->parent == NULL) {
         format_text(why, VHD_WHY_BYTES, "it needs a parent");
@@ -273,6 +278,7 @@ RT_BLOCKS static enum rt_error open_vhd(struct tree *tree, const struct layer *l
                     options->bytes);
         return RT_INVALID;
     }
+
     return tree->folder->kind->grows_slowly ? growing_file_adopt(rt, &out->growing, out->vhd)
                                             : RT_OK;
 }
@@ -314,12 +320,14 @@ RT_BLOCKS static enum rt_error open_file(struct tree *tree, const struct layer *
         return err != RT_OK ? err
                             : vhd_open_flat(tree->rt, &of->base, options.identifier, &out->vhd);
     }
+
     /* Check first, because opening a missing file for writing would create it empty. */
     enum rt_error err = find_file(tree, disk, layer->number, name, deadline);
     if (err == RT_OK) {
         err = tree->folder->kind->open(tree->folder, name, true, deadline, &out->growing.file);
     }
     err = err != RT_OK ? err : open_vhd(tree, layer, of, &options, out, why, deadline);
+
     bool is_foreign = of->sectors_min > 0 && tree->manifest.identity != tree->identity;
     if (err == RT_INVALID && is_foreign && layer->number == 0 && out->vhd != NULL) {
         format_text(tree->why, sizeof tree->why,

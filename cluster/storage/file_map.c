@@ -90,6 +90,7 @@ RT_BLOCKS static enum rt_error run_piece(struct rt *rt, const struct mapped_file
         least(request->sectors - *done, reads || writes ? file->sectors_max : UINT64_MAX);
     piece.sector = translate(file->map, request->sector + *done, &piece.sectors);
     RT_ASSERT(rt, piece.sectors > 0 && piece.sectors <= request->sectors - *done);
+
     bool borrows =
         reads ? request->slices.count == 0 : !writes || piece.sectors == request->sectors;
     if (borrows) {
@@ -101,6 +102,7 @@ RT_BLOCKS static enum rt_error run_piece(struct rt *rt, const struct mapped_file
         piece.slices.count = iscsi_slices_part(&request->slices, *done * 512, piece.sectors * 512,
                                                piece.slices.items);
     }
+
     enum rt_error err = piece.sector == HOLE
                             ? run_on_hole(rt, &piece)
                             : file->medium->run(rt, file->medium->context, &piece, deadline);
@@ -112,6 +114,7 @@ RT_BLOCKS static enum rt_error run_piece(struct rt *rt, const struct mapped_file
         err = iscsi_slices_move(rt, &request->slices, &piece.slices) ? err : RT_NO_MEMORY;
         rt_release_all(rt, &piece.slices);
     }
+
     request->allocated = piece.allocated;
     request->allocated_sectors = piece.allocated_sectors;
     *done = request->op == RT_DISK_BLOCK_STATUS ? request->sectors : *done + piece.sectors;

@@ -49,10 +49,12 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
     RT_ASSERT(rt, service->host.authority.confirm != NULL);
     RT_ASSERT(rt, self.incarnation != 0 && self.incarnation >> FENCE_INCARNATION_BITS == 0);
     RT_ASSERT(rt, self.member < FENCE_MEMBERS_MAX); /* F1 */
+
     service->host.fenced = 0;
     if (self.incarnation == service->host.self.incarnation) {
         return;
     }
+
     bool is_first = service->host.self.incarnation == 0;
     service->host.self = self;
     for (uint32_t i = 0; i < service->settings.volume_count && !is_first; i++) {
@@ -66,6 +68,7 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
         struct source *source = &service->sources[service->settings.lun_count + i];
         source->generation += source->is_clustered;
     }
+
     for (uint32_t i = 0; i < service->settings.lun_count; i++) {
         /* The node logs in now, so that a later fence does not wait for that. */
         struct lun *lun =

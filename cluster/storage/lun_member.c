@@ -139,6 +139,7 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
     if (host->fenced == self.incarnation || lun->key_count == FENCE_COUNT_MAX) {
         return RT_DENIED;
     }
+
     enum rt_error err = look(rt, lun, &now, deadline);
     err = err != RT_OK ? err : end_old_requests(rt, lun, deadline);
     if (err != RT_OK) {
@@ -147,6 +148,7 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
     if (has_later_era(&now, self.incarnation)) {
         return RT_DENIED;
     }
+
     RT_ASSERT(rt, lun->key == 0 && lun->running == 0);  /* F1: the old key has no request left */
     uint64_t key = fence_key(self, lun->key_count + 1); /* a failed attempt has not used it */
     RT_ASSERT(rt, fence_key_member(key) == self.member &&
@@ -154,6 +156,7 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
     deadline = iscsi_disk_deadline(rt, lun->disk, deadline);
     err = iscsi_disk_reserve(rt, lun->disk, ISCSI_REGISTER, key, 0, 0, deadline);
     const rt_time registered_at = rt_now(rt);
+
     if (err == RT_OK && !RT_PLANTED(key_not_confirmed)) { /* F2 */
         err = host->authority.confirm(host->authority.context, self.incarnation, deadline);
         host->fenced = err == RT_DENIED ? self.incarnation : host->fenced;
@@ -163,10 +166,12 @@ RT_BLOCKS static enum rt_error register_next_key(struct rt *rt, struct lun *lun,
         deadline += deadline != RT_FOREVER ? rt_now(rt) - registered_at : 0;
         err = reserve(rt, lun, key, &now, deadline);
     }
+
     if (host->self.incarnation != self.incarnation) {
         RT_REACHED("a member is removed while it registers a key");
         return RT_DENIED;
     }
+
     RT_ASSERT(rt, lun->registering && lun->key == 0); /* F2: nobody has used it unconfirmed */
     lun->key = err == RT_OK ? key : 0;
     lun->key_count += err == RT_OK;
@@ -223,10 +228,12 @@ RT_BLOCKS static enum rt_error preempt(struct rt *rt, struct lun *lun, uint64_t 
             RT_REACHED("a node loses a VM while it waits to take its LUN");
             return RT_DENIED;
         }
+
         uint64_t victim = find_victim(lun, &now, last);
         if (victim == 0 && (now.type != 0 || !reserves)) {
             return RT_OK;
         }
+
         if (lun->key == 0) {
             err = registrations++ < LUN_CONTESTS_MAX ? lun_register(rt, lun, deadline) : RT_DENIED;
         } else if (victim == lun->key) {

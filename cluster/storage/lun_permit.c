@@ -156,6 +156,7 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         if (err != RT_OK) {
             return err;
         }
+
         const uint64_t key = lun->key;
         bool is_registered = iscsi_reservation_has(&now, key);
         bool is_holder = lun_record_of(now.holder).node == lun->settings->key; /* under any key */
@@ -166,10 +167,12 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         if (own != NULL && !iscsi_reservation_has(&now, own_key)) {
             return RT_DENIED;
         }
+
         uint64_t other = find_other(lun, &now, vm, own_key);
         if (other == 0 || RT_PLANTED(permit_not_revoked)) {
             return RT_OK;
         }
+
         RT_REACHED("the permit of an earlier migration is revoked");
         err = is_registered && now.type != 0
                   ? iscsi_disk_reserve(rt, lun->disk, ISCSI_PREEMPT_AND_ABORT, key, other,
@@ -178,6 +181,7 @@ enum rt_error lun_revoke_permits(struct rt *rt, struct lun *lun, uint32_t vm,
         if (err != RT_OK && err != RT_DENIED) {
             return err;
         }
+
         setbacks += other == last;
         last = other;
     }

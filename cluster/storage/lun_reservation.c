@@ -224,6 +224,7 @@ RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
 {
     struct lun *lun = c->lun;
     enum rt_error err = look(rt, c);
+
     /* A node that does not hold the LUN may have paths that a preemption has left without a key. */
     bool needs_key = lun->state == LUN_TAKING;
     for (uint32_t round = 0; round < ROUNDS_MAX && err == RT_OK; round++) {
@@ -239,9 +240,11 @@ RT_BLOCKS static enum rt_error contend(struct rt *rt, struct contest *c)
         if (verdict == LUN_REFUSE || check_wanted(c) != RT_OK) {
             return RT_DENIED;
         }
+
         if (verdict != LUN_TAKE) {
             next.standing = verdict == LUN_CHALLENGE ? LUN_CLAIMED : LUN_ASKED_FOR;
         }
+
         uint64_t key = lun_record_key(next);
         if (needs_key || key != lun->key || !iscsi_reservation_has(&c->now, key)) {
             needs_key = false;

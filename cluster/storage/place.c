@@ -272,6 +272,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
         RT_REACHED("work on a VM goes on after the VM is gone");
         return RT_DENIED; /* The request would take the LUN from the VM's next owner. */
     }
+
     volume->users++;
     enum rt_error err = volume->part == NULL && traits_of(volume).has_blocks
                             ? volume_open_source(volume, deadline)
@@ -280,6 +281,7 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
         RT_REACHED("a node is fenced while a request waits for its LUN");
         err = RT_DENIED; /* A place opened now would not notice the fence. */
     }
+
     if (err == RT_OK) {
         err = await_open(service, volume, deadline);
     }
@@ -287,11 +289,13 @@ RT_BLOCKS static enum rt_error run_at(struct storage_service *service, struct vo
         RT_REACHED("a request has waited until its VM was gone");
         err = RT_DENIED;
     }
+
     if (err == RT_OK) {
         err = (*place)->kind->run(service->rt, *place, request, deadline);
         RT_ASSERT(service->rt, volume->place != NULL &&
                                    !volume->changing); /* P3: it is not closed under a request */
     }
+
     storage_end_use(service, volume);
     return err;
 }

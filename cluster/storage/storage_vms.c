@@ -339,12 +339,14 @@ RT_BLOCKS static const char *obtain(struct storage_service *service, const char 
     if (storage_has_luns(service, vm)) {
         return NULL;
     }
+
     struct storage_vm *record = storage_find_vm(service, vm);
     const bool was_absent = record->state == STORAGE_VM_ABSENT;
     rt_time deadline = rt_now(service->rt) + OBTAIN_NS;
     if (was_absent || record->state == STORAGE_VM_UNKNOWN) {
         vm_hear(record, STORAGE_HAS);
     }
+
     enum rt_error err = RT_OK;
     for (struct lun_owner *owner; err == RT_OK && (owner = find_lacking(record)) != NULL;) {
         deadline += owner->source->settings->mount_ns;
@@ -354,6 +356,7 @@ RT_BLOCKS static const char *obtain(struct storage_service *service, const char 
     if (err != RT_OK && was_absent && record->state == STORAGE_VM_HERE) {
         vm_hear(record, STORAGE_LETS_GO);
     }
+
     RT_SOMETIMES(err == RT_DENIED, "a VM is refused a LUN that another node uses");
     if (err == RT_TIMED_OUT && purpose == LUN_TO_FORCE) {
         return REASON(STORAGE_OFFLINE, "the array of its LUN does not answer");

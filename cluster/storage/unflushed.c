@@ -295,6 +295,7 @@ RT_BLOCKS static enum rt_error run_write(const struct call *call, struct rt_disk
     if (write == NULL) {
         return write_unkept(call, request);
     }
+
     write->op = request->op;
     write->is_durable = is_durable;
     write->sector = request->sector;
@@ -303,6 +304,7 @@ RT_BLOCKS static enum rt_error run_write(const struct call *call, struct rt_disk
         write->slices[write->count] = request->slices.items[write->count];
         (void)rt_page_ref(call->rt, write->slices[write->count].page);
     }
+
     enum rt_error err = await_turn(call, request);
     if (err != RT_OK || !send_write(call, request, write, &err)) {
         free_write(call->rt, write);

@@ -41,11 +41,13 @@ enum rt_error vms_adopt(struct vms_vm *vm, const struct rt_memory_limits *limits
         *why = REASON(BUSY, "the node is at work on the VM");
         return RT_REFUSED;
     }
+
     set_home(vm, false); /* This keeps other orders from taking the LUNs meanwhile. */
     *why = storage_force_luns(service->storage, vm->settings->name);
     if (reason_cause(*why) == CAUSE_IN_USE) { /* An old host that boots defends its LUNs once. */
         *why = storage_force_luns(service->storage, vm->settings->name);
     }
+
     if (vm->operations != NULL || !vms_is_off(vm)) {
         *why = REASON(OVERTAKEN, "another order has reached the VM meanwhile");
         return RT_WRONG_STATE;
@@ -54,6 +56,7 @@ enum rt_error vms_adopt(struct vms_vm *vm, const struct rt_memory_limits *limits
         storage_tell(service->storage, vm->settings->name, STORAGE_LETS_GO);
         return RT_DENIED;
     }
+
     RT_ASSERT(service->rt, storage_has_luns(service->storage, vm->settings->name)); /* E6 */
     vm->lone->entry.limits = vm->settings->limits;
     (void)memory_limits_change(&vm->lone->entry.limits, limits, false); /* The VM is off. */

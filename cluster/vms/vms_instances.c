@@ -64,14 +64,17 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
         *why = REASON(IN_USE, "a VM of that name is on this host");
         return RT_IN_USE;
     }
+
     /* A saved VM for which no instance can be made has lost nothing. */
     enum vms_state before = as == VMS_ARRIVING ? vm->state : VMS_OFF;
     vms_move(vm, as);
     uint32_t life = vm->life;
+
     vm->service->promised_pages += vm->settings->pages;
     enum rt_error err = rt_vm_create(rt, config, length, &instance, why);
     RT_ASSERT(rt, vm->service->promised_pages >= vm->settings->pages);
     vm->service->promised_pages -= vm->settings->pages;
+
     if (err == RT_OK) {
         rt_vm_info(rt, instance, &info);
         if (vm->life == life && strcmp(info.name, vm->settings->name) == 0) {
@@ -82,6 +85,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
             }
             return RT_OK;
         }
+
         rt_vm_destroy(rt, instance);
         *why = vm->life != life ? TURNED_OFF
                                 : REASON(INCOMPATIBLE, "the configuration is that of another VM");
@@ -91,6 +95,7 @@ RT_BLOCKS static enum rt_error create(struct vms_vm *vm, enum vms_state as, cons
             vm->service->objection, sizeof vm->service->objection,
             err == RT_INVALID ? CAUSE_INCOMPATIBLE : reason_cause(format_error_reason(err)), *why);
     }
+
     if (vm->life == life) {
         vms_move(vm, before);
     }
@@ -111,15 +116,18 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     const struct vms_vm_settings *own = vm->settings;
     struct rt *rt = vm->service->rt;
     uint32_t life = vm->life;
+
     *why = storage_obtain_luns(vm->service->storage, own->name);
     if (*why != NULL || vm->life != life) {
         *why = vm->life != life ? TURNED_OFF : *why;
         return vm->life != life ? RT_CANCELLED : RT_REFUSED;
     }
+
     enum rt_error err = create(vm, VMS_STARTING, own->config, own->config_length, why);
     if (err != RT_OK) {
         return err;
     }
+
     struct rt_vm *instance = vm->instance;
     const char *veto = ask_veto(vm);
     if (!is_current(vm, instance)) {
@@ -137,6 +145,7 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
         *why = REASON(VM_LOST, "its node no longer owns it");
         return RT_DENIED;
     }
+
     RT_ASSERT(rt, vm->state == VMS_STARTING && vm->instance == instance); /* V7 */
     layout_apply(vm->service->storage, own->name);
     if (rt_vm_boot(rt, instance) != RT_OK) {
@@ -144,6 +153,7 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
         *why = TURNED_OFF;
         return RT_CANCELLED;
     }
+
     vms_look(vm);
     RT_ASSERT(rt, vm->instance != instance || vm->state != VMS_STARTING); /* V7 */
     rt_vm_announce(rt, instance, &own->announcement);

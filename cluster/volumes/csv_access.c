@@ -297,19 +297,23 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     if (volume->service->incarnation == 0 || volume->path == CSV_PATH_UNKNOWN) {
         return RT_FOREVER;
     }
+
     if (access->paused_at == 0) {
         access->paused_at = rt_now(rt);
     }
+
     /* Redirected I/O goes on while the node registers. */
     if (wanted_access_of(volume).state == CSV_DIRECT &&
         lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK &&
         way_works(volume, access->way)) {
         return rt_now(rt) + CSV_SECOND_NS;
     }
+
     struct wanted_access wanted = wanted_access_of(volume);
     if (access->way == wanted.state && way_works(volume, access->way)) {
         return tend_open_way(volume, wanted);
     }
+
     set_way(volume, CSV_PAUSED);
     if (access->running == 0) {
         try_to_open(volume, wanted.state);
@@ -317,6 +321,7 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     if (access->way != CSV_PAUSED) {
         return rt_now(rt);
     }
+
     rt_time next = publish_pause(volume, wanted);
     if (access->running == 0 && access->direct_in_doubt) {
         RT_REACHED("direct requests in doubt have their key preempted");
@@ -370,10 +375,12 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
         request.data = io->slices;
         request.data_bytes = io->sectors * 512;
     }
+
     rt_time began = rt_now(rt);
     if (!way_works(volume, volume->access.way) || csv_call_once(hold, &request, &reply) != RT_OK) {
         return RT_RESET;
     }
+
     enum rt_error err = (enum rt_error)reply.error;
     if (err == RT_OK && io->op == RT_DISK_READ) {
         struct rt_slices empty = io->slices;
@@ -381,10 +388,12 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
         reply.data = empty;
         err = reply.data_bytes == io->sectors * 512 ? RT_OK : RT_MEDIUM;
     }
+
     volume->access.changes += reply.bytes != volume->access.coordinator_logins;
     volume->access.coordinator_logins = reply.bytes;
     io->allocated = (reply.flags & CSV_FLAG_ALLOCATED) != 0;
     io->allocated_sectors = csv_min(reply.sectors, io->sectors);
+
     volume->access.carried.requests++;
     volume->access.carried.bytes += (int64_t)(request.data_bytes + reply.data_bytes);
     volume->access.carried.busy_ns += rt_now(rt) - began;
@@ -425,10 +434,12 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
     bool direct = access->way == CSV_DIRECT;
     RT_ASSERT(volume->rt, direct || access->way == CSV_REDIRECTED);
     RT_ASSERT(volume->rt, !access->direct_in_doubt && !access->redirected_in_doubt); /* C3 */
+
     uint32_t writing = direct && request_changes_blocks(request);
     if (direct && !RT_PLANTED(direct_write_not_tracked)) {
         csv_changes_note(volume, request);
     }
+
     access->running++;
     access->writing += writing;
     enum rt_error err =
@@ -437,12 +448,14 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
     RT_ASSERT(volume->rt, access->running > 0);
     access->running--;
     access->writing -= writing;
+
     if (err == RT_RESET) {
         RT_SOMETIMES(!direct, "a redirected request is in doubt");
         access->direct_in_doubt |= direct;
         access->redirected_in_doubt |= !direct;
         set_way(volume, CSV_PAUSED);
     }
+
     bool freeze_waits = writing > access->writing && volume->role.backup == CSV_BACKUP_FREEZE &&
                         !volume->settings->backup_redirects;
     if ((access->way == CSV_PAUSED && access->running == 0) || freeze_waits) {

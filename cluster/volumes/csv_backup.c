@@ -238,10 +238,12 @@ enum rt_error csv_backup(struct csv_service *service, uint32_t number,
             return err;
         }
     }
+
     struct csv_coordinator *coordinator = volume->mounted;
     if (coordinator == NULL) {
         return RT_RESET;
     }
+
     const struct backup_source source = {.info = &coordinator->medium.info,
                                          .run = run_on_volume,
                                          .wait = wait_on_volume,
@@ -251,6 +253,7 @@ enum rt_error csv_backup(struct csv_service *service, uint32_t number,
     if (!backup_copy_init(&copy.chunks, service->rt, &source, order)) {
         return RT_NO_MEMORY;
     }
+
     coordinator->backup = &copy;
     coordinator->users++;
     enum rt_error err = back_up(&copy);

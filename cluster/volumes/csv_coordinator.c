@@ -254,6 +254,7 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
         service->incarnation <= members_fenced_up_to(service->members, service->self)) {
         return RT_FOREVER;
     }
+
     struct csv_coordinator coordinator = {.volume = volume};
     rt_time began = rt_now(rt);
     if (claim(&coordinator) != RT_OK) {
@@ -262,12 +263,14 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
     if (volume->kind->begin != NULL) {
         await_medium(&coordinator);
     }
+
     rt_time claimed = rt_now(rt);
     /* The first mount stands for one that was made before the run. */
     if (coordinator.epoch > 1 && volume->settings->mount_ns > 0 &&
         !RT_PLANTED(mount_time_ignored)) {
         (void)stay_until(&coordinator, claimed + volume->settings->mount_ns);
     }
+
     while (keeps_role(&coordinator)) {
         if (mount(&coordinator)) {
             serve(&coordinator, claimed - began, rt_now(rt) - claimed);
@@ -275,6 +278,7 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
         (void)stay_until(&coordinator,
                          rt_now(rt) + (coordinator.lacked_memory ? CSV_RETRY_NS : REMOUNT_NS));
     }
+
     if (volume->kind->end != NULL) {
         volume->kind->end(volume->medium);
     }

@@ -63,6 +63,7 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
     struct csv_volume *volume = file->volume;
     struct csv_hold hold = hold_for(file, deadline);
     struct csv_message reply;
+
     memcpy(request->path, file->path, sizeof request->path);
     enum rt_error err = call_patiently(&hold, request, &reply);
     if (err == RT_NO_SPACE) {
@@ -73,11 +74,13 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
         err = csv_hold_wait(&hold, &volume->changed, CSV_VOLUME_FULL);
         err = err != RT_OK ? err : call_patiently(&hold, request, &reply);
     }
+
     file->base.was_taken |= (reply.flags & CSV_FLAG_TAKEN) != 0;
     if (err == RT_NOT_FOUND && file->base.was_taken) {
         csv_problem(volume, "%s of %s was deleted or renamed", file->path, file->disk->vm);
         err = RT_INVALID;
     }
+
     if (err == RT_OK && request->op == CSV_OPEN) {
         file->next = volume->files;
         volume->files = file;
@@ -85,6 +88,7 @@ RT_BLOCKS static enum rt_error ask_for_map(struct csv_file *file, struct csv_mes
     if (err == RT_OK && reply.bytes >= file->base.bytes) {
         take_map(file, &reply);
     }
+
     csv_message_release(volume->rt, &reply);
     csv_hold_end(&hold);
     return err;
@@ -166,6 +170,7 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
         /* No fence protects the VM's next owner from a node that had no incarnation. */
         err = err == RT_OK && storage_is_closing(service->storage, disk) ? RT_CANCELLED : err;
     }
+
     struct csv_file *file = err == RT_OK ? rt_alloc(volume->rt, sizeof *file) : NULL;
     if (file == NULL) {
         return err != RT_OK ? err : RT_NO_MEMORY;
@@ -175,6 +180,7 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
                               .disk = disk,
                               .incarnation = service->incarnation,
                               .handle = ++service->last_handle};
+
     uint64_t fenced[MEMBERS_MAX];
     for (uint32_t member = 0; member < service->member_count; member++) {
         /* Omit a fence that this LUN has missed. The coordinator must learn of the fence and of
@@ -182,12 +188,14 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
         bool is_left = volume->lun != NULL && lun_is_behind(volume->lun, member);
         fenced[member] = is_left ? 0 : members_fenced_up_to(service->members, member);
     }
+
     struct csv_message request = {.op = CSV_OPEN,
                                   .handle = file->handle,
                                   .flags = writes ? CSV_FLAG_WRITE : 0,
                                   .list = fenced,
                                   .list_count = service->member_count};
     format_text(file->path, sizeof file->path, "%s", path);
+
     err = ask_for_map(file, &request, deadline);
     if (err != RT_OK) {
         rt_free(volume->rt, file);

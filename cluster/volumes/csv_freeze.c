@@ -122,6 +122,7 @@ void csv_freeze_task(struct rt *rt, void *context)
     struct csv_volume *volume = context;
     struct freeze freeze = {
         .volume = volume, .serial = volume->frozen_for, .until = rt_now(rt) + FROZEN_NS};
+
     for (const struct csv_file *file = volume->files; file != NULL; file = file->next) {
         if (!is_last_of_its_vm(file)) {
             continue;
@@ -136,6 +137,7 @@ void csv_freeze_task(struct rt *rt, void *context)
             rt_free(rt, frozen);
         }
     }
+
     await_all(&freeze, &freeze.answered);
     struct csv_hold hold = {.volume = volume, .deadline = freeze.until};
     struct csv_message request = {
@@ -146,5 +148,6 @@ void csv_freeze_task(struct rt *rt, void *context)
         (void)!csv_call(&hold, &request, &reply); /* If this fails, the backup times out. */
         csv_message_release(rt, &reply);
     }
+
     await_all(&freeze, &freeze.ended);
 }

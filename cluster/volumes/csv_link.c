@@ -164,6 +164,7 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
     if (volume->role.key == 0 || service->incarnation == 0 || link->calls != NULL) {
         return RT_FOREVER;
     }
+
     RT_ASSERT(volume->rt, !link->up && link->local == NULL); /* C3: the last link has ended */
     link->serial++;
     link->epoch = volume->role.epoch;
@@ -173,6 +174,7 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
     if (link->member != service->self && !csv_lanes_reach(&link->lanes, link->member)) {
         return RT_FOREVER;
     }
+
     struct csv_message attach = {.op = CSV_ATTACH};
     name_session(volume, &attach);
     rt_time again_at = rt_now(volume->rt) + CSV_RETRY_NS;
@@ -180,6 +182,7 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
         list_maps(volume, &attach) &&
         (link->member == service->self ? run_local(volume, &attach) : run_remote(volume, &attach));
     csv_message_release(volume->rt, &attach);
+
     /* A coordinator that lacks memory takes each link, and drops it at the first request. */
     RT_SOMETIMES(was_up && is_current(volume) && rt_now(volume->rt) < again_at,
                  "a link to the coordinator breaks at once");
@@ -258,11 +261,13 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
     if (!link->up) {
         return RT_RESET;
     }
+
     link->last_tag = link->last_tag % UINT32_MAX + 1;
     request->tag = link->last_tag;
     struct csv_call call = {
         .next = link->calls, .tag = request->tag, .lane = PATH_NONE, .reply = reply};
     link->calls = &call;
+
     rt_time overdue = call_deadline(volume);
     enum rt_error err = submit(volume, request, &call) ? RT_OK : RT_RESET;
     while (err == RT_OK && !call.answered && request->op != CSV_CLOSE) {
@@ -271,6 +276,7 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
                   : RT_RESET;
     }
     err = call.answered ? RT_OK : err;
+
     /* Only a new link ends an unanswered request. A GROW is exempt, because late growth is
      * harmless. */
     if (err == RT_RESET || (err != RT_OK && request->op != CSV_GROW)) {

@@ -312,6 +312,7 @@ RT_BLOCKS static enum rt_error put_file(struct csv_coordinator *coordinator,
     if (err != RT_OK) {
         return err;
     }
+
     RT_ASSERT(coordinator->volume->rt,
               coordinator->changing); /* C7: no open since the guard admitted it */
     bool shrinks = request->bytes < file.bytes;
@@ -320,6 +321,7 @@ RT_BLOCKS static enum rt_error put_file(struct csv_coordinator *coordinator,
     if (err == RT_OK && request->bytes != file.bytes) {
         record_change(coordinator, request->path, shrinks ? file.inode : 0);
     }
+
     if (err != RT_OK && is_new &&
         ext4_delete(coordinator->fs, request->path, RT_FOREVER) == RT_OK) {
         record_change(coordinator, request->path, file.inode);

@@ -340,6 +340,7 @@ void csv_roles_task(struct rt *rt, void *context)
         struct members_status status;
         members_status(service->members, &status);
         service->roles_stale = false;
+
         if (topology != csv_topology(service)) {
             topology = csv_topology(service);
             changed_at = rt_now(rt);
@@ -347,6 +348,7 @@ void csv_roles_task(struct rt *rt, void *context)
         rt_time stable_ns = rt_now(rt) - changed_at;
         quorum_since = status.quorum ? csv_within(rt, 0, quorum_since) : RT_FOREVER;
         rt_time in_touch_ns = rt_now(rt) - (quorum_since > changed_at ? quorum_since : changed_at);
+
         err = status.incarnation != 0 ? publish_paths(service, in_touch_ns) : RT_OK;
         if (err == RT_OK && status.leads) {
             err = replace_owners(service, stable_ns);
@@ -355,6 +357,7 @@ void csv_roles_task(struct rt *rt, void *context)
             !service->roles_stale && !service->settings->keeps_coordinators) {
             err = balance(service, topology);
         }
+
         if (!service->roles_stale) {
             bool is_done = err == RT_OK && stable_ns >= BALANCE_AFTER_NS &&
                            (!status.quorum || in_touch_ns >= FORM_NS);

@@ -77,10 +77,12 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     if (coordinator == NULL || !is_newest(&coordinator->clients[attach->member], attach)) {
         return NULL;
     }
+
     struct csv_session *session = rt_alloc(volume->rt, sizeof *session);
     if (session == NULL) {
         return NULL;
     }
+
     *session = (struct csv_session){.coordinator = coordinator, .member = (uint32_t)attach->member};
     struct csv_client *client = client_of(session);
     coordinator->users++;
@@ -89,6 +91,7 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
     client->incarnation = attach->incarnation;
     client->serial = attach->serial;
     client->reported = false;
+
     enum rt_error err = RT_OK;
     while (client->ending > 0 && !session->closed && err == RT_OK) {
         /* Wait until the requests of the member's earlier sessions have ended. */
@@ -98,6 +101,7 @@ struct csv_session *csv_session_open(struct csv_volume *volume, struct csv_messa
         csv_session_end(session);
         return NULL;
     }
+
     RT_ASSERT(volume->rt, client->session == session && !client->reported); /* C2 */
     rt_free(volume->rt, client->maps);
     client->maps = attach->list;

@@ -157,6 +157,7 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
     if (service == NULL) {
         return NULL;
     }
+
     struct members_status status;
     members_status(members, &status);
     *service = (struct csv_service){
@@ -180,15 +181,18 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
         .host_watch = {.prefix = HOST_PREFIX, .changed = on_database, .context = service},
         .members_watch = {.happened = on_members, .context = service},
     };
+
     for (uint32_t i = 0; i < settings->volume_count; i++) {
         if (!start_volume(service, &settings->volumes[i])) {
             return NULL;
         }
     }
+
     db_watch(service->db, &service->db_watch);
     db_watch(service->db, &service->host_watch);
     members_watch(members, &service->members_watch);
     storage_set_file_opener(storage, STORAGE_ON_VOLUME, &service->opener);
+
     bool started =
         spawn_detached(rt, "volume listener", csv_listen_task, service) &&
         spawn_detached(rt, "volume roles", csv_roles_task, service) &&

@@ -181,6 +181,7 @@ void raft_step(struct raft *raft, const struct raft_message *message)
     if (message->term > raft->term && has_senders_term(message)) {
         raft_enter_term(raft, message->term);
     }
+
     switch (message->type) {
     case RAFT_PRE_VOTE:
     case RAFT_VOTE:
@@ -212,6 +213,7 @@ void raft_step(struct raft *raft, const struct raft_message *message)
     default:
         break;
     }
+
     /* Only a reply shows that messages get through in both directions. */
     raft->heard_at[message->from] = raft->now;
 }
