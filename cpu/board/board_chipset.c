@@ -161,6 +161,7 @@ void board_add_chipset(struct board *board, enum board_kind kind)
                                          .set_sci = on_sci,
                                          .send = on_send,
                                          .sleep = on_sleep};
+
     for (uint32_t i = 0; i < CHIPS; i++) {
         chipset->chips[i] = calloc(1, kinds[i]->bytes);
         SIM_ASSERT(chipset->chips[i] != NULL);
@@ -168,6 +169,7 @@ void board_add_chipset(struct board *board, enum board_kind kind)
             kinds[i]->power_on(chipset->chips[i], &chipset->wires);
         }
     }
+
     for (uint32_t i = 0; i < board->processor_count; i++) {
         apic_power_on(&board->processors[i].apic, (uint8_t)i);
         board->processors[i].due = UINT64_MAX;
@@ -176,6 +178,7 @@ void board_add_chipset(struct board *board, enum board_kind kind)
         }
     }
     board_wake(board, 0);
+
     if (kind == BOARD_HYPER_V) {
         board->hyperv = hyperv_new(&(struct hyperv_options){.processors = board->processor_count,
                                                             .clock_hz = board->clock_hz,

@@ -229,6 +229,7 @@ struct virtio *virtio_scsi_new(struct board *board)
         BOARD_SCSI_LUNS - 1, /* max_lun */
     };
     _Static_assert(sizeof config <= VIRTIO_CONFIG_BYTES, "the configuration fits");
+
     struct controller *controller = calloc(1, sizeof *controller);
     SIM_ASSERT(controller != NULL);
     struct virtio *device = &controller->storage.device;
@@ -242,9 +243,11 @@ struct virtio *virtio_scsi_new(struct board *board)
         .request_bytes = REQUEST_BYTES,
         .response_bytes = RESPONSE_BYTES,
     };
+
     for (size_t i = 0; i < sizeof config / sizeof *config; i++) {
         put_le32(device->config + 4 * i, config[i]);
     }
+
     virtio_attach(device, DEVICE_TYPE, 0x010000);
     board->pci.devices[device->slot].id = PCI_DEVICE_ID;
     return device;

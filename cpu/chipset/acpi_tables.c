@@ -259,9 +259,11 @@ static uint32_t put_fadt(struct pen *pen, uint32_t dsdt)
         RESET = 0x400
     };
     enum { ISA_DEVICES = 1, NO_VGA = 4, NO_MSI = 8 };
+
     uint32_t table = begin_table(pen, "FACP", 3);
     uint8_t *fadt = pen->bytes + table;
     (void)room(pen, table + BYTES - pen->at);
+
     put_le32(fadt + 36, ACPI_TABLES_AT); /* FIRMWARE_CTRL */
     put_le32(fadt + 40, dsdt);
     put_le16(fadt + 46, POWER_SCI_LINE);
@@ -273,6 +275,7 @@ static uint32_t put_fadt(struct pen *pen, uint32_t dsdt)
     fadt[91] = 4;                /* PM_TMR_LEN */
     put_le16(fadt + 96, 0xffff); /* P_LVL2_LAT: there is no C2 */
     put_le16(fadt + 98, 0xffff); /* P_LVL3_LAT: there is no C3 */
+
     put_le16(fadt + 109, ISA_DEVICES | NO_VGA | NO_MSI);
     put_le32(fadt + 112, WBINVD | C1 | NO_SLEEP_BUTTON | TIMER_32 | RESET);
     fadt[116] = 1; /* RESET_REG is an I/O port */

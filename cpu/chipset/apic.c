@@ -377,6 +377,7 @@ struct apic_effect apic_write(struct apic *apic, uint32_t offset, uint32_t value
 {
     uint32_t index;
     apic_advance(apic, cycle);
+
     switch (offset) {
     case REGISTER_EOI:
         return write_eoi(apic);

@@ -150,6 +150,9 @@ static bool take_pages(struct balloon *balloon, const struct vmbus_packet *packe
     if (word >> 1 > (packet->payload_bytes - RANGES_AT) / 8) {
         return vmbus_fail(&balloon->channel, VMBUS_BAD_LENGTH);
     }
+
+    /* All ranges are checked before any page moves. A range has its first page in the low 40 bits,
+     * and its number of pages above them. */
     for (size_t i = 0; i < word >> 1; i++) {
         uint64_t range = get_le64(ranges + 8 * i), first = range << 24 >> 24;
         total += range >> 40;
@@ -159,9 +162,11 @@ static bool take_pages(struct balloon *balloon, const struct vmbus_packet *packe
             return vmbus_fail(&balloon->channel, VMBUS_BAD_PAGE);
         }
     }
+
     if (!allows(balloon, 0)) {
         return false; /* M2 */
     }
+
     for (size_t i = 0; i < word >> 1; i++) {
         uint64_t range = get_le64(ranges + 8 * i);
         for (uint32_t page = 0; page < range >> 40; page++) {
@@ -169,6 +174,7 @@ static bool take_pages(struct balloon *balloon, const struct vmbus_packet *packe
         }
     }
     tell_size(balloon);
+
     if ((word & 1) == 0) {
         balloon->state = READY;
         balloon->rests = word == 0 ? RESTS : 0;

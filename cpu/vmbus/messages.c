@@ -305,9 +305,11 @@ bool vmbus_message(struct vmbus *bus, uint32_t connection, const uint8_t *messag
         [CONTACT] = {on_contact, 16, false},
         [UNLOAD] = {on_unload, 8, false},
     };
+
     if (connection != CONNECTION && connection != LATER_CONNECTION) {
         return false;
     }
+
     uint32_t type = bytes >= 8 ? get_le32(message) : 0;
     uint32_t index = bytes >= 12 ? get_le32(message + 8) - 1 : UINT32_MAX;
     struct vmbus_channel *channel = index < bus->channel_count ? bus->channels[index] : NULL;

@@ -279,6 +279,7 @@ static bool control(struct adapter *adapter, const uint8_t *message)
     uint8_t answer[RNDIS_ROOM] = {0};
     uint32_t type = word(message, 0), bytes = 16;
     bool is_known = true;
+
     if ((type == RNDIS_QUERY || type == RNDIS_SET) &&
         (word(message, 1) < 28 || !lies_within(message, 5, 4))) {
         return vmbus_fail(&adapter->channel, VMBUS_BAD_LENGTH);
@@ -287,6 +288,7 @@ static bool control(struct adapter *adapter, const uint8_t *message)
         adapter->filter = 0;
         return true;
     }
+
     if (type == RNDIS_INITIALIZE) {
         /* Version 1.0, connectionless Ethernet, 8 packets in a message, each aligned to 2^3. */
         PUT_WORDS(answer + 16, 1, 0, 1, 0, 8, SENT_BYTES_MAX, 3);
@@ -304,6 +306,7 @@ static bool control(struct adapter *adapter, const uint8_t *message)
     } else if (type != RNDIS_KEEP_ALIVE) {
         return vmbus_fail(&adapter->channel, VMBUS_BAD_REQUEST);
     }
+
     PUT_WORDS(answer, type | RNDIS_COMPLETION, bytes, word(message, 2),
               is_known ? 0 : RNDIS_NOT_SUPPORTED);
     return lend(adapter, answer, NULL, 0) || vmbus_fail(&adapter->channel, VMBUS_NOT_READ);

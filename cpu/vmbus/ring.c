@@ -129,6 +129,7 @@ void ring_send(struct vmbus_channel *channel, const struct vmbus_packet *packet)
     uint32_t room = PACKET_ROOM(packet->header_bytes + packet->payload_bytes);
     uint32_t padding = -packet->payload_bytes % 8;
     SIM_ASSERT(packet->header_bytes % 8 == 0);
+
     if (!look(channel, TO_GUEST, &ring)) {
         return;
     }
@@ -136,6 +137,7 @@ void ring_send(struct vmbus_channel *channel, const struct vmbus_packet *packet)
         (void)vmbus_fail(channel, VMBUS_BAD_INDEX);
         return;
     }
+
     bool was_empty = ring.write == ring.read;
     put_le16(header, packet->type);
     put_le16(header + 2, (uint16_t)((PACKET_HEADER_BYTES + packet->header_bytes) / 8));
@@ -143,6 +145,7 @@ void ring_send(struct vmbus_channel *channel, const struct vmbus_packet *packet)
     put_le16(header + 6, packet->wants_completion ? WANTS_COMPLETION : 0);
     put_le64(header + 8, packet->id);
     put_le32(tail + padding + 4, ring.write);
+
     if (!append(&ring, header, sizeof header) ||
         !append(&ring, packet->header, packet->header_bytes) ||
         !append(&ring, packet->payload, packet->payload_bytes) ||
@@ -150,6 +153,7 @@ void ring_send(struct vmbus_channel *channel, const struct vmbus_packet *packet)
         (void)vmbus_fail(channel, VMBUS_BAD_PAGE);
         return;
     }
+
     set_control(&ring, WRITE_INDEX, ring.write);
     if (was_empty && ring.mask == 0) {
         interrupt(channel);
@@ -231,6 +235,7 @@ bool packet_buffer(struct vmbus_channel *channel, const struct vmbus_packet *pac
     if (next == end) {
         return vmbus_fail(channel, VMBUS_BAD_LENGTH);
     }
+
     uint32_t ranges = get_le32(next + 4);
     for (next += 8; ranges > 0; ranges--) {
         if (next == end || get_le32(next + 4) >= PAGE_BYTES) {

@@ -332,6 +332,7 @@ static bool take(struct vmbus_channel *channel, const struct vmbus_packet *packe
     if (controller->stale > 0 || controller->busy == REQUESTS_MAX) {
         return false;
     }
+
     switch (get_le32(packet->payload + OPERATION)) {
     case EXECUTE:
         controller->has_begun = true;
@@ -356,6 +357,7 @@ static bool take(struct vmbus_channel *channel, const struct vmbus_packet *packe
     default:
         return vmbus_fail(channel, VMBUS_BAD_REQUEST);
     }
+
     complete(controller, packet->id, answer);
     return true;
 }

@@ -115,6 +115,7 @@ static enum x86_step move_registers(struct choice *c)
 {
     struct x86_op *op = c->op;
     uint64_t mask = x86_mask(c->bytes);
+
     if (c->plain == x86_mov_rm_reg || c->plain == x86_mov_reg_rm) {
         bool to_rm = c->plain == x86_mov_rm_reg;
         return move(c, to_rm ? c->rm : c->reg, to_rm ? c->reg : c->rm, 0, mask);
@@ -126,12 +127,14 @@ static enum x86_step move_registers(struct choice *c)
         return move(c, c->rm, X86_ZERO, UINT32_MAX,
                     (uint64_t)op->displacement << 32 | op->immediate);
     }
+
     if (c->plain == x86_cbw) {
         return with_constant(c, x86_long_sign_extend, X86_EAX, X86_EAX, 64 - 4 * c->bytes);
     }
     if (c->plain == x86_cmov) {
         return with_constant(c, x86_long_cmovs[c->variant / 2], c->reg, c->rm, c->variant % 2);
     }
+
     if (is_high(c, c->rm, c->variant)) {
         return X86_STEP_NONE;
     }
@@ -183,9 +186,11 @@ static enum x86_step without_memory(struct choice *c)
     if (plain == x86_alu_a_imm || plain == x86_test_a_imm) {
         return alu_registers(c, plain == x86_alu_a_imm ? c->variant : X86_TEST, X86_EAX, X86_ZERO);
     }
+
     if (plain == x86_sti_op) {
         return runs(c, x86_long_enable_interrupts);
     }
+
     if (c->bytes < 4) {
         return X86_STEP_NONE;
     }
@@ -197,6 +202,7 @@ static enum x86_step without_memory(struct choice *c)
         return on_registers(c, x86_long_bit_test, c->rm,
                             plain == x86_bit_rm_reg ? c->reg : X86_ZERO);
     }
+
     x86_handler *alone = plain == x86_not_rm   ? x86_long_not
                          : plain == x86_neg_rm ? x86_long_negate
                          : plain == x86_bswap  ? x86_long_swap_bytes
@@ -323,6 +329,7 @@ enum x86_step x86_long_select(const struct x86_instruction *instruction, struct 
                        .rm = op->b};
     bool memory = (op->form & X86_FORM_MEMORY) != 0;
     c.size = (uint32_t)__builtin_ctz(c.bytes);
+
     if (c.plain == x86_nop || (c.plain == x86_xchg_a && c.rm == X86_EAX)) {
         return move(&c, X86_SCRATCH, X86_ZERO, 0, 0);
     }
@@ -331,6 +338,7 @@ enum x86_step x86_long_select(const struct x86_instruction *instruction, struct 
         op->mask = x86_mask((op->form & X86_FORM_ADDRESS32) != 0 ? 4 : c.bytes);
         return X86_STEP_long_move;
     }
+
     if (memory && !flatten(op)) {
         return X86_STEP_NONE;
     }
@@ -340,6 +348,7 @@ enum x86_step x86_long_select(const struct x86_instruction *instruction, struct 
     if (memory) {
         return with_memory(&c);
     }
+
     enum x86_step step = without_memory(&c);
     return step == X86_STEP_NONE && op->run == NULL ? runs(&c, borrowed(instruction, op)) : step;
 }

@@ -9,6 +9,7 @@ static void emit_bmi(struct jit_builder *b, const struct jit_instruction *i)
     uint32_t number = x86_vex_register(&i->op), flags = x86_bmi_flags(operation);
     struct host_operand rm = jit_open_rm(b, i);
     struct host_vex vex = {.has_w = i->bytes == 8};
+
     if (operation == X86_MULX) { /* it multiplies by the host's RDX, which is T0 */
         emit_move(b->e, i->bytes, JIT_T1, rm);
         rm = host_direct(JIT_T1);
@@ -17,16 +18,19 @@ static void emit_bmi(struct jit_builder *b, const struct jit_instruction *i)
     } else if (x86_vex_has(&i->op, X86_VEX_HAS_REGISTER)) {
         vex.reg = operation <= X86_BLSI ? JIT_T1 : jit_in_register(b, number, JIT_T1);
     }
+
     if (x86_vex_has(&i->op, X86_VEX)) {
         emit_vex(b->e, i->opcode, vex, jit_open_reg(b, i), rm);
         emit_bytes(b->e, i->op.immediate, i->immediate_bytes);
     } else {
         emit_modrm(b->e, i->opcode, i->bytes, jit_open_reg(b, i), rm);
     }
+
     if (operation <= X86_BLSI || (operation == X86_MULX && number != i->op.a % X86_REGISTERS)) {
         emit_store(b->e, 8, jit_home(number), vex.reg);
     }
     jit_close(b, i);
+
     if (flags != 0) {
         jit_undefined(b, X86_ARITHMETIC & ~flags);
         if (i->flags_matter) {

@@ -278,6 +278,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             p->outcome = JIT_INTERPRET;
             return nowhere;
         }
+
         /* After a fetch one instruction runs, whatever the fetch has cost (x86_run.c R2). */
         if (!guest_place_holds(cpu->fetch, cpu->eip) && !x86_fetch(cpu, cpu->eip, &cpu->fetch)) {
             cpu->faulted = true;
@@ -287,6 +288,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             cpu->budget >= JIT_CYCLE) {
             return enter_block(cpu, from->code); /* only the TLB lacked the page */
         }
+
         const struct jit_key key = {fetched_page(cpu), cpu->eip % MMU_PAGE_BYTES, JIT_NEAR};
         if (key.page == 0) {
             p->outcome = JIT_INTERPRET;
@@ -296,12 +298,14 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             enum jit_entry_kind kind = jumped_from == key.page ? JIT_NEAR : JIT_FAR;
             hint(cpu, jumped_from, (struct jit_key){key.page, key.offset, kind});
         }
+
         const struct jit_entry *entry = from != NULL            ? follow(cpu, from, key)
                                         : cpu->eip == p->sequel ? jit_cache_find(cache, key)
                                                                 : entry_of(cpu, key);
         if (entry != NULL && cpu->budget >= entry->need) {
             return enter_block(cpu, entry->code);
         }
+
         struct x86_instruction i;
         if (!parse(cpu, key.page, &i)) {
             return nowhere;
@@ -310,6 +314,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
             cpu->repeating = false;
             return nowhere;
         }
+
         /* A return from an interrupt may lead to any instruction, so it gives no hint. */
         jumped_from = is_system(&i) || entry != NULL ? 0 : key.page;
         p->sequel = is_system(&i) ? 0 : cpu->eip + i.bytes;

@@ -105,6 +105,7 @@ bool x86_avx(struct x86 *cpu, const struct x86_op *op)
         (w.memory && !locate(cpu, op, stores ? GUEST_WRITE : GUEST_READ))) {
         return false;
     }
+
     uint32_t first = x86_vector_has_digit(row)               ? op->b
                      : x86_vex_has(op, X86_VEX_HAS_REGISTER) ? x86_vex_register(op)
                                                              : op->a;
@@ -120,6 +121,7 @@ bool x86_avx(struct x86 *cpu, const struct x86_op *op)
     } else if (!x86_read_bytes(cpu, cpu->linear, &b, x86_avx_bytes(op))) {
         return false;
     }
+
     w.has_vex = true;
     w.a = *(w.whole_a = a.halves);
     w.b = *(w.whole_b = b.halves);
@@ -127,6 +129,7 @@ bool x86_avx(struct x86 *cpu, const struct x86_op *op)
     if ((row->flags & X86_VECTOR_MASKED) != 0) {
         return x86_vector_store_masked(cpu, op, &w);
     }
+
     row->compute(&w);
     result.halves[0] = w.a;
     if (x86_vex_has(op, X86_VEX_256)) {

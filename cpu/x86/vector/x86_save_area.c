@@ -98,6 +98,7 @@ bool x86_restore_area(struct x86 *cpu, const struct x86_op *op)
     if (!open_area(cpu, op, GUEST_READ, &r, area)) {
         return false;
     }
+
     const uint8_t *header = area + HEADER_AT;
     bool has_header = r.bytes > HEADER_AT,
          has_mxcsr = (r.parts & (X86_XCR0_SSE | X86_XCR0_AVX)) != 0;
@@ -107,6 +108,9 @@ bool x86_restore_area(struct x86 *cpu, const struct x86_op *op)
          ((used & ~(uint64_t)cpu->xcr0) | get_le64(header + 8) | get_le64(header + 16)) != 0)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
+
+    /* Nothing can fault from here on. A requested part that the header marks as unused gets its
+     * initial state. */
     cpu->mxcsr = has_mxcsr ? get_le32(area + MXCSR_AT) : cpu->mxcsr;
     if ((r.parts & X86_XCR0_X87) != 0) {
         x87_fxrstor(&cpu->x87, (used & X86_XCR0_X87) != 0 ? area : initial);
@@ -116,6 +120,7 @@ bool x86_restore_area(struct x86 *cpu, const struct x86_op *op)
         cpu->x87.data_offset = get_le64(area + DATA_POINTER_AT);
         cpu->x87.code_selector = cpu->x87.data_selector = 0;
     }
+
     if ((r.parts & X86_XCR0_SSE) != 0) {
         memcpy(cpu->xmm, ((used & X86_XCR0_SSE) != 0 ? area : initial) + XMM_AT,
                x86_xmm_bytes(cpu));

@@ -63,6 +63,7 @@ void x86_vector_strings(struct x86_vector_work *w)
     struct string pattern = {0}, text = {0};
     uint32_t count = (w->immediate & OF_WORDS) != 0 ? 8 : 16, found = 0;
     bool last_or_wide = (w->immediate & LAST_OR_WIDE) != 0;
+
     read_string(w, &w->a, X86_EAX, &pattern);
     read_string(w, &w->b, X86_EDX, &text);
     for (uint32_t at = 0; at < count; at++) {
@@ -71,6 +72,7 @@ void x86_vector_strings(struct x86_vector_work *w)
     if ((w->immediate & NEGATES) != 0) {
         found ^= (1u << ((w->immediate & ONLY_VALID) != 0 ? text.length : count)) - 1;
     }
+
     if ((w->variant & GIVES_INDEX) != 0) {
         cpu->r[X86_ECX] = found == 0 ? count
                                      : (uint32_t)(last_or_wide ? 31 - __builtin_clz(found)
@@ -84,6 +86,7 @@ void x86_vector_strings(struct x86_vector_work *w)
             x86_set_lane(&cpu->xmm[0], 16 / count, i, (found >> i & 1) != 0 ? UINT64_MAX : 0);
         }
     }
+
     x86_set_arithmetic_flags(cpu, (found != 0 ? X86_CF : 0) | (text.length < count ? X86_ZF : 0) |
                                       (pattern.length < count ? X86_SF : 0) |
                                       ((found & 1) != 0 ? X86_OF : 0));
