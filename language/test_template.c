@@ -88,10 +88,12 @@ static void draw_steps(const struct scenario_workload *as, const struct test_com
         drivers = add_kind(commands, TEST_SERIAL_DRIVER, weighs, list, drivers);
     }
     const uint32_t length = add_kind(commands, TEST_ANYTIME, weighs, list, drivers);
+
     /* The pauses that are not 0 have the mean that makes `every` the mean of all. */
     const uint64_t pause_ms_max =
         (uint64_t)(as->every_ns / SIM_MS) * 2 * TOGETHER_EVERY / (TOGETHER_EVERY - 1);
     sim_time after = TEST_FIRST_STEP_NS;
+
     out->count = 0;
     if (singleton != SIM_NONE) {
         out->steps[out->count++] = (struct test_step){after, singleton};

@@ -196,8 +196,10 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
         snprintf(why, capacity, "there is no place for images; set ORRERY_IMAGES to a folder");
         return false;
     }
+
     parts[IMAGE_KERNEL] = kernel_part(arena, image);
     parts[IMAGE_KERNEL].main_file = PART_VMLINUX;
+
     parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
     uint32_t stored = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
@@ -208,6 +210,7 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
     if (stored > 0 && !name_files(arena, scenario, &parts[IMAGE_FILES], why, capacity)) {
         return false;
     }
+
     if (image->kind == SCENARIO_DEBIAN) {
         parts[IMAGE_ROOT] = packages_part(arena, "debian", image->packages, image->package_count);
         return true;
@@ -302,9 +305,11 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
     if (!image_store_parts(arena, scenario, image, parts, why, capacity)) {
         return false;
     }
+
     for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
         folders[i] = folder_behind(arena, parts[i].link);
     }
+
     const char *older[] = {folders[IMAGE_KERNEL],
                            folder_behind(arena, parts[IMAGE_ROOT].older_link),
                            folders[IMAGE_FILES]};
@@ -312,6 +317,7 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
         (folders[IMAGE_ROOT] == NULL || image_store_matches(image, older, image->digest))) {
         folders[IMAGE_ROOT] = older[IMAGE_ROOT];
     }
+
     for (uint32_t i = 0; i < IMAGE_PARTS; i++) {
         if (parts[i].name == NULL || folders[i] != NULL) {
             continue;
@@ -320,6 +326,7 @@ bool image_store_locate(struct arena *arena, const struct scenario *scenario,
         if (folders[i] == NULL) {
             return say_unbuilt(arena, scenario, image, why, capacity);
         }
+
         /* The new name spares later runs the reading, unless the sources have changed meanwhile. */
         struct image_part now[IMAGE_PARTS];
         if (image_store_parts(arena, scenario, image, now, why, capacity) && now[i].name != NULL &&

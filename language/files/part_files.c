@@ -329,6 +329,7 @@ static enum part_state open_at_stamp(const char *folder, struct content_hash sta
             return PART_SOUND;
         }
     }
+
     struct part *part = calloc(1, sizeof *part + strlen(folder) + 1);
     SIM_ASSERT(part != NULL);
     memcpy(part->folder, folder, strlen(folder) + 1);
@@ -336,6 +337,7 @@ static enum part_state open_at_stamp(const char *folder, struct content_hash sta
     for (enum part_file i = 0; i < PART_FILE_COUNT && error == 0; i++) {
         error = map_file(part, i);
     }
+
     part->stamp = part->harmless_stamp = stamp_of(folder, part->status);
     catch_bus_errors();
     checked_part = part;
@@ -346,6 +348,7 @@ static enum part_state open_at_stamp(const char *folder, struct content_hash sta
         *out = &part->files;
         return PART_SOUND;
     }
+
     error = part->has_read_error ? EIO : error;
     free_part(part);
     if (error != 0) {

@@ -33,6 +33,7 @@ const char *prepared_store_link(struct arena *arena, const struct scenario *scen
     if (!prepare_inputs_find(arena, scenario, &inputs, why, capacity)) {
         return NULL;
     }
+
     const char *tag =
         arena_print(arena, "%s %s\n%s", scenario->prepare.script != NULL ? "script" : "playbook",
                     inputs.program + inputs.root_length,
@@ -48,6 +49,7 @@ const char *prepared_store_link(struct arena *arena, const struct scenario *scen
         }
         tag = arena_print(arena, "%s\n%s", tag, boot.digest);
     }
+
     const char *sum = image_content_sum(
         arena, inputs.paths, arena_print(arena, "%s\n%s", tag, scenario->prepare.description));
     if (sum == NULL) {
@@ -104,6 +106,7 @@ static bool open_disks(struct arena *arena, const struct scenario *scenario,
     const struct scenario_prepare *prepare = &scenario->prepare;
     const struct part_files *files = NULL;
     char packed[PATH_MAX];
+
     const char *link = prepare->folder;
     if (link == NULL && prepare->packed != NULL) {
         link = scenario_path(scenario, prepare->packed, packed, sizeof packed) ? packed : "";
@@ -112,12 +115,14 @@ static bool open_disks(struct arena *arena, const struct scenario *scenario,
     if (link == NULL) {
         return false;
     }
+
     const enum part_state state =
         realpath(link, out->folder) != NULL ? part_files_open(out->folder, &files) : PART_MISSING;
     if (state == PART_SOUND && is_well_formed(files->of[PART_DISK])) {
         out->file = files->of[PART_DISK];
         return true;
     }
+
     if (state == PART_UNREADABLE) {
         snprintf(why, capacity, "cannot read the prepared disks in %s: %s", out->folder,
                  strerror(errno));

@@ -94,11 +94,13 @@ struct yaml_node *vm_folder_configuration(struct arena *arena, struct diagnostic
                           error.cause);
         return NULL;
     }
+
     struct yaml_node *root = yaml_tree_read(arena, diagnostics, file, text, length, named_at);
     free(text);
     if (root == NULL) {
         return NULL;
     }
+
     const struct yaml_node *format = yaml_tree_get(root, "format");
     if (is_a(format, YAML_NODE_SCALAR) && strcmp(format->text, VM_FOLDER_FORMAT) != 0) {
         diagnostics_error(

@@ -58,6 +58,7 @@ bool image_reader_open(struct image_reader *reader, struct sparse_file file)
     if (length < SECTOR_BYTES) {
         return true;
     }
+
     enum vhd_format format;
     const uint8_t *first = sparse_file_at(file, 0);
     uint8_t last[SECTOR_BYTES];
@@ -65,12 +66,14 @@ bool image_reader_open(struct image_reader *reader, struct sparse_file file)
     if (!vhd_format_of_ends(first, last, length, &format)) {
         return true;
     }
+
     reader->node = offline_node_of(page_pool_new());
     if (!open_vhd(reader, length)) {
         page_pool_close(reader->node.pool);
         /* A fixed VHD with a bad footer is still a raw disk. */
         return format == VHD_FORMAT_VHD && !is_footer(first);
     }
+
     vhd_info(reader->vhd, &info);
     if (info.kind == VHD_DIFFERENCING) {
         snprintf(reader->why, sizeof reader->why,
@@ -80,6 +83,7 @@ bool image_reader_open(struct image_reader *reader, struct sparse_file file)
         image_reader_close(reader);
         return false;
     }
+
     reader->bytes = info.bytes;
     reader->extent.bytes = 0;
     return true;

@@ -205,11 +205,13 @@ static enum rt_error run_piece(struct rt *rt, const struct file *file,
     if (err != RT_OK) {
         return err;
     }
+
     bool is_hole = extent.file_sector > sector;
     uint64_t room = is_hole ? extent.file_sector - sector : extent.sectors;
     uint64_t in_page = (PAGE_BYTES - sector * SECTOR_BYTES % PAGE_BYTES) / SECTOR_BYTES;
     sectors = sectors < room ? sectors : room;
     sectors = sectors < in_page ? sectors : in_page;
+
     uint8_t bytes[PAGE_BYTES] = {0};
     uint32_t length = (uint32_t)sectors * SECTOR_BYTES;
     if (request->op == RT_DISK_WRITE) {
@@ -221,6 +223,7 @@ static enum rt_error run_piece(struct rt *rt, const struct file *file,
         memory_disk_write(file->image->disk, extent.medium_sector * SECTOR_BYTES, bytes, length);
         return RT_OK;
     }
+
     if (!is_hole) {
         memory_disk_read(file->image->disk, extent.medium_sector * SECTOR_BYTES, bytes, length);
     }

@@ -81,6 +81,7 @@ struct scenario *scenario_divided(const struct scenario *scenario, char *why, si
         }
         diagnostics_free(diagnostics);
     }
+
     if (small == NULL) {
         struct source_place place = loader_place(scenario->source, "scale");
         char where[40] = "";
@@ -92,6 +93,7 @@ struct scenario *scenario_divided(const struct scenario *scenario, char *why, si
                  (long long)scale_of(scenario), reason.bytes);
         return NULL;
     }
+
     SIM_ASSERT(small->item_count == scenario->item_count);
     SIM_ASSERT(small->disk_count == scenario->disk_count);
     scale_after_rules(small, scenario);

@@ -50,12 +50,14 @@ static void list_networks(struct scenario *scenario, struct scenario_cluster *cl
 {
     static const struct schema_key key = {
         .name = "networks", .type = SCHEMA_PART, .parts = PART(SCENARIO_NETWORK)};
+
     struct scenario_cluster_network *all =
         arena_alloc(&scenario->arena, scenario->network_count * sizeof *all);
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         all[i] = (struct scenario_cluster_network){.given = scenario->networks[i].name,
                                                    .metric = QUANTITY_ABSENT};
     }
+
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         const struct scenario_cluster_network *named = &cluster->networks[i];
         struct source_place place = loader_place(named->source, "role");
@@ -69,6 +71,7 @@ static void list_networks(struct scenario *scenario, struct scenario_cluster *cl
         }
         all[part.index] = *named;
     }
+
     cluster->networks = all;
     cluster->network_count = 0;
     for (uint32_t i = 0; i < scenario->network_count; i++) {
@@ -407,6 +410,7 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
     join_networks(scenario, cluster);
     decide_roles(scenario, cluster);
     const uint32_t used = number_networks(scenario, cluster);
+
     if (cluster->nodes.count > 1 && !has_common_network(scenario, cluster)) {
         diagnostics_unconnected(
             diagnostics, loader_place(cluster->source, "nodes"),
@@ -423,6 +427,7 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
                           "others the role `none`",
                           cluster->name, used, MEMBERS_NETWORKS_MAX);
     }
+
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         struct scenario_cluster_network *use = &cluster->networks[i];
         const int64_t automatic = automatic_metric(scenario, cluster, use, true);
@@ -433,5 +438,6 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
                                 ? use->metric
                                 : automatic_metric(scenario, cluster, use, false);
     }
+
     check_migration_networks(scenario, cluster, diagnostics);
 }

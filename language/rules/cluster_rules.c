@@ -164,12 +164,14 @@ static uint32_t choose_node(const struct scenario *scenario, const struct scenar
     const struct scenario_parts *nodes = &scenario->clusters[vm->cluster].nodes;
     uint32_t best = SIM_NONE;
     int64_t least = INT64_MAX;
+
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         uint32_t lun = owned_lun(scenario, &vm->disks[i]);
         if (lun != SIM_NONE && dealing->lun_owners[lun] != SIM_NONE) {
             return dealing->lun_owners[lun];
         }
     }
+
     for (uint32_t i = 0; i < nodes->count; i++) {
         uint32_t node = nodes->items[i].index;
         int64_t room = dealing->free_bytes[node] - scenario_node_reserve(&scenario->nodes[node]);
@@ -203,6 +205,7 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         dealing.lun_owners[i] = SIM_NONE;
     }
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (vm->node != SIM_NONE) {
@@ -211,6 +214,7 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
                 !vm->running && vm->startup_bytes > 0 ? vm->startup_bytes : 0;
         }
     }
+
     /* VMs that are off are placed last, so that they take no memory from running VMs. */
     uint32_t count = scenario_site_vm_count(scenario);
     for (uint32_t turn = 0; turn < 2 * count; turn++) {

@@ -184,6 +184,7 @@ void file_space_share_out(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         count += scenario_site_vm(scenario, i)->disk_count;
     }
+
     struct lodger *lodgers = arena_alloc(&scenario->arena, count * sizeof *lodgers);
     struct place *places = arena_alloc(
         &scenario->arena, (scenario->disk_count + scenario->lun_count) * sizeof *places);
@@ -195,10 +196,12 @@ void file_space_share_out(struct scenario *scenario)
                                                    : scenario->luns[i - scenario->disk_count]->name,
                                    .size = size > 0 ? size : 0};
     }
+
     count = 0;
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         count += lodge(scenario, places, scenario_site_vm(scenario, i), lodgers + count);
     }
+
     bool keeps_room = has_snapshots(scenario);
     for (const struct lodger *lodger = lodgers; lodger < lodgers + count; lodger++) {
         if (lodger->place->whole > lodger->place->size && scenario_as_grows(lodger->disk->as)) {
@@ -206,6 +209,7 @@ void file_space_share_out(struct scenario *scenario)
             pins = pins || is_overcommitted(lodger->place);
         }
     }
+
     /* Pin each local disk to the place on which it was counted, or the shares would not hold. */
     for (const struct lodger *lodger = lodgers; pins && lodger < lodgers + count; lodger++) {
         lodger->disk->place = lodger->place->name;

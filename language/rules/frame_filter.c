@@ -161,6 +161,7 @@ static void translate_word(struct translation *t, const char *word)
 {
     bool after_ether = t->after_ether;
     t->after_ether = is_in(" ether link ", word) || (after_ether && is_in(" src dst ", word));
+
     if (is_in(host_qualifiers, word) || is_in(other_qualifiers, word)) {
         t->expects_host = is_in(host_qualifiers, word);
         t->expects_net = strcmp(word, "net") == 0;
@@ -189,6 +190,7 @@ static void translate_word(struct translation *t, const char *word)
                      word);
         }
     }
+
     fputs(word, t->out);
 }
 

@@ -291,6 +291,7 @@ static void check_feasible(const struct relating *r, const struct scenario_ha_ru
     const struct source_place place = loader_place(rule->source, "resources");
     uint32_t listed = 0;
     uint32_t bound = 0;
+
     for (uint32_t i = 0; i < rule->resources.count; i++) {
         const struct scenario_vm *vm = resource_of(r->scenario, rule, i);
         int32_t seen = SCENARIO_HA_UNLISTED;
@@ -311,6 +312,7 @@ static void check_feasible(const struct relating *r, const struct scenario_ha_ru
             listed |= 1U << k;
         }
     }
+
     if (rule->affinity == SCENARIO_HA_NEGATIVE && (uint32_t)__builtin_popcount(listed) < bound) {
         diagnostics_error(r->diagnostics, place,
                           "the rules with `nodes` leave too few nodes to keep these resources "
@@ -414,6 +416,7 @@ static void check_cluster(const struct scenario *scenario, const struct scenario
         {placement->live_from != PRIORITY_NO_AUTO_START, placement->source, "live-from",
          "its VMs have no priority"},
     };
+
     refuse(rows, sizeof rows / sizeof *rows, diagnostics);
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct scenario_node *node = &scenario->nodes[cluster->nodes.items[i].index];
@@ -487,6 +490,7 @@ void ha_rules_check(const struct scenario *scenario, struct diagnostics *diagnos
                               "`ha` needs `version: proxmox`");
         }
     }
+
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
         if (node->version == SCENARIO_VERSION_PROXMOX && node->cluster != SIM_NONE &&
@@ -495,6 +499,7 @@ void ha_rules_check(const struct scenario *scenario, struct diagnostics *diagnos
                               "give `version: proxmox` to the cluster of '%s'", node->name);
         }
     }
+
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         const bool is_governed = ha_rules_govern(scenario, vm->node);
@@ -508,6 +513,7 @@ void ha_rules_check(const struct scenario *scenario, struct diagnostics *diagnos
                               "`ha` needs a `cluster` with `version: proxmox`");
         }
     }
+
     if (has_proxmox && diagnostics_count(diagnostics) == 0) {
         check_luns(scenario, diagnostics);
         for (uint32_t i = 0; i < scenario->item_count; i++) {

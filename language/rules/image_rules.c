@@ -155,6 +155,7 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
                image->package_count == 0) {
         diagnostics_error(diagnostics, packages->place, "debian: name at least one package");
     }
+
     for (uint32_t i = 0; i < image->package_count; i++) {
         const struct scenario_word *package = &image->packages[i];
         if (package->text == NULL || !is_package(package->text)) {
@@ -168,7 +169,9 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
                                   : "");
         }
     }
+
     check_modules(image, diagnostics);
+
     size_t text_bytes = 0, entry_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
         check_file(image, &image->files[i], diagnostics);
@@ -267,12 +270,14 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
              (vm->disk_count == 0 || (vm->disks[0].size_bytes != QUANTITY_ABSENT &&
                                       vm->disks[0].size_bytes < XFS_BYTES_MIN))},
     };
+
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (keys[i].is_wrong) {
             diagnostics_error(diagnostics, loader_place(guest->source, keys[i].key),
                               "%s: a guest with an image %s", keys[i].key, keys[i].why);
         }
     }
+
     uint32_t on_ide = 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         on_ide += vm->disks[i].bus != SCENARIO_SCSI;
@@ -288,6 +293,7 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
                           "the first disk of a guest with an image is /data, and needs 16MiB");
     }
+
     if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                           "a guest with an image needs at least 96MiB");
@@ -443,6 +449,7 @@ static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm
     if (image != NULL) {
         image->has_containers = image->needs_veth = true;
     }
+
     const char *mistake =
         program->run != NULL  ? "has a `command`, and no `run`"
         : vm->nics.count == 0 ? "needs a VM with a NIC"
@@ -453,6 +460,7 @@ static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm
         diagnostics_error(diagnostics, loader_place(program->source, "image"),
                           "image: a service with an image of its own %s", mistake);
     }
+
     check_names(program->source, program->hostname, program->aliases, program->alias_count,
                 diagnostics);
     for (uint32_t i = 0; i < program->mount_count; i++) {
@@ -489,6 +497,7 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
     struct scenario_image *image =
         find_image(scenario, guest->source, guest->image_name, diagnostics);
     guest->image = image;
+
     for (uint32_t i = 0; i < guest->program_count; i++) {
         if (guest->programs[i].image_name != NULL) {
             apply_to_container(scenario, vm, i, diagnostics);
@@ -499,17 +508,20 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
             guest->has_systemd = true;
         }
     }
+
     if (guest->has_systemd && (guest->root_count > 0 || scenario_guest_has_container(guest))) {
         diagnostics_error(diagnostics, loader_place(guest->source, "services"),
                           "services: a guest with systemd has no containers, so each service needs "
                           "'run' or 'unit', and no 'image'");
     }
     image_rules_check_command(guest->healthy.source, "run", diagnostics);
+
     if (image != NULL) {
         image->needs_xfs |= guest->file_system == SCENARIO_XFS;
         image->has_containers |= scenario_guest_has_container(guest);
         image->needs_veth |= guest->root_count > 0;
     }
+
     make_pc(scenario, vm);
     check_equipment(vm, diagnostics);
     check_names_and_folders(guest, diagnostics);
@@ -586,6 +598,7 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
     bool of_services = cuts_off || fault->value[FAULT_KILL] != QUANTITY_ABSENT ||
                        fault->value[FAULT_PAUSE] != QUANTITY_ABSENT;
     bool of_threads = fault->value[FAULT_PREEMPT] != QUANTITY_ABSENT;
+
     check_clock_and_disk(scenario, fault, diagnostics);
     fencing_rules_check_fault(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services && !of_threads) {
@@ -593,6 +606,7 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
             diagnostics, loader_place(fault->source, "service"),
             "'service' makes sense only beside 'kill', 'pause', 'cut-off' or 'preempt'");
     }
+
     for (uint32_t i = 0; i < fault->machines.count && fault_is(fault, FAULT_OF_GUEST); i++) {
         struct scenario_part part = fault->machines.items[i];
         const char *name = scenario_part_name(scenario, part);

@@ -46,6 +46,7 @@ static bool need_layout(struct scenario *scenario, struct scenario_vm *vm, int64
                           (int)disk);
         return false;
     }
+
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         if (vm->disks[i].name == NULL || !scenario_disk_is_placed(&vm->disks[i])) {
             return false;
@@ -55,6 +56,7 @@ static bool need_layout(struct scenario *scenario, struct scenario_vm *vm, int64
         (vm->journal.name == NULL || !scenario_disk_is_placed(&vm->journal))) {
         return false;
     }
+
     if (vm->layout == NULL) {
         struct scenario_layout *layout = arena_alloc(&scenario->arena, sizeof *layout);
         for (uint32_t i = 0; i < vm->disk_count; i++) {
@@ -427,6 +429,7 @@ void layout_rules_drain(struct scenario *scenario, const struct scenario_item *i
     if (own->first_move == 0 || own->node == SIM_NONE) {
         return; /* after an error */
     }
+
     const struct scenario_drain *drain =
         own->undoes != SIM_NONE ? &scenario->timeline[own->undoes].action.drain : own;
     if (drain->takes_storage && own->method == SCENARIO_QUICK) {
@@ -434,11 +437,13 @@ void layout_rules_drain(struct scenario *scenario, const struct scenario_item *i
                           "only a live migration takes disks along");
         return;
     }
+
     for (uint32_t vm = 0; drain->takes_storage && vm < scenario->vm_count; vm++) {
         if (!takes_disks_along(scenario, &scenario->vms[vm]) ||
             !may_come_to(scenario, vm, own->node)) {
             continue;
         }
+
         struct scenario_destination to = {.source = own->source,
                                           .key = "storage",
                                           .vm = vm,
@@ -451,6 +456,7 @@ void layout_rules_drain(struct scenario *scenario, const struct scenario_item *i
                 layout_rules_move(scenario, &to, diagnostics);
             }
         }
+
         for (uint32_t i = 0; i < item->repetitions; i++) {
             scenario->timeline[item[i].action.drain.first_move + vm].action.migrate.storage =
                 to.place;

@@ -103,6 +103,7 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
         diagnostics_error(diagnostics, place, "disks: these are %u drives; a pool has at most %u",
                           pool->disks.count, POOL_DRIVES_MAX);
     }
+
     for (uint32_t i = 0; i < pool->disks.count; i++) {
         struct scenario_disk *disk = scenario->disks[pool->disks.items[i].index];
         uint32_t member = member_with(cluster, disk);
@@ -119,11 +120,13 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
                               "space: '%s' is in a pool, whose drives are not thin", disk->name);
             break;
         }
+
         disk->is_pooled = true;
         disk->taken_bytes = disk->size_bytes;
         members |= (uint32_t)!lists(&pool->added_later, pool->disks.items[i].index)
                    << member % MEMBERS_MAX;
     }
+
     for (uint32_t i = 0; i < pool->added_later.count; i++) {
         if (!lists(&pool->disks, pool->added_later.items[i].index)) {
             diagnostics_error(diagnostics, loader_place(pool->source, "added-later"),
@@ -201,12 +204,14 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
         if (volume->copies == QUANTITY_ABSENT) {
             continue;
         }
+
         struct pool_mirror *mirror = &layout->mirrors[layout->mirror_count++];
         *mirror =
             (struct pool_mirror){.name = volume->name,
                                  .volume = i,
                                  .copies = (uint32_t)volume->copies,
                                  .sectors = (uint64_t)volume->mirror_bytes / POOL_SECTOR_BYTES};
+
         slabs += pool_slab_count(layout, mirror);
         if (slabs > POOL_SLABS_MAX || pool_region_count(layout, mirror) > POOL_REGIONS_MAX) {
             const char *key = slabs > POOL_SLABS_MAX ? "slab" : "region";
@@ -217,6 +222,7 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
                 (unsigned long long)(slabs > POOL_SLABS_MAX ? POOL_SLABS_MAX : POOL_REGIONS_MAX));
             return false;
         }
+
         mirror->table = arena_alloc(&scenario->arena, pool_slab_count(layout, mirror) *
                                                           mirror->copies * sizeof *mirror->table);
     }
@@ -262,6 +268,7 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     struct scenario_pool *pool = &cluster->pool;
     char room[QUANTITY_TEXT_BYTES];
     uint64_t fitted = 0;
+
     if (pool->slab_bytes < pool->region_bytes && yaml_tree_get(pool->source, "slab") == NULL) {
         diagnostics_error(diagnostics, loader_place(pool->source, "region"),
                           "region: it is larger than a `slab`, which has %s",
@@ -274,6 +281,7 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
                           quantity_print(QUANTITY_SIZE, pool->region_bytes, room));
         return;
     }
+
     const struct pool_mirror *unfit = NULL;
     /* Nodes that join later get copies from the start only if the other nodes cannot hold all
      * copies. */
@@ -288,6 +296,7 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
             break;
         }
     }
+
     if (unfit != NULL) {
         report_unfit(scenario, cluster, unfit, fitted * layout->slab_sectors * POOL_SECTOR_BYTES,
                      diagnostics);

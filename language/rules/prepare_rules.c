@@ -191,6 +191,7 @@ void prepare_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
     if (prepare->source == NULL) {
         return;
     }
+
     if (prepare->hosts.count == 0) {
         choose_hosts(scenario);
     }
@@ -198,6 +199,7 @@ void prepare_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
         diagnostics_error(diagnostics, prepare->source->key_place,
                           "prepare: no VM has an image and a disk that could keep the result");
     }
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const bool is_host = scenario_prepares_vm(scenario, i);
         const char *mistake =
@@ -213,6 +215,7 @@ void prepare_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
             add_packages(scenario, i);
         }
     }
+
     if (prepare->groups != NULL) {
         check_groups(scenario, diagnostics);
     }

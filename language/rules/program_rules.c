@@ -124,6 +124,7 @@ static void check_program(const struct scenario *scenario, const struct scenario
             image_rules_check_command(program->offers[i].source, "user", diagnostics);
         }
     }
+
     size_t bytes = check_variables(program, diagnostics) + check_hooks(program, diagnostics);
     bytes += check_words(program, "entrypoint", program->entrypoint, program->entrypoint_count,
                          diagnostics);
@@ -134,6 +135,7 @@ static void check_program(const struct scenario *scenario, const struct scenario
                           "its variables and words have more than %u bytes",
                           SCENARIO_SETTINGS_BYTES_MAX);
     }
+
     if (program->has_init && program->run != NULL) {
         diagnostics_error(diagnostics, loader_place(program->source, "init"),
                           "init: a service with 'run' is not process 1, and needs none");
@@ -142,6 +144,7 @@ static void check_program(const struct scenario *scenario, const struct scenario
         diagnostics_error(diagnostics, loader_place(program->source, "directory"),
                           "directory: expected an absolute path");
     }
+
     for (uint32_t i = 0; i < program->dependency_count; i++) {
         check_dependency(scenario, &program->dependencies[i],
                          loader_place(program->source, "waits-for"), diagnostics);

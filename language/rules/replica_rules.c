@@ -182,17 +182,20 @@ static bool add_standby(struct scenario *scenario, struct scenario_vm *vm,
                             &host)) {
         return false;
     }
+
     uint32_t site_vm = scenario_site_vm_count(scenario);
     struct scenario_vm *standby = &scenario->standbys[scenario->standby_count++];
     const char *place = place_of(scenario, site, host, diagnostics);
     bool is_restored =
         vm->replica.first_copy.by == REPLICA_SEED_DONE ||
         (vm->replica.first_copy.by == REPLICA_BY_BACKUP && site == &vm->replica.second);
+
     *standby = *vm;
     standby->failover.possible.count = standby->failover.preferred.count = 0;
     standby->source = site->source;
     standby->node = host.kind == SCENARIO_NODE ? host.index : SIM_NONE;
     standby->cluster = host.kind == SCENARIO_CLUSTER ? host.index : SIM_NONE;
+
     standby->disks = arena_alloc(&scenario->arena, vm->disk_count * sizeof *vm->disks);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_vm_disk *disk = &vm->disks[i];
@@ -209,6 +212,7 @@ static bool add_standby(struct scenario *scenario, struct scenario_vm *vm,
             .attached = disk->attached,
         };
     }
+
     move_nics(scenario, vm, standby, site, diagnostics);
     vm->replica.site_vms[vm->replica.site_count++] = site_vm;
     return true;
@@ -403,6 +407,7 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
     const struct scenario_replica_site *site = scenario_site(replica, replica->site);
     const struct scenario_node *node = &scenario->nodes[standby->node];
     uint32_t sender = scenario_site_vm(scenario, replica->site_vms[replica->site - 1])->node;
+
     if (replica_network(scenario, site_vm, sender, standby->node) == SIM_NONE) {
         diagnostics_unconnected(diagnostics,
                                 loader_place(site->source, site->over != SIM_NONE ? "over" : "to"),
@@ -410,6 +415,7 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
                                 site->over != SIM_NONE ? "are not both on this network"
                                                        : scenario_apart_words(scenario));
     }
+
     for (uint32_t i = 0; i < standby->nics.count; i++) {
         uint32_t network = standby->nics.items[i],
                  first = scenario->vms[replica->site_vms[0]].nics.items[i];
@@ -422,6 +428,7 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
                 scenario->networks[first].name);
         }
     }
+
     if (site->test_network == SIM_NONE) {
         return;
     }

@@ -98,6 +98,7 @@ static uint32_t find_local_disk(struct scenario *scenario, const struct scenario
             return i;
         }
     }
+
     struct scenario_disk **disks =
         arena_alloc(&scenario->arena, (count + 1) * sizeof(struct scenario_disk *));
     for (uint32_t i = 0; i < count; i++) {
@@ -115,6 +116,7 @@ static uint32_t find_local_disk(struct scenario *scenario, const struct scenario
         .machine = {SCENARIO_NODE, vm->node},
     };
     disks[count]->label.shown = disks[count]->name;
+
     scenario->disks = disks;
     scenario->disk_count++;
     struct scenario_name name = {

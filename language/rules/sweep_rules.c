@@ -107,9 +107,11 @@ void sweep_point_check(struct scenario *scenario, struct diagnostics *diagnostic
     if (sweep->source == NULL || sweep->at == NULL || sweep->fault.source == NULL) {
         return; /* There is no sweep, or a missing key has been reported. */
     }
+
     /* This copy has the values that the fault's rules derived. */
     sweep->fault = scenario->timeline[sweep->item].action.fault;
     check_fault(sweep, diagnostics);
+
     const char *each = after(sweep->at, "each ");
     const char *rest = each != NULL ? each : "";
     const char *dot = strrchr(rest, '.');
@@ -130,6 +132,7 @@ void sweep_point_check(struct scenario *scenario, struct diagnostics *diagnostic
             "expected 'each frame of FILTER', 'each frame', 'each line', 'each NAME.step' or "
             "'each record of KIND'");
     }
+
     if ((sweep->kind == SCENARIO_SWEEP_LINES) != (sweep->output.source != NULL)) {
         diagnostics_error(diagnostics, loader_place(sweep->source, "at"),
                           "'each line' and 'output' need each other");

@@ -40,6 +40,7 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
     if (word == NULL || fault->target != SCENARIO_FAULT_LINK) {
         return; /* With another target, the key has already been reported. */
     }
+
     const char *second = NULL;
     if (fault->nth != QUANTITY_ABSENT && fault->every_kth != QUANTITY_ABSENT) {
         second = "every-kth";
@@ -51,6 +52,7 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
         diagnostics_error(diagnostics, loader_place(fault->source, second),
                           "'%s' and '%s' exclude each other", word, second);
     }
+
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         if (fault->value[kind] != QUANTITY_ABSENT && !fault_trigger_suits((enum fault_kind)kind)) {
             diagnostics_error(diagnostics, loader_place(fault->source, word),
@@ -58,6 +60,7 @@ void fault_trigger_check_words(const struct scenario *scenario, const struct sce
                               fault_table[kind].key->name);
         }
     }
+
     if (fault->frames != NULL) {
         struct source_place place = loader_place(fault->source, "frames");
         frame_filter_check(scenario, fault->frames, fault->link, place, diagnostics);
@@ -89,6 +92,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
     if (call->machine.kind == SCENARIO_NO_PART) {
         return;
     }
+
     const char *machine = scenario_part_name(scenario, call->machine);
     const struct scenario_guest *guest =
         call->machine.kind == SCENARIO_VM ? &scenario->vms[call->machine.index].guest : NULL;
@@ -99,6 +103,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
                           of_guest ? "a VM with an image" : "a node, a client or a controller");
         return;
     }
+
     refuse_key(call, "in", of_guest, diagnostics);
     refuse_key(call, "task", of_guest, diagnostics);
     refuse_key(call, "after", of_guest, diagnostics);
@@ -108,6 +113,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
     refuse_key(call, "object",
                of_guest && guest_call_table[call->name - CALL_NAMES].object == NAMES_NOTHING,
                diagnostics);
+
     if (of_guest && call->service != NULL &&
         scenario_program_find(guest, call->service) == SIM_NONE) {
         diagnostics_error(diagnostics, loader_place(call->source, "service"),

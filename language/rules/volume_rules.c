@@ -137,6 +137,7 @@ static void decide_paths(struct scenario *scenario, const struct scenario_vm *vm
         }
         return;
     }
+
     const struct scenario_volume keys = scenario_file_system(scenario, disk->on), *volume = &keys;
     if (disk->file != NULL && volume_path_check(volume, disk->file, path,
                                                 loader_place(disk->source, "file"), diagnostics)) {
@@ -147,6 +148,7 @@ static void decide_paths(struct scenario *scenario, const struct scenario_vm *vm
                           diagnostics)) {
         disk->parent = arena_print(&scenario->arena, "%s", path);
     }
+
     if (disk->parent != NULL && !scenario_as_grows(disk->as)) {
         diagnostics_error(diagnostics, loader_place(disk->source, "as"),
                           "a disk with a `parent` grows as it is written; leave `as` out");
@@ -230,12 +232,14 @@ static void check_state_files(const struct scenario *scenario, uint32_t index,
     if (diagnostics_count(diagnostics) > 0) {
         return; /* After an error, sizes may be absent. */
     }
+
     const struct scenario_part on = scenario_file_system_at(scenario, index);
     const struct scenario_volume keys = scenario_file_system(scenario, on), *volume = &keys;
     int64_t size = volume->size_bytes != QUANTITY_ABSENT ? volume->size_bytes
                                                          : scenario_place(scenario, on).size_bytes;
     int64_t left = size - size / METADATA_SHARE - volume->pause_below_bytes, files = 0;
     char needed[QUANTITY_TEXT_BYTES], room[QUANTITY_TEXT_BYTES];
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (vm->running && scenario_same_part(vm->saved.on, on)) {
@@ -245,6 +249,7 @@ static void check_state_files(const struct scenario *scenario, uint32_t index,
             left -= scenario_same_part(vm->disks[k].on, on) ? file_space_least(&vm->disks[k]) : 0;
         }
     }
+
     if (files > 0 && files > left) {
         diagnostics_warning(
             diagnostics, loader_place(volume->source, "lun"),

@@ -295,6 +295,7 @@ void scale_after_rules(struct scenario *small, const struct scenario *full)
     for (uint32_t i = 0; i < small->san_count; i++) {
         record_full_buffers(&small->sans[i].tcp, &full->sans[i].tcp);
     }
+
     int64_t divisor = small->divisor;
     int64_t queue_bytes_min = QUEUE_FRAMES_MIN * divide_queues(small);
     shorten_windows(small);
@@ -303,10 +304,12 @@ void scale_after_rules(struct scenario *small, const struct scenario *full)
             divide_io(&small->vms[i].guest.io[j], divisor);
         }
     }
+
     divide_policy(&small->policy, false, divisor);
     for (uint32_t i = 0; i < small->cluster_count; i++) {
         divide_policy(&small->clusters[i].policy, false, divisor);
     }
+
     for (uint32_t i = 0; i < small->item_count; i++) {
         struct scenario_item *item = &small->timeline[i];
         if (scenario_action_moves_one(item->kind)) {

@@ -168,6 +168,7 @@ struct scale_error_bounds scale_error_bounds(const struct scenario *scenario, in
     const sim_time copy_ns = copy_pieces(scenario, work.moves_disks) * piece_ns;
     const sim_time outage_ns =
         may_break_connections(scenario) ? SCALE_RETRY_BOUND_NS : SCALE_STALL_BOUND_NS;
+
     return (struct scale_error_bounds){
         .by_figure = {[FIGURE_MIGRATION] = {.percent = 5, .absolute = 16 * page_ns},
                       [FIGURE_DOWNTIME] = {.percent = 10, .absolute = downtime_ns},

@@ -129,6 +129,7 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
     int64_t provisioned_bytes = 0;
     /* Half of the room for the file system is assumed to be in use. */
     int64_t used_bytes = room.fixed_bytes / 2;
+
     for (uint32_t i = 0; i < scenario_site_vm_count(full); i++) {
         const struct scenario_vm *vm = scenario_site_vm(full, i);
         const struct scenario_vm_disk *disk = NULL;
@@ -156,11 +157,13 @@ struct scale_room scale_room(const struct scenario *full, struct scenario_part p
             provisioned_bytes += disk->size_bytes;
         }
     }
+
     for (uint32_t i = 0; i < full->cluster_count; i++) {
         if (scenario_same_part(full->clusters[i].witness, part)) {
             room.fixed_bytes += full->clusters[i].nodes.count * WITNESS_NODE_BYTES;
         }
     }
+
     room.unused_bytes = room.fixed_bytes - used_bytes;
     room.can_fill = provisioned_bytes > place.size_bytes;
     if (room.can_fill && may_fill(full, part)) {
@@ -223,6 +226,7 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
     const struct scenario_place place = scenario_place(full, part);
     const struct scale_room room = scale_room(full, part);
     const int64_t bytes = room.fixed_bytes + room.spare_bytes;
+
     if (part.kind == SCENARIO_VOLUME) {
         enlarge(&small->volumes[part.index]->size_bytes, bytes);
     } else if (part.kind == SCENARIO_SHARE) {
@@ -231,6 +235,7 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
     if (place.lun != SIM_NONE) {
         enlarge(&small->luns[place.lun]->size_bytes, bytes);
     }
+
     if (place.disk != SIM_NONE) {
         /* The divided share or LUN may have been rounded up to its minimum size. */
         const int64_t minimum_bytes = part.kind == SCENARIO_SHARE ? (int64_t)EXT4_BYTES_MIN : MIB;
@@ -243,6 +248,7 @@ static void add_room(struct scenario *small, const struct scenario *full, struct
         pool->slab_bytes = slab_bytes(full, full_pool);
         pool->region_bytes = region_bytes(full, full_pool);
         pool->is_region_divided = pool->region_bytes != full_pool->region_bytes;
+
         const int64_t per_drive_mib =
             bytes / MIB * full->volumes[part.index]->copies / pool->disks.count;
         for (uint32_t i = 0; i < pool->disks.count; i++) {

@@ -137,6 +137,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
     bool has_growing_disk = false;
     totals->memory_mib += vm->startup_bytes / MIB;
     totals->touches_us_per_s += touches_us_per_s(&vm->guest);
+
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const int64_t mib = max_i64(vm->disks[i].used_bytes, 0) / MIB;
         has_growing_disk |= scenario_as_grows(vm->disks[i].as);
@@ -151,6 +152,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
             totals->unsent_mib += mib;
         }
     }
+
     for (uint32_t i = 0; i < vm->guest.io_count; i++) {
         const struct scenario_io *io = &vm->guest.io[i];
         const bool is_pooled = is_in_pool(scenario, vm, (uint32_t)io->disk - 1);
@@ -164,6 +166,7 @@ static void add_vm(struct totals *totals, const struct scenario *scenario,
         const int64_t request_us = REQUEST_US + (io->size_bytes / KIB / REQUEST_KIB_PER_US);
         const int64_t us_per_s =
             (requests_per_s + (writes_per_s * extra_requests_per_write)) * request_us;
+
         totals->requests_us_per_s += us_per_s;
         if (io->disk <= vm->disk_count && vm->disks[io->disk - 1].on.kind == SCENARIO_DISK) {
             totals->local_us_per_s += us_per_s;
@@ -262,6 +265,7 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
     const uint32_t vm = item_optional_index(item, "vm");
     const bool copies = scale_item_copies(scenario, item);
     struct item_work work = {.seconds = key_seconds(item, "for")};
+
     if (item->kind == SCENARIO_PATCH) {
         const uint32_t listed_count = item_indices(item, "nodes").count;
         const int64_t patched_count = listed_count > 0 ? listed_count : host_count;
@@ -293,6 +297,7 @@ static struct item_work estimate_item(const struct scenario *scenario, const str
             work.copied_mib = this_vm.memory_mib + (moves_disks ? this_vm.data_mib : 0);
         }
     }
+
     if (item->kind == SCENARIO_PATCH || item->kind == SCENARIO_SHUT_DOWN ||
         item->kind == SCENARIO_FAULT) {
         /* Each missed write leaves one region to repair. */
