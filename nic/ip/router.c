@@ -132,12 +132,14 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
     if (!from_switch && sink->receive != forward) {
         return false;
     }
+
     const struct router *router = sink->context, *next = NULL;
     const struct ip_interface *interface = &router->stack->interfaces[0];
     if (from_switch &&
         (switch_faults_act(&router->faults) || !mac_same(frame->destination, router->mac))) {
         return false;
     }
+
     frame->source = router->mac;
     if (ip_is_on_link(interface, frame->ip_destination)) {
         uint32_t neighbour = arp_lookup(router->stack, 0, frame->ip_destination);
@@ -149,6 +151,7 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
         *sink = interface->options.out;
         return true;
     }
+
     struct link *link = next_link(router, frame, &next);
     if (link == NULL || packet_bytes(frame) > ROUTES_LINE_MTU) {
         return false;

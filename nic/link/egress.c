@@ -415,8 +415,10 @@ static void dispatch(void *context)
     const struct fair_queue *root = &egress->groups[QOS_NO_GROUP];
     sim_time now = sim_now(egress->net->sim);
     sim_time next = now;
+
     trains_disturb_wire(egress->pace);
     egress->event_at = SIM_NEVER;
+
     if (root->active && stand_aside(egress, now)) {
         struct egress_sender *last = next_sender(pick(egress, now, &next));
         egress_withdraw(last);
@@ -424,6 +426,7 @@ static void dispatch(void *context)
         last->send(last->context);
         return;
     }
+
     egress->dispatching = true;
     while (root->active && link_has_room(egress, now)) {
         sim_time retry = SIM_NEVER;
@@ -435,6 +438,7 @@ static void dispatch(void *context)
         take_turn(queue);
     }
     egress->dispatching = false;
+
     if (root->active) {
         arm(egress, next);
     }
@@ -725,12 +729,14 @@ struct egress *egress_new(struct net *net, const struct egress_options *options)
         .overflow =
             chance_key(sim_seed(net->sim), "egress.overflow", sim_origin_path(net->sim, origin)),
     };
+
     struct fair_queue *root = &egress->groups[QOS_NO_GROUP];
     fair_queue_init(root, NULL, (struct fair_share){0});
     for (enum qos_group group = QOS_GROUP_VMS; group < QOS_GROUPS; group++) {
         fair_queue_init(&egress->groups[group], root,
                         qos_group_share(egress->policy, egress->site, group));
     }
+
     egress_meter_init(&egress->meter, net, options->link);
     egress->pace->egress = egress;
     if (options->link->undivided != NULL && options->site == QOS_AT_HOST) {

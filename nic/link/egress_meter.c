@@ -58,8 +58,10 @@ static void end_period(void *context)
     sim_time now = sim_now(meter->net->sim);
     uint64_t all_bytes = 0;
     bool notable = false, goes_on = false;
+
     trains_touch_wire(link_pace(meter->link));
     egress_meter_pause(meter, now);
+
     for (uint32_t i = 0; i < QOS_CLASSES; i++) {
         struct egress_usage *usage = &meter->classes[i];
         if (usage->waiting > 0) {
@@ -69,6 +71,7 @@ static void end_period(void *context)
         all_bytes += usage->bytes;
         notable = notable || waited_ns(meter, usage) >= WAIT_NS_MIN;
     }
+
     for (uint32_t i = 0; i < QOS_CLASSES; i++) {
         struct egress_usage *usage = &meter->classes[i];
         if (notable) {
@@ -77,6 +80,7 @@ static void end_period(void *context)
         *usage = (struct egress_usage){
             .waiting = usage->waiting, .backlog_since = now, .capped_until = usage->capped_until};
     }
+
     meter->counted_ns = 0;
     meter->in_period = false;
     if (goes_on) {

@@ -103,14 +103,17 @@ static sim_time book(struct undivided *lane, const struct frame *frame, struct b
     const enum qos_class traffic = frame->traffic == FRAME_OF_STORAGE ? QOS_STORAGE : QOS_MIGRATION;
     const uint64_t maximum_bps =
         lane->policy != NULL ? lane->policy->classes[traffic].share.maximum_bps : 0;
+
     if (maximum_bps > 0) {
         struct booking capped = booking;
         capped.service_ns = (sim_time)((uint64_t)booking.service_ns * lane->rate_bps / maximum_bps);
         booking.at = calendar_book(weights, &lane->maximum, capped) - capped.service_ns;
     }
+
     if (frame->payload_bytes >= FULL_BYTES) {
         lane->contends_until = sim_now(sim) + (CONTENDS_NS * weights_scale(weights));
     }
+
     look_at_rivals(lane, sim_now(sim));
     if (lane->rivalry >= TAKEN_STEP) {
         const uint32_t left = WHOLE - (lane->rivalry * (WHOLE - lane->taken) / WHOLE);
@@ -126,6 +129,7 @@ static sim_time book(struct undivided *lane, const struct frame *frame, struct b
             sim_event_arm(sim, lane->repay_event, sim_now(sim));
         }
     }
+
     return calendar_book(weights, &lane->wire, booking);
 }
 

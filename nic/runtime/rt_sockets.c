@@ -88,8 +88,10 @@ enum rt_error rt_sockets_send(struct rt *rt, struct rt_socket *socket, struct rt
     if (length > UDP_PAYLOAD_MAX) {
         return RT_INVALID;
     }
+
     rt_side_charge(side->costs->call +
                    (sim_time)(length * (uint64_t)side->costs->stream_per_kib >> 10));
+
     rope_init(&rope);
     for (uint32_t i = 0; i < count; i++) {
         const struct rt_slice *slice = &slices[i];
@@ -101,6 +103,7 @@ enum rt_error rt_sockets_send(struct rt *rt, struct rt_socket *socket, struct rt
             rope_push(&rope, side->pages, (struct slice){page, slice->offset, slice->length});
         }
     }
+
     /* Nothing was taken from the rope, so its ring of slices can be passed as a plain array. */
     enum ip_error err = udp_send(streams_of(side)->stack, socket->port, (struct ip4){to.ip4},
                                  to.port, rope.slices, rope.count);
@@ -127,6 +130,7 @@ enum rt_error rt_sockets_receive(struct rt *rt, struct rt_socket *socket, rt_tim
     struct rt_side *side = rt_side_of(rt);
     enum task_wake wake = TASK_SIGNALLED;
     rt_side_charge(side->costs->call);
+
     socket->waiters++;
     if (socket->first == NULL) {
         rt_side_will_wait(side);
@@ -137,10 +141,12 @@ enum rt_error rt_sockets_receive(struct rt *rt, struct rt_socket *socket, rt_tim
         wake = task_wait(&socket->waiting, deadline);
     }
     socket->waiters--;
+
     if (socket->closing) {
         socket_maybe_free(socket);
         return RT_CANCELLED;
     }
+
     struct datagram *datagram = socket->first;
     if (datagram == NULL) {
         return rt_side_wake(wake);
@@ -150,6 +156,7 @@ enum rt_error rt_sockets_receive(struct rt *rt, struct rt_socket *socket, rt_tim
         socket->last = NULL;
     }
     socket->count--;
+
     *from = datagram->from;
     enum rt_error err = RT_OK;
     while (datagram->payload.bytes > 0 && err == RT_OK) {

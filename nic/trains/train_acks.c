@@ -80,6 +80,7 @@ static __attribute__((noinline)) void take_acks_waiting(struct tcp_connection *c
     const uint32_t field_max = c->snd_wnd_max >> c->snd_scale, field_min = field_max / 2;
     uint64_t terms = train_term(ack);
     bool open = take_ack(c, ack++, clock_offset) >= needed;
+
     /* Nothing is sent during the run, so windows that do not limit the sender now will not limit
      * it later. */
     if (open && c->snd_una + (field_min << c->snd_scale) >= needed &&
@@ -98,12 +99,14 @@ static __attribute__((noinline)) void take_acks_waiting(struct tcp_connection *c
         c->snd_una = una;
         take_window(c, &ack[-1]);
     }
+
     for (;
          open && ack < stop && ack->arrival < until && is_plain_ack(c, ack) && is_before(ack, last);
          ack++) {
         terms += train_term(ack);
         open = take_ack(c, ack, clock_offset) >= needed;
     }
+
     acks->next = ack;
     acks->terms = terms;
     acks->done = open && c->snd_una != c->snd_max;
@@ -151,9 +154,11 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
         egress_is_alone(c->pace->egress, &c->sender) &&
         c->timer.deadline <= train_later(c->pace->busy_until, acks.next->arrival + patience) +
                                  clock_offset - patience / 2;
+
     struct output output = output_begin(c->train, c->mss, tcp_advertise(c));
     uint64_t last_whole = output_limit(&output);
     acks.done = true;
+
     do {
         const struct train_segment *segment = acks.next++;
         if (SIM_UNLIKELY(segment->ts_value != output.train->next.ts_echo) && c->timestamps) {
@@ -165,6 +170,7 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
         if (c->snd_nxt <= last_full && output.burst.busy_until <= now + patience) {
             output_data(&output, c, now, last_full, now + patience);
         }
+
         if (SIM_LIKELY(c->snd_nxt <= last_full && may_be_busy)) {
             c->cwnd_limited = false;
             if (SIM_UNLIKELY(acks.next->arrival >= acks.until) &&
@@ -183,6 +189,7 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
             break;
         }
     } while (goes_on(c, &acks, acks.until));
+
     (void)output_end(&output, c->last_sent - clock_offset);
     if (found_busy != 0) {
         egress_found_busy(c->pace->egress, found_busy);
@@ -202,6 +209,7 @@ bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_tim
     if (!is_plain_ack(c, run) || !only_sends(c)) {
         return false;
     }
+
     if (c->snd_nxt == c->snd_end ||
         (c->sender.queue != NULL && c->snd_nxt + c->mss <= c->snd_end)) {
         take_acks_waiting(c, &acks, (uint32_t)c->snd_end);
@@ -215,12 +223,14 @@ bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_tim
     } else {
         return false;
     }
+
     struct train_arrivals arrivals = {(uint32_t)(acks.next - run), 0, acks.next[-1].arrival,
                                       acks.terms};
     set_clock(train, arrivals.at);
     if (c->timestamps && all_acknowledged) {
         c->ts_recent = run[arrivals.count - 1].ts_value;
     }
+
     count_received(train, arrivals);
     rope_drop(&c->send, c->layer->net->pages, c->snd_una - una);
     SIM_ASSERT(!c->starved || 2 * (c->snd_end - c->snd_una) > c->send_buffer);
@@ -229,6 +239,7 @@ bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_tim
     if (arrivals.count > 1) {
         c->last_received = run[arrivals.count - 2].arrival + c->train->clock_offset;
     }
+
     tcp_rearm(c);
     note_heard(c);
     if (!acks.done) {

@@ -36,10 +36,12 @@ static __attribute__((noinline)) void forward_run(struct train *train, sim_time 
         train_cross(train, train->line_count, until);
         return;
     }
+
     struct train_segment *first = train_at(train, train->forwarded), *segment = first;
     struct train_arrivals arrivals = {.length = segment->shape.length};
     struct link_burst burst = link_burst_begin(
         train->route.links[1], train_bytes(train, arrivals.length), segment->arrival);
+
     if (arrivals.length > 0 &&
         train_are_alike(train, first, train_run_end(train, train->forwarded, train->end) - 1)) {
         struct train_sums sums = {0};
@@ -56,6 +58,7 @@ static __attribute__((noinline)) void forward_run(struct train *train, sim_time 
             segment++->arrival = link_burst_send(&burst, arrivals.at);
         } while (segment->arrival < until && segment->shape.length == arrivals.length);
     }
+
     arrivals.count = (uint32_t)(segment - first);
     link_burst_end(&burst, arrivals.count);
     train->forwarded += arrivals.count;
@@ -68,16 +71,19 @@ static __attribute__((noinline)) bool forward_pair(struct train *a, struct train
 {
     struct train_segment *of_a = train_at(a, a->forwarded), *of_b = train_at(b, b->forwarded);
     const uint32_t length = of_a->shape.length;
+
     for (const struct train *in = a->back->port->arriving; in != NULL; in = in->arriving_next) {
         until = in != a && in != b ? train_earlier(until, next_at_switch(in)) : until;
     }
     if (of_b->arrival >= until || train_bytes(a, length) != train_bytes(b, length)) {
         return false;
     }
+
     const bool a_wins_ties = a->feeder->out_rank < b->feeder->out_rank;
     struct link_burst burst =
         link_burst_begin(a->route.links[1], train_bytes(a, length), of_a->arrival);
     struct train_arrivals arrivals[2] = {{.length = length}, {.length = length}};
+
     for (;;) {
         const bool is_b = of_a->arrival - a_wins_ties >= of_b->arrival;
         struct train_segment *segment = is_b ? of_b : of_a;
@@ -94,6 +100,7 @@ static __attribute__((noinline)) bool forward_pair(struct train *a, struct train
             of_a = train_at(a, ++a->forwarded);
         }
     }
+
     link_burst_end(&burst, arrivals[0].count + arrivals[1].count);
     train_count(a, 0, arrivals[0]);
     if (arrivals[1].count > 0) {
@@ -113,9 +120,12 @@ TRAIN_INLINE void forward(const struct train_port *port, const struct sim_positi
         }
         return;
     }
+
     for (;;) {
         struct train *best = NULL, *next = NULL;
         struct sim_position first = {.time = limit->time, .order = limit->order}, second = first;
+
+        /* Find the train whose next segment reaches the switch first, and the one after it. */
         for (struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
             struct sim_position at = {.time = next_at_switch(in)};
             if (at.time > second.time) {
@@ -132,6 +142,7 @@ TRAIN_INLINE void forward(const struct train_port *port, const struct sim_positi
                 next = in;
             }
         }
+
         if (best == NULL) {
             return;
         }
@@ -207,6 +218,7 @@ TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *li
         } else {
             timed = NULL;
         }
+
         sim_time until = train_arrivals_until(due, port->in_rank);
         if (second < until && is_interrupted(best, best->first, best->forwarded, second) &&
             train_deliver_merged(best, until)) {
@@ -217,12 +229,14 @@ TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *li
             train_deliver(best, until, port->first->port_next == NULL ? beyond_timers : until);
             continue;
         }
+
         for (const struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
             train_reader_reach(in, due);
         }
         if (due == limit) {
             return;
         }
+
         sim_event_run_late(port->trains->net->sim,
                            timed != NULL ? timed->sender->timer.event : egress_event(port->egress));
         port->trains->clock->wave = 0;

@@ -152,6 +152,7 @@ static struct frame *make_frames(struct train *train, uint32_t hop)
         for (uint32_t i = 0; i < frame->slice_count; i++) {
             page_ref(net->pages, frame->slices[i].page);
         }
+
         frame->source = train->route.macs[hop].source;
         frame->destination = train->route.macs[hop].destination;
         frame->ttl = (uint8_t)(IP_TTL - routers);
@@ -164,6 +165,7 @@ static struct frame *make_frames(struct train *train, uint32_t hop)
         frame->tcp.flags = (uint8_t)segment->flags;
         frame->tcp.ts_value = segment->ts_value;
         frame->tcp.ts_echo = segment->ts_echo;
+
         frame_seal(net->frames, frame);
         frame_set_tag(frame, routers == 0 ? train->route.lane.tag : 0);
         *place = frame;

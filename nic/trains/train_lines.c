@@ -234,6 +234,7 @@ sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_ti
     const struct link *link = line->out;
     uint64_t promised = 0, waiting = 0;
     SIM_ASSERT(line->passages != NULL);
+
     for (struct train_passage *passage = line->passages; passage != NULL; passage = passage->next) {
         promised += bytes_unrationed(passage->train, &horizon);
         ration_begin(passage, horizon);
@@ -242,6 +243,7 @@ sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_ti
     if (link_queued_runs(line->out) + promised > link->queue_bytes_max) {
         return 0;
     }
+
     struct link_drain drain = {link->runs_first, 0};
     for (sim_time at = now;;) {
         struct train_passage *first = line->passages;
@@ -252,6 +254,7 @@ sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_ti
         if (at > horizon) {
             return horizon;
         }
+
         uint64_t room = link->queue_bytes_max - link_queued_at(link, &drain, at) - promised;
         uint64_t share = waiting > 1 ? room / waiting : room;
         uint64_t frame_bytes = first->train->route.model.wire_bytes;
@@ -259,6 +262,7 @@ sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_ti
         if (added == 0) {
             return at - 1;
         }
+
         promised += added;
         first->ration.until = ration_ends(first);
         waiting -= first->ration.until == SIM_NEVER;

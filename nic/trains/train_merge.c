@@ -65,6 +65,7 @@ bool train_deliver_merged(struct train *first, sim_time until)
         !egress_lane_is_untimed(&first->back->route.lane) || !can_merge(first, first)) {
         return false;
     }
+
     struct merged_train trains[MERGED_TRAINS_MAX] = {{.data = first}};
     uint32_t count = 1;
     until = train_earlier(until, next_tick(first->route.receiver));
@@ -78,9 +79,11 @@ bool train_deliver_merged(struct train *first, sim_time until)
             until = train_next_at_receiver(in);
         }
     }
+
     for (uint32_t i = 0; i < count; i++) {
         until = alike_until(trains[i].data, until);
     }
+
     const uint32_t first_id = first->route.receiver->layer->stack->next_id;
     uint32_t end_id = first_id;
     sim_time busy_until = idle_since;
@@ -93,6 +96,7 @@ bool train_deliver_merged(struct train *first, sim_time until)
         trains[i].next_ack = acks->first + in_flight;
         end_id += acks->end - trains[i].next_ack;
     }
+
     pace->busy_until = busy_until;
     number_acks(trains, count, first_id, end_id);
     return true;

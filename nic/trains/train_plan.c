@@ -410,6 +410,7 @@ static sim_time review(struct train_port *port, sim_time now)
     const uint64_t frame_bytes = largest_frame_bytes(port);
     uint64_t burst_bytes = 2 * frame_bytes, feed_burst_bytes = 2 * frame_bytes, feed_bps = 0;
     uint32_t waiting = 0;
+
     port->has_readers = true;
     port->has_writers = false;
     for (struct train *train = port->first; train != NULL; train = train->port_next) {
@@ -425,6 +426,7 @@ static sim_time review(struct train_port *port, sim_time now)
         if (reader != NULL && now + TRAIN_LAG_NS_MAX >= reader->recall_by) {
             train_reader_recall(reader);
         }
+
         train->written = train->sender->snd_end;
         at = train_earlier(at, review_window(train, at));
         port->has_writers |= train->sender->starved || train->sender->user->drained != NULL;
@@ -434,16 +436,19 @@ static sim_time review(struct train_port *port, sim_time now)
         burst_bytes += train->route.model.wire_bytes + FRAME_SLICES_MAX * train_bytes(train, 0);
         waiting += train->sender->sender.queue != NULL;
     }
+
     for (const struct train *one = port->feeders; one != NULL; one = one->feeder_next) {
         feed_bps += one->feeder->out->rate_bps;
         feed_burst_bytes += 2 * frame_bytes;
     }
+
     at = train_earlier(at, review_scheduler(port, waiting, now));
     at = train_earlier(at, review_held(port, burst_bytes, now));
     if (port->switched) {
         at = train_earlier(at, review_queue(in, train_later(in->pace.busy_until - now, 0),
                                             feed_burst_bytes, feed_bps));
     }
+
     /* Data keeps the backlog within `patience_ns`, and acknowledgments are no larger than the
      * data that they answer. */
     return train_earlier(

@@ -74,6 +74,7 @@ bool train_reader_begin(struct train_reader *reader, struct tcp_connection *c)
     if (c->train == NULL) {
         return false;
     }
+
     tcp_touch(c);
     struct train *train = c->train->back;
     struct sim *sim = c->layer->net->sim;
@@ -82,6 +83,7 @@ bool train_reader_begin(struct train_reader *reader, struct tcp_connection *c)
         reader->wait_ns_min < 4 * TRAIN_LAG_NS_MAX || reads_at_other_port(c)) {
         return false;
     }
+
     uint32_t pieces =
         whole_pages_ahead(train, reader->pieces_max * reader->piece_pages) / reader->piece_pages;
     uint64_t end = front + (pieces + 1) * piece_bytes;
@@ -91,6 +93,7 @@ bool train_reader_begin(struct train_reader *reader, struct tcp_connection *c)
         !task_hold_core(&reader->hold, &reader->due)) {
         return false;
     }
+
     reader->state = TRAIN_READER_PAYING;
     reader->pieces = 0;
     reader->task = task_running();
@@ -102,6 +105,7 @@ bool train_reader_begin(struct train_reader *reader, struct tcp_connection *c)
     reader->has_core = true;
     reader->paid_ns = 0;
     reader->pieces_before = 0;
+
     train->reader = reader;
     train_note_arriving(train);
     tcp_expect(c, end - front);

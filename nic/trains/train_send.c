@@ -102,6 +102,7 @@ bool train_send_data(struct train *train, uint64_t last_full)
     struct tcp_connection *c = train->sender;
     struct egress *egress = train->port->egress;
     bool in_turn = c->pace->scheduled;
+
     if (c->snd_nxt + c->mss > train->whole_until) {
         train_find_whole(train);
     }
@@ -110,12 +111,14 @@ bool train_send_data(struct train *train, uint64_t last_full)
                   : egress_is_bypassed(egress, &c->sender))) {
         return false;
     }
+
     sim_time now = c->layer->clock_global;
     uint32_t cost = train_bytes(train, c->mss) + ETH_OVERHEAD_BYTES;
     if (in_turn) {
         last_full =
             least(last_full, c->snd_nxt + (uint64_t)(c->sender.credit_bytes - 1) / cost * c->mss);
     }
+
     struct output output = output_begin(train, c->mss, tcp_advertise(c));
     last_full = least(last_full, output_limit(&output));
     if (in_turn) {
@@ -124,6 +127,7 @@ bool train_send_data(struct train *train, uint64_t last_full)
         output_data(&output, c, now, last_full, now + c->pace->patience_ns);
     }
     uint64_t count = output_end(&output, now);
+
     if (in_turn) {
         egress_sent_in_turn(egress, count * cost);
     }

@@ -250,6 +250,7 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
     uint32_t owed = (last ^ first_acked) & 1; /* 1 if the last segment stays unacknowledged. */
     uint64_t bytes = (uint64_t)arrivals.count * arrivals.length;
     SIM_ASSERT(run->end - arrivals.length == (uint32_t)c->rcv_nxt);
+
     if (c->takes_pages) {
         acknowledge(&output, run, first_acked, arrivals.count, ~(uint64_t)(PAGE_BYTES - 1));
     } else if (train->reader != NULL) {
@@ -260,12 +261,14 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
     if (c->timestamps && run[last].ts_value != c->ts_recent) {
         echo_stamps(train_at(train->back, train->back->end), run, first_acked, arrivals.count);
     }
+
     c->rcv_nxt += bytes;
     c->snd_wl1 = c->rcv_nxt - arrivals.length;
     uint32_t acks = output_end(&output, run[last > 0 ? last - owed : 0].arrival);
     if (train->back->route.lane.queue != NULL) {
         charge_acks(train->back, run + first_acked, acks);
     }
+
     set_clock(train, arrivals.at);
     if (c->timestamps && last + owed > 0) {
         c->ts_recent = run[last + owed - 1].ts_value;
@@ -274,11 +277,13 @@ static __attribute__((noinline)) void receive_data(struct train *train, sim_time
         c->rcv_acked = c->snd_wl1;
         c->deadlines[TCP_DEADLINE_DELAYED_ACK] = c->layer->now + c->profile->delayed_ack_ns;
     }
+
     take_window(c, run);
     count_received(train, arrivals);
     note_heard(c);
     move_payload(train, bytes);
     SIM_ASSERT(reader_sleeps(c));
+
     if (c->takes_pages) {
         c->depth++;
         c->user->readable(c->context, c);

@@ -52,6 +52,7 @@ static struct train_port *port_new(struct trains *trains, struct link *out, stru
     struct train_port *port = take(sizeof *port);
     struct train_group *group = take(sizeof *group);
     sim_time now = sim_now(sim);
+
     *group = (struct train_group){
         .next = trains->groups, .first = port, .second_end = now - now % SIM_S + SIM_S};
     *port = (struct train_port){
@@ -70,6 +71,7 @@ static struct train_port *port_new(struct trains *trains, struct link *out, stru
         .event = sim_event_new(sim, in->origin, train_port_on_event, port),
         .group = group,
     };
+
     trains->groups = group;
     trains->clock->lagging = true;
     link_begin_trains(out, port);
@@ -156,6 +158,7 @@ static struct train *train_new(struct trains *trains, const struct train_route *
         port = port_new(trains, route->links[0], in, back->link_count > 1);
     }
     SIM_ASSERT(port->in == in);
+
     struct train *train = take(sizeof *train);
     *train = (struct train){
         .clock_offset = machine_now(c->layer->machine) - trains->clock->now,
@@ -169,6 +172,7 @@ static struct train *train_new(struct trains *trains, const struct train_route *
         .line_count = route->link_count > 2 ? route->link_count - 2 : 0,
         .route = *route,
     };
+
     pass_lines(trains, train);
     train_grow(train);
     port->first = train;
@@ -176,6 +180,7 @@ static struct train *train_new(struct trains *trains, const struct train_route *
     c->train = train;
     c->train_port = port;
     c->train_try_at = UINT64_MAX;
+
     sim_event_defer(trains->net->sim, c->timer.event, &train->timer);
     train_timer_armed(train);
     train_port_mark(port, TRAIN_PLAN_ALL);
