@@ -426,6 +426,7 @@ static void survey_vm(struct survey *s, uint32_t vm)
 struct circumstances circumstances_of(const struct run_result *result)
 {
     struct survey s = {.scenario = result->scenario, .judge = result->judge};
+
     for (uint32_t i = 0; i < s.scenario->item_count; i++) {
         survey_item(&s, i);
     }
@@ -438,11 +439,13 @@ struct circumstances circumstances_of(const struct run_result *result)
     for (uint32_t i = 0; i < s.scenario->vm_count; i++) {
         survey_vm(&s, i);
     }
+
     for (const struct outage *o = judge_outages(s.judge); o != NULL; o = o->next) {
         if (o->from != SIM_NONE) {
             survey_outage(&s, o);
         }
     }
+
     for (const struct own_move *m = judge_own_moves(s.judge); m != NULL; m = m->next) {
         look_from(&s, m->from);
         note(&s, MET_HA_RULE_MOVE, m->reason == REASON_HA_RULE);
@@ -451,6 +454,7 @@ struct circumstances circumstances_of(const struct run_result *result)
             survey_patch_move(&s, m);
         }
     }
+
     survey_drives(&s);
     return s.met;
 }

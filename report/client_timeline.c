@@ -392,18 +392,21 @@ static void draw(struct picture *p, uint32_t first, uint32_t end, const char *wh
     for (uint32_t i = first; i < end; i++) {
         p->until = MAX(p->until, end == p->history->count ? end_of(&all[i]) : all[i].is.at);
     }
+
     lay_out(p);
     display_begin(p->display, WIDTH, p->chart_y + CHART + ROW + MARGIN);
     display_fill(p->display, p->display->whole, 4, INK_PANEL);
     draw_heading(p, which);
     draw_actions(p);
     draw_axes(p);
+
     for (uint32_t i = 0; i < LANES; i++) {
         if (p->lanes[i].server != NULL) {
             draw_lane(p, i);
         }
     }
     draw_latencies(p);
+
     for (uint32_t i = 0; i < p->contradiction.count; i++) {
         const struct operation *operation = p->contradiction.spans[i].operation;
         if (operation != NULL && is_shown(p, operation)) {

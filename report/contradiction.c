@@ -251,6 +251,7 @@ static void add_happenings(const struct run_result *result, struct contradiction
     uint32_t count = 0, room = of_output ? CONTRADICTION_LINES_MAX : CONTRADICTION_CHANGES_MAX;
     const struct judge_happening *shown[CONTRADICTION_LINES_MAX + 1]; /* the latest first */
     uint32_t interests[CONTRADICTION_LINES_MAX + 1];
+
     for (const struct judge_happening *each = judge_happenings(result->judge);
          each != NULL && each->at >= from; each = each->before) {
         if (each->at > out->until || each->is_output != of_output) {
@@ -267,6 +268,7 @@ static void add_happenings(const struct run_result *result, struct contradiction
             out->left_out++;
         }
     }
+
     while (count-- > 0) {
         const struct judge_happening *each = shown[count];
         const struct scenario_vm *vm = &result->scenario->vms[each->vm];
@@ -437,11 +439,13 @@ void contradiction_draw(const struct contradiction *contradiction, struct displa
                                     [SPAN_FAULT] = INK_ALARM,
                                     [SPAN_ACTION] = INK_WARNING,
                                     [SPAN_SERVICE] = INK_TEXT_DIM};
+
     char figure[REPORT_FIGURE_BYTES];
     int32_t bottom = MARGIN, y = MARGIN - ROW;
     for (uint32_t i = 0; i < contradiction->count; i++) {
         bottom += contradiction->spans[i].kind != SPAN_OUTPUT ? ROW : 0;
     }
+
     display_begin(display, WIDTH, bottom + ROW);
     display_fill(display, display->whole, 4, INK_PANEL);
     for (uint32_t i = 0; i < contradiction->count; i++) {
@@ -449,6 +453,7 @@ void contradiction_draw(const struct contradiction *contradiction, struct displa
         if (span->kind == SPAN_OUTPUT) {
             continue;
         }
+
         int32_t x = x_of(contradiction, span->from);
         y += ROW;
         struct box bar = {x, y, MAX(x_of(contradiction, span->until) - x, BAR_MIN), BAR};
@@ -465,6 +470,7 @@ void contradiction_draw(const struct contradiction *contradiction, struct displa
             display_fill(display, bar, 0, inks[span->kind]);
         }
     }
+
     display_text(display, LABELS, bottom + BAR, 0,
                  &(struct text_style){.size = TEXT_SIZE, .ink = INK_TEXT_DIM},
                  report_moment(contradiction->spans[0].from, figure));

@@ -21,11 +21,13 @@ bool earlier_report_read(struct earlier_report *report)
     if (report->path == NULL) {
         return true;
     }
+
     char *text = text_file_read(report->path, FILE_BYTES_MAX, TEXT_STRICT, &length, &error);
     if (text == NULL) {
         terminal_complain("%s; " ADVICE, text_file_explain(report->path, &error, why, sizeof why));
         return false;
     }
+
     json_t *document = report->document = json_loadb(text, length, 0, &syntax);
     free(text);
     if (document == NULL) {
@@ -33,6 +35,7 @@ bool earlier_report_read(struct earlier_report *report)
                           syntax.text);
         return false;
     }
+
     if (!json_is_object(json_object_get(document, "metrics")) ||
         !json_is_string(json_object_get(document, "verdict"))) {
         terminal_complain("%s: it lacks 'metrics' or 'verdict'; " ADVICE, report->path);

@@ -56,6 +56,7 @@ bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log
     const struct scenario_fault *fault = NULL;
     const struct scenario_link *link = NULL;
     uint32_t count = 0;
+
     for (uint32_t i = 0; i < scenario->link_count; i++) {
         const struct scenario_link *each = &scenario->links[i];
         if (each->machine.kind == machine.kind && each->machine.index == machine.index &&
@@ -71,6 +72,7 @@ bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log
     if (link == NULL) {
         return false;
     }
+
     if (count > 1) {
         report_add(text, "all its links to %s were down", scenario->networks[network].label.shown);
     } else if (fault->written == SCENARIO_FAULT_SWITCH && link->at_switch != SIM_NONE) {

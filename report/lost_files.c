@@ -117,6 +117,7 @@ static struct lost_file weigh(const struct run_result *result, const struct judg
                               .is_acknowledged = is_acknowledged(result, file),
                               .is_named = is_named(file, clues),
                               .is_discarded = loses_name(file) || loses_data(file)};
+
     const bool is_content = !is_bookkeeping(file->path);
     entry.is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
                              (file->seen.size >= 0 && file->seen.size < file->size);
@@ -124,6 +125,7 @@ static struct lost_file weigh(const struct run_result *result, const struct judg
     const bool fits = is_content && is_read(file) && is_on_failed_vm &&
                       fits_operations(file, clues->contradiction);
     entry.matters = entry.is_named || fits;
+
     /* Each reason outweighs all later ones together. */
     const bool reasons[] = {entry.is_named && clues->has_failed,
                             fits && has_changes(clues->contradiction),
@@ -311,6 +313,7 @@ void lost_file_add_sentence(struct report_text *text, const struct scenario *sce
     const struct guest_unsynced_fields *changes[2];
     const uint32_t count = changes_of(entry, changes);
     char figure[REPORT_FIGURE_BYTES];
+
     report_add(text, "the %s of %s at %s %s", file->cut.by_itself ? "reset" : "power cut",
                scenario->vms[file->vm].label.shown, report_moment(file->cut.at, figure),
                entry->is_discarded ? "discarded" : "may have discarded");
@@ -324,6 +327,7 @@ void lost_file_add_sentence(struct report_text *text, const struct scenario *sce
         add_call(text, scenario, file, changes[i]);
         report_add(text, ")");
     }
+
     if (file->seen.look != GUEST_DOES_NOT_LOOK) {
         report_add(text, "; after the boot, ");
         add_caller(text, scenario, file->vm, file->seen.service, file->seen_by);

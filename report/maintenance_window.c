@@ -286,6 +286,7 @@ static void add_node_blockers(struct maintenance_window *window, const struct pa
     const struct scenario *scenario = window->result->scenario;
     const bool vms_block = item_chooses(&scenario->timeline[node->item], "unmovable", "block");
     step.from = node->since;
+
     if (node->stays == NULL || !vms_block) {
         add_remark(window, &window->blockers, step,
                    arena_print(&window->arena, "%s: %s", step.text, node->why));
@@ -294,6 +295,7 @@ static void add_node_blockers(struct maintenance_window *window, const struct pa
          stay = stay->next) {
         add_stay(window, step, stay->vm, stay->why);
     }
+
     for (uint32_t i = 0; vms_block && node->step == PATCH_SKIPPED && i < scenario->vm_count; i++) {
         const struct judge_vm *vm = judge_vm(window->result->judge, i);
         if (vm->node == node->node && vm->state == JUDGE_VM_RUNNING &&
@@ -302,6 +304,7 @@ static void add_node_blockers(struct maintenance_window *window, const struct pa
             add_stay(window, step, i, NULL);
         }
     }
+
     for (const struct own_move *m = judge_own_moves(window->result->judge); m != NULL;
          m = m->next) {
         if (m->from == node->node && m->began >= node->began && m->ended <= node->since &&
@@ -346,9 +349,11 @@ static void add_order(struct maintenance_window *window, uint32_t item)
     struct report_text name = {0};
     bool has_nodes = false;
     bool is_explained = facts->stay_count > 0;
+
     order_add_name(&name, result->scenario, item);
     extend(window, facts->ended_at, name.bytes, "is still under way");
     window->is_blocked |= has_failed;
+
     for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
          n = n->next) {
         if (n->item == item) {
@@ -357,6 +362,7 @@ static void add_order(struct maintenance_window *window, uint32_t item)
             is_explained |= n->step > PATCH_DONE;
         }
     }
+
     struct window_period step = {.name = result->scenario->timeline[item].name,
                                  .shown = arena_print(&window->arena, "%s", name.bytes),
                                  .text = is_over ? outcome_words[facts->outcome] : "not finished",
@@ -365,6 +371,7 @@ static void add_order(struct maintenance_window *window, uint32_t item)
     if (!has_nodes) {
         insert(window, &window->steps, step);
     }
+
     step.from = min_i64(step.until, result->simulated_ns);
     for (uint32_t i = 0; i < facts->stay_count; i++) {
         add_stay(window, step, facts->stays[i].vm, facts->stays[i].why);

@@ -180,6 +180,7 @@ struct precopy_estimate precopy_estimate(const struct precopy_case *given)
                           .slice_count = rest + 1,
                           .now = given->starts};
     SIM_ASSERT(fluid.waiting != NULL);
+
     for (uint32_t i = 0; i < rest; i++) {
         fluid.waiting[i] = precopy_tracked_bytes(vm, &given->writers[i / SLICES]) / SLICES;
         fluid.left += fluid.waiting[i];
@@ -189,6 +190,7 @@ struct precopy_estimate precopy_estimate(const struct precopy_case *given)
                                       QUANTITY_WHOLE_PPB);
     fluid.waiting[rest] = data > fluid.left ? data - fluid.left : 0;
     fluid.left += fluid.waiting[rest];
+
     migration_policy_begin(&given->policy, &fluid.progress,
                            (uint64_t)vm->memory_bytes / RT_PAGE_BYTES, fluid.now);
     enum migration_act act = MIGRATION_ACT_GO_ON;
@@ -198,6 +200,7 @@ struct precopy_estimate precopy_estimate(const struct precopy_case *given)
         act = run_round(&fluid);
     }
     free(fluid.waiting);
+
     sim_time downtime_ns = migration_policy_pace_ns(
         limited(given->bps, migration_policy_final_bps(&given->policy)), fluid.left);
     if (act != MIGRATION_ACT_SWITCH || downtime_ns > TIME_NS_MAX) {

@@ -285,6 +285,7 @@ static bool tell_first_copy(const struct teller *teller, uint32_t vm)
     if (leg == NULL || leg->first_copy <= LONG_NS) {
         return false;
     }
+
     const struct scenario_vm *ends[] = {scenario_site_vm(scenario, replica->site_vms[0]),
                                         scenario_site_vm(scenario, replica->site_vms[1])};
     struct copy_way way = {.bytes = leg->first_copy_bytes, .took_ns = leg->first_copy};
@@ -295,6 +296,7 @@ static bool tell_first_copy(const struct teller *teller, uint32_t vm)
         add_place(&way, scenario, ends[site]->node, scenario_place_of(scenario, ends[site]->disks),
                   site > 0);
     }
+
     for (uint32_t site = 0; !copy_way_is_full(&way) && site < 2; site++) {
         const struct scenario_vm *own = ends[site];
         const struct scenario_node *node = &scenario->nodes[own->node];
@@ -314,6 +316,7 @@ static bool tell_first_copy(const struct teller *teller, uint32_t vm)
             return true;
         }
     }
+
     tell_way(teller, &way, "first copy", scenario->vms[vm].label.shown);
     return true;
 }
@@ -335,6 +338,7 @@ static void tell_repair(const struct teller *teller)
     if (longest == NULL) {
         return;
     }
+
     const struct scenario_cluster *cluster = &scenario->clusters[longest->cluster];
     int64_t fastest_bps = 0;
     const char *network = "";
@@ -344,6 +348,7 @@ static void tell_repair(const struct teller *teller)
         network = each->rate_bps > fastest_bps ? each->label.shown : network;
         fastest_bps = max_i64(fastest_bps, each->rate_bps);
     }
+
     copy_way_add(&way, scenario, cluster->pool.repair_bps, "the pool's `repair-rate`", "");
     copy_way_add(&way, scenario, fastest_bps, "the network ", network);
     copy_way_add(&way, scenario,

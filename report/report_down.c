@@ -184,10 +184,12 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     uint32_t named[2] = {0};
     sim_time longest_named = 0;
     SIM_ASSERT(names != NULL);
+
     for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
+
     for (uint32_t i = 0; i < count; i++) {
         open += is_open(&rows[i]);
     }
@@ -200,11 +202,13 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
             longest_named = is_open(row) ? longest_named : MAX(longest_named, row->length);
         }
     }
+
     if (shown == 0) {
         report_table_free(table);
         table = NULL;
     }
     page->table(page, table);
+
     show_names(page, "Down to the end: ", names + count, named[1]);
     struct report_text lead = {0};
     char figure[REPORT_FIGURE_BYTES];

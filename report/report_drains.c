@@ -117,6 +117,7 @@ static void add_drain(const struct teller *teller, const struct judge_drain *dra
                    report_plural(drain->failed, "VM", "VMs", all));
         return;
     }
+
     report_add_subject(text, node);
     if (ended == SIM_NEVER) {
         report_add(text, " was still being drained when the run ended");
@@ -231,6 +232,7 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
     const char **names =
         (const char **)arena_alloc(&arena, (drain->stay_count + 1) * sizeof *names);
     bool *is_told = arena_alloc(&arena, drain->stay_count + 1);
+
     for (uint32_t first = 0; first < drain->stay_count; first++) {
         const struct judge_stay *stay = &drain->stays[first];
         struct report_text text = {0};
@@ -245,6 +247,7 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
         if (count == 0) {
             continue;
         }
+
         report_add(&text, "%s %s: ", lead, node);
         name_list_add(&text, names, count, NAMES_TOLD);
         report_end_gist(&text);
@@ -256,11 +259,13 @@ static void tell_stays(const struct teller *teller, const struct judge_drain *dr
         } else {
             report_add(&text, "; %s", stay->why);
         }
+
         teller_say(teller, &text);
         for (uint32_t i = 0; i < count; i++) {
             teller_explain_by_gist(teller, names[i], "@(node|owner|moves)");
         }
     }
+
     arena_close(&arena);
 }
 
@@ -315,6 +320,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
         tell_latecomers(teller, item);
         return;
     }
+
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     const struct scenario_drain *order = &teller->scenario->timeline[item].action.drain;
@@ -324,6 +330,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
     sim_time began = judge_action_start(teller->judge, item);
     sim_time ended = judge_action_end(teller->judge, item, &how);
     const struct result result = judge_result(teller->judge, item);
+
     if (result.outcome != OUTCOME_SUCCEEDED && drain.failed == 0) {
         report_add(&text, "the %s %s %s after %s", returns ? "return to" : "drain of", node,
                    result_lead(result.outcome), report_time(ended - began, figure));
@@ -334,6 +341,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
         (returns ? add_return : add_drain)(teller, &drain, order->node, began, ended, &text);
         report_end_gist(&text);
     }
+
     if (drain.failed > 0 && result.outcome == OUTCOME_IN_DOUBT) {
         report_add(&text, "; for the other VMs it %s", how);
     }
@@ -344,6 +352,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
                    teller->scenario->vms[longest->vm].label.shown,
                    report_time(drain.longest_pause, figure));
     }
+
     teller_say(teller, &text);
     teller_explain_by_gist(teller, teller->sentences->item,
                            result.outcome == OUTCOME_SUCCEEDED ? "duration" : "*");
@@ -357,6 +366,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
             teller_explain(teller, teller->scenario->vms[vm].label.shown, "@(node|owner|moves)");
         }
     }
+
     tell_stays(teller, &drain, returns ? "not returned to" : "left on", node);
     tell_latecomers(teller, item);
 }

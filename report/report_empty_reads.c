@@ -47,6 +47,7 @@ static void show(struct report_page *page)
     uint64_t empty = 0, reads = 0, most = 0;
     uint32_t count = 0;
     const char *name = NULL;
+
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
         const uint64_t own = empty_reads(result, vm), all = judge_disks(result->judge, vm)->reads;
         if (report_percent(own, all) >= TOLD_FROM_PERCENT) {
@@ -60,6 +61,7 @@ static void show(struct report_page *page)
     if (count == 0 || (page->rows_max == SECTION_ROWS && !is_about_load(result))) {
         return;
     }
+
     struct report_text text = {0};
     char others[REPORT_FIGURE_BYTES];
     report_add(&text, "%u%% of the reads of %s", (unsigned)report_percent(empty, reads), name);

@@ -43,12 +43,14 @@ bool report_add_fencing(struct report_text *text, const struct judge *judge, uin
         (kind == FENCING_MUTUAL && events->sender < vm)) {
         return false;
     }
+
     const char *name = vm_name(judge, vm),
                *sender = kind != FENCING_RESET ? vm_name(judge, events->sender) : "";
     const bool is_switched = kind == FENCING_RESET || kind == FENCING_FENCED;
     if (is_switched || kind == FENCING_MUTUAL) {
         report_add_subject(text, name);
     }
+
     if (kind == FENCING_RESET) {
         const struct fencing_events *watchdog = &all[FENCING_WATCHDOG];
         const bool by_watchdog = watchdog->count > 0 && watchdog->first_at == events->first_at;
@@ -66,6 +68,7 @@ bool report_add_fencing(struct report_text *text, const struct judge *judge, uin
         report_add(text, "the fence agent of %s was given a name that none of its targets has",
                    name);
     }
+
     if (!is_switched) {
         report_end_gist(text);
     }

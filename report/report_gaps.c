@@ -81,8 +81,10 @@ static void tell_gap(const struct teller *teller, uint32_t index, const struct l
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     char from[REPORT_FIGURE_BYTES];
+
     report_add(&verb, "could not be reached%s for", scope.bytes);
     report_add(&verb_of_many, "%s up to", verb.bytes);
+
     report_add(&text, "%s %s %s from %s%s", vm->label.shown, verb.bytes,
                report_time(length, figure), report_when(teller->result, gap->from, from),
                gap->until == judge_now(teller->judge) ? " to the end" : "");
@@ -98,6 +100,7 @@ static void tell_gap(const struct teller *teller, uint32_t index, const struct l
     } else {
         report_add(&text, "; its downtime is only %s of that", report_time(gap->down_ns, figure));
     }
+
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_WAIT, length, verb.bytes, vm->label.shown});
     teller_set_gist(teller, vm->label.shown, verb.bytes, verb_of_many.bytes, length, "");

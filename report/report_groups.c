@@ -306,6 +306,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
     char length[REPORT_FIGURE_BYTES], began[REPORT_FIGURE_BYTES];
     bool many = incident->vms.count > 1;
     report_when(teller->result, outage->began, began);
+
     add_names(&text, &incident->vms, "VMs");
     if (outage->ended == SIM_NEVER) {
         add_name_list(&text, &incident->vms);
@@ -314,6 +315,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         report_add(&text, " %s %s from %s", many ? "were down for up to" : "was down for",
                    report_time(outage_length(teller->judge, outage), length), began);
     }
+
     add_because(&text, cause_of(outage), &incident->from);
     late_lease_add_cause(&text, teller->scenario, teller->judge, outage);
     if (outage->ended != SIM_NEVER) {
@@ -331,6 +333,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         }
         report_add(&text, "%s", why);
     }
+
     say_incident(teller, incident, &text);
 }
 
@@ -355,10 +358,12 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     const char *verb = move->completed      ? "moved"
                        : move->request == 0 ? "proposed to move"
                                             : "tried to move";
+
     report_add(&text, "at %s the cluster %s %s to %s",
                report_when(teller->result, move->began, figure), verb,
                teller->scenario->vms[move->vm].label.shown, teller_node(teller, move->to));
     report_end_gist(&text);
+
     if (move->reason == REASON_ADMINISTRATOR && judge_patch_has_move(teller->judge, move)) {
         report_add(&text, " because the patch refilled that node");
     } else {
@@ -372,6 +377,7 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     } else if (move->reason == REASON_BALANCE) {
         add_loads(&text, teller, move);
     }
+
     struct sentence_traits traits = teller->traits;
     if (move->completed) {
         traits =
@@ -540,6 +546,7 @@ static struct report_table *parts_table(const struct report_page *page, const st
     if (!has_rows) {
         return NULL;
     }
+
     static const char *const alignments[] = {"lrrrrrrr", "lrrrrrrrr", "lrrrrrrrrr"};
     struct report_table *table = report_table_new(alignments[lacked_quorum + was_kept_off]);
     report_cell(table, "slowest");
@@ -554,6 +561,7 @@ static struct report_table *parts_table(const struct report_page *page, const st
         report_cell(table, "%s", part_names[part]);
     }
     report_row(table, NULL);
+
     for (const struct incident *each = all->items; each < end; each++) {
         const struct outage *outage = each->longest;
         if (!has_parts(outage)) {
@@ -583,10 +591,12 @@ static struct report_table *moves_table(const struct report_page *page)
     const struct own_move *move = judge_own_moves(page->result->judge);
     struct report_table *table = report_table_new("rlllrl");
     char figure[REPORT_FIGURE_BYTES];
+
     for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
+
     for (uint32_t row = 0; move != NULL && row < page->rows_max; move = move->next, row++) {
         report_cell(table, "%s", report_when(page->result, move->began, figure));
         report_cell(table, "%s", scenario->vms[move->vm].label.shown);
@@ -608,6 +618,7 @@ static struct report_table *moves_table(const struct report_page *page)
         }
         report_row(table, NULL);
     }
+
     if (move != NULL) {
         report_cell(table, "... %u more", count_moves(page->result->judge) - page->rows_max);
         report_row(table, NULL);

@@ -12,6 +12,7 @@ static void tell_move(const struct teller *teller, const char *name,
     struct sentence_traits traits = {.harm = HARM_STUCK};
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
+
     if (move->count > 1) {
         report_add(&text, "the last of %u migrations", move->count);
     } else {
@@ -19,6 +20,7 @@ static void tell_move(const struct teller *teller, const char *name,
     }
     report_add(&text, " of %s from %s to %s ", name, vms[move->from_vm].label.shown,
                vms[move->to_vm].label.shown);
+
     if (move->step != REPORTED_DONE) {
         report_add(&text, "was last reported in the step %s", reported_step_words[move->step]);
     } else if (move->outcome != OUTCOME_SUCCEEDED) {
@@ -34,11 +36,13 @@ static void tell_move(const struct teller *teller, const char *name,
             report_add(&text, ", with %s of downtime", report_time(traits.size, figure));
         }
     }
+
     report_end_gist(&text);
     if (move->recoveries > 0) {
         report_add(&text, "; it made %s to recover",
                    report_plural(move->recoveries, "attempt", "attempts", figure));
     }
+
     teller_say_as(teller, &text, traits);
     teller_explain(teller, name, "*");
 }

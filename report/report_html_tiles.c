@@ -188,6 +188,7 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
     char figure[REPORT_FIGURE_BYTES];
     const struct order_total job = print_longest_job(page);
     sim_time longest = SIM_S - 1;
+
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const bool is_drain = scenario_action_moves_many(item->kind);
@@ -195,6 +196,7 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
             order_total_includes(page->result, &job, i)) {
             continue;
         }
+
         const struct scenario_part part = {SCENARIO_ACTION, i};
         const struct expression_value took = report_value(page->result, part, "duration");
         const struct expression_value outcome = report_value(page->result, part, "outcome");
@@ -202,6 +204,7 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
             (item->kind == SCENARIO_FAIL_OVER && took.number < down_ns)) {
             continue;
         }
+
         longest = took.number;
         label.length = 0;
         if (is_drain) {
@@ -213,6 +216,7 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
             report_add(&label, ", which did not succeed");
         }
     }
+
     if (label.length > 0) {
         print_figure(page, report_time(longest, figure), "for %s", label.bytes);
     }
@@ -226,6 +230,7 @@ void html_tiles(const struct html_page *page)
     sim_time away;
     uint32_t longest = report_longest_away(result, &away), held = 0;
     uint32_t begun = report_migration_count(result);
+
     fputs("<dl class=\"figures\">\n", page->out);
     struct report_worst worst;
     bool was_down = report_worst_outage(result, &worst);
@@ -233,6 +238,7 @@ void html_tiles(const struct html_page *page)
     print_longest_order(page, worst.down_ns);
     print_outages(page, &worst);
     was_down |= print_patches(page);
+
     const uint32_t unmoved = order_count_unmoved(result);
     if (unmoved > 0) {
         print_figure(page, report_plural(unmoved, "VM", "VMs", figure), "did not move");
@@ -242,6 +248,7 @@ void html_tiles(const struct html_page *page)
                      begun > 1 ? "longest " : "", was_down ? " in an ordered move" : "",
                      report_moved_vm(result, longest));
     }
+
     print_longest_gap(page);
     print_longest_stall(page, was_down ? SIM_S : 1);
     if (begun == 1 && longest != SIM_NONE && judge_migration(result->judge, longest)->ended) {
@@ -251,6 +258,7 @@ void html_tiles(const struct html_page *page)
                                  figure),
                      "total migration time");
     }
+
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         struct judge_expectation expectation;
         judge_expectation(result->judge, i, &expectation);
@@ -260,5 +268,6 @@ void html_tiles(const struct html_page *page)
         snprintf(figure, sizeof figure, "%u of %u", held, scenario->expect_count);
         print_figure(page, figure, "expectations held");
     }
+
     fputs("</dl>\n", page->out);
 }

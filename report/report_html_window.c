@@ -88,6 +88,7 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
     if (count == 0) {
         return;
     }
+
     const enum joining joining = count > SINGLE_ROWS_MAX ? columns.joining : JOIN_NONE;
     struct row *rows = calloc(count, sizeof *rows);
     SIM_ASSERT(rows != NULL);
@@ -106,6 +107,7 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
         row->longest = max_i64(row->longest, window_length_of(window, period));
         row->sum += window_length_of(window, period);
     }
+
     struct report_table *table = report_table_new("rrrll");
     for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
         report_cell(table, "%s", headings[i]);
@@ -114,6 +116,7 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
     for (uint32_t i = 0; i < row_count; i++) {
         add_row(table, window, &rows[i], joining);
     }
+
     html_table(out, table);
     report_table_free(table);
     free(rows);

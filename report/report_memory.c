@@ -112,6 +112,7 @@ static void tell_problem(const struct teller *teller, size_t row)
     char figure[REPORT_FIGURE_BYTES];
     uint32_t count = 0, worst = 0;
     int64_t most = 0;
+
     for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
         int64_t value = problems[row].how_much(teller->judge, of_vm(teller->judge, vm));
         count += value > 0;
@@ -121,6 +122,7 @@ static void tell_problem(const struct teller *teller, size_t row)
     if (count == 0) {
         return;
     }
+
     report_add_subject(&text, teller->scenario->vms[worst].label.shown);
     report_add(&text, " ");
     problems[row].add(&text, teller, worst);
@@ -129,6 +131,7 @@ static void tell_problem(const struct teller *teller, size_t row)
         report_add(&text, "; %s %s", report_plural(count - 1, "other VM", "other VMs", figure),
                    problems[row].others);
     }
+
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = problems[row].harm, .size = count});
     teller_count_in(teller, problems[row].harm == HARM_STILL_DOWN ? TOTAL_STILL_DOWN : TOTAL_NONE);
@@ -244,11 +247,13 @@ static struct report_table *vm_table(const struct run_result *result, uint32_t r
     struct ranked *order = calloc(count, sizeof *order);
     char figure[REPORT_FIGURE_BYTES];
     SIM_ASSERT(order != NULL);
+
     for (uint32_t i = 0; i < count; i++) {
         const struct judge_memory *vm = of_vm(result->judge, i);
         order[i] = (struct ranked){i, short_ns(result->judge, vm), vm->demand.most > 0};
     }
     qsort(order, count, sizeof *order, by_shortage);
+
     for (uint32_t i = 0; i < count && i < rows_max; i++) {
         const struct judge_memory *vm = of_vm(result->judge, order[i].vm);
         report_cell(table, "%s", result->scenario->vms[order[i].vm].label.shown);
@@ -261,10 +266,12 @@ static struct report_table *vm_table(const struct run_result *result, uint32_t r
                     order[i].short_ns > 0 ? report_time(order[i].short_ns, figure) : "-");
         report_row(table, NULL);
     }
+
     if (count > rows_max) {
         report_cell(table, "... %u more", count - rows_max);
         report_row(table, NULL);
     }
+
     free(order);
     return table;
 }

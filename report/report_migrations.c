@@ -148,11 +148,13 @@ static void add_summary(struct report_table *table, const struct run_result *res
     struct report_why why;
     char figure[REPORT_FIGURE_BYTES];
     report_explain(result, item, &why);
+
     report_cell(table, "%s", scenario->timeline[item].name);
     report_cell(table, "%s", report_moved_vm(result, item));
     report_cell(table, "%s",
                 m->from_node != SIM_NONE ? scenario->nodes[m->from_node].label.shown : "-");
     report_cell(table, "%s", scenario->nodes[m->to_node].label.shown);
+
     report_cell(table, "%s", report_when(result, began, figure));
     if (waits) {
         sim_time waited = waited_for_turn(result, item);
@@ -163,8 +165,10 @@ static void add_summary(struct report_table *table, const struct run_result *res
                 m->paused_known && m->running_known
                     ? report_time(m->resumed_at - m->paused_at, figure)
                     : "-");
+
     report_cell(table, "%u", m->round_count - (m->has_final ? 1 : 0));
     report_cell(table, "%s", report_size(m->bytes_sent, figure));
+
     bool is_unknown = result->real != NULL && why.limit == REPORT_LIMIT_NONE;
     report_cell(table, "%s", is_unknown ? "-" : report_limit_word(why.limit));
     struct expression_value outcome =
@@ -269,6 +273,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
                                            "began",     "waited", "time",  "downtime",
                                            "rounds",    "sent",   "limit", "outcome"};
     enum { WAITED = 5 };
+
     uint32_t count;
     uint32_t *items = migrations_in_order(result, &count);
     uint32_t shown = count <= most ? count : choose_worst(result, items, count, most);
@@ -276,6 +281,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
     for (uint32_t i = 0; i < shown; i++) {
         waits = waits || waited_for_turn(result, items[i]) >= SIM_MS;
     }
+
     struct report_table *table = report_table_new(waits ? "llllrrrrrrll" : "llllrrrrrll");
     for (uint32_t i = 0; i < sizeof headings / sizeof *headings; i++) {
         if (waits || i != WAITED) {
@@ -283,6 +289,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
         }
     }
     report_row(table, NULL);
+
     for (uint32_t i = 0; i < shown; i++) {
         add_summary(table, result, items[i], waits);
         add_second_attempt(table, result, items[i], waits);
@@ -291,6 +298,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
         report_cell(table, "... %u more", count - shown);
         report_row(table, NULL);
     }
+
     free(items);
     return table;
 }

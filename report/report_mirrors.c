@@ -131,6 +131,7 @@ static void show(struct report_page *page)
     struct report_table *table = NULL;
     struct report_text note = {0};
     char figure[REPORT_FIGURE_BYTES];
+
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         const struct judge_mirror *mirror = judge_mirror(page->result->judge, i);
         const sim_time times[] = {mirror->spent_ns[POOL_DEGRADED], mirror->spent_ns[POOL_REPAIRING],
@@ -138,6 +139,7 @@ static void show(struct report_page *page)
         if (scenario->volumes[i]->copies == QUANTITY_ABSENT) {
             continue;
         }
+
         if (table == NULL) {
             table = report_table_new("llrrrrr");
             for (size_t k = 0; k < sizeof headings / sizeof *headings; k++) {
@@ -145,6 +147,7 @@ static void show(struct report_page *page)
             }
             report_row(table, NULL);
         }
+
         report_cell(table, "%s", scenario->volumes[i]->label.shown);
         report_cell(table, "%s", judge_mirror_health(page->result->judge, i));
         report_cell(table, "%d", (int)scenario->volumes[i]->copies);
@@ -153,6 +156,7 @@ static void show(struct report_page *page)
         }
         report_cell(table, "%s", report_size(mirror->repaired_bytes, figure));
         report_row(table, NULL);
+
         /* With a version, the list of differences from Windows says so. */
         if (mirror->repaired_bytes > 0 && note.length == 0 &&
             scenario->clusters[scenario->volumes[i]->cluster].version == SCENARIO_VERSION_NONE) {
@@ -160,6 +164,7 @@ static void show(struct report_page *page)
                               "pool's `region`, which a `version` makes a whole slab.");
         }
     }
+
     page->table(page, table);
     page->paragraph(page, &note);
 }

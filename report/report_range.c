@@ -90,12 +90,14 @@ static void try_guest(const struct run_result *result, uint32_t item, int64_t se
     const struct scenario_vm *vm = vm_of(result, item);
     const struct judge_migration *m = judge_migration(result->judge, item);
     const struct scenario_migration_rules *node = &result->scenario->nodes[m->from_node].migration;
+
     struct arena arena;
     arena_init(&arena);
     size_t bytes = vm->guest.all_writer_count * sizeof(struct scenario_load);
     struct scenario_load *writers =
         memcpy(arena_alloc(&arena, bytes), vm->guest.all_writers, bytes);
     writers[vm->guest.writer_count] = workload_writer(&arena, vm, set_bytes, spread_bytes);
+
     struct precopy_estimate estimate =
         precopy_estimate(&(struct precopy_case){.vm = vm,
                                                 .writers = writers,
@@ -103,12 +105,14 @@ static void try_guest(const struct run_result *result, uint32_t item, int64_t se
                                                 .bps = page_bps(result, item),
                                                 .starts = m->step_at[JUDGE_PRE_COPY]});
     arena_close(&arena);
+
     sim_time took = m->step_at[JUDGE_PRE_COPY] - m->started + estimate.took_ns;
     if (!estimate.completes ||
         (migrate->time_limit_ns > 0 && took - estimate.downtime_ns > migrate->time_limit_ns)) {
         range->may_never_end = true;
         return;
     }
+
     sim_time fixed =
         report_after_last_page(m) > 0 ? report_after_last_page(m) : node->switch_over_ns;
     widen(&range->time, took + fixed + node->clean_up_ns);
@@ -153,6 +157,7 @@ static void add_range(const struct run_result *result, uint32_t item, struct rep
     const struct scenario_vm *vm = vm_of(result, item);
     struct range range = range_of(result, item);
     char least[REPORT_FIGURE_BYTES], most[REPORT_FIGURE_BYTES];
+
     report_add(text, "Estimated range: the migration of %s ", vm->label.shown);
     if (range.time.least == SIM_NEVER) {
         report_add(text, "never completes, whichever pages are rewritten.");
@@ -162,6 +167,7 @@ static void add_range(const struct run_result *result, uint32_t item, struct rep
         report_add(text, "goes about the same, whichever pages are rewritten.");
         return;
     }
+
     const char *longest = range.may_never_end ? "never" : report_time(range.time.most, most);
     if (strcmp(report_time(range.time.least, least), longest) == 0) {
         report_add(text, "takes %s, whichever pages are rewritten. ", least);
@@ -172,6 +178,7 @@ static void add_range(const struct run_result *result, uint32_t item, struct rep
     report_add(text, "%s downtime is between %s and %s.",
                range.may_never_end ? "If it completes, its" : "Its",
                report_time(range.downtime.least, least), report_time(range.downtime.most, most));
+
     if (set_is_open(vm)) {
         report_add(text,
                    " This run assumed a working set of %s; to settle it, give dirty.working-set or "

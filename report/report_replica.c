@@ -202,6 +202,7 @@ static void add_story(struct report_text *text, const struct run_result *result,
 {
     const struct judge_leg *leg = way->leg;
     char a[REPORT_FIGURE_BYTES], b[REPORT_FIGURE_BYTES];
+
     report_add(text, "%s of %s:", way->number > 0 ? "Extended replica" : "Replica", way->name);
     if (leg->first_copy > 0) {
         report_add(text, " the first copy took %s and sent %s over the line.",
@@ -215,6 +216,7 @@ static void add_story(struct report_text *text, const struct run_result *result,
             text, way,
             scenario_site(&result->scenario->vms[way->vm].replica, way->number + 1)->every_ns);
     }
+
     if (leg->resyncs > 1) {
         report_add(text, " The log was given up %s times, last", report_count(leg->resyncs, a));
     }
@@ -227,6 +229,7 @@ static void add_story(struct report_text *text, const struct run_result *result,
                    leg->resyncs > 1 ? "up to " : "", report_time(leg->resync, a),
                    report_size(leg->resync_bytes, b));
     }
+
     if (way->replica->errors > 0 && way->number == 0) {
         report_add(text, " %s,%s at %s: %s.",
                    report_plural(way->replica->errors, "error", "errors", a),
@@ -243,11 +246,13 @@ static void show(struct report_page *page)
     if (count == 0) {
         return;
     }
+
     struct report_table *table = report_table_new("llllrrrr");
     for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
+
     for (struct way way = {0}; shown < page->rows_max && next_way(page->result, &way); shown++) {
         add_row(table, &way);
     }
@@ -256,6 +261,7 @@ static void show(struct report_page *page)
         report_row(table, NULL);
     }
     page->table(page, table);
+
     /* Describe the worst legs, and then legs that had to be resynchronised, up to twice as many
      * in all. */
     shown = 0;

@@ -12,6 +12,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
     struct sentence_traits traits = {.harm = HARM_NONE};
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES], at[REPORT_FIGURE_BYTES];
+
     if (own->first_vm == SIM_NONE) {
         report_add(&text, "no guest ever reported that it holds %s", name);
         report_end_gist(&text);
@@ -19,6 +20,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
         return;
     }
+
     report_add_subject(&text, name);
     report_add(&text, " was first held by %s at %s", vms[own->first_vm].label.shown,
                report_moment(own->first_held_at, at));
@@ -28,6 +30,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
         report_add(&text, ", and moved %u times, last to %s", own->moves, vms[own->vm].label.shown);
     }
     report_end_gist(&text);
+
     if (own->gap_ns > 0) {
         report_add(&text, "; its longest wait for a new holder took %s from %s on",
                    report_time(own->gap_ns, figure), report_moment(own->gap_at, at));
@@ -38,6 +41,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
                    report_moment(own->changed_at, at));
         traits = (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1};
     }
+
     teller_say_as(teller, &text, traits);
     teller_explain(teller, name, "*");
     if (own->holders == 0) {

@@ -142,6 +142,7 @@ static void tell_service(const struct teller *teller, const struct server_cause 
     if (!judge_inside(teller->judge, index)->is_booted && service->ends == 0) {
         return;
     }
+
     report_add(&text, "the service %s of %s ", program->name, vm->label.shown);
     if (service->has_finished) {
         report_add(&text, "finished with status 0");
@@ -153,6 +154,7 @@ static void tell_service(const struct teller *teller, const struct server_cause 
         teller_say(teller, &text);
         return;
     }
+
     if (service->state == AGENT_SETUP_FAILED) {
         report_add(&text, "could not start: its setup ended with status %" PRId64, service->status);
         add_last_words(&text, teller, cause, index, number);
@@ -181,6 +183,7 @@ static void tell_service(const struct teller *teller, const struct server_cause 
     } else {
         return;
     }
+
     if (service->state == AGENT_READY) {
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_INTERRUPTION});
     } else {

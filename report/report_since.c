@@ -398,6 +398,7 @@ static struct report_text introduction(const struct comparison *both,
                                                : "No figure of the orders, hosts and VMs differs",
                result->earlier->path);
     report_add(&text, " Times within a second or 1%% count as equal.");
+
     if (strcmp(text_at(earlier, "name"), result->scenario->name) != 0) {
         report_add(&text, " That report is of another scenario, '%.200s'.",
                    text_at(earlier, "name"));
@@ -409,6 +410,7 @@ static struct report_text introduction(const struct comparison *both,
     if (member(both, BEFORE, "scaled") != NULL) {
         report_add(&text, " Its figures are estimates of a scaled run.");
     }
+
     if (member(both, BEFORE, "orders") == NULL) {
         report_add(&text, " It lists no orders, so those are not compared.");
     }

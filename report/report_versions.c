@@ -101,6 +101,7 @@ static void explain_detection(struct decisions *all, const struct outage *outage
     sim_time period = cluster->isolation_ns;
     bool has_own_period = own->isolation_ns != QUANTITY_ABSENT;
     char figure[REPORT_FIGURE_BYTES];
+
     if (outage->ended == SIM_NEVER && outage->part_ended[OUTAGE_DETECTION] == 0) {
         if (period > 0 && !has_own_period && outage->cause != OUTAGE_LEASE &&
             judge_cluster(all->result->judge, index)->quorum) {
@@ -108,6 +109,7 @@ static void explain_detection(struct decisions *all, const struct outage *outage
         }
         return;
     }
+
     if (period > 0 && waited >= cluster->node_isolation_ns && length >= period && !has_own_period) {
         decided(all, "isolation", index, "%s of %s's downtime is", report_time(period, figure),
                 name);
@@ -191,6 +193,7 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
     if (vm->ha.rank > 0) { /* The outage's own account names the timers of Proxmox VE. */
         return;
     }
+
     explain_wait(all, outage, cluster);
     if (outage->cause == OUTAGE_STOPPED) {
         explain_stop(all, outage, cluster);
@@ -200,6 +203,7 @@ static void explain_outage(struct decisions *all, const struct outage *outage)
                outage->cause != OUTAGE_SNAPSHOT && outage->cause != OUTAGE_IMPORT) {
         explain_detection(all, outage, cluster);
     }
+
     if (outage->restarted && outage->to != outage->from &&
         all->scenario->clusters[cluster].placement.place_by == PLACE_BY_FEWEST_VMS &&
         vm->failover.preferred.count == 0) {
@@ -265,6 +269,7 @@ static void explain_migration(struct decisions *all, uint32_t index)
     const struct scenario_drain *drain =
         item->of_drain ? &scenario->timeline[item->drain].action.drain : NULL;
     char figure[REPORT_FIGURE_BYTES];
+
     if (item->kind == SCENARIO_QUICK_MIGRATE) {
         if (drain != NULL && drain->method == SCENARIO_BY_PRIORITY &&
             vm->migration == SCENARIO_MIGRATES_LIVE) {
@@ -273,6 +278,7 @@ static void explain_migration(struct decisions *all, uint32_t index)
         }
         return;
     }
+
     if (drain != NULL && drain->parallel == QUANTITY_ABSENT && rules->max_at_once > 0 &&
         yaml_tree_get(rules->source, "max-per-pair") == NULL &&
         m->started > judge_action_start(all->result->judge, item->drain) + rules->setup_ns) {
@@ -419,6 +425,7 @@ static void gather(const struct run_result *result, struct decisions *all)
     all->result = result;
     all->scenario = scenario;
     all->count = 0;
+
     explain_outages(all);
     for (uint32_t i = 0; i < scenario->vm_count && scenario->volume_count > 0; i++) {
         explain_pause(all, i);
@@ -429,6 +436,7 @@ static void gather(const struct run_result *result, struct decisions *all)
             explain_snapshots(all, i);
         }
     }
+
     for (const struct own_move *m = judge_own_moves(result->judge); m != NULL; m = m->next) {
         explain_own_move(all, m);
     }
@@ -439,6 +447,7 @@ static void gather(const struct run_result *result, struct decisions *all)
         }
         explain_maintenance(all, i);
     }
+
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         explain_backup(all, i);
         explain_repair(all, i);

@@ -35,6 +35,7 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
     const struct scenario *scenario = teller->scenario;
     sim_time longest = 0;
     uint32_t volume = 0, member = 0, count = 0;
+
     for (uint32_t v = 0; v < scenario->volume_count; v++) {
         for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
             sim_time time = judge_volume(teller->judge, v)->access[m].redirected_ns[reason];
@@ -49,6 +50,7 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
     if (count == 0) {
         return;
     }
+
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     if (count == 1) {
@@ -74,6 +76,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     const char **names =
         (const char **)calloc(2 * ((size_t)teller->scenario->vm_count + 1), sizeof *names);
     SIM_ASSERT(names != NULL);
+
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         const struct judge_held_vm *vm = judge_held_vm(teller->judge, i);
         if (vm->pauses == 0 || vm->volume != volume) {
@@ -92,6 +95,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
         free((void *)names);
         return;
     }
+
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     sim_time paused_ns = longest->paused_ns + longest->left_ns;
@@ -100,6 +104,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
                count == 1 ? "was paused for" : "were paused for up to");
     report_add(&text, "%s", report_time(paused_ns, figure));
     report_end_gist(&text);
+
     report_add(&text, " (%s%s)",
                longest->had_other_reason ? "for several reasons; the last was: " : "",
                reason_words(longest->reason));
@@ -116,6 +121,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
         memcpy((void *)(names + count), (const void *)names, count * sizeof *names);
         name_list_add(&text, names + count, count, PAUSED_TOLD);
     }
+
     teller_say_as(teller, &text,
                   still > 0 ? (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = still}
                             : (struct sentence_traits){
@@ -125,6 +131,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     for (uint32_t i = 0; i < count; i++) {
         sentences_add_subject(teller->sentences, names[i]);
     }
+
     free((void *)names);
 }
 
@@ -231,6 +238,7 @@ static void show_redirection(struct report_page *page)
         page, "llllrrr",
         .headings = {"redirected", "volume", "through", "network", "requests", "bytes", "latency"}};
     char figure[REPORT_FIGURE_BYTES];
+
     for (uint32_t v = 0; v < scenario->volume_count; v++) {
         const struct scenario_parts *members = members_of(scenario, v);
         for (uint32_t m = 0; m < members->count; m++) {
@@ -255,6 +263,7 @@ static void show_redirection(struct report_page *page)
             report_row(listing.table, NULL);
         }
     }
+
     end_listing(&listing);
 }
 

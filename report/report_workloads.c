@@ -75,6 +75,7 @@ static void tell_set(const struct teller *teller, uint32_t item,
     const struct set_check *set = &workload->set;
     const struct set_values *const extras[] = {&set->invented, &set->duplicated};
     char figure[REPORT_FIGURE_BYTES], owed[REPORT_FIGURE_BYTES];
+
     if (set->lost.count > 0) {
         struct report_text text = {0};
         report_add_subject(&text, name);
@@ -84,6 +85,7 @@ static void tell_set(const struct teller *teller, uint32_t item,
         add_last_list(&text, teller, item, workload);
         say_harm(teller, &text, set->lost.count);
     }
+
     if (set->stale.count > 0) {
         struct report_text text = {0};
         report_add(
@@ -92,6 +94,7 @@ static void tell_set(const struct teller *teller, uint32_t item,
         add_values(&text, &set->stale);
         say_harm(teller, &text, 0);
     }
+
     if (set->vanished.count > 0) {
         struct report_text text = {0};
         report_add(&text, "%s that a list of %s had shown vanished",
@@ -99,6 +102,7 @@ static void tell_set(const struct teller *teller, uint32_t item,
         add_values(&text, &set->vanished);
         say_harm(teller, &text, 0);
     }
+
     for (size_t i = 0; i < 2; i++) {
         struct report_text text = {0};
         if (extras[i]->count > 0) {
@@ -118,6 +122,7 @@ static void tell_queue(const struct teller *teller, const char *name, const stru
 {
     const struct set_values *const extras[] = {&queue->invented, &queue->duplicated};
     char figure[REPORT_FIGURE_BYTES], owed[REPORT_FIGURE_BYTES];
+
     if (queue->lost.count > 0) {
         struct report_text text = {0};
         struct set_values missing = queue->lost;
@@ -133,6 +138,7 @@ static void tell_queue(const struct teller *teller, const char *name, const stru
         add_values(&text, &missing);
         say_harm(teller, &text, queue->lost.count);
     }
+
     for (size_t i = 0; i < 2; i++) {
         struct report_text text = {0};
         if (extras[i]->count > 0) {
@@ -269,10 +275,12 @@ static void tell_transactions(const struct teller *teller, const char *name,
         [TXN_G_SINGLE] = "G-single",
         [TXN_G2_ITEM] = "G2-item",
     };
+
     struct report_text text = {0};
     if (check->verdict <= TXN_ISOLATED) {
         return;
     }
+
     report_add_subject(&text, name);
     report_add(&text, " is not isolated");
     report_end_gist(&text);
@@ -299,6 +307,7 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     enum register_verdict verdict = workload->registers.verdict;
     const struct read_check *counts = &workload->counter.counts, *balances = &workload->bank.reads;
     const char *lack = NULL;
+
     if (workload->history.uses[MODEL_SET] && workload->history.uses[MODEL_QUEUE]) {
         lack = "it has both a set and a queue, so nothing was checked";
     } else if (workload->holes > 0) {
@@ -325,6 +334,7 @@ static bool add_verdicts(struct report_text *text, const struct scenario_workloa
     if (lack != NULL) {
         report_add(text, "; %s", lack);
     }
+
     if (set->owed > 0 && set->lost.count + set->excused == 0) {
         report_add(text, "; no acknowledged value was lost");
     }
@@ -381,10 +391,12 @@ static void tell_course(const struct teller *teller, uint32_t index,
     char figure[REPORT_FIGURE_BYTES], at[REPORT_FIGURE_BYTES];
     const char *how = "";
     bool has_ended = judge_action_end(teller->judge, index, &how) != SIM_NEVER;
+
     report_add_subject(&text, item->name);
     report_add(&text, " ");
     add_counts(&text, workload, judge_action_start(teller->judge, index));
     report_end_gist(&text);
+
     bool is_stuck = add_verdicts(&text, scenario_workload_of(item), workload);
     if (workload->unanswered > 0 && workload->gap_ns > 0) {
         report_add(&text, "; it waited longest for an acknowledgement from %s on, for %s",
@@ -401,6 +413,7 @@ static void tell_course(const struct teller *teller, uint32_t index,
     if (command != NULL && is_stuck) {
         report_add_last_lines(&text, &command->output);
     }
+
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
 }
@@ -482,6 +495,7 @@ static void show(struct report_page *page)
         if (contradiction.count == 0) {
             continue;
         }
+
         struct report_table *table = report_table_new("rrl");
         report_cell(table, "from");
         report_cell(table, "until");
@@ -492,6 +506,7 @@ static void show(struct report_page *page)
             report_cell(table, "what led to the failure");
         }
         report_row(table, NULL);
+
         for (const struct contradiction_span *span = contradiction.spans;
              span < contradiction.spans + contradiction.count; span++) {
             report_cell(table, "%s", report_moment(span->from, figure));
@@ -507,6 +522,7 @@ static void show(struct report_page *page)
             report_row(table, NULL);
         }
         page->table(page, table);
+
         struct report_text more = {0};
         if (contradiction.left_out > 0) {
             report_add(&more,

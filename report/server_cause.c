@@ -166,6 +166,7 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
     if (!scenario_boots_images(result->scenario)) {
         return;
     }
+
     contradiction.count = 0;
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         if (judge_workload(result->judge, i) == NULL) {
@@ -177,6 +178,7 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
         }
     }
     out->has_wrong_answers = contradiction.count > 0;
+
     if (result->verdict == RUN_FAIL) {
         find_suspect(result, out->has_wrong_answers ? contradiction.until : clues.until,
                      &out->suspect);
@@ -187,6 +189,7 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
         clues.vm = out->suspect.vm;
         clues.error = out->suspect.error.message;
     }
+
     out->until = clues.until;
     lost_files_of(result, &clues, &out->files);
     /* The other oracles say themselves what is wrong. */
@@ -305,9 +308,11 @@ static void add_operations(struct report_text *text, const struct run_result *re
     for (const struct judge_failures *each = all; each != NULL; each = each->next) {
         left += each->count;
     }
+
     report_add(text, "%s of the %s of %s%s failed", report_count(left, figures[0]),
                report_plural(history->count, "operation", "operations", figures[1]), name,
                history->is_in_checkup ? " and its checkup" : "");
+
     for (uint32_t i = 0; i < ENDS_TOLD && left > 0; i++) {
         const struct judge_failures *next = NULL;
         for (const struct judge_failures *each = all; each != NULL; each = each->next) {
@@ -324,6 +329,7 @@ static void add_operations(struct report_text *text, const struct run_result *re
         left -= next->count;
         told = next;
     }
+
     if (left > 0) {
         report_add(text, "; %s ended otherwise", report_count(left, figures[0]));
     }
@@ -361,11 +367,13 @@ static void tell_faults(const struct run_result *result, sim_time until,
     struct report_text text = {0};
     char at[REPORT_FIGURE_BYTES];
     uint32_t count = 0, first = scenario->item_count;
+
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         if (is_fault_before(result, i, until) && count++ < FAULTS_TOLD) {
             first = i;
         }
     }
+
     for (uint32_t i = first; i < scenario->item_count; i++) {
         if (is_fault_before(result, i, until)) {
             text = (struct report_text){0};
@@ -379,6 +387,7 @@ static void tell_faults(const struct run_result *result, sim_time until,
                    report_plural(count - FAULTS_TOLD, "more fault acted", "more faults acted", at));
         say(context, CAUSE_OF_FAULT, text.bytes);
     }
+
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         for (enum fencing_event_kind kind = 0; kind < FENCING_EVENT_KINDS; kind++) {
             text = (struct report_text){0};
@@ -401,9 +410,11 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
     if (result->verdict != RUN_FAIL || !scenario_boots_images(result->scenario)) {
         return;
     }
+
     if (!cause->files.entries[0].matters) {
         tell_faults(result, cause->until, say, context);
     }
+
     for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
         const struct judge_healthy *healthy = &judge_inside(result->judge, i)->healthy;
         if (healthy->outcome == GUEST_HEALTH_FAILED) {
@@ -412,11 +423,13 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
             text = (struct report_text){0};
         }
     }
+
     if (cause->suspect.suspicion != SUSPICION_NONE) {
         add_error(&text, result->scenario, &cause->suspect);
         add_start_limit(&text, result, &cause->suspect);
         say(context, CAUSE_OF_ERROR, text.bytes);
     }
+
     for (uint32_t i = 0; i < cause->files.count; i++) {
         const struct lost_file *entry = &cause->files.entries[i];
         if (i >= FILES_TOLD || !entry->matters) {
@@ -433,6 +446,7 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
                    report_plural(untold, "more file was", "more files were", figure));
         say(context, CAUSE_OF_OTHER_FILES, text.bytes);
     }
+
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);
         if (workload != NULL && judge_failures(result->judge, i) != NULL) {
