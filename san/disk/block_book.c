@@ -211,11 +211,15 @@ void block_book_store(struct block_book *book, uint32_t number, const struct blo
     SIM_ASSERT(page->count > 0 && page->count <= BLOCK_WITNESS_VERSIONS);
     struct block_entry *entry = &book->entries[number];
     bool fits = fits_entry(page);
+
+    /* Words that are no longer needed, or are of the wrong length, go back to the free list for
+     * their length. */
     if (entry->is_long && (fits || entry->versions != page->count)) {
         book->words[entry->word] = book->unused[entry->versions - 1];
         book->unused[entry->versions - 1] = entry->word + 1;
         entry->is_long = false;
     }
+
     if (!fits) {
         if (!entry->is_long) {
             entry->is_long = true;
@@ -225,6 +229,7 @@ void block_book_store(struct block_book *book, uint32_t number, const struct blo
         memcpy(&book->words[entry->word], page, long_bytes(page->count));
         return;
     }
+
     const struct block_version *last = &page->versions[page->count - 1];
     *entry = (struct block_entry){
         .page_low = entry->page_low,

@@ -373,9 +373,11 @@ RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct sh
     const uint64_t done = left->offset - request->sector * 512;
     struct rt_slices rest = {0};
     struct exchange x;
+
     begin(&x, client, NFS_WRITE, handle);
     SHARE_PUT(x.out, {8, left->offset}, {4, left->bytes},
               {4, request->fua ? NFS_FILE_SYNC : NFS_UNSTABLE}, {4, left->bytes});
+
     enum rt_error err = RT_OK;
     x.out->data_bytes = (uint32_t)left->bytes;
     x.out->borrows_data = request->op == RT_DISK_WRITE;
@@ -389,6 +391,7 @@ RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct sh
     } else {
         err = RT_NO_MEMORY;
     }
+
     err = err != RT_OK ? err : call(&x, handle->connection, wait);
     if (err == RT_OK) {
         skip_optional(&x.in, WCC_BYTES);
@@ -400,6 +403,7 @@ RT_BLOCKS static enum rt_error write_some(struct share_client *client, struct sh
         *left = (struct share_range){left->offset + bytes, left->bytes - bytes};
         take_verifier(&x);
     }
+
     err = end(&x, err);
     rt_free(client->rt, rest.items);
     return err;

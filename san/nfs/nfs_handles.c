@@ -128,6 +128,7 @@ RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, 
     struct share_listing levels[DEPTH_MAX] = {0};
     uint32_t depth = 0;
     enum rt_error err = share_listing_read(rt, object->share->files, object->path, levels);
+
     for (uint64_t seen = 0; err == RT_OK && object->status.id != id; seen++) {
         const struct share_entry *entry = levels[depth].first;
         if (entry == NULL && depth == 0) {
@@ -150,6 +151,7 @@ RT_BLOCKS static enum rt_error search(struct rt *rt, struct nfs_object *object, 
             }
         }
     }
+
     for (uint32_t i = 0; i <= depth; i++) {
         share_listing_close(rt, &levels[i]);
     }
@@ -322,10 +324,12 @@ uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, 
     if (object->status.is_directory || (writes && object->share->is_read_only)) {
         return object->status.is_directory ? NFS_ISDIR : NFS_ROFS;
     }
+
     *out = use_kept(connection, object->share, object->status.id, writes);
     if (*out != NULL) {
         return NFS_OK;
     }
+
     struct nfs_file *kept = rt_alloc(request->rt, sizeof *kept);
     enum rt_error err =
         kept != NULL ? files->kind->open(files, object->path, writes, out) : RT_NO_MEMORY;
@@ -337,6 +341,7 @@ uint32_t nfs_open(struct nfs_request *request, const struct nfs_object *object, 
         rt_free(request->rt, kept);
         return err == RT_NOT_FOUND ? NFS_STALE : nfs_status_of(err);
     }
+
     *kept = (struct nfs_file){connection->files, object->share, *out, 1, writes, false, 0};
     connection->files = kept;
     connection->file_count++;

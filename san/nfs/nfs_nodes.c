@@ -90,6 +90,7 @@ bool nfs_admit_call(struct nfs_request *request, const struct rpc_call *call)
     if (call->flavor != RPC_AUTH_SYS || !is_node || in.failed) {
         return true;
     }
+
     if (connection->node == 0) {
         replace_connections(connection, take_name(&name));
     }
@@ -97,12 +98,14 @@ bool nfs_admit_call(struct nfs_request *request, const struct rpc_call *call)
         await_calls(server, connection->node, NFS_ANY_INCARNATION, connection);
         connection->is_alone = true;
     }
+
     const struct nfs_bar *bar = find_bar(server, connection->node);
     if (connection->base.line.stream == NULL ||
         (bar != NULL && request->incarnation <= bar->up_to && !RT_PLANTED(nfs_bar_ignored))) {
         RT_SOMETIMES(connection->base.line.stream != NULL, "the call of a barred node is refused");
         return false;
     }
+
     request->next = server->under_way;
     server->under_way = request;
     return true;

@@ -325,6 +325,7 @@ static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
     if (!directory->status.is_directory) {
         return NFS_NOTDIR;
     }
+
     if (cookie == 0 || connection->listed_id != directory->status.id ||
         connection->listed_cookie != cookie) {
         enum rt_error err =
@@ -337,6 +338,7 @@ static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
             share_listing_drop_first(request->rt, listing);
         }
     }
+
     describe(out, directory);
     SHARE_PUT(out, {8, 0});
     const uint32_t first = out->length;
@@ -349,6 +351,7 @@ static uint32_t list(struct nfs_request *request, struct nfs_object *directory)
         cookie = cookie_of(listing->first);
         share_listing_drop_first(request->rt, listing);
     }
+
     connection->listed_id = directory->status.id;
     connection->listed_cookie = cookie;
     bool is_stuck = out->length == first && listing->first != NULL;

@@ -310,6 +310,7 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
     struct rt_task *task = NULL;
     struct rt_stream *stream = NULL;
     const rt_time began = rt_now(rt), limit = began + connect_timeout_ns(client);
+
     client->is_greeted = false;
     enum rt_error err = rt_connect(rt, client->options->portals[client->portal],
                                    limit < wait->deadline ? limit : wait->deadline, &stream);
@@ -317,17 +318,20 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
     if (err != RT_OK) {
         return err;
     }
+
     client->line.stream = stream;
     client->connection++;
     client->losses++;
     client->heard_at = rt_now(rt);
     client->has_pinged = false;
+
     err = rt_spawn(rt, "share client", receive_all, client, &task);
     if (err == RT_OK) {
         rt_detach(rt, task);
         client->is_receiving = true;
         err = greet(client, wait, rt_now(rt) - began);
     }
+
     client->is_greeted = err == RT_OK;
     client->is_kept |= err == RT_OK && client->portal < client->options->kept_portals;
     if (err != RT_OK) {

@@ -262,11 +262,13 @@ enum rt_error share_receive(struct rt_stream *const *stream, const struct share_
         if (err != RT_OK) {
             return err;
         }
+
         uint32_t length = get_be32(mark) & (framing->has_fragments ? ~LAST_FRAGMENT : UINT32_MAX);
         bool is_last = !framing->has_fragments || length != get_be32(mark);
         if (length > SHARE_MESSAGE_BYTES - out->length || length + out->length == 0) {
             return RT_INVALID;
         }
+
         if (!is_last || out->length > 0 || length <= SHORT_BYTES) {
             err = read_head(stream, out, length);
             if (err != RT_OK || is_last) {
@@ -274,6 +276,7 @@ enum rt_error share_receive(struct rt_stream *const *stream, const struct share_
             }
             continue;
         }
+
         for (uint32_t wanted; err == RT_OK;) {
             wanted = least(framing->measure_head(context, share_message_reader(out)), length);
             if (wanted <= out->length) {

@@ -260,12 +260,14 @@ RT_BLOCKS static enum rt_error create(struct share_client *client, struct share_
     if (!share_client_is_connected(client)) {
         return RT_RESET;
     }
+
     begin(&x, client, SMB_CREATE, 0);
     put_create(&x, handle, purpose);
     enum rt_error err = call(&x, connection, wait);
     if (err != RT_OK) {
         return end(&x, err);
     }
+
     (void)share_take_bytes(&x.in, 46);
     uint64_t bytes = share_take(&x.in, 8);
     (void)share_take_bytes(&x.in, 8);
@@ -273,6 +275,7 @@ RT_BLOCKS static enum rt_error create(struct share_client *client, struct share_
     uint32_t contexts_at = share_take32(&x.in), contexts_bytes = share_take32(&x.in);
     bool is_whole = smb_take_contexts(share_part(&x.in, contexts_at, contexts_bytes), contexts);
     x.in.failed |= !is_whole || bytes > SHARE_BYTES_MAX;
+
     if (!x.in.failed) {
         memcpy(handle->id, id, FILE_ID_BYTES);
         handle->connection = connection;

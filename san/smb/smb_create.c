@@ -63,6 +63,7 @@ static bool take_contexts(struct create *create)
 {
     struct smb_grant *grant = &create->grant;
     struct share_reader *all = create->contexts;
+
     if (has(create, SMB_DURABLE_V2)) {
         grant->timeout_ms = share_take32(&all[SMB_DURABLE_V2]);
         create->wants_persistence = share_take32(&all[SMB_DURABLE_V2]) & SMB_HANDLE_IS_PERSISTENT;
@@ -78,9 +79,11 @@ static bool take_contexts(struct create *create)
         grant->version[0] = share_take(&all[SMB_INSTANCE_VERSION], 8);
         grant->version[1] = share_take(&all[SMB_INSTANCE_VERSION], 8);
     }
+
     grant->timeout_ms = grant->timeout_ms == 0               ? TIMEOUT_MS
                         : grant->timeout_ms < TIMEOUT_MS_MAX ? grant->timeout_ms
                                                              : TIMEOUT_MS_MAX;
+
     if (has(create, SMB_LEASE) && (create->oplock == SMB_OPLOCK_LEASE || reconnects(create)) &&
         !smb_take_lease(all[SMB_LEASE], &create->lease)) {
         return false;
@@ -96,6 +99,7 @@ static uint32_t take_request(struct create *create)
 {
     struct share_reader *in = &create->request->in;
     struct smb_grant *grant = &create->grant;
+
     (void)share_take(in, 1);
     create->oplock = (uint8_t)share_take(in, 1);
     (void)share_take_bytes(in, 20);
@@ -108,6 +112,7 @@ static uint32_t take_request(struct create *create)
     uint32_t contexts_at = share_take32(in), contexts_bytes = share_take32(in);
     struct share_reader name = share_part(in, name_at, name_bytes);
     memcpy(grant->client, create->request->connection->client, SMB_GUID_BYTES);
+
     if (!smb_take_contexts(share_part(in, contexts_at, contexts_bytes), create->contexts) ||
         !take_contexts(create)) {
         return SMB_INVALID_PARAMETER;
@@ -116,6 +121,7 @@ static uint32_t take_request(struct create *create)
         return create->lease.version == 0 || smb_take_path(name, grant->path) ? SMB_OK
                                                                               : SMB_NAME_INVALID;
     }
+
     bool is_directory = (create->options & SMB_WANTS_DIRECTORY) != 0;
     if (create->disposition > SMB_OVERWRITE_IF || grant->share_mode > 7 ||
         (is_directory && ((create->options & SMB_WANTS_FILE) != 0 ||
@@ -141,6 +147,7 @@ RT_BLOCKS static uint32_t close_predecessors(struct create *create)
 {
     const struct smb_grant *own = &create->grant;
     bool is_replay = (create->request->header.flags & SMB_IS_REPLAY) != 0;
+
     for (struct smb_open *open = create->share->opens, *next; open != NULL; open = next) {
         const struct smb_grant *other = &open->grant;
         next = open->next;
@@ -167,6 +174,7 @@ RT_BLOCKS static uint32_t close_predecessors(struct create *create)
         } else {
             RT_REACHED("an open closes that of an older instance");
         }
+
         enum rt_error err = smb_close_open(create->share, open);
         if (err != RT_OK) {
             return smb_status_of(err);
@@ -329,12 +337,14 @@ RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out
         (deletes && ((create->grant.access & SMB_DELETE) == 0 || create->grant.path[0] == 0))) {
         return SMB_ACCESS_DENIED;
     }
+
     uint32_t status =
         create->share->open_count < OPENS_MAX ? clear_the_way(create) : SMB_INSUFFICIENT_RESOURCES;
     struct smb_open *open = status == SMB_OK ? rt_alloc(create->request->rt, sizeof *open) : NULL;
     if (open == NULL) {
         return status != SMB_OK ? status : SMB_DISCONNECT;
     }
+
     open->grant = create->grant;
     open->grant.id = ++create->request->server->last_id;
     open->grant.file_id = create->status.id;
@@ -342,6 +352,7 @@ RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out
     open->writes_through = share->is_continuous || (create->options & SMB_WANTS_WRITE_THROUGH);
     open->expires_at = RT_FOREVER;
     smb_add_open(create->share, open);
+
     enum rt_error err = open_file(create, open, create->action != CREATED && empties(create));
     if (err == RT_OK && create->wants_persistence && share->is_continuous && !open->is_directory) {
         open->is_persistent = true;
@@ -351,6 +362,7 @@ RT_BLOCKS static uint32_t open_anew(struct create *create, struct smb_open **out
         (void)!smb_close_open(create->share, open);
         return smb_status_of(err);
     }
+
     smb_grant_oplock(create->share, open, create->oplock, &create->lease);
     open->deletes_on_close = deletes;
     open->is_durable =
@@ -371,12 +383,14 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
     if (in->failed) {
         return SMB_INVALID_PARAMETER;
     }
+
     struct smb_open *open = smb_find_open(create->share, id);
     if (open == NULL || open->connection != NULL ||
         open->expires_at <= rt_now(create->request->rt) ||
         (is_second ? !is_same(guid, open->grant.create_guid) : open->is_persistent)) {
         return SMB_NAME_NOT_FOUND;
     }
+
     /* Leases are not stored, so after a restart a persistent handle comes back without its
      * lease. */
     if (open->lease.version != 0 ? !smb_has_lease(open, create->grant.client, &create->lease)
@@ -389,6 +403,7 @@ RT_BLOCKS static uint32_t reconnect(struct create *create, struct smb_open **out
     if (create->share->share->is_read_only && (open->grant.access & ACCESS_TO_CHANGE) != 0) {
         return SMB_ACCESS_DENIED; /* The access was granted before a restart. */
     }
+
     RT_REACHED("a handle is reconnected");
     smb_await_idle(create->share, open); /* B2 */
     create->action = OPENED;
@@ -408,6 +423,7 @@ static void put_answer(const struct create *create, const struct smb_open *open)
               {4, create->action});
     smb_put_summary(out, &create->status);
     SHARE_PUT(out, {4, 0}, {8, open->grant.id}, {8, open->grant.id}, {8, 0});
+
     const uint32_t first = out->length;
     if (open->is_durable && has(create, SMB_DURABLE_V2)) {
         smb_put_context(out, &last, SMB_DURABLE_V2, 8);
@@ -428,6 +444,8 @@ static void put_answer(const struct create *create, const struct smb_open *open)
         smb_put_context(out, &last, SMB_FILE_ID, 32);
         SHARE_PUT(out, {8, open->grant.file_id}, {24, 0});
     }
+
+    /* The offset and the length of the contexts are known only now. */
     if (last != 0) {
         share_patch(out, first - 8, (struct share_field){4, first - create->request->out_at});
         share_patch(out, first - 4, (struct share_field){4, out->length - first});

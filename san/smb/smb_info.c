@@ -203,6 +203,7 @@ uint32_t smb_query_directory(struct smb_request *request)
     (void)share_take_bytes(in, 20);
     uint16_t pattern_at = share_take16(in), pattern_bytes = share_take16(in);
     uint32_t room = share_take32(in);
+
     if (!open->is_directory || room > SHARE_IO_BYTES) {
         return SMB_INVALID_PARAMETER;
     }
@@ -210,6 +211,7 @@ uint32_t smb_query_directory(struct smb_request *request)
         class != ID_BOTH_DIRECTORY && class != ID_FULL_DIRECTORY) {
         return SMB_INVALID_INFO_CLASS;
     }
+
     bool begins = !open->has_listed || (flags & RESTARTS) != 0;
     if (begins) {
         char pattern[sizeof open->pattern] = "*";
@@ -224,6 +226,7 @@ uint32_t smb_query_directory(struct smb_request *request)
         memcpy(open->pattern, pattern, sizeof pattern);
         open->has_listed = true;
     }
+
     return put_entries(request, class, room, (flags & RETURNS_ONE) != 0) ? SMB_OK
            : open->listing.first != NULL                                 ? SMB_INFO_LENGTH_MISMATCH
            : begins                                                      ? SMB_NO_SUCH_FILE
@@ -308,6 +311,7 @@ RT_BLOCKS static uint32_t describe_system(struct smb_request *request, uint32_t 
     struct share_message *out = request->out;
     uint64_t bytes = 0, free_bytes = 0;
     enum rt_error err = share->files->kind->measure(share->files, &bytes, &free_bytes);
+
     switch (class) {
     case VOLUME:
         SHARE_PUT(out, {8, 0}, {4, share_hash(share->name)}, {6, 0});

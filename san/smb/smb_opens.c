@@ -135,6 +135,7 @@ RT_BLOCKS static enum rt_error load_open(struct share_server *base, struct share
     if (open == NULL) {
         return RT_NO_MEMORY;
     }
+
     struct smb_grant *grant = &open->grant;
     bool is_known = share_take(record, 1) == FORMAT;
     uint64_t share_name = share_take(record, 8);
@@ -149,6 +150,7 @@ RT_BLOCKS static enum rt_error load_open(struct share_server *base, struct share
     share_take_into(record, grant->create_guid, SMB_GUID_BYTES);
     share_take_into(record, grant->instance, SMB_GUID_BYTES);
     is_known = is_known && !record->failed && record->length - record->at < SHARE_PATH_BYTES;
+
     for (uint32_t i = 0; is_known && i < base->options->share_count; i++) {
         if (share_hash(server->shares[i].share->name) == share_name) {
             share_take_into(record, grant->path, record->length - record->at);
@@ -159,6 +161,7 @@ RT_BLOCKS static enum rt_error load_open(struct share_server *base, struct share
             return RT_OK;
         }
     }
+
     rt_free(base->rt, open);
     return is_known ? RT_OK : RT_INVALID;
 }

@@ -134,6 +134,7 @@ RT_BLOCKS static void begin_break(struct smb_share *share, struct smb_open *open
     struct share_connection *connection = &open->connection->base;
     struct smb_lease *lease = &open->lease;
     const bool needs_answer = open->oplock != SMB_OPLOCK_II && lease->state != SMB_CACHES_READS;
+
     struct share_message out;
     share_message_init(&out, connection->server->rt, false);
     smb_put_header(&out, &(struct smb_header){.command = SMB_OPLOCK_BREAK,
@@ -147,12 +148,14 @@ RT_BLOCKS static void begin_break(struct smb_share *share, struct smb_open *open
         share_put_bytes(&out, lease->key, SMB_GUID_BYTES);
         SHARE_PUT(&out, {4, lease->state}, {16, 0});
     }
+
     if (needs_answer) {
         open->break_ends_at = rt_now(out.rt) + BREAK_NS;
         spread(share, open);
     } else {
         revoke_oplock(share, open);
     }
+
     connection->working++;
     smb_end_turn(share);
     share_answer(connection, &out);

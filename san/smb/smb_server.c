@@ -86,10 +86,12 @@ RT_BLOCKS static uint32_t carry_out(struct smb_request *request)
         (request->connection->dialect == 0) != (number == SMB_NEGOTIATE)) {
         return SMB_DISCONNECT;
     }
+
     const struct command *command = command_of(number, request->in);
     if (command->carry_out == NULL) {
         return SMB_NOT_SUPPORTED;
     }
+
     const struct smb_tree *tree = smb_tree_of(request);
     if (command->needs >= SESSION && tree == NULL) {
         const struct smb_session *session = smb_session_of(request);
@@ -100,6 +102,7 @@ RT_BLOCKS static uint32_t carry_out(struct smb_request *request)
             return SMB_NETWORK_NAME_DELETED;
         }
     }
+
     request->share = tree != NULL ? tree->share : NULL;
     if (command->needs == SHARE && request->share == NULL) {
         return number == SMB_CREATE ? SMB_NAME_NOT_FOUND
@@ -109,6 +112,7 @@ RT_BLOCKS static uint32_t carry_out(struct smb_request *request)
         request->in.length < SMB_HEADER_BYTES + (command->structure_size & ~1u)) {
         return SMB_INVALID_PARAMETER;
     }
+
     uint32_t status = command->file_id_at > 0 ? take_open(request, command->file_id_at) : SMB_OK;
     status = status != SMB_OK ? status : command->carry_out(request);
     smb_release_open(request);
@@ -174,6 +178,7 @@ RT_BLOCKS static bool answer_all(struct smb_request *request)
         if (request->header.command == SMB_CANCEL) {
             return next == 0; /* CANCEL has no response, and its target completes anyway. */
         }
+
         request->in.length = next > 0 ? next : request->in.length;
         if ((request->header.flags & SMB_IS_RELATED) == 0) {
             inherited = SMB_OK;
@@ -182,10 +187,12 @@ RT_BLOCKS static bool answer_all(struct smb_request *request)
             request->header.session = before.session;
             request->header.tree = before.tree;
         }
+
         uint32_t status = answer(request, inherited);
         if (status == SMB_DISCONNECT || next == 0) {
             return status != SMB_DISCONNECT;
         }
+
         inherited = request->header.command == SMB_CREATE ? status : inherited;
         share_flatten(out);
         share_align(out, 8);
@@ -240,11 +247,13 @@ enum rt_error smb_server_start(struct rt *rt, const struct share_server_options 
         .serve = serve,
         .forget = forget,
     };
+
     struct smb_server *server =
         rt_alloc(rt, sizeof *server + options->share_count * sizeof *server->shares);
     if (server == NULL) {
         return RT_NO_MEMORY;
     }
+
     share_server_init(&server->base, rt, &protocol, options);
     server->last_id = server->base.boot >> 1;
     bool is_continuous = false;
@@ -252,6 +261,7 @@ enum rt_error smb_server_start(struct rt *rt, const struct share_server_options 
         server->shares[i] = (struct smb_share){.server = server, .share = &options->shares[i]};
         is_continuous |= options->shares[i].is_continuous;
     }
+
     enum rt_error err = is_continuous ? smb_load_opens(server) : RT_OK;
     if (err == RT_OK && !share_server_spawn(&server->base, smb_expire_opens, server)) {
         err = RT_NO_MEMORY;
@@ -261,6 +271,7 @@ enum rt_error smb_server_start(struct rt *rt, const struct share_server_options 
         smb_server_stop(server);
         return err;
     }
+
     *out = server;
     return RT_OK;
 }

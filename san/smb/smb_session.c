@@ -168,6 +168,7 @@ uint32_t smb_set_up_session(struct smb_request *request)
     uint64_t previous = share_take(in, 8);
     struct share_reader ntlm = find_ntlm(share_part(in, token_at, token_bytes), &is_wrapped);
     uint32_t step = share_take32(&ntlm);
+
     if (in->failed || binds) {
         return in->failed ? SMB_INVALID_PARAMETER : bind_session(request);
     }
@@ -175,6 +176,9 @@ uint32_t smb_set_up_session(struct smb_request *request)
     if (session == NULL) {
         return request->header.session == 0 ? SMB_INSUFFICIENT_RESOURCES : SMB_USER_SESSION_DELETED;
     }
+
+    /* NTLM takes two requests: message 1 (NEGOTIATE) is answered with a challenge, and message 3
+     * (AUTHENTICATE) completes the session. */
     if (step == 1) {
         if (session->id == 0) {
             *session = (struct smb_session){.id = ++request->server->last_id};
@@ -183,15 +187,18 @@ uint32_t smb_set_up_session(struct smb_request *request)
         put_challenge(request, is_wrapped);
         return SMB_MORE_PROCESSING;
     }
+
     (void)share_take_bytes(&ntlm, 24);
     bool has_user = share_take16(&ntlm) > 0;
     if (step != 3 || ntlm.failed || session->id == 0) {
         return SMB_LOGON_FAILURE;
     }
+
     session->is_valid = true;
     if (previous != 0 && previous != session->id) {
         smb_end_session(request->server, previous);
     }
+
     uint32_t bytes = is_wrapped ? sizeof completed - 1 : 0;
     SHARE_PUT(request->out, {2, 9}, {2, has_user ? IS_GUEST : IS_ANONYMOUS},
               {2, SMB_HEADER_BYTES + 8}, {2, bytes});
@@ -246,6 +253,7 @@ uint32_t smb_connect_tree(struct smb_request *request)
     if (!smb_take_text(share_part(&request->in, path_at, path_bytes), path, sizeof path)) {
         return SMB_INVALID_PARAMETER;
     }
+
     const char *name = path + strlen(path);
     while (name > path && name[-1] != '\\') {
         name--;
@@ -259,6 +267,7 @@ uint32_t smb_connect_tree(struct smb_request *request)
     if (share == NULL && !is_same_name("IPC$", name)) {
         return SMB_BAD_NETWORK_NAME;
     }
+
     struct smb_session *session = smb_session_of(request);
     struct smb_tree *tree = find_tree(session, 0);
     if (tree == NULL || session->last_tree == UINT32_MAX - 1) {
@@ -266,6 +275,7 @@ uint32_t smb_connect_tree(struct smb_request *request)
     }
     *tree = (struct smb_tree){++session->last_tree, share};
     request->header.tree = tree->id;
+
     bool is_continuous =
         share != NULL && share->share->is_continuous && request->connection->dialect >= DIALECT_300;
     SHARE_PUT(request->out, {2, 16}, {1, share != NULL ? 1 : 2}, {1, 0}, {4, 0},

@@ -48,6 +48,7 @@ static const char *describe(const struct vhd_create_options *options, const stru
     if (same == NULL || options->renews_disk_identifier) {
         vhdx_turn_guid(out->disk_guid, options->identifier);
     }
+
     uint32_t block = out->block_bytes =
         options->block_bytes != 0 ? options->block_bytes : usual_block_bytes(options);
     out->flags = options->kind == VHD_FIXED          ? VHDX_STAYS_ALLOCATED
@@ -58,6 +59,7 @@ static const char *describe(const struct vhd_create_options *options, const stru
     if (options->parent == NULL && out->physical_sector_bytes < out->sector_bytes) {
         out->physical_sector_bytes = out->sector_bytes;
     }
+
     if ((options->kind == VHD_DIFFERENCING) != (options->parent != NULL)) {
         return "a differencing disk has a parent, and no other has";
     }
@@ -145,22 +147,26 @@ enum rt_error vhdx_create(struct rt *rt, const struct vhd_file *file,
     if (made == NULL) {
         return RT_NO_MEMORY;
     }
+
     struct vhdx *x = &made->x;
     struct vhdx_items items = {.known = &x->metadata, .of_disk = same_disk(options)};
     made->vhd.file = *file;
     x->rt = rt;
     x->vhd = &made->vhd;
+
     const char *wrong = describe(options, items.of_disk, &x->metadata);
     vhd_words(why, wrong != NULL ? wrong : "", NULL);
     enum rt_error err = wrong != NULL ? RT_INVALID : RT_OK;
     if (err == RT_OK && options->parent != NULL) {
         err = vhdx_make_locator(rt, options, &x->metadata, why);
     }
+
     err = err != RT_OK ? err : vhdx_make_metadata(rt, &items, deadline);
     if (err == RT_OK) {
         lay_out(x, options, items.length);
         err = write_structures(x, &items, made->buffer, deadline);
     }
+
     rt_free(rt, items.bytes);
     rt_free(rt, x->metadata.locator);
     rt_free(rt, made);

@@ -126,6 +126,7 @@ bool vhdx_load_locator(struct vhdx *x, const struct vhd_subject *subject)
     const uint8_t *locator = x->metadata.locator;
     uint32_t count = pair_count(&x->metadata);
     uint64_t bytes = x->metadata.locator_bytes;
+
     if (memcmp(locator, locator_type, VHDX_GUID_BYTES) != 0) {
         vhd_find_fault(subject, 0, "is of another type than that for a parent that is a VHDX",
                        NULL);
@@ -136,6 +137,7 @@ bool vhdx_load_locator(struct vhdx *x, const struct vhd_subject *subject)
                        VHD_VALUES(count, bytes));
         return false;
     }
+
     for (uint32_t i = 0; i < count; i++) {
         const uint8_t *entry = locator + field_of(i);
         if ((uint64_t)vhdx_get32(entry + VHDX_PAIR_KEY_AT) +
@@ -149,6 +151,7 @@ bool vhdx_load_locator(struct vhdx *x, const struct vhd_subject *subject)
             return false;
         }
     }
+
     if (!take_linkages(x)) {
         vhd_find_fault(subject, VHDX_LOCATOR_COUNT, "has no parent_linkage that is a GUID", NULL);
         return false;

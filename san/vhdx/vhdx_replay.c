@@ -184,6 +184,7 @@ static enum rt_error take_sequence(const struct ring *ring, uint32_t head)
         count += descriptor_count(ring, entry);
         entries++;
     }
+
     if (flushed > x->vhd->file.bytes) {
         vhd_find_fault(&ring->subject, field + VHDX_ENTRY_FLUSHED_BYTES,
                        "the file had # bytes, and has been cut to #",
@@ -196,12 +197,14 @@ static enum rt_error take_sequence(const struct ring *ring, uint32_t head)
                        VHD_VALUES(count, needed, UPDATES_MAX));
         return RT_INVALID;
     }
+
     x->replay.updates = rt_alloc(x->rt, (count + 1) * sizeof *x->replay.updates);
     if (x->replay.updates == NULL) {
         return RT_NO_MEMORY;
     }
     x->replay.entries = entries;
     x->replay.file_bytes = vhdx_round_up(needed, VHDX_PAGE_BYTES);
+
     for (uint32_t entry = tail_of(ring, head); entries-- > 0; entry = entry_after(ring, entry)) {
         if (!take_updates(ring, entry)) {
             return RT_INVALID;
