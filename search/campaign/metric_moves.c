@@ -268,6 +268,7 @@ char *metric_moves_add(struct metric_moves *moves, const char *run, json_t *old_
     const char *metric = NULL;
     json_t *value = NULL;
     SIM_ASSERT(moved.moves != NULL);
+
     json_object_foreach(new_metrics, metric, value)
     {
         if (!json_equal(json_object_get(old_metrics, metric), value)) {
@@ -281,11 +282,13 @@ char *metric_moves_add(struct metric_moves *moves, const char *run, json_t *old_
             moved.moves[moved.count++] = make_move(moves, metric, value, NULL);
         }
     }
+
     if (moved.count == 0) {
         free(moved.moves);
         moves->same_count++;
         return NULL;
     }
+
     qsort(moved.moves, moved.count, sizeof *moved.moves, compare_moves);
     if (moves->run_count == moves->run_capacity) {
         moves->run_capacity = (2 * moves->run_capacity) + 16;

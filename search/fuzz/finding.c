@@ -241,6 +241,7 @@ static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *
         .known = test_baseline_knows(fuzz->options.baseline, subject->name, &verdict->failure),
     };
     test_baseline_recall_cause(fuzz->options.baseline, subject->name, &finding->verdict.failure);
+
     if (trial->text == NULL) {
         set_file(fuzz, finding,
                  (struct repeat_options){.file = subject->file,
@@ -249,6 +250,7 @@ static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *
                                          .set_count = fuzz->options.load.set_count});
         return finding;
     }
+
     set_scenario(fuzz, finding, "", trial->text);
     finding->folder =
         make_folder(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan), finding->text);
@@ -348,11 +350,13 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
                         result->difference, result->passing);
         write_passing(fuzz, finding, text);
     }
+
     const struct failure found = finding->verdict.failure;
     finding->verdict = result->verdict;
     memcpy(finding->verdict.failure.signature, found.signature, sizeof found.signature);
     memcpy(finding->verdict.failure.general_signature, found.general_signature,
            sizeof found.general_signature);
+
     finding->faults = finding->injected = sketch->injected;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
         if (yaml_tree_get(item, "checkup") != NULL || yaml_tree_get(item, "stop") != NULL ||
@@ -360,6 +364,7 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
             finding->faults--;
         }
     }
+
     finding->minimal = result->complete;
     finding->items = finding->minimal ? item_lines(&fuzz->arena, sketch) : NULL;
     set_scenario(fuzz, finding, notes, sketch_text(sketch));

@@ -136,12 +136,14 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
     bool ok = cells != NULL;
     bool has_subject = false;
     bool has_images = true;
+
     const char *choice = chosen.cell;
     const char *refusal = ok && choice != NULL ? scenario_cells_refuse(cells, choice) : NULL;
     if (refusal != NULL) {
         terminal_complain("%s: --cell %s: %s", file->path, choice, refusal);
         ok = false;
     }
+
     diagnostics_mute_warnings(diagnostics);
     for (uint32_t i = 0; ok && has_images && i < scenario_cells_count(cells); i++) {
         if (choice != NULL && !scenario_cell_matches(cells, i, choice)) {
@@ -158,11 +160,13 @@ static bool load_file(struct fuzz *fuzz, const struct scenario_file *file)
         }
         scenario_free(scenario);
     }
+
     if (!ok && may_be_profile) {
         terminal_complain("%s: skipped, because it is not a complete scenario", file->path);
     } else {
         diagnostics_print(diagnostics, stderr);
     }
+
     if (!has_subject) {
         scenario_cells_free(cells);
     }
@@ -231,6 +235,7 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
                           " of the resumed plans ran; they are not tried again",
                           subject->name, outdated);
     }
+
     for (const struct fuzz_series *each = earlier->tried; each != NULL; each = each->next) {
         uint64_t last = each->count > 0 ? fuzz_series_plan(each, each->count - 1) : each->after;
         if (in_place && !each->merged && each->shard == subject->tried->shard &&
@@ -241,9 +246,11 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
             subject->tried->after = MAX(subject->tried->after, last);
         }
     }
+
     archive_close(&subject->archive);
     subject->archive = earlier->archive;
     earlier->archive = (struct archive){0};
+
     for (uint32_t i = 0; i < earlier->coverage.count; i++) {
         const struct feature *old = &earlier->coverage.features[i];
         if (old->parent != NULL) {

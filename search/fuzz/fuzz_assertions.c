@@ -84,18 +84,22 @@ void fuzz_assertions_add_results(struct command_results *results, const struct f
 {
     const struct fuzz_subject *last = NULL;
     struct coverage sum = {0};
+
+    /* The subjects of one file are judged together, with the last of them. */
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         last = is_of_same_file(each, subject) ? each : last;
     }
     if (!fuzz->options.requires_assertions || last != subject) {
         return;
     }
+
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         if (is_of_same_file(each, subject)) {
             add_assertions(&sum, &each->coverage);
             add_assertions(&sum, &each->met_earlier);
         }
     }
+
     const char *doubt = why_incomplete(fuzz, subject);
     uint32_t met = 0;
     for (uint32_t i = 0; i < sum.count; i++) {
@@ -105,6 +109,7 @@ void fuzz_assertions_add_results(struct command_results *results, const struct f
             add_unmet(results, fuzz_assertions_message(&sum.features[i]), doubt);
         }
     }
+
     if (met > 0 && met == sum.count) {
         command_results_require(results,
                                 (struct verdict_result){.kind = VERDICT_EXPECTATION, .seen = met},

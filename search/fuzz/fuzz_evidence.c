@@ -31,6 +31,7 @@ void fuzz_evidence_record(struct fuzz *fuzz, struct fuzz_subject *subject,
     if (trial_failed(&trial->verdict)) {
         return;
     }
+
     if (ending->state != ENDING_NONE) {
         subject->checked++;
     }
@@ -40,6 +41,7 @@ void fuzz_evidence_record(struct fuzz *fuzz, struct fuzz_subject *subject,
     if (ending->state == ENDING_OVER && ending->faults[0][0] != '\0' && !ending->is_timed) {
         coverage_feature(&subject->coverage, FEATURE_FAILURE, ending->faults[0])->plans++;
     }
+
     for (uint32_t i = 0; i < SKIP_REASONS; i++) {
         if ((ending->skip_reasons >> i & 1U) != 0) {
             record_unjudged(fuzz, subject, trial, skip_reason_table[i].name, true);
@@ -49,6 +51,7 @@ void fuzz_evidence_record(struct fuzz *fuzz, struct fuzz_subject *subject,
                 ->plans++;
         }
     }
+
     if (ending->state == ENDING_UNFINISHED) {
         record_unjudged(fuzz, subject, trial, "unfinished", true);
     }

@@ -81,6 +81,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
 {
     const struct failure *failure = &finding->verdict.failure;
     json_t *object = json_object();
+
     set_text(object, "type", fuzz_output_type(finding->verdict.status));
     const struct failure_parts parts = failure_split(failure->signature);
     set_text(object, "signature", parts.symptom);
@@ -94,6 +95,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     if (failure->at != SIM_NEVER) {
         set_count(object, "at_ns", (uint64_t)failure->at);
     }
+
     set_count(object, "seed", finding->seed);
     set_count(object, "plan", finding->plan);
     set_count(object, "count", finding->count);
@@ -101,6 +103,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     set_count(object, "faults", finding->faults);
     json_object_set_new(object, "minimal", json_boolean(finding->minimal));
     json_object_set_new(object, "known", json_boolean(finding->known));
+
     set_text(object, "file", finding->file);
     set_text(set_container(object, "repeat", json_object()), "command", finding->repeat);
     set_text(object, "explain", finding->explain);
@@ -194,6 +197,7 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
     const int status = command_worse(command_results_status(&results),
                                      fuzz->unfinished ? COMMAND_UNKNOWN : COMMAND_HELD);
+
     json_t *object = json_object();
     set_text(object, "file", subject->file);
     set_text(object, "cell", subject->cell);
@@ -203,6 +207,7 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     if (subject->premises.version[0] != '\0') {
         set_container(object, "premises", fuzz_premises_json(&subject->premises, subject->plans));
     }
+
     set_count(object, "plans", subject->plans);
     scale_note_json(object, subject->scale, NULL);
     set_count(object, "bred", subject->mutated);
@@ -217,10 +222,12 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     json_object_set_new(object, "out_of_time", json_boolean(subject->out_of_time));
     set_count(object, "with_needs", subject->unsupported);
     set_count(object, "without_expectations", subject->without_expectations);
+
     json_t *findings = set_container(object, "findings", json_array());
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
         json_array_append_new(findings, finding_json(subject, each));
     }
+
     json_t *injected = set_container(object, "injected", json_object());
     for (uint32_t i = 0; i < catalog_count; i++) {
         set_count(injected, catalog[i].name, subject->injected[i]);
@@ -229,10 +236,12 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     for (uint32_t i = 0; i < ORACLES; i++) {
         set_count(judged, oracle_name((enum oracle)i), subject->judged[i]);
     }
+
     json_t *tried = set_container(object, "tried", json_array());
     for (const struct fuzz_series *each = subject->tried; each != NULL; each = each->next) {
         json_array_append_new(tried, series_json(fuzz, each));
     }
+
     set_coverage(object, &subject->coverage);
     if (subject->archive.entries.count > 0) {
         set_container(object, "archive", archive_json(&subject->archive));

@@ -275,10 +275,12 @@ static void merge_series(struct reader *reader, struct fuzz_subject *subject, co
     series->merged = json_is_true(json_object_get(reader->document, "merged"));
     series->unfinished = reader->unfinished && is_last;
     series->was_unfinished = json_is_true(json_object_get(object, "unfinished"));
+
     if (!expect(reader, series->shard < series->shard_count, "shard") ||
         !expect(reader, count <= COUNT_MAX / series->shard_count, "plans")) {
         return;
     }
+
     struct fuzz_series **link = &subject->tried;
     for (; *link != NULL; link = &(*link)->next) {
         uint64_t plan = fuzz_series_has_same_plans(*link, series) ? common_plan(*link, series) : 0;
@@ -445,6 +447,7 @@ static void merge_subject(struct reader *reader, const json_t *object)
     const char *file = read_text(reader, object, "file");
     struct fuzz_subject *subject =
         fuzz_subject(reader->fuzz, file, read_text(reader, object, "cell"), reader->path);
+
     uint64_t plans = read_number(reader, object, "plans", COUNT_MAX);
     subject->plans += plans;
     const json_t *scaled = json_object_get(object, "scaled");
@@ -458,6 +461,7 @@ static void merge_subject(struct reader *reader, const json_t *object)
     subject->without_expectations += read_optional_count(reader, object, "without_expectations");
     subject->failed += read_number(reader, object, "failed", plans);
     subject->unknown += read_number(reader, object, "unknown", plans);
+
     for (uint32_t i = 0; i < catalog_count; i++) {
         uint64_t count =
             read_optional_count(reader, json_object_get(object, "injected"), catalog[i].name);
@@ -468,11 +472,13 @@ static void merge_subject(struct reader *reader, const json_t *object)
         subject->judged[i] += read_optional_count(reader, json_object_get(object, "judged"),
                                                   oracle_name((enum oracle)i));
     }
+
     const json_t *findings = read_list(reader, object, "findings");
     for (size_t i = 0; i < json_array_size(findings); i++) {
         merge_finding(reader, subject, json_array_get(findings, i));
     }
     merge_doubts(reader, subject, object, plans);
+
     if (has_key(object, "premises")) {
         expect(reader,
                fuzz_premises_merge(&subject->premises, json_object_get(object, "premises"), plans),
@@ -482,6 +488,7 @@ static void merge_subject(struct reader *reader, const json_t *object)
         expect(reader, archive_merge_json(&subject->archive, json_object_get(object, "archive")),
                "archive");
     }
+
     const json_t *tried = has_key(object, "tried") ? read_list(reader, object, "tried") : NULL;
     for (size_t i = 0; i < json_array_size(tried); i++) {
         const json_t *series = json_array_get(tried, i);
@@ -491,6 +498,7 @@ static void merge_subject(struct reader *reader, const json_t *object)
     if (tried == NULL) { /* Version 0.2.0 has no "tried" list. */
         merge_series(reader, subject, reader->document, plans, true);
     }
+
     for (enum feature_kind kind = 0; kind < FEATURE_KINDS; kind++) {
         merge_features(reader, subject, object, kind);
     }

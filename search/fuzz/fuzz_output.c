@@ -175,6 +175,7 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
         print_follower(out, finding);
         return;
     }
+
     terminal_print(out, "      %s%s\n", finding->known ? "known: " : "",
                    finding->verdict.failure.message);
     print_lines(out, finding->verdict.failure.account);
@@ -186,11 +187,13 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
     } else if (subject->plans > 0) {
         fputs("        it fails even without faults\n", out);
     }
+
     print_lines(out, finding->items);
     print_lines(out, fuzz_output_precursors(subject, finding).bytes);
     if (finding->full_size != NULL) {
         terminal_print(out, "        at full size: %s\n", finding->full_size);
     }
+
     terminal_print(out, "        %s\n", finding->repeat);
     if (finding->explain != NULL) {
         terminal_print(out, "        %s\n", finding->explain);
@@ -485,16 +488,19 @@ static void put_subject(FILE *out, const struct fuzz *fuzz, const struct fuzz_su
         counts.failures += !each->known && is_failure;
         counts.errors += !each->known && !is_failure;
     }
+
     struct report_text name = {0};
     report_add(&name, "%s", subject->name);
     if (subject->scale.divisor > 1) {
         report_add(&name, " scale %" PRId64, subject->scale.divisor);
     }
+
     junit_open_suite(out, id, name.bytes, time(NULL), &counts);
     fuzz_output_each_finding(subject, out, put_finding);
     if (has_search_case) {
         put_search(out, subject, &results.list, obstacle);
     }
+
     fputs("    <system-out>", out);
     fuzz_caveats_print(&results.list, out, put_line);
     fuzz_output_doubts(&results.list, NULL, out, put_line);

@@ -126,6 +126,7 @@ static void put_group(FILE *out, const struct section *section, const struct cov
             tally_feature(&tally, each);
         }
     }
+
     fputs(section->is_open ? "<details open=\"\">" : "<details>", out);
     put_text(out, "<summary><span>", group, "</span>");
     if (section->has_total) {
@@ -134,12 +135,14 @@ static void put_group(FILE *out, const struct section *section, const struct cov
     }
     fprintf(out, "%u</summary>\n", tally.known);
     put_record_description(out, "<p class=\"caption\">", group, "</p>");
+
     fputs("<ul>", out);
     for (const struct feature *each = coverage->features; each < end; each++) {
         if (is_in_group(section, each, group)) {
             put_feature(out, each, group);
         }
     }
+
     fputs("</ul></details>\n<ul>", out);
     for (const struct feature *each = coverage->features; each < end; each++) {
         bool is_missed_mark = each->kind == FEATURE_MARK && each->plans == 0;
@@ -201,9 +204,11 @@ static void put_plan_counts(FILE *out, const struct fuzz *fuzz)
         {"Worlds", "How many plans had each value of the scenario's ranges.", FEATURE_WORLD, ':',
          .has_total = true},
     };
+
     enum { FAULTS, JUDGED, WORLDS, TABLES };
     struct coverage tables[TABLES] = {0};
     struct arena arena = {0};
+
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
         for (uint32_t i = 0; i < catalog_count; i++) {
             if (fuzz_output_tests_guests(each) && each->injected[i] == 0 &&
@@ -214,6 +219,7 @@ static void put_plan_counts(FILE *out, const struct fuzz *fuzz)
                 &arena, "%s: %s", catalog_family_names[catalog[i].family], catalog[i].name);
             coverage_feature(&tables[FAULTS], FEATURE_WORLD, name)->plans += each->injected[i];
         }
+
         for (uint32_t i = 0; i < ORACLES; i++) {
             if (fuzz_output_tests_guests(each) && each->judged[i] == 0 && i != ORACLE_SERVICES) {
                 continue;
@@ -221,6 +227,7 @@ static void put_plan_counts(FILE *out, const struct fuzz *fuzz)
             const char *name = arena_print(&arena, "all oracles: %s", oracle_name((enum oracle)i));
             coverage_feature(&tables[JUDGED], FEATURE_WORLD, name)->plans += each->judged[i];
         }
+
         for (uint32_t i = 0; i < each->coverage.count; i++) {
             const struct feature *value = &each->coverage.features[i];
             if (value->kind == FEATURE_WORLD) {
@@ -229,6 +236,7 @@ static void put_plan_counts(FILE *out, const struct fuzz *fuzz)
             }
         }
     }
+
     for (uint32_t i = 0; i < TABLES; i++) {
         put_section(out, &sections[i], &tables[i]);
         coverage_close(&tables[i]);
@@ -307,6 +315,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
     const char *style = styles[is_skipped ? RUN_UNKNOWN : verdict];
     const char *word = test_outcome_word(
         is_skipped ? TEST_SKIPPED : test_outcome_of(command_results_status(&results)));
+
     html_begin(out, word, "Fuzzing campaign");
     fprintf(out, "<div class=\"verdict %s\"><p class=\"word\">%s</p>", style, word);
     put_count(out, "<p class=\"lead\">", totals.findings,
@@ -316,6 +325,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
     }
     put_count(out, " in ", totals.plans, totals.plans == 1 ? " plan</p>" : " plans</p>");
     put_new_findings(out, fuzz);
+
     const struct verdict_result *decider = verdict_decider(&results.list);
     if (decider != NULL && fuzz_output_is_doubt(decider)) {
         struct report_text text = {0};
@@ -323,6 +333,7 @@ static void put_verdict(FILE *out, const struct fuzz *fuzz)
         text.bytes[0] = (char)toupper((unsigned char)text.bytes[0]);
         put_text(out, "<p>", text.bytes, ".</p>\n");
     }
+
     put_caveats(out, fuzz);
     fprintf(out, "%.1f s of CPU time.%s</div>\n", fuzz->runner.cpu_seconds,
             *fuzz->runner.signal != 0 ? " A signal stopped the campaign." : "");
@@ -453,6 +464,7 @@ bool fuzz_output_html(const void *context, FILE *out)
 {
     const struct fuzz *fuzz = context;
     const struct section *sections = has_only_servers(fuzz) ? server_sections : cluster_sections;
+
     put_verdict(out, fuzz);
     const struct report_text notice = scale_note_text(fuzz_output_count(fuzz).scale, NULL);
     if (notice.length > 0) {
@@ -460,6 +472,7 @@ bool fuzz_output_html(const void *context, FILE *out)
         xml_print(out, notice.bytes);
         fputs("</p>\n", out);
     }
+
     fputs("<style>.findings p, .findings li { overflow-wrap: anywhere; }"
           ".findings pre { white-space: pre-wrap; }"
           ".findings details + p { margin-top: 28px; }</style>\n",
@@ -470,12 +483,14 @@ bool fuzz_output_html(const void *context, FILE *out)
         }
     }
     put_doubts(out, fuzz);
+
     fputs("<dl class=\"figures\">\n", out);
     for (const struct section *each = sections; each->title != NULL && each->kind != FEATURE_DEPTH;
          each++) {
         put_figure(out, each, &fuzz->coverage);
     }
     fputs("</dl>\n", out);
+
     put_scenarios(out, fuzz);
     for (const struct section *each = common_sections; each->title != NULL; each++) {
         put_section(out, each, &fuzz->coverage);

@@ -391,8 +391,10 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
 {
     struct fuzz_subject *subject = search->subject;
     bool failed = trial_failed(&trial->verdict);
+
     subject->plans++;
     extend_series(subject, search->drafts[index]->number);
+
     add_remark(subject, "the start was settled: the servers had synced before the faults",
                trial->plan.starts_settled);
     add_remark(subject, "the power was cut early, in a pause of the timeline",
@@ -400,6 +402,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     add_remark(subject, "a partition was aimed at the server that leads", trial->plan.parts_leader);
     add_remark(subject, "a second fault was aimed at the server that had taken over",
                trial->plan.strikes_successor);
+
     subject->mutated +=
         search->draft_parents[index] != NULL || search->drafts[index]->branch != NULL;
     subject->failed += failed;
@@ -409,6 +412,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     subject->unsupported += trial->verdict.has_needs;
     subject->without_expectations +=
         subject->rules.has_expectations && plan_has_stress_settings(&trial->plan, &subject->rules);
+
     subject->faults += trial->plan.count;
     for (uint32_t i = 0; i < trial->plan.count; i++) {
         subject->injected[trial->plan.injections[i].row]++;
@@ -416,6 +420,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     for (uint32_t i = 0; i < ORACLES; i++) {
         subject->judged[i] += trial->verdict.judged[i];
     }
+
     fuzz_evidence_record(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
     fuzz_caveats_note_plan(subject, number, trial);
@@ -456,6 +461,7 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
         }
         return !search->is_over;
     }
+
     const struct report_text failures = failures_by_faults(search->subject, trial);
     if (draft->measures_window && failures.length == 0) {
         schedule_set_settled_window(search->schedule, &trial->verdict.window);
@@ -467,6 +473,7 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
     if (draft->traces_calls && failures.length == 0) {
         schedule_add_points(search->schedule, draft, trial->points, trial->point_count);
     }
+
     if (is_in_shard(search, draft->number)) {
         record_coverage(search, draft, trial);
     }
@@ -480,6 +487,7 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
     if (is_in_shard(search, draft->number) && search->plan_to_print == 0) {
         count_plan(search, index, trial);
     }
+
     if (search->deadline > 0 && search->subject->plans > 0 &&
         campaign_seconds(search->fuzz) >= search->deadline) {
         search->is_over = true;
@@ -553,6 +561,7 @@ static bool run_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
     fuzz->line.subject = subject;
     fuzz->line.stage = FUZZ_AS_WRITTEN;
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
+
     /* Boot in this process only if there is one subject and no CPU limit: a crash here would end
      * the other subjects too, and a limit can only be enforced on a child. */
     bool boots_first =
@@ -563,6 +572,7 @@ static bool run_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
     if (plan_kind(&subject->rules)->tests_guests) {
         x86_translator_learn_from_forks();
     }
+
     const struct trial_verdict verdict = measure_window(&search);
     struct trial as_written = search.as_written;
     as_written.verdict = verdict;
@@ -573,6 +583,7 @@ static bool run_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
         trial_failed(&as_written.verdict)) {
         as_written.text = sketch_text(&subject->sketch);
     }
+
     record_control(&search, &as_written);
     fuzz_templates_add(fuzz, subject);
     if (!search.is_over && subject->rules.recovery_ns > 0) {
@@ -583,6 +594,7 @@ static bool run_without_faults(struct fuzz *fuzz, struct fuzz_subject *subject)
                                                        .done = on_control_done,
                                                        .context = &search});
     }
+
     subject->cpu_limit =
         cpu_limit(fuzz, subject, boot_seconds + trial_full_seconds(&fuzz->runner) - cpu_before);
     return !search.is_over;
@@ -697,6 +709,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
     uint32_t size = 0;
     const sim_time first_fork = MIN(inputs_first_fork(&search->subject->rules.servers),
                                     first_given_fork(&search->fuzz->options));
+
     for (; consumed < count && search->next < MIN(search->count, search->turn_end); consumed++) {
         const struct draft *draft = drafts[consumed];
         bool in_shard = is_in_shard(search, draft->number);
@@ -705,6 +718,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
         if (draft->number == search->plan_to_print || (starts_generation && size > 0)) {
             break;
         }
+
         const struct plan_parent *parent = breed(search, &draft);
         search->next += in_shard;
         if (in_shard && is_left_out(search, draft, parent)) {
@@ -715,6 +729,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
             search->drafts[size++] = draft;
         }
     }
+
     struct fuzz_subject *subject = search->subject;
     if (size > 0 && shares_booted_run(subject)) {
         save(search->fuzz);
@@ -723,6 +738,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
     if (search->fuzz->runner.booted.run != NULL && search->fuzz->options.given_drafts == NULL) {
         guest_tracer_prepare(search->fuzz->runner.booted.run);
     }
+
     const struct trial_plans plans = {
         .worlds = &subject->worlds,
         .rules = &subject->rules,
@@ -739,6 +755,7 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
                                                            .plans = &plans,
                                                            .done = on_plan_done,
                                                            .context = search});
+
     if (consumed < count && drafts[consumed]->number == search->plan_to_print &&
         may_continue(search)) {
         write_requested_plan(search, drafts[consumed]);
@@ -872,6 +889,7 @@ static void search_in_turns(struct fuzz *fuzz, uint32_t count, double end, fuzz_
                 .fuzz = fuzz, .subject = subject, .count = shard_plan_count(&fuzz->options)};
         }
     }
+
     while (left > 0) {
         const double began = wall_clock_seconds();
         double seconds = MAX(end - campaign_seconds(fuzz), 0);
@@ -883,6 +901,7 @@ static void search_in_turns(struct fuzz *fuzz, uint32_t count, double end, fuzz_
             }
         }
         SIM_ASSERT(search != NULL);
+
         struct fuzz_subject *subject = search->subject;
         search->is_over = !take_turn(search, seconds / left, end, left == 1);
         if (search->is_over) {
@@ -893,6 +912,7 @@ static void search_in_turns(struct fuzz *fuzz, uint32_t count, double end, fuzz_
             conclude_coverage(fuzz, subject);
             end += conclude_findings(fuzz, subject);
         }
+
         subject->wall_seconds += wall_clock_seconds() - began;
         if (search->is_over) {
             report_subject(fuzz, subject, done);

@@ -68,10 +68,12 @@ static void judge_series(struct fuzz_subject *subject, const struct fuzz_series 
     if (is_latest || doubt.length > 0) {
         add_shard(subject, shard_name(series, series->shard).bytes, series->count, doubt.bytes);
     }
+
     const uint64_t gap = is_latest ? gap_behind(subject, series) : 0;
     if (gap == 0) {
         return;
     }
+
     const struct report_text name = shard_name(series, (series->shard + 1) % series->shard_count);
     doubt = (struct report_text){0};
     report_add(&doubt, "it is missing, or ran with other options than %s", series->source);

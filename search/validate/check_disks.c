@@ -66,6 +66,7 @@ static uint32_t check_access(struct validator *v, const struct lun_probe *probe,
     const struct scenario_san *array = &v->scenario->sans[v->scenario->luns[probe->lun]->san];
     const char *remedy = "Check the links to the array, and that `iscsi` is bound on them.";
     uint32_t fewest = 0;
+
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         const struct probe_port *port = &probe->ports[i];
         const char *node = member_name(v, i);
@@ -101,12 +102,14 @@ void check_disks(struct validator *v)
                                        [LUN_OF_VMS] = "disks of VMs",
                                        [LUN_OF_VOLUME] = "shared volume",
                                        [LUN_OF_WITNESS] = "witness"};
+
     struct report_table *table = NULL;
     char figure[REPORT_FIGURE_BYTES];
     struct trial trial;
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_STORAGE})) {
         return;
     }
+
     for (uint32_t lun = 0; lun < v->scenario->lun_count; lun++) {
         enum lun_use use = lun_use_of(v, lun);
         struct lun_probe probe;
@@ -115,6 +118,7 @@ void check_disks(struct validator *v)
         }
         lun_probe_open(&probe, &trial, lun, all_members(v));
         v->lun_members[lun] = probe.members;
+
         table = table != NULL ? table : add_listing(v, "luns", headings);
         report_cell(table, "%s", probe.name);
         report_cell(table, "%s", report_size((uint64_t)v->scenario->luns[lun]->size_bytes, figure));
@@ -125,6 +129,7 @@ void check_disks(struct validator *v)
         report_row(table, NULL);
         lun_probe_close(&probe);
     }
+
     if (table == NULL) {
         check_skip(v, "the nodes see no LUN");
     }
@@ -141,6 +146,7 @@ static void time_requests(struct lun_probe *probe, void *context)
     sim_time *overall_longest_ns = context, longest_ns = 0;
     uint32_t slow = 0, failed = 0;
     enum rt_error err = RT_OK;
+
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         const struct probe_port *port = &probe->ports[i];
         for (uint32_t n = 0; n < REQUESTS_PER_NODE && set_has(probe->members & ~failed, i); n++) {
@@ -154,6 +160,7 @@ static void time_requests(struct lun_probe *probe, void *context)
             longest_ns = max_i64(port->latency_ns, longest_ns);
         }
     }
+
     if (failed != 0) {
         add_finding(v, CHECK_FAIL, probe->name,
                     WORDS(v, "could not be written and read back from %s: %s",
@@ -168,6 +175,7 @@ static void time_requests(struct lun_probe *probe, void *context)
             "An idle disk should answer within 50 ms. Check the disk, and the delay and "
             "packet loss of the storage network.");
     }
+
     *overall_longest_ns = max_i64(longest_ns, *overall_longest_ns);
 }
 
@@ -234,6 +242,7 @@ void check_multipath(struct validator *v)
         "Give each node a working path to every portal, and keep the array's "
         "`path-timeout` well below the nodes' `disk-timeout`.";
     sim_time longest_ns = 0;
+
     for (uint32_t i = 0; i < v->scenario->san_count; i++) {
         const struct scenario_san *san = &v->scenario->sans[i];
         uint32_t lun = representative_lun(v, i);
@@ -245,6 +254,7 @@ void check_multipath(struct validator *v)
                     : "Add a second network to the array's `portals` and to the nodes' `nics`.");
             longest_ns = max_i64(wait_ns, longest_ns);
         }
+
         for (uint32_t j = 0; lun != SIM_NONE && j < san->controllers; j++) {
             sim_time wait_ns = test_writes_without(
                 v, lun, (struct scenario_part){SCENARIO_CONTROLLER, san->first_controller + j},
@@ -252,6 +262,7 @@ void check_multipath(struct validator *v)
             longest_ns = max_i64(wait_ns, longest_ns);
         }
     }
+
     if (longest_ns == 0) {
         check_skip(v, "no node could write");
     } else if (v->check->findings == NULL) {

@@ -43,6 +43,7 @@ void check_unused_networks(struct validator *v)
                      (struct trial_plan){.last_step = STEP_VMS, .with_replicas = true})) {
         return;
     }
+
     for (uint32_t i = 0; i < scenario->link_count; i++) {
         if (scenario->links[i].machine.kind == SCENARIO_NODE && scenario->links[i].member == 0 &&
             world_has_virtual_network(trial.world, i) &&
@@ -52,6 +53,7 @@ void check_unused_networks(struct validator *v)
                         "Remove it with `remove-virtual-network`, unless a VM is to move there.");
         }
     }
+
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         if (trial.world->networks[i].next_host < 2 && !trial.world->networks[i].has_vms &&
             scenario->networks[i].router == SIM_NONE) {
@@ -59,6 +61,7 @@ void check_unused_networks(struct validator *v)
                         "Add the network to the `nics` of those that need it, or remove it.");
         }
     }
+
     trial_end(&trial);
 }
 
@@ -226,11 +229,13 @@ void check_nics(struct validator *v)
     static const char *const network_headings[] = {"network", "subnet", "rate", "MTU",
                                                    "role",    "metric", NULL};
     static const char *const nic_headings[] = {"NIC", "address", "link", "serves", NULL};
+
     struct trial trial;
     if (!trial_start(&trial, v,
                      (struct trial_plan){.last_step = STEP_VMS, .with_replicas = true})) {
         return;
     }
+
     list_nodes(v);
     struct report_table *networks = add_listing(v, "networks", network_headings);
     struct report_table *nics = add_listing(v, "nics", nic_headings);
@@ -247,6 +252,7 @@ void check_nics(struct validator *v)
         if (connected == 0) {
             continue;
         }
+
         list_network(v, networks, network);
         if (__builtin_popcount(connected) == 2 && has_full_mesh(v)) {
             continue;
@@ -259,5 +265,6 @@ void check_nics(struct validator *v)
             }
         }
     }
+
     trial_end(&trial);
 }

@@ -267,6 +267,7 @@ static void record_down_vm(struct losses *losses, const struct trial *trial, uin
     struct validator *v = trial->v;
     enum down_kind kind = DOWN_SLOW_BOOT;
     const char *why = "it did not boot in time";
+
     for (const struct outage *outage = judge_outages(trial->judge); outage != NULL;
          outage = outage->next) {
         if (outage->vm != vm || outage->ended != SIM_NEVER) {
@@ -280,11 +281,13 @@ static void record_down_vm(struct losses *losses, const struct trial *trial, uin
             why = outage->waited;
         }
     }
+
     struct down *down = &losses->down[kind][v->scenario->vms[vm].failover.priority == PRIORITY_LOW];
     uint64_t bytes = down_memory_bytes(trial, lost);
     if (down->vms == NULL) {
         down->vms = arena_alloc(&v->validation->arena, v->scenario->vm_count * sizeof *down->vms);
     }
+
     down->has_one_reason = down->crashes == 0 || (down->has_one_reason && down->worst == lost &&
                                                   strcmp(down->why, why) == 0);
     down->vms[vm] = true;
@@ -465,6 +468,7 @@ void check_spare_memory(struct validator *v)
         }
     }
     members &= ~v->critical_members;
+
     v->progress.trial_count = (uint32_t)__builtin_popcount(members);
     const struct crashes crashes = crash_each(v, members, NULL);
     v->progress.trial--; /* The fatal crash is repeated below. */
@@ -473,6 +477,7 @@ void check_spare_memory(struct validator *v)
     for (uint32_t remaining = crashes.remaining; remaining != 0; remaining &= remaining - 1) {
         fail_over_from(v, &losses, (uint32_t)__builtin_ctz(remaining));
     }
+
     for (uint32_t kind = 0; kind < DOWN_KINDS; kind++) {
         for (uint32_t low = 0; low < 2; low++) {
             if (losses.down[kind][low].crashes != 0) {
@@ -480,6 +485,7 @@ void check_spare_memory(struct validator *v)
             }
         }
     }
+
     if (losses.longest_ns == 0) {
         check_skip(v, "no VM can fail over");
     } else if (v->check->findings == NULL) {

@@ -61,14 +61,17 @@ static bool migrate(struct validator *v, uint32_t from, uint32_t to, struct migr
                      rules->clean_up_ns + TEST_MIGRATION_TIMEOUT_NS;
     struct report_text why = {0};
     const char *end_reason = "";
+
     struct trial trial;
     if (!trial_start(&trial, v, plan)) {
         return false;
     }
+
     while (judge_action_end(trial.judge, trial.item, &end_reason) == SIM_NEVER &&
            trial.now < limit) {
         trial_wait(&trial, SIM_S);
     }
+
     const struct judge_migration *move = judge_migration(trial.judge, trial.item);
     report_add_reason(&why,
                       end_reason[0] != 0 ? end_reason : "it had not finished after two minutes");
@@ -85,6 +88,7 @@ static bool migrate(struct validator *v, uint32_t from, uint32_t to, struct migr
                                      : NULL;
         out->bps = report_bps(move->rounds[0].bytes, move->rounds[0].took);
     }
+
     trial_end(&trial);
     return true;
 }
@@ -183,11 +187,13 @@ void check_processors(struct validator *v)
         is_given |= has_given_cpu(v, i);
         members[v->scenario->nodes[v->nodes.items[i].index].cpu] |= 1u << i;
     }
+
     for (enum scenario_cpu a = 0; a < SCENARIO_CPUS; a++) {
         if (members[a] == all_members(v)) {
             v->check->summary = is_given ? WORDS(v, "all nodes have %s", scenario_cpu_word(a))
                                          : "no node names its cpu, so they count as alike";
         }
+
         for (enum scenario_cpu b = 0; b < SCENARIO_CPUS && members[a] != 0; b++) {
             struct migration_result move;
             if (a == b || members[b] == 0 ||

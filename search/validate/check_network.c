@@ -106,6 +106,9 @@ static void report_pairs(struct validator *v, struct pairs pairs, enum check_res
         if (peers == 0) {
             return;
         }
+
+        /* Nodes that have the problem with each other, and with nobody else, are blamed
+         * together. */
         for (uint32_t i = 0; i < v->nodes.count; i++) {
             if ((pairs.peers_of[i] | 1u << i) == (peers | 1u << worst)) {
                 alike |= 1U << i;
@@ -113,6 +116,7 @@ static void report_pairs(struct validator *v, struct pairs pairs, enum check_res
         }
         bool is_mutual = alike == (peers | 1u << worst);
         uint32_t blamed = is_mutual ? alike : 1u << worst;
+
         const char *problem = WORDS(v, "%s %s on %s", symptom,
                                     is_mutual ? "each other" : member_names(v, peers), network);
         for (uint32_t i = 0; i < v->nodes.count; i++) {
@@ -134,6 +138,7 @@ static sim_time check_reachability_on(struct trial *trial, uint32_t network)
     const char *name = v->scenario->networks[network].name;
     struct pairs unreachable = {0}, lossy = {0}, slow = {0};
     sim_time longest_ns = 0;
+
     for (uint32_t a = 0; a < v->nodes.count; a++) {
         for (uint32_t b = 0; b < a && host_link(trial, a, network) != NULL; b++) {
             const struct scenario_indices *nics =
@@ -153,6 +158,7 @@ static sim_time check_reachability_on(struct trial *trial, uint32_t network)
             longest_ns = max_i64(ping_test.round_trip_ns, longest_ns);
         }
     }
+
     report_pairs(v, unreachable, CHECK_FAIL, "could not reach", name,
                  "Check the power, the cable and the switch port.");
     report_pairs(v, lossy, CHECK_WARNING, "lost pings to", name,
@@ -221,6 +227,7 @@ static void check_mtu_on(struct trial *trial, uint32_t network)
     uint32_t mtu = (uint32_t)v->scenario->networks[network].mtu_bytes, smallest = mtu;
     const char *symptom = WORDS(v, "could not exchange packets of %u bytes with", mtu);
     struct pairs low_mtu = {0};
+
     for (uint32_t i = 0; i < v->scenario->link_count; i++) {
         const struct scenario_link *to = &v->scenario->links[i];
         bool is_portal = to->machine.kind == SCENARIO_CONTROLLER;
@@ -231,6 +238,7 @@ static void check_mtu_on(struct trial *trial, uint32_t network)
         if (to->network != network || to->member > 0 || (!is_portal && peer == SIM_NONE)) {
             continue;
         }
+
         for (uint32_t from = 0; from < v->nodes.count && from < peer; from++) {
             uint32_t largest =
                 host_link(trial, from, network) != NULL ? path_mtu(trial, from, to, mtu) : mtu;
@@ -243,6 +251,7 @@ static void check_mtu_on(struct trial *trial, uint32_t network)
             }
         }
     }
+
     report_pairs(v, low_mtu, CHECK_FAIL, symptom, v->scenario->networks[network].name,
                  mtu_remedy(v, smallest));
 }

@@ -85,6 +85,7 @@ static void check_domains(struct validator *v, const struct capacity *overall,
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
     const bool is_by_node = cluster->pool.fault_domain == SCENARIO_DOMAIN_NODE;
+
     for (uint32_t i = 0; i < DOMAINS_MAX && !is_by_node; i++) {
         if (2 * domains[i].drives > overall->drives) {
             add_finding(v, CHECK_WARNING, member_names(v, domains[i].members),
@@ -92,6 +93,7 @@ static void check_domains(struct validator *v, const struct capacity *overall,
                         "Spread the drives of the pool evenly over the fault domains.");
         }
     }
+
     for (uint32_t by_rack = 0; by_rack < 2 && is_by_node; by_rack++) {
         bool has_separate_pair = false, has_colocated_pair = false;
         for (uint32_t a = 0; a < v->nodes.count; a++) {
@@ -106,6 +108,7 @@ static void check_domains(struct validator *v, const struct capacity *overall,
                 }
             }
         }
+
         const char *word = by_rack ? "rack" : "site";
         if (has_separate_pair && has_colocated_pair) {
             add_finding(
@@ -123,6 +126,7 @@ void check_pool(struct validator *v)
     const char *name = v->scenario->clusters[v->cluster].name;
     struct capacity overall = {0}, domains[DOMAINS_MAX] = {{0}};
     uint32_t domain_count = 0;
+
     for (uint32_t i = 0; layout != NULL && i < layout->drive_count; i++) {
         const struct pool_drive *drive = &layout->drives[i];
         if (drive->joins == POOL_FROM_START) {
@@ -137,12 +141,14 @@ void check_pool(struct validator *v)
         check_skip(v, "the cluster has no mirror");
         return;
     }
+
     const uint32_t nodes = (uint32_t)__builtin_popcount(overall.members),
                    drives = nodes < RESERVE_DRIVES_MAX ? nodes : RESERVE_DRIVES_MAX;
     const int64_t reserve = slots_to_bytes(v, drives * overall.largest),
                   free = slots_to_bytes(v, overall.free);
     v->check->summary = WORDS(v, "%s of the pool's %s are free", size_words(v, free),
                               size_words(v, slots_to_bytes(v, overall.total)));
+
     if (free < reserve) {
         add_finding(
             v, CHECK_WARNING, name,
@@ -153,6 +159,7 @@ void check_pool(struct validator *v)
     } else {
         check_rebuilds(v, domains, domain_count);
     }
+
     const int64_t headroom_bytes = free > reserve ? free - reserve : 0;
     add_headroom(v, (struct headroom){
                         .kind = HEADROOM_POOL,
@@ -163,5 +170,6 @@ void check_pool(struct validator *v)
                             name, headroom_bytes > 0 ? size_words(v, headroom_bytes) : "nothing"),
                         .amount = size_words(v, headroom_bytes),
                         .note = "beyond the reserve, for all copies"});
+
     check_domains(v, &overall, domains);
 }

@@ -83,6 +83,7 @@ void check_replica_memory(struct validator *v)
     int64_t *free_bytes = arena_alloc(arena, scenario->node_count * sizeof *free_bytes);
     struct boot *boots = arena_alloc(arena, scenario->standby_count * sizeof *boots);
     uint32_t count = 0;
+
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         total_bytes[i] = free_bytes[i] = scenario_node_room(&scenario->nodes[i]);
     }
@@ -94,6 +95,7 @@ void check_replica_memory(struct validator *v)
             boots[count++] = (struct boot){i, footprint_bytes(vm)};
         }
     }
+
     qsort(boots, count, sizeof *boots, largest_first);
     for (const struct boot *boot = boots; boot < boots + count; boot++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, boot->site_vm);
@@ -254,6 +256,7 @@ static void add_disks(struct validator *v, const struct scenario_vm *vm, struct 
     const struct scenario_vm *original = is_standby ? original_of(scenario, vm) : vm;
     /* Assigned to the VM's disks in order, until each is full. */
     int64_t changes = guest_changed_bytes(original, DAY_S, false);
+
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_vm_disk *disk = &vm->disks[i];
         struct scenario_part place = disk->on;
@@ -262,6 +265,7 @@ static void add_disks(struct validator *v, const struct scenario_vm *vm, struct 
         int64_t growth_bytes = min_i64(changes, disk->size_bytes - used);
         bool grows = scenario_as_grows(disk->as);
         changes -= growth_bytes;
+
         if (backing_disk != SIM_NONE) {
             add_usage(&usages[backing_disk], used, growth_bytes, disk->size_bytes);
             usages[backing_disk].has_replica |= is_standby;
@@ -286,6 +290,7 @@ void check_replica_space(struct validator *v)
     struct usage *usages =
         arena_alloc(&v->validation->arena,
                     (scenario->disk_count + scenario_file_system_count(scenario)) * sizeof *usages);
+
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         add_disks(v, vm, usages);
@@ -304,12 +309,14 @@ void check_replica_space(struct validator *v)
             }
         }
     }
+
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         if (scenario->disks[i]->space_bytes != QUANTITY_ABSENT) {
             check_usage(v, &usages[i], NULL, scenario->disks[i]->name,
                         scenario->disks[i]->space_bytes);
         }
     }
+
     for (uint32_t i = 0; i < scenario_file_system_count(scenario); i++) {
         const struct scenario_part part = scenario_file_system_at(scenario, i);
         const struct scenario_volume keys = scenario_file_system(scenario, part);
@@ -456,6 +463,7 @@ static void compute_channel_loads(const struct scenario *scenario, uint32_t lost
 {
     struct channel reverse[ROUTES_LINES_MAX] = {{0}};
     memset(channels, 0, channel_count(scenario) * sizeof *channels);
+
     for (uint32_t site_vm = scenario->vm_count; site_vm < scenario_site_vm_count(scenario);
          site_vm++) {
         const struct scenario_vm *standby = scenario_site_vm(scenario, site_vm);
@@ -469,6 +477,7 @@ static void compute_channel_loads(const struct scenario *scenario, uint32_t lost
         if (from == SIM_NONE) {
             continue;
         }
+
         uint32_t link =
             scenario_link_find(scenario, (struct scenario_part){SCENARIO_NODE, receiver}, to);
         uint64_t lines = scenario_route(scenario, from, to).lines;
@@ -484,6 +493,7 @@ static void compute_channel_loads(const struct scenario *scenario, uint32_t lost
         add_traffic(&channels[scenario->line_count + link], scenario->links[link].name,
                     scenario->networks[to].rate_bps, &traffic);
     }
+
     for (uint32_t i = 0; i < scenario->line_count; i++) {
         if (channels[i].name == NULL || reverse[i].changes_bps > channels[i].changes_bps) {
             channels[i] = reverse[i];
@@ -593,6 +603,7 @@ void check_replica_line(struct validator *v)
     uint32_t count = channel_count(scenario);
     struct channel *channels = arena_alloc(&v->validation->arena, count * sizeof *channels);
     struct bottleneck worst = {0};
+
     for (uint32_t i = scenario->vm_count; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *standby = scenario_site_vm(scenario, i);
         struct channel traffic = traffic_of(scenario, standby);
@@ -602,6 +613,7 @@ void check_replica_line(struct validator *v)
             update_bottleneck(&worst, &traffic, 1, NULL);
         }
     }
+
     compute_channel_loads(scenario, SIM_NONE, channels);
     struct report_table *table = add_listing(v, "replicas", headings);
     for (const struct channel *channel = channels; channel < channels + count; channel++) {
@@ -610,6 +622,7 @@ void check_replica_line(struct validator *v)
             list_channel(v, table, channel);
         }
     }
+
     update_bottleneck(&worst, channels, count, NULL);
     try_losses(v, &worst, channels);
     if (worst.channel.name != NULL && v->check->result != CHECK_FAIL) {

@@ -85,14 +85,17 @@ static void test_writes_during(struct share_test *test, struct loss loss)
                     v->check->cluster, member_name(v, (uint32_t)__builtin_ctz(test->members)),
                     test->share->name),
         .action = loss.fault};
+
     struct trial trial;
     if (!trial_start(&trial, v, plan)) {
         return;
     }
+
     trial_wait(&trial, trial_action_time(v) + RESUME_TIMEOUT_NS);
     const struct judge_disks *disks =
         judge_disks(trial.judge, scenario_find(trial.scenario, TEST_VM).index);
     const char *members = member_names(v, test->members);
+
     if (disks->done == 0) {
         add_finding(v, CHECK_FAIL, test->share->name,
                     WORDS(v, "could not be written from %s", members),
@@ -104,6 +107,7 @@ static void test_writes_during(struct share_test *test, struct loss loss)
     } else if (disks->stall_until - disks->stall_from > test->longest_ns) {
         test->longest_ns = disks->stall_until - disks->stall_from;
     }
+
     trial_end(&trial);
 }
 

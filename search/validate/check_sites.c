@@ -86,6 +86,7 @@ void check_network_choice(struct validator *v)
     const struct scenario_cluster *cluster = cluster_of(v);
     const struct scenario_cluster_network *traffic = NULL, *migration = NULL, *better;
     uint32_t best_rank = UINT32_MAX;
+
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         const struct scenario_cluster_network *use = &cluster->networks[i];
         uint32_t rank = cluster_migration_rank(v->scenario, cluster, use->network);
@@ -101,6 +102,7 @@ void check_network_choice(struct validator *v)
         check_skip(v, "the cluster uses no network");
         return;
     }
+
     if ((better = find_much_better_network(v, traffic)) != NULL) {
         add_finding(v, CHECK_WARNING, NULL,
                     WORDS(v,
@@ -108,6 +110,7 @@ void check_network_choice(struct validator *v)
                           speed_words(v, traffic), speed_words(v, better)),
                     WORDS(v, "Give %s the lowest `metric`.", network_name(v, better)));
     }
+
     if ((better = find_much_better_network(v, migration)) != NULL) {
         add_finding(v, CHECK_WARNING, NULL,
                     WORDS(v, "Migrations take %s, although there is %s", speed_words(v, migration),

@@ -78,10 +78,12 @@ void check_clocks(struct validator *v)
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_STORAGE})) {
         return;
     }
+
     sim_time began = trial.now;
     uint32_t members = read_clocks(&trial, first);
     trial_wait(&trial, began + DRIFT_MEASUREMENT_S * SIM_S - trial.now);
     members &= read_clocks(&trial, second);
+
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         if (!set_has(members, i)) {
             continue;
@@ -89,6 +91,7 @@ void check_clocks(struct validator *v)
         sim_time drift_ns = second[i].uptime_error_ns - first[i].uptime_error_ns;
         sim_time offset = first[i].wall_error_ns - median_wall_error(first, members);
         long long ppm = (llabs(drift_ns) / DRIFT_MEASUREMENT_S + PPB_PER_PPM / 2) / PPB_PER_PPM;
+
         if (ppm > allowed_ppm) {
             add_finding(
                 v, CHECK_FAIL, member_name(v, i),
@@ -105,6 +108,7 @@ void check_clocks(struct validator *v)
                         "Synchronize the clocks. Leases do not need it, but logs do.");
         }
     }
+
     trial_end(&trial);
 }
 
@@ -155,6 +159,7 @@ static void report_volume_headroom(const struct trial *trial,
         const char *name;
         int64_t bytes, replica_bytes, free_bytes, free_ppm;
     } fullest = {.free_ppm = INT64_MAX};
+
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct judge_volume *volume = judge_volume(trial->judge, cluster->first_volume + i);
         const struct replica_space replicas = replicas_space_on(v, cluster->volumes[i].name);
@@ -169,6 +174,7 @@ static void report_volume_headroom(const struct trial *trial,
         fullest = volume_space.bytes > 0 && volume_space.free_ppm < fullest.free_ppm ? volume_space
                                                                                      : fullest;
     }
+
     if (fullest.name != NULL) {
         add_headroom(
             v,
@@ -197,6 +203,7 @@ static void report_thin_disk_headroom(struct validator *v)
     int64_t *used = arena_alloc(&v->validation->arena, scenario->disk_count * sizeof *used);
     bool *is_used_by_cluster =
         arena_alloc(&v->validation->arena, scenario->disk_count * sizeof *is_used_by_cluster);
+
     for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
          vm++) {
         for (uint32_t i = 0; i < vm->disk_count; i++) {
@@ -207,6 +214,7 @@ static void report_thin_disk_headroom(struct validator *v)
             }
         }
     }
+
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         const char *name = scenario->disks[i]->name;
         int64_t space = scenario->disks[i]->space_bytes;
@@ -346,6 +354,7 @@ void check_placement(struct validator *v)
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_VMS})) {
         return;
     }
+
     struct report_table *table = add_listing(v, "vms", headings);
     uint32_t *lun_groups = storage_companies(v->scenario);
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
@@ -357,6 +366,7 @@ void check_placement(struct validator *v)
         v->vm_members[i] = by_obstacle[OBSTACLE_NONE];
         report_obstacles(v, &v->scenario->vms[i], by_obstacle);
     }
+
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
         if (vm->cluster != v->cluster) {
@@ -368,6 +378,7 @@ void check_placement(struct validator *v)
                 v->vm_members[i] &= v->vm_members[j];
             }
         }
+
         report_cell(table, "%s", vm->name);
         report_cell(table, "%s", report_size((uint64_t)vm->startup_bytes, figure));
         report_cell(table, "%s", v->scenario->nodes[vm->node].name);
@@ -376,6 +387,7 @@ void check_placement(struct validator *v)
                                                        : member_names(v, v->vm_members[i]));
         report_row(table, NULL);
     }
+
     free(lun_groups);
     report_thin_disk_headroom(v);
     trial_end(&trial);

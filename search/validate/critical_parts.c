@@ -118,11 +118,13 @@ void report_critical_parts(struct validator *v)
                            : NULL;
         return;
     }
+
     for (const struct critical_part *other = report->critical_parts; other != NULL;
          other = other->next) {
         count++;
     }
     warn_of_critical_parts(v);
+
     const bool is_complete = report->check->result != CHECK_UNKNOWN &&
                              !v->validation->was_interrupted &&
                              (report->table != NULL || !report->lacks_memory);
@@ -133,6 +135,7 @@ void report_critical_parts(struct validator *v)
     } else if (is_complete) {
         report->lead = "No single point of failure leaves a VM down.";
     }
+
     for (const struct critical_part *other = report->critical_parts; other != NULL;
          other = other->next) {
         const char *sentence = part_sentence(v, other, count > SEPARATE_SENTENCES_MAX);

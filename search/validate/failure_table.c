@@ -281,6 +281,7 @@ static const char *table_note(const struct failures *failures, bool has_gap)
     const struct scenario *scenario = failures->trial.scenario;
     const int64_t scale = v->validation->scale;
     struct report_text note = {0};
+
     report_add(&note, "A wait is that of the slowest request, and counts from 1 s. ");
     if (scale > 1) {
         report_add(&note,
@@ -291,6 +292,7 @@ static const char *table_note(const struct failures *failures, bool has_gap)
         report_add(&note, "The trials are at full size; at another instant a failure may hit other "
                           "VMs, and last some seconds longer.");
     }
+
     if (has_gap) {
         report_add(&note, " A VM that is cut off is moved after the cluster's next "
                           "`network-check`, so that may take up to one such interval longer.");
@@ -298,6 +300,7 @@ static const char *table_note(const struct failures *failures, bool has_gap)
     if (scenario->san_count > 0) {
         report_add(&note, " A drive of an array or file server is a whole disk group.");
     }
+
     for (uint32_t i = 0; v->replicated != NULL && i < scenario->line_count; i++) {
         const struct names vms = replicas_that_need(v, i);
         if (vms.count > 0) {

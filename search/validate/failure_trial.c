@@ -150,14 +150,17 @@ bool failure_trial_start(struct failures *failures)
     if (!has_started) {
         return false;
     }
+
     failures->usual_wait_ns =
         arena_alloc(&v->validation->arena, v->scenario->vm_count * sizeof(sim_time));
     failures->is_waiting = arena_alloc(&v->validation->arena, v->scenario->vm_count * sizeof(bool));
+
     trial_wait(trial, SPARE_STARTUP_NS - trial->now);
     run_checkup(failures, "before", NULL);
     for (const sim_time until = trial->now + SIM_S; trial->now < until;) {
         advance_and_poll(failures, NULL);
     }
+
     failures->was_working = list_working(trial);
     if (checkup_violation(trial)[0] != '\0') {
         check_skip(v, WORDS(v, "even without a failure %s", checkup_violation(trial)));
@@ -312,10 +315,12 @@ const struct failure_result *failure_trial_try(struct failures *failures,
     struct failure_result *result =
         arena_alloc(&failures->v->validation->arena, failure_result_bytes(failures));
     const char *fault = WORDS(failures->v, "fault%u", (uint32_t)(failure_case - failures->cases));
+
     start_item(trial, fault);
     const bool *works = run_without_part(failures, failure_case->failure->part, result);
     const bool all_work =
         memcmp(works, failures->was_working, trial->scenario->vm_count * sizeof *works) == 0;
+
     if (!failures->is_brief && (failures->tries_each || all_work)) {
         start_item(trial, fault); /* Firing the event of an active fault ends the fault. */
         /* VMs that were down cannot be required to be unharmed. */
@@ -328,6 +333,7 @@ const struct failure_result *failure_trial_try(struct failures *failures,
         result->has_short_timeout =
             set_has(judge_health(trial->judge)->skip_reasons, SKIP_SHORT_TIMEOUT);
     }
+
     for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
         if (!failures->was_working[i] || !works[i]) {
             result->vms[i] =

@@ -289,6 +289,7 @@ void check_steps(struct validator *v)
     enum setup_step last = STEP_HOSTS;
     v->failed_step = SETUP_STEPS;
     v->validation->has_proposal = v->proposed_nodes != NULL;
+
     for (enum setup_step step = STEP_HOSTS; step < v->failed_step; step++) {
         struct scenario *scenario = load_stage(v, step, false, &errors);
         if (scenario == NULL) {
@@ -302,6 +303,7 @@ void check_steps(struct validator *v)
     if (v->scenario == NULL) {
         return;
     }
+
     if (v->scenario->node_count == 0) {
         add_finding(v, CHECK_UNKNOWN, NULL, "There are no nodes to validate", "Add `nodes`.");
     }
@@ -309,6 +311,7 @@ void check_steps(struct validator *v)
         add_finding(v, CHECK_UNKNOWN, NULL, "The checks ran without the faults and bindings at 0s",
                     "Correct the set-up, and validate again.");
     }
+
     resolve(v);
     if (v->proposed_nodes != NULL && last == STEP_VMS) {
         const struct scenario_edit edit = {.change = assign_vms_to_cluster, .context = v->scenario};

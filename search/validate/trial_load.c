@@ -40,6 +40,7 @@ void trial_keep_load(const struct validator *v, enum trial_load load, struct are
     const long long per_hour = load == TRIAL_LOADED && scale < TRIAL_WRITE_GAP_S
                                    ? HOUR_S
                                    : HOUR_S * scale / TRIAL_WRITE_GAP_S;
+
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
         struct yaml_node *node = yaml_tree_get(yaml_tree_get(root, "vms"), vm->name);
@@ -53,6 +54,7 @@ void trial_keep_load(const struct validator *v, enum trial_load load, struct are
                 yaml_tree_put(guest, kept_keys[k], value->key_place, value);
             }
         }
+
         struct yaml_node *loads = yaml_tree_get(guest, "io");
         for (uint32_t k = 0; k < vm->disk_count && loads->child_count < LOADS_MAX; k++) {
             if (vm->disks[k].attached && (load != TRIAL_LOADED || !has_ledger(vm, k))) {

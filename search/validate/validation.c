@@ -357,6 +357,7 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
     if (!is_selected(row, v->only) || (!is_applicable(v, row) && v->only == NULL)) {
         return;
     }
+
     struct validation *validation = v->validation;
     struct check *check = arena_alloc(&validation->arena, sizeof *check);
     *check = (struct check){
@@ -367,6 +368,7 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
         validation->checks = check;
     }
     v->check = check;
+
     const char *why = is_interrupted(v) ? "" : unmet_precondition(v, row->precondition);
     if (why != NULL) {
         check_skip(v, why);
@@ -378,6 +380,7 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
         show_progress(v);
         run_trials(v, row);
     }
+
     if (is_interrupted(v)) {
         mark_interrupted(validation, check);
     }
@@ -509,6 +512,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
         }
         return NULL;
     }
+
     volatile sig_atomic_t local_signal = 0;
     struct validator v = {.only = options->only,
                           .jobs = options->jobs,
@@ -524,6 +528,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
         validation_free(v.validation);
         return NULL;
     }
+
     v.progress.vm_count = v.written->vm_count;
     v.progress.step_count =
         FILE_CHECK_COUNT + v.written->cluster_count * (uint32_t)(CHECK_COUNT - FILE_CHECK_COUNT);
@@ -531,12 +536,14 @@ struct validation *validation_run(const struct validation_options *options, FILE
     if (has_replica(v.written)) {
         setup_load_replicas(&v);
     }
+
     for (size_t i = 0; i < FILE_CHECK_COUNT; i++) {
         run_check(&v, &checks[i], NULL);
     }
     for (uint32_t i = 0; v.scenario != NULL && i < v.written->cluster_count; i++) {
         check_cluster(&v, i);
     }
+
     report_critical_parts(&v);
     conclude(&v, options);
     setup_close(&v);

@@ -170,6 +170,7 @@ static void each_table(const struct validation *validation, uint32_t rows_max, F
         report_add(&title, "%s%s", cluster != NULL ? "Cluster " : "Whole file",
                    cluster != NULL ? cluster : "");
         heading(out, title.bytes);
+
         report_cell(table, "check");
         report_cell(table, "result");
         report_cell(table, "what was done");
@@ -182,6 +183,7 @@ static void each_table(const struct validation *validation, uint32_t rows_max, F
         }
         print(out, table);
         report_table_free(table);
+
         for (; listing != NULL && listing->cluster == cluster; listing = listing->next) {
             uint32_t rows = 0;
             report_table_each(listing->table, count_row, &rows);
@@ -356,6 +358,7 @@ bool validation_html(const struct validation *validation, FILE *out)
     struct report_text counts = counts_of(validation), title = {0};
     report_add(&title, "Validation of %s", validation->file);
     html_begin(out, verdict_word_of(validation), title.bytes);
+
     const enum run_verdict verdict = verdict_of(&validation->results);
     enum check_result shown = verdict == RUN_FAIL ? CHECK_FAIL : CHECK_UNKNOWN;
     if (verdict == RUN_PASS) {
@@ -366,6 +369,7 @@ bool validation_html(const struct validation *validation, FILE *out)
     const struct report_text lead = short_headline_of(validation);
     xml_print(out, lead.bytes);
     fputs("</p>\n", out);
+
     const char *failures = validation->failures.lead;
     if (failures != NULL && strcmp(failures, lead.bytes) != 0) {
         html_sentence(out, failures);
@@ -374,6 +378,7 @@ bool validation_html(const struct validation *validation, FILE *out)
     report_add(&counts, ".");
     html_sentence(out, counts.bytes);
     fputs("</div>\n", out);
+
     each_finding(validation, out, html_finding);
     if (validation->failures.table != NULL) {
         html_heading(out, "Single failures");
@@ -382,6 +387,7 @@ bool validation_html(const struct validation *validation, FILE *out)
         fputs("</div>\n", out);
         html_sentence(out, validation->failures.note);
     }
+
     print_headrooms(validation->headrooms, out, html_heading, html_table);
     each_table(validation, UINT32_MAX, out, html_heading, html_table);
     fputs("</section>\n</main>\n</body>\n</html>\n", out);

@@ -257,6 +257,9 @@ struct archive_branch archive_choose(const struct archive *archive, uint64_t see
     const struct archive_entry *drawn[SIGNAL_KINDS] = {0}, *chosen = NULL;
     uint64_t sums[SIGNAL_KINDS] = {0}, sum = 0, draws = 0;
     uint32_t shares[SIGNAL_KINDS] = {0}, share = 0;
+
+    /* One entry of each kind is drawn by its weight, and then one kind by the square of its
+     * share. */
     for (uint32_t i = 0; i < archive->entries.count; i++) {
         const struct archive_entry *entry = signal_table_at(&archive->entries, i);
         const enum signal_kind kind = entry->signal.kind;
@@ -268,6 +271,7 @@ struct archive_branch archive_choose(const struct archive *archive, uint64_t see
             shares[kind] = MAX(shares[kind], own);
         }
     }
+
     for (uint32_t kind = 0; kind < SIGNAL_KINDS; kind++) {
         const uint64_t weight = (uint64_t)shares[kind] * shares[kind];
         sum += weight;
@@ -277,6 +281,7 @@ struct archive_branch archive_choose(const struct archive *archive, uint64_t see
     if (chosen == NULL || !chance_hit(chance, draws++, share, SHARE_WHOLE)) {
         return (struct archive_branch){0};
     }
+
     const bool needs_faults = kinds[chosen->signal.kind].needs_faults;
     return (struct archive_branch){.plan = chosen->plan,
                                    .signal = chosen->signal,

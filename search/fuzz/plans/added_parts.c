@@ -324,6 +324,7 @@ static void add_bystander(struct sketch *sketch, uint32_t seed)
                                             : NULL;
         int64_t memory_kib = scale_of(scenario) > 1 ? SCALED_MEMORY_KIB_MIN * scale_of(scenario)
                                                     : BYSTANDER_MEMORY_KIB;
+
         const char *common_keys =
             arena_print(arena, ADDED_BYSTANDER ": {%s: \"%s\", memory: %" PRId64 "KiB",
                         vm->cluster != SIM_NONE ? "cluster" : "node",
@@ -336,10 +337,12 @@ static void add_bystander(struct sketch *sketch, uint32_t seed)
                         "MiB%s%s}], guest: {io: [{writes: 50%%, rate: 1/s, flush-every: 4}]}}",
                         common_keys, scale_of(scenario), place != NULL ? ", place: " : "",
                         place != NULL ? yaml_flow_text(arena, place) : "");
+
         if (!added_parts_try(sketch, "vms", NULL, with_disk)) {
             (void)added_parts_try(sketch, "vms", NULL, arena_print(arena, "%s}", common_keys));
         }
     }
+
     scenario_free(scenario);
 }
 

@@ -391,6 +391,7 @@ void edit_apply(struct sketch *sketch, const struct edit *edit)
     if (edit->changes_world) {
         sketch_open_outcomes(sketch);
     }
+
     switch (edit->kind) {
     case EDIT_REMOVE:
         for (uint32_t i = 0; i < edit->further; i++) {

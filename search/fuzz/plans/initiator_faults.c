@@ -91,9 +91,11 @@ bool planner_add_initiator_fault(struct planner *p)
                                        "path-lost",    "portal-down",     "portal-down",
                                        "array-route",  "controller-down", "array-crash",
                                        "target-reset", "lun-busy",        "lost-replies"};
+
     if (!scenario_has_guest_storage(p->scenario)) {
         return false;
     }
+
     const struct path path = draw_path(p);
     uint32_t before = p->plan.count;
     struct injection next = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof *rows)])};
@@ -104,12 +106,14 @@ bool planner_add_initiator_fault(struct planner *p)
     if (next.target == SIM_NONE || !planner_allows_row(p, &catalog[next.row])) {
         return false;
     }
+
     /* $N is the guest's node. */
     next.details = draw_details(p);
     next.details += p->scenario->vms[path.vm].node - (next.details % p->scenario->node_count);
     next.start.at = planner_draw_start(p);
     next.duration = OUTAGE_NS_MIN << draw(p, OUTAGE_DOUBLINGS);
     next.duration += draw_time(p, next.duration);
+
     planner_try_injection(p, next);
     if (p->plan.count > before && one_in(p, 4)) {
         planner_add_faults(p, 1);

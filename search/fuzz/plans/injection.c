@@ -429,6 +429,7 @@ static const char *expand_variable(struct writer *w, char letter)
     struct scenario_part parts[INJECTION_DOWN_MAX];
     struct scenario_parts down = {parts, 0};
     uint32_t details = w->injection->details;
+
     switch (letter) {
     case 'A':
         return repeated_action(&scenario->timeline[target.index], &w->sketch->arena);
@@ -606,6 +607,7 @@ static const char *steps_to_items(struct arena *arena, const char *pattern, sim_
     const char *items = arena_print(arena, "%.*s, as: $I}", length, pattern);
     const char *previous = "$I";
     const char *delay = " delay: $D,";
+
     for (const char *step = pattern + length; *step == ';'; step += length) {
         const char *when = "end";
         step++;
@@ -626,6 +628,7 @@ static const char *steps_to_items(struct arena *arena, const char *pattern, sim_
             delay = "";
             step++;
         }
+
         length = (int)strcspn(step, ";");
         const char *name = arena_print(arena, "%s" SKETCH_UNDO, previous);
         items = arena_print(arena, "%s, {when: %s.%s,%s%.*s, as: %s}", items, previous, when, delay,

@@ -202,6 +202,7 @@ void inputs_add_child(struct planner *p, const struct draft *draft)
         add_reseed(p, p->from, seed, "");
         return;
     }
+
     if (signal->vm < p->scenario->vm_count) {
         add_reseed(p, draft->from, seed,
                    arena_print(&p->sketch->arena, ", vm: '%s', after-draws: %" PRIu64,
@@ -209,6 +210,7 @@ void inputs_add_child(struct planner *p, const struct draft *draft)
     }
     add_reseed(p, signal->at + 1, seed, "");
     p->from = roundup(signal->at + 2, SIM_US);
+
     /* After a reseeded `first` command, the times of the schedule are not known. */
     if (draft->inputs_from > p->rules->servers.tests.schedule_at && one_in(p, 2)) {
         struct draft later = *draft;

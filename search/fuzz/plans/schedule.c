@@ -224,6 +224,7 @@ static uint32_t fault_priority(enum call_name name, enum call_fault_kind fault_k
         [RECEIVES] = {5, 6, 12, 8, 12, 10}, [WAITS] = {4, 0, 4, 6, 8, 6},
         [HYPERVISOR] = {3, 6, 4, 6, 6, 6},  [OTHERS] = {5, 0, 24, 32, 32, 32},
     };
+
     if (!is_possible(name, fault_kind)) {
         return 0;
     }
@@ -306,6 +307,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *tracing_
 {
     uint32_t listed = 0;
     uint64_t draws = 0;
+
     for (uint32_t i = 0; i < count; i++) {
         struct point_kind *kind = register_kind(s, tracing_run, &points[i]);
         kind->is_seen_without_fault |= has_no_fault(tracing_run);
@@ -313,6 +315,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *tracing_
             kind->last_seen_in = tracing_run->number;
             kind->point_count = 0;
         }
+
         kind->point_count++;
         for (enum call_fault_kind fault_kind = 0; fault_kind < CALL_FAULT_KINDS; fault_kind++) {
             if (draw(s, "fuzz.point", tracing_run->number, draws++) % kind->point_count == 0) {
@@ -325,6 +328,7 @@ static uint32_t list_candidates(struct schedule *s, const struct draft *tracing_
             }
         }
     }
+
     for (struct candidate *each = out; each < out + listed; each++) {
         const struct injection_point *point = &points[each->kind->points[each->fault_kind]];
         each->at = point->at;

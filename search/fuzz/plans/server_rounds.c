@@ -167,6 +167,7 @@ static bool choose_targeted_fault(struct server_rounds *r, bool is_recovery, str
     struct point_kind *best = NULL;
     uint64_t best_rank = UINT64_MAX;
     *out = (struct draft){.step = DRAFT_TARGETED_FAULT};
+
     for (struct point_kind *kind = r->kinds; kind != NULL; kind = kind->next) {
         if (kind->is_recovery != is_recovery) {
             continue;
@@ -183,6 +184,7 @@ static bool choose_targeted_fault(struct server_rounds *r, bool is_recovery, str
     if (best == NULL) {
         return false;
     }
+
     const struct sample *sample =
         &best->samples[best->times_targeted++ % MIN(best->times_seen, SAMPLES)];
     best->tries[out->guest_fault_kind]++;
@@ -375,12 +377,14 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
     bool traces_recoveries = may_trace && r->round > 0 && r->rules->faults_max > 1;
     struct draft last[2];
     const uint32_t last_count = list_runs_without_faults(r, may_trace, last);
+
     begin_round(r, first);
     *count = list_opening_plans(r, may_trace);
     r->opening_count += *count;
     if (*count > 0) {
         return r->drafts;
     }
+
     add_random_plans(r, size, traces_recoveries);
     add_targeted_faults(r, size, traces_recoveries ? TRACED_FAULTS : 0);
     add_early_power_cut(r);
@@ -392,6 +396,7 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
         /* They fork in the first half of the window, so that the workload goes on meanwhile. */
         add_outages(r, ((r->count + last_count) / 2) + 1, (struct draft){.parts_servers = true}, 2);
     }
+
     for (uint32_t i = 0; i < last_count; i++) {
         r->drafts[r->count++] = last[i];
     }

@@ -93,10 +93,12 @@ void server_templates_measure(struct servers_window *window, const struct run_re
             snprintf(window->obstacle, sizeof window->obstacle,
                      "no program reported `setup_complete` within `setup-timeout`");
         }
+
         if (facts == NULL ||
             (facts->runs_entrypoints ? facts->schedule_at : facts->end_count) == 0) {
             continue;
         }
+
         const struct scenario_workload *as = scenario_workload_of(&scenario->timeline[i]);
         tests->item = i;
         tests->first_at = facts->first_at;
@@ -201,11 +203,13 @@ void server_templates_add_schedule(struct planner *p, const struct draft *draft)
         has_own_schedule(p->scenario)) {
         return;
     }
+
     const struct scenario_item *item = &p->scenario->timeline[tests->item];
     /* If the `first` command is reseeded, the schedule may begin at any time after that. */
     const sim_time from =
         draft_forks_at(draft) < tests->schedule_at ? draft_forks_at(draft) : draft->from;
     const bool is_early = from <= tests->schedule_at + TEST_FIRST_STEP_NS;
+
     struct test_schedule plain, drawn;
     test_schedule_plain(p->scenario, tests->item, &tests->commands, &plain);
     test_schedule_draw(scenario_workload_of(item), &tests->commands,
@@ -213,6 +217,7 @@ void server_templates_add_schedule(struct planner *p, const struct draft *draft)
     if (draft->step == DRAFT_TARGETED_FAULT && drawn.last.command == plain.last.command) {
         return;
     }
+
     if (draft->step == DRAFT_TARGETED_FAULT || draft->shape != SHAPE_NONE || one_in(p, 2)) {
         drawn.last.after_ns =
             MAX(drawn.last.after_ns, roundup(window->end - tests->schedule_at, SIM_MS));
@@ -221,6 +226,7 @@ void server_templates_add_schedule(struct planner *p, const struct draft *draft)
                               draw_time(p, MAX(window->end - draft->from, 0));
     }
     plain.last = drawn.last;
+
     const char *steps =
         steps_between(p->sketch, p->scenario, tests,
                       draft->step == DRAFT_TARGETED_FAULT ? &plain : &drawn, from, SIM_NEVER);
@@ -230,6 +236,7 @@ void server_templates_add_schedule(struct planner *p, const struct draft *draft)
                                           sketch_time(p->sketch, from), item->name, steps));
         return;
     }
+
     set_schedule(p->sketch, item->name, from, steps);
     (void)planner_try_load(p);
     if (is_early && draft->step == DRAFT_FAULTS && p->parent == NULL) {

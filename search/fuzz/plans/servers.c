@@ -258,6 +258,7 @@ uint32_t servers_weight(const struct catalog_row *row)
         {"guest-clock", 5},       {"guest-drift", 1},     {"guest-disk-errors", 6},
         {"guest-disk-full", 5},   {"burst", 5},           {"service-cut-off", 12},
     };
+
     for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
         if (strcmp(weights[i].name, row->name) == 0) {
             return weights[i].weight;

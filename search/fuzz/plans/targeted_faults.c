@@ -112,6 +112,7 @@ static void try_fault_kind(struct planner *p, const struct injection_point *poin
 {
     static const char *const rows[CALL_FAULT_OTHER] = {"call-fails", "call-hangs", "caller-crash",
                                                        "peer-crash", "caller-freeze"};
+
     const char *machine =
         planner_part_name(p, injection_part(p->scenario, CATALOG_MACHINE, point->machine));
     struct injection next = {.target = point->machine, .start.at = point->at};
@@ -120,6 +121,7 @@ static void try_fault_kind(struct planner *p, const struct injection_point *poin
                     machine, call_table[point->name].word, point->kind, point->nth);
     next.details = draw_details(p);
     next.duration = draw_fault_duration(p, kind);
+
     if (kind == CALL_FAULT_OTHER) {
         next.row = draw_other_row(p, point, catalog_named(rows[CALL_FAULT_CRASH]));
     } else if (kind == CALL_FAULT_FAIL && point->name == CALL_WAIT) {
@@ -132,11 +134,13 @@ static void try_fault_kind(struct planner *p, const struct injection_point *poin
     if (!planner_allows_row(p, &catalog[next.row])) {
         return;
     }
+
     if (kind == CALL_FAULT_PEER_CRASH) {
         next.target = draw_peer(p, point);
     } else if (catalog[next.row].target != CATALOG_MACHINE) {
         next.target = draw_fault_target(p, point, next.row, machine);
     }
+
     /* After this delay, data sent before the call has left the machine, and the call is in
      * progress. */
     if (kind == CALL_FAULT_CRASH && !one_in(p, 3)) {

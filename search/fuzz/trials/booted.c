@@ -227,6 +227,7 @@ struct servers_window booted_window(const struct run_result *result)
     const struct scenario *scenario = result->scenario;
     struct servers_window window = {.begin = SIM_NEVER};
     uint32_t acknowledged = 0;
+
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);
         acknowledged += workload != NULL ? workload->acknowledged : 0;
@@ -237,6 +238,7 @@ struct servers_window booted_window(const struct run_result *result)
             add_history(&window, &workload->history, 1 + (acknowledged / SERVERS_ACKS_MAX));
         }
     }
+
     if (window.begin < window.end) {
         skip_start(&window, result);
     } else {
@@ -253,6 +255,7 @@ struct servers_window booted_window(const struct run_result *result)
         /* booted_boot stops at this time. */
         window.begin = roundup(window.begin + 1, SLICE_NS) - 1;
     }
+
     server_templates_measure(&window, result);
     server_members_measure(&window, result);
     qsort(window.ack_times, window.ack_count, sizeof *window.ack_times, op_history_compare_values);
@@ -261,11 +264,13 @@ struct servers_window booted_window(const struct run_result *result)
     if (window.ack_count > 1 && window.ack_times[window.ack_count - 1] == window.end) {
         window.ack_count--;
     }
+
     skip_sync(&window, result);
     window.begin = MIN(window.begin + 1, window.end);
     if (window.may_settle && window.tests.schedule_at == 0) {
         find_early_pause(&window, result);
     }
+
     window.is_replicated = servers_count_nodes(scenario) > 1;
     window.is_replicated &= window.tests.server_count != 1;
     window.has_initiators = scenario_has_guest_storage(scenario);

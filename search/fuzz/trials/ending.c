@@ -107,12 +107,14 @@ static void choose_single_failures(struct ending *ending, struct run *run, struc
     const struct scenario *scenario = run_world(run)->scenario;
     enum { DRAW_SECOND_FAILURE, DRAW_REPAIR, DRAW_SECOND_NODE, DRAW_AGAIN, DRAW_ONE_WAY, DRAW_WAY };
     const struct chance chance = chance_key(turn, "fuzz.ending", "");
+
     uint32_t count = 0;
     struct single_failure *failures = single_failures(scenario, arena, &count);
     count = keep_tolerable(run, failures, count, NULL);
     if (count == 0) {
         return;
     }
+
     const struct single_failure first = failure_for_turn(failures, count, turn);
     snprintf(ending->faults[0], ENDING_FAULT_BYTES, "%s", first.fault);
     if (first.part.kind == SCENARIO_LINK && lasting_is_single_link(scenario, first.part.index) &&
@@ -121,6 +123,7 @@ static void choose_single_failures(struct ending *ending, struct run *run, struc
                  scenario_part_name(scenario, first.part),
                  chance_hit(chance, DRAW_WAY, 1, 2) ? "to" : "from");
     }
+
     bool has_vote = scenario->cluster_count > 0 &&
                     (first.part.kind == SCENARIO_NODE || first.part.kind == SCENARIO_CLIENT);
     bool wants_second = has_vote && chance_hit(chance, DRAW_SECOND_FAILURE, 1, 2);
@@ -131,6 +134,7 @@ static void choose_single_failures(struct ending *ending, struct run *run, struc
         snprintf(ending->faults[1], ENDING_FAULT_BYTES, "%s",
                  failures[chance_below(chance, DRAW_SECOND_NODE, count)].fault);
     }
+
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
         /* A dynamic quorum needs time to recount its votes. */
@@ -449,9 +453,11 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
         .scenario = scenario,
         .sketch = sketch,
     };
+
     if (has_violation(run)) {
         return (struct ending){0};
     }
+
     if (plan % 2 == 1) {
         choose_single_failures(&job.ending, run, &sketch->arena, plan / 2);
     } else if (scenario->vm_count > 0 && plan % TIMED_EVERY == 0) {
@@ -461,6 +467,7 @@ struct ending ending_try(struct run *run, struct scenario *scenario, struct sket
     if (scenario->node_count > 0 && (plan % TIMED_EVERY == REBOOT_TURN || is_turn_free)) {
         choose_reboot(&job.ending, scenario, &sketch->arena);
     }
+
     (void)!jobs_run(&(struct jobs_options){.count = 1,
                                            .parallel = 1,
                                            .cpu_limit = cpu_limit,

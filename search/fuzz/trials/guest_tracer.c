@@ -107,6 +107,7 @@ static bool on_call(void *context, const struct guest_call *call)
                                     .effect = call->effect,
                                     .machine = guest->vm,
                                     .at = sim_now(guest->tracer->sim) / SIM_MS * SIM_MS};
+
     if (point.at != guest->millisecond) {
         guest->millisecond = point.at;
         guest->recent_count = 0;
@@ -115,9 +116,11 @@ static bool on_call(void *context, const struct guest_call *call)
         return false;
     }
     guest->recent[guest->recent_count++] = *call;
+
     if (!is_injection_point(guest, call)) {
         return false;
     }
+
     path_pattern(call->object, object);
     struct scenario_call pattern = {.name = call->name};
     pattern.service = append_key(point.kind, "service", call->service);
@@ -125,6 +128,7 @@ static bool on_call(void *context, const struct guest_call *call)
     uint32_t hash = (uint32_t)chance_at((struct chance){recorder_name_hash(point.kind)},
                                         (uint64_t)call->name - CALL_NAMES);
     point.context = update_context(guest, call, hash);
+
     struct injection_point *kept = point_samples_slot(&guest->samples, &guest->tracer->arena,
                                                       (uint64_t)hash << 32 | point.context);
     if (kept != NULL) {

@@ -109,6 +109,7 @@ static struct server_leaders leaders_by_traffic(const struct leader_watch *watch
     const struct scenario *scenario = watch->world->scenario;
     const bool needs_data = servers_count_with_data(scenario) > 1;
     uint64_t *sent = arena_alloc(&watch->world->arena, scenario->vm_count * sizeof *sent);
+
     for (const struct message *each = first_since(watch, from); each != NULL; each = each->next) {
         sent[sender_of(each)]++;
     }
@@ -117,11 +118,13 @@ static struct server_leaders leaders_by_traffic(const struct leader_watch *watch
             sent[vm] = 0;
         }
     }
+
     uint32_t vm = index_of_most(sent, scenario->vm_count);
     const uint64_t most = sent[vm];
     if (most == 0) {
         return (struct server_leaders){0};
     }
+
     struct server_leaders leaders = {
         .evidence = LEADER_SENDS_MOST, .terms = {{.vm = vm}}, .term_count = 1};
     /* Between two nodes there is only one partition. */

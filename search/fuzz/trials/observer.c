@@ -191,6 +191,7 @@ static void count_state(struct observer *observer, const struct record_traits *t
             key = hash_combine(key, (uint64_t)record->values[i]);
         }
     }
+
     struct entry *state = count_feature(observer, FEATURE_STATE, key, record->origin);
     if (state->count == 1) {
         set_name(state, state_name(observer, record));
@@ -198,6 +199,7 @@ static void count_state(struct observer *observer, const struct record_traits *t
     if (!traits->has_transitions) {
         return;
     }
+
     /* No feature has the kind FEATURE_KINDS, so it sets the keys of parts apart. */
     uint64_t part_key = hash_combine(hash_combine(record->kind, record->origin), FEATURE_KINDS);
     struct entry *part = find_or_add_entry(observer, part_key);

@@ -434,12 +434,14 @@ void parked_open(struct trial_runner *runner, const struct trial_plans *plans,
         (window_seconds < WINDOW_MIN_SECONDS && !always)) {
         return;
     }
+
     /* A plan in which all guests boot again needs as much memory as the booted run, and half as much
      * is left for growth. */
     const int64_t budget = min_i64(JOB_BYTES - (resident_bytes() * 5 / 2), BUDGET_MAX);
     if (budget < BUDGET_MIN) {
         return;
     }
+
     struct parked *all =
         mmap(NULL, sizeof *all, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     SIM_ASSERT(all != MAP_FAILED);
@@ -447,6 +449,7 @@ void parked_open(struct trial_runner *runner, const struct trial_plans *plans,
     struct fork root = {.all = all,
                         .worlds = plans->worlds,
                         .child = {.runner = runner, .checkpoint = runner->booted}};
+
     const pid_t pid = fork_with_socket(&root.socket);
     if (pid == 0) {
         root.stays = memory_budget_open(&root.budget, budget);
@@ -535,6 +538,7 @@ bool parked_run(const struct trial_child *child, const struct jobs_options *opti
         socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
+
     struct order order = {
         .rules = *plans->rules, .draft = *draft, .runs_to_end = child->runs_to_end};
     struct sketch sketch = {.root = child->batch->sketch->root};
@@ -546,6 +550,7 @@ bool parked_run(const struct trial_child *child, const struct jobs_options *opti
     const char *text = sketch_text(&sketch);
     order.injected = sketch.injected;
     order.text_bytes = strlen(text) + 1;
+
     all->plans++;
     bool ok = find_route(child->batch->sketch, &sketch,
                          draft->branch != NULL ? draft->from : draft_forks_at(draft), &route) &&
@@ -554,6 +559,7 @@ bool parked_run(const struct trial_child *child, const struct jobs_options *opti
     ok = ok && send_all(ends[0], &order, sizeof order) &&
          send_all(ends[0], text, order.text_bytes) &&
          await_result(ends[0], &child->shared->workers[child->index], options);
+
     close(ends[0]);
     sketch_close(&sketch);
     return ok;

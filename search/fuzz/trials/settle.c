@@ -235,6 +235,7 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
     sim_time own_end = is_fixed ? rules->servers.run_end : SIM_NEVER;
     sim_time unhealthy_at = 0;
     bool is_shortened = false;
+
     for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += POLL_INTERVAL_NS) {
         if (own_end == SIM_NEVER && run_knows_end(run)) {
             own_end = now + rules->own_tail_ns;
@@ -243,6 +244,7 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
             unhealthy_at = now;
             continue;
         }
+
         if (workloads_have_settled(judge, scenario, now)) {
             is_shortened |= run_cut_short(run);
             guest_tracer_stop(tracer);
@@ -250,6 +252,7 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
         if (now < own_end || !run_is_at_rest(run)) {
             continue;
         }
+
         const bool is_steady =
             max_i64(unhealthy_at, last_change(judge, scenario)) <= now - STEADY_NS &&
             !has_long_timeouts(scenario) && !oracles_wait(run_oracles(run), now);

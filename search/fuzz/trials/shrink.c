@@ -278,10 +278,12 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         .runs_max = runner->runs + SHRINK_RUNS_MAX,
         .undisturbed_min_ns = MIN(verdict->undisturbed_ns, rules->recovery_ns),
     };
+
     if (worlds->range_count > 0 && !verdict->timed_out && plan_kind(rules)->has_cheap_runs) {
         shrink_pass(&s, EDITS_FAULTS);
         shrink_ranges(&s, worlds, picks);
     }
+
     if (verdict->timed_out || runner->run_script != NULL) {
         /* Each edit costs the whole CPU limit or a run of a script, so only faults are removed. */
         shrink_to_fixpoint(&s, (enum edit_group[]){EDITS_FAULTS}, 1);
@@ -296,6 +298,7 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         shrink_to_fixpoint(
             &s, (enum edit_group[]){EDITS_FAULTS, EDITS_END, EDITS_WORLD, EDITS_TIMES}, 4);
     }
+
     s.result.complete = may_continue(&s);
     if (s.result.complete) {
         s.first = 0;
@@ -306,6 +309,7 @@ struct shrink_result shrink(struct trial_runner *runner, struct sketch *sketch,
         list_edits(&s, EDITS_FAULTS);
         try_edits(&s, note_removal);
     }
+
     free(s.edits.items);
     return s.result;
 }

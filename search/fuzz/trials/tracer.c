@@ -158,16 +158,19 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
     if (now < tracer->from || now > tracer->until) {
         return;
     }
+
     if (!tracer->is_order_cached) {
         tracer->order = latest_order(tracer);
         tracer->order_kind =
             tracer->order != SIM_NONE ? tracer->world->scenario->timeline[tracer->order].kind : 0;
         tracer->is_order_cached = true;
     }
+
     struct sample_set *set = find_or_add_set(tracer, site);
     if (set == NULL) {
         return;
     }
+
     uint64_t count = ++set->count;
     if (count > SAMPLES && draws_one_in(count - SAMPLE_RANDOM, (uint64_t)now, count)) {
         set->points[SAMPLE_RANDOM] = set->points[SAMPLE_LAST];
@@ -178,6 +181,7 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
     if (is_routine && !draws_one_in(count / 2, (uint64_t)now + 1, count)) {
         return;
     }
+
     struct injection_point point = set->points[SAMPLE_FIRST];
     point.peer = peer_machine(tracer->world, site->call.machine, peer_ip4);
     point.nth = call_census_count(run_calls(tracer->run), &set->pattern);

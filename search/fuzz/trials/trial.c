@@ -137,14 +137,17 @@ static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t 
                                          .context = job};
     struct trial_worker *worker = &trials->shared->workers[index];
     int signal_number = 0;
+
     job->child.index = index;
     worker->counted_us = (uint64_t)(1e6 * job->counted_seconds);
     worker->job_pid = getpid();
+
     for (bool is_due = true; is_due && !trials->shared->is_stopped && signal_number == 0;
          is_due = job->needs_rerun) {
         if (parked_run(&job->child, &options)) {
             continue;
         }
+
         if (parent_draft(trials, index) != NULL) {
             checkpoint_advance(&job->child.checkpoint,
                                draft_forks_at(trials->batch->plans->drafts[index]));
@@ -155,6 +158,7 @@ static int run_plan(const struct trials *trials, struct plan_job *job, uint32_t 
         x86_translator_before_fork();
         signal_number = jobs_run(&options);
     }
+
     worker->job_pid = 0;
     return signal_number != 0 ? COMMAND_SIGNAL_BASE + signal_number : COMMAND_HELD;
 }
@@ -171,6 +175,7 @@ static int run_in_fork_order(const struct trials *trials, struct plan_job *job, 
     const struct draft *const *drafts = trials->batch->plans->drafts + first;
     FILE *out = job->out;
     int status = COMMAND_HELD;
+
     for (uint32_t written = 0; written < count && status == COMMAND_HELD;) {
         uint32_t next = written;
         for (uint32_t i = written; i < count; i++) {
@@ -179,6 +184,7 @@ static int run_in_fork_order(const struct trials *trials, struct plan_job *job, 
                 next = i;
             }
         }
+
         job->out = open_memstream(&results[next].bytes, &results[next].length);
         SIM_ASSERT(job->out != NULL);
         status = run_plan(trials, job, first + next);
@@ -186,6 +192,7 @@ static int run_in_fork_order(const struct trials *trials, struct plan_job *job, 
         if (results[next].length == 0) {
             break; /* The job was stopped. */
         }
+
         for (; written < count && results[written].bytes != NULL; written++) {
             fwrite(results[written].bytes, 1, results[written].length, out);
             free(results[written].bytes);

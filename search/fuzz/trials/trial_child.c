@@ -277,11 +277,13 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                     .spared_seconds =
                                         state_cache_spared_seconds() - variant->spared_before,
                                     .ending = variant->ending};
+
     if (child->ending.state != ENDING_NONE) {
         verdict.ending = child->ending;
         verdict.ending.skip_reasons = judge_health(result->judge)->skip_reasons;
         verdict.ending.state = ENDING_UNFINISHED;
     }
+
     judge_injected(result, child->batch->sketch,
                    variant->ended_early ? 0 : child->runner->recovery_ns, &verdict);
     if (child->batch->sketch->injected == 0 && scenario_boots_images(result->scenario)) {
@@ -295,12 +297,14 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         snprintf(verdict.restarted_workload, sizeof verdict.restarted_workload, "%s",
                  curing_restart_find(result->scenario, result->judge));
     }
+
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
         oracles_verdict(result->oracles, (enum oracle)i, &oracle);
         verdict.judged[i] = oracle.held != TRUTH_UNKNOWN;
         verdict.skip_reasons |= oracle.excuses;
     }
+
     const struct signal_table *signals =
         child->signal_watch != NULL ? signal_watch_signals(child->signal_watch) : NULL;
     verdict.signal_count = signals != NULL ? signals->count : 0;
@@ -519,6 +523,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
     const struct trial_runner *runner = child->runner;
     struct variant variant = {.child = child, .spared_before = state_cache_spared_seconds()};
     struct scenario *scenario = write_variant(&variant);
+
     bool has_ending = child->ending.state != ENDING_NONE;
     if (has_ending) {
         ending_write(&child->ending, batch->sketch);
@@ -526,6 +531,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
         scenario_free(scenario);
         scenario = NULL;
     }
+
     const char *text = sketch_text(batch->sketch);
     fwrite(&variant.plan, sizeof variant.plan, 1, out);
     const struct trial_cache_entry *cached = find_cached(child, text);
@@ -535,12 +541,14 @@ int trial_child_run(struct trial_child *child, FILE *out)
     }
     fwrite(text, 1, strlen(text) + 1, out);
     fflush(out);
+
     if (scenario == NULL) {
         scenario = sketch_load(batch->sketch, stderr);
     }
     if (scenario == NULL) {
         return COMMAND_WRONG_INPUT;
     }
+
     struct run_summary_options options = {
         .run = trial_child_run_options(batch),
         .begun = has_ending ? NULL : checkpoint_branch(&child->checkpoint, scenario),
@@ -562,6 +570,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
     if (batch->finds_leader && runner->run_script == NULL) {
         options.go = drive_watching_leader;
     }
+
     if (runner->run_script != NULL) {
         return runner->run_script(runner->script_context, &options, batch->sketch, out);
     }
@@ -584,6 +593,7 @@ static struct trial_verdict abort_verdict(const struct job_end *end)
         .status = end->status == COMMAND_WRONG_INPUT ? COMMAND_WRONG_INPUT : COMMAND_DEFECT,
         .timed_out = end->timed_out,
         .failure.at = SIM_NEVER};
+
     if (end->timed_out) {
         verdict.status = COMMAND_UNKNOWN;
         snprintf(verdict.failure.message, sizeof verdict.failure.message, "%s", HANG_MESSAGE);
@@ -606,6 +616,7 @@ static struct trial_verdict abort_verdict(const struct job_end *end)
         snprintf(verdict.failure.message, sizeof verdict.failure.message,
                  "the simulator crashed with exit status %d", end->status);
     }
+
     memcpy(verdict.failure.signature, verdict.failure.message, sizeof verdict.failure.signature);
     return verdict;
 }
