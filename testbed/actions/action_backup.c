@@ -241,6 +241,7 @@ static void see_snapshot(void *context, const struct backup_snapshot *taken)
     world_witness_backup(copy->node->world, copy->volume);
     copy->kept = note_vms(copy) ? &world_export_of(world, copy->item->number)->volume : NULL;
     copy->taken = *taken;
+
     if (copy->link != NULL) {
         delete_failed(copy);
         world_backup_snapshot(copy->link, taken);
@@ -249,6 +250,7 @@ static void see_snapshot(void *context, const struct backup_snapshot *taken)
     if (!copy->is_read && copy->kept == NULL) {
         return;
     }
+
     world_copy_place(world, copy->volume, &lun);
     if (!copy->is_read) {
         *copy->kept = lun;
@@ -257,6 +259,7 @@ static void see_snapshot(void *context, const struct backup_snapshot *taken)
     if (copy->kept != NULL) {
         memory_disk_init(copy->kept, world->pages, lun.bytes);
     }
+
     uint64_t end = memory_disk_page_count(&lun);
     for (uint64_t at = memory_disk_next_data(&lun, 0, end); at < end;
          at = memory_disk_next_data(&lun, at, end)) {
@@ -351,15 +354,18 @@ static void complete_link(const struct copy *copy, struct report_text *text)
                               world_backup_is_durable(copy->link), (int64_t)copy->written_bytes};
     (void)world_say(world, RUN_BACKUP_STORED, world->action_origins[copy->item->number], 0, values,
                     disk);
+
     if (copy->kept != NULL) {
         memory_disk_copy(copy->kept, &copy->link->image);
     }
+
     report_add(text, "%s%s", disk[0] != 0 ? " to " : "", disk);
     if (copy->freed_bytes > 0) {
         char figure[REPORT_FIGURE_BYTES];
         report_add(text, " after deleting %s of failed backups",
                    report_size(copy->freed_bytes * (uint64_t)scenario->divisor, figure));
     }
+
     if (copy->taken.is_incremental) {
         report_add(text, ", the changes since %s",
                    copy->link->assumes_base ? "a backup before the run" : "the last backup");
@@ -420,6 +426,7 @@ static void report_result(const struct copy *copy, enum rt_error err)
     const char *why = item->cancelled ? REASON(CANCELLED, "it was cancelled")
                                       : backup_target_failure(&copy->repository);
     why = copy->target_failed ? REASON(STORAGE_OFFLINE, "its target failed") : why;
+
     if (copy->repository.failure == RT_NO_SPACE && !item->cancelled && has_failed_backups(copy)) {
         order_end(item, OUTCOME_FAILED,
                   "%s after %s; `delete-failed: true` frees the space of failed backups", why,
@@ -443,6 +450,7 @@ static void report_result(const struct copy *copy, enum rt_error err)
         const int64_t values[] = {(int64_t)copy->bytes, is_equal};
         (void)world_say(world, RUN_BACKUP_COMPARED, copy->node->origin, 0, values,
                         scenario_part_name(world->scenario, copy->volume));
+
         if (copy->link != NULL) {
             complete_link(copy, &more);
         }

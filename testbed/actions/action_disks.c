@@ -192,6 +192,7 @@ static const char *place_of_new(struct scenario *scenario, const struct scenario
     const char *place =
         vm->disk_count > 0 && vm->disks[0].as != SCENARIO_AS_WHOLE ? vm->disks[0].place : NULL;
     uint32_t node = SIM_NONE;
+
     for (const struct scenario_item *other = scenario->timeline; other < item; other++) {
         const struct scenario_migrate *migrate = &other->action.migrate;
         const struct change *move = action_arguments(other);
@@ -208,6 +209,7 @@ static const char *place_of_new(struct scenario *scenario, const struct scenario
             place = scenario_part_name(scenario, move->to);
         }
     }
+
     place = change->place != NULL ? change->place : place;
     if (place != NULL && !scenario_is_local(place)) {
         return place;
@@ -239,6 +241,7 @@ static void create_disks(struct scenario *scenario, struct scenario_item *item,
     if (change->vm == SIM_NONE) {
         return;
     }
+
     struct scenario_vm *vm = &scenario->vms[change->vm];
     if (!creates_disk(item)) {
         if (change->as != AS_DECLARED) {

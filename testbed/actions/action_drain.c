@@ -229,6 +229,7 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
 {
     const struct drain_plan *plan = item->state;
     bool leaves_one = false;
+
     for (uint32_t i = 0; i < given->order.move_count; i++) {
         uint32_t vm = given->order.moves[i].vm;
         const struct timeline_item *move = migration_of(item, vm);
@@ -245,6 +246,7 @@ static void count_moves(const struct timeline_item *item, const struct given_ord
         }
         leaves_one |= !move->fired && !plan->stays[vm];
     }
+
     if (has_kept_volume(given)) {
         tally->kept_volume = &given->delivery.result;
     } else if (given_order_has_failed(given) &&
@@ -385,6 +387,7 @@ static void go_on(struct timeline_item *item)
     if (item->ended || !give_orders(item)) {
         return;
     }
+
     for (uint32_t i = 0; i < plan->count; i++) {
         say_unknown(item, &plan->orders[i]);
         count_moves(item, &plan->orders[i], &tally);
@@ -392,10 +395,12 @@ static void go_on(struct timeline_item *item)
     if (tally.open > 0) {
         return;
     }
+
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
     if (!returns && tally.failure == NULL) {
         ask_host(item);
     }
+
     uint32_t cause = tally.cause != CAUSE_NONE ? tally.cause : plan->cause;
     const struct result result =
         cause == CAUSE_NONE

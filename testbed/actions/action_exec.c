@@ -298,6 +298,7 @@ static void tell(const struct teller *teller, uint32_t index)
     const char *how = "";
     bool has_ended = judge_action_end(teller->judge, index, &how) != SIM_NEVER;
     const struct scenario_parts *vms = &scenario_exec_of(item)->vms;
+
     report_add_subject(&text, item->name);
     report_add(&text, " began in ");
     for (uint32_t i = 0; i < vms->count; i++) {
@@ -308,6 +309,7 @@ static void tell(const struct teller *teller, uint32_t index)
                    teller_part(teller, vms->items[i]));
     }
     report_add(&text, " at %s and ", report_moment(judge_action_start(teller->judge, index), at));
+
     if (command != NULL && command->has_exited) {
         report_add(&text, "ended with status %" PRId64, command->exit.status);
         report_end_gist(&text);
@@ -318,9 +320,11 @@ static void tell(const struct teller *teller, uint32_t index)
         report_add(&text, "%s", has_ended ? how : "had not ended when the run did");
     }
     report_end_gist(&text);
+
     if (command != NULL) {
         report_add_last_lines(&text, &command->output);
     }
+
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = has_ended ? HARM_NONE : HARM_STUCK});
     teller_explain_by_gist(teller, item->name, "@(status|outcome)");

@@ -93,6 +93,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     if (swept && teller->scenario->sweep.point == QUANTITY_ABSENT) {
         return; /* No injection point was chosen, so no fault was injected. */
     }
+
     report_add_fault(&text, teller->scenario, item);
     if (began == SIM_NEVER) {
         text = (struct report_text){0};
@@ -104,6 +105,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         teller_say(teller, &text);
         return;
     }
+
     const struct judge_item *seen = judge_item(teller->judge, item);
     const uint32_t found_off = seen->found_off;
     const bool has_one_kind = seen->fault_first == seen->fault_last;
@@ -115,6 +117,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         teller_say(teller, &text);
         return;
     }
+
     if (swept) {
         report_add(&text, " at point %lld, %s", (long long)teller->scenario->sweep.point,
                    teller->scenario->sweep.at);
@@ -128,6 +131,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                              !swept && i->action.fault.for_ns == QUANTITY_ABSENT &&
                                  report_fault_lasts(teller->scenario, &i->action.fault));
     report_end_gist(&text);
+
     if (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT) {
         report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");
         report_add_call(&text, teller->scenario, item);
@@ -145,6 +149,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         report_add(&text, ", %s %s", seen->released > 1 ? "from" : "at",
                    report_when(teller->result, seen->released_at, figure));
     }
+
     report_add_hits(&text, teller->result, item, hits);
     if (judge_command(teller->judge, item) != NULL) {
         report_add_last_lines(&text, &judge_command(teller->judge, item)->output);

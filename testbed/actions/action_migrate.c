@@ -267,6 +267,7 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
     if (migrate->vm == SIM_NONE || migrate->to == SIM_NONE) {
         return;
     }
+
     const struct scenario_node *to = &scenario->nodes[migrate->to];
     decide_migration_over(scenario, migrate, diagnostics);
     const struct scenario_vm *vm = scenario_vm_on(scenario, migrate->vm, migrate->to);
@@ -275,6 +276,7 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
                           "'%s' keeps the replica of '%s'; the VM gets there by `fail-over`",
                           to->name, vm->name);
     }
+
     for (uint32_t i = 0; i < vm->nics.count; i++) {
         uint32_t network = vm->nics.items[i];
         if (network != SIM_NONE && !nics_include(&to->nics, network)) {
@@ -284,6 +286,7 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
                                 vm->cluster != SIM_NONE ? "; add that network to its `nics`" : "");
         }
     }
+
     check_processor(scenario, migrate, diagnostics);
     const struct scenario_vm_disk *disk = storage_out_of_reach(scenario, migrate->vm, migrate->to);
     if (disk != NULL && (migrate->storage == NULL || disk->as == SCENARIO_AS_WHOLE)) {
@@ -395,6 +398,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
     for (uint32_t step = 0; step < JUDGE_STEPS; step++) {
         timeouts += m->timeouts[step];
     }
+
     if (item->started_at == SIM_NEVER) {
         return value_unknown();
     }
@@ -404,6 +408,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
     if (property_is(property, "outcome")) {
         return m->ended ? value_word(outcome_of(judge_item(judge, part.index))) : value_unknown();
     }
+
     if (property_is(property, "downtime")) {
         return downtime_of(m);
     }
@@ -424,6 +429,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
     if (property_is(property, "total-time") || property_is(property, "duration")) {
         return m->ended ? value_number(m->ended_at - item->started_at) : value_unknown();
     }
+
     if (property_is(property, "rounds")) {
         return value_count(m->round_count - (m->has_final ? 1 : 0));
     }
@@ -452,6 +458,7 @@ static struct expression_value migration_value(const struct judge *judge, struct
     if (property_is(property, "compression-time")) {
         return value_number(m->packed[0].busy);
     }
+
     SIM_ASSERT(property_is(property, "timeouts"));
     return judge_sees_wires(judge) ? value_count(timeouts) : value_unknown();
 }

@@ -328,6 +328,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     const char *name = teller_node(teller, node->node);
+
     if (node->step == PATCH_FAILED) {
         report_add(&text, "the patch gave up on %s at %s", name,
                    report_when(teller->result, node->since, figure));
@@ -340,6 +341,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
     } else {
         return;
     }
+
     report_end_gist(&text);
     report_add(&text, ": %s", node->why);
     const struct patch *given = action_arguments(&teller->scenario->timeline[node->item]);
@@ -347,6 +349,7 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
         given->unmovable == UNMOVABLE_BLOCKS) {
         report_add(&text, "; `unmovable: shut-down` lets the patch stop such a VM with its node");
     }
+
     struct report_text like = {0};
     report_add(&like, "patch %u, step %d: %s", node->item, (int)node->step, node->why);
     teller_say_as(teller, &text,
@@ -392,6 +395,7 @@ static void tell(const struct teller *teller, uint32_t item)
     const struct patch *given = action_arguments(own);
     struct judge_patch patch;
     judge_patch(teller->judge, item, &patch);
+
     order_tell(teller, item);
     if (patch.patched + patch.moved > 0) {
         report_add(&text, "in %s, %s patched",
@@ -405,6 +409,7 @@ static void tell(const struct teller *teller, uint32_t item)
                        teller->scenario->vms[patch.longest_vm].label.shown,
                        report_time(patch.longest_pause, figure));
         }
+
         teller_say_as(teller, &text,
                       (struct sentence_traits){teller->traits.harm, 0, own->name, own->name});
         teller_explain_by_gist(teller, own->name, "@(patched|moved)");
@@ -413,6 +418,7 @@ static void tell(const struct teller *teller, uint32_t item)
                                   patch.longest_pause);
         }
     }
+
     for (const struct patched_node *node = judge_patched_nodes(teller->judge); node != NULL;
          node = node->next) {
         if (node->item == item) {

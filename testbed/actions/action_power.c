@@ -167,12 +167,14 @@ static void tell_power(const struct teller *teller, uint32_t item)
         [SCENARIO_PAUSE] = "was paused",
         [SCENARIO_RESUME] = "was resumed",
     };
+
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     const struct scenario_power *power = &teller->scenario->timeline[item].action.power;
     const struct result result = judge_result(teller->judge, item);
     const struct judge_item *facts = judge_item(teller->judge, item);
     bool has_ended = facts->ended_at != SIM_NEVER;
+
     report_add_subject(&text, teller_part(teller, power->machine));
     report_add(&text, " %s at %s", verbs[power->verb],
                report_when(teller->result, judge_action_start(teller->judge, item), figure));
@@ -191,6 +193,7 @@ static void tell_power(const struct teller *teller, uint32_t item)
         report_add(&text, "; the order took %s",
                    report_time(facts->ended_at - facts->started_at, figure));
     }
+
     add_hindrance(&text, teller, item);
     teller_say(teller, &text);
 }

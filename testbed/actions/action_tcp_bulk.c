@@ -317,6 +317,7 @@ static void tell_bulk(const struct teller *teller, uint32_t item)
     uint64_t took = teller_number(teller, item, "duration");
     uint64_t again = teller_number(teller, item, "retransmissions");
     uint64_t timeouts = teller_number(teller, item, "timeouts");
+
     report_add_subject(&text, teller_part(teller, bulk->from));
     report_add(&text, " sent ");
     if (took > 0) {
@@ -333,6 +334,7 @@ static void tell_bulk(const struct teller *teller, uint32_t item)
         report_end_gist(&text);
         report_add(&text, ", then %s", ended == SIM_NEVER ? "the run ended" : how);
     }
+
     if (again > 0) {
         report_add(&text, "; %s retransmitted",
                    report_plural(again, "segment", "segments", figure));
@@ -340,6 +342,7 @@ static void tell_bulk(const struct teller *teller, uint32_t item)
     if (timeouts > 0) {
         report_add(&text, ", %s", report_plural(timeouts, "time-out", "time-outs", figure));
     }
+
     teller_say(teller, &text);
     teller_explain_by_gist(teller, teller->sentences->item, "@(duration|goodput|bytes-received)");
 }

@@ -184,6 +184,7 @@ static void tell_video(const struct teller *teller, uint32_t item)
     char figure[REPORT_FIGURE_BYTES];
     const struct scenario_video *video = &teller->scenario->timeline[item].action.video;
     const struct judge_video *v = judge_video(teller->judge, item);
+
     report_add(&text, "the video from %s to %s ", teller_part(teller, video->from),
                teller_part(teller, video->to));
     if (!v->plays) {
@@ -206,11 +207,13 @@ static void tell_video(const struct teller *teller, uint32_t item)
         report_add(&text, "%s at the longest", report_time(v->longest_stall, figure));
         report_add(&text, ", at %s", report_when(teller->result, v->longest_from, figure));
     }
+
     report_end_gist(&text);
     if (v->reconnects > 0) {
         report_add(&text, "; reconnected %s",
                    report_plural(v->reconnects, "time", "times", figure));
     }
+
     /* The viewer is the end that waits. */
     traffic_say(
         teller, &text, (struct traffic_way){video->to, video->from, video->over},

@@ -338,11 +338,13 @@ static void check_template(const struct scenario *scenario, struct scenario_work
                               "%s: a workload with a 'template' has no such key", keys[i]);
         }
     }
+
     bool has_image = false;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         has_image |= scenario->vms[i].guest.image_name != NULL;
         has_container |= scenario_guest_has_container(&scenario->vms[i].guest);
     }
+
     const char *key = "template", *problem = has_image ? NULL : "no guest has an image";
     if (workload->timeout_ns != TIMEOUT_SECONDS * SIM_S) {
         key = "timeout";
@@ -358,6 +360,7 @@ static void check_template(const struct scenario *scenario, struct scenario_work
     if (problem != NULL) {
         diagnostics_error(diagnostics, loader_place(workload->source, key), "%s: %s", key, problem);
     }
+
     if (workload->setup_ns == QUANTITY_ABSENT) {
         workload->setup_ns = has_container ? TEMPLATE_SETUP_NS : 0;
     }
@@ -373,12 +376,14 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 {
     static const char *const keys[] = {"add", "list",  "write",  "read", "run",
                                        "cas", "final", "python", "open", "echo"};
+
     struct scenario_workload *workload = (struct scenario_workload *)action_arguments(item);
     workload->run = workload->written_run;
     workload->final = workload->written_final;
     const char *const commands[] = {
         workload->add, workload->list,  workload->write,  workload->read, workload->run,
         workload->cas, workload->final, workload->python, workload->open, workload->echo};
+
     image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
     image_rules_check_command(workload->source, "user", diagnostics);
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
@@ -387,6 +392,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
             check_placeholders(workload, keys[i], commands[i], diagnostics);
         }
     }
+
     if (workload->add != NULL && yaml_tree_get(workload->source, "list") == NULL) {
         diagnostics_error(diagnostics, loader_place(workload->source, "add"),
                           "'list' is missing: what prints the values that were added?");
@@ -400,6 +406,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                           loader_place(workload->source, workload->read != NULL ? "read" : "final"),
                           "'list', 'read' and 'final' exclude each other");
     }
+
     check_sessions(workload, diagnostics);
     check_members(scenario, workload, diagnostics);
     if (workload->template != NULL) {
@@ -408,6 +415,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
         diagnostics_error(diagnostics, loader_place(workload->source, "vm"),
                           "'vm' is missing: which VM runs the commands?");
     }
+
     if (workload->checkup_ns == QUANTITY_ABSENT) {
         workload->checkup_ns = workload->timeout_ns > SCENARIO_CHECKUP_NS / CHECKUP_TIMEOUTS
                                    ? CHECKUP_TIMEOUTS * workload->timeout_ns

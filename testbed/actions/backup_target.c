@@ -36,6 +36,7 @@ void backup_target_check(struct scenario *scenario, const struct yaml_node *sour
         }
         return;
     }
+
     const char *name = scenario_part_name(scenario, target->to);
     target->disk = find_disk(scenario, target->to);
     if (target->disk == SIM_NONE) {
@@ -44,6 +45,7 @@ void backup_target_check(struct scenario *scenario, const struct yaml_node *sour
             "'%s' cannot be a repository, which needs a node's disk that holds nothing else", name);
         return;
     }
+
     struct scenario_disk *disk = scenario->disks[target->disk];
     const struct scenario_place place = scenario_place(scenario, volume);
     if (place.cluster != SIM_NONE &&
@@ -52,8 +54,10 @@ void backup_target_check(struct scenario *scenario, const struct yaml_node *sour
                           "'%s' cannot be a repository for its own cluster", name);
         return;
     }
+
     disk->is_repository = true;
     disk->taken_bytes = disk->size_bytes;
+
     if (place.cluster == SIM_NONE) {
         const struct scenario_part controller = {
             SCENARIO_CONTROLLER, scenario->sans[place.server.index].first_controller};

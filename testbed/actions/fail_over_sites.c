@@ -54,6 +54,7 @@ bool fail_over_sites_check(const struct scenario *scenario, struct fail_over *or
         is_clustered = is_clustered ||
                        scenario_site_vm(scenario, vm->replica.site_vms[site])->cluster != SIM_NONE;
     }
+
     check_companion(order, "point", !picks && order->point != QUANTITY_ABSENT,
                     "unplanned` or `test", diagnostics);
     check_companion(order, "consistent", !picks && order->consistent, "unplanned` or `test",
@@ -62,15 +63,18 @@ bool fail_over_sites_check(const struct scenario *scenario, struct fail_over *or
                     "test", diagnostics);
     check_companion(order, "reverse", order->how != HOW_PLANNED && !order->reverse, "planned",
                     diagnostics);
+
     if (order->how == HOW_TEST && order->for_ns == QUANTITY_ABSENT) {
         order->for_ns = TEST_NS; /* The oracles read from the item how long it may take. */
     }
+
     if (!has_how && !names_replica && (is_clustered || vm->replica.site_count == 0)) {
         return false;
     }
     if (!replica_order_check(scenario, order->vm, order->source, diagnostics)) {
         return true;
     }
+
     if (!has_how) {
         diagnostics_error(diagnostics, order->source->place,
                           "a failover to a replica needs 'how': planned, unplanned or test");
@@ -100,6 +104,7 @@ void fail_over_sites_start(struct timeline_item *item)
         [HOW_TEST] = REPLICA_TEST,         [HOW_CANCEL] = REPLICA_CANCEL,
         [HOW_COMPLETE] = REPLICA_COMPLETE,
     };
+
     const struct world *world = item->timeline->world;
     const struct fail_over *given = timeline_arguments(item);
     const struct world_replica *replica = &world->replicas[given->vm];
@@ -110,6 +115,7 @@ void fail_over_sites_start(struct timeline_item *item)
         .reverse = given->reverse,
         .test_ns = given->how == HOW_TEST ? given->for_ns : TEST_NS,
     };
+
     uint32_t partner = replica_order_partner(replica);
     uint32_t site = is_to_replica(given) ? partner : named_site(world->scenario, given);
     if (given->how == HOW_PLANNED && site != partner) {
@@ -117,6 +123,7 @@ void fail_over_sites_start(struct timeline_item *item)
                   REASON(INCOMPATIBLE, "the primary does not replicate to %s"), given->to);
         return;
     }
+
     /* Until a failover is completed, "the replica" is still the site that it went to. */
     bool rolls_back = partner != REPLICA_NO_SITE && replica->sites[partner].pending &&
                       !replica->sites[partner].has_failover;
@@ -125,6 +132,7 @@ void fail_over_sites_start(struct timeline_item *item)
          ((given->how >= HOW_CANCEL && !rolls_back) || replica->sites[replica->primary].pending))) {
         site = replica->primary;
     }
+
     order.back_from_life = site != replica->primary ? highest_life(replica) : 0;
     replica_order_give(item, given->vm, site, order);
 }
@@ -173,6 +181,7 @@ static void add_loss(struct report_text *text, const struct judge_failover *fail
         report_add(text, "lost nothing");
         return;
     }
+
     if (!lacks) {
         report_add(text, "lost the last %s of writes", report_time(failover->lost, figure));
     } else {
@@ -186,6 +195,7 @@ static void add_loss(struct report_text *text, const struct judge_failover *fail
         report_add(text, ", and the last %s of the other writes",
                    report_time(failover->lost_since_cut, figure));
     }
+
     report_add(text, " (%s%s", lacks ? "in all " : "", report_size(failover->lost_bytes, figure));
     if (failover->lost_records > 0) {
         report_add(
@@ -234,6 +244,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
     struct report_text text = {0};
     struct sentence_traits traits = {0};
     char figure[REPORT_FIGURE_BYTES];
+
     if (failover->how == REPLICA_HOW_TEST && facts->ended_at != SIM_NEVER &&
         facts->outcome == OUTCOME_SUCCEEDED) {
         report_add(&text, "a test copy of %s ran at %s for %s", vm, to,
@@ -266,6 +277,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
             report_add(&text, "; it ran at both sites for %s",
                        report_time(failover->both_ran, figure));
         }
+
         bool lost = judge_failover_lost_writes(failover);
         traits =
             (struct sentence_traits){lost ? HARM_LOST_DATA : HARM_INTERRUPTION,
@@ -274,6 +286,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         order_tell(teller, item);
         return;
     }
+
     teller_say_as(teller, &text, traits);
     if (traits.harm != HARM_NONE) {
         teller_state_downtime(teller, order->vm, "was down for", failover->downtime);

@@ -378,6 +378,7 @@ void order_tell(const struct teller *teller, uint32_t item)
     struct sentence_traits traits = teller->traits;
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
+
     if (facts->ended_at == SIM_NEVER) {
         report_add(&text, "had not finished when the run ended at %s",
                    report_when(teller->result, teller->result->simulated_ns, figure));
@@ -392,6 +393,7 @@ void order_tell(const struct teller *teller, uint32_t item)
         report_add(&text, "%s %s", outcome_of(facts) == OUTCOME_FAILED ? "failed after" : "took",
                    report_time(facts->ended_at - facts->started_at, figure));
     }
+
     if (facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED) {
         detail = result_remark(judge_result(teller->judge, item));
         if (detail[0] == '\0') {
@@ -400,6 +402,7 @@ void order_tell(const struct teller *teller, uint32_t item)
                                               scenario_action_word(own->kind), own->name};
         }
     }
+
     say_order(teller, item, &text, detail, traits);
 }
 

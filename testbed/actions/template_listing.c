@@ -232,6 +232,8 @@ void template_listing_read(struct template_listing *listing)
     const struct scenario_workload *as = timeline_arguments(listing->item);
     struct test_commands *commands = &listing->commands;
     struct listed_file file;
+
+    /* Of the templates that match, the one whose name sorts first is chosen. */
     for (uint32_t i = 0; i < listing->job_count; i++) {
         find_ignored(listing->item, listing->jobs[i].output);
         for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
@@ -241,6 +243,7 @@ void template_listing_read(struct template_listing *listing)
             }
         }
     }
+
     for (uint32_t i = 0; i < listing->job_count; i++) {
         if (is_superseded(listing, &listing->jobs[i])) {
             continue;

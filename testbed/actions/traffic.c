@@ -49,12 +49,14 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
     if (from.kind == SCENARIO_NO_PART || to.kind == SCENARIO_NO_PART) {
         return;
     }
+
     const char *from_name = scenario_part_name(scenario, from),
                *to_name = scenario_part_name(scenario, to);
     if (from.kind == to.kind && from.index == to.index) {
         diagnostics_error(diagnostics, loader_place(source, "to"), "both ends are '%s'", to_name);
         return;
     }
+
     const struct scenario_indices *from_nics = scenario_part_nics(scenario, from);
     const struct scenario_indices *to_nics = networks_of(scenario, to);
     if (*over != SIM_NONE) {
@@ -70,6 +72,7 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
     if (yaml_tree_get(source, "over") != NULL) {
         return; /* The key names an unknown network, which has been reported. */
     }
+
     /* Prefer the networks of a VM's first site to those of its replicas' sites. */
     *over = scenario_meeting(scenario, from_nics, scenario_part_nics(scenario, to));
     *over = *over != SIM_NONE ? *over : scenario_meeting(scenario, from_nics, to_nics);
@@ -168,6 +171,7 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
     const sim_time gap = judge_ping(teller->judge, teller->sentences->item_index)->longest_gap;
     struct report_text gist = {0};
     char figure[REPORT_FIGURE_BYTES];
+
     if (wait.until - wait.from < SIM_S) {
         teller_say(teller, text);
         teller_explain_by_gist(teller, item, "@(sent|received|lost|failed|answered|stall*)");
@@ -178,6 +182,7 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
         }
         return;
     }
+
     report_time(wait.until - wait.from, figure);
     for (size_t i = 0; i < sizeof ends / sizeof *ends && gist.length == 0; i++) {
         const struct scenario_part machine = machine_of(teller->judge, ends[i], wait);
@@ -192,6 +197,7 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
     if (gist.length == 0) {
         report_add(&gist, "%s waited %s for %s", from, figure, teller_part(teller, way.to));
     }
+
     teller_say_as(teller, text,
                   (struct sentence_traits){.harm = HARM_WAIT, .size = wait.until - wait.from});
     sentences_set_gist(teller->sentences, gist.bytes, NULL);

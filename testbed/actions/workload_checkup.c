@@ -229,6 +229,7 @@ static struct lists compare_lists(const struct workload_checkup *c)
         lists.differ = queue.list == HISTORY_NEVER || queue.lost.count > 0;
         return lists;
     }
+
     const struct operation *before = NULL;
     uint32_t fewest = UINT32_MAX, most = 0;
     for (const uint32_t *at = c->answers; at < c->answers + c->count; at++) {
@@ -245,6 +246,7 @@ static struct lists compare_lists(const struct workload_checkup *c)
             most = lacking;
             lists.worst = *at;
         }
+
         lists.differ |=
             before != NULL &&
             (list->listed_count != before->listed_count ||
@@ -253,6 +255,7 @@ static struct lists compare_lists(const struct workload_checkup *c)
                      list->listed_count * sizeof *history->listed) != 0));
         before = list;
     }
+
     /* Even if the servers of `list-from` agree, they may all lag behind another server. */
     lists.differ = most > 0 && (lists.differ || c->as->list_from.count > 0);
     return lists;
@@ -534,6 +537,7 @@ static struct workload_order next_judged(struct workload_checkup *c)
     struct workload_order order = {.what = WORKLOAD_ENDS};
     sim_time now = sim_now(c->world->sim);
     bool is_unready = judge_servers_are_unready(c->judge, &text);
+
     if (now < c->next_at) {
         return wait_until(c->next_at);
     }
@@ -543,6 +547,7 @@ static struct workload_order next_judged(struct workload_checkup *c)
     if (now < c->limit && next_of_round(c, &order)) {
         return order;
     }
+
     text = (struct report_text){0};
     c->next_at = min_i64(now + (PAUSE_NS << min_i64(c->round++, DOUBLINGS)), c->limit);
     c->turn = 0;
@@ -552,6 +557,7 @@ static struct workload_order next_judged(struct workload_checkup *c)
         give_up_judging(c, &text);
         return next_plain(c);
     }
+
     if (now < c->limit &&
         (falls_short(c, &text) || compare_lists(c).differ ||
          (silent_server(c) != NULL && (c->round < STANDBY_ROUNDS || awaits_rejoin(c))))) {
@@ -564,6 +570,7 @@ static struct workload_order next_judged(struct workload_checkup *c)
     if (now < c->limit && any_only_writes(c)) {
         return wait_until(c->next_at);
     }
+
     conclude(c);
     return order;
 }

@@ -380,6 +380,7 @@ static sim_time conclude(struct workload *w)
     if (has_sessions(w) && !prepare_sessions(w)) {
         return w->clients->deadline;
     }
+
     const struct workload_order order = w->failure[0] != '\0'
                                             ? (struct workload_order){.what = WORKLOAD_ENDS}
                                             : workload_checkup_next(w->checkup);
@@ -388,12 +389,14 @@ static sim_time conclude(struct workload *w)
         (as->list == NULL && as->read == NULL && as->final == NULL)) {
         stop_collecting(w);
     }
+
     if (order.what == WORKLOAD_ENDS) {
         workload_sessions_end(w->sessions);
         timeline_say_end(w->item,
                          result_of(w->outcome, w->failure[0] != '\0' ? w->failure : "done"));
         return SIM_NEVER;
     }
+
     if (order.what != WORKLOAD_WAITS && as->final != NULL) {
         run_final(w, order);
     } else if (order.what != WORKLOAD_WAITS) {

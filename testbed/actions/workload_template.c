@@ -398,6 +398,7 @@ static sim_time list(struct template_run *t)
         report_add(&why, "%s did not list its templates", t->world->scenario->vms[awaited].name);
         return refuse(t, &why);
     }
+
     template_listing_read(listing);
     if (listing->name[0] == '\0' && strcmp(t->as->template, TEST_ANY_TEMPLATE) == 0) {
         return go_without_template(t);
@@ -405,6 +406,7 @@ static sim_time list(struct template_run *t)
     if (is_unfit(t, &why)) {
         return refuse(t, &why);
     }
+
     say(t, GUEST_TEMPLATE_FOUND, SIM_NONE, 0);
     for (uint32_t i = 0; i < listing->matches.count; i++) {
         agents_say(
@@ -415,6 +417,7 @@ static sim_time list(struct template_run *t)
         say(t, GUEST_TEST_FOUND, i, 0);
         say_claim(t, i, false, NULL);
     }
+
     if (listing->others.length > 0 && strcmp(t->as->template, listing->name) != 0) {
         report_add(leave_out(t), "the templates that `template` can choose besides %s: %s",
                    listing->name, listing->others.bytes);

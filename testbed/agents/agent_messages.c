@@ -139,6 +139,7 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
         agent_word_among(agent_text_of(assertion, "assert_type"), types, GUEST_UNREACHABLE);
     bool is_hit = !json_is_false(json_object_get(assertion, "hit"));
     said = said[0] != '\0' ? said : agent_text_of(assertion, "id");
+
     if (kind == GUEST_UNREACHABLE || said[0] == '\0' ||
         (kind != GUEST_REACHABLE && is_hit && !json_is_boolean(condition))) {
         refuse_assertion(agent, "it lacks its assert_type, message or condition");
@@ -147,12 +148,14 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
     if (strcmp(said, GO_WITHOUT_CGO) == 0) {
         return;
     }
+
     const bool is_optional = json_is_false(json_object_get(assertion, "must_hit"));
     if (kind == GUEST_REACHABLE && is_optional) {
         kind = GUEST_UNREACHABLE;
     }
     const struct guest_assertion_fields fields = {kind, is_hit,
                                                   is_hit ? json_is_true(condition) : is_optional};
+
     if (is_news(agent, &fields, agent_clean(said, strlen(said), message))) {
         agents_say(agent->all, GUEST_ASSERTION, agent->origin,
                    (const int64_t[]){fields.kind, fields.hit, fields.condition}, message);

@@ -79,6 +79,7 @@ static const char *hear_start(struct agent *agent, struct agent_migration *move,
     const char *name = agent_text_of(message, "migration"), *to = agent_text_of(message, "to");
     uint32_t service = scenario_program_find(&agent->vm->guest, agent_text_of(message, "service"));
     int64_t memory = 0;
+
     if (scenario_find(agent->all->scenario, to).kind != SCENARIO_VM) {
         return "a migration whose `to` is no VM";
     }
@@ -88,6 +89,7 @@ static const char *hear_start(struct agent *agent, struct agent_migration *move,
     if (service == SIM_NONE && json_object_get(message, "service") != NULL) {
         return "a migration with a `service` that it does not have";
     }
+
     if (move->source != NULL) {
         say_end(move, OUTCOME_IN_DOUBT, "another migration began before its end was reported");
     }
@@ -98,6 +100,7 @@ static const char *hear_start(struct agent *agent, struct agent_migration *move,
         .from = agent->vm,
         .to = &agent->all->scenario->vms[scenario_find(agent->all->scenario, to).index],
         .port = json_integer_value(json_object_get(message, "port"))};
+
     const int64_t values[] = {move->request, sim_origin_find(sim, name), sim_origin_find(sim, to),
                               memory};
     move->last_record = agents_say(agent->all, GUEST_MIGRATION, agent->origin, values, name);
@@ -160,11 +163,13 @@ static const char *hear(struct agent *agent, const json_t *message)
     if (part.kind != SCENARIO_RESOURCE) {
         return "a migration of something that is not among the `resources`";
     }
+
     if (all->migrations == NULL) {
         all->migrations =
             arena_alloc(&all->arena, all->scenario->resource_count * sizeof *all->migrations);
     }
     struct agent_migration *move = &all->migrations[part.index];
+
     const json_t *to = json_object_get(message, "to"), *step = json_object_get(message, "step"),
                  *round = json_object_get(message, "round");
     if ((to != NULL) + (step != NULL) + (round != NULL) +
@@ -177,6 +182,7 @@ static const char *hear(struct agent *agent, const json_t *message)
         (!read_figure(message, "port", &port) || port > UINT16_MAX)) {
         return "a migration whose `port` is no TCP port";
     }
+
     if (to != NULL) {
         return hear_start(agent, move, message);
     }

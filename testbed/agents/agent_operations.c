@@ -86,12 +86,14 @@ static const char *operation_problem(const json_t *message, const struct operati
         !json_is_integer(json_object_get(message, "process"))) {
         return "an operation with a wrong process, type or f";
     }
+
     const struct operation_traits traits = operation_traits[event->f];
     bool changes = traits.form == OPERATION_GIVES_NUMBER;
     bool is_result = !changes && event->type == OPERATION_OK;
     if (key != NULL && (traits.model != MODEL_REGISTER || !json_is_integer(key))) {
         return "an operation with a key that is not the number of a register";
     }
+
     if (event->f == OPERATION_TXN) {
         return event->type > OPERATION_OK || is_transaction(value)
                    ? NULL
@@ -115,6 +117,7 @@ static const char *operation_problem(const json_t *message, const struct operati
         (event->value > HISTORY_AMOUNT_MAX || event->value < -HISTORY_AMOUNT_MAX)) {
         return "an increment by more than 1,000,000,000";
     }
+
     bool fits = event->has_value || (!is_result && !(changes && event->type == OPERATION_INVOKE)) ||
                 (is_result && json_is_null(value));
     if (is_result && traits.form == OPERATION_GETS_LIST) {
@@ -185,6 +188,7 @@ void agent_hear_operation(struct agent *agent, const json_t *message)
         .server = agent_clean(agent_text_of(message, "server"),
                               strnlen(agent_text_of(message, "server"), 63), server),
     };
+
     const char *problem = agent->collector == SIM_NONE
                               ? "an operation while no workload with `run` was under way"
                               : operation_problem(message, &event);
@@ -192,6 +196,7 @@ void agent_hear_operation(struct agent *agent, const json_t *message)
         agent_refuse_operation(agent, problem);
         return;
     }
+
     const json_t *list =
         operation_traits[f].form == OPERATION_GETS_LIST && event.type == OPERATION_OK ? value
                                                                                       : NULL;

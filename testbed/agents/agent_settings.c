@@ -129,6 +129,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
 {
     const struct scenario_program *program = &agent->vm->guest.programs[service];
     FILE *out = printer->out;
+
     if (program->image != NULL) {
         fprintf(out, "%c%c%c", AGENT_ISOLATED, (char)('0' + service), '\0');
         print_setting(printer, AGENT_VARIABLE, "HOSTNAME",
@@ -138,6 +139,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
          each != NULL; each = each->next) {
         print_setting(printer, AGENT_VARIABLE, each->key, each->text);
     }
+
     for (uint32_t i = 0; i < program->entrypoint_count; i++) {
         print_setting(printer, AGENT_ENTRYPOINT, "", program->entrypoint[i].text);
     }
@@ -147,6 +149,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
     if (program->directory != NULL) {
         print_setting(printer, AGENT_DIRECTORY, "", program->directory);
     }
+
     for (uint32_t i = 0; i < program->hook_count; i++) {
         const struct scenario_hook *hook = &program->hooks[i];
         fprintf(out, "%c%s\n", AGENT_HOOK, hook->user != NULL ? hook->user : "");
@@ -156,6 +159,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
     if (program->hook_count > 0 && (agent->reached[SCENARIO_HAS_STARTED] >> service & 1U) != 0) {
         print_setting(printer, AGENT_HAS_PASSED_HOOKS, "", "");
     }
+
     if (program->has_init) {
         print_setting(printer, AGENT_HAS_INIT, "", "");
     }
@@ -172,6 +176,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
         bool has = (agent->reached[SCENARIO_HAS_FINISHED] >> service & 1U) != 0;
         print_setting(printer, has ? AGENT_HAS_FINISHED : AGENT_MAY_FINISH, "", "");
     }
+
     fputc('\0', out);
 }
 
@@ -475,6 +480,7 @@ static void print_files(const struct agent *agent, FILE *out)
     size_t count = (size_t)guest->writable_count + guest->tmpfs_count + guest->image->file_count;
     struct mount *mounts = arena_alloc(arena, count * sizeof *mounts), *next = mounts;
     bool has_container = scenario_guest_has_container(guest);
+
     fprintf(out, "has_container=%s\nadd_own_files() {\n:\n", has_container ? "yes" : "");
     if (scenario_image_has_modules(guest->image)) {
         fputs("place rw /.orrery/lib/modules /lib/modules\n"
@@ -489,6 +495,7 @@ static void print_files(const struct agent *agent, FILE *out)
     if (guest->fence_agent.source != NULL) {
         agent_print_fence_agent(agent, out);
     }
+
     for (uint32_t i = 0; i < guest->writable_count; i++) {
         fprintf(out, "keep %u ", i);
         agent_print_quoted(out, guest->writable[i].text);
@@ -503,6 +510,7 @@ static void print_files(const struct agent *agent, FILE *out)
         *next++ = print_file(arena, &guest->image->files[i], i, stored, out);
         stored += scenario_file_is_stored(&guest->image->files[i]);
     }
+
     for (size_t i = 0; i < count; i++) {
         mounts[i].order = i + (has_container ? strlen(mounts[i].path) * count : 0);
     }
@@ -512,12 +520,14 @@ static void print_files(const struct agent *agent, FILE *out)
                 "place rw /.orrery/initiator /etc/iscsi/initiatorname.iscsi\n",
                 agent->vm->name);
     }
+
     qsort(mounts, count, sizeof *mounts, compare_mounts);
     for (size_t i = 0; i < count; i++) {
         fprintf(out, "place %s %s ", mounts[i].how, mounts[i].source);
         agent_print_quoted(out, mounts[i].path);
         fputc('\n', out);
     }
+
     agent_print_observer(agent, out);
     fputs("}\n", out);
 }

@@ -203,6 +203,7 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
          *job = (*job)->next) {
         running++;
     }
+
     if (agent->has_new_faults) {
         *order = (struct agent_order){.verb = AGENT_FAULTS};
     } else if (agent->added < count) {
@@ -330,6 +331,7 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
         agent->has_orders = false;
         return 0;
     }
+
     FILE *out = fmemopen(agent->all->buffer, CHANNEL_BYTES_MAX, "w");
     SIM_ASSERT(out != NULL);
     fwrite(&order, sizeof order, 1, out);
@@ -348,6 +350,7 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
     }
     size_t length = (size_t)ftell(out);
     fclose(out);
+
     int64_t result = answer(agent, call, agent->all->buffer, length);
     if (result > 0 && length <= call->length) {
         note_taken(agent, &order, job);
@@ -390,11 +393,13 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
     if (news->state != AGENT_NOT_READY && news->state != AGENT_READY) {
         agent_log(agent, agent->origin, number, &service->log, NULL, 0);
     }
+
     if (news->state == AGENT_STARTED) {
         agent_heal_disk(agent, number);
         service->started_at = sim_now(recorder_sim(agent->all->recorder));
         service->is_unhealthy = false;
     }
+
     /* The first probe follows the last hook. */
     if (news->state ==
         (agent->vm->guest.programs[number].hook_count > 0 ? AGENT_NOT_READY : AGENT_STARTED)) {
@@ -403,6 +408,7 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         note_milestone(agent, number,
                        news->state == AGENT_DONE ? SCENARIO_HAS_FINISHED : SCENARIO_IS_READY);
     }
+
     if (news->state != AGENT_NOT_READY) {
         agents_say(agent->all, GUEST_SERVICE, agent->origin,
                    (const int64_t[]){number, news->state, news->status},
@@ -411,6 +417,7 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
                    service->probed);
     }
+
     service->was_ready |= news->state == AGENT_READY || news->state == AGENT_DONE;
     if (guest_state_is_end(news->state)) {
         agent_end_migrations(agent, number);
@@ -447,6 +454,7 @@ static void hear_job(struct agent *agent, enum channel_call what, uint32_t numbe
     if (job == NULL) {
         return;
     }
+
     if (what == CHANNEL_ENDED) {
         job->state = JOB_EXITED;
         job->status = news->status;
@@ -454,12 +462,14 @@ static void hear_job(struct agent *agent, enum channel_call what, uint32_t numbe
         job->ended(job);
         return;
     }
+
     if (job->hears != NULL) {
         agent->messages--;
         agent->bytes -= length;
         job->hears(job, what == CHANNEL_ERRORS, bytes, length);
         return;
     }
+
     if (what == CHANNEL_OUTPUT) {
         keep_output(job, bytes, length);
     }
@@ -592,11 +602,13 @@ static void on_boot(void *context)
     if (agent->vm->guest.image == NULL) {
         return;
     }
+
     agent->added = agent->cancelled_count = agent->watchdog_aborts = 0;
     agent->is_booting = true;
     agent->has_new_seed = agent->kernel_seed != 0;
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
+
     agent_heal_disk(agent, SIM_NONE);
     agent_end_migrations(agent, SIM_NONE);
     agent_forget_qemus(agent);
@@ -607,12 +619,14 @@ static void on_boot(void *context)
         agent->services[i] =
             (struct agent_service){.holds = holds, .waits = waits, .is_told = holds == 0 && !waits};
     }
+
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
     guest_files_boot(agent);
     guest_units_boot(agent);
     if (scenario_image_has_modules(agent->vm->guest.image)) {
         agent_install_tap(agent); /* for guest_modules_see_call */
     }
+
     while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {
         struct agent_job *job = agent->jobs;
         job->state = JOB_LOST;

@@ -214,6 +214,7 @@ static void end_open(struct guest_files *files, struct open_call *call,
     if (!linux_thread_file(thread, descriptor, &file)) {
         return;
     }
+
     linux_thread_path_of(thread, descriptor, call->path);
     const bool truncates = (call->flags & LINUX_O_TRUNC) != 0;
     const struct linux_inode_state state =
@@ -224,6 +225,7 @@ static void end_open(struct guest_files *files, struct open_call *call,
                                                                  : GUEST_FOUND_PRESENT,
                                         .size = truncates ? -1 : state.size,
                                         .service = (int32_t)call->is.service});
+
     if (file.is_folder || state.is_unlinked || !opens_to_change(call->flags)) {
         return;
     }
@@ -232,6 +234,7 @@ static void end_open(struct guest_files *files, struct open_call *call,
         call->is.volume = file.inode.volume;
         call->is.open_transaction = 0;
     }
+
     if (file.is_created) {
         unsynced_files_create(unsynced, call->path, &call->is);
     }
@@ -432,6 +435,7 @@ static void begin_call(struct guest_files *files, const struct running_thread *t
                                     .at = now_of(files),
                                     .began = ++files->events},
                              .flags = row->flags > 0 ? argument(thread->on, row->flags) : 0};
+
     if (call.role == MAY_SYNC) {
         files->unsynced.hidden_sync = call.is.began;
         return;
@@ -443,11 +447,13 @@ static void begin_call(struct guest_files *files, const struct running_thread *t
                                        (uint32_t)argument(thread->on, row->descriptor), &call)) {
         return;
     }
+
     (void)linux_thread_program(thread, call.is.program);
     call.is.service = linux_thread_service(thread);
     if (call.is.service >= files->agent->vm->guest.program_count) {
         call.is.service = SIM_NONE;
     }
+
     if (files->call_count == CALLS_MAX) {
         give_up_oldest_call(files);
     }

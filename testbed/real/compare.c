@@ -97,6 +97,7 @@ static void add_row(struct comparison *comparison, struct scenario_part part,
     struct expression_value a = judge_value(comparison->simulated->judge, part, row);
     struct expression_value b = judge_value(comparison->real->judge, part, row);
     char note[32] = "";
+
     if (is_outcome(row) && (a.known || b.known)) {
         comparison->outcomes++;
         comparison->other_outcomes += !are_equal(row, a, b);
@@ -104,10 +105,12 @@ static void add_row(struct comparison *comparison, struct scenario_part part,
     if (!is_shown(comparison, row, a, b)) {
         return;
     }
+
     report_cell(comparison->table, "%s.%s", scenario_part_name(comparison->real->scenario, part),
                 row->name);
     add_value(comparison->table, row, a);
     add_value(comparison->table, row, b);
+
     if (is_outcome(row) || is_race(row)) {
         const char *word = is_race(row) ? "a race" : "differs";
         (void)snprintf(note, sizeof note, "%s", are_equal(row, a, b) ? "" : word);
@@ -121,6 +124,7 @@ static void add_row(struct comparison *comparison, struct scenario_part part,
                            (unsigned long long)report_percent(apart, (uint64_t)a.number));
         }
     }
+
     report_cell(comparison->table, "%s", note);
     report_row(comparison->table, NULL);
 }
@@ -252,10 +256,12 @@ void real_compare(FILE *out, const struct run_result *simulated, const struct ru
                                     .real = real,
                                     .verbose = verbose,
                                     .table = report_table_new("lrrr")};
+
     report_cell(comparison.table, "%s", "");
     report_cell(comparison.table, "simulated");
     report_cell(comparison.table, "real");
     report_row(comparison.table, NULL);
+
     add_verdicts(&comparison);
     for (const struct scenario_name *name = scenario->names;
          name < scenario->names + scenario->name_count; name++) {
@@ -267,6 +273,7 @@ void real_compare(FILE *out, const struct run_result *simulated, const struct ru
             }
         }
     }
+
     (void)fputc('\n', out);
     report_table_print(out, comparison.table);
     report_table_free(comparison.table);

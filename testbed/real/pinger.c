@@ -169,10 +169,12 @@ static void start(struct timeline_item *item)
         ping->count != QUANTITY_ABSENT ? arena_print(arena, "-c%lld", (long long)ping->count)
                                        : NULL,
         NULL};
+
     struct pinger *pinger = arena_alloc(arena, sizeof *pinger);
     int lines[2];
     bool has_pipe = pipe2(lines, O_CLOEXEC) == 0 && fcntl(lines[0], F_SETFL, O_NONBLOCK) == 0;
     SIM_ASSERT(has_pipe);
+
     pinger->process = process_self();
     pinger->item = item;
     pinger->settings = ping;
@@ -180,6 +182,7 @@ static void start(struct timeline_item *item)
     pinger->program = tool_start(TOOL_PING, arguments, -1, lines[1]);
     SIM_ASSERT(pinger->program > 0);
     (void)close(lines[1]);
+
     item->state = pinger;
     process_spawn(pinger->process, "ping", listen_to_ping, pinger);
 }

@@ -219,9 +219,11 @@ _Noreturn void process_run(const struct plan *plan, uint32_t machine, int option
     if (plan->options->tgt && plan->machines[machine].part.kind == SCENARIO_CONTROLLER) {
         tgt_serve(&self);
     }
+
     add_timeline(self.world);
     clock_open(&self);
     files_store_path(own, store);
+
     struct posix_loop *loop = posix_loop_new(&(struct posix_loop_options){0});
     SIM_ASSERT(loop != NULL);
     self.rt = posix_node_new(loop, &(struct posix_node_options){.name = own->name,
@@ -229,6 +231,7 @@ _Noreturn void process_run(const struct plan *plan, uint32_t machine, int option
                                                                 .memory_bytes = MEMORY_BYTES,
                                                                 .log = print_line});
     SIM_ASSERT(self.rt != NULL);
+
     for (uint32_t i = 0; i < plan->machine_count; i++) {
         plan->machines[i].machine->rt = NULL;
     }
@@ -237,12 +240,14 @@ _Noreturn void process_run(const struct plan *plan, uint32_t machine, int option
         replace_calls(self.rt);
         writes_attach(&self);
     }
+
     if (own->node != NULL) {
         hypervisor_attach(&self);
         witnesses_relay(&self);
         world_witness_moves(self.world);
         tap_connect(&self);
     }
+
     bool is_first = (options & BOOT_IS_FIRST) != 0;
     own->holds = (options & BOOT_HOLDS_VMS) != 0;
     own->prevents_quorum = (options & BOOT_PREVENTS_QUORUM) != 0;

@@ -79,16 +79,19 @@ static void check_machines(struct refusal *refusal)
     }
     refuse_if(refusal, s->node_count + s->client_count + s->controller_count > PLAN_MACHINES_MAX,
               NULL, "more than %u nodes, clients and controllers", PLAN_MACHINES_MAX);
+
     for (uint32_t i = 0; i < s->node_count; i++) {
         check_host(refusal, s->nodes[i].name, &s->nodes[i].tcp, &s->nodes[i].clock);
         refuse_if(refusal, s->nodes[i].copy_depth > 0, s->nodes[i].source,
                   "the `copy-depth` of '%s'", s->nodes[i].name);
     }
+
     for (uint32_t i = 0; i < s->client_count; i++) {
         const struct scenario_client *client = &s->clients[i];
         check_host(refusal, client->name, &client->tcp, &client->clock);
         refuse_if(refusal, client->vlan > 0, client->source, "the `vlan` of '%s'", client->name);
     }
+
     for (uint32_t i = 0; i < s->san_count; i++) {
         const struct scenario_san *san = &s->sans[i];
         check_host(refusal, san->name, &san->tcp, NULL);
@@ -97,6 +100,7 @@ static void check_machines(struct refusal *refusal)
         refuse_if(refusal, !san->keeps_reservations, san->source,
                   "'%s', an array that loses its reservations", san->name);
     }
+
     for (uint32_t i = 0; i < s->disk_count; i++) {
         refuse_if(refusal, s->disks[i]->is_pooled, s->disks[i]->source, "the pool that '%s' is in",
                   s->disks[i]->name);

@@ -395,6 +395,7 @@ static void *open_run(const struct run_driver *driver, struct world *world, char
     if (!real_accepts(world->scenario, why, capacity)) {
         return NULL;
     }
+
     bool is_planned = plan_open(plan, world, (const struct real_options *)driver);
     if (!is_planned) {
         (void)snprintf(why, capacity, "--real: cannot make a pipe: %s", strerror(errno));
@@ -403,6 +404,7 @@ static void *open_run(const struct run_driver *driver, struct world *world, char
         plan_close(plan);
         return NULL;
     }
+
     supervisor->reader = news_reader_new(plan);
     supervisor->witnesses = (struct witnesses){.plan = plan};
     supervisor->calls = (struct calls){.plan = plan, .reader = supervisor->reader};
@@ -410,6 +412,7 @@ static void *open_run(const struct run_driver *driver, struct world *world, char
     for (uint32_t i = 0; i < plan->machine_count; i++) {
         plan->machines[i].machine->rt = NULL;
     }
+
     supervisor->stand_in = (struct world_stand_in){.context = supervisor,
                                                    .action_of = pinger_action_in_supervisor,
                                                    .machine_changes = on_change,
@@ -510,6 +513,7 @@ static const char *describe(const struct supervisor *supervisor)
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         has_delay = has_delay || scenario->networks[i].delay_ns >= NOTABLE_DELAY_NS;
     }
+
     report_add(&text, "%s on this host%s; the next run will differ. ",
                report_plural(supervisor->plan.machine_count, "process", "processes", figure),
                supervisor->plan.options->tgt ? ", with tgt" : "");
@@ -524,6 +528,7 @@ static const char *describe(const struct supervisor *supervisor)
     if (has_delay) {
         report_add(&text, "Links had their rates, but not their delays. ");
     }
+
     for (uint32_t i = 0; i < ORACLES; i++) {
         if (supervisor->blind[i]) {
             report_add(&text, "%s%s", between, oracle_name((enum oracle)i));

@@ -438,6 +438,7 @@ static void give_up(struct delivery *delivery, const struct world_machine *node,
 {
     enum order_stage stage = delivery->stage;
     SIM_ASSERT(why != NULL || stage == STAGE_UNSETTLED);
+
     if (delivery->waits) {
         FINISH_AS(delivery, OUTCOME_FAILED, "%s %s, and %s", node->name, why,
                   is_fenced ? "its cluster removed it" : "the order was given up");

@@ -174,6 +174,7 @@ static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
     const struct scenario_vm_disk *disk = storage_out_of_reach(scenario, vm, node);
     bool takes_disks =
         scenario->timeline[drain->order->first_move + vm].action.migrate.storage != NULL;
+
     if (!world_runs_service(drain->world, node, &node_service_migration)) {
         report_add(why, "%s is off", target->name);
     } else if (scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
@@ -248,6 +249,7 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
     const struct move *leader = leader_of(drain, move);
     struct report_text why = {0};
     const struct scenario_indices *to = &drain->order->to;
+
     for (uint32_t node = 0; node < scenario_of(drain)->node_count; node++) {
         bool allowed = false;
         for (uint32_t i = 0; i < to->count; i++) {
@@ -256,6 +258,7 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
         if (!allowed || (leader != NULL && leader->target != node)) {
             continue;
         }
+
         struct report_text no = {0};
         if (refuses(drain, node, move->vm, free_bytes, &no)) {
             report_add(&why, "%s%s", why.length > 0 ? ", " : "", no.bytes);
@@ -263,6 +266,7 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
             move->target = node;
         }
     }
+
     if (leader != NULL && leader->target == SIM_NONE) {
         report_add(&why, "%s, on the same LUN, stays", scenario_of(drain)->vms[leader->vm].name);
     }
@@ -270,6 +274,7 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
         drain_plan_say_stays(drain->item, drain->plan, move->vm, why.bytes);
         return;
     }
+
     /* A hung node has reported no free memory, so it is the last choice and has nothing to
      * subtract from. */
     if (!drain->world->nodes[move->target].frozen) {
@@ -431,10 +436,12 @@ struct drain_plan *drain_plan_make(struct timeline_item *item)
                           .cluster = cluster != SIM_NONE ? &scenario->clusters[cluster] : NULL,
                           .plan = plan,
                           .lun_groups = storage_companies(scenario)};
+
     gather(&drain);
     uint32_t hosts = drain.count < scenario->node_count ? drain.count : scenario->node_count;
     plan->orders = arena_alloc(&world->arena, (hosts + 1) * sizeof *plan->orders);
     plan->stays = arena_alloc(&world->arena, scenario->vm_count + 1);
+
     choose_all(&drain);
     if (drain.cluster != NULL) {
         write_for_cluster(&drain);
@@ -445,6 +452,7 @@ struct drain_plan *drain_plan_make(struct timeline_item *item)
         }
     }
     divide_limit(&drain);
+
     free(drain.moves);
     free(drain.lun_groups);
     return plan;

@@ -136,6 +136,7 @@ static struct move_news news_of(struct world *world, enum orders_record kind,
                              .source = SIM_NONE,
                              .target = SIM_NONE,
                              .node = node_of(world, record->origin)};
+
     int64_t cause = CAUSE_NONE;
     if (kind == ORDERS_ENDS) {
         const struct order_ends_fields *said = record_fields(record);
@@ -158,6 +159,7 @@ static struct move_news news_of(struct world *world, enum orders_record kind,
         news.outcome = (enum order_outcome)said->outcome;
         cause = said->cause;
     }
+
     news.text = timeline_reason(world, cause, record->text != NULL ? record->text : "");
     return news;
 }

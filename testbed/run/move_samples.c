@@ -130,12 +130,14 @@ static void take_end(struct move_samples *samples, struct watch *watch, bool tar
     if (first == SIM_NONE) {
         return;
     }
+
     uint32_t count = links_per_node(samples, watch->item);
     if (samples->nodes[node.index].read_at != sim_now(world->sim)) {
         samples->nodes[node.index].read_at = sim_now(world->sim);
         samples->nodes[node.index].guests_ns = vm_host_served(&world->nodes[node.index].vm_host);
     }
     sim_time guests_ns = samples->nodes[node.index].guests_ns;
+
     struct counters most = {0};
     for (uint32_t i = 0; i < count; i++) {
         const struct world_link *link = &world->links[first + i];
@@ -145,6 +147,7 @@ static void take_end(struct move_samples *samples, struct watch *watch, bool tar
             most = gain;
         }
     }
+
     if (watch->read_at != SIM_NEVER) {
         const int64_t values[] = {watch->item + 1,
                                   sim_now(world->sim) - watch->read_at,

@@ -112,6 +112,7 @@ sim_time run_estimate_end(const struct run *run, const struct scenario *scenario
     if (scenario->end.kind == SCENARIO_END_AT) {
         return min_i64(scenario->end.at_ns, limit);
     }
+
     double now = (double)run_now(run);
     double factor = correction_factor(run, scenario);
     double last_end_ns = 0;
@@ -122,6 +123,7 @@ sim_time run_estimate_end(const struct run *run, const struct scenario *scenario
         sim_time start = judge_action_start(run_judge(run), i);
         sim_time end = judge_action_end(run_judge(run), i, &outcome);
         double duration_ns = estimate_item_ns(run, scenario, i) * (moves_vms(item) ? factor : 1);
+
         if (end != SIM_NEVER) {
             last_end_ns = max_double(last_end_ns, (double)end);
         } else if (start != SIM_NEVER) {
@@ -138,6 +140,7 @@ sim_time run_estimate_end(const struct run *run, const struct scenario *scenario
             conditional_ns += max_double(0, (double)item->delay_ns) + duration_ns;
         }
     }
+
     sim_time tail_ns = scenario_end_tail_ns(&scenario->end);
     double end = last_end_ns + conditional_ns + (double)tail_ns;
     if (end <= now) {

@@ -79,11 +79,13 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
         .result = result_of(OUTCOME_SUCCEEDED, "succeeded"),
         .orders = arena_alloc(&world->arena, nodes->count * sizeof *shutdown->orders)};
     item->state = shutdown;
+
     for (uint32_t i = 0; i < nodes->count; i++) {
         uint32_t node = nodes->items[i].index;
         if (!machine_is_on(world->nodes[node].machine)) {
             continue;
         }
+
         shutdown->incarnations[shutdown->count] = machine_incarnation(world->nodes[node].machine);
         bool belongs = shutdown->are_members[shutdown->count] = is_member(item->timeline, node);
         struct given_order *given = &shutdown->orders[shutdown->count++];
@@ -96,6 +98,7 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
             given_order_start(item, given);
         }
     }
+
     if (shutdown->count == 0) {
         timeline_end_as(item, OUTCOME_REFUSED, REASON(WRONG_STATE, "it is off"));
     } else {
@@ -130,6 +133,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
     struct world *world = item->timeline->world;
     struct shutdown *shutdown = item->state;
     bool are_over = true;
+
     for (uint32_t i = 0; i < shutdown->count; i++) {
         struct given_order *given = &shutdown->orders[i];
         const struct machine *machine = world->nodes[given->node].machine;
@@ -142,6 +146,7 @@ static void cut_power_when_stopped(struct timeline_item *item)
     if (!are_over) {
         return;
     }
+
     for (uint32_t i = 0; i < shutdown->count; i++) {
         const struct given_order *given = &shutdown->orders[i];
         if (given->delivery.item == NULL || given_order_has_failed(given)) {
@@ -155,11 +160,13 @@ static void cut_power_when_stopped(struct timeline_item *item)
                 given->order.leaves_cluster ? "leave the cluster" : "stop its VMs");
         }
     }
+
     cut_power(item);
     if (shutdown->for_ns == QUANTITY_ABSENT) {
         timeline_say_end(item, shutdown->result);
         return;
     }
+
     shutdown->phase = OFF;
     shutdown->until = sim_now(world->sim) + shutdown->for_ns;
     sim_event_arm(world->sim, item->event, shutdown->until);

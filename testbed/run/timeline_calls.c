@@ -93,6 +93,7 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
     const struct timeline *timeline = context;
     struct call_fate fate = {RT_OK, 0};
     bool needs_taps = !timeline->calls->winds_down;
+
     for (struct call_item *each = timeline->calls->items; each != NULL; each = each->next) {
         const struct timeline_item *item = each->item;
         if (item->ended || item->called_off) {
@@ -100,11 +101,13 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
         }
         needs_taps = needs_taps || !item->fired || is_fault(each->written, FAULT_OF_CALL) ||
                      is_fault(each->written, FAULT_OF_STORE);
+
         bool matches =
             each->written->trigger == SCENARIO_CALL && call_matches(&each->written->call, site);
         if (matches && ++each->calls == (uint64_t)each->written->nth) {
             start(each);
         }
+
         struct call_fate own =
             item->fired ? inject_fault(each, site, matches) : (struct call_fate){0};
         if (own.error != RT_OK || own.hangs_ns > 0) {
@@ -115,6 +118,7 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
             fate.hangs_ns = MAX(fate.hangs_ns, own.hangs_ns);
         }
     }
+
     if (!needs_taps) {
         call_census_end(timeline->calls->census);
     }

@@ -145,6 +145,7 @@ static void take_request(struct world_machine *node, struct order_ticket ticket,
     struct world *world = node->world;
     struct vms_vm *record = world_vm_record(world, (uint32_t)(node - world->nodes), request->vm);
     struct vm_instance *instance = instance_on(node, request->vm);
+
     /* Nobody could log on to a frozen guest. */
     if (request->verb == VMS_ORDER_RESTART && instance != NULL &&
         machine_is_frozen(vm_instance_machine(instance))) {
@@ -158,9 +159,11 @@ static void take_request(struct world_machine *node, struct order_ticket ticket,
                          REASON(BUSY, "its node has yet to store which VMs were taken from it")));
         return;
     }
+
     if (request->resets) {
         crash_guest(node, data);
     }
+
     struct held_order *held = arena_alloc(&world->arena, sizeof *held);
     *held = (struct held_order){
         .order = {.verb = request->verb,

@@ -80,6 +80,7 @@ static struct path path_of(struct world *world, const struct way *way)
     if (way->peer.kind == SCENARIO_NO_PART) {
         return path;
     }
+
     const struct world_machine *peer = world_machine(world, way->peer);
     uint32_t nic = position_of(peer, network);
     path.is_routed = nic == SIM_NONE;
@@ -92,6 +93,7 @@ static struct path path_of(struct world *world, const struct way *way)
         path.neighbour_interface = nic;
         path.neighbour_port = peer->links[nic]->switch_port;
     }
+
     const struct ip_interface_options *interface =
         ip_stack_interface(path.neighbour_stack, path.neighbour_interface);
     path.neighbour = (struct station){interface->mac, interface->address};

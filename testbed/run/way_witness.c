@@ -362,6 +362,7 @@ struct way_witness *way_witness_new(struct world *world)
         .event = world->stand_in != NULL
                      ? sim_event_new(world->sim, world->control_origin, look_at_all, witness)
                      : SIM_NONE};
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         witness->vms[i].last.node = SIM_NONE;
         witness->vm_by_origin[world->vm_specs[i].origin] = i + 1;
@@ -369,6 +370,7 @@ struct way_witness *way_witness_new(struct world *world)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         witness->node_by_origin[world->nodes[i].origin] = i + 1;
     }
+
     recorder_want(world->recorder, world->net.record_base + NET_WAY_CUT);
     recorder_listen(world->recorder, world->vms.record_base + VM_RUNS, on_runs, witness);
     recorder_listen(world->recorder, world->vms.record_base + VM_PAUSED, on_stops, witness);

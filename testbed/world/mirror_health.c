@@ -33,6 +33,7 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     struct drive_set in_use = {{0}}, in_reach = {{0}};
     uint32_t present = 0, expected = 0;
     enum pool_health health = mirror->found;
+
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         const bool is_on = machine_is_on(node_with(mirror->pool, i)->machine),
                    holds = mirror->shape->held[i] > 0;
@@ -49,6 +50,7 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
         health = holds && *state == POOL_DRIVE_MISSING && health < POOL_DEGRADED ? POOL_DEGRADED
                                                                                  : health;
     }
+
     const uint32_t copies = pool_fewest_copies(mirror->layout, mirror->shape, &in_use);
     if (2 * present < expected) {
         health = POOL_NO_QUORUM;
@@ -57,6 +59,7 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     } else if (health < POOL_NO_COPY && lacks_cluster) {
         health = POOL_NO_CLUSTER;
     }
+
     if (health != mirror->said_health || copies != mirror->said_copies) {
         const int64_t values[] = {health, copies, mirror->shape->copies};
         world_say(mirror->world, RUN_MIRROR_STATE,

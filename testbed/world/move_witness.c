@@ -110,10 +110,12 @@ static void compare(struct world *world, const void *data)
     while (world->nodes[node].origin != record->origin) {
         node++;
     }
+
     struct layout_view view;
     if (!world_see_layout(world, node, vm, &view)) {
         return; /* The node's process has been killed meanwhile. */
     }
+
     uint64_t bytes = view.parts[locations[record->values[1]].part].bytes;
     enum content old = read_disk(world, locations[record->values[1]].disk, bytes, &from);
     enum content copy = read_disk(world, locations[record->values[2]].disk, bytes, &to);
@@ -132,6 +134,7 @@ static void compare(struct world *world, const void *data)
         comparison->event = sim_call_at(world->sim, world->vm_specs[vm].origin, sim_now(world->sim),
                                         say, comparison);
     }
+
     memory_disk_close(&from);
     memory_disk_close(&to);
 }

@@ -378,6 +378,7 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
         .own = own,
         .kept = new_counts(losses),
         .said_bytes = -1};
+
     for (uint32_t i = 0; i < losses->counters; i++) {
         if (!is_replicated(losses->vm, i)) { /* Each site keeps its own version (L5). */
             failover->kept[i] = lost_before(losses, failover->former->site, i);
@@ -389,12 +390,14 @@ void replica_losses_fail_over(struct replica_losses *losses, const int64_t *life
         failover->kept[i] = shared(losses, failover->former, lacks ? last_there : cut, i);
         own->start[i] = lacks ? failover->kept[i] : cut->counts[i];
     }
+
     replica_losses_record(losses);
     say_loss(losses, failover);
     say_lacking(losses, failover, lacking);
     if (failover->how == REPLICA_HOW_TEST) {
         return;
     }
+
     *place = failover;
     if (last_there != NULL) {
         losses->branches[site]->end = last_there->counts;

@@ -259,6 +259,7 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
     const struct open_layer *active = open_active(tree);
     struct stored_disks plain = {.world = world, .how = STORED_SEEN};
     const bool *lacking = lacking_at(witness, site);
+
     for (uint32_t i = there->disk_count; i-- > 0;) {
         struct comparing c = {cut->era->disks[i], cut->mark, .reader = {.pool = world->pages}};
         if (c.history == NULL || is_left_out(cut, lacking, i)) {
@@ -273,6 +274,7 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
         if (c.reader.rt == NULL) {
             continue;
         }
+
         uint32_t test = witness->replica->first_test + site;
         compare_disk(&c, since,
                      occasion == REPLICA_AFTER_TEST ? disk_witness(witness, test, i) : NULL);
@@ -283,10 +285,12 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
             values[7] = (int64_t)c.found.first_wrong;
         }
     }
+
     stored_disks_close(&plain);
     if (tree != NULL) {
         stored_vm_close(tree);
     }
+
     witness->sites[site].checked = cut;
     witness->sites[site].intact = occasion != REPLICA_BEFORE_BOOT;
     if (values[4] > 0) {

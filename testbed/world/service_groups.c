@@ -64,6 +64,7 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .any_processor = vm->guest.machine == SCENARIO_PC,
         .any_generation = vm->guest.compatible,
     };
+
     if (!vm->starts_without_disk && vm->disk_count > 0) {
         const char **disks =
             (const char **)arena_alloc(&world->arena, vm->disk_count * sizeof *disks);
@@ -84,12 +85,14 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
     const struct scenario_vm *vm = scenario_site_vm(scenario, group->number);
     const char **networks =
         (const char **)arena_alloc(&world->arena, vm->nics.count * sizeof *networks);
+
     group->first_owner = scenario_member_of(cluster, vm->node);
     /* A replica gets no isolation time beyond that of its node. */
     if (group->number < scenario->vm_count) {
         group->longer_isolation_ns =
             group_rules_isolation(scenario, vm) - cluster->node_isolation_ns;
     }
+
     for (uint32_t member = 0; member < cluster->nodes.count; member++) {
         group->obstacles[member] =
             group_rules_obstacle(scenario, group->number, cluster->nodes.items[member].index);
@@ -98,10 +101,12 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
         group->preferred.members[group->preferred.count++] =
             (uint8_t)scenario_member_of(cluster, vm->failover.preferred.items[i]);
     }
+
     for (uint32_t i = 0; vm->failover.protected_networks && i < vm->nics.count; i++) {
         networks[group->protected_count++] = scenario->networks[vm->nics.items[i]].name;
     }
     group->protected_networks = networks;
+
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(scenario, &vm->disks[i]);
         if (place.has_one_owner) {
@@ -109,6 +114,7 @@ static void describe_place(struct world *world, const struct scenario_cluster *c
             group->unmount_ns += place.unmount_ns;
         }
     }
+
     const struct scenario_vm_disk *disk;
     for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL));) {
         const struct scenario_place place = scenario_place_of(scenario, disk);
@@ -295,6 +301,7 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
                     .above_permille = (uint32_t)(balance->above_ppb / PPB_PER_PERMILLE),
                     .gain_permille = (uint32_t)(balance->gain_ppb / PPB_PER_PERMILLE)},
     };
+
     for (uint32_t from = 0; from < cluster->nodes.count; from++) {
         const struct scenario_migration_rules *rules =
             &scenario->nodes[cluster->nodes.items[from].index].migration;
@@ -311,6 +318,7 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
             out->same_maker[from] |= (uint32_t)(cpu_table_refuses_vm(a, b, true) == NULL) << to;
         }
     }
+
     describe_groups(world, scenario->nodes[node].cluster, out);
     describe_domain(world, &cluster->placement.domain_controllers, out);
     return out;

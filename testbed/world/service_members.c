@@ -38,6 +38,7 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
         [SCENARIO_ROLE_CLUSTER] = NETWORK_ROLE_CLUSTER,
         [SCENARIO_ROLE_CLUSTER_AND_CLIENT] = NETWORK_ROLE_CLUSTER_AND_CLIENT,
     };
+
     const struct scenario_cluster_network *own = &cluster->networks[first];
     uint32_t place = out->network_count++;
     const struct scenario_cluster_network *end = cluster->networks + cluster->network_count;
@@ -45,12 +46,14 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
     for (const struct scenario_cluster_network *use = own; use < end; use++) {
         own = use->numbered_as == first && address_on(self, use->network) != 0 ? use : own;
     }
+
     for (const struct scenario_cluster_network *use = cluster->networks; use < end; use++) {
         for (uint32_t j = 0; j < cluster->nodes.count && use->joined == own->joined; j++) {
             out->nodes[j].ip4[place] |=
                 address_on(world_machine(world, cluster->nodes.items[j]), use->network);
         }
     }
+
     /* A network of the role `none` that an administrator binds is the last choice. */
     bool is_last = own->role == SCENARIO_ROLE_NONE && cluster->migration_networks.count == 0;
     out->networks[place] = (struct members_network){
@@ -145,6 +148,7 @@ static void describe(struct world *world, const struct scenario_cluster *cluster
         [SCENARIO_QUORUM_DYNAMIC_NODES] = QUORUM_DYNAMIC_NODES,
         [SCENARIO_QUORUM_DISK_ONLY] = QUORUM_DISK_ONLY,
     };
+
     *out = (struct members_settings){
         .cluster = cluster->name,
         .self = self,
@@ -164,6 +168,7 @@ static void describe(struct world *world, const struct scenario_cluster *cluster
         .quarantine_takes_vote = !cluster->quarantine.keeps_vote,
         .quarantine_ns = cluster->quarantine.duration_ns,
     };
+
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         uint32_t node = cluster->nodes.items[i].index;
         bool is_far = scenario_are_far_apart(world->scenario, cluster, cluster->nodes.items[self],
@@ -178,6 +183,7 @@ static void describe(struct world *world, const struct scenario_cluster *cluster
                                            : cluster->heartbeat.threshold),
         };
     }
+
     /* Unused networks fill the remaining places, so that they can be bound later. */
     add_networks(world, cluster, true, out);
     add_networks(world, cluster, false, out);

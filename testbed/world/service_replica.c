@@ -35,6 +35,7 @@ static void describe_site(struct world *world, uint32_t node, uint32_t site, str
     struct rt_address *addresses =
         arena_alloc(&world->arena, scenario->node_count * sizeof *addresses);
     uint32_t count = 0;
+
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         /* The list begins with the node that initially acts for the site. */
         uint32_t other =
@@ -43,6 +44,7 @@ static void describe_site(struct world *world, uint32_t node, uint32_t site, str
         if (other == node || !replica_is_hosted(scenario, replica->site_vms[site], other)) {
             continue;
         }
+
         if (site == out->site &&
             scenario_site_vm(scenario, replica->site_vms[site])->cluster == SIM_NONE) {
             out->follows_vm = true;
@@ -53,6 +55,7 @@ static void describe_site(struct world *world, uint32_t node, uint32_t site, str
             addresses[count++] = (struct rt_address){address.v, REPLICA_PORT};
         }
     }
+
     out->sites[site] = (struct replica_site){
         .name = scenario_site_name(scenario, out->number, site),
         .addresses = addresses,
@@ -90,10 +93,12 @@ static void describe(struct world *world, uint32_t site_vm, uint32_t node, struc
                    .length_ns =
                        replica->resync.start == SCENARIO_RESYNC_AUTO ? replica->resync.for_ns : 0},
     };
+
     if (built->media != NULL) {
         out->first.media = sim_origin_path(world->sim, disk_origin(built->media));
         out->first.media_pages = disk_sectors(built->media) / DISK_PAGE_SECTORS;
     }
+
     describe_disks(world, vm, test, out);
     for (uint32_t site = 0; site < replica->site_count; site++) {
         describe_site(world, node, site, out);

@@ -122,12 +122,14 @@ static const void *node_settings(struct world *world, struct scenario_part machi
     if (machine.kind != SCENARIO_NODE || scenario->share_count == 0) {
         return NULL;
     }
+
     const uint32_t cluster = scenario->nodes[machine.index].cluster;
     const int64_t limit_ns =
         cluster != SIM_NONE ? scenario->clusters[cluster].share_pause_limit_ns : QUANTITY_ABSENT;
     struct shares_settings *settings = arena_alloc(&world->arena, sizeof *settings);
     struct share_settings *mounts =
         arena_alloc(&world->arena, scenario->share_count * sizeof *mounts);
+
     for (uint32_t i = 0; i < scenario->share_count; i++) {
         const struct scenario_file_share *share = scenario->shares[i];
         if (!scenario_reaches(scenario, machine.index, (struct scenario_part){SCENARIO_SHARE, i})) {
@@ -143,6 +145,7 @@ static const void *node_settings(struct world *world, struct scenario_part machi
             .pause_limit_ns = limit_ns != QUANTITY_ABSENT ? limit_ns : RT_FOREVER};
         add_portals(world, machine.index, share, &mounts[settings->count++]);
     }
+
     settings->shares = mounts;
     settings->is_clustered = cluster != SIM_NONE;
     return settings->count > 0 ? settings : NULL;

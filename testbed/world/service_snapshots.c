@@ -44,6 +44,7 @@ static struct snapshot_vm describe(struct world *world, uint32_t index)
                                           path_from_folder(world, vm, &vm->disks[i]),
                                           disk_file_shape(&vm->disks[i]).format};
     }
+
     state_writer_init(&config);
     rt_vms_write_config(spec, &config);
     struct snapshot_vm out = {
@@ -56,6 +57,7 @@ static struct snapshot_vm describe(struct world *world, uint32_t index)
         .merges_only_off = !vm->snapshots.live_merge,
         .exports_only_off = !vm->snapshots.live_export,
     };
+
     /* The hardware digest also covers the guest's addresses and, for a model guest, the VM's
      * number, because saved memory contains them. */
     state_put_u32(&config, spec->pc == NULL ? out.number : SIM_NONE);

@@ -91,10 +91,12 @@ static const void *settings_of(struct world *world, struct scenario_part machine
     if (index == SIM_NONE || scenario->clusters[index].volume_count == 0) {
         return NULL;
     }
+
     const struct scenario_cluster *cluster = &scenario->clusters[index];
     struct csv_settings *settings = arena_alloc(&world->arena, sizeof *settings);
     struct csv_volume_settings *volumes =
         arena_alloc(&world->arena, cluster->volume_count * sizeof *volumes);
+
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_volume *volume = &cluster->volumes[i];
         volumes[i] = (struct csv_volume_settings){
@@ -119,6 +121,7 @@ static const void *settings_of(struct world *world, struct scenario_part machine
         add_parents(world, (struct scenario_part){SCENARIO_VOLUME, cluster->first_volume + i},
                     &volumes[i]);
     }
+
     *settings = (struct csv_settings){
         .volumes = volumes,
         .volume_count = cluster->volume_count,

@@ -162,10 +162,12 @@ static enum rt_error run_view(struct rt *rt, void *context, struct rt_disk_reque
     bool clears = request->op == RT_DISK_UNMAP || request->op == RT_DISK_WRITE_ZEROES;
     enum rt_error err = RT_OK;
     (void)deadline;
+
     if (request->op == RT_DISK_BLOCK_STATUS) {
         tell_status(view, request);
         return RT_OK;
     }
+
     for (uint64_t at = start; at < end && err == RT_OK;) {
         uint64_t number = at / PAGE_BYTES, room = PAGE_BYTES - at % PAGE_BYTES;
         uint64_t used = clears ? next_used_page(view, number) : number;
@@ -176,6 +178,7 @@ static enum rt_error run_view(struct rt *rt, void *context, struct rt_disk_reque
             at = used <= end / PAGE_BYTES ? used * PAGE_BYTES : end;
             continue;
         }
+
         if (request->op == RT_DISK_READ) {
             (void)rt_page_ref(rt, piece.page);
             err = scsi_slices_add(rt, &request->slices, piece);
@@ -400,14 +403,17 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
     uint32_t count = settings->disk_count;
     struct stored_vm *stored = stored_vm_new(world, count, how);
     bool good = true;
+
     stored->copy = copy;
     stored->had_file_orders = had_file_orders;
     stored->node.draws = settings->identity;
     stored->disks = world_take(count, sizeof *stored->disks);
     stored->directory = (struct directory){.folder = {&kind}, .path = settings->name};
+
     tree_init(&stored->tree, &stored->node.rt, &stored->directory.folder, stored->disks, count);
     stored->tree.identity = settings->identity;
     stored->tree.hardware = settings->hardware;
+
     for (uint32_t i = 0; i < count && good; i++) {
         stored->disks[i].file = settings->disks[i].file;
         stored->disks[i].format = settings->disks[i].format;
@@ -418,6 +424,7 @@ static struct tree *open_parts(struct world *world, uint32_t vm,
                       find_layout(world, vm, &view) ? view.parts[i].bytes : 0, &stored->disks[i]);
         }
     }
+
     if (good && open_folder(stored, &stored->views[count], parts[count])) {
         (void)!tree_load(&stored->tree, RT_FOREVER);
     }

@@ -140,12 +140,14 @@ static void add_team(struct world *world, uint32_t first)
         [SCENARIO_TEAM_ADDRESSES] = TEAM_BY_ADDRESSES,
         [SCENARIO_TEAM_CONNECTIONS] = TEAM_BY_CONNECTION,
     };
+
     const struct scenario_link *part = &world->scenario->links[first];
     const struct scenario_network *network = &world->scenario->networks[part->network];
     const struct scenario_team *given = &network->team;
     struct world_link *links = &world->links[first];
     struct teamed_nic *teamed = arena_alloc(&world->arena, sizeof *teamed);
     *teamed = (struct teamed_nic){world_machine(world, part->machine), part->nic, network->name};
+
     bool as_host = given->switch_balance == SCENARIO_TEAM_AS_HOST;
     const struct team_options options = {
         .host = nic_mac(links->nic),
@@ -155,6 +157,7 @@ static void add_team(struct world *world, uint32_t first)
         .carrier = show_carrier,
         .context = teamed,
     };
+
     struct team *team = team_new(&world->net, &options);
     for (uint32_t i = 0; i < scenario_team_size(given); i++) {
         links[i].team = team;

@@ -82,6 +82,7 @@ void world_fill_layout(struct world *world, uint32_t node, uint32_t vm, struct l
     const char **names = (const char **)arena_alloc(&world->arena, parts * sizeof *names);
     struct layout_location *locations = arena_alloc(&world->arena, count * sizeof *locations);
     uint16_t *numbers = arena_alloc(&world->arena, 2 * sizeof *numbers * parts);
+
     *out = (struct layout_settings){
         .vm = of->name,
         .number = vm,
@@ -92,10 +93,12 @@ void world_fill_layout(struct world *world, uint32_t node, uint32_t vm, struct l
         .location_count = count,
         .first = {spec->scsi_controllers, parts, numbers, numbers + parts, NULL},
     };
+
     fill_sizes(world, of, out);
     for (uint32_t i = 0; i < count; i++) {
         locations[i] = location_on(world, node, of, i);
     }
+
     for (uint32_t i = 0; i < parts; i++) {
         names[i] = i + 1 < parts ? of->layout->locations[i].disk->name : of->saved.name;
         out->first.locations[i] = (uint16_t)i;

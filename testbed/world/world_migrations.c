@@ -38,6 +38,7 @@ const char *world_describe_migration(struct world *world, uint32_t item, uint32_
     SIM_ASSERT(item < scenario->item_count);
     const struct scenario_migrate *migrate = &scenario->timeline[item].action.migrate;
     const struct scenario_vm *vm = &scenario->vms[migrate->vm];
+
     if (source == target) {
         return REASON(WRONG_STATE, "refused: the VM is on that node");
     }
@@ -48,6 +49,7 @@ const char *world_describe_migration(struct world *world, uint32_t item, uint32_
                            scenario->nodes[target].name, processor,
                            vm->cluster != SIM_NONE ? "; `fail-over` boots it there" : "");
     }
+
     enum scenario_when_busy busy = migrate->when_busy == SCENARIO_AS_NODE
                                        ? scenario->nodes[source].migration.when_busy
                                        : migrate->when_busy;
@@ -65,6 +67,7 @@ const char *world_describe_migration(struct world *world, uint32_t item, uint32_
         .announcement = {(uint32_t)vm->announce.count, vm->announce.spacing_ns,
                          vm->announce.step_ns, vm->announce.spacing_max_ns},
     };
+
     (void)snprintf(out->vm, sizeof out->vm, "%s", vm->name);
     world_migration_peer(world, source, &migrate->over, target, &out->self);
     world_migration_peer(world, target, &migrate->over, source, &out->target);
