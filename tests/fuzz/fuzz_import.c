@@ -23,6 +23,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                                  "datacenter.cfg",
                                                  "ha/groups.cfg",
                                                  "nodes/b/lxc/200.conf"};
+
     const bool is_proxmox = size > 5 && memcmp(data, "name:", 5) == 0;
     uint32_t count = 0;
     const char *at = (const char *)data, *end = at + size;
@@ -34,6 +35,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         count++;
         at = next < end ? next + strlen(BETWEEN) - 1 : end;
     } while (at < end && count < FILES_MAX);
+
     struct import_result first = import_scenario(files, count, NULL);
     struct import_result second = import_scenario(files, count, size % 8 == 0 ? "prod" : NULL);
     SIM_ASSERT((first.scenario == NULL) != (first.error == NULL));
@@ -41,6 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         SIM_ASSERT(second.scenario != NULL);
         SIM_ASSERT(strcmp(first.scenario, second.scenario) == 0);
     }
+
     import_close(&first);
     import_close(&second);
     return 0;

@@ -57,15 +57,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                          .quorum_ns = 5000,
                                          .seed = 1,
                                          .memory = {allocate, release, &fake.rt}};
+
     struct database db = {.rt = &fake.rt};
     struct raft raft;
     raft_init(&raft, &options, 0);
+
     for (struct decoder in = {.bytes = data, .length = (uint32_t)size};;) {
         struct decoder piece = {.length = decode_u8(&in)};
         piece.bytes = decode_bytes(&in, piece.length);
         if (in.failed) {
             break;
         }
+
         raft_tick(&raft, raft.now + 300);
         as_datagram(&fake.rt, &raft, piece);
         db_apply(&db, db.applied + 1, piece);
@@ -73,6 +76,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         raft_log_decode(&copy, &piece);
         raft_log_close(&copy);
     }
+
     db_restore(&db, db.applied + 1, (struct decoder){.bytes = data, .length = (uint32_t)size});
     db_close(&db);
     raft_close(&raft);

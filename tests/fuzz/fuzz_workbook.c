@@ -43,6 +43,7 @@ static void pack(FILE *out, const char *at, const char *end)
     struct part parts[PARTS] = {
         {.name = "_rels/.rels"},    {.name = "xl/book.xml"}, {.name = "xl/_rels/book.xml.rels"},
         {.name = "xl/strings.xml"}, {.name = "xl/1.xml"},    {.name = "xl/2.xml"}};
+
     for (struct part *part = parts; part < parts + PARTS; part++) {
         const char *next = memmem(at, (size_t)(end - at), BETWEEN, strlen(BETWEEN));
         *part = (struct part){part->name, at, (size_t)((next != NULL ? next : end) - at),
@@ -53,6 +54,7 @@ static void pack(FILE *out, const char *at, const char *end)
         fputs(part->name, out);
         fwrite(part->bytes, 1, part->length, out);
     }
+
     size_t directory = (size_t)ftell(out);
     for (const struct part *part = parts; part < parts + PARTS; part++) {
         fputs("PK\1\2", out);
@@ -62,6 +64,7 @@ static void pack(FILE *out, const char *at, const char *end)
         put(out, part->offset, 4);
         fputs(part->name, out);
     }
+
     size_t directory_bytes = (size_t)ftell(out) - directory;
     fputs("PK\5\6", out);
     put(out, 0, 4);

@@ -220,6 +220,7 @@ Test(checkup, a_bystander_is_judged_while_it_can_spare_what_has_failed)
         "           guest: {io: [{rate: 1/s, writes: 50%}]}}}\n"
         "end: {at: 100s}\n"
         "timeline:\n";
+
     static const struct {
         const char *timeline;
         uint64_t judged_s;
@@ -235,6 +236,7 @@ Test(checkup, a_bystander_is_judged_while_it_can_spare_what_has_failed)
         {FAULT("switch: lan, crash: true"), 10},
         {FAULT("machine: array, crash: true"), 10},
     };
+
     for (size_t i = 0; i < sizeof losses / sizeof losses[0]; i++) {
         struct scenario_run run;
         scenario_run_open(&run, "loss", world, losses[i].timeline);

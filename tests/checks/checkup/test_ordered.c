@@ -51,6 +51,7 @@ Test(ordered, a_value_is_allowed_until_a_certain_change_supersedes_it)
         {"restored", {BECOMES(1), 1, 2, IN_TURN}, {MAY_BECOME(0), 3, 6, IF_OVERLAPPED}, 02},
         {"not restored", {BECOMES(1), 4, 5, IN_TURN}, {MAY_BECOME(0), 3, 6, IF_OVERLAPPED}, 03},
     };
+
     const struct subject subject = {ASPECT_DISK_SIZE, 0, 0};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct span spans[] = {
@@ -61,6 +62,7 @@ Test(ordered, a_value_is_allowed_until_a_certain_change_supersedes_it)
             ordered_add(&ordered, (struct change){subject, spans[k].to, spans[k].from,
                                                   spans[k].until, spans[k].timing, k});
         }
+
         for (uint32_t value = 0; value < 4; value++) {
             allowed |= (uint32_t)ordered_allows(&ordered, subject, value) << value;
         }

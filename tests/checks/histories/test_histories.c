@@ -57,10 +57,12 @@ static void draw_history(struct op_history *history, uint64_t seed)
     uint64_t draws = 0, written = 0;
     /* `open` is each process's pending operation, or -1. */
     int64_t value = 0, open[3] = {-1, -1, -1};
+
     while (history->count < 9) {
         int64_t process = (int64_t)chance_below(chance, draws++, 3);
         int64_t any = (int64_t)chance_below(chance, draws++, 2 + (is_unique ? written : seed % 5));
         uint64_t fate = chance_below(chance, draws++, 8);
+
         if (open[process] >= 0) {
             const struct operation *own = &history->operations[open[process]];
             value = own->changes && fate > 0 ? own->is.value : value;
@@ -75,6 +77,7 @@ static void draw_history(struct op_history *history, uint64_t seed)
             open[process] = -1;
             continue;
         }
+
         open[process] = history->count;
         int64_t next = fate > 4 ? 0 : is_unique ? (int64_t)++written : any + 1;
         if (compares && fate < 3) {
@@ -200,9 +203,11 @@ Test(histories, a_write_of_another_history_explains_one_stretch_of_reads)
         {{-9, 2, -2, -9}, REGISTER_NOT_LINEARIZABLE},  {{1, -1, 2, -1}, REGISTER_NOT_LINEARIZABLE},
         {{-9, -9, -9, -8}, REGISTER_NOT_LINEARIZABLE}, {{0, 0, 0, 0}, REGISTER_NOTHING_READ},
     };
+
     struct op_history other = {0};
     perform(&other, OPERATION_WRITE, 1);
     perform(&other, OPERATION_WRITE, 9);
+
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct op_history history = {0};
         struct register_check check;
@@ -210,6 +215,7 @@ Test(histories, a_write_of_another_history_explains_one_stretch_of_reads)
             perform(&history, *step > 0 ? OPERATION_WRITE : OPERATION_READ,
                     *step > 0 ? *step : -*step);
         }
+
         register_check(&history, (const struct op_history *[]){&other, NULL, &history}, 3, STEPS,
                        &check);
         cr_expect_eq(check.verdict, cases[i].verdict, "case %zu", i);
@@ -218,6 +224,7 @@ Test(histories, a_write_of_another_history_explains_one_stretch_of_reads)
         }
         op_history_close(&history);
     }
+
     op_history_close(&other);
 }
 
@@ -269,6 +276,7 @@ Test(histories, every_list_is_checked)
         {{"1", "", "123"}, 0, 2, 0, 0},      {{"", "12", "23"}, 1, 0, 0, 0},
         {{"19", "1289", "123"}, 0, 0, 2, 0}, {{"111", "112", "123"}, 0, 0, 0, 2},
     };
+
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct op_history history = {0};
         struct set_check check;
@@ -281,6 +289,7 @@ Test(histories, every_list_is_checked)
             }
             add(&history, 0, OPERATION_OK, OPERATION_LIST, 0);
         }
+
         set_check(&history, (const struct op_history *[]){&history}, 1, HISTORY_NEVER, &check);
         cr_expect(check.lost.count == cases[i].lost && check.stale.count == cases[i].stale &&
                       check.invented.count == cases[i].invented &&

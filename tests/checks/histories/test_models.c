@@ -190,9 +190,11 @@ Test(models, a_queue_loses_what_no_dequeue_can_have_removed)
         struct trial t;
         struct set_check check;
         uint32_t owed = 0, delivered = 0, unknown = 0, twice = 0, named = 0;
+
         play(&t, seed, OPERATION_ENQUEUE, OPERATION_DEQUEUE);
         drain(&t);
         queue_check(&t.history, &check);
+
         for (uint32_t i = 0; i < t.history.count; i++) {
             const struct operation_event *is = &t.history.operations[i].is;
             const uint32_t bit = is->has_value ? 1U << is->value : 0;
@@ -209,16 +211,19 @@ Test(models, a_queue_loses_what_no_dequeue_can_have_removed)
         for (owed &= ~(delivered | named); unknown > 0; unknown--) {
             owed &= owed - 1;
         }
+
         cr_assert(check.list == t.history.count - 1 && check.invented.count == 0, "seed %u", seed);
         cr_assert(check.lost.count == (uint32_t)__builtin_popcount(owed) &&
                       check.duplicated.count == twice,
                   "seed %u", seed);
         cr_assert(t.has_bug || check.lost.count + twice == 0, "seed %u", seed);
+
         lossy += check.lost.count > 0;
         excused += !t.has_bug && check.excused > 0;
         doubled += twice > 0;
         op_history_close(&t.history);
     }
+
     cr_expect(lossy > SEEDS / 20 && excused > SEEDS / 20 && doubled > SEEDS / 20);
 }
 

@@ -121,6 +121,7 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
     const struct chance chance = chance_key(seed, "transactions", "");
     const uint32_t count = TXNS - 1;
     uint64_t n = 0;
+
     for (uint32_t i = 0, values = 0; i < count; i++) {
         struct txn *txn = &t->txns[i];
         txn->count = 1 + (uint32_t)chance_below(chance, n++, STEPS);
@@ -129,11 +130,13 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
             txn->value[k] = chance_hit(chance, n++, 1, 2) ? ++values : 0;
         }
     }
+
     for (uint32_t i = 0; i < count; i++) {
         const struct txn *other = &t->txns[seed % 7 == 0 ? i ^ 1 : i];
         t->states[i + 1] = apply(t->states[i], &t->txns[i], t->txns[i].count);
         t->states[i + 1].lists[1] = apply(t->states[i], other, other->count).lists[1];
     }
+
     for (uint32_t i = 0, begun = 0; i < count; i++) {
         struct txn *txn = &t->txns[i];
         uint64_t snapshot = chance_hit(chance, n++, 1, 2) ? i : chance_below(chance, n++, i + 1);
@@ -143,6 +146,7 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
                 apply(t->states[fate <= count ? fate : snapshot], txn, k).lists[txn->key[k]];
             txn->read[k] = fate == 59 ? (read * DIGIT) + 1 : read;
         }
+
         for (; begun <= i || (begun < count && chance_hit(chance, n++, 1, 2)); begun++) {
             report(&t->history, &t->txns[begun], begun, OPERATION_INVOKE);
         }
@@ -152,6 +156,7 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
                : fate < 5 ? OPERATION_INFO
                           : OPERATION_OK);
     }
+
     if (reads_all) {
         t->txns[count] =
             (struct txn){2, {0, 1}, .read = {t->states[count].lists[0], t->states[count].lists[1]}};
@@ -163,6 +168,7 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
 Test(transactions, the_verdict_is_that_of_all_executions)
 {
     uint32_t verdicts[TXN_G2_ITEM + 1] = {0}, allowed[TXN_STRICT_SERIALIZABLE + 1] = {0};
+
     for (uint32_t seed = 0; seed < 20000; seed++) {
         struct trial t = {0};
         bool reads_all = seed % 2 == 0;
@@ -183,6 +189,7 @@ Test(transactions, the_verdict_is_that_of_all_executions)
         }
         op_history_close(&t.history);
     }
+
     for (uint32_t i = TXN_ISOLATED; i <= TXN_G2_ITEM; i++) {
         cr_expect_gt(verdicts[i], 20, "verdict %u is hardly tried", i);
     }

@@ -214,15 +214,18 @@ Test(files, wrong_arguments_write_nothing)
         {{TRUNCATE, "/a", 16 * TIB, NULL}, RT_NO_SPACE},
         {{ALLOCATE, "/a", 0, NULL}, RT_OK},
     };
+
     struct volume volume;
     memset(too_long, 'x', sizeof too_long - 1);
     volume_init(&volume, 8 * MIB);
     volume_format(&volume, 4096);
     file_create(&volume, "/a", 100);
     volume.writes = 0;
+
     for (size_t i = 0; i < COUNT(rows); i++) {
         REQUIRE(step_on_volume(&volume, &rows[i].step) == rows[i].err, "row %zu", i);
     }
+
     CHECK(ext4_truncate(volume.fs, 8, 0, RT_FOREVER) == RT_NOT_FOUND); /* Inode 8 is the journal. */
     volume.medium.info.sectors--;
     CHECK(ext4_format(&test_node.rt, &volume.medium, &(struct ext4_format_options){0}, volume.why,
@@ -239,12 +242,14 @@ Test(files, large_volumes_and_files_take_few_requests)
     } rows[] = {{500 * GIB, 4096, 30, 12, 12},
                 {64 * TIB, 4096, 560, 420, 12},
                 {520 * GIB, 1024, 500, 1, 80}};
+
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct volume volume;
         name_case("row %zu", i);
         volume_init(&volume, rows[i].bytes);
         volume_format(&volume, rows[i].block_bytes);
         REQUIRE(volume.requests <= rows[i].format_requests, "%" PRIu64, volume.requests);
+
         volume.requests = 0;
         for (uint32_t k = 0; k < rows[i].files; k++) {
             char path[16];
@@ -260,6 +265,7 @@ Test(files, large_volumes_and_files_take_few_requests)
         }
         REQUIRE(volume.requests / rows[i].files <= rows[i].file_requests, "%" PRIu64,
                 volume.requests);
+
         volume_mount(&volume);
         OK(ext4_check(volume.fs, RT_FOREVER));
         if (is_long_run() && rows[i].bytes < TIB) {

@@ -226,16 +226,19 @@ Test(images, damage_is_named_with_its_place_and_stops_changes)
         {"jo -c\njw -b 7000 data\njw -b 7001 data\njc\nzap_block -f <8> -o 99 -l 1 -p 1 3",
          "block 3 of the journal"},
     };
+
     mke2fs("-b 1024 -O ^orphan_file", "8M");
     shell("yes | head -c 1K >data");
     debugfs("write data a\nwrite data b");
     shell("cp img good");
+
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct volume volume;
         name_case("%s", rows[i][0]);
         shell("cp good img");
         debugfs(rows[i][0]);
         volume_load(&volume);
+
         const char *why = volume.why;
         if (volume_try_mount(&volume) != RT_INVALID) {
             why = ext4_check(volume.fs, RT_FOREVER) == RT_INVALID ? ext4_why(volume.fs) : why;

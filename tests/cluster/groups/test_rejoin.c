@@ -63,12 +63,14 @@ static void write_scenario(const struct trial *t, char text[TEXT_BYTES])
     const char *others = !t->comes_back                ? ", node1, node3"
                          : t->work->first_node != NULL ? ", node3"
                                                        : "";
+
     char faults[256] = "";
     for (int i = 0, length = 0; t->at > 0 && i <= t->loses_storage; i++) {
         length += snprintf(faults + length, sizeof faults - (size_t)length,
                            "{at: %lldns, fault: {link: node2/%s, down: true, for: %s}}, ",
                            (long long)t->at, i == 0 ? "lan" : "san", i == 0 ? "4s" : "7s");
     }
+
     (void)snprintf(
         text, TEXT_BYTES,
         "name: %s\n"

@@ -267,6 +267,7 @@ static void check(const struct rule *rule)
     char text[2048], why[512];
     const char *how = "";
     struct judge_expectation expectation;
+
     (void)snprintf(text, sizeof text,
                    "name: rule\n"
                    "networks: {lan: 1Gbit/s, public: 1Gbit/s, san: 1Gbit/s}\n"
@@ -278,12 +279,14 @@ static void check(const struct rule *rule)
                    "vms: {%s}\ntimeline: [%s]\nend: {at: 3min}\nexpect: [\"%s\"]\n",
                    rule->cluster != NULL ? rule->cluster : "", rule->vms, rule->timeline,
                    rule->expect);
+
     struct scenario *scenario = rig_load(text, NULL);
     struct run *run =
         run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER, .version = "test"},
                 why, sizeof why);
     cr_assert_eq(run_go(run, SIM_NEVER), RUN_OVER);
     cr_assert(run_finish(run, why, sizeof why));
+
     rig_violation(run_result_of(run), why, sizeof why);
     judge_expectation(run_judge(run), 0, &expectation);
     if (why[0] != 0 || expectation.held != TRUTH_TRUE) {
@@ -294,6 +297,7 @@ static void check(const struct rule *rule)
         (void)judge_action_end(run_judge(run), 0, &how);
         cr_expect_not_null(strstr(how, rule->refusal), "%s: %s", rule->name, how);
     }
+
     run_free(run);
     scenario_free(scenario);
 }

@@ -72,6 +72,7 @@ static void run_with_trouble(const struct scenario *scenario)
     cr_assert_not_null(run, "%s", why);
     world = run_world(run);
     (void)run_go(run, 1500 * SIM_MS);
+
     struct rt *rt = world->nodes[0].rt;
     struct rt_store_table store = *rt->store;
     struct rt_node_table node = *rt->node;
@@ -81,16 +82,19 @@ static void run_with_trouble(const struct scenario *scenario)
     node.spawn = spawn;
     rt->store = &store;
     rt->node = &node;
+
     failures = 0;
     (void)run_go(run, MENDED_NS - SIM_S);
     cr_expect_gt(failures, 0, "trouble %d", trouble);
     struct rt_vm *instance = NULL;
     cr_expect_eq(rt_vm_find(rt, "db", &instance), RT_NOT_FOUND, "trouble %d", trouble);
+
     (void)run_go(run, 15 * SIM_S);
     if (trouble != CANNOT_SPAWN) {
         cr_expect_eq(rt_vm_find(rt, "db", &instance), RT_NOT_FOUND, "trouble %d", trouble);
         cr_expect_eq(world_home_of_vm(world, 0), 1, "trouble %d", trouble);
     }
+
     rt->store = sound.store;
     rt->node = sound.node;
     cr_assert_eq(run_go(run, SIM_NEVER), RUN_OVER);

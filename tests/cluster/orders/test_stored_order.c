@@ -30,15 +30,19 @@ Test(stored_order, only_valid_bytes_are_accepted_and_they_encode_the_same)
                                         .incarnations = {7, 8},
                                         .move_count = 1,
                                         .moves = &move};
+
     uint8_t bytes[256] = {0};
     uint8_t again[256];
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
     struct stored_order order;
     struct order_move read;
     stored_order_encode(&sample, &out);
+
     for (uint32_t length = 0; length <= out.length + 1; length++) {
         cr_assert_eq(decode(bytes, length, &order, &read), length == out.length);
     }
+
+    /* Every value is tried in every byte. */
     for (uint32_t i = 0; i < out.length * 256; i++) {
         uint8_t before = bytes[i / 256];
         bytes[i / 256] = (uint8_t)i;

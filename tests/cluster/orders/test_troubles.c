@@ -135,13 +135,16 @@ static void run_trial(const struct order *order, const struct trouble *trouble, 
                    order->before, ORDER_AT + moment, trouble->text, order->text,
                    strstr(trouble->text, "6min") != NULL ? "7min" : "1min",
                    order->effect != NULL ? order->effect : "n1.state == n1.state");
+
     scenario_run_open(&run, rest, order->world, rest);
     const struct run_result *result = run_result_of(run.run);
+
     for (enum oracle oracle = 0; oracle < ORACLES; oracle++) {
         struct oracle_verdict verdict;
         oracles_verdict(result->oracles, oracle, &verdict);
         cr_expect_neq(verdict.held, TRUTH_FALSE, "%s: %s\n%s", verdict.name, verdict.what, rest);
     }
+
     const char *how = "";
     cr_expect_neq(judge_action_end(result->judge, scenario_find(run.scenario, "it").index, &how),
                   SIM_NEVER, "it never ends, %s a cluster:\n%s",
@@ -155,6 +158,7 @@ static void run_trial(const struct order *order, const struct trouble *trouble, 
                !text_begins_with(how, "failed in doubt")) {
         scenario_run_verdicts(&run, rest, "f");
     }
+
     scenario_run_close(&run);
 }
 

@@ -289,6 +289,7 @@ static void ask_witness(struct world *world, struct raft_message request)
         CHECK(world, raft_log_last(&raft->log).term <= raft->term);
         return;
     }
+
     if (world->has_disk && request.type == RAFT_APPEND && request.term >= world->witness.term &&
         raft_is_newer(request.position, world->witness.last)) {
         struct encoder out = {.bytes = world->copy_bytes, .capacity = sizeof world->copy_bytes};
@@ -299,6 +300,7 @@ static void ask_witness(struct world *world, struct raft_message request)
         raft_log_encode(&raft->log, &out);
         world->copy = (struct decoder){.bytes = out.bytes, .length = out.length};
     }
+
     const struct raft_witness before = world->witness;
     struct raft_witness_result result =
         raft_witness_step(&world->witness, &request, world->now - world->defended_at >= ELECTION);
@@ -308,6 +310,7 @@ static void ask_witness(struct world *world, struct raft_message request)
     CHECK(world, request.term >= before.term ||
                      !(result.changed || result.defended || result.reply.accepted));
     CHECK(world, request.term == result.reply.term || result.reply.serial == 0);
+
     world->defended_at = result.defended ? world->now : world->defended_at;
     send(world, &result.reply);
 }
@@ -323,6 +326,7 @@ static void deliver(struct world *world)
         store_send_apply(world, tick(world, roll(world, world->count)));
         return;
     }
+
     uint32_t which = held + roll(world, world->packet_count - held);
     struct packet packet = world->packets[which];
     struct members_datagram datagram;
@@ -331,6 +335,7 @@ static void deliver(struct world *world)
     }
     CHECK(world, members_wire_decode(&world->nodes[0].fake.rt, packet.bytes, packet.length,
                                      &datagram) == REFUSAL_NONE);
+
     if (!world->calm &&
         (set_has(world->deaf[datagram.to], datagram.from) || roll(world, 16) == 0)) {
         return;
@@ -339,15 +344,18 @@ static void deliver(struct world *world)
         ask_witness(world, datagram.raft);
         return;
     }
+
     struct node *node = tick(world, datagram.to);
     step(world, &node->raft, &datagram.raft);
     if (!world->calm && datagram.raft.type == RAFT_SNAPSHOT && roll(world, 8) == 0) {
         node->fake.failing_write = 1 + roll(world, 4);
     }
+
     /* Changes of the voters are most dangerous just after a leader is elected. */
     if (!world->calm && datagram.raft.type == RAFT_VOTE_REPLY && world->seed % 4 != 0) {
         raft_toggle_voter(&node->raft, roll(world, world->count));
     }
+
     if (roll(world, 8) != 0) {
         store_send_apply(world, node);
     }
@@ -432,6 +440,7 @@ static void run_seed(uint32_t seed, struct coverage *coverage)
 {
     static struct world the_world;
     struct world *world = &the_world;
+
     memset(world, 0, sizeof *world);
     world->dice = world->seed = seed;
     world->coverage = coverage;
@@ -441,10 +450,12 @@ static void run_seed(uint32_t seed, struct coverage *coverage)
     world->witness.vote = RAFT_NOBODY;
     world->voters = world->members =
         (set_of(world->count) - 1) | (seed % 3 != 0 ? set_of(RAFT_WITNESS) : 0);
+
     for (uint32_t i = 0; i < world->count; i++) {
         fake_rt_init(&world->nodes[i].fake, "node");
         boot(world, i);
     }
+
     for (; world->step < STEPS; world->step++, world->now++) {
         if (roll(world, 8) == 0) {
             disturb(world);
@@ -453,6 +464,7 @@ static void run_seed(uint32_t seed, struct coverage *coverage)
         }
     }
     recover(world);
+
     for (uint32_t i = 0; i < world->count; i++) {
         raft_close(&world->nodes[i].raft);
         CHECK(world, world->nodes[i].fake.live_memory == 0);

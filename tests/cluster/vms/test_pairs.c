@@ -409,6 +409,7 @@ static void run_on_saved(const struct way *way, const struct order *order)
         READS(run_record_kinds[RUN_ACTION_ENDS], take_state_after),
         {0},
     };
+
     char rest[1024];
     struct arena arena = {0};
     struct saved_trial trial = {0};
@@ -417,12 +418,14 @@ static void run_on_saved(const struct way *way, const struct order *order)
                    "  - {when: it.end, power: {machine: db, do: power-on}}\n"
                    "end: {when: it.end, then: 2s, at-most: 2min}\n",
                    way->before, text_of(order, way->in_cluster));
+
     scenario_run_make(&trial.run, "saved", way->world, rest);
     trial.item = scenario_find(trial.run.scenario, "it").index;
     struct readings *all = readings_new(&arena, run_world(trial.run.run)->recorder);
     readings_add(all, states, &trial, NULL);
     readings_listen(all);
     scenario_run_go(&trial.run, rest);
+
     const char *how = "";
     expect_oracles(&trial.run, rest);
     cr_expect_eq(trial.before, VMS_SAVED, "it was not saved:\n%s", rest);
@@ -434,6 +437,7 @@ static void run_on_saved(const struct way *way, const struct order *order)
               rest);
     cr_expect(strncmp(how, "refused", 7) != 0 || trial.after != VMS_OFF,
               "a refusal has cost the memory:\n%s", rest);
+
     scenario_run_close(&trial.run);
     arena_close(&arena);
 }

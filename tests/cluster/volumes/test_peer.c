@@ -59,6 +59,7 @@ static struct csv_message odd_message(struct rt *rt, struct peer *peer)
     static const uint64_t numbers[] = {
         0, 1, 2, 13, 4097, 1u << 24, UINT32_MAX, UINT64_C(1) << 53, UINT64_C(1) << 62};
     static const enum rt_disk_op ops[] = {RT_DISK_READ, RT_DISK_FLUSH, RT_DISK_BLOCK_STATUS};
+
     struct csv_message message = {.op = (enum csv_op)draw(rt, peer, CSV_OPS + 1), .tag = 1};
     uint64_t *const fields[] = {&message.serial, &message.key,     &message.handle,
                                 &message.inode,  &message.bytes,   &message.wanted_bytes,
@@ -66,6 +67,7 @@ static struct csv_message odd_message(struct rt *rt, struct peer *peer)
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         *fields[i] = numbers[draw(rt, peer, sizeof numbers / sizeof *numbers)];
     }
+
     message.flags = draw(rt, peer, 8);
     message.io = ops[draw(rt, peer, sizeof ops / sizeof *ops)];
     (void)snprintf(message.path, sizeof message.path, "%s",

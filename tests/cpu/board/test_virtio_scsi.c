@@ -99,8 +99,10 @@ Test(virtio_scsi, commands)
         {"small buffer", LUN, {SCSI_READ_10, [8] = 2}, OVERRUN, 0, ""},
         {"write without data", LUN, {SCSI_WRITE_16, [13] = 1}, OVERRUN, 0, ""},
     };
+
     struct rig rig;
     rig_open(&rig);
+
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         char data[32];
         int result = command(&rig, cases[i].lun, cases[i].cdb, 0, 512);
@@ -109,6 +111,7 @@ Test(virtio_scsi, commands)
                       strncmp(data, cases[i].data, strlen(cases[i].data)) == 0,
                   "%s", cases[i].name);
     }
+
     cr_expect_eq(rig.bench.request_count, 0);
     bench_close(&rig.bench);
 }

@@ -61,6 +61,7 @@ Test(apic, a_message_reaches_those_whom_it_names)
         {"one of it", true, 0x02, LOGICAL, 0x2},
         {"lowest", false, 0xe, LOGICAL | LOWEST, 0x8},
     };
+
     for (size_t row = 0; row < sizeof rows / sizeof *rows; row++) {
         uint32_t reached = 0;
         for (uint32_t i = 0; i < 4; i++) {
@@ -69,8 +70,10 @@ Test(apic, a_message_reaches_those_whom_it_names)
             put(LOGICAL_ID, (rows[row].is_cluster ? i / 2 << 4 | 1u << i % 2 : 1u << i) << 24);
             put(TASK_PRIORITY, 0x30 - 0x10 * i);
         }
+
         rig_act_as(&rig, 1);
         send(rows[row].destination, rows[row].command | 0x50);
+
         for (uint32_t i = 0; i < 4; i++) {
             reached |= (uint32_t)(rig_take(&rig, i) == 0x50) << i;
             put(EOI, 0);

@@ -140,15 +140,18 @@ Test(hyperv, hypercalls_are_checked)
         {SIGNAL | FAST, 0x1234, 0, 0, 0, HYPERV_INVALID_CONNECTION},
         {0x7777, 0, 0, 0, 0, HYPERV_INVALID_CODE},
     };
+
     board_bus.port_write(rig.board, HYPERV_TEST_PORT, 4, 0x10040102);
     board_bus.port_write(rig.board, HYPERV_TEST_PORT, 4, 0x20060102);
     rig_move(&rig);
+
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         rig_store(&rig, INPUT, rows[i].connection);
         rig_store(&rig, INPUT + 8, rows[i].type);
         rig_store(&rig, INPUT + 12, rows[i].bytes);
         cr_expect_eq(call(rows[i].control, rows[i].input), rows[i].status, "row %zu", i);
     }
+
     cr_expect_eq(rig_load(&rig, SLOT + 4), 240);
     cr_expect_eq(rig_load(&rig, EVENTS + 2 * 256 + 4), 1, "flag 20h");
 }

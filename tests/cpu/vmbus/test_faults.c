@@ -64,6 +64,7 @@ Test(faults, a_wrong_packet_fails_its_channel)
         {"answer without a request", BACKUP, VMBUS_BAD_REQUEST, IN_BAND, 0,
          WORDS(1, 0, 3, 5, 0, 0, 0, 5, 0, 0)},
     };
+
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct guest *guest = booted();
         guest_send(guest, rows[i].channel, rows[i].type, 77, rows[i].header_words, rows[i].words,
@@ -144,12 +145,14 @@ Test(faults, damaged_tours_harm_only_the_guest)
 {
     uint32_t seen[VMBUS_FAULTS] = {0};
     uint64_t seeds = getenv("ORRERY_TEST_LONG") != NULL ? 50000 : 500;
+
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         struct guest *guest = guest_new();
         uint32_t failures = 0;
         guest->seed = seed;
         guest->move_at = 1 + (uint32_t)guest_draw(guest, 300);
         guest_tour(guest);
+
         for (uint32_t channel = HEARTBEAT; channel < CHANNELS; channel++) {
             failures += guest->events[channel][VMBUS_FAILED];
         }
@@ -159,6 +162,7 @@ Test(faults, damaged_tours_harm_only_the_guest)
         for (uint32_t fault = 0; fault < VMBUS_FAULTS; fault++) {
             seen[fault] += guest->faults[fault];
         }
+
         guest_finish_requests(guest);
         guest->seed = guest->move_at = 0;
         guest_connect(guest);
@@ -167,6 +171,7 @@ Test(faults, damaged_tours_harm_only_the_guest)
         EXPECT(guest, guest->request_count == 1);
         guest_free(guest);
     }
+
     for (uint32_t fault = VMBUS_BAD_MESSAGE; fault <= VMBUS_BAD_REQUEST; fault++) {
         cr_assert_gt(seen[fault], 10, "fault %u", fault);
     }

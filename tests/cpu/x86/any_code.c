@@ -55,20 +55,24 @@ static void write_kernel(struct machine *m)
         0x80, 0x4c, 0x24, 2, CODE >> 16, 0x48, 0xcf};   /* orb $1, 2(%rsp); iretq */
     /* clang-format on */
     const uint32_t with_code = 1u << X86_DF_FAULT | 0x1fu << X86_TS | 1u << X86_AC_FAULT;
+
     machine_write(m, GDT, gdt, sizeof gdt);
     machine_write(m, HANDLER, handler, sizeof handler);
     long_machine_poke(m, TSS + 4, OWN_STACK);
     long_machine_poke(m, TSS + 36, OWN_STACK - 16);
+
     for (uint32_t vector = 0; vector < 32; vector++) {
         uint32_t entry = HANDLER + ((with_code >> vector & 1) != 0 ? 0 : 4);
         long_machine_poke(m, IDT + 16 * vector, 0x8e0100080000 | entry);
     }
     long_machine_poke(m, IDT + 16 * 32, 0x8e0100080000 | (HANDLER + sizeof handler - 2));
+
     for (uint32_t at = CODE; at < USED; at += MMU_PAGE_BYTES) {
         long_machine_map(m, at / MMU_PAGE_BYTES, DATA | 7);
     }
     long_machine_poke(m, LONG_TABLES + 8 * (ANY_CODE_HIGH >> 39),
                       (LONG_TABLES + MMU_PAGE_BYTES) | 7);
+
     /* The window's first pages map data, the code again, read-only data, an address without
      * memory, and an entry with a reserved bit. */
     const uint64_t window[] = {DATA | 7, CODE | 7, DATA | 5 | UINT64_C(1) << 63, 0xfee00007,

@@ -29,6 +29,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
     uint8_t *area = (uint8_t *)machine->fpregs;
     bool has_avx = __builtin_cpu_supports("avx");
     (void)info;
+
     if (number == SIGUSR1) {
         memcpy(own_registers, r, sizeof own_registers);
         memcpy(own_units, machine->fpregs, UNITS_BYTES);
@@ -57,6 +58,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
                    (area[IN_USE_AT] & X86_XCR0_AVX) != 0 ? sizeof running->upper : 0);
             area[IN_USE_AT] &= (uint8_t)~X86_XCR0_AVX;
         }
+
         memcpy(r, own_registers, sizeof own_registers);
         memcpy(machine->fpregs, own_units, UNITS_BYTES);
     }

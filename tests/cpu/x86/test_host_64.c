@@ -174,12 +174,14 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
                                        0, 0, 0,    0,    0,    0x67, 0xf0};
     struct instruction i;
     uint8_t prefix, modrm, text[40];
+
     do {
         i.opcode = draw(0x400);
         prefix = prefixes[draw(opcodes == vector_opcodes ? 6 : COUNT(prefixes))];
         modrm = (uint8_t)(bits() | (draw(3) == 0 ? 0xc0 : 0));
     } while (!is_in(opcodes, i.opcode) || is_left_out(i.opcode, prefix, modrm));
     i.modrm = modrm;
+
     const uint8_t parts[] = {segment, prefix, draw(3) != 0 ? (uint8_t)(0x40 + draw(16)) : 0,
                              i.opcode >= 0x100 ? 0x0f : 0,
                              i.opcode >= 0x300   ? 0x3a
@@ -190,6 +192,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
         text[length] = parts[part];
         length += parts[part] != 0;
     }
+
     text[length++] = (uint8_t)i.opcode;
     if (is_in("a0-a3", i.opcode)) {
         memcpy(text + length, &(uint64_t){draw_pointer()}, 8);
@@ -198,6 +201,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
             is_in("70-7f b0-bf e0-eb 180-18f", i.opcode) ? 0 : write_operands(text + length, modrm);
         memcpy(text + length, &(uint64_t){draw_integer()}, 8);
     }
+
     bool is_defined = x86_parse(text, length + 8, X86_MODE_64 | X86_MODE_CODE32,
                                 x86_model_find(MODEL)->features, &i.parsed) == X86_PARSED;
     i.bytes = is_defined ? i.parsed.bytes : length + 8;
@@ -331,6 +335,7 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
         memcmp(own->data + below, &next, 8) == 0) {
         memcpy(own->data + below, host->data + below, 8);
     }
+
     if (is_in("17e-17f 1e7", i->opcode) && own->eip == WINDOW_CODE + START &&
         own->vector != X86_UD) {
         /* The x87 registers are saved relative to the top of their stack, which is a field of
@@ -343,6 +348,7 @@ static void allow_for_choices(const struct instruction *i, struct case_64 *own,
         }
         memcpy(&own->units, &host->units, 5);
     }
+
     uint32_t number = i->parsed.op.a % X86_REGISTERS, lane = i->opcode == 0x341 ? 8 : 4;
     uint64_t infinity = lane == 8 ? UINT64_C(0x7ff) << 52 : 0xffu << 23,
              magnitude = x86_mask(lane) >> 1;
@@ -532,6 +538,7 @@ Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
     static const char later_extensions[] =
         "141-14b 190-199 249-24b 250-253 25c-25e 26c 272 2b0-2b5 2cb-2da 2e0-2ef 330-333 348-349 "
         "35c-35f 368-37f 3ce-3de";
+
     uint32_t encodings = 0, wanted = scaled(20);
     open_comparison(X86_HAS_AVX | X86_HAS_BMI | X86_HAS_AES | X86_HAS_PCLMUL);
     for (uint32_t n = 0x1000; n < 0x4000; n++) {
@@ -542,6 +549,7 @@ Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
             ((fields & 4) != 0 && is_in("2dc-2df 344", opcode))) {
             continue;
         }
+
         for (uint32_t tries = 0; completed < wanted && tries < (defined > 0 ? 200 * wanted : 100);
              tries++) {
             uint8_t text[24];
@@ -554,11 +562,13 @@ Test(x86_64, each_instruction_with_vex_does_what_the_host_does)
                 (void)compare_vex(text, &i);
             }
         }
+
         if (defined > 0 && completed < wanted) {
             cr_expect_fail("%x with %02x completed only %u times", opcode, fields, completed);
         }
         encodings += defined > 0;
     }
+
     cr_expect_eq(encodings, 1175, "there are %u", encodings);
     machine_close(&so_far.machine);
 }
@@ -601,9 +611,11 @@ Test(x86_64, xsave_and_xrstor_do_what_the_host_does)
         0x29, 0xc0, 0xfc, 0xf3, 0x48, 0xab, /* sub %eax, %eax; cld; rep stosq */
     };
     /* clang-format on */
+
     static struct case_64 given;
     const struct instruction i = {.opcode = 0x1ae, .bytes = sizeof code};
     open_comparison(X86_HAS_AVX);
+
     for (uint32_t n = 0; n < 1000; n++) {
         draw_state(&given, 0);
         memcpy(given.code + START, code, sizeof code);
@@ -616,6 +628,7 @@ Test(x86_64, xsave_and_xrstor_do_what_the_host_does)
         given.general[X86_EDI] = WINDOW_DATA + (draw(16) == 0 ? 32 : 64);
         (void)compare_case(&given, &i);
     }
+
     cr_expect_gt(so_far.compared, 900);
     machine_close(&so_far.machine);
 }
@@ -627,6 +640,7 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
     static const char *const kinds[] = {
         general_opcodes, "1 3 21 29 31 50-5f 81 83 89 8b 8d c7 1b6", "38-3d 80 83-85 f6-f7",
         "110-116 128-129 154-157 16c-176 17e-17f 1d4-1df 1ef 1f7 1fe"};
+
     static struct case_64 given, plain, fast;
     uint32_t rounds = getenv("ORRERY_TEST_LONG") != NULL ? 4000 : 200, failures = 0;
     for (uint32_t round = 0; round < rounds && failures < 30; round++) {
@@ -635,6 +649,7 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
         struct machine machines[2];
         open_machine(&machines[0], false);
         open_machine(&machines[1], true);
+
         for (uint32_t n = 0; n < 50; n++) {
             uint32_t bytes = 0;
             draw_state(&given, 3 + draw(5));
@@ -662,6 +677,7 @@ Test(x86_64, fast_operations_do_what_plain_functions_do_however_a_run_is_cut)
                 failures++;
             }
         }
+
         machine_close(&machines[0]);
         machine_close(&machines[1]);
     }

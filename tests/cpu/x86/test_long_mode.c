@@ -191,6 +191,7 @@ static void start(struct machine *m, const struct program *program, const char *
                                    0,
                                    0x0000ec0000080000 | HANDLER,
                                    0};
+
     struct x86_registers r;
     long_machine_open(m, model, 0);
     long_machine_map(m, 0, UINT64_C(1) << 63 | 0x20003);
@@ -198,10 +199,12 @@ static void start(struct machine *m, const struct program *program, const char *
     long_machine_poke(m, TSS + 4, RING_0_STACK);
     long_machine_poke(m, TSS + 36, OWN_STACK);
     long_machine_poke(m, HANDLER, 0xf4);
+
     for (uint32_t vector = 0; vector < 32; vector++) {
         long_machine_poke(m, IDT + 16 * vector,
                           0x8e0000080000 | HANDLER | (uint64_t)(vector == X86_DE) << 32);
     }
+
     machine_write(m, PROGRAM_AT, program->start, (uint32_t)(program->end - program->start));
     x86_get_registers(m->cpu, &r);
     r.gdt = (struct x86_table_register){GDT, sizeof gdt - 1};

@@ -66,6 +66,7 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
     uint64_t features = x86_model_find(any_code_model(p->bytes))->features;
     bool has_vex =
         (features & X86_HAS_AVX) != 0 && jit_host_has(X86_HAS_AVX | X86_HAS_BMI) && draw(p, 2) == 0;
+
     for (struct x86_instruction parsed;;) {
         uint32_t map = draw(p, 6) % 4, length = 0;
         text[length] = prefixes[draw(p, sizeof prefixes)];
@@ -76,6 +77,7 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
         length += map < 2 ? map : 2;
         text[length++] =
             map == 0 && draw(p, 4) == 0 ? groups[draw(p, sizeof groups)] : (uint8_t)bits(p);
+
         if (has_vex) { /* Map 0 stands for the BMI opcodes. */
             uint32_t opcode =
                 map == 0 ? 0x2f0 + 0x100 * draw(p, 2) + draw(p, 8) : map << 8 | draw(p, 256);
@@ -86,6 +88,7 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
             text[3] = (uint8_t)opcode;
             length = 4;
         }
+
         memcpy(text + length, &(uint64_t){bits(p)}, 8);
         memcpy(text + length + 8, &(uint64_t){bits(p)}, 8);
         text[length] |= draw(p, 2) == 0 ? 0xc0 : 0;
@@ -96,9 +99,11 @@ static void draw_instruction(struct program *p, uint8_t text[24], struct jit_ins
             memcpy(text + length,
                    (uint8_t[]){(text[length] & 0x38) | 4, (text[length + 1] & 0xf8) | 5}, 2);
         }
+
         if (x86_parse(text, 24, X86_MODE_64 | X86_MODE_CODE32, features, &parsed) != X86_PARSED) {
             continue;
         }
+
         jit_describe(&parsed, 0, i);
         i->op.base = parsed.is_relative ? X86_NEXT_EIP : i->op.base;
         bool has_base =

@@ -156,6 +156,7 @@ static void run_job(const char *command)
         command = fits ? "write" : "exit";
         rest = fits ? behind(rest, ' ') : "1";
     }
+
     if ((begins(command, "add") || begins(command, "write")) && value_count < VALUES_MAX) {
         values[value_count++] = number_of(rest);
     } else if (begins(command, "list") || begins(command, "drain")) {
@@ -181,10 +182,12 @@ static void run_job(const char *command)
         channel_send(CHANNEL_OUTPUT, order.head.number, text,
                      channel_ask(CHANNEL_SETTINGS, text, CHANNEL_BYTES_MAX));
     }
+
     for (; begins(command, "say") && *rest != '\0' && *rest != '|'; rest += *rest == '\n') {
         channel_send(CHANNEL_SAY, 0, rest, length_to(rest, '\n'));
         rest += length_to(rest, '\n');
     }
+
     misbehave(command);
     if (!begins(command, "hang")) {
         tell(CHANNEL_ENDED, AGENT_ENDED,

@@ -73,25 +73,30 @@ const char *user_exercise(struct share_client *client)
                                 .creates = true,
                                 .instance = 1,
                                 .incarnation = 1};
+
     if (user_open(client, &file) != RT_OK || kind->resize(client, &file, 131072, wait) != RT_OK) {
         return "making the file";
     }
+
     for (size_t i = 0; i < sizeof user_steps / sizeof *user_steps; i++) {
         if (user_run(client, &file, user_steps[i].request, user_steps[i].fill, wait) != RT_OK) {
             return user_steps[i].name;
         }
     }
+
     share_line_end(client->rt, &client->line);
     if (user_connect(client) != RT_OK || kind->resume(client, &file, wait) != RT_OK ||
         user_run(client, &file, user_steps[4].request, user_steps[4].fill, wait) != RT_OK) {
         return "a reconnect";
     }
+
     file.creates = false;
     if (share_client_ping(client, wait) != RT_OK ||
         kind->close(client, &file, false, wait) != RT_OK || user_open(client, &file) != RT_OK ||
         file.bytes != 131072) {
         return "opening it again";
     }
+
     return kind->close(client, &file, true, wait) != RT_OK ||
                    user_open(client, &file) != RT_NOT_FOUND
                ? "removing it"

@@ -80,6 +80,7 @@ Test(extent_map, is_an_array_of_pages_and_flags)
     struct extent_map map, there, back;
     uint64_t state = 1;
     extent_map_init(&map, pool);
+
     for (uint64_t turn = 0; turn < 20000; turn++) {
         struct extent extent = draw_extent(&state, literals, turn);
         change(&map, &model, extent, random_below(&state, 6));
@@ -92,6 +93,7 @@ Test(extent_map, is_an_array_of_pages_and_flags)
             cr_assert_fail("after turn %u", (unsigned)turn);
         }
     }
+
     extent_map_init(&there, other_pool);
     extent_map_init(&back, pool);
     extent_map_copy(&there, 77, &map, 0, PAGES);
@@ -100,6 +102,7 @@ Test(extent_map, is_an_array_of_pages_and_flags)
     cr_assert_eq(extent_map_difference(&map, &back, PAGES), PAGES);
     extent_map_put(&back, 1234, page_pattern(PAGE_COMPRESSIBLE, 1));
     cr_assert_eq(extent_map_difference(&map, &back, PAGES), 1234);
+
     extent_map_close(&map);
     extent_map_close(&there);
     extent_map_close(&back);

@@ -48,9 +48,11 @@ static void write_in_all_ways(struct rt *rt, void *context)
     struct memory memory;
     struct bench bench;
     (void)context;
+
     memory_open(&memory, 256);
     struct scsi_medium medium = memory_medium(&memory, 512, true);
     bench_open(rt, &bench, &medium, 1);
+
     for (const struct row *row = rows; row < end; row++) {
         write_row(rt, &bench, row, 0);
         cr_expect(memory.unflushed > 0, "%s does not use the cache", row->name);
@@ -61,6 +63,7 @@ static void write_in_all_ways(struct rt *rt, void *context)
             cr_expect(memory.unflushed == 0, "%s with FUA", row->name);
         }
     }
+
     call(rt, &(struct call){.nexus = bench.nexus[0],
                             .cdb = {SCSI_MODE_SELECT_6, 0x10, [4] = sizeof no_cache},
                             .out = no_cache,
@@ -69,6 +72,7 @@ static void write_in_all_ways(struct rt *rt, void *context)
         write_row(rt, &bench, row, 0);
         cr_expect(memory.unflushed == 0, "%s with the cache off", row->name);
     }
+
     bench_close(rt, &bench);
     memory_close(&memory);
 }

@@ -79,10 +79,12 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
                                      .window_ns = world->end.at_ns,
                                      .recovery_ns = 20 * SIM_S,
                                      .ends_early = true};
+
     struct trial_runner runner = {.parallel = 1, .signal = &signal_number};
     struct sketch sketch;
     sketch_from_scenario(&sketch, world);
     forked.schedule = schedule_new(&rules, &one_world, 1);
+
     uint32_t count = 0;
     for (uint32_t round = 0; round < 2; round++) {
         const struct draft *drafts[PLANS_MAX];
@@ -95,16 +97,19 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
                                     .job_plans_max = PLANS_MAX};
         struct trial_batch batch = {
             .sketch = &sketch, .plans = &plans, .done = store_result, .context = &forked};
+
         for (uint32_t i = 0; i < scheduled_count; i++) {
             if (i % stride == 0 || scheduled[i]->traces_calls) {
                 drafts[batch.count++] = scheduled[i];
             }
         }
+
         forked.drafts = drafts;
         trial_run(&runner, &batch);
         plans.job_plans_max = 1;
         batch.context = &fresh;
         trial_run(&runner, &batch);
+
         for (uint32_t i = 0; i < batch.count; i++) {
             cr_expect_not(fresh.verdicts[i].forked || (fresh.verdicts[i].missed_call &&
                                                        !changes_world(world, &rules, drafts[i])),
@@ -114,6 +119,7 @@ static uint32_t compare_plans(const char *path, uint32_t stride)
             count += forked.verdicts[i].forked;
         }
     }
+
     schedule_free(forked.schedule);
     sketch_close(&sketch);
     scenario_free(world);
@@ -262,8 +268,10 @@ Test(branches, every_fault_kind_is_tried_at_every_injection_point_and_in_the_rec
                                              {CALL_STORE_PUT, "second", .at = 2},
                                              {CALL_STORE_PUT, "third", .at = 3},
                                              {CALL_STORE_PUT, "recovery", .at = 4}};
+
     struct schedule *schedule = schedule_new(&rules, &one_world, 1);
     uint32_t tried_kinds[4] = {0};
+
     for (uint64_t next = 1; next < 400;) {
         uint32_t count = 0;
         const struct draft *const *drafts = schedule_round(schedule, &count);
@@ -282,6 +290,7 @@ Test(branches, every_fault_kind_is_tried_at_every_injection_point_and_in_the_rec
             }
         }
     }
+
     for (uint32_t i = 0; i < 4; i++) {
         cr_expect_eq(tried_kinds[i], (1U << CALL_FAULT_KINDS) - 1, "%s", points[i].kind);
     }
@@ -298,6 +307,7 @@ Test(branches, an_epoch_tries_every_kind_of_injection_point)
     const struct plan_rules rules = {
         .families = FAMILIES_DEFAULT, .faults_max = 1, .window_ns = SIM_S};
     struct schedule *schedule = schedule_new(&rules, &one_world, 1);
+
     for (uint64_t next = 1; next <= SCHEDULE_EPOCH;) {
         uint32_t count = 0;
         uint32_t tracing_runs = 0;
@@ -318,6 +328,7 @@ Test(branches, an_epoch_tries_every_kind_of_injection_point)
             }
         }
     }
+
     for (uint32_t i = 1; i <= SCHEDULE_EPOCH; i++) {
         cr_assert_eq(untried[i], 0, "scout %u", i);
     }

@@ -262,6 +262,7 @@ Test(plans, the_budget_counts_nodes_and_votes)
         {"replica", {"office", "line"}, BUDGET_QUORUM, true},
         {"replica", {"office", "branch/disk1"}, BUDGET_QUORUM, false},
     };
+
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct scenario *world = load_world(cases[i].world);
         struct scenario_part parts[3];
@@ -270,6 +271,7 @@ Test(plans, the_budget_counts_nodes_and_votes)
             parts[down.count] = scenario_find(world, cases[i].down[down.count]);
             cr_assert_neq(parts[down.count].kind, SCENARIO_NO_PART);
         }
+
         cr_expect_eq(budget_allows(world, &down, cases[i].nodes_max), cases[i].allowed, "case %zu",
                      i);
         scenario_free(world);

@@ -117,6 +117,7 @@ Test(reach, every_fault_on_every_kind_of_target)
                   sketch_parse(&sketch, "{etcd: {image: own, command: [etcd]}}"));
     struct scenario *world = sketch_load(&sketch, stderr);
     cr_assert_not_null(world);
+
     for (uint32_t row = 0; row < catalog_count; row++) {
         if (!is_fault_row(row)) {
             continue;
@@ -147,6 +148,7 @@ Test(reach, every_fault_on_every_kind_of_target)
             sketch_remove_injected(&sketch);
         }
     }
+
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         const char *name = fault_table[kind].key->name;
         if (kind == FAULT_FENCE_LIES) {
@@ -164,6 +166,7 @@ Test(reach, every_fault_on_every_kind_of_target)
             }
         }
     }
+
     scenario_free(world);
     sketch_close(&sketch);
 }
@@ -199,6 +202,7 @@ static void check_target_keyword(const char *target, int word)
     sketch_from_text(&sketch, sites_text, 0);
     struct scenario *world = sketch_load(&sketch, stderr);
     cr_assert_not_null(world);
+
     for (uint32_t row = 0; row < catalog_count; row++) {
         bool fits = is_fault_row(row) && injection_fits(world, &catalog[row]);
         uint32_t tries = has_alternatives(row) ? 32 : 1;
@@ -220,11 +224,13 @@ static void check_target_keyword(const char *target, int word)
                                word, possible);
         }
     }
+
     for (uint32_t kind = 0; kind < FAULT_KINDS; kind++) {
         cr_expect_eq(reached[kind], possible[kind], "'%s' with %s", fault_table[kind].key->name,
                      target);
     }
     cr_expect(memchr(reached, true, sizeof reached) != NULL, "%s", target);
+
     scenario_free(world);
     sketch_close(&sketch);
 }
@@ -326,12 +332,14 @@ Test(reach, forming_clusters_and_stress_settings)
     static const struct worlds one_world;
     struct plan_rules rules = {.faults_max = 8, .down_max = INT64_MAX, .window_ns = 30 * SIM_S};
     uint32_t found[COUNT(wanted)] = {0}, early[FAMILIES] = {0}, stressed = 0;
+
     for (uint32_t number = 1; number <= 240; number++) {
         struct sketch sketch;
         rules.families = FAMILIES_DEFAULT & ~(number % 4 == 0 ? 1U << FAMILY_SETTINGS : 0);
         sketch_from_text(&sketch, world_text, 0);
         struct plan plan = plan_write(&sketch, &one_world, &rules, number, NULL);
         const char *text = sketch_text(&sketch);
+
         for (size_t i = 0; i < COUNT(wanted); i++) {
             found[i] += strstr(text, wanted[i]) != NULL;
         }
@@ -339,6 +347,7 @@ Test(reach, forming_clusters_and_stress_settings)
             early[catalog[plan.injections[i].row].family] +=
                 plan.injections[i].start.at < 10 * SIM_MS;
         }
+
         bool has_expectations = strstr(text, "expect") != NULL;
         stressed += !has_expectations;
         cr_expect(strstr(text, "model: nvme") != NULL, "the scenario's own setting is gone");
@@ -346,6 +355,7 @@ Test(reach, forming_clusters_and_stress_settings)
                   text);
         sketch_close(&sketch);
     }
+
     for (size_t i = 0; i < COUNT(wanted); i++) {
         cr_expect_gt(found[i], 0, "%s", wanted[i]);
     }

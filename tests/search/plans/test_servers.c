@@ -81,6 +81,7 @@ Test(servers, faults_without_an_effect_are_recognized)
         {true, "{at: 9s, burst: w}"},
         {false, "{at: 11s, burst: w}"},
     };
+
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct sketch sketch;
         sketch_from_text(&sketch, world_text, 0);

@@ -107,6 +107,7 @@ Test(shapes, come_first_outlast_the_lease_and_follow_the_leader)
          "service-pause 2 90s; server-isolated 1 5s, service-kill 2 5s; "},
         {1U << FAMILY_CLOCK, 2, true, ""},
     };
+
     struct plan_rules rules = base_rules;
     for (; rules.seed <= 8; rules.seed++) {
         for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -46,6 +46,7 @@ Test(many, words_of_a_map_and_their_crc)
     struct page_map map, twin;
     page_map_init(&map, pool, MAP_PAGES);
     page_map_init(&twin, pool, MAP_PAGES);
+
     for (uint64_t round = 0; round < ROUNDS; round++) {
         uint64_t first = round * WORD % MAP_PAGES;
         uint64_t bits =
@@ -55,6 +56,7 @@ Test(many, words_of_a_map_and_their_crc)
             page_map_clear(&map, 0, MAP_PAGES);
             page_map_clear(&twin, 0, MAP_PAGES);
         }
+
         draw_pages(&state, first, literal, pages);
         page_map_put_word(&map, first, bits, pages);
         for (uint64_t left = bits; left != 0; left &= left - 1, count++) {
@@ -62,6 +64,7 @@ Test(many, words_of_a_map_and_their_crc)
                          page_ref(pool, pages[count]));
             crc = crc32c_concat(crc, page_crc32c(pool, pages[count]), PAGE_BYTES);
         }
+
         uint32_t different = 0;
         for (uint64_t i = 0; i < MAP_PAGES; i++) {
             different += page_map_get(&map, i).v != page_map_get(&twin, i).v;
@@ -71,6 +74,7 @@ Test(many, words_of_a_map_and_their_crc)
         cr_assert_eq(page_crc32c_many(pool, 7, got, count), crc);
         page_map_check(&map);
     }
+
     page_map_close(&map);
     page_map_close(&twin);
     close_pool(pool, literal);
@@ -103,6 +107,7 @@ Test(many, slices_go_from_rope_to_rope)
     struct page literal = new_literal(pool, &state), pages[WORD];
     struct rope from = {0}, to = {0}, twin = {0};
     struct rope_cursor cursor = {0};
+
     for (uint64_t round = 0; round < ROUNDS; round++) {
         struct slice slices[WORD];
         uint32_t count = 1 + (uint32_t)random_below(&state, WORD);
@@ -115,14 +120,17 @@ Test(many, slices_go_from_rope_to_rope)
             unmoved += slices[i].length;
         }
         rope_push_many(&from, pool, slices, count);
+
         uint64_t moved = round % 4 == 0 ? unmoved : 1 + random_below(&state, unmoved);
         rope_push_from(&to, pool, &from, &cursor, moved);
         unmoved -= moved;
         rope_drop(&from, pool, (from.bytes - unmoved) / (1 + round % 3));
+
         rope_check(&from, pool);
         rope_check(&to, pool);
         expect_same_taken(pool, &to, &twin, 1 + random_below(&state, to.bytes));
     }
+
     rope_close(&from, pool);
     rope_close(&to, pool);
     rope_close(&twin, pool);
@@ -179,6 +187,7 @@ Test(many, runs_come_out_as_their_pages_whatever_the_cuts)
     struct page literal = new_literal(pool, &state), pages[WORD];
     struct rope from = {0}, to = {0}, twin = {0};
     struct rope_cursor cursor = {0};
+
     for (uint64_t round = 0; round < ROUNDS; round++) {
         draw_pages(&state, round * WORD, literal, pages);
         push_runs(pool, pages, &from, &twin);
@@ -191,6 +200,7 @@ Test(many, runs_come_out_as_their_pages_whatever_the_cuts)
             rope_check(&from, pool);
             rope_check(&to, pool);
         }
+
         expect_same_saved(pool, &to, &twin);
         uint64_t begun = to.bytes % PAGE_BYTES;
         cr_assert_eq(rope_whole_pages(&to, rope_seek(&to, 0), UINT32_MAX),
@@ -200,6 +210,7 @@ Test(many, runs_come_out_as_their_pages_whatever_the_cuts)
             expect_same_taken(pool, &to, &twin, 1 + random_below(&state, to.bytes));
         }
     }
+
     rope_close(&from, pool);
     rope_close(&to, pool);
     rope_close(&twin, pool);

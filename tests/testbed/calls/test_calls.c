@@ -48,6 +48,7 @@ Test(calls, faults_strike_the_call_that_they_name)
         {"at: 0s, fault: {machine: node2, store-full: true}", "web.node == node1"},
         {"at: 0s, fault: {machine: node2, store-errors: 100%}", "web.node == node1"},
     };
+
     for (size_t i = 0; i < COUNT(cases); i++) {
         char rest[512];
         struct scenario_run run;

@@ -90,11 +90,13 @@ Test(ending, headline_status_json_and_junit_agree)
         char junit[] = "/tmp/orrery-ending-XXXXXX";
         char text[8192];
         struct rig rig;
+
         cr_assert(close(mkstemp(json)) == 0 && close(mkstemp(junit)) == 0);
         rig_open(&rig, endings[i].set, false);
         rig.server.files = (struct outcome_files){.json = json, .junit = junit};
         (void)rig_result(&rig, "run", "'to':'20s'", "stopped");
         snprintf(text, sizeof text, "'script':'a.ps1',%s", endings[i].params);
+
         const json_t *result = json_object_get(rig_ask(&rig, "finish", text), "result");
         const char *report = json_string_value(json_object_get(result, "report"));
         bool has_need = strstr(endings[i].params, NEEDS) != NULL;
@@ -102,12 +104,14 @@ Test(ending, headline_status_json_and_junit_agree)
                   i);
         cr_expect(strstr(report, endings[i].headline) == report, "%s", report);
         cr_expect((strstr(report, "no <colours>") != NULL) == has_need, "%s", report);
+
         json_t *document = json_load_file(json, 0, NULL);
         const json_t *needs = json_object_get(json_object_get(document, "script"), "needs");
         cr_expect_str_eq(json_string_value(json_object_get(document, "verdict")),
                          endings[i].verdict);
         cr_expect(json_array_size(needs) == has_need, "%zu", i);
         json_decref(document);
+
         read_and_remove(junit, text, sizeof text);
         cr_expect(strstr(text, endings[i].counts) != NULL, "%s", text);
         cr_assert(unlink(json) == 0);

@@ -44,6 +44,7 @@ static struct made_up make_up(const struct happening *list, bool fails)
 {
     char why[256];
     struct made_up run = {0};
+
     struct sim *sim = sim_new(&(struct sim_options){.seed = 1});
     uint32_t node = sim_origin_add(sim, "node1");
     sim_origins_seal(sim);
@@ -53,6 +54,7 @@ static struct made_up make_up(const struct happening *list, bool fails)
         .orrery_version = "test", .scenario_path = "", .resolved_scenario = "", .until = ""};
     struct recording_writer *writer =
         recording_writer_new_memory(&run.memory, &meta, recorder, why, sizeof why);
+
     struct record record = {.kind = PART, .origin = node, .text = ""};
     recording_writer_record(writer, &record);
     for (; list->kind != END; list++) {
@@ -66,9 +68,11 @@ static struct made_up make_up(const struct happening *list, bool fails)
                                                      .kind = ORACLE,
                                                      .values = {fails, record.time},
                                                      .text = "tape: node1 wrote without a lock"});
+
     cr_assert(recording_writer_close(writer, fails ? "fail" : "pass", 0, why, sizeof why));
     recorder_close(recorder);
     sim_close(sim);
+
     run.recording = recording_open_bytes(run.memory.bytes, run.memory.length, why, sizeof why);
     cr_assert_not_null(run.recording, "%s", why);
     run.history = history_open(run.recording);

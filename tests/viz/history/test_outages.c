@@ -118,6 +118,7 @@ static uint32_t compare(const char *file)
     if (scenario == NULL) {
         return 0;
     }
+
     cr_assert_eq(close(mkstemp(path)), 0);
     const struct run_options options = {
         .scenario = scenario, .record = path, .until = SIM_NEVER, .version = "test"};
@@ -125,14 +126,17 @@ static uint32_t compare(const char *file)
     cr_assert_not_null(run, "%s: %s", file, why);
     (void)run_go(run, SIM_NEVER);
     cr_assert(run_finish(run, why, sizeof why), "%s: %s", file, why);
+
     struct recording *recording = recording_open(path, why, sizeof why);
     cr_assert_not_null(recording, "%s: %s", file, why);
     struct history *history = history_open(recording);
+
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         count += compare_vm(run_result_of(run), history, vm);
     }
     compare_moves(run_result_of(run), history);
     compare_mirrors(run_result_of(run), history);
+
     history_close(history);
     recording_close(recording);
     run_free(run);

@@ -154,6 +154,7 @@ Test(faults, no_key_is_left_out)
         {"connection: {from: a, to: b, port: 80, end: to}, tcp-reset: true", "server's end"},
         {"connection: {from: a, to: b, port: 80, nth: 9}, tcp-reset: true", "connection 9 "},
     };
+
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         (void)expect_alike(rows[i][0], rows[i][1]);
     }

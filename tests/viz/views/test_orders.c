@@ -80,6 +80,7 @@ Test(orders, every_row_of_every_menu_is_an_item_that_loads)
     struct scenario *scenario =
         scenario_load_text("world", world, strlen(world), NULL, diagnostics);
     struct branches *branches = branches_new(scenario, &said);
+
     json_t *all = json_object();
     for (uint32_t i = 0; i < 3 * seen.history->link_count; i++) {
         struct point at = point_on(&seen.display, (struct display_part){1 + (i % 3), i / 3});
@@ -93,6 +94,7 @@ Test(orders, every_row_of_every_menu_is_an_item_that_loads)
             json_object_set_new(all, text, item);
         }
     }
+
     static const char *const wanted[] = {
         "{\"fault\":{\"machine\":\"node1\",\"crash\":true}}",
         "{\"fault\":{\"machine\":\"desk\",\"freeze\":true}}",
@@ -106,6 +108,7 @@ Test(orders, every_row_of_every_menu_is_an_item_that_loads)
     for (size_t i = 0; i < sizeof wanted / sizeof *wanted; i++) {
         cr_expect(json_object_get(all, wanted[i]) != NULL, "no menu offers %s", wanted[i]);
     }
+
     json_decref(all);
     branches_free(branches);
     scenario_free(scenario);

@@ -437,9 +437,11 @@ Test(projector, the_company_is_drawn_as_it_is)
         {12 * SIM_S, VIEW_STORAGE, "iscsi-a · no power"},
         {23 * SIM_S, VIEW_FAILOVER, "heartbeats missed"},
     };
+
     struct seen seen;
     seen_open(&seen, company);
     seen.selection = control_begin(seen.history);
+
     for (size_t i = 0; i < sizeof moments / sizeof *moments; i++) {
         control_go(&seen.selection, seen.history, moments[i].at);
         seen_draw(&seen, 1280, 720, 12);
@@ -448,11 +450,13 @@ Test(projector, the_company_is_drawn_as_it_is)
         cr_expect(seen_says(&seen.display, moments[i].words), "%s", moments[i].words);
         cr_expect_not(seen_says(&seen.display, "ARP") || seen_says(&seen.display, "connected to"));
     }
+
     seen.selection.view = VIEW_REPLICA;
     seen_draw(&seen, 1280, 720, 12);
     cr_expect(seen_says(&seen.display, "prod · hv2 is down"));
     cr_expect(seen_says(&seen.display, "written since this copy"));
     cr_expect_eq(parts_class_ink(seen.history, HISTORY_HTTP), INK_REPLICA);
+
     const struct scene scene = scene_place(&seen.view, (struct box){0, 0, 1250, 500});
     check_wires(&scene, 5 * 5 + 2 + 1 + 2 * 2);
     seen_close(&seen);

@@ -37,11 +37,13 @@ static void follow(size_t missing, char notice[CAPTION_BYTES])
     struct history *history = NULL;
     struct recording *recording = NULL;
     size_t length;
+
     output_run(&run, &(struct output_run_options){
                          .scenario = "text", .text = four_networks, .record = true});
     char *bytes = output_run_read(run.recording, &length), why[256];
     struct recording_output *writer = recording_output_file(run.recording);
     FILE *file = fopen(run.recording, "a");
+
     for (size_t left = length - missing, at = 0, piece; left > 0; at += piece, left -= piece) {
         piece = left < 500 ? left : 500;
         cr_assert(fwrite(bytes + at, 1, piece, file) == piece && fflush(file) == 0);
@@ -59,11 +61,13 @@ static void follow(size_t missing, char notice[CAPTION_BYTES])
             cr_assert(history->complete || strstr(notice, "Still running") != NULL);
         }
     }
+
     cr_expect_eq(selection.vm, VM_WEB);
     fclose(file);
     cr_assert_eq(recording_output_close(writer), 0);
     (void)history_grow(history);
     caption_notice(history, notice);
+
     history_close(history);
     recording_close(recording);
     output_run_close(&run);

@@ -34,10 +34,12 @@ Test(volumes, each_node_shows_its_way)
         {29 * SIM_S, 1, "redirected through node3 (no path to the LUN)"},
         {29 * SIM_S, 2, "direct, as coordinator"},
     };
+
     struct seen seen;
     char why[512], caption[CAPTION_BYTES];
     seen_open(&seen, scenario);
     seen.selection.view = VIEW_STORAGE;
+
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct report_text text = {0};
         const struct history_mount *mount =
@@ -47,12 +49,14 @@ Test(volumes, each_node_shows_its_way)
                                history_access_at(seen.history, mount, rows[i].at), false);
         }
         cr_expect(strcmp(text.bytes, rows[i].words) == 0, "row %zu: %s", i, text.bytes);
+
         seen.selection.at = rows[i].at;
         for (int32_t width = 800; width < 3000; width += 450) {
             seen_draw(&seen, width, width * 5 / 8, 12);
             cr_expect_not(seen_illegible(&seen.display, why, sizeof why), "row %zu: %s", i, why);
         }
     }
+
     caption_at(seen.history, 0, SIM_NONE, 9 * SIM_S, caption);
     cr_expect(strstr(caption, "Volume1 is redirected through node1") != NULL, "%s", caption);
     seen_close(&seen);
@@ -82,12 +86,14 @@ Test(volumes, a_mirror_shows_its_health)
                 {34 * SIM_S, "repairing"},
                 {69 * SIM_S, "healthy"},
                 {71 * SIM_S, "degraded"}};
+
     struct seen seen;
     struct report_text way = {0};
     char why[512];
     seen_open(&seen, pool);
     seen.selection.view = VIEW_STORAGE;
     cr_assert_eq(seen.history->mirror_count, 1);
+
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct report_text text = {0};
         history_add_health(&text, history_health_at(seen.history->mirrors, rows[i].at), true);
@@ -99,6 +105,7 @@ Test(volumes, a_mirror_shows_its_health)
             cr_expect_not(seen_illegible(&seen.display, why, sizeof why), "row %zu: %s", i, why);
         }
     }
+
     /* Requests to a mirror normally go through the coordinator, so they count as direct access. */
     const struct history_access *access =
         history_access_at(seen.history, history_worst_mount(seen.history, 1, SIM_S), SIM_S);
