@@ -61,6 +61,7 @@ static void put_fault(struct storm *storm, uint32_t at_us, uint32_t node)
     uint32_t amount = 1 + below(storm, 999);
     const char *sign = below(storm, 2) == 0 ? "-" : "";
     uint32_t for_ms = 1 + below(storm, 12000);
+
     PUT(storm, "  - {at: %uus, fault: {", at_us);
     switch (below(storm, 10)) {
     case 0:

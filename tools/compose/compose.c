@@ -90,12 +90,14 @@ static const char *write_scenario(struct compose_writer *writer,
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         compose_text_open(parts[i]);
     }
+
     compose_add_pre_start(writer);
     compose_resolve_named_volumes(writer);
     compose_reserve_names(writer);
     writer->network = compose_new_name(writer, "compose-net");
     compose_survey_volumes(writer);
     writer->date = compose_date(writer);
+
     write_head(writer, request->environment);
     const char *network = compose_choose_network(writer);
     json_object_foreach(writer->services, name, service)
@@ -104,6 +106,7 @@ static const char *write_scenario(struct compose_writer *writer,
     }
     writer->reader->place = request->files[0];
     mark_rest_of_project(writer);
+
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         texts[i] = compose_text_close(writer->arena, parts[i]);
     }
@@ -145,6 +148,7 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
     struct compose_reader reader;
     compose_reader_init(&reader, arena);
     json_t *project = compose_read_project(&reader, request, here);
+
     struct compose_writer writer = {
         .reader = &reader,
         .arena = arena,
@@ -160,11 +164,13 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
         .warnings = "",
         .archives = compose_own(&reader, json_object()),
     };
+
     const char *text = write_scenario(&writer, request);
     if (writer.vm_count == 0) {
         compose_fail(&reader, "expected a Compose file with active `services`");
     }
     check_scenario(&reader, text);
+
     compose_reader_close(&reader);
     return (struct compose_result){reader.error == NULL ? text : NULL, reader.error,
                                    writer.vm_count, writer.left_out, writer.warnings};

@@ -73,6 +73,7 @@ const char *compose_choose_network(struct compose_writer *writer)
     uint32_t wanted = 4, given_prefix = 0; /* Three addresses of a subnet are no host's. */
     const char *name = NULL;
     const json_t *service = NULL;
+
     json_object_foreach(writer->services, name, service)
     {
         const struct compose_subnet fixed =
@@ -87,6 +88,7 @@ const char *compose_choose_network(struct compose_writer *writer)
             subnet->prefix--;
         }
     }
+
     if (subnet->prefix == 0) {
         *subnet = declared_subnet(writer, *subnet);
         given_prefix = subnet->prefix;
@@ -94,9 +96,11 @@ const char *compose_choose_network(struct compose_writer *writer)
     if (subnet->prefix == 0) {
         return "1Gbit/s";
     }
+
     while (subnet->prefix > PREFIX_MIN && UINT32_MAX >> subnet->prefix < wanted) {
         subnet->prefix--;
     }
+
     char text[INET_ADDRSTRLEN];
     inet_ntop(AF_INET, &(struct in_addr){htonl(subnet->address & ~(UINT32_MAX >> subnet->prefix))},
               text, sizeof text);

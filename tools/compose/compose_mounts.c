@@ -142,11 +142,13 @@ static void add_volume(struct compose_writer *writer, struct compose_mounts *mou
     struct view view = {target, compose_member(volume, COMPOSE_STORE),
                         compose_member(volume, COMPOSE_WITHIN),
                         compose_is_true(json_object_get(volume, "read_only")), false};
+
     json_object_del(volume, "source");
     json_object_del(json_object_get(volume, "bind"), "create_host_path");
     if (mounts->paths != NULL || !view.is_read_only || (!is_new && strcmp(type, "bind") == 0)) {
         json_object_del(volume, "read_only");
     }
+
     if (strcmp(type, "tmpfs") == 0) {
         add_tmpfs(writer, mounts, target);
     } else if (is_new) {
@@ -164,6 +166,7 @@ static void add_volume(struct compose_writer *writer, struct compose_mounts *mou
                              "a guest has no files from outside the project; `files` can add them");
         return;
     }
+
     compose_leave_rest(writer, arena_print(writer->arena, "volumes.%s.", target), volume);
 }
 

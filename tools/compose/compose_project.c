@@ -99,10 +99,12 @@ static json_t *read_service(struct source source, const char *file, const json_t
     if (!compose_spend(reader, json_dumpb(given, NULL, 0, JSON_INDENT(8)))) {
         return compose_own(reader, json_object());
     }
+
     json_t *service =
         compose_own(reader, json_is_null(given) ? json_object() : json_deep_copy(given));
     const char *place = reader->place = arena_print(reader->arena, "%s: services.%s", file, name);
     compose_normalize(reader, service, source.folder);
+
     const json_t *extends = compose_take(reader, service, "extends");
     if (extends == NULL) {
         return service;
@@ -114,6 +116,7 @@ static json_t *read_service(struct source source, const char *file, const json_t
             json_array_get(compose_read_documents(reader, file, source.variables), 0), "services");
         reader->place = place;
     }
+
     json_t *base = read_service(source, file, services,
                                 json_is_string(extends) ? compose_string(extends)
                                                         : compose_member(extends, "service"));
@@ -368,6 +371,7 @@ json_t *compose_read_project(struct compose_reader *reader, const struct compose
     struct source source = {reader, working_directory, compose_own(reader, json_object()), 0};
     reader->place = request->files[0];
     reader->folder = source.folder = folder_of(source, request->files[0]);
+
     for (char *const *each = request->environment; *each != NULL; each++) {
         char *value = arena_print(reader->arena, "%s", *each);
         const char *variable = strsep(&value, "=");
@@ -375,6 +379,7 @@ json_t *compose_read_project(struct compose_reader *reader, const struct compose
     }
     source.variables = with_env_files(source, list_of(reader, request->env_files));
     reader->home = compose_member(source.variables, "HOME");
+
     json_t *files = with_override(source, request->files), *own_name = name_of(source, files);
     json_object_set(source.variables, "COMPOSE_PROJECT_NAME", own_name);
     json_t *project = read_files(source, files), *services = json_object_get(project, "services"),
@@ -382,6 +387,7 @@ json_t *compose_read_project(struct compose_reader *reader, const struct compose
     const char *name = NULL;
     void *next = NULL;
     json_object_set(project, "name", own_name);
+
     reader->place = request->files[0];
     json_object_foreach_safe(services, next, name, service)
     {

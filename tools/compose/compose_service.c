@@ -124,12 +124,14 @@ static json_t *aliases_of(struct compose_writer *writer, const char *name, uint3
 {
     json_t *aliases = compose_own(writer->reader, json_array()), *each = NULL;
     const char *container = take_text(writer, service, "container_name"), *key = NULL;
+
     add_alias(writer, aliases, name);
     add_alias(writer, aliases,
               container[0] != '\0'
                   ? container
                   : arena_print(writer->arena, "%s-%s-%u", compose_member(writer->project, "name"),
                                 name, replica));
+
     json_object_foreach(json_object_get(service, "networks"), key, each)
     {
         const json_t *given =
@@ -138,6 +140,7 @@ static json_t *aliases_of(struct compose_writer *writer, const char *name, uint3
             add_alias(writer, aliases, compose_string(json_array_get(given, i)));
         }
     }
+
     json_object_foreach(writer->services, key, each)
     {
         const json_t *links = json_object_get(each, "links");
@@ -192,6 +195,7 @@ static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
     const char *how = json_is_string(test) ? "CMD-SHELL" : compose_string(json_array_get(test, 0));
     const char *line = compose_string(json_is_string(test) ? test : json_array_get(test, 1));
     bool has_shell = strcmp(how, "CMD-SHELL") == 0;
+
     if (compose_is_true(compose_take(writer->reader, check, "disable")) ||
         strcmp(how, "NONE") == 0) {
         print_text(writer, out, SERVICE "ready", "true");
@@ -204,6 +208,7 @@ static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
         }
         return false;
     }
+
     if (!has_shell || strcmp(literal(writer, line), compose_quoted(writer, line)) != 0) {
         struct compose_text words;
         compose_text_open(&words);
@@ -214,6 +219,7 @@ static bool print_ready(struct compose_writer *writer, FILE *out, json_t *check)
         }
         line = compose_text_close(writer->arena, &words);
     }
+
     print_text(writer, out, SERVICE "ready", line);
     return true;
 }
@@ -233,6 +239,7 @@ static void print_hooks(struct compose_writer *writer, FILE *out, json_t *servic
         if (json_array_size(command) == 0) {
             compose_fail(writer->reader, "each hook of `post_start` needs a `command`");
         }
+
         compose_text_open(&words);
         if (folder[0] != '\0') {
             fputs("cd", words.out);
@@ -250,6 +257,7 @@ static void print_hooks(struct compose_writer *writer, FILE *out, json_t *servic
         for (size_t k = 0; k < json_array_size(command); k++) {
             print_word(words.out, compose_string(json_array_get(command, k)));
         }
+
         fprintf(out, "%s" SERVICE "  - {run: %s%s%s}\n", i == 0 ? SERVICE "post-start:\n" : "",
                 compose_quoted(writer, compose_text_close(writer->arena, &words)),
                 user[0] != '\0' ? ", user: " : "",
@@ -348,12 +356,14 @@ static void print_dependencies(struct compose_writer *writer, FILE *out, json_t 
     const json_t *links = compose_take(writer->reader, service, "links"), *each = NULL;
     json_t *all = compose_own(writer->reader, json_object());
     const char *name = NULL, *heading = SERVICE "waits-for:\n";
+
     for (size_t i = 0; i < json_array_size(links); i++) {
         const char *link = compose_string(json_array_get(links, i));
         json_object_set_new(all, arena_copy(writer->arena, link, strcspn(link, ":")),
                             json_pack("{ss}", "condition", "service_started"));
     }
     json_object_update(all, compose_take(writer->reader, service, "depends_on"));
+
     json_object_foreach(all, name, each)
     {
         const char *until = milestone_of(each);
@@ -369,6 +379,7 @@ static void print_dependencies(struct compose_writer *writer, FILE *out, json_t 
             compose_warn_of_lack(writer, arena_print(writer->arena, "depends_on.%s.required", name),
                                  "it goes on waiting if that service fails");
         }
+
         for (uint32_t i = 1; i <= compose_replicas(writer, name); i++) {
             const char *group = compose_member(writer->groups, name);
             fprintf(out, "%s" SERVICE "  - {vm: \"%s%s%s\", until: %s}\n", heading, group,
@@ -626,6 +637,7 @@ static void write_group(struct compose_writer *writer, const char *group)
     json_t *entries = compose_own(writer->reader, json_object());
     const json_t *service = NULL;
     struct vm vm;
+
     begin_vm(writer, &vm, group);
     vm.mounts.paths = compose_own(writer->reader, json_object());
     json_object_foreach(writer->services, name, service)
@@ -637,12 +649,14 @@ static void write_group(struct compose_writer *writer, const char *group)
             add_isolated(writer, &vm, name, entries);
         }
     }
+
     if (json_object_size(entries) > 0) {
         const char *image = json_object_iter_key(json_object_iter(entries));
         fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"\n", group,
                 compose_member(writer->archives, image));
     }
     end_vm(writer, &vm, "");
+
     if (vm.container_count > 1) {
         compose_note(writer,
                      arena_print(writer->arena,

@@ -276,6 +276,7 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
     yaml_event_type_t type = event->type;
     size_t bytes_before = reader->bytes;
     uint32_t deepest_before = tree->deepest;
+
     if (!reach(tree, depth,
                VALUE_COST + (type == YAML_SCALAR_EVENT ? event->data.scalar.length : 0))) {
         return NULL;
@@ -283,6 +284,7 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
     if (type == YAML_ALIAS_EVENT) {
         return read_alias(tree, depth);
     }
+
     const yaml_char_t *simplified = type == YAML_SCALAR_EVENT ? event->data.scalar.anchor
                                     : type == YAML_MAPPING_START_EVENT
                                         ? event->data.mapping_start.anchor
@@ -291,6 +293,7 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
     json_t *value = compose_own(reader, type == YAML_SCALAR_EVENT          ? read_scalar(tree, key)
                                         : type == YAML_MAPPING_START_EVENT ? json_object()
                                                                            : json_array());
+
     tree->deepest = depth;
     if (type == YAML_MAPPING_START_EVENT) {
         read_map(tree, value, key != NULL && strcmp(key, "-") == 0, depth + 1);
@@ -299,6 +302,7 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
            event->type != YAML_SEQUENCE_END_EVENT) {
         json_array_append(value, read_value(tree, "-", depth + 1));
     }
+
     if (anchor != NULL) {
         json_object_set_new(tree->anchors, anchor,
                             json_pack("[Oii]", value, (int)(reader->bytes - bytes_before),

@@ -206,6 +206,7 @@ static const char *read_assignment(struct compose_reader *reader, const struct c
     if (!is_raw && strncmp(at, "export", length) == 0 && strspn(at + length, BLANKS) > 0) {
         at = skip_while(at + length, is_blank);
     }
+
     length = strcspn(at, is_raw ? "=\n" : "=:\n");
     const char *name = trimmed(reader->arena, at, length), *value = NULL;
     const char *wrong = skip_while(name, is_name_character);
@@ -216,6 +217,7 @@ static const char *read_assignment(struct compose_reader *reader, const struct c
     } else if (name[0] == '\0' || *wrong != '\0') {
         compose_fail(reader, "expected NAME=VALUE");
     }
+
     at += length;
     if (*at == '\n' || *at == '\0') {
         value = compose_variable(reader, scope, name);
@@ -226,6 +228,7 @@ static const char *read_assignment(struct compose_reader *reader, const struct c
         at++;
         value = read_value(reader, scope, &at);
     }
+
     if (value != NULL && json_object_set_new(scope->maps[2], name, json_string(value)) != 0) {
         compose_fail(reader, "the value of %s is not UTF-8", name);
     }

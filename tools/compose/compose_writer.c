@@ -140,6 +140,7 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
         {"@(volume_driver|volumes.*.volume.@(nocopy|subpath))",
          "the volume begins as the image has it"},
     };
+
     const char *key = NULL;
     json_t *value = NULL;
     json_object_foreach(map, key, value)
@@ -151,6 +152,7 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
         if (json_is_null(value) || strncmp(key, "x-", 2) == 0) {
             continue;
         }
+
         if (json_is_object(value) &&
             fnmatch("@(healthcheck|deploy|networks|volumes|post_start)?(.*)", path, FNM_EXTMATCH) ==
                 0) {

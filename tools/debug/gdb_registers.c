@@ -124,11 +124,13 @@ static void put_all(struct walk *walk, uint64_t features)
         enum x86_segment_register number;
     } segments[] = {{"cs", X86_CS}, {"ss", X86_SS}, {"ds", X86_DS},
                     {"es", X86_ES}, {"fs", X86_FS}, {"gs", X86_GS}};
+
     walk->is_64 = (features & X86_HAS_64) != 0;
     walk->has_avx = (features & X86_HAS_AVX) != 0;
     const struct x86_registers *core = &walk->of->core;
     uint32_t width = walk->is_64 ? 8 : 4;
     char name[16];
+
     say(walk, "<feature name='org.gnu.gdb.i386.core'>" FLAGS_TYPE);
     put_general(walk);
     put_number(walk, "eflags", "flags", core->eflags, 4);
@@ -136,6 +138,7 @@ static void put_all(struct walk *walk, uint64_t features)
         put_number(walk, segments[i].name, "int32", core->segments[segments[i].number].selector, 4);
     }
     put_x87(walk);
+
     say(walk, "</feature><feature name='org.gnu.gdb.i386.sse'>" VECTOR_TYPE);
     for (uint32_t i = 0; i < 2 * width; i++) {
         (void)snprintf(name, sizeof name, "xmm%u", i);
@@ -145,17 +148,21 @@ static void put_all(struct walk *walk, uint64_t features)
     if (walk->set == GDB_BASIC_REGISTERS) {
         return;
     }
+
     say(walk, walk->has_avx ? "</feature><feature name='org.gnu.gdb.i386.avx'>" : "");
     for (uint32_t i = 0; walk->has_avx && i < 2 * width; i++) {
         (void)snprintf(name, sizeof name, "ymm%uh", i);
         put(walk, name, "uint128", walk->of->floats + X86_XSAVE_AVX_AT + (size_t)16 * i, 16);
     }
+
     /* Without this feature, GDB does not look for shared libraries. */
     say(walk, "</feature><feature name='org.gnu.gdb.i386.linux'>");
     put_number(walk, walk->is_64 ? "orig_rax" : "orig_eax", "int", UINT64_MAX, width);
+
     say(walk, "</feature><feature name='org.gnu.gdb.i386.segments'>");
     put_number(walk, "fs_base", "int", core->segments[X86_FS].base, width);
     put_number(walk, "gs_base", "int", core->segments[X86_GS].base, width);
+
     say(walk, "</feature><feature name='orrery.system'>");
     put_number(walk, "cr0", "uint32", core->cr0, 4);
     put_number(walk, "cr2", "data_ptr", core->cr2, width);

@@ -249,9 +249,11 @@ static const char *change_point(struct gdb_points *points, const char *at, bool 
         !take_last_pair(&at, &address, &length)) {
         return GDB_MALFORMED;
     }
+
     if (type == 3 || type > 4) {
         return "";
     }
+
     if (type < 2) {
         while (i < points->break_count && points->breaks[i] != address) {
             i++;
@@ -266,6 +268,7 @@ static const char *change_point(struct gdb_points *points, const char *at, bool 
         }
         return "OK";
     }
+
     const struct gdb_watch watch = {address, length, type == 4};
     while (i < points->watch_count && memcmp(&points->watches[i], &watch, sizeof watch) != 0) {
         i++;
@@ -378,6 +381,7 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
     uint64_t offset, length;
     FILE *document = open_memstream(&bytes, &size);
     SIM_ASSERT(document != NULL);
+
     if (take_text(&at, "features:read:target.xml:")) {
         gdb_registers_describe(document, target->features, target->program != NULL);
     } else if (take_text(&at, "threads:read::")) {
@@ -394,6 +398,7 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
                            SIGINFO_USED_BYTES);
         (void)fwrite(info, 1, sizeof info, document);
     }
+
     bool is_valid = fclose(document) == 0 && size > 0 && take_last_pair(&at, &offset, &length);
     if (is_valid) {
         offset = offset < size ? offset : size;

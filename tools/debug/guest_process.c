@@ -169,12 +169,14 @@ static int ask_process(const struct question *question, FILE *out)
     FILE *script = open_memstream(&text, &text_length),
          *output = open_memstream(&said, &said_length);
     SIM_ASSERT(script != NULL && output != NULL);
+
     (void)fputs("p=", script);
     shell_word_put(script, question->text);
     (void)fputs(questions, script);
     if (fclose(script) != 0 || text_length > GUEST_COMMAND_BYTES_MAX) {
         return -1;
     }
+
     const struct guest_command command = {.vm = process->vm,
                                           .text = text,
                                           .output = output,
@@ -183,6 +185,7 @@ static int ask_process(const struct question *question, FILE *out)
     if (guest_command_run(process->run, &command, question->why) != 0 || fclose(output) != 0) {
         return -1;
     }
+
     struct board *board = pc_board(guest_command_pc(process->run, process->vm));
     struct linux_process identity = {.id = (uint32_t)strtoul(said, NULL, 10)};
     const char *missing = linux_kernel_read(board_memory(board), &identity.kernel);

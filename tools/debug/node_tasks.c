@@ -155,6 +155,7 @@ static void gather(struct tasks *tasks, const struct node_tasks_options *options
         add_thread(tasks, &failed)->view =
             running != NULL ? task_view(running) : (struct task_view){0};
     }
+
     for (uint32_t i = 0; (machine = machine_at(options->run, i)) != NULL; i++) {
         bool has_failed = running != NULL && task_host_of(running) == machine->tasks;
         if (has_failed && tasks->count > 0) {
@@ -165,6 +166,7 @@ static void gather(struct tasks *tasks, const struct node_tasks_options *options
                                       : running != NULL && !has_failed)) {
             continue;
         }
+
         for (const struct task *task = NULL;
              (task = task_host_next(machine->tasks, task)) != NULL;) {
             const struct task_view view = task_view(task);

@@ -319,12 +319,14 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
     struct copy_order order = order_for_any(replay);
     struct gdb_stop stop = {.reason = motion->is_backward ? GDB_AT_BEGIN : GDB_AT_END};
     bool is_machine = replay->process.id == 0;
+
     order.steps = motion->steps;
     order.points = *points;
     /* Ignore signals in a backward step, because GDB would try to step forward over the handler. */
     order.points.signals = motion->is_backward && motion->steps ? 0 : points->signals;
     order.stepper = motion->thread;
     order.breaker = motion->is_alone ? motion->thread : 0;
+
     replay->is_interrupted = replay->knows_threads = false;
     if (motion->is_backward) {
         struct gdb_stop found;
@@ -341,6 +343,7 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
         replay->knows_threads = false;
         (void)go_to_last(replay);
     }
+
     stop.reason = replay->is_interrupted ? GDB_INTERRUPTED : stop.reason;
     stop.thread = motion->steps ? motion->thread : present->stop.thread;
     return stop;

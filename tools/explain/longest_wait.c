@@ -276,6 +276,7 @@ static void read_member(struct search *search, const struct history_cluster *clu
     if (member >= HISTORY_MEMBERS_MAX || cluster->members[member].cluster == NULL) {
         return;
     }
+
     uint32_t machine = cluster->members[member].machine;
     const struct history *history = search->run->history;
     const char *node = recording_origin(history->recording, history->machines[machine].origin);
@@ -285,11 +286,13 @@ static void read_member(struct search *search, const struct history_cluster *clu
         end_wait(search, wait, record->time);
         return;
     }
+
     if (wait->what[0] == '\0' && value_of(kind, record, "reason") != OUT_LEFT &&
         (phase == PHASE_ISOLATED || phase == PHASE_OUT) && search->last_fault != SIM_NEVER) {
         begin_wait(search, wait, search->last_fault, "for the heartbeats of ", node,
                    " to time out (`heartbeat`)");
     }
+
     if (phase == PHASE_ISOLATED) {
         begin_wait(search, wait, record->time, "the isolation time of ", node, " (`isolation`)");
     } else if (phase == PHASE_OUT) {
@@ -463,6 +466,7 @@ static void name_disk_wait(struct search *search)
     const struct history *history = search->run->history;
     const struct scenario *scenario = search->run->scenario;
     struct wait wait = {0};
+
     for (uint32_t i = 0; scenario != NULL && search->saw_tcp_timeout && i < scenario->array_count;
          i++) {
         if (incident->until - incident->from <= scenario_path_wait(&scenario->sans[i]) + FELT_NS &&
@@ -474,9 +478,11 @@ static void name_disk_wait(struct search *search)
             break;
         }
     }
+
     if (search->mounted[0] != '\0' && wait.what[0] == '\0') {
         begin_wait(search, &wait, incident->from, "for a new coordinator of ", search->mounted, "");
     }
+
     for (const struct history_fault *fault = history->faults;
          fault != history->faults + history->fault_count; fault++) {
         if (fault->until > incident->from && fault->until <= incident->until) {
@@ -485,6 +491,7 @@ static void name_disk_wait(struct search *search)
                        "");
         }
     }
+
     if (incident->ends_in_error) {
         wait.what[0] = '\0';
         begin_wait(search, &wait, incident->from,
@@ -493,6 +500,7 @@ static void name_disk_wait(struct search *search)
                        : "for its storage to stop failing its requests",
                    "", "");
     }
+
     if (search->longest.until - search->longest.from < (incident->until - incident->from) / 2) {
         end_wait(search, &wait, incident->until);
     }

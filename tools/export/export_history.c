@@ -173,9 +173,11 @@ static void print_event(FILE *out, const struct op_history *history,
     /* In Jepsen, a dequeue that finds nothing fails. */
     const enum operation_type end =
         is->f == OPERATION_DEQUEUE && has_result && !is->has_value ? OPERATION_FAIL : is->type;
+
     fprintf(out, "{:index %u, :time %" PRId64 ", :process %" PRId64 ", :type :%s, :f ", index,
             completes ? operation->completed_at : is->at, is->process,
             operation_type_words[completes ? end : OPERATION_INVOKE]);
+
     if (is->f == OPERATION_WRITE || is->f == OPERATION_READ) {
         fprintf(out, ":txn, :value [[:%c %" PRId64 " ", is->f == OPERATION_WRITE ? 'w' : 'r',
                 is->key);
@@ -261,6 +263,7 @@ void export_for_porcupine(FILE *out, struct recording *recording,
     struct op_history *history = &(struct op_history){0};
     read_history(recording, options->workload, history);
     count->records = history->events;
+
     const char *before = "\n";
     fputc('[', out);
     for (uint32_t i = 0; i < history->count; i++) {
@@ -271,9 +274,11 @@ void export_for_porcupine(FILE *out, struct recording *recording,
             (is->type == OPERATION_FAIL || (!changes && is->f != OPERATION_DEQUEUE))) {
             continue;
         }
+
         fprintf(out, "%s{\"ClientId\": %" PRId64 ", \"Call\": %u, \"Return\": %u, ", before,
                 is->process, operation->invoked,
                 is->type == OPERATION_OK ? operation->completed : history->events);
+
         fprintf(out, "\"Input\": {\"f\": \"%s\", \"key\": %" PRId64 ", \"value\": ",
                 operation_f_words[is->f], is->key);
         if (is->f == OPERATION_TXN) {
@@ -291,6 +296,7 @@ void export_for_porcupine(FILE *out, struct recording *recording,
             fprintf(out, ", \"from\": %" PRId64 ", \"to\": %" PRId64, accounts->key,
                     accounts->value);
         }
+
         fputs("}, \"Output\": ", out);
         if (operation_traits[is->f].form == OPERATION_GETS_LIST) {
             print_listed(out, history, operation->first_listed, operation->listed_count);
@@ -304,6 +310,7 @@ void export_for_porcupine(FILE *out, struct recording *recording,
         fputc('}', out);
         before = ",\n";
     }
+
     fputs("\n]\n", out);
     op_history_close(history);
 }

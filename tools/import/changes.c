@@ -88,6 +88,7 @@ static void review_key(struct changes_review *review, const char *path,
     const bool is_section = strchr(path, '.') == NULL;
     /* A single value applies just as well where the inventory has stopped giving one. */
     const bool needs_subject = is_map(correction) || yaml_tree_is_null(correction);
+
     if (is_map(correction) && (is_section || is_map(after))) {
         for (const struct yaml_node *each = correction->first_child; each != NULL;
              each = each->next) {

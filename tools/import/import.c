@@ -137,6 +137,7 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
         keep_proxmox_file(inventory, file, proxmox);
         return;
     }
+
     if (begins_with(file, "PK\3\4")) {
         workbook_read(inventory, file->name, file->bytes, file->length, table_is_without_bearing,
                       tables);
@@ -149,6 +150,7 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
             file->name);
         return;
     }
+
     char *text = decode(inventory, file);
     if (!inventory_failed(inventory) && !is_json(text)) {
         const char *slash = strrchr(file->name, '/');
@@ -158,6 +160,7 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
         inventory_append(inventory, tables, table);
         return;
     }
+
     if (!inventory_failed(inventory)) {
         read_json(inventory, file->name, text, proxmox);
     }

@@ -89,6 +89,7 @@ static void gather_unnamed_cluster(struct inventory *inventory)
 {
     struct inventory_cluster *by_platform[2] = {NULL, NULL};
     struct inventory_list homeless = {0};
+
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         if (!vm->clustered || (vm->host != NULL && vm->host->cluster != NULL)) {
             continue;
@@ -108,6 +109,7 @@ static void gather_unnamed_cluster(struct inventory *inventory)
             inventory_append(inventory, &homeless, vm);
         }
     }
+
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->cluster != NULL) {
             inventory_append(inventory, &host->cluster->hosts, host);
@@ -117,6 +119,7 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         add_hosts(inventory, cluster, 2);
     }
+
     INVENTORY_EACH(vm, vm, homeless) {
         vm->host =
             vm->cluster->hosts.items[vm->cluster->guessed_count++ % vm->cluster->hosts.count];
@@ -398,6 +401,7 @@ static void complete_networks(struct inventory *inventory)
             network->has_vms = true;
         }
     }
+
     struct inventory_network *lan = first_lan(inventory);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL && network != lan && ++count >= NETWORKS_MAX) {
@@ -407,6 +411,7 @@ static void complete_networks(struct inventory *inventory)
             carry(inventory, network);
         }
     }
+
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->rate_bps == 0) {
             inventory_note(inventory, &network->part, TOPIC_NETWORK_RATE, "rate");
@@ -422,11 +427,13 @@ static void complete_networks(struct inventory *inventory)
             storage_count++;
         }
     }
+
     for (enum inventory_bus bus = INVENTORY_ISCSI; bus < INVENTORY_BUSES; bus++) {
         if (is_used[bus] && (bus != INVENTORY_ISCSI || storage_count == 0)) {
             add_storage_networks(inventory, bus);
         }
     }
+
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         if (!vm->lists_networks) {
             inventory_append(inventory, &vm->networks, lan);

@@ -51,6 +51,7 @@ static const char *cpu_named(const char *processor)
         {"amd/k8", "*Athlon*64*"},
         {"intel/core2", "*Core(TM)2*"},
     };
+
     for (size_t i = 0; processor != NULL && i < sizeof models / sizeof models[0]; i++) {
         if (fnmatch(models[i].pattern, processor, FNM_CASEFOLD) == 0 ||
             is_spelling(processor, models[i].cpu)) {
@@ -243,6 +244,7 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
                                                      : cpu_named(own->best_evc);
         known_cores = max_i64(known_cores, own->cores);
     }
+
     guess_memory(inventory, hosts);
     INVENTORY_EACH(host, host, hosts) {
         fit_memory(inventory, host);
@@ -250,6 +252,7 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
             inventory_note(inventory, &host->part, TOPIC_HOST_CORES, "cores");
             host->hardware.cores = known_cores > 0 ? known_cores : 32;
         }
+
         inventory_limit(inventory, &host->part, TOPIC_HOST_CORES, "cores", &host->hardware.cores, 1,
                         256);
         inventory_limit(inventory, &host->part, TOPIC_LIMITS, "max-per-pair", &host->migrations_max,
@@ -262,6 +265,7 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
             guess_cpu(inventory, host, hosts);
         }
     }
+
     INVENTORY_EACH(host, host, hosts) {
         choose_compatibility(inventory, host, is_mixed(hosts));
     }

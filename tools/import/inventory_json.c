@@ -344,12 +344,14 @@ static void read_vm(const struct entry *entry, void *context)
     vm->clustered = flag_of(entry, "clustered", false);
     vm->off = !flag_of(entry, "running", true);
     vm->compatible = flag_of(entry, "compatible", false);
+
     vm->memory_bytes = number_of(entry, "memory_bytes");
     vm->minimum_bytes = number_of(entry, "minimum_bytes");
     vm->maximum_bytes = number_of(entry, "maximum_bytes");
     vm->demand_bytes = number_of(entry, "demand_bytes");
     vm->assigned_bytes = number_of(entry, "assigned_bytes");
     vm->is_dynamic = vm->maximum_bytes > 0 || vm->minimum_bytes > 0;
+
     vm->vcpus = number_of(entry, "vcpus");
     vm->load_percent = number_of(entry, "load_percent");
     vm->priority = word_of(entry, "priority", priorities);
@@ -357,6 +359,7 @@ static void read_vm(const struct entry *entry, void *context)
     vm->replica_server = text_of(entry, "replica_server");
     vm->replica_s = number_of(entry, "replica_s");
     vm->replica_points = number_of(entry, "replica_points");
+
     vm->lists_disks = value_of(entry, "disks") != NULL;
     vm->lists_networks = value_of(entry, "networks") != NULL;
     read_each(entry, "disks", read_disk, vm);
@@ -365,6 +368,7 @@ static void read_vm(const struct entry *entry, void *context)
     read_names(entry, "possible_owners", INVENTORY_HOSTS, &vm->possible_owners);
     read_each(entry, "rules", read_rule, vm);
     read_each(entry, "adapters", read_adapter, vm);
+
     read_rest(
         entry, &vm->part,
         " host clustered running compatible memory_bytes minimum_bytes maximum_bytes "

@@ -129,16 +129,19 @@ void inventory_name_parts(struct inventory *inventory)
                  {INVENTORY_VMS, "vm"},
                  {INVENTORY_CLUSTERS, "cluster"},
                  {INVENTORY_NETWORKS, "network"}};
+
     struct names names = {inventory, json_object()};
     for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
         ask_for(&names, "", reserved[i]);
         ask_for(&names, "reserved ", reserved[i]);
     }
+
     for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
         INVENTORY_EACH(part, part, inventory->parts[order[i].kind]) {
             name_part(&names, part, "", order[i].word, part->name);
         }
     }
+
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         const char *scope = arena_print(&inventory->arena, "%s/", cluster->part.key);
         cluster->array_key = unique(&names, "", "array", false);
@@ -146,6 +149,7 @@ void inventory_name_parts(struct inventory *inventory)
         cluster->share_key = unique(&names, "", "witness", false);
         cluster->drain_key = unique(&names, "", "empty", false);
         cluster->patch_key = unique(&names, "", "night", false);
+
         /* A LUN is named after its volume, and so must not collide with these other parts of the
          * array. */
         static const char *const others[] = {"quorum", "disk1", "controller1", "controller2"};
@@ -155,6 +159,7 @@ void inventory_name_parts(struct inventory *inventory)
         for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
             ask_for(&names, scope, reserved[i]);
         }
+
         INVENTORY_EACH(volume, volume, cluster->volumes) {
             name_part(&names, &volume->part, scope, "volume",
                       volume->title != NULL ? volume->title : volume->part.name);

@@ -412,6 +412,7 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
         fprintf(out, "    cluster: %s\n", vm->host->cluster->part.key);
     }
     fprintf(out, "    node: %s\n%s", vm->host->part.key, vm->off ? "    running: false\n" : "");
+
     print_size(out, "    memory: ", vm->memory_bytes);
     if (vm->is_dynamic) {
         print_size(out, "\n    dynamic-memory: {minimum: ",
@@ -420,10 +421,12 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
         print_settings(out, &vm->part, "dynamic-memory.", ", ", ", ");
         fputc('}', out);
     }
+
     fprintf(out, "\n    vcpus: %" PRId64 "\n", vm->vcpus);
     print_keys(out, "    nics", vm->networks);
     print_disks(out, vm);
     print_guest(out, vm, dirty_max);
+
     if (vm->clustered && !vm->is_ignored) {
         print_failover(out, vm);
         print_setting_map(out, &vm->part, "ha");
@@ -434,6 +437,7 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     if (!vm->clustered || vm->host->cluster->is_proxmox) {
         print_setting_lines(out, &vm->part, "", "    ");
     }
+
     if (vm->replica_host != NULL) {
         fprintf(out, "    replica: {to: %s", vm->replica_host->part.key);
         print_quantity(out, ", every: ", QUANTITY_TIME, vm->replica_s * SIM_S);
@@ -455,6 +459,7 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
             heading = "";
         }
     }
+
     heading = "\nfile-servers:\n";
     INVENTORY_EACH(cluster, cluster, *clusters) {
         if (cluster->shares.count > 0) {
@@ -463,6 +468,7 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
             heading = "";
         }
     }
+
     heading = "\nclients:\n";
     INVENTORY_EACH(cluster, cluster, *clusters) {
         if (cluster->witness == INVENTORY_WITNESS_SHARE) {
@@ -471,6 +477,7 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
             heading = "";
         }
     }
+
     INVENTORY_EACH(cluster, cluster, *clusters) {
         fputs(cluster_at == 0 ? "\nclusters:\n" : "", out);
         print_cluster(out, inventory, cluster);
@@ -497,9 +504,11 @@ char *inventory_print(const struct inventory *inventory)
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
     SIM_ASSERT(out != NULL);
+
     fputs("# yaml-language-server: $schema=orrery.schema.json\n"
           "# An imported inventory. `assumptions`, at its end, has what is guessed or left out.\n",
           out);
+
     fputs("\nnetworks:\n", out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL) {
@@ -511,15 +520,18 @@ char *inventory_print(const struct inventory *inventory)
             }
         }
     }
+
     fputs("\nnodes:\n", out);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         print_host(out, inventory, host);
     }
+
     print_shared_parts(out, inventory);
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         fputs(vm_at == 0 ? "\nvms:\n" : "", out);
         print_vm(out, vm, dirty_max);
     }
+
     int failed = fclose(out);
     SIM_ASSERT(failed == 0);
     return text;

@@ -22,6 +22,7 @@
 static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
 {
     int64_t listed_bytes = 0;
+
     if (!vm->lists_disks) {
         struct inventory_disk *disk = arena_alloc(&inventory->arena, sizeof *disk);
         *disk = (struct inventory_disk){.path = vm->path, .size_bytes = vm->capacity_bytes};
@@ -38,6 +39,7 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
                        VM_DISKS_MAX);
         vm->disks.count = VM_DISKS_MAX;
     }
+
     INVENTORY_EACH(disk, disk, vm->disks) {
         if (disk->size_bytes == 0) {
             inventory_note(inventory, &vm->part, TOPIC_DISK_SIZE, "the size of a disk");
@@ -48,6 +50,7 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
         disk->size_bytes = inventory_round_up(disk->size_bytes, INVENTORY_MIB);
         listed_bytes += disk->size_bytes;
     }
+
     INVENTORY_EACH(disk, disk, vm->disks) {
         if (disk->used_bytes == 0 && vm->used_bytes > 0) {
             int64_t percent =
@@ -58,6 +61,7 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
                 inventory_note(inventory, &vm->part, TOPIC_DISK_USE, "its disks are equally full");
             }
         }
+
         if (disk->used_bytes == 0) {
             inventory_note(inventory, &vm->part, TOPIC_DISK_USE,
                            "a disk without `used` holds no data");
@@ -178,6 +182,7 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
         }
         overflows |= volume->cluster == cluster;
     }
+
     struct inventory_volume *datastore = datastore_of(inventory, cluster, name);
     volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
     volume->cluster = cluster;
@@ -190,6 +195,7 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     }
     inventory_append(inventory, volume->protocol != NULL ? &cluster->shares : &cluster->volumes,
                      volume);
+
     if (overflows) {
         inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
                        "a further part of %s, which is too large for one LUN here", name);
@@ -197,6 +203,7 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
         inventory_note(inventory, &volume->part, TOPIC_STORAGE_SETTINGS,
                        "that other clusters have it too; each has all its space here");
     }
+
     if (datastore != NULL) {
         datastore->is_used = true;
         volume->size_bytes = overflows ? 0 : datastore->size_bytes;

@@ -157,6 +157,7 @@ static uint32_t read_corosync(struct proxmox *pve)
     const char *name = NULL;
     bool has_qdevice = false, has_options = false;
     uint32_t links = 0;
+
     INVENTORY_EACH(section, section, sections) {
         if (strcmp(section->type, "node") == 0) {
             inventory_append(inventory, &nodes, section);
@@ -168,6 +169,7 @@ static uint32_t read_corosync(struct proxmox *pve)
         has_options |= strcmp(section->type, "quorum") == 0 &&
                        section->properties.count > (proxmox_text_get(section, "provider") != NULL);
     }
+
     pve->cluster = inventory_add(inventory, INVENTORY_CLUSTERS, name != NULL ? name : "pve");
     pve->cluster->witness = INVENTORY_WITNESS_NONE;
     INVENTORY_EACH(section, section, sections) {
@@ -175,18 +177,21 @@ static uint32_t read_corosync(struct proxmox *pve)
             proxmox_mark_keys(pve, PVE_COROSYNC, section, &pve->cluster->part);
         }
     }
+
     if (nodes.count == 0) {
         inventory_note(inventory, &pve->cluster->part, TOPIC_WITNESS,
                        "its name, one vote for each node, and no QDevice; corosync.conf "
                        "has them");
         return 0;
     }
+
     qsort((void *)nodes.items, nodes.count, sizeof nodes.items[0], by_node_id);
     INVENTORY_EACH(section, node, nodes) {
         const uint32_t own = read_member(pve, node);
         links = own > links ? own : links;
     }
     pve->knows_nodes = true;
+
     if (has_qdevice) {
         read_qdevice(pve);
     }
@@ -218,6 +223,7 @@ static void read_listed_nodes(struct proxmox *pve)
     if (nodes.count == 0) {
         return;
     }
+
     qsort((void *)nodes.items, nodes.count, sizeof nodes.items[0], by_node_name);
     for (uint32_t i = 0; i < nodes.count; i++) {
         const char *name = proxmox_json_text(nodes.items[i], "node");
@@ -226,6 +232,7 @@ static void read_listed_nodes(struct proxmox *pve)
             inventory_warn(inventory, TOPIC_UNREAD, "the node %s, which corosync.conf lacks", name);
             continue;
         }
+
         host->hardware.memory_bytes = proxmox_json_number(pve, nodes.items[i], "maxmem");
         host->hardware.cores = proxmox_json_number(pve, nodes.items[i], "maxcpu");
         proxmox_mark_fields(pve, PVE_LISTED_NODE, nodes.items[i], &host->part);
@@ -255,17 +262,20 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
 {
     static const char *const shared_types[] = {"nfs",   "cifs",        "glusterfs", "cephfs",
                                                "iscsi", "iscsidirect", "rbd",       "zfs"};
+
     struct inventory *inventory = pve->inventory;
     struct inventory_storage *storage = arena_alloc(&inventory->arena, sizeof *storage);
     for (size_t i = 0; i < sizeof shared_types / sizeof shared_types[0]; i++) {
         is_shared |= strcmp(type, shared_types[i]) == 0;
     }
+
     *storage = (struct inventory_storage){.name = arena_print(&inventory->arena, "%s", name),
                                           .is_shared = is_shared,
                                           .has_images = content == NULL || *content == '\0' ||
                                                         strstr(content, "images") != NULL ||
                                                         strstr(content, "rootdir") != NULL};
     inventory_append(inventory, &pve->storages, storage);
+
     if (is_shared && storage->has_images) {
         storage->volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
         storage->volume->protocol = strcmp(type, "cifs") == 0 ? "smb" : "nfs";
@@ -296,6 +306,7 @@ static void read_storages(struct proxmox *pve)
             proxmox_mark_keys(pve, PVE_STORAGE, section, &storage->volume->part);
         }
     }
+
     for (size_t i = 0; i < json_array_size(pve->sources->resources); i++) {
         const json_t *entry = json_array_get(pve->sources->resources, i);
         if (strcmp(proxmox_json_text(entry, "type"), "storage") != 0) {
@@ -309,6 +320,7 @@ static void read_storages(struct proxmox *pve)
                                   proxmox_json_number(pve, entry, "shared") != 0,
                                   proxmox_json_text(entry, "content"));
         }
+
         if (storage->volume != NULL) {
             proxmox_mark_fields(pve, PVE_LISTED_STORAGE, entry, &storage->volume->part);
         }
@@ -353,6 +365,7 @@ static void read_ha_settings(struct proxmox *pve, const struct inventory_section
         proxmox_text_option(inventory, proxmox_text_get(keys, "ha"), "shutdown_policy", false);
     const char *crs = proxmox_text_get(keys, "crs"), *fencing = proxmox_text_get(keys, "fencing");
     int64_t workers = number_of(pve, keys, "max_workers", 0);
+
     for (size_t i = 0; policy != NULL && i < sizeof policies / sizeof policies[0]; i++) {
         if (strcmp(policy, policies[i]) == 0) {
             inventory_set(inventory, part, "ha.shutdown-policy", policies[i]);
@@ -362,11 +375,13 @@ static void read_ha_settings(struct proxmox *pve, const struct inventory_section
         proxmox_text_refuse(inventory, keys, "ha",
                             "needs a shutdown_policy of conditional, freeze, failover or migrate");
     }
+
     inventory_limit(inventory, part, TOPIC_LIMITS, "max-workers", &workers, 1, 500);
     if (workers > 0) {
         inventory_set(inventory, part, "ha.max-workers",
                       arena_print(&inventory->arena, "%" PRId64, workers));
     }
+
     if (crs != NULL && strcmp(crs, "ha=basic") != 0) {
         inventory_note(inventory, part, TOPIC_PLACEMENT,
                        "crs; the node with the fewest HA resources gets a VM here");
@@ -387,6 +402,7 @@ static void read_datacenter(struct proxmox *pve)
                        "no HA rules, and the default shutdown policy and migration network; "
                        "/etc/pve has them");
     }
+
     INVENTORY_EACH(section, keys, sections) {
         const char *limits = proxmox_text_get(keys, "bwlimit");
         const char *limit = proxmox_text_option(inventory, limits, "migration", false);
@@ -400,11 +416,13 @@ static void read_datacenter(struct proxmox *pve)
             inventory_set(inventory, &pve->cluster->part, "policy.bandwidth",
                           arena_print(&inventory->arena, "%" PRId64 "KiB/s", (bps + 8191) / 8192));
         }
+
         if (proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false)) {
             way = add_network(pve, "migration", "cluster");
             inventory_note(inventory, &way->part, TOPIC_NETWORK_LAYOUT,
                            "it has a NIC of its own, and is a further link of corosync");
         }
+
         read_ha_settings(pve, keys);
         proxmox_mark_keys(pve, PVE_DATACENTER, keys, &pve->cluster->part);
     }

@@ -100,6 +100,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
             ? proxmox_storage(pve, arena_copy(&inventory->arena, volume, strcspn(volume, ":")))
             : NULL;
     const bool is_local = storage != NULL && !storage->is_shared;
+
     if (media != NULL && strcmp(media, "cdrom") == 0) {
         /* Proxmox VE makes a drive of cloud-init anew on the other node. */
         if (volume != NULL &&
@@ -110,6 +111,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
         }
         return;
     }
+
     if (is_key(disk->key, "@(efidisk|tpmstate)*")) {
         if (is_local) {
             inventory_note(inventory, &guest->vm->part, TOPIC_FAILOVER,
@@ -117,6 +119,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
         }
         return;
     }
+
     if (!has_storage && shared != NULL && is_key(shared, "@(1|yes|on|true)")) {
         inventory_note(inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
                        "a device or folder that all nodes share");
@@ -128,6 +131,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
         inventory_set(inventory, &guest->vm->part, "migration", "none");
         return;
     }
+
     if (storage == NULL) {
         inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
                        "a disk is local, since storage.cfg lacks its storage");
@@ -218,6 +222,7 @@ static void read_file(struct reading *reading, const struct inventory_text *file
                        file->file);
         return;
     }
+
     const struct inventory_section *keys =
         proxmox_text_parse(inventory, file->file, file->text, PROXMOX_KEYS).items[0];
     const json_t *listed = json_object_get(reading->listed, id);
@@ -228,10 +233,12 @@ static void read_file(struct reading *reading, const struct inventory_text *file
         return;
     }
     json_object_set_new(reading->listed, id, json_null());
+
     if (proxmox_text_flag(inventory, keys, "template", false)) {
         inventory_note(inventory, &inventory->whole, TOPIC_IDLE, "templates");
         return;
     }
+
     node = arena_copy(&inventory->arena, node, strcspn(node, "/"));
     const char *name =
         proxmox_text_name(inventory, proxmox_text_get(keys, is_container ? "hostname" : "name"));
@@ -239,11 +246,13 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     if (guest == NULL) {
         return;
     }
+
     guest->listed = listed;
     read_sizes(pve, guest, keys);
     read_devices(pve, guest, keys);
     inventory_set(inventory, &guest->vm->part, "starts-with-node",
                   proxmox_text_flag(inventory, keys, "onboot", false) ? "true" : "false");
+
     if (keys->has_more) {
         inventory_note(inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
                        "its snapshots or pending changes");

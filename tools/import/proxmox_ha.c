@@ -158,6 +158,7 @@ static void read_rule(struct proxmox *pve, const struct inventory_section *secti
     if (proxmox_text_flag(inventory, section, "disable", false)) {
         return;
     }
+
     if (has_nodes) {
         rule->is_strict = proxmox_text_flag(inventory, section, "strict", false);
         read_nodes(pve, section, rule);
@@ -173,6 +174,7 @@ static void read_rule(struct proxmox *pve, const struct inventory_section *secti
     } else {
         rule->affinity = is_negative ? "negative" : "positive";
     }
+
     const struct inventory_list sids =
         proxmox_text_list(inventory, proxmox_text_get(section, "resources"));
     for (uint32_t i = 0; i < sids.count; i++) {
@@ -231,16 +233,19 @@ void proxmox_read_ha(struct proxmox *pve)
     INVENTORY_EACH(guest, guest, pve->guests) {
         settle_state(pve, guest);
     }
+
     sections = proxmox_sections(pve, "ha/rules.cfg", PROXMOX_SECTIONS);
     INVENTORY_EACH(section, section, sections) {
         read_rule(pve, section);
         proxmox_mark_keys(pve, PVE_HA, section, &pve->cluster->part);
     }
+
     sections = proxmox_sections(pve, "ha/groups.cfg", PROXMOX_SECTIONS);
     INVENTORY_EACH(section, section, sections) {
         read_group(pve, section);
         proxmox_mark_keys(pve, PVE_HA, section, &pve->cluster->part);
     }
+
     INVENTORY_EACH(guest, guest, pve->guests) {
         if (guest->ha_state != NULL) {
             set_resource(pve->inventory, guest);

@@ -58,9 +58,11 @@ static void parse_line(struct parser *parser, const char *line, enum proxmox_syn
     /* A container's own keys for LXC may also have the form "lxc.key = value". */
     const bool has_value = *rest == ':' || (*rest == '=' && strncmp(key, "lxc.", 4) == 0);
     const char *value = has_value ? rest + 1 + strspn(rest + 1, BLANKS) : NULL;
+
     if (parser->sections.count == 0) {
         parser->first_indent = parser->indent;
     }
+
     if (syntax == PROXMOX_BRACES && strcmp(line, "}") == 0 && parser->depth > 0) {
         parser->depth--;
     } else if (length > 0 && syntax == PROXMOX_BRACES && strcmp(rest, "{") == 0) {

@@ -352,6 +352,7 @@ static void read_storage(struct inventory *inventory, const struct row *row,
                            : strncasecmp(type, "smb", 3) == 0 || strcasecmp(type, "cifs") == 0
                                ? "smb"
                                : NULL;
+
     if (strncasecmp(*type != '\0' ? type : name, "local", 5) == 0) {
         inventory_note(inventory, &vm->part, TOPIC_CLUSTERED,
                        "it is on a disk of its host, and so outside the cluster");
@@ -363,10 +364,12 @@ static void read_storage(struct inventory *inventory, const struct row *row,
                        "a size in place of its storage; sizes go into Disk (GB)");
         return;
     }
+
     name = *name == '\0' && protocol != NULL ? protocol : name;
     if (*name == '\0') {
         return;
     }
+
     vm->path = strchr(name, '\\') != NULL ? row_kept(row, FIELD_STORAGE)
                                           : arena_print(&inventory->arena, "[%s]", name);
     if (protocol != NULL) {

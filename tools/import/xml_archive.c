@@ -118,6 +118,7 @@ static bool check_parts(struct xml_archive *archive, bool unpacks)
             UNZ_OK) {
             return fail_as_damaged(archive);
         }
+
         if (count > XML_ARCHIVE_PARTS_MAX ||
             info.uncompressed_size > XML_ARCHIVE_BYTES_MAX - bytes) {
             return fail_as_too_large(archive);
@@ -130,12 +131,14 @@ static bool check_parts(struct xml_archive *archive, bool unpacks)
             return inventory_fail(archive->inventory, "%s: it has a password; save it without one",
                                   archive->file);
         }
+
         if (unpacks && !is_as_declared(archive, info.uncompressed_size)) {
             return inventory_fail(archive->inventory,
                                   "%s: the workbook is damaged: %s does not have the size and "
                                   "checksum that it declares",
                                   archive->file, name);
         }
+
         bytes += info.uncompressed_size;
         packed_bytes += info.compressed_size;
     }

@@ -145,14 +145,17 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
         terminal_complain("%s", why);
         return false;
     }
+
     for (uint32_t i = 0; i < IMAGE_PARTS && folders[i] != NULL; i++) {
         add_folder(packer, folders[i], "@(vmlinux|initrd|disk|modules|user|versions)",
                    arena_print(arena, "images/%s", basename(folders[i])));
     }
+
     const char *list = image_packed_list(arena, image, folders);
     const char *name = arena_print(arena, "images/%s-%08" PRIx32, image->name,
                                    (uint32_t)recording_digest(list, strlen(list)));
     add(packer, (struct pack_member){.name = name, .text = list});
+
     for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
         yaml_tree_remove(node, sources[i]);
     }
@@ -175,6 +178,7 @@ static const char *add_prepared(struct packer *packer, const struct scenario *sc
     const char *folder = prepared_store_open(scenario, &disks, why, sizeof why)
                              ? arena_print(packer->arena, "%s", disks.folder)
                              : NULL;
+
     /* --set may have changed an input, and then the disks of the digest are the wrong ones. */
     if (digest != NULL && packer->request->load.set_count == 0 &&
         (folder == NULL || strcmp(basename(folder), digest) != 0)) {
@@ -187,6 +191,7 @@ static const char *add_prepared(struct packer *packer, const struct scenario *sc
         terminal_complain("%s", why);
         return NULL;
     }
+
     const char *name = arena_print(packer->arena, "images/%s", basename(folder));
     add_folder(packer, folder, "disk", name);
     for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
@@ -238,12 +243,14 @@ static bool add_files(struct packer *packer, const struct scenario *scenario,
         &(struct scenario_options){.directory = scenario->directory}, diagnostics);
     diagnostics_print(diagnostics, stderr);
     diagnostics_free(diagnostics);
+
     for (uint32_t i = 0; absolute != NULL && i < absolute->image_count; i++) {
         absolute->images[i].folders = packed->folders[i];
     }
     if (absolute != NULL) {
         absolute->prepare.folder = packed->prepared;
     }
+
     bool good =
         absolute != NULL && pack_inputs_list(packer->arena, absolute,
                                              packed->recorded->input.recording, &packed->inputs);
@@ -254,6 +261,7 @@ static bool add_files(struct packer *packer, const struct scenario *scenario,
             add_file(packer, file->path);
         }
     }
+
     /* The loader reads the configuration of an exported VM, so no run lists it. */
     for (uint32_t i = 0; good && i < absolute->vm_count; i++) {
         const char *folder = absolute->vms[i].from.folder;
@@ -261,6 +269,7 @@ static bool add_files(struct packer *packer, const struct scenario *scenario,
             add_file(packer, arena_print(packer->arena, "%s/" VM_FOLDER_FILE, folder));
         }
     }
+
     scenario_free(absolute);
     return good;
 }
@@ -315,6 +324,7 @@ static bool add_scenario(struct packer *packer, const char *path,
     if (!run_input_open_cell(&input, path, packer->request->cell, &packer->request->load, stderr)) {
         return false;
     }
+
     const struct scenario *scenario = input.scenario;
     bool is_first = packer->scenarios == NULL;
     struct packed_scenario *packed = arena_alloc(arena, sizeof *packed);
@@ -328,10 +338,12 @@ static bool add_scenario(struct packer *packer, const char *path,
         .folders = arena_alloc(arena, (scenario->image_count + 1) * sizeof *packed->folders),
     };
     packer->scenarios = packed;
+
     if (is_first) {
         packer->label.scenario = packed->name;
         packer->rerun = can_rerun(packer) ? packed : NULL;
     }
+
     struct yaml_node *root = portable_tree_below(arena, scenario, FILES),
                      *images = yaml_tree_get(root, "images");
     bool good = true;
@@ -346,20 +358,24 @@ static bool add_scenario(struct packer *packer, const char *path,
             pack_summary_add_image(arena, &packer->summary, &image, packed->folders[i]);
         }
     }
+
     if (good && scenario->prepare.source != NULL) {
         packed->prepared = add_prepared(packer, scenario, yaml_tree_get(root, "prepare"));
         good = packed->prepared != NULL;
     }
+
     if (is_first) {
         packer->summary.heading = heading_of(arena, path);
         pack_summary_set_trigger(arena, &packer->summary, root);
     }
+
     for (struct yaml_node *vm = first_in(root, "vms"); vm != NULL; vm = vm->next) {
         struct yaml_node *guest = yaml_tree_get(vm, "guest");
         if (yaml_tree_get(guest, "console") != NULL) {
             yaml_tree_remove(guest, "console");
         }
     }
+
     add(packer, (struct pack_member){.name = packed->name,
                                      .text = arena_print(arena, "%s%s", heading_of(arena, path),
                                                          portable_text(arena, root))});
@@ -380,6 +396,7 @@ static bool add_finding(struct packer *packer, const char *folder, const char *r
             return false;
         }
     }
+
     if (packer->scenarios == NULL && recording[0] == '\0') {
         terminal_complain("%s is no finding: it has no minimal.yaml, plan.yaml or run.orr", folder);
         return false;
@@ -391,6 +408,7 @@ static bool add_finding(struct packer *packer, const char *folder, const char *r
         terminal_complain("warning: the script is not packed; " PLAYED
                           " repeats its orders, but not its own checks");
     }
+
     add_folder(packer, folder, "!(" PACK_LIST "|!(*.@(txt|log|html|json|md)))", ".");
     const char *passing = arena_print(packer->arena, "%s/passing.yaml", folder);
     packer->summary.report = arena_print(packer->arena, "%s/report.txt", folder);

@@ -41,6 +41,7 @@ static struct run *open_run(struct arena *arena, const struct scenario *scenario
         out->images =
             arena_print(arena, "%s %s=%s", out->images, scenario->images[i].name, boot.digest);
     }
+
     struct run_options options = {.scenario = scenario,
                                   .until = recorded != NULL ? recorded->until : SIM_NEVER,
                                   .until_text = recorded != NULL ? recorded->until_text : "",
@@ -54,6 +55,7 @@ static struct run *open_run(struct arena *arena, const struct scenario *scenario
         terminal_complain("%s", why);
         return NULL;
     }
+
     struct pack_file **end = &out->files;
     struct recording_file file;
     for (uint32_t i = 0; replay_files_get(run_files(run), i, &file); i++) {

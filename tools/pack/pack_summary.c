@@ -134,6 +134,7 @@ const char *pack_summary_text(struct arena *arena, const struct pack_summary *su
     size_t length = 0;
     FILE *out = open_memstream(&bytes, &length);
     SIM_ASSERT(out != NULL);
+
     fputs("# A finding of Orrery\n\nOrrery is a deterministic simulator. All that follows happened "
           "on simulated hardware.\n\n## What was seen\n",
           out);
@@ -141,16 +142,20 @@ const char *pack_summary_text(struct arena *arena, const struct pack_summary *su
     if (!print_block(out, "The report begins:", first_paragraph(arena, summary->report))) {
         fputs("\nThe pack has no report of this run. The command below prints one.\n", out);
     }
+
     fprintf(out, "\n## Versions\n\nOrrery %s wrote this pack.\n", label->orrery);
     print_block(out, "The guests ran this software:", summary->versions);
+
     fputs("\n## Trigger\n", out);
     if (!print_block(out,
                      "This is the timeline. A search names its own items fuzz1, fuzz2 and so on.",
                      summary->trigger)) {
         fputs("\nThe scenario has no timeline.\n", out);
     }
+
     fputs("\n## Repeating it\n", out);
     print_repeat(out, arena, summary, label);
+
     fputs("\n## Control\n", out);
     if (summary->control_heading != NULL) {
         print_block(out, "This command runs the control:", "orrery run finding/passing.yaml");
@@ -158,7 +163,9 @@ const char *pack_summary_text(struct arena *arena, const struct pack_summary *su
     } else {
         fputs("\nThe pack has no similar run that passes.\n", out);
     }
+
     fputs("\n## Earlier reports\n\nOrrery has not searched for any.\n", out);
+
     fclose(out);
     const char *text = arena_copy(arena, bytes, length);
     free(bytes);

@@ -179,16 +179,19 @@ struct progress *progress_open(struct arena *arena, struct run *run,
         {&pc_record_kinds[PC_RESET], on_other_end_or_boot},
         {&pc_record_kinds[PC_STATE], on_other_end_or_boot},
     };
+
     struct world *world = run_world(run);
     struct progress *progress = arena_alloc(arena, sizeof *progress);
     *progress = (struct progress){
         .request = request,
         .run = run,
         .hosts = arena_alloc(arena, world->scenario->vm_count * sizeof *progress->hosts)};
+
     for (size_t i = 0; i < sizeof heard / sizeof *heard; i++) {
         recorder_listen(world->recorder, recorder_kind_find(world->recorder, heard[i].kind->name),
                         heard[i].listener, progress);
     }
+
     if (request->is_verbose) {
         guest_log_open(world, SIM_NONE, &stderr);
     }

@@ -43,6 +43,7 @@ enum session_stop aftermath_run(struct session *session, sim_time at_most, struc
     const sim_time timeout_ns = settled_ns + unrest_timeout(scenario);
     sim_time busy_at = session_now(session);
     sim_time restless_at = busy_at;
+
     while (scenario->item_count > session_first_order(session)) {
         sim_time now = session_now(session);
         *open = (struct report_text){0};
@@ -51,12 +52,14 @@ enum session_stop aftermath_run(struct session *session, sim_time at_most, struc
         } else if (unrest_find(session_judge(session), UNREST_ALL, open)) {
             restless_at = now;
         }
+
         if (now - restless_at >= settled_ns || now - busy_at >= timeout_ns) {
             break;
         }
         if (now >= at_most) {
             return SESSION_REACHED;
         }
+
         const struct session_goal goal = {.at_most =
                                               at_most - now > LOOK_NS ? now + LOOK_NS : at_most};
         enum session_stop stop = session_run(session, &goal);
@@ -64,6 +67,7 @@ enum session_stop aftermath_run(struct session *session, sim_time at_most, struc
             return stop;
         }
     }
+
     *open = (struct report_text){0};
     return SESSION_MET;
 }

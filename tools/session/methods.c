@@ -247,11 +247,13 @@ static enum rpc_error call_list(struct method_call *call)
     if (kind == NULL) {
         return RPC_INVALID_PARAMS;
     }
+
     const char *pattern = param(call, "name") != NULL ? text_param(call, "name") : "*";
     struct nearest_word nearest;
     nearest_word_init(&nearest, pattern);
     json_t *parts = json_array();
     json_object_set_new(call->result, "parts", parts);
+
     struct scenario_part named = scenario_find(scenario, pattern);
     bool is_named =
         named.kind == kind->part && strcmp(scenario_part_name(scenario, named), pattern) == 0;
@@ -268,6 +270,7 @@ static enum rpc_error call_list(struct method_call *call)
             nearest_word_offer(&nearest, scenario_part_name(scenario, part));
         }
     }
+
     if (json_array_size(parts) == 0 && strpbrk(pattern, "*?") == NULL) {
         add_unknown(&call->why, scenario_part_kind_name(kind->part), &nearest);
         return RPC_INVALID_PARAMS;

@@ -142,6 +142,7 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
         good = is_written(session_save(session, files->save, false, &why), &why);
         saved = good ? files->save : saved;
     }
+
     struct judged judged = {*session_finish(session), NULL};
     char changed[1024];
     if (!image_store_is_intact(changed, sizeof changed)) { /* The verdict would mean nothing. */
@@ -150,6 +151,7 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
         SIM_ASSERT(no_report != NULL);
         return (struct outcome){COMMAND_WRONG_INPUT, "", no_report};
     }
+
     if (script != NULL) {
         report_script_add(&judged.result, script);
     }
@@ -158,19 +160,23 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
         saved = saved == NULL && recorded ? files->record : saved;
         good = good && recorded;
     }
+
     const struct repeat_options repeat = {
         .file = saved, .no_seed = true, .real = judged.result.real != NULL, .tgt = files->with_tgt};
     char *command = saved != NULL ? repeat_command_new(&repeat) : NULL;
     judged.result.repeat = command != NULL ? command : "# this session was not saved";
+
     struct outcome outcome = {run_result_exit_status(&judged.result), "",
                               report_of(&judged.result)};
     if (judged.result.real == NULL) {
         memcpy(outcome.hash, judged.result.hash_text, sizeof outcome.hash);
     }
+
     judged.report = outcome.report;
     good = (files->json == NULL || output_write(files->json, print_json, &judged.result)) && good;
     good = (files->junit == NULL || output_write(files->junit, print_junit, &judged)) && good;
     outcome.status = good ? outcome.status : command_worse(outcome.status, COMMAND_WRONG_INPUT);
+
     if (script != NULL) {
         verdict_list_close(&judged.result.results);
     }

@@ -309,6 +309,7 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
     if (!take_open(&take, session, longer, NULL, why)) {
         return false;
     }
+
     bool is_there = take_replay(&take, session, session->now);
     bool is_same = is_there && take_hash(&take) == take_hash(&session->take);
     bool is_taken = is_same || (is_there && (rewrites || session->now == 0));
@@ -319,6 +320,7 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
                               "list the same action, at any late time, or ask to rewrite the past"
                             : "the order needs a replay, and that was stopped");
     }
+
     struct take dropped = is_taken ? session->take : take;
     const struct session_options options = session->options;
     /* The records of tearing down a run are not reported to clients. */
@@ -326,6 +328,7 @@ static bool replay(struct session *session, struct scenario *longer, bool rewrit
     take_finish(&dropped);
     take_close(&dropped);
     session->options = options;
+
     if (is_taken) {
         draft_keep_last(session->draft);
         session->excerpt_bytes = 0;
