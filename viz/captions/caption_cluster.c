@@ -45,6 +45,7 @@ static void add_cluster(struct report_text *text, const struct history *history,
                                         : "has no quorum");
         return;
     }
+
     for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
         const struct history_member *member = &cluster->members[i];
         if (add_member(text, history, member, at)) {
@@ -55,6 +56,7 @@ static void add_cluster(struct report_text *text, const struct history *history,
             machine = member->machine;
         }
     }
+
     if (status.votes.forced) {
         report_add(text, "; %s runs on a forced quorum", cluster->name);
     } else if (missing == 1) {

@@ -36,9 +36,11 @@ sim_time caption_add_rounds_end(struct report_text *text, const struct history_m
         report_add(text, ".");
         return round.until;
     }
+
     if (count == 0 || move->rule[0] == '\0') {
         return SIM_NEVER;
     }
+
     const bool has_final = count > 1 && move->rounds[count - 1].last;
     const struct history_round *round = &move->rounds[count - 1 - has_final];
     const bool gives_up = !has_final && !move->completed && move->until != SIM_NEVER;
@@ -46,6 +48,7 @@ sim_time caption_add_rounds_end(struct report_text *text, const struct history_m
                round->number);
     report_add_reason(text, move->rule);
     report_add(text, ".");
+
     if (round->threshold_ns > 0 && move_round_downtime(move, round) > round->threshold_ns) {
         report_add(text, " The predicted %s is still above the threshold of %s.",
                    report_time(round->pause_if_stopped_ns, predicted),

@@ -155,6 +155,7 @@ void event_describe(struct history_book *book, const struct record *record)
         event->is_routine = true;
         return;
     }
+
     struct report_text text = {0};
     if (strcmp(kind, "net.frame_lost") == 0) {
         add_lost_frame(&text, history, event);
@@ -165,6 +166,7 @@ void event_describe(struct history_book *book, const struct record *record)
     } else if (strcmp(kind, "fault.starts") == 0) {
         report_add(&text, "A fault begins: %s", event->words);
     }
+
     if (text.length == 0) {
         add_story_sentence(&text, book, record, event->words);
     }
@@ -172,6 +174,7 @@ void event_describe(struct history_book *book, const struct record *record)
         report_add(&text, ".");
     }
     event->sentence = history_text(book, text.bytes);
+
     event->is_routine |=
         (strcmp(kind, "net.link_state") == 0 && has_twin(history, event)) ||
         (strcmp(kind, "migration.stream") == 0 && record_says(record, PACKED_AT_TARGET)) ||

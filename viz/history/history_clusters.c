@@ -197,6 +197,7 @@ static void take_member(struct history_book *book, const struct record *record)
     if (member == NULL || phase >= HISTORY_PHASES) {
         return;
     }
+
     struct history_member_state *state = change(book, member, record->time);
     bool is_news = state->phase != phase;
     if (phase >= HISTORY_OUT) {
@@ -207,6 +208,7 @@ static void take_member(struct history_book *book, const struct record *record)
         state->version = said->version;
         state->left = said->reason == MEMBER_LEFT;
     }
+
     if (is_news) {
         const struct history_machine *machine = &book->history.machines[member->machine];
         /* A leader that has restarted clears its old membership like that of any other node. */

@@ -127,6 +127,7 @@ static void take_line(struct history_book *book, const struct record *record)
     if (from == SIM_NONE || to == SIM_NONE) {
         return;
     }
+
     if (declare(book, said->line, HISTORY_IS_LINE, history->line_count)) {
         HISTORY_ADD(book, history->lines, history->line_count) = (struct history_line){
             history_label(history, (uint32_t)said->line), {from, to}, {SIM_NONE, SIM_NONE}};
@@ -136,6 +137,7 @@ static void take_line(struct history_book *book, const struct record *record)
         !declare(book, record->origin, HISTORY_IS_LINK, history->link_count)) {
         return;
     }
+
     struct history_line *line = &history->lines[number];
     struct report_text name = {0};
     report_add(&name, "%s → %s", line->name, history->networks[to].name);

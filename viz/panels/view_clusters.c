@@ -195,6 +195,7 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
     bool is_on = history_power_at(&history->machines[machine], at) == HISTORY_ON;
     bool in_order = state.left || history_is_shut_down(&history->machines[machine], at);
     sim_time left = in_order ? 0 : cluster_lease_left(&state, at);
+
     const char *word = !formed                               ? "joining"
                        : state.phase == HISTORY_UP && !is_on ? "silent"
                                                              : member_word(&state, leads);
@@ -205,16 +206,19 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
     if (left > 0) {
         report_add(&lease, ", lease %s%s", is_on ? "" : "< ", report_time(left, figure));
     }
+
     bool bad = formed && !in_order && (left > 0 || !state.quorum);
     enum parts_text face = bad || leads ? PARTS_SMALL_BOLD : PARTS_SMALL;
     struct text_style style = parts_style(view, face, bad ? INK_ALARM : INK_TEXT);
     draw_vote(display, view, &row, (status.votes.voters >> member->number & 1) != 0);
+
     struct report_text brief = {0};
     report_add(&brief, "%.*s", (int)strcspn(word, state.left ? " " : ","), word);
     const char *said =
         parts_fitting(view, face, row.width, PARTS_WORDINGS(lease.bytes, whole.bytes, word));
     parts_cut_left(&row, parts_write(display, row, &style, said[0] != '\0' ? said : brief.bytes) +
                              parts_em(view, 5));
+
     if (left > 0 && row.width >= parts_em(view, 15)) {
         uint64_t share = facts_scale((uint64_t)left, 1000, (uint64_t)member->cluster->lease_ns);
         parts_meter(display, parts_inset(row, 0, parts_em(view, 4)),
@@ -233,6 +237,7 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
         (view->selection->follows & FOLLOW_VM) != 0 || head.width < parts_em(view, 11)) {
         return;
     }
+
     const struct history_vm *vm = &view->history->vms[view->selection->vm];
     struct history_member_state state =
         cluster_member_at(view->history, member, view->selection->at);
@@ -241,6 +246,7 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
     bool open = (group->possible >> member->number & 1) != 0 && !state.paused &&
                 (state.quorum || view->selection->at < member->cluster->formed);
     bool preferred = open && (group->preferred >> member->number & 1) != 0;
+
     struct report_text full = {0};
     report_add(&full, "%s %s", preferred ? "preferred by" : (open ? "can take" : "cannot take"),
                vm->name);
@@ -248,6 +254,7 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
     const char *words = parts_width(view, PARTS_SMALL, full.bytes) <= room ? full.bytes
                         : parts_width(view, PARTS_SMALL, vm->name) <= room ? vm->name
                                                                            : "";
+
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     struct box row =
         parts_cut_right(&head, parts_width(view, PARTS_SMALL, words) + parts_em(view, 12));

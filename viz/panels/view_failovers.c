@@ -235,15 +235,18 @@ static void draw_labels(struct display *display, const struct view *view, const 
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
     const char *brief = is_vm ? history->vms[failover->vm].name : name.bytes;
+
     if (bar->others == 0) {
         add_name(&name, history, failover);
     } else {
         report_add(&name, "%.*s ×%u", (int)parts_family_length(brief), brief, bar->others + 1);
         brief = report_plural(bar->others + 1, "VM", "VMs", figure);
     }
+
     parts_cut_right(&left, parts_em(view, 4));
     bool fits = !bar->is_mixed && parts_width(view, face, name.bytes) <= left.width;
     parts_write(display, left, &style, fits ? name.bytes : brief);
+
     if (is_vm) {
         style = parts_aligned(view, PARTS_SMALL, INK_TEXT, DISPLAY_END);
         parts_write(display, right, &style,
@@ -300,6 +303,7 @@ static int32_t draw_legend(struct display *display, const struct view *view,
     if (display != NULL) {
         parts_write(display, name, &bold, legend->name);
     }
+
     for (enum failover_step step = 0; step < FAILOVER_STEPS; step++) {
         struct report_text words = {0};
         char figure[REPORT_FIGURE_BYTES];
@@ -310,6 +314,7 @@ static int32_t draw_legend(struct display *display, const struct view *view,
         if (legend->took[step] > 0) {
             report_add(&words, " %s", report_time(legend->took[step], figure));
         }
+
         int32_t wide = parts_width(view, PARTS_SMALL, words.bytes) + parts_em(view, 22);
         if (wide > row.width) {
             row = (struct box){box.x, row.y + row.height, box.width, row.height};
@@ -355,6 +360,7 @@ static void draw_bars(struct display *display, const struct view *view, const st
     const struct legend legend = make_legend(view->history, bars, view->selection->at);
     draw_legend(display, view, &legend,
                 parts_cut_bottom(&inner, draw_legend(NULL, view, &legend, inner)));
+
     struct box below = parts_cut_bottom(&inner, parts_em(view, AXIS));
     struct box figures = parts_cut_right(&inner, parts_em(view, VIEW_FAILOVERS_MARGIN));
     const struct parts_axis axis = parts_axis_place(view, &inner, &labels);
@@ -362,11 +368,13 @@ static void draw_bars(struct display *display, const struct view *view, const st
                       (struct box){axis.x, below.y, axis.width, below.height});
     parts_axis_grid(display, view, &axis, inner.y, below.y);
     parts_axis_zone(display, &axis, inner.y, below.y);
+
     int32_t least = parts_em(view, ROW_LEAST), pitch = inner.height / (int32_t)bars->count;
     uint32_t named = pitch >= least ? bars->count : (uint32_t)(inner.height * 3 / 5 / least);
     pitch = pitch < least                      ? least
             : pitch > parts_em(view, ROW_MOST) ? parts_em(view, ROW_MOST)
                                                : pitch;
+
     struct box rows = inner;
     for (uint32_t i = 0; i < named; i++) {
         draw_bar(display, view, &axis, &bars->items[i],
@@ -377,6 +385,7 @@ static void draw_bars(struct display *display, const struct view *view, const st
     if (named < bars->count && labels.height > 0) {
         draw_thin(display, view, &axis, bars, named, labels);
     }
+
     parts_axis_now(display, view, &axis, inner.y, below.y);
 }
 

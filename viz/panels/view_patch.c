@@ -120,6 +120,7 @@ static void draw_states(struct chart *chart, const struct history_machine *host,
 {
     const struct history_member *member = host->member;
     sim_time end = chart->view->history->end;
+
     for (uint32_t i = 0; i < member->state_count; i++) {
         uint32_t first = i;
         while (i < member->state_count && member->states[i].paused) {
@@ -134,6 +135,7 @@ static void draw_states(struct chart *chart, const struct history_machine *host,
                       LOOK_PAUSED, "");
         }
     }
+
     for (uint32_t i = 0; i < host->patch_step_count; i++) {
         const struct history_patch_step *step = &host->patch_steps[i];
         if (step->step < PATCH_DONE) {
@@ -141,6 +143,7 @@ static void draw_states(struct chart *chart, const struct history_machine *host,
                       (enum look)step->step, step->why);
         }
     }
+
     for (uint32_t i = 0; i < host->power_count; i++) {
         const struct history_power_change *change = &host->power[i];
         uint32_t step = facts_last(host->patch_steps, host->patch_step_count,
@@ -162,6 +165,8 @@ static void draw_memory(const struct chart *chart, uint32_t machine, struct box 
     const struct history *history = chart->view->history;
     uint64_t *gains = calloc((size_t)box.width + 2, sizeof *gains), bytes = 0;
     SIM_ASSERT(gains != NULL);
+
+    /* Each column first gets the change in memory there; the running sum is then drawn. */
     for (uint32_t number = 0; number < history->vm_count; number++) {
         const struct history_vm *vm = &history->vms[number];
         for (uint32_t nth = 0; nth < vm->stay_count; nth++) {
@@ -172,6 +177,7 @@ static void draw_memory(const struct chart *chart, uint32_t machine, struct box 
             }
         }
     }
+
     for (int32_t x = 0, next = 0; x < box.width; x = next) {
         bytes += gains[x];
         for (next = x + 1; next < box.width && gains[next] == 0; next++) {
@@ -186,6 +192,7 @@ static void draw_memory(const struct chart *chart, uint32_t machine, struct box 
                          0, INK_RUNNING);
         }
     }
+
     free(gains);
 }
 
@@ -227,12 +234,14 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
     static const enum look look_of[SPARE_LACKS] = {[SPARE_NO_COPY] = LOOK_NO_COPY,
                                                    [SPARE_NO_MEMORY] = LOOK_NO_MEMORY,
                                                    [SPARE_NO_VOTE] = LOOK_NO_VOTE};
+
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
     sim_time all = 0;
     const struct history *history = chart->view->history;
     enum spare_lack lacks[SPARE_LACKS];
     int32_t count = 0;
+
     for (struct spare_span span = {0}; spare_next_lack(history, cluster, &span);) {
         all += span.until - span.from;
     }
@@ -240,6 +249,7 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
         lacks[count] = lack;
         count += spare_next_of(history, cluster, lack, &(struct spare_span){0});
     }
+
     /* Each kind of lack has its own lane, so that none hides another. */
     for (int32_t i = 0; i < count; i++) {
         struct box lane = parts_inset(row->bar, 0, row->bar.height / (5 * count));
@@ -251,6 +261,7 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
             draw_span(chart, lane, span.from, span.until, look_of[lacks[i]], why.bytes);
         }
     }
+
     /* A picture knows neither caveats nor placement rules, so it cannot say "never". */
     report_add(&name, "%s at risk", cluster->name);
     write_row(chart, row,
@@ -274,6 +285,7 @@ static void draw_moves(const struct chart *chart)
         count += shows_move(chart, &history->moves[nth]);
     }
     bool has_lines = count <= chart->axis.width / parts_em(chart->view, ROOM_OF_MOVE);
+
     for (uint32_t nth = 0; nth < history->move_count; nth++) {
         const struct history_move *move = &history->moves[nth];
         if (!shows_move(chart, move)) {
@@ -284,12 +296,14 @@ static void draw_moves(const struct chart *chart)
         const struct box spot = {ends[1].x - dot, ends[1].y - dot, 2 * dot + 1, 2 * dot + 1};
         struct report_text hint = {0};
         char figure[REPORT_FIGURE_BYTES];
+
         if (has_lines) {
             display_line(chart->display, ends, 2, 1, 0, INK_TEXT_DIM);
             display_fill(chart->display, spot, dot, INK_TEXT);
         } else {
             display_fill(chart->display, parts_inset(spot, dot, 0), 0, INK_TEXT);
         }
+
         report_add(&hint, "%s: %s → %s at %s", history->vms[move->vm].name,
                    history->machines[move->source].name, history->machines[move->target].name,
                    report_moment(move->resumed, figure));
@@ -355,6 +369,7 @@ void view_patch(struct display *display, const struct view *view, struct box box
         parts_nothing(display, view, rest.bar, "There is no cluster.");
         return;
     }
+
     struct box legend = parts_cut_bottom(&rest.bar, legend_height(view, box.width));
     struct box below = parts_cut_bottom(&rest.bar, parts_em(view, AXIS));
     rest.figure = parts_cut_right(&rest.bar, parts_em(view, VIEW_FAILOVERS_MARGIN));
@@ -363,10 +378,12 @@ void view_patch(struct display *display, const struct view *view, struct box box
     SIM_ASSERT(chart.middle != NULL);
     int32_t top = rest.bar.y, pitch = rest.bar.height / rows;
     pitch = pitch < parts_em(view, ROW_MOST) ? pitch : parts_em(view, ROW_MOST);
+
     parts_axis_labels(display, view, &chart.axis,
                       (struct box){chart.axis.x, below.y, chart.axis.width, below.height});
     parts_axis_grid(display, view, &chart.axis, top, below.y);
     parts_axis_zone(display, &chart.axis, top, below.y);
+
     for (uint32_t i = 0; i < history->cluster_count && pitch > 0 && rest.bar.width > 0; i++) {
         const struct history_cluster *cluster = &history->clusters[i];
         if (!has_rows(history, cluster)) {
@@ -379,6 +396,7 @@ void view_patch(struct display *display, const struct view *view, struct box box
             draw_host(&chart, cluster->members[__builtin_ctz(set)].machine, &row);
         }
     }
+
     draw_moves(&chart);
     parts_axis_now(display, view, &chart.axis, top, below.y);
     draw_legend(&chart, legend);

@@ -106,6 +106,7 @@ void view_pool(struct display *display, const struct view *view, struct box box)
                legend = parts_beside_title(view, box, "Pool: drives and mirrors");
     const struct grid nodes = grid_of(view, rest.width, count_nodes(history), NODE_EM),
                       mirrors = grid_of(view, rest.width, history->mirror_count, MIRROR_EM);
+
     uint32_t states = 0;
     int32_t number = 0;
     for (uint32_t first = 0, end = 0; first < history->drive_count; first = end) {
@@ -119,6 +120,7 @@ void view_pool(struct display *display, const struct view *view, struct box box)
                                  history_drive_at(&history->drives[i], view->selection->at));
         }
     }
+
     parts_cut_top(&rest, (nodes.rows * parts_em(view, ROW_EM)) + parts_em(view, 3));
     for (uint32_t i = 0; i < history->mirror_count; i++) {
         const struct box cell =
@@ -127,6 +129,7 @@ void view_pool(struct display *display, const struct view *view, struct box box)
             view_mirror_health(display, view, cell, i);
         }
     }
+
     for (uint32_t state = 0; state < POOL_DRIVE_STATES; state++) {
         if ((states >> state & 1) != 0) {
             (void)parts_legend(display, view, &legend, &looks[state].sample, looks[state].word);

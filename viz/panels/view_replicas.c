@@ -191,6 +191,7 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     bool in_use = site->to == first + !backwards, down = is_down(row, from);
     uint32_t health = down ? CRITICAL : site->health;
     int32_t y = box.y + box.height / 2;
+
     display_line(row->display, (const struct point[]){{box.x, y}, {box.x + box.width, y}}, 2,
                  parts_em(view, site->sending && !down ? 3 : 1),
                  in_use && health != CRITICAL ? 0 : parts_em(view, 4),
@@ -200,11 +201,13 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     } else if (from != row->moment->primary || site->to != HISTORY_SITES) {
         return;
     }
+
     struct text_style above = parts_aligned(view, PARTS_SMALL_BOLD, INK_TEXT, DISPLAY_MIDDLE);
     struct text_style below = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_MIDDLE);
     box = parts_inset(box, parts_em(view, 8), 0);
     parts_print(row->display, parts_cut_top(&box, parts_em(view, 14)), &above, "%s · %s",
                 down ? "stopped" : replica_state_words[site->state], replica_health_words[health]);
+
     box = parts_cut_bottom(&box, parts_em(view, 14));
     struct report_text words = {0};
     add_backlog(&words, row, from);

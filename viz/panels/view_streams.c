@@ -119,12 +119,14 @@ static void draw_flow(const struct strip *strip, const struct history_flow *flow
                                                    : rate == 0 ? INK_WARNING
                                                                : INK_TEXT,
                                                    DISPLAY_END);
+
     int16_t high[STRIP_WIDTH_MAX];
     char words[REPORT_FIGURE_BYTES];
     for (int32_t pixel = 0; pixel < strip->axis.width; pixel++) {
         high[pixel] = (int16_t)facts_scale(rate_of_pixel(strip, flow, pixel), 1000, most);
     }
     strip_fill(strip, high, INK_MIGRATION);
+
     struct box label = strip->labels;
     parts_cut_right(&label, parts_em(view, 3));
     parts_cut_right(&label, parts_write(strip->display, label, &figure,

@@ -31,6 +31,7 @@ static void draw_access(struct display *display, const struct view *view, struct
     struct box inner = parts_inset(box, parts_em(view, 3), 0);
     enum { WHOLE, BRIEF, WITHOUT_VOLUME, WORDINGS };
     display_fill(display, box, 0, ink_of(access));
+
     for (int wording = WHOLE; wording < WORDINGS; wording++) {
         struct report_text text = {0};
         if (volume != NULL && wording != WITHOUT_VOLUME) {
@@ -50,6 +51,8 @@ static void draw_access(struct display *display, const struct view *view, struct
             return;
         }
     }
+
+    /* None of the wordings fits. */
     if (access->way == HISTORY_DIRECT && access->coordinates) {
         parts_write(display, inner, &style,
                     parts_fitting(view, PARTS_SMALL, inner.width, PARTS_WORDINGS("coord.", "C")));
@@ -225,10 +228,12 @@ void view_volumes(struct display *display, const struct view *view, struct box b
             wide = cells.width / (int32_t)(table.columns > 0 ? table.columns : 1);
     struct box head = parts_cut_top(&cells, high);
     uint32_t fit = (uint32_t)(cells.height / high), rows = table.rows < fit ? table.rows : fit;
+
     for (uint32_t i = 0; i < table.columns; i++) {
         parts_write(display, parts_inset(parts_cut_left(&head, wide), parts_em(view, 3), 0), &bold,
                     history->machines[table.nodes[i]].name);
     }
+
     parts_cut_top(&names, high);
     if (history->mirror_count > 0) {
         parts_write(display, parts_inset(parts_cut_top(&healths, high), parts_em(view, 3), 0),
@@ -239,6 +244,7 @@ void view_volumes(struct display *display, const struct view *view, struct box b
                          table.volumes[i]);
         parts_write(display, parts_cut_top(&names, high), &bold, table.volumes[i]);
     }
+
     for (uint32_t i = 0; i < history->mount_count; i++) {
         const struct history_mount *mount = &history->mounts[i];
         uint32_t row = row_of(&table, mount->volume), column = column_of(&table, mount->machine);
@@ -248,6 +254,7 @@ void view_volumes(struct display *display, const struct view *view, struct box b
             draw_cell(display, view, parts_inset(cell, 1, 1), mount);
         }
     }
+
     if (rows < table.rows) {
         struct text_style dim = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
         parts_print(display, parts_beside_title(view, box, title_of(history)), &dim,

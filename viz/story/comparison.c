@@ -238,6 +238,7 @@ static void summarise(struct comparison *comparison, const struct side sides[COM
                            : "No difference in behaviour shows while both runs last.");
         return;
     }
+
     const struct step *step = &sides[found.side].items[found.step];
     report_moment(step->at, at);
     if (found.overtaken != NULL) {

@@ -346,6 +346,7 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
     inquiry.relations = calloc(inquiry.origin_count + 1, sizeof *inquiry.relations);
     inquiry.is_cause = calloc(steps->count + 1, sizeof *inquiry.is_cause);
     SIM_ASSERT(scores != NULL && inquiry.relations != NULL && inquiry.is_cause != NULL);
+
     while (inquiry.before < steps->count && steps->items[inquiry.before].at <= wrong_at) {
         inquiry.before++;
     }
@@ -354,6 +355,7 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
         find_causes(&inquiry);
         find_involved(&inquiry);
     }
+
     for (uint32_t i = 0; i < steps->count; i++) {
         scores[i] = score_of(&inquiry, i) + (i < inquiry.before ? 0 : SCORE_AFTERMATH);
     }
@@ -366,6 +368,7 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
         score_waits(&inquiry, scores);
         score_setbacks(&inquiry, scores);
     }
+
     free(inquiry.relations);
     free(inquiry.is_cause);
     return scores;

@@ -220,6 +220,7 @@ static void describe(struct reader *reader, const struct record *record, struct 
     uint8_t lasted = history_field(recording_kind(recording, record->kind), "lasted");
     step->lasted_ns = lasted < RECORD_VALUES_MAX ? record->values[lasted] : 0;
     step->vm = step_vm_of_record(history, record);
+
     if (!tell_fault(reader, record, step)) {
         char sentence[EVENT_WORDS_BYTES];
         static const struct step_rule final = {
@@ -231,6 +232,7 @@ static void describe(struct reader *reader, const struct record *record, struct 
         step->sentence = history_text(reader->book, sentence);
         step->shape = shape_of(sentence);
     }
+
     if (history_sort_of(history, record->origin) == HISTORY_IS_ACTION) {
         add_part(&step->parts, record->origin);
         if (is_kind(step, "action.starts")) {
@@ -240,6 +242,7 @@ static void describe(struct reader *reader, const struct record *record, struct 
             step->role = STEP_FAULT_END;
         }
     }
+
     find_setback(reader, record, step);
     add_part(&step->parts, step->vm);
     add_named(&step->parts, history, step->sentence, false);
@@ -332,6 +335,7 @@ static uint32_t take(struct reader *reader, const struct record *record, uint32_
         .rule =
             step_rule_of_record(first, recording_kind(history->recording, record->kind), record),
     };
+
     if (step.rule->weight == STEP_ROUTINE ||
         reader->book->bytes > 2 * (uint64_t)HISTORY_BYTES_MAX) {
         return step.cause;
@@ -340,6 +344,7 @@ static uint32_t take(struct reader *reader, const struct record *record, uint32_
     if (fault != NULL && fault->is_further && event > 0) {
         return steps->of_event[event - 1];
     }
+
     describe(reader, record, &step);
     if (step.is_setback && is_redundant(steps, &step)) { /* Its cause tells of it. */
         steps->items[step.cause].is_setback = true;

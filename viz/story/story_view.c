@@ -178,6 +178,7 @@ static void draw_heading(struct display *display, const struct view *view,
                      middle = parts_cut_top(&box, parts_em(view, 13));
     struct report_text title = {0};
     char words[CAPTION_BYTES];
+
     report_add(&title, "%s · %s", side == 0 ? "A" : "B", both->titles[side].brief.bytes);
     while (large.size > view->text &&
            display_text_width(title.bytes, large.size, large.face) > top.width) {
@@ -186,6 +187,7 @@ static void draw_heading(struct display *display, const struct view *view,
     parts_write(display, top, &large, title.bytes);
     display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = top},
                  both->titles[side].whole.bytes);
+
     caption_notice(view->history, words);
     if (story->failure != NULL || words[0] != '\0') {
         parts_print(display, middle, &verdict, "%s: %s", story_verdict(story),
@@ -194,6 +196,7 @@ static void draw_heading(struct display *display, const struct view *view,
         caption_run(view->history, words);
         parts_write(display, middle, &verdict, words);
     }
+
     view_sentence(view, words, sizeof words);
     parts_write(display, box, &plain, words);
 }
@@ -315,6 +318,7 @@ void story_view_draw_both(struct display *display, const struct view *view,
     struct history *history = comparison->stories[other]->steps.history;
     struct selection own_selection = *view->selection,
                      other_selection = selection_in(history, view);
+
     struct view views[COMPARISON_SIDES] = {*view, *view};
     views[own].selection = &own_selection;
     views[other] = (struct view){.history = history,
@@ -324,6 +328,7 @@ void story_view_draw_both(struct display *display, const struct view *view,
                                  .compared = view_move(view)};
     views[own].compared = view_move(&views[other]);
     share_axes(&own_selection, &other_selection, &views[other]);
+
     const int32_t gap = parts_em(view, GAP);
     struct box rest = parts_inset(view_begin(display, width, height), gap, gap);
     const struct box controls =
@@ -335,6 +340,7 @@ void story_view_draw_both(struct display *display, const struct view *view,
                              : rest.height / (comparison->stories[0]->failure != NULL ? 3 : 6);
     const struct box rows = parts_cut_bottom(&rest, wanted < most ? wanted : most);
     parts_cut_bottom(&rest, gap);
+
     draw_run(display, views, both, other, rest);
     /* Clicks act on the view's run, in which the other run's numbers of VMs and events mean nothing. */
     for (uint32_t i = 0; i < display->zone_count; i++) {
@@ -344,6 +350,7 @@ void story_view_draw_both(struct display *display, const struct view *view,
                                                 : ZONE_HINT;
         zone->part.kind = PART_NONE;
     }
+
     draw_run(display, views, both, own, rest);
     draw_controls(display, view, controls);
     if (rows.width > 0 && rows.height > 0) {

@@ -12,6 +12,7 @@ void control_follow(struct selection *selection, const struct history *history)
     if (selection->vm == SIM_NONE && history->vm_count > 0) {
         selection->vm = 0;
     }
+
     if ((follows & FOLLOW_VIEW) != 0) {
         for (enum view_kind kind = 0; kind < VIEW_KINDS; kind++) {
             struct view_claim claim = view_rows[kind]->claim(history, selection);
@@ -23,17 +24,20 @@ void control_follow(struct selection *selection, const struct history *history)
     } else if ((follows & (FOLLOW_VM | FOLLOW_AXES)) != 0) {
         best = view_rows[selection->view]->claim(history, selection);
     }
+
     if ((follows & FOLLOW_VM) != 0 && best.vm != SIM_NONE && best.vm != selection->vm) {
         selection->vm = best.vm;
         selection->move = SIM_NONE;
         selection->first_page = 0;
     }
+
     if ((follows & FOLLOW_AXES) != 0) {
         bool shows_now = best.from <= selection->at && selection->at <= best.until;
         bool has_span = best.from < best.until && (shows_now || (follows & FOLLOW_VIEW) == 0);
         selection->from = has_span ? best.from : 0;
         selection->until = has_span ? best.until : history->end;
     }
+
     if ((follows & FOLLOW_SPEED) != 0) {
         selection->speed = control_pace(history, selection).speed;
     }

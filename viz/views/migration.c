@@ -96,6 +96,7 @@ static void draw(struct display *display, const struct view *view, struct room *
                        pages_recorded(view->pages) && (move == NULL || move->vm != SIM_NONE);
     const int32_t width = rest->width,
                   kept = middle || pages ? parts_em(view, pages ? 660 : 500) : 0;
+
     if (walks) {
         arrange_world(display, view, rest, rest->height * 2 / 3);
     } else if (rounds && display->whole.height < parts_em(view, LOW_WINDOW) &&
@@ -108,6 +109,7 @@ static void draw(struct display *display, const struct view *view, struct room *
     if (rest->height < parts_em(view, 60)) {
         return;
     }
+
     if (pages && (width >= parts_em(view, 500) || !middle)) {
         const int32_t wide = width * 24 / 100,
                       least = parts_em(view, width >= parts_em(view, 620) ? 220 : 170);
@@ -118,6 +120,7 @@ static void draw(struct display *display, const struct view *view, struct room *
                                                    : least,
                                     false));
     }
+
     if (walks) {
         view_walk(display, view, *rest);
         return;

@@ -237,6 +237,7 @@ bool view_orders_take(struct selection *selection, const struct history *history
     struct selection_orders *orders = &selection->orders;
     bool is_held = orders->held.kind == PART_VM;
     bool is_open = orders->menu.kind != PART_NONE;
+
     switch (input->kind) {
     case CONTROL_MENU:
         selection->mouse = input->at;
@@ -308,10 +309,12 @@ static void draw_menu(struct display *display, const struct view *view)
     const struct subject subject = subject_of(view->history, selection->orders.menu);
     uint32_t rows[ROWS_MAX];
     uint32_t count = list_rows(view->history, &subject, selection->at, rows);
+
     char moment[REPORT_FIGURE_BYTES];
     struct report_text title = {0};
     report_add(&title, "%.*s at %s", (int)strcspn(subject.shown, "<>"), subject.shown,
                report_moment(selection->at, moment));
+
     int32_t widest = parts_width(view, PARTS_BOLD, title.bytes);
     for (uint32_t i = 0; i < count; i++) {
         struct report_text words = {0};
@@ -319,6 +322,7 @@ static void draw_menu(struct display *display, const struct view *view)
         int32_t width = parts_width(view, PARTS_PLAIN, words.bytes);
         widest = width > widest ? width : widest;
     }
+
     int32_t line = parts_em(view, 18);
     int32_t edge = parts_em(view, 3);
     int32_t pad = parts_em(view, 6);
@@ -326,6 +330,7 @@ static void draw_menu(struct display *display, const struct view *view)
                         widest + (2 * (edge + pad)), (line * (int32_t)(count + 1)) + (2 * edge)};
     sheet = moved_into(sheet, display->whole);
     draw_sheet(display, view, sheet);
+
     struct box rest = parts_inset(sheet, edge, edge);
     struct text_style bold = parts_style(view, PARTS_BOLD, INK_ACCENT);
     parts_write(display, parts_inset(parts_cut_top(&rest, line), pad, 0), &bold, title.bytes);

@@ -60,6 +60,7 @@ bool sdl_animation_write(struct sdl_picture *picture, const struct selection *se
     struct selection shown = *selection;
     char at[REPORT_FIGURE_BYTES];
     shown.playing = true;
+
     if (animation->width > WEBP_SIDE_MAX || animation->height > WEBP_SIDE_MAX) {
         snprintf(why, why_capacity, "--size: an animation has at most %d pixels on a side",
                  WEBP_SIDE_MAX);
@@ -78,6 +79,7 @@ bool sdl_animation_write(struct sdl_picture *picture, const struct selection *se
                  MINUTES_MAX);
         return false;
     }
+
     struct webp_writer *writer = webp_writer_new(animation->width, animation->height);
     const int error = writer != NULL ? encode(writer, picture, shown, animation) : ENOMEM;
     webp_writer_free(writer);
