@@ -56,6 +56,7 @@ static void on_done(void *context, struct disk_request *request)
     slot->busy = false;
     load->busy--;
     rope_drop(&request->data, load->disks->place.pages, request->data.bytes);
+
     struct ticket_bill bill = {0};
     if (load->samples != NULL) {
         bill = ticket_close(load->disks->weights, request->ticket);
@@ -64,6 +65,7 @@ static void on_done(void *context, struct disk_request *request)
                           load->busy + load->samples->count + 1 >= load->spec->depth &&
                           4 * bill.queued_ns > now - slot->began;
     }
+
     if (request->error == DISK_OK && load->samples != NULL) {
         const struct io_done_fields done = {.load = load->index,
                                             .bytes =
@@ -80,6 +82,7 @@ static void on_done(void *context, struct disk_request *request)
             disk_probe_retry(load->probe);
         }
     }
+
     disk_load_go_on(load);
 }
 

@@ -20,9 +20,11 @@ static void attach_nic(struct vm_instance *instance, uint32_t index)
                                        .mac = spec->mac,
                                        .mtu = spec->mtu,
                                    });
+
     uint32_t port = ether_switch_add_port(ether_switch, nic_wire_side(nic));
     SIM_ASSERT(port != SIM_NONE);
     nic_connect_out(nic, ether_switch_port(ether_switch, port));
+
     uint32_t interface =
         ip_stack_add_interface(instance->stack, &(struct ip_interface_options){
                                                     .mac = spec->mac,
@@ -37,6 +39,7 @@ static void attach_nic(struct vm_instance *instance, uint32_t index)
     if (instance->spec->pc == NULL) {
         nic_connect_in(nic, ip_stack_sink(instance->stack, interface));
     }
+
     instance->nics[index].nic = nic;
     instance->nics[index].ether_switch = ether_switch;
     instance->nics[index].port = port;
@@ -155,6 +158,7 @@ static void attach_pc(struct vm_instance *instance)
         .heard = on_pc_news,
         .context = instance,
     };
+
     for (uint32_t i = 0; i < spec->disk_count; i++) {
         if (!spec->disks[i].is_scsi) {
             options.disk_numbers[options.disk_count] = i;
@@ -165,11 +169,13 @@ static void attach_pc(struct vm_instance *instance)
         options.nics[i] = (struct pc_nic){spec->nics[i].mac, spec->nics[i].mtu,
                                           nic_machine_side(instance->nics[i].nic)};
     }
+
     instance->pc = pc_new(&options);
     for (uint32_t i = 0; i < spec->nic_count; i++) {
         nic_set_promiscuous(instance->nics[i].nic, true); /* the guest's card does the filtering */
         nic_connect_in(instance->nics[i].nic, pc_sink(instance->pc, i));
     }
+
     if (recorder_wants(world->net->recorder, world->record_base + VM_WALK_BEGINS)) {
         guest_mmu_observe(board_memory(pc_board(instance->pc)), on_walk, instance);
     }
@@ -262,6 +268,7 @@ enum vm_error vm_instance_create_with(struct vm_host *host, const struct vm_spec
         return error;
     }
     dirty_log_set_unit(vm_memory_log(memory), spec->guest.dirty_unit_pages);
+
     struct vm_instance *instance = calloc(1, sizeof *instance);
     SIM_ASSERT(instance != NULL);
     instance->host = host;
@@ -272,6 +279,7 @@ enum vm_error vm_instance_create_with(struct vm_host *host, const struct vm_spec
     for (uint32_t taker = 0; taker < GUEST_CPU_TAKERS; taker++) {
         instance->share[taker] = GUEST_CPU_WHOLE;
     }
+
     instance->machine = machine_new(world->net->sim, host->machine, spec->origin);
     instance->balloon = spec->memory != NULL ? balloon_new(instance, pages) : NULL;
     instance->stack = ip_stack_new(world->net, instance->machine, spec->origin);
@@ -286,6 +294,7 @@ enum vm_error vm_instance_create_with(struct vm_host *host, const struct vm_spec
         attach_guest(instance);
     }
     attach_page_states(instance);
+
     vm_world_enlist(instance);
     const int64_t values[] = {instance->number, (int64_t)host->origin,
                               (int64_t)spec->guest.page_count};
@@ -315,6 +324,7 @@ void vm_instance_destroy(struct vm_instance *instance)
     struct vm_world *world = instance->host->world;
     memory_witness_goes(instance);
     vm_world_delist(instance);
+
     uint64_t stores = vm_memory_stores(instance->memory);
     bool ran = instance->state == VM_RUNNING;
     const int64_t values[] = {
@@ -328,9 +338,11 @@ void vm_instance_destroy(struct vm_instance *instance)
         pc_record_totals(instance->pc);
     }
     uint64_t before = vm_instance_say_step(instance, VM_GONE, values);
+
     if (machine_is_on(instance->machine)) {
         machine_crash(instance->machine);
     }
+
     virtual_disks_free(instance->disks);
     if (instance->pc != NULL) {
         pc_free(instance->pc);

@@ -186,12 +186,14 @@ static void make(const void *context, struct state_writer *out)
                                              .post_code = on_post_code,
                                              .exit = on_end,
                                              .channel = on_call};
+
     const struct order *order = context;
     struct board_options options = *order->options;
     struct maker *m = calloc(1, sizeof *m);
     SIM_ASSERT(m != NULL);
     const uint64_t draws = chance_draws();
     uint64_t page_count = vm_memory_page_count(options.memory);
+
     struct boot_options boot = *order->boot;
     boot.identity = boot.identity != 0 ? PLACEHOLDER : 0;
     m->boot = &boot;
@@ -200,6 +202,7 @@ static void make(const void *context, struct state_writer *out)
     for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS; i++) {
         m->first_read_only -= m->boot->read_only[i].length > 0;
     }
+
     struct host_memory *host =
         host_memory_new(m->pages, 2 * page_count * PAGE_BYTES + HOST_SPARE_BYTES);
     options.memory = vm_memory_new(
@@ -212,11 +215,13 @@ static void make(const void *context, struct state_writer *out)
     for (uint32_t i = 0; i < options.nic_count; i++) {
         memset(options.nics[i].mac, 0, sizeof options.nics[i].mac);
     }
+
     m->board = board_new(&options);
     state_writer_init(&m->printed);
     if (run_to_call(m)) {
         save(m, options.memory, out);
     }
+
     state_writer_close(&m->printed);
     board_free(m->board);
     vm_memory_close(options.memory);
