@@ -7,11 +7,6 @@
 #include <fnmatch.h>
 #include <string.h>
 
-static const struct scenario_word *entries_of(const struct scenario *scenario)
-{
-    return (const void *)scenario->accept;
-}
-
 static void refuse_word(const struct scenario_word *entry, struct diagnostics *diagnostics)
 {
     char word[DIAGNOSTICS_QUOTE_BYTES];
@@ -34,7 +29,7 @@ static void refuse_word(const struct scenario_word *entry, struct diagnostics *d
 void accepted_caveats_check(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->accept_count; i++) {
-        const struct scenario_word *entry = &entries_of(scenario)[i];
+        const struct scenario_word *entry = &scenario->accept[i];
         if (entry->text != NULL && caveat_kind_of(entry->text) == CAVEAT_KINDS) {
             refuse_word(entry, diagnostics);
         }
@@ -43,7 +38,7 @@ void accepted_caveats_check(const struct scenario *scenario, struct diagnostics 
 
 const char *accepted_caveats_entry(const struct scenario *scenario, uint32_t index)
 {
-    return entries_of(scenario)[index].text;
+    return scenario->accept[index].text;
 }
 
 /* A subject may itself look like a glob, as the name of a repeated item does. */

@@ -41,7 +41,8 @@ struct scenario_volume;
 struct scenario_vm; /* scenario_vms.h */
 struct scenario_guest;
 struct scenario_vm_disk;
-struct scenario_image;    /* scenario_images.h */
+struct scenario_image; /* scenario_images.h */
+struct scenario_word;
 struct scenario_item;     /* scenario_timeline.h */
 struct scenario_options;  /* scenario_load.h */
 struct scenario_software; /* user_services.h */
@@ -137,8 +138,9 @@ struct scenario {
     struct scenario_end end;
     struct scenario_expect *expect;
     uint32_t expect_count;
-    bool is_strict;      /* A caveat that is not accepted keeps the run from passing. */
-    const char **accept; /* The names of accepted caveats, as in checks/verdict/caveat.h. */
+    bool is_strict; /* A caveat that is not accepted keeps the run from passing. */
+    struct scenario_word
+        *accept; /* The names of accepted caveats, as in checks/verdict/caveat.h. */
     uint32_t accept_count;
     struct scenario_assumption *assumptions;
     uint32_t assumption_count;

@@ -253,7 +253,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     case FREE_MIN:
         return number_if(memory->free.known, memory->free.least);
     case PRESSURE:
-        return demand->now == 0
+        return demand->now == 0 || assigned->now == 0
                    ? value_unknown()
                    : value_number(demand->now / PAGE_BYTES * 10000 / (assigned->now / PAGE_BYTES) *
                                   (QUANTITY_WHOLE_PPB / 10000));

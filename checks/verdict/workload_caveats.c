@@ -1,4 +1,5 @@
 /* checks/verdict/workload_caveats.c - what the history and the checkup of a workload leave open. */
+#include "checks/judge/covers.h"
 #include "checks/judge/judge_templates.h"
 #include "checks/judge/judge_workloads.h"
 #include "checks/verdict/caveat.h"
@@ -17,6 +18,20 @@ struct work {
     const struct scenario_workload *as;
     const struct judge_workload *facts;
 };
+
+/* Returns whether an expectation limits or expects this property of the workload. */
+static bool is_covered(const struct work *work, const char *property)
+{
+    struct covers covers = covers_open(work->run->scenario, work->run->judge);
+    bool is_found = false;
+    for (uint32_t i = 0; i < covers.count; i++) {
+        const struct cover *each = &covers.items[i];
+        is_found |= each->part.kind == work->part.kind && each->part.index == work->part.index &&
+                    cover_is_about(each, property);
+    }
+    covers_close(&covers);
+    return is_found;
+}
 
 /* Adds a caveat for each kind of wrong answer that no expectation is about. */
 static void add_wrong_answers(const struct work *work)
@@ -39,8 +54,7 @@ static void add_wrong_answers(const struct work *work)
     };
 
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        if (kinds[i].is_found &&
-            !any_expectation_reads(work->run->scenario, work->part, kinds[i].property)) {
+        if (kinds[i].is_found && !is_covered(work, kinds[i].property)) {
             struct report_text subject = {0}, clause = {0};
             report_add(&subject, "%s/%s", work->name, kinds[i].property);
             report_add(&clause, "%s %s (expect `%s.%s%s` to forbid that)", work->name,
