@@ -138,6 +138,11 @@ void vm_total_add(struct report_text *text, const struct run_result *result,
 {
     char figure[REPORT_FIGURE_BYTES];
     SIM_ASSERT(total->count > 0);
+    if (total->count == 1 && total->kind == TOTAL_DOWN && total->most == 0) {
+        report_add(text, "%s restarted", result->scenario->vms[total->worst].label.shown);
+        return;
+    }
+
     if (total->count == 1) {
         report_add(text, "%s %s", result->scenario->vms[total->worst].label.shown,
                    clauses[total->kind].of_one);
