@@ -227,7 +227,9 @@ void guest_snapshot_load_ram(struct guest_mmu *mmu, struct guest_snapshot_base *
         if (holds != HOLDS_THE_SAME) {
             remember(base, frame, (struct known_frame){literal_of(mmu, frame), hash});
         }
-        pages += holds == HOLDS_BYTES ? MMU_PAGE_BYTES : 0;
+        if (holds == HOLDS_BYTES) {
+            pages += MMU_PAGE_BYTES;
+        }
     }
 }
 
