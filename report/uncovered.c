@@ -169,6 +169,18 @@ static uint32_t harms_covered(const struct uncovered *s, const struct cover *cov
     return harms == QUICK_RESTART && cover->expects ? harms | DOWN : harms;
 }
 
+/* Returns the harms that a ping or a request can have noticed. One that always had its answers has
+ * missed every outage, and one that has stopped knows nothing of the end. */
+static uint32_t harms_noticed(const struct uncovered *s, uint32_t item)
+{
+    const struct judge_item *probe = judge_item(s->result->judge, item);
+    if (probe->ping.lost == 0 && probe->ping.received + 1 >= probe->ping.sent &&
+        probe->latency.max < SIM_S / 2) {
+        return GAPS;
+    }
+    return probe->ended_at != SIM_NEVER ? DOWN | PAUSED | GAPS : UINT32_MAX;
+}
+
 /* Clears the flags of the harms that a cover is about. */
 static void cover_harms(const struct uncovered *s, const struct cover *cover)
 {
@@ -176,12 +188,12 @@ static void cover_harms(const struct uncovered *s, const struct cover *cover)
     struct scenario_part part = cover->part;
     const struct scenario_item *item =
         part.kind == SCENARIO_ACTION ? &scenario->timeline[part.index] : NULL;
-    const uint32_t harms = item != NULL
-                               ? harms_measured(action_of(item)->word, cover->property->name)
-                               : harms_covered(s, cover);
+    uint32_t harms = item != NULL ? harms_measured(action_of(item)->word, cover->property->name)
+                                  : harms_covered(s, cover);
     if (item != NULL && harms != 0) {
         /* A drain or a patch names no VM, and is about every VM that it moves. */
         bool is_probing = item->kind == SCENARIO_PING || item->kind == SCENARIO_REQUEST;
+        harms &= is_probing ? harms_noticed(s, part.index) : UINT32_MAX;
         part = is_probing ? item_part(item, "to")
                           : (struct scenario_part){SCENARIO_VM, item_optional_index(item, "vm")};
     }
@@ -204,7 +216,11 @@ static void cover_order(const struct uncovered *s, const struct cover *cover)
     const struct scenario_item *item = &s->result->scenario->timeline[cover->part.index];
     const bool is_unfinished =
         judge_item(s->result->judge, cover->part.index)->ended_at == SIM_NEVER;
-    if (cover_is_about(cover, "@(outcome|cause|failed|moved|patched|skipped|status)") ||
+    /* To demand that no step failed says nothing of a failure for another reason. */
+    const bool counts_failures =
+        cover_is_about(cover, "@(failed|skipped)") &&
+        judge_value(s->result->judge, cover->part, cover->property).number > 0;
+    if (counts_failures || cover_is_about(cover, "@(outcome|cause|moved|patched|status)") ||
         (is_unfinished && !cover->is_watched && cover_is_about(cover, "step")) ||
         (is_unfinished && cover_is_about(cover, "end"))) {
         s->is_failed_order[item->of_drain ? item->drain : cover->part.index] = false;

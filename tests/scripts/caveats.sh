@@ -37,6 +37,10 @@ for sound in 'db.away < 1min' 'db.away > 1s' 'db.restarts == 1' 'db.node != hv1'
     gives '' "$crash" "$sound"
 done
 
+# A ping covers only an outage that it has noticed.
+gives outage/db "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: probe}" 'probe.lost == 0'
+gives '' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30'
+
 loss='{at: 5s, fault: {machine: lone, crash: true}}'
 for weak in 'each(vms/*.state != running or vms/*.longest-pause < 1s)' 'each(old*.state != paused)' 'any(vms/*.state == running)'; do
     gives still-down "$loss" "$weak"
