@@ -2,6 +2,7 @@
 #include "checks/judge/open_values.h"
 
 #include "base/min_max.h"
+#include "checks/judge/covers.h"
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_mirrors.h"
@@ -42,6 +43,17 @@ static bool never_ran(const struct judge *judge, uint32_t vm)
     return judge->scenario->vms[vm].running && judge->vms[vm].node == SIM_NONE;
 }
 
+/* Returns whether an administrator has switched the VM off, or its program has ended without a
+ * crash. */
+static bool is_switched_off(const struct judge *judge, uint32_t vm)
+{
+    const struct outage *outage = judge_lasting_outage(judge, vm);
+    const struct judge_pc *pc = &judge->pcs[vm];
+    return outage != NULL && (outage_is_switched_off(judge, outage) ||
+                              (outage->cause == OUTAGE_GUEST && pc->stopped_at == outage->began &&
+                               pc->state_count == 0));
+}
+
 /* Returns whether the VM is down although nobody has switched it off. */
 static bool is_out(const struct judge *judge, uint32_t vm)
 {
@@ -52,7 +64,7 @@ static bool is_out(const struct judge *judge, uint32_t vm)
     if (outage->cause == OUTAGE_PAUSE) {
         return judge->vms[vm].state != JUDGE_VM_OFF && outage_length(judge, outage) >= OUTAGE_NS;
     }
-    return !outage_is_switched_off(judge, outage);
+    return !is_switched_off(judge, vm);
 }
 
 static const char *why_stalled(const struct judge *judge, struct scenario_part vm)
@@ -176,10 +188,19 @@ static bool is_silent(const struct judge *judge, uint32_t index)
     if (item->kind == SCENARIO_PING) {
         /* A lossy link may take the last ping or two of any run, so three have to be missing. */
         return facts->ping.asked_at - heard_at >= 2 * item->action.ping.every_ns &&
-               silence_ns > 2 * facts->latency.max;
+               silence_ns > 2 * facts->latency.max &&
+               (silence_ns >= OUTAGE_NS || !has_healed(judge));
     }
     const sim_time pace_ns = max_i64(item->action.request.every_ns, item->action.request.think_ns);
     return silence_ns - pace_ns >= max_i64(OUTAGE_NS, was_answered ? 2 * facts->latency.min : 0);
+}
+
+/* Returns whether a client goes on without answers from a machine that nobody has switched off. */
+static bool is_losing(const struct judge *judge, uint32_t index)
+{
+    const struct scenario_part to = item_part(&judge->scenario->timeline[index], "to");
+    return judge->items[index].ended_at == SIM_NEVER && is_silent(judge, index) &&
+           (to.kind != SCENARIO_VM || !is_switched_off(judge, to.index));
 }
 
 /* ---- orders, and the migrations that guests report for a resource ---- */
@@ -231,12 +252,27 @@ static bool may_have_caused(const struct judge *judge, uint32_t fault, enum caus
            (class == CLASS_LIMIT && facts->ended_at >= at);
 }
 
+/* Returns whether the file says how much of a drain or a patch is enough, as `moved >= 19` does. */
+static bool asks_for_part(const struct judge *judge, struct scenario_part order)
+{
+    struct covers covers = covers_open(judge->scenario, judge);
+    bool asks = false;
+    for (uint32_t i = 0; i < covers.count; i++) {
+        const struct cover *each = &covers.items[i];
+        asks |= each->part.kind == order.kind && each->part.index == order.index && each->expects &&
+                cover_is_about(each, "@(moved|patched)");
+    }
+    covers_close(&covers);
+    return asks;
+}
+
 /* Returns whether the file expects the order's failure, or has brought it about (O3). */
 static bool is_failure_meant(const struct judge *judge, struct scenario_part order)
 {
     const struct scenario *scenario = judge->scenario;
     const struct result result = result_of_order(judge, order);
-    if (result.cause == CAUSE_CANCELLED || scenario_expects_harm(scenario, order)) {
+    if (result.cause == CAUSE_CANCELLED || scenario_expects_harm(scenario, order) ||
+        asks_for_part(judge, order)) {
         return true;
     }
 
@@ -284,8 +320,7 @@ static const char *why_open(const struct judge *judge, struct scenario_part part
     case OPEN_SILENT:
         return when(is_silent(judge, index), "still got no answer");
     case OPEN_LOSING:
-        return when(end_of(judge, part) == SIM_NEVER && is_silent(judge, index),
-                    "still got no answer");
+        return when(is_losing(judge, index), "still got no answer");
     case OPEN_VACANT:
         return part.kind == SCENARIO_VOLUME
                    ? when(judge_volume(judge, index)->coordinator == SIM_NONE, "had no coordinator")

@@ -6,6 +6,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_replica.h"
 #include "checks/judge/unrest.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expected_harm.h"
@@ -34,8 +35,17 @@ static size_t ending_bytes(const struct scenario *scenario)
     return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation));
 }
 
+/* Returns whether the cluster is reacting, or a replica has an overdue cycle. */
 static bool has_unrest(const struct judge *judge)
 {
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        const struct judge_replica *replica = judge_replica(judge, vm);
+        if (replica != NULL && replica->failover == NULL &&
+            judge_now(judge) > judge_replica_overdue_at(replica, 0)) {
+            return true;
+        }
+    }
+
     struct report_text ignored = {0};
     return unrest_find(judge, UNREST_REACTIONS, &ignored);
 }

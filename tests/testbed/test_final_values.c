@@ -63,6 +63,12 @@ static const struct row {
      "ffpp", 0},
     {"`within` is open until a cut has acted", cluster,
      CUT "end: {at: 12s}\nexpect:\n" RUNS("5min", "db"), "u", 0},
+    {"the default end waits for an overdue replica", "",
+     "networks: {lan: 1Gbit/s}\n"
+     "nodes: {hv1..hv2: {memory: 1GiB, nics: [lan], disks: [4GiB]}}\n"
+     "vms: {db: {node: hv2, memory: 8MiB, disks: [8MiB], replica: {to: hv1, every: 30s}}}\n"
+     "timeline:\n" CRASH "expect: [{always: db.replica.age < 5min}]\n",
+     "f", 0},
     {"a refused order has no time", hosts, REFUSED "expect: [move.total-time < 10s]\n", "u", 0},
     {"an unrelated fault does not excuse it", hosts,
      REFUSED "  - {at: 1s, fault: {link: hv1/lan, delay: 1ms}}\nexpect: [move.total-time < 10s]\n",

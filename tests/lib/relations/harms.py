@@ -8,7 +8,8 @@ from subject import Map
 EXTENTS = ("away_ns", "away-total_ns", "longest-pause_ns", "paused-for_ns", "io.longest-stall_ns", "io.latency.max_ns",
            "without-quorum_ns", "longest-takeover_ns", "longest-gap_ns", "lost-in-a-row", "replica.age.max_ns",
            "ledger.missing", "ledger.damaged", "replica.lost-records")
-EVENTS = ("restarts", "failovers", "moves", "removals", "io.failed", "io.pauses", "takeovers", "lost", "replica.resyncs")
+EVENTS = ("restarts", "failovers", "moves", "removals", "io.failed", "io.pauses", "takeovers", "lost", "replica.resyncs",
+          "replica.missed")
 HEALTHY = {"state": ("running", "direct"), "group": ("online",), "membership": ("up",), "quorum": (True,),
            "io.way": ("direct",), "replica.health": ("normal",), "health": ("healthy",)}
 

@@ -30,5 +30,6 @@ end: {at: 14s}
 expect:
   - put.outcome == succeeded and cut.outcome == succeeded
   - rename.outcome == succeeded and delete.outcome == succeeded
-  - office/Volume1.free > 850MiB and office/Volume1.longest-takeover < 7s
-  - db.io.failed == 0 and db.io.longest-stall < 7s
+  - office/Volume1.free > 850MiB and db.io.failed == 0
+  # After the late points the run has no 7 s left.
+  - sweep.start > 7s or (office/Volume1.longest-takeover < 7s and db.io.longest-stall < 7s)
