@@ -278,7 +278,7 @@ static const char *const open_words[] = {FINALITY_LIST(OPEN_WORDS)};
 static void print_properties(FILE *out)
 {
     fputs("Conditions name a property as `PART.PROPERTY`, for example `move.downtime`.\n"
-          "An [open value](../../concepts/verdicts.md#final-values) is only a lower bound.\n\n"
+          "An open value is only a lower bound; `orrery docs verdicts` says more.\n\n"
           "| Part | Property | Value | Meaning | Open |\n|---|---|---|---|---|\n",
           out);
     for (uint32_t i = 0; i < property_count(); i++) {

@@ -215,6 +215,8 @@ static void expect_same_as_sketch(const struct scenario *scenario)
     struct scenario *reloaded = sketch_load(&sketch, stderr);
     cr_assert_not_null(reloaded, "%s", scenario->file);
     reloaded->name = scenario->name;
+    cr_expect_not(reloaded->is_strict, "%s", scenario->file); /* Only the search is strict. */
+    reloaded->is_strict = scenario->is_strict;
     char *before = resolved_text(scenario, NULL);
     char *after = resolved_text(reloaded, NULL);
     bool has_path = strstr(sketch_text(&sketch), "\"/") != NULL;
