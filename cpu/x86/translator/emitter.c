@@ -141,6 +141,16 @@ void emit_test_byte(struct emitter *e, struct host_operand byte, uint32_t mask)
     emit_bytes(e, mask, 1);
 }
 
+void emit_load_mxcsr(struct emitter *e, struct host_operand from)
+{
+    emit_modrm(e, 0x1ae, 4, 2, from);
+}
+
+void emit_store_mxcsr(struct emitter *e, struct host_operand to)
+{
+    emit_modrm(e, 0x1ae, 4, 3, to);
+}
+
 /* ---- jumps ---- */
 
 uint8_t *emit_jump(struct emitter *e, enum host_condition when, const uint8_t *target)

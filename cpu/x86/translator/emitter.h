@@ -91,6 +91,8 @@ void emit_alu_constant(struct emitter *e, enum host_alu alu, uint32_t bytes, str
 void emit_shift(struct emitter *e, enum host_shift shift, uint32_t bytes, uint32_t reg,
                 uint32_t count);
 void emit_test_byte(struct emitter *e, struct host_operand byte, uint32_t mask);
+void emit_load_mxcsr(struct emitter *e, struct host_operand from);
+void emit_store_mxcsr(struct emitter *e, struct host_operand to);
 
 /* Emits a jump. Returns the address after it, which emit_redirect takes to change the target. */
 uint8_t *emit_jump(struct emitter *e, enum host_condition when, const uint8_t *target);

@@ -95,7 +95,7 @@ struct jit_cache {
     struct jit_exit *exits;
     struct emitter free;
     struct jit_gates {
-        const uint8_t *enter, *exit, *look_up, *not_found, *move_window;
+        const uint8_t *enter, *exit, *look_up, *not_found, *move_window, *load_mxcsr;
     } gates;
     uint32_t generation;
     bool scrambles; /* X86_TRANSLATE_SCRAMBLED */

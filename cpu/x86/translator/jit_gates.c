@@ -1,5 +1,7 @@
 #include "cpu/x86/translator/jit_gates.h"
 
+#include "cpu/x86/translator/jit_float.h"
+
 #define FIRST_GATE_AT 64u /* sanitizers read the bytes before a function */
 
 struct host_operand jit_home(uint32_t name)
@@ -73,6 +75,7 @@ static void emit_exit(struct emitter *e, jit_exit_handler *handler, const uint8_
         }
     }
     emit_store(e, 8, JIT_FIELD(cpu.budget), JIT_BUDGET);
+    jit_emit_unload_mxcsr(e);
     emit_lea(e, 8, HOST_RDI, JIT_FIELD(cpu));
     emit_short(e, HOST_POP, 4, HOST_RSI);
     emit_move(e, 4, HOST_RDX, host_direct(HOST_RAX));
@@ -158,6 +161,8 @@ void jit_gates_emit(struct jit_cache *cache, jit_exit_handler *handler)
     emit_enter(&e, resume, gates->look_up);
     gates->move_window = e.at;
     emit_move_window(&e);
+    gates->load_mxcsr = e.at;
+    jit_emit_load_mxcsr(&e);
 }
 
 void jit_gates_enter(const struct jit_cache *cache, struct x86 *cpu, struct jit_resumption at)

@@ -31,6 +31,11 @@ static bool is_nop(struct jit_instruction *i)
     return i->row->execute == x86_nop || (i->row->execute == x86_xchg_a && i->op.b == X86_EAX);
 }
 
+static bool is_stmxcsr(struct jit_instruction *i)
+{
+    return i->row->execute == x86_stmxcsr;
+}
+
 /* The short forms for the accumulator, and MOV of a constant, become their forms with ModRM. */
 static bool with_modrm(struct jit_instruction *i)
 {
@@ -140,6 +145,7 @@ static const struct row rows[] = {
     ALU(HOST_ADC, RW, READS | SETS), ALU(HOST_SBB, RW, READS | SETS),
     {0x090, 0x090, ANY,      ANY,   NO, NO, 0,                   jit_nothing, is_nop},
     {0x10d, 0x11f, ANY,      ANY,   NO, NO, 0,                   jit_nothing, is_nop},   /* hints */
+    {0x1ae, 0x1ae, DIGIT(3), 4,     NO, W,  EXITS,               jit_store_mxcsr, is_stmxcsr},
     {0x1ae, 0x1ae, ANY,      ANY,   NO, NO, 0,                   jit_nothing, is_nop},   /* fences */
     {0x1b6, 0x1b7, ANY,      WIDE,  W,  R,  0,                   jit_same, extends},     /* MOVZX */
     {0x1be, 0x1bf, ANY,      WIDE,  W,  R,  0,                   jit_same, extends},     /* MOVSX */
@@ -192,6 +198,7 @@ static const struct row rows[] = {
     {0x101, 0x101, DIGIT(7), ANY,   NO, NO, EXITS,               jit_swap_gs, is_swapgs},
     {0x08c, 0x08c, DIGIT(6) - 1, WIDE, NO, W, 0,                 jit_read_selector, in_register},
     {X86_OPCODE_VEX | 0x177, X86_OPCODE_VEX | 0x177, ANY, ANY, NO, NO, EXITS, jit_zero_upper, keeps_xmm},
+    {X86_OPCODE_VEX | 0x1ae, X86_OPCODE_VEX | 0x1ae, DIGIT(3), 4, NO, W, EXITS, jit_store_mxcsr, is_stmxcsr},
 };
 /* clang-format on */
 

@@ -77,9 +77,9 @@ jit_emit jit_nothing, jit_same, jit_move, jit_move_constant, jit_lea, jit_widen,
 jit_emit jit_push, jit_push_flags, jit_pop, jit_leave, jit_branch, jit_jump, jit_call,
     jit_jump_indirect, jit_return, jit_set_interrupts, jit_clear_direction, jit_swap_gs,
     jit_read_selector;
-/* jit_vector.c: the rows of SSE and AVX are those of vector/x86_vector_table.c that compute in integers. */
+/* jit_vector.c: the rows of SSE and AVX are those of vector/x86_vector_table.c. */
 void jit_describe_vector(struct jit_instruction *i);
-jit_emit jit_zero_upper;
+jit_emit jit_zero_upper, jit_store_mxcsr;
 /* jit_bmi.c */
 void jit_describe_bmi(struct jit_instruction *i);
 

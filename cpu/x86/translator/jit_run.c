@@ -398,7 +398,7 @@ static bool host_is_fit(void)
 }
 
 /* Returns the X86_HAS_ bits of the optional extensions that the host's CPU lacks, or all bits if it
- * is not x86-64. AVX counts as missing without AVX2. */
+ * is not x86-64. AVX counts as missing without AVX2, FMA or F16C. */
 static uint64_t host_lacks(void)
 {
 #if defined(__x86_64__)
@@ -406,7 +406,8 @@ static uint64_t host_lacks(void)
     (void)__get_cpuid(1, &unused, &unused, &basic, &unused);
     (void)__get_cpuid_count(7, 0, &unused, &structured, &unused, &unused);
     (void)__get_cpuid(0x80000001, &unused, &unused, &extended, &unused);
-    return (__builtin_cpu_supports("avx2") ? 0 : X86_HAS_AVX) |
+    return (__builtin_cpu_supports("avx2") && (~basic & (bit_FMA | bit_F16C)) == 0 ? 0
+                                                                                   : X86_HAS_AVX) |
            ((~structured & (bit_BMI | bit_BMI2)) == 0 && (extended & bit_LZCNT) != 0
                 ? 0
                 : X86_HAS_BMI) |

@@ -20,6 +20,8 @@ struct jit_processor {
     uint32_t generation;       /* The cache generation for which the tables below are valid. */
     bool lacks_sse, lacks_avx; /* CR0, CR4 or XCR0 makes their instructions fault */
     uint8_t outcome;           /* enum jit_outcome, when translated code is left */
+    bool is_mxcsr_loaded;      /* The host holds the guest's MXCSR (jit_float.h F2). */
+    uint32_t host_mxcsr;       /* Its own from before that. */
     const void *host_stack;    /* The host's RSP at the entry to translated code. */
     const uint8_t *not_found;  /* A copy of the cache's gates.not_found. */
     uint64_t runs;             /* how often translated code was entered */

@@ -1,9 +1,10 @@
-/* cpu/x86/translator/jit_vector.c - SSE and AVX that compute in integers. Floating point and MMX are left to their plain function.
+/* cpu/x86/translator/jit_vector.c - SSE and AVX. MMX is left to its plain function.
  *
  * The guest's registers stay in struct x86, and an instruction works on copies in the host's. It leaves the host's upper halves
  * clear, because SSE is slow otherwise. */
 #include "cpu/x86/translator/jit_builder.h"
 
+#include "cpu/x86/translator/jit_float.h"
 #include "cpu/x86/vector/x86_vector.h"
 #include "cpu/x86/x86_vex.h"
 
@@ -12,21 +13,21 @@
 enum { XMM_THIRD, XMM_REG, XMM_RM, XMM_VEX };
 enum { MOVNTPS = 0x12b, MOVNTDQ = 0x1e7, MOVNTDQA = 0x22a, LDDQU = 0x1f0, PCMPISTRI = 0x660363 };
 
-/* The operations that are translated. None of them depends on MXCSR. */
+/* The operations that are translated, beside those of jit_float.h. None of them depends on MXCSR. */
 static x86_vector_compute *const listed[] = {
-    x86_vector_move,           x86_vector_move_scalar, x86_vector_move_low,
-    x86_vector_move_high,      x86_vector_take_high,   x86_vector_lanes,
-    x86_vector_pairs,          x86_vector_shift,       x86_vector_shift_by,
-    x86_vector_shift_bytes,    x86_vector_pack,        x86_vector_unpack,
-    x86_vector_shuffle,        x86_vector_shuffle_two, x86_vector_shuffle_bytes,
-    x86_vector_repeat,         x86_vector_align,       x86_vector_signs,
-    x86_vector_extend,         x86_vector_extract,     x86_vector_insert,
-    x86_vector_test,           x86_vector_blend,       x86_vector_shift_each,
-    x86_vector_broadcast,      x86_vector_permute,     x86_vector_permute_across,
-    x86_vector_permute_halves, x86_vector_insert_half, x86_vector_extract_half,
-    x86_vector_aes_round,      x86_vector_aes_unmix,   x86_vector_aes_key,
-    x86_vector_carryless,      x86_vector_sha1_rounds, x86_vector_sha256_rounds,
-    x86_vector_sha_message,
+    x86_vector_move,           x86_vector_move_scalar,   x86_vector_move_low,
+    x86_vector_move_high,      x86_vector_take_high,     x86_vector_lanes,
+    x86_vector_pairs,          x86_vector_shift,         x86_vector_shift_by,
+    x86_vector_shift_bytes,    x86_vector_pack,          x86_vector_unpack,
+    x86_vector_shuffle,        x86_vector_shuffle_two,   x86_vector_shuffle_bytes,
+    x86_vector_repeat,         x86_vector_align,         x86_vector_signs,
+    x86_vector_extend,         x86_vector_extract,       x86_vector_insert,
+    x86_vector_test,           x86_vector_blend,         x86_vector_shift_each,
+    x86_vector_broadcast,      x86_vector_permute,       x86_vector_permute_across,
+    x86_vector_permute_halves, x86_vector_insert_half,   x86_vector_extract_half,
+    x86_vector_aes_round,      x86_vector_aes_unmix,     x86_vector_aes_key,
+    x86_vector_carryless,      x86_vector_sha1_rounds,   x86_vector_sha256_rounds,
+    x86_vector_sha_message,    x86_vector_insert_single,
 };
 
 static struct host_operand xmm_of(uint32_t number)
@@ -108,6 +109,13 @@ void jit_zero_upper(struct jit_builder *b, const struct jit_instruction *i)
     clear_upper(b, 0, X86_REGISTERS);
 }
 
+void jit_store_mxcsr(struct jit_builder *b, const struct jit_instruction *i)
+{
+    check_unit(b, i);
+    jit_need_mxcsr(b, i);
+    emit_store_mxcsr(b->e, jit_open_rm(b, i));
+}
+
 /* Emits the instruction, after loading the sources that ModRM does not name. */
 static void emit_itself(struct jit_builder *b, const struct jit_instruction *i, uint32_t reg,
                         struct host_operand rm)
@@ -137,13 +145,19 @@ static void emit_vector(struct jit_builder *b, const struct jit_instruction *i)
     const struct x86_vector_row *row = x86_vector_row(&i->op);
     bool stores = (row->flags & X86_VECTOR_STORES) != 0, looks = (i->effects & JIT_SETS_FLAGS) != 0;
     bool has_xmm = row->reg == X86_XMM && !x86_vector_has_digit(row);
+    bool merges = has_vex(i) ? row->compute == x86_vector_fused : row->compute != x86_vector_move;
     check_unit(b, i);
+    if (jit_is_float(i)) {
+        jit_begin_float(b, i);
+    }
+
     struct host_operand rm =
         i->rm == JIT_UNUSED ? host_direct(load(b, i, XMM_RM, i->op.b)) : jit_open_rm(b, i);
-    if (has_xmm && (stores || looks || (!has_vex(i) && row->compute != x86_vector_move))) {
+    if (has_xmm && (stores || looks || merges)) {
         (void)load(b, i, XMM_REG, i->op.a);
     }
     emit_itself(b, i, has_xmm ? XMM_REG : jit_open_reg(b, i), rm);
+
     if (looks) {
         jit_flags_in_host(b, false);
     } else if (has_xmm && !stores) {
@@ -160,9 +174,9 @@ static void emit_vector(struct jit_builder *b, const struct jit_instruction *i)
     jit_close(b, i);
 }
 
-static bool is_listed(const struct x86_vector_row *row, uint32_t opcode)
+static bool is_listed(const struct x86_vector_row *row, const struct jit_instruction *i)
 {
-    bool found = opcode == PCMPISTRI;
+    bool found = i->opcode == PCMPISTRI || jit_is_float(i);
     for (size_t k = 0; k < sizeof listed / sizeof *listed; k++) {
         found |= row->compute == listed[k];
     }
@@ -185,12 +199,14 @@ void jit_describe_vector(struct jit_instruction *i)
     const struct x86_vector_row *row = x86_vector_row(&i->op);
     bool in_memory = (i->op.form & X86_FORM_MEMORY) != 0;
     i->opcode = without_hint(x86_vector_opcode(row));
-    i->emit =
-        is_listed(row, i->opcode) && jit_host_has(row->row.feature | (has_vex(i) ? X86_HAS_AVX : 0))
-            ? emit_vector
-            : NULL;
+    i->emit = is_listed(row, i) && jit_host_has(row->row.feature | (has_vex(i) ? X86_HAS_AVX : 0))
+                  ? emit_vector
+                  : NULL;
     i->bytes = x86_vector_is_doubled(row, &i->op) ? 8 : 4;
     i->rm_bytes = in_memory && i->bytes == 4 ? (uint8_t)x86_avx_bytes(&i->op) : i->bytes;
+    if (row->compute == x86_vector_convert && row->reg == X86_GENERAL) {
+        i->bytes = (i->op.form & X86_FORM_QUAD) != 0 ? 8 : 4; /* REX.W widens only the result */
+    }
     i->is_aligned = has_vex(i) ? x86_avx_is_aligned(&i->op) : x86_vector_is_aligned(row);
     i->reg = row->reg == X86_GENERAL ? JIT_WRITE : JIT_UNUSED;
     if (in_memory || row->rm == X86_GENERAL) {
