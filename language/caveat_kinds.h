@@ -12,22 +12,28 @@
 #define CAVEAT_KINDS_LIST(ROW) \
     /* Harm that no expectation covers. */ \
     ROW(CAVEAT_DATA_LOSS, "data-loss", "a VM", "The VM lost data, and no expectation limits that.") \
+    ROW(CAVEAT_SPLIT_BRAIN, "split-brain", "a VM", "It ran at two sites at once after a failover to its replica.") \
     ROW(CAVEAT_STILL_DOWN, "still-down", "a VM, a volume or a resource", "It was out of service at the end, and no expectation says so.") \
+    ROW(CAVEAT_LOST_STORAGE, "lost-storage", "a VM", "Its storage was out of service at the end, and no request had noticed that.") \
     ROW(CAVEAT_FAILED_ORDER, "failed-order", "an order", "It failed, was refused or did not end, and no expectation says so.") \
     ROW(CAVEAT_FAILED_COMMAND, "failed-command", "an `exec`", "It failed or did not end, and no expectation says so.") \
     ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or stood still for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_DISK_ERRORS, "disk-errors", "a VM", "Requests to its disks failed, and no expectation limits that.") \
     ROW(CAVEAT_DISK_STALL, "disk-stall", "a VM", "It waited for a disk for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_UNREACHABLE, "unreachable", "a VM", "It ran without its network for a second or more, and no expectation limits what clients noticed.") \
-    ROW(CAVEAT_UNANSWERED_TRAFFIC, "unanswered-traffic", "an item of traffic", "It got no answer at all, and no expectation says so.") \
+    ROW(CAVEAT_UNANSWERED_TRAFFIC, "unanswered-traffic", "an item of traffic", "It got no answer at all, or none for a second or more from a running machine, and no expectation says so.") \
     ROW(CAVEAT_QUORUM_LOSS, "quorum-loss", "a cluster", "It had no quorum for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_UNPROTECTED, "unprotected", "a VM, a volume or a drive", "A replica or a mirror was not healthy at the end, and no expectation says so.") \
     /* Expectations that hold in a weaker sense than they seem to. */ \
     ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
+    ROW(CAVEAT_REVERTED_DISKS, "reverted-disks", "a VM", "A limit on `ledger.missing` held, but does not count what a restore, an import or a snapshot discarded.") \
+    ROW(CAVEAT_UNSTARTED_VM, "unstarted-vm", "a VM", "A limit names the VM, but it never ran.") \
     /* What an import guessed or left out. */ \
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
     /* A run that ended early. */ \
     ROW(CAVEAT_CUT_SHORT, "cut-short", "none", "The `at-most` of `end` stopped the run, and no expectation says that it would.") \
+    ROW(CAVEAT_EARLY_END, "early-end", "a VM, or none", "The run ended before a reaction that breaks an expectation, or while the node of the VM was isolated.") \
+    ROW(CAVEAT_UNSTARTED_ORDER, "unstarted-order", "an order or an `exec`", "It never started, and is no reaction to a harm.") \
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
     ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \

@@ -32,6 +32,18 @@ static int entry_compare(const void *a, const void *b)
     return order;
 }
 
+static const char *advice_for_double(const struct scenario_name *first,
+                                     const struct scenario_name *second)
+{
+    if ((first->part.kind == SCENARIO_SITE) != (second->part.kind == SCENARIO_SITE)) {
+        return ", so add `-site` to the name of the site";
+    }
+    const bool is_override = first->place.source != second->place.source &&
+                             first->part.kind == second->part.kind &&
+                             first->part.kind != SCENARIO_ACTION;
+    return is_override ? ", and a range can be changed only as a whole, by its own key" : "";
+}
+
 static void report_double(const struct scenario_name *first, const struct scenario_name *second,
                           struct diagnostics *diagnostics)
 {
@@ -44,9 +56,7 @@ static void report_double(const struct scenario_name *first, const struct scenar
                       scenario_part_kind_name(first->part.kind), (unsigned)first->place.line,
                       elsewhere ? " of " : "",
                       elsewhere ? diagnostics_source_name(diagnostics, first->place.source) : "",
-                      (first->part.kind == SCENARIO_SITE) != (second->part.kind == SCENARIO_SITE)
-                          ? ", so add `-site` to the name of the site"
-                          : "");
+                      advice_for_double(first, second));
 }
 
 void part_names_add(struct scenario *scenario, const struct scenario_name *names, uint32_t count,

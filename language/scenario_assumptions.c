@@ -91,9 +91,32 @@ static bool holds_for(struct scenario *scenario, const struct assumption_case *o
     return !is_restated && strcmp(yaml_flow_text(&scenario->arena, given), one->value) == 0;
 }
 
+/* Warns of a name or a key that the case's own file does not have. In a file that another extends,
+ * a correction may have removed it. */
+static void check_spelling(const struct scenario *scenario, const struct assumption_case *one,
+                           const char *name, struct diagnostics *diagnostics)
+{
+    const struct scenario_part part = scenario_find(scenario, name);
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    if (name[0] == '\0' || one->source->place.source != 0) {
+        return;
+    }
+
+    if (part.kind == SCENARIO_NO_PART) {
+        diagnostics_warning(diagnostics, one->source->place,
+                            "this case gives no caveat for %s: no part has that name",
+                            diagnostics_quote(name, quoted));
+    } else if (one->key != NULL && one->value != NULL &&
+               assumption_value(scenario, part, one->key) == NULL) {
+        diagnostics_warning(diagnostics, one->source->place,
+                            "this case gives no caveat for '%s', which has no key %s", name,
+                            diagnostics_quote(one->key, quoted));
+    }
+}
+
 /* Keeps the parts for which the case still holds. Returns whether anything is left of it. */
 static bool settle_case(struct scenario *scenario, struct assumption_case *one,
-                        const struct diagnostics *diagnostics)
+                        struct diagnostics *diagnostics)
 {
     if (one->names == NULL) {
         return one->note != NULL;
@@ -108,6 +131,7 @@ static bool settle_case(struct scenario *scenario, struct assumption_case *one,
     while (rest != NULL) {
         const char *name = strsep(&rest, SEPARATORS);
         const struct scenario_part part = scenario_find(scenario, name);
+        check_spelling(scenario, one, name, diagnostics);
         if (part.kind != SCENARIO_NO_PART && holds_for(scenario, one, part, diagnostics)) {
             kept = stpcpy(stpcpy(kept, one->parts.count > 0 ? " " : ""), name);
             one->parts.items[one->parts.count++] = part;

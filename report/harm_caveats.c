@@ -1,9 +1,13 @@
 /* report/harm_caveats.c - turns the harm that no expectation covers into caveats. */
 #include "report/harm_caveats.h"
 
+#include "checks/judge/judge_disks.h"
+#include "checks/judge/judge_gaps.h"
+#include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
+#include "language/item.h"
 #include "language/part_labels.h"
 #include "language/part_names.h"
 #include "language/scenario_clusters.h"
@@ -11,6 +15,7 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "report/differences.h"
+#include "report/hidden_harm.h"
 #include "report/order_totals.h"
 #include "report/report_private.h"
 #include "report/sentences.h"
@@ -25,6 +30,7 @@ struct survey {
     const struct scenario *scenario;
     struct uncovered uncovered;
     struct sentences sentences;
+    bool is_swept; /* The fault of a sweep has started (H2). */
 };
 
 /* Adds a caveat. If there is one of that name, the clause is appended to its own. */
@@ -43,18 +49,6 @@ static void add(const struct survey *s, enum caveat_kind kind, const char *subje
         }
     }
     caveat_add(list, kind, subject, clause);
-}
-
-/* Returns whether a property of the part that matches the extended glob has a cover. */
-static bool is_covered(const struct survey *s, struct scenario_part part, const char *properties)
-{
-    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
-        const struct cover *cover = &s->uncovered.covers.items[i];
-        if (scenario_same_part(cover->part, part) && cover_is_about(cover, properties)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* ---- harm that is summed over VMs ---- */
@@ -85,7 +79,9 @@ static void add_total(const struct survey *s, enum caveat_kind kind, enum vm_tot
     bool has_any = false;
 
     for (uint32_t vm = 0; vm < count; vm++) {
-        if (!uncovered_has(&s->uncovered, vm, harm)) {
+        if (!uncovered_has(&s->uncovered, vm, harm) ||
+            (s->is_swept && harm == TOTAL_STALLS &&
+             judge_disks_stalled(s->result->judge, vm) == 0)) {
             continue;
         }
         if (!is_kind_accepted && caveat_is_accepted(s->scenario, kind, s->scenario->vms[vm].name)) {
@@ -167,13 +163,28 @@ static void add_items(const struct survey *s, enum caveat_kind kind, enum verdic
                                                : NULL;
         if (item != NULL && item->part.kind == SCENARIO_ACTION &&
             judge_action_start(s->result->judge, item->part.index) != SIM_NEVER &&
-            !is_covered(s, item->part, properties)) {
+            !covers_have(&s->uncovered.covers, item->part, properties)) {
             struct report_text clause = {0};
             verdict_describe(&clause, each);
             take_case(s, &cases, s->scenario->timeline[item->part.index].given, clause.bytes);
         }
     }
     add_cases(s, &cases);
+}
+
+static void add_hidden_harms(const struct survey *s)
+{
+    for (const struct hidden_harm *harm = hidden_harms; harm->describe != NULL; harm++) {
+        struct cases cases = {.kind = harm->kind};
+        for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+            struct report_text clause = {0};
+            harm->describe(&clause, &s->uncovered, vm);
+            if (clause.length > 0) {
+                take_case(s, &cases, s->scenario->vms[vm].name, clause.bytes);
+            }
+        }
+        add_cases(s, &cases);
+    }
 }
 
 /* ---- harm that only a sentence of the report knows ---- */
@@ -199,9 +210,38 @@ static struct scenario_part subject_of(const struct survey *s, const struct sent
     return ANY_PART;
 }
 
+/* Returns whether the part is a VM to which a way is still cut. */
+static bool is_still_unreachable(const struct survey *s, struct scenario_part part)
+{
+    const struct reachability *own =
+        part.kind == SCENARIO_VM ? judge_reachability(s->result->judge, part.index) : NULL;
+    for (uint32_t i = 0; own != NULL && i < own->way_count; i++) {
+        const struct reachability_periods *cuts = &own->ways[i].cuts;
+        if (cuts->count > 0 && cuts->items[cuts->count - 1].until == SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a cover allows a replica or a mirror to be unhealthy at the end. A limit does so
+ * only for a replica that works again. */
+static bool allows_lack(const struct survey *s, const struct cover *cover)
+{
+    return cover_is_about(cover,
+                          "?(replica.)?(extended.)@(health|state|age*|missed|errors|resyncs)") &&
+           (cover->expects ||
+            (cover->part.kind == SCENARIO_VM &&
+             uncovered_ends_as(&s->uncovered, cover->part, "replica.state", "replicating") &&
+             !uncovered_ends_as(&s->uncovered, cover->part, "replica.health", "critical")));
+}
+
 static bool is_sentence_covered(const struct survey *s, const struct sentence *sentence,
                                 struct scenario_part subject)
 {
+    if (sentence->traits.harm == HARM_WAIT && s->is_swept && !is_still_unreachable(s, subject)) {
+        return true;
+    }
     if (sentence->traits.harm == HARM_WAIT && subject.kind == SCENARIO_VM) {
         /* The caveat of an outage stands for the gap around it too. */
         return !uncovered_has_gaps(&s->uncovered, subject.index) ||
@@ -213,11 +253,16 @@ static bool is_sentence_covered(const struct survey *s, const struct sentence *s
         report_value(s->result, subject, "replica.lost").known) {
         return true; /* The ordered failover has ended the replication. */
     }
+    const bool is_lack = sentence->traits.harm == HARM_UNPROTECTED;
+    if (is_lack && covers_expect(&s->uncovered.covers, subject, "current-copies")) {
+        return true;
+    }
 
     for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
         const struct cover *cover = &s->uncovered.covers.items[i];
         struct gist gist;
-        if (sentence_explains(sentence, shown_name(s->scenario, cover->part), cover->property->name,
+        if ((!is_lack || allows_lack(s, cover)) &&
+            sentence_explains(sentence, shown_name(s->scenario, cover->part), cover->property->name,
                               &gist)) {
             return true;
         }
@@ -247,15 +292,52 @@ static void add_sentences(const struct survey *s, enum caveat_kind kind, enum ha
     add_cases(s, &cases);
 }
 
+/* Returns whether the part is a VM with an outage or a cut way, which have caveats of their own. */
+static bool was_interrupted(const struct survey *s, struct scenario_part part)
+{
+    if (part.kind != SCENARIO_VM) {
+        return false;
+    }
+    for (const struct outage *o = judge_outages(s->result->judge); o != NULL; o = o->next) {
+        if (o->vm == part.index && (o->restarted || outage_length(s->result->judge, o) >= SIM_S)) {
+            return true;
+        }
+    }
+    return judge_reachability(s->result->judge, part.index)->way_count > 0;
+}
+
+/* Adds the pings and requests that had to wait for another reason, such as a lossy link or the
+ * client's own cable. A single lost ping is no such wait. */
+static void add_waiting_clients(const struct survey *s)
+{
+    struct cases cases = {.kind = CAVEAT_UNANSWERED_TRAFFIC};
+    for (uint32_t i = 0; i < s->sentences.count; i++) {
+        const struct sentence *each = &s->sentences.items[i];
+        if (each->traits.harm != HARM_WAIT || each->item == NULL) {
+            continue;
+        }
+
+        const struct scenario_item *item = &s->scenario->timeline[each->item_index];
+        const struct judge_ping *ping = &judge_item(s->result->judge, each->item_index)->ping;
+        const bool has_waited = item->kind == SCENARIO_REQUEST ||
+                                (item->kind == SCENARIO_PING && ping->lost_run_longest > 1);
+        if (has_waited && ping->received > 0 && !was_interrupted(s, item_part(item, "to")) &&
+            !covers_have(&s->uncovered.covers,
+                         (struct scenario_part){SCENARIO_ACTION, each->item_index},
+                         "@(lost*|failed|longest-gap|latency.@(max|p9*))")) {
+            take_case(s, &cases, item->given, each->gist.text);
+        }
+    }
+    add_cases(s, &cases);
+}
+
 /* ---- quorum, and the end ---- */
 
 /* A cluster whose nodes are all gone has no use for quorum, and its VMs tell of the harm. */
 static bool has_running_node(const struct survey *s, const struct scenario_cluster *cluster)
 {
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
-        const struct expression_value state =
-            report_value(s->result, cluster->nodes.items[i], "state");
-        if (state.known && strcmp(state.word, "running") == 0) {
+        if (uncovered_ends_as(&s->uncovered, cluster->nodes.items[i], "state", "running")) {
             return true;
         }
     }
@@ -272,7 +354,7 @@ static bool is_quorum_covered(const struct survey *s, struct scenario_part clust
             return true;
         }
     }
-    return is_covered(s, cluster, "without-quorum");
+    return covers_have(&s->uncovered.covers, cluster, "without-quorum");
 }
 
 static void add_quorum(const struct survey *s)
@@ -282,6 +364,7 @@ static void add_quorum(const struct survey *s)
         const struct scenario_part part = {SCENARIO_CLUSTER, i};
         const struct expression_value lacked = report_value(s->result, part, "without-quorum");
         if (lacked.known && lacked.number >= SIM_S && has_running_node(s, cluster) &&
+            (!s->is_swept || report_value(s->result, part, "quorum").number == 0) &&
             !is_quorum_covered(s, part)) {
             struct report_text clause = {0};
             char figure[REPORT_FIGURE_BYTES];
@@ -325,6 +408,8 @@ void harm_caveats_add(struct run_result *result)
     const struct scenario_sweep *sweep = &result->scenario->sweep;
     struct survey s = {
         .result = result, .scenario = result->scenario, .uncovered = uncovered_open(result)};
+    s.is_swept =
+        sweep->source != NULL && judge_action_start(result->judge, sweep->item) != SIM_NEVER;
     report_gather(result, &s.sentences);
     sentences_sort(&s.sentences);
 
@@ -333,19 +418,20 @@ void harm_caveats_add(struct run_result *result)
     add_sentences(&s, CAVEAT_DATA_LOSS, HARM_LOST_DATA);
     add_total(&s, CAVEAT_STILL_DOWN, TOTAL_STILL_DOWN);
     add_sentences(&s, CAVEAT_STILL_DOWN, HARM_STILL_DOWN);
+    add_total(&s, CAVEAT_DISK_STALL, TOTAL_STALLS);
+    add_sentences(&s, CAVEAT_UNREACHABLE, HARM_WAIT);
+    add_quorum(&s);
+    add_sentences(&s, CAVEAT_UNPROTECTED, HARM_UNPROTECTED);
+    add_hidden_harms(&s);
 
-    if (sweep->source == NULL ||
-        judge_action_start(result->judge, sweep->item) == SIM_NEVER) { /* H2 */
+    if (!s.is_swept) {
         add_orders(&s);
         add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
         add_total(&s, CAVEAT_OUTAGE, TOTAL_DOWN);
         add_total(&s, CAVEAT_OUTAGE, TOTAL_PAUSED);
         add_total(&s, CAVEAT_DISK_ERRORS, TOTAL_FAILED_REQUESTS);
-        add_total(&s, CAVEAT_DISK_STALL, TOTAL_STALLS);
-        add_sentences(&s, CAVEAT_UNREACHABLE, HARM_WAIT);
         add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
-        add_quorum(&s);
-        add_sentences(&s, CAVEAT_UNPROTECTED, HARM_UNPROTECTED);
+        add_waiting_clients(&s);
         add_end(&s);
     }
     differences_add_caveats(result, &s.uncovered.covers);

@@ -2,8 +2,8 @@
  *
  *  H1. If several parts have a harm that is not accepted, they share one caveat without a subject.
  *      Each part whose harm is accepted has a caveat of its own.
- *  H2. A sweep exists to disturb the run. Once its fault has started, only lost data and what is
- *      still down at the end give a caveat. */
+ *  H2. A sweep exists to disturb the run. Once its fault has started, only lost data and harm
+ *      that lasts until the end give a caveat. */
 #ifndef ORRERY_REPORT_HARM_CAVEATS_H
 #define ORRERY_REPORT_HARM_CAVEATS_H
 

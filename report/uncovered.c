@@ -7,6 +7,7 @@
 #include "language/action.h"
 #include "language/item.h"
 #include "language/scenario_expect.h"
+#include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "report/order_totals.h"
 #include "report/report_private.h"
@@ -14,6 +15,7 @@
 
 #include <fnmatch.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The kinds of harm to a VM. */
 enum {
@@ -148,6 +150,40 @@ static uint32_t harms_measured(const char *action, const char *property)
     return 0;
 }
 
+/* Returns whether a cover has watched the VM's state during the outage. A `within` stops watching
+ * when it is met. */
+static bool has_watched(const struct uncovered *s, const struct cover *cover,
+                        const struct outage *outage)
+{
+    if (!cover->is_watched ||
+        !scenario_same_part(cover->part, (struct scenario_part){SCENARIO_VM, outage->vm}) ||
+        harms_measured(NULL, cover->property->name) != STILL_DOWN) {
+        return false;
+    }
+
+    const struct scenario_expect *expect = &s->result->scenario->expect[cover->expectation];
+    struct judge_expectation result;
+    judge_expectation(s->result->judge, cover->expectation, &result);
+    return expect->kind != SCENARIO_EXPECT_WITHIN ||
+           (outage->began <= result.decided_at &&
+            outage->ended >= result.decided_at - expect->within_ns);
+}
+
+/* Returns the harms of the VM's outages during which nothing watched its state. */
+static uint32_t harms_unwatched(const struct uncovered *s, uint32_t vm)
+{
+    uint32_t harms = 0;
+    for (const struct outage *o = judge_outages(s->result->judge); o != NULL; o = o->next) {
+        uint32_t harm =
+            o->vm == vm && !report_is_intended(s->result, o) ? harm_of(s->result, o) : 0;
+        for (uint32_t i = 0; i < s->covers.count && harm != 0; i++) {
+            harm = has_watched(s, &s->covers.items[i], o) ? 0 : harm;
+        }
+        harms |= harm;
+    }
+    return harms;
+}
+
 /* Returns the harms of a VM that a cover of one of its own properties is about. */
 static uint32_t harms_covered(const struct uncovered *s, const struct cover *cover)
 {
@@ -156,7 +192,9 @@ static uint32_t harms_covered(const struct uncovered *s, const struct cover *cov
         /* A state that is watched also covers the outages that have ended. */
         const bool covers_end = cover->expects || cover->property->type == PROPERTY_QUANTITY;
         return (covers_end ? STILL_DOWN : 0U) |
-               (cover->is_watched ? DOWN | PAUSED | QUICK_RESTART : 0U);
+               (cover->is_watched
+                    ? (DOWN | PAUSED | QUICK_RESTART) & ~harms_unwatched(s, cover->part.index)
+                    : 0U);
     }
 
     /* Whoever expects a restart, or the node of a failover, expects the outage before it. That node
@@ -170,13 +208,13 @@ static uint32_t harms_covered(const struct uncovered *s, const struct cover *cov
 }
 
 /* Returns the harms that a ping or a request can have noticed. One that always had its answers has
- * missed every outage, and one that has stopped knows nothing of the end. */
+ * missed every gap, and one that has stopped knows nothing of the end. */
 static uint32_t harms_noticed(const struct uncovered *s, uint32_t item)
 {
     const struct judge_item *probe = judge_item(s->result->judge, item);
     if (probe->ping.lost == 0 && probe->ping.received + 1 >= probe->ping.sent &&
         probe->latency.max < SIM_S / 2) {
-        return GAPS;
+        return 0;
     }
     return probe->ended_at != SIM_NEVER ? DOWN | PAUSED | GAPS : UINT32_MAX;
 }
@@ -220,7 +258,11 @@ static void cover_order(const struct uncovered *s, const struct cover *cover)
     const bool counts_failures =
         cover_is_about(cover, "@(failed|skipped)") &&
         judge_value(s->result->judge, cover->part, cover->property).number > 0;
-    if (counts_failures || cover_is_about(cover, "@(outcome|cause|moved|patched|status)") ||
+    /* An upper limit with room, such as `patched <= 3`, holds for a success too. */
+    const bool asks_for_part =
+        (cover->expects || cover->is_at_limit) &&
+        cover_is_about(cover, item->kind == SCENARIO_PATCH ? "patched" : "moved");
+    if (counts_failures || asks_for_part || cover_is_about(cover, "@(outcome|cause|status)") ||
         (is_unfinished && !cover->is_watched && cover_is_about(cover, "step")) ||
         (is_unfinished && cover_is_about(cover, "end"))) {
         s->is_failed_order[item->of_drain ? item->drain : cover->part.index] = false;
@@ -283,6 +325,13 @@ bool uncovered_has(const struct uncovered *uncovered, uint32_t vm, enum vm_total
 bool uncovered_has_gaps(const struct uncovered *uncovered, uint32_t vm)
 {
     return (uncovered->harms[vm] & GAPS) != 0;
+}
+
+bool uncovered_ends_as(const struct uncovered *uncovered, struct scenario_part part,
+                       const char *property, const char *word)
+{
+    const struct expression_value value = report_value(uncovered->result, part, property);
+    return value.known && strcmp(value.word, word) == 0;
 }
 
 /* ---- in words ---- */

@@ -31,6 +31,9 @@ void uncovered_close(struct uncovered *uncovered);
 bool uncovered_has(const struct uncovered *uncovered, uint32_t vm, enum vm_total_kind kind);
 /* Returns whether nothing covers the times in which the VM ran and could not be reached. */
 bool uncovered_has_gaps(const struct uncovered *uncovered, uint32_t vm);
+/* Returns whether a property of the part has this word at the end of the run. */
+bool uncovered_ends_as(const struct uncovered *uncovered, struct scenario_part part,
+                       const char *property, const char *word);
 
 struct suggestions {
     uint32_t count;

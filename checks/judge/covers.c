@@ -142,6 +142,7 @@ static void add_reference(struct covers *covers, struct trial *trial)
         reference->rows != NULL ? &trial->condition->quantifiers[reference->quantifier] : NULL;
     trial->cover.part = reference->part;
     trial->cover.property = reference->property;
+    trial->cover.is_named = pattern == NULL;
     const bool covers_all = !is_content_with_one(trial->condition->root, reference->quantifier) &&
                             try_values(trial, ALL_PARTS_ALIKE);
 
@@ -151,6 +152,9 @@ static void add_reference(struct covers *covers, struct trial *trial)
             trial->cover.property = reference->rows[i];
         }
         if (covers_all || try_values(trial, ONE_PART) || try_values(trial, WHOLE_RUN)) {
+            trial->cover.is_at_limit =
+                pattern == NULL && reference->property->type == PROPERTY_QUANTITY &&
+                breaks(trial, actual_value(trial->judge, reference).number + 1, NULL);
             append(covers, trial->cover);
         }
     }
@@ -174,6 +178,7 @@ struct covers covers_open(const struct scenario *scenario, const struct judge *j
         struct trial trial = {.scenario = scenario,
                               .judge = judge,
                               .expect = expect,
+                              .cover.expectation = i,
                               .cover.is_watched = expect->kind != SCENARIO_EXPECT_THAT};
         add_condition(&covers, &trial, expect->holds);
         for (uint32_t step = 0; step < expect->step_count; step++) {
@@ -192,6 +197,29 @@ void covers_close(struct covers *covers)
 bool cover_is_about(const struct cover *cover, const char *properties)
 {
     return fnmatch(properties, cover->property->name, FNM_EXTMATCH) == 0;
+}
+
+static bool has_cover(const struct covers *covers, struct scenario_part part,
+                      const char *properties, bool must_expect)
+{
+    for (uint32_t i = 0; i < covers->count; i++) {
+        const struct cover *cover = &covers->items[i];
+        if (scenario_same_part(cover->part, part) && (cover->expects || !must_expect) &&
+            cover_is_about(cover, properties)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool covers_have(const struct covers *covers, struct scenario_part part, const char *properties)
+{
+    return has_cover(covers, part, properties, false);
+}
+
+bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties)
+{
+    return has_cover(covers, part, properties, true);
 }
 
 /* ---- limits with little room ---- */

@@ -16,7 +16,10 @@ struct cover {
     struct scenario_part part;
     const struct property_row *property;
     bool expects, limits;
-    bool is_watched; /* The condition is checked during the run, and not only at its end. */
+    uint32_t expectation;
+    bool is_named;    /* The condition names the part, and has no pattern for it. */
+    bool is_at_limit; /* A quantity that is greater by one would break the condition. */
+    bool is_watched;  /* The condition is checked during the run, and not only at its end. */
 };
 
 struct covers {
@@ -29,6 +32,10 @@ struct covers covers_open(const struct scenario *scenario, const struct judge *j
 void covers_close(struct covers *covers);
 /* Returns whether the name of the cover's property matches an extended glob. */
 bool cover_is_about(const struct cover *cover, const char *properties);
+/* Returns whether such a property of the part has a cover. */
+bool covers_have(const struct covers *covers, struct scenario_part part, const char *properties);
+/* Returns whether it has one that expects a harm (K1). */
+bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties);
 
 /* The times whose names match the extended glob `properties`, made longer. */
 struct longer_times {

@@ -256,12 +256,7 @@ static bool may_have_caused(const struct judge *judge, uint32_t fault, enum caus
 static bool asks_for_part(const struct judge *judge, struct scenario_part order)
 {
     struct covers covers = covers_open(judge->scenario, judge);
-    bool asks = false;
-    for (uint32_t i = 0; i < covers.count; i++) {
-        const struct cover *each = &covers.items[i];
-        asks |= each->part.kind == order.kind && each->part.index == order.index && each->expects &&
-                cover_is_about(each, "@(moved|patched)");
-    }
+    const bool asks = covers_expect(&covers, order, "@(moved|patched)");
     covers_close(&covers);
     return asks;
 }
@@ -377,6 +372,8 @@ static void note_open(void *context, struct scenario_part part, const struct pro
         survey->reads_failure |=
             (part.kind == SCENARIO_ACTION || property->finality == OPEN_UNSUCCESSFUL) &&
             has_failed(survey->judge, part);
+        survey->reads_failure |= part.kind == SCENARIO_VM && property->finality != FINAL_STATE &&
+                                 is_out(survey->judge, part.index);
     }
 }
 
@@ -387,6 +384,13 @@ struct open_value open_value_of(const struct judge *judge, const struct expressi
         expression_each_read(condition, note_open, &survey);
     }
     return survey.first;
+}
+
+bool open_value_is_growing(const struct judge *judge, struct scenario_part part,
+                           const struct property_row *property)
+{
+    return property->finality != OPEN_UNSUCCESSFUL && judge_value(judge, part, property).known &&
+           why_open(judge, part, property) != NULL;
 }
 
 bool open_values_allow_ranking(const struct judge *judge, const struct expression *figure)

@@ -22,8 +22,11 @@ struct open_value open_value_of(const struct judge *judge, const struct expressi
 void open_values_each_failure(const struct judge *judge, const struct expression *condition,
                               void (*visit)(void *context, struct scenario_part order),
                               void *context);
+/* Returns whether the value is open because what it measures had not ended. */
+bool open_value_is_growing(const struct judge *judge, struct scenario_part part,
+                           const struct property_row *property);
 /* Returns whether a figure can be ranked among those of other runs. It cannot if it reads an open
- * value, or any figure of an order that did not succeed. */
+ * value, a count of a VM that is still down, or any figure of an order that did not succeed. */
 bool open_values_allow_ranking(const struct judge *judge, const struct expression *figure);
 
 #endif

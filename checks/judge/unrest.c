@@ -32,6 +32,7 @@ static const struct unrest {
     {UNREST_ALL, SCENARIO_VM, "snapshots.merging", "true", NULL},
     {UNREST_REACTIONS, SCENARIO_NODE, "membership", "isolated", NULL},
     {UNREST_REACTIONS, SCENARIO_NODE, "membership", "up", "powered-down"},
+    {UNREST_REACTIONS, SCENARIO_NODE, "membership", "up", "frozen"},
     {UNREST_REACTIONS, SCENARIO_NODE, "membership", "down", "running"},
     {UNREST_REACTIONS, SCENARIO_VOLUME, "state", "paused", NULL},
 };

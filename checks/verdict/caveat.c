@@ -68,6 +68,7 @@ bool caveats_concern(const struct verdict_list *list, const char *part)
         }
         const enum caveat_kind kind = caveat_kind_of(each->name);
         if (kind == CAVEAT_LEFT_OUT || kind == CAVEAT_CUT_SHORT || kind == CAVEAT_UNSTARTED_FAULT ||
+            kind == CAVEAT_EARLY_END || kind == CAVEAT_UNSTARTED_ORDER ||
             kind == CAVEAT_IDLE_FAULT || strcmp(caveat_subject(each), part) == 0) {
             return true;
         }

@@ -2,8 +2,11 @@
  * action names in language/action_list.h. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_services.h"
+#include "checks/verdict/caveat.h"
 #include "checks/verdict/fault_caveats.h"
 #include "checks/verdict/run_results.h"
+#include "language/action.h"
+#include "language/expression/expected_harm.h"
 #include "language/item.h"
 
 #include <inttypes.h>
@@ -169,6 +172,20 @@ static bool is_missed(const struct run_evidence *run, uint32_t item, struct star
     return kind == VERDICT_FAULT ? !started.fault : !started.work;
 }
 
+/* Returns whether an order or a command was meant to start. One that waits for a harm was not
+ * needed, and the fault of a sweep may keep any condition from coming true. */
+static bool was_planned(const struct run_evidence *run, uint32_t item)
+{
+    const struct scenario_item *own = &run->scenario->timeline[item];
+    if ((kind_of(own) != VERDICT_ORDER && kind_of(own) != VERDICT_COMMAND) ||
+        run_results_expects(run, (struct scenario_part){SCENARIO_ACTION, item}, "start")) {
+        return false;
+    }
+    return own->trigger == SCENARIO_AT ||
+           (own->trigger == SCENARIO_WHEN && run->scenario->sweep.source == NULL &&
+            !expression_needs_harm(own->when));
+}
+
 static void add_unstarted(struct verdict_list *list, const struct run_evidence *run, uint32_t item,
                           struct started started)
 {
@@ -191,6 +208,11 @@ static void add_unstarted(struct verdict_list *list, const struct run_evidence *
                                     own->trigger == SCENARIO_WHEN
                                         ? "the run ended while it waited for its condition"
                                         : reasons[own->trigger]);
+    } else if (!is_required && was_planned(run, item)) {
+        struct report_text clause = {0};
+        report_add(&clause, "the run ended before %s (%s) had started", own->given,
+                   action_of(own)->word);
+        caveat_add(list, CAVEAT_UNSTARTED_ORDER, own->given, clause.bytes);
     }
 }
 

@@ -41,6 +41,12 @@ static void add_oracles(struct verdict_list *list, const struct run_evidence *ru
     }
 }
 
+/* Returns whether the condition is about nothing but the latency of a VM's disks. */
+static bool is_about_latency(const struct expression *condition)
+{
+    return condition->reference_count == 1 && expression_reads(condition, ANY_PART, "io.latency.*");
+}
+
 const char *run_results_doubt(const struct scenario_expect *expect,
                               const struct judge_expectation *expectation, bool is_interrupted)
 {
@@ -54,6 +60,9 @@ const char *run_results_doubt(const struct scenario_expect *expect,
         return "its time limit had not started, or not expired, when the run ended";
     }
     const bool several = expect->holds == NULL || expect->holds->quantifier_count > 0;
+    if (!several && !expectation->is_open && is_about_latency(expect->holds)) {
+        return "no request of `guest.io` has ended, and ledgers have no latency";
+    }
     return several || expectation->is_open ? expectation->actual
                                            : "it refers to something that never happened";
 }

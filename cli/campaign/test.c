@@ -255,6 +255,8 @@ static int conclude(const struct test_arguments *a, struct test_print *print,
 static int nothing_to_run(const struct test_arguments *a, const struct test_suite *suite)
 {
     if (suite->other_shards > 0) {
+        terminal_complain("shard %u/%u has nothing to run: the other shards have all scenarios",
+                          a->suite.shard + 1, a->suite.shard_count);
         return COMMAND_HELD;
     }
     terminal_complain("--filter %s: matches none of the %u scenarios", a->suite.filter,

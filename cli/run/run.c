@@ -36,6 +36,7 @@
 #include "search/campaign/sweep_command.h"
 #include "search/campaign/varying.h"
 #include "sim/assert.h"
+#include "testbed/run/default_end.h"
 #include "testbed/run/event_tally.h"
 #include "testbed/run/rerun.h"
 #include "testbed/run/run_auto.h"
@@ -569,6 +570,7 @@ static struct played play(struct run_arguments *a)
         run_interrupt(played.run);
     }
     played.state = run_status_go(played.run, a->run.scenario, a->quiet);
+    run_look_past_end(played.run);
     interrupted_run = NULL;
     for (uint32_t i = 0; i < a->volume_count; i++) {
         played.is_written &= volume_output_write(&a->volumes[i], played.run);

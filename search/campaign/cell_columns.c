@@ -1,6 +1,7 @@
 #include "search/campaign/cell_columns.h"
 
 #include "checks/judge/open_values.h"
+#include "language/expression/expectation_reads.h"
 #include "language/expression/expression.h"
 #include "language/scenario_timeline.h"
 #include "report/report_docs.h"
@@ -64,6 +65,24 @@ static struct cell_value value_of(struct expression_value found, struct kind kin
                  value.is_word ? found.word : figure_of(kind, value.number, figure));
     }
     return value;
+}
+
+struct marking {
+    const struct judge *judge;
+    struct cell_value *value;
+};
+
+/* Marks the text of a figure if this property, which it reads, is only a lower bound. */
+static void mark_open(void *context, struct scenario_part part, const struct property_row *row)
+{
+    static const char mark[] = " (open)";
+    const struct marking *marking = context;
+    struct cell_value *value = marking->value;
+    if (value->known && !value->is_word && strstr(value->text, mark) == NULL &&
+        open_value_is_growing(marking->judge, part, row)) {
+        const size_t length = strlen(value->text);
+        (void)snprintf(value->text + length, sizeof value->text - length, "%s", mark);
+    }
 }
 
 static void name(struct cell_value *value, const char *heading, const struct property_row *row)
@@ -133,6 +152,7 @@ static uint32_t usual_columns(const struct run_result *result,
                 snprintf(heading, sizeof heading, "%s.%s", scenario->timeline[i].name,
                          properties[p]);
                 values[count] = value_of(judge_value(result->judge, part, row), kind_of(row));
+                mark_open(&(struct marking){result->judge, &values[count]}, part, row);
                 name(&values[count++], heading, row);
             }
         }
@@ -169,6 +189,7 @@ static struct cell_value compute(const struct run_result *result, const struct e
     struct cell_value value = value_of(judge_compute(result->judge, shown), kind);
     snprintf(value.heading, sizeof value.heading, "%s", heading != NULL ? heading : shown->text);
     name_metric(shown, &value);
+    expression_each_read(shown, mark_open, &(struct marking){result->judge, &value});
     return value;
 }
 

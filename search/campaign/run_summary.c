@@ -11,6 +11,7 @@
 #include "search/campaign/html_output.h"
 #include "search/campaign/output_write.h"
 #include "sim/assert.h"
+#include "testbed/run/default_end.h"
 #include "testbed/run/guest_log.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/run/state_cache.h"
@@ -261,6 +262,9 @@ static struct run *play(const struct run_summary_options *options, const struct 
         (void)run_progress_go(run, wanted->scenario, options->look, options->context);
     } else {
         (void)run_go(run, SIM_NEVER);
+    }
+    if (options->go == NULL) {
+        run_look_past_end(run);
     }
     *good = run_finish(run, why, sizeof why);
     if (!*good) {

@@ -1,4 +1,4 @@
-/* testbed/run/default_end.c - looks past the default end in copies of the process. */
+/* testbed/run/default_end.c - looks past the end of a run in copies of the process. */
 #include "testbed/run/default_end.h"
 
 #include "base/child_process.h"
@@ -11,16 +11,21 @@
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expected_harm.h"
 #include "language/item.h"
+#include "language/scenario_end.h"
 #include "language/scenario_timeline.h"
+#include "language/scenario_vms.h"
 #include "sim/assert.h"
 #include "testbed/run/run.h"
 #include "testbed/run/timeline.h"
+#include "testbed/run/timeline_branch.h"
 #include "testbed/world/world.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
 
 #define LOOK_NS SIM_S
+/* Past a written end, a copy may run this many events, and half of those of the run itself. */
+#define SPARE_EVENTS 300000U
 
 /* What a copy has found at its end. It lies in memory that the copy shares with the run. */
 struct ending {
@@ -56,7 +61,7 @@ static sim_time latest_end(struct run *run)
     const struct scenario *scenario = judge_scenario(judge);
     const sim_time wait_ns = unrest_settled_time(scenario) + unrest_timeout(scenario);
     return min_i64(max_i64(run_now(run), unrest_noticed_by(judge)) + wait_ns,
-                   scenario->end.at_most_ns);
+                   timeline_at_most(run_timeline(run)));
 }
 
 /* ---- in a copy ---- */
@@ -69,8 +74,14 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     const sim_time latest = latest_end(run);
     sim_time end = max_i64(from, run_now(run) + settled_ns);
 
-    timeline_resume(run_world(run)->timeline, latest);
-    while (run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {
+    uint64_t events_max = UINT64_MAX;
+    timeline_resume(run_timeline(run), latest);
+    if (!scenario_end_is_default(&judge_scenario(judge)->end)) { /* D5 */
+        (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
+        events_max = run_events(run) + (run_events(run) / 2) + SPARE_EVENTS;
+    }
+
+    while (run_events(run) < events_max && run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {
         if (has_unrest(judge)) {
             ending->has_unrest = true;
             end = max_i64(end, run_now(run) + settled_ns);
@@ -164,11 +175,12 @@ static void note_read(void *context, struct scenario_part part, const struct pro
     reads->figures |= property->type == PROPERTY_QUANTITY;
 }
 
-/* Returns whether the late end has to replace the early one (D1 to D3). */
-static bool changes_result(const struct scenario *scenario, const struct ending *early,
-                           const struct ending *late)
+/* Returns an expectation for which the late end has to replace the early one, or NULL (D1 to D3). */
+static const struct scenario_expect *find_change(const struct scenario *scenario,
+                                                 const struct ending *early,
+                                                 const struct ending *late)
 {
-    bool changes = false;
+    const struct scenario_expect *changed = NULL;
     bool fails = false;
     bool spoils_work = false;
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
@@ -183,24 +195,30 @@ static bool changes_result(const struct scenario *scenario, const struct ending 
         const bool is_open = before->is_open || after->is_open;
         if (expectation_needs_harm(&scenario->expect[i])) {
             if (before->held == TRUTH_TRUE) {
-                return false;
+                return NULL;
             }
         } else if (reads.work && !is_open) {
             spoils_work |= before->held == TRUTH_TRUE;
         } else if (is_open || early->has_unrest || late->has_unrest || !reads.figures) {
-            changes = true;
+            changed = changed != NULL ? changed : &scenario->expect[i];
             fails |= after->held != TRUTH_TRUE;
         }
     }
-    return fails || (changes && !spoils_work);
+    return fails || !spoils_work ? changed : NULL;
+}
+
+static bool may_change_later(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    return judge_scenario(judge)->expect_count > 0 && latest_end(run) > run_now(run) &&
+           is_disturbed(judge) && !has_expected_outage(judge);
 }
 
 sim_time default_end_later(struct run *run)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
-    if (scenario->expect_count == 0 || latest_end(run) <= run_now(run) || !is_disturbed(judge) ||
-        has_expected_outage(judge)) {
+    if (!may_change_later(run)) {
         return SIM_NEVER;
     }
 
@@ -216,11 +234,46 @@ sim_time default_end_later(struct run *run)
         struct ending *late = try_ending(run, unrest_noticed_by(judge));
         if (!late->is_complete) {
             later = latest_end(run);
-        } else if (late->at > early->at && changes_result(scenario, early, late)) {
+        } else if (late->at > early->at && find_change(scenario, early, late) != NULL) {
             later = late->at;
         }
         munmap(late, ending_bytes(scenario));
     }
     munmap(early, ending_bytes(scenario));
     return later;
+}
+
+static bool has_pc(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].guest.machine == SCENARIO_PC) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *written_end_hides(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    if (scenario->sweep.source != NULL || has_pc(scenario) || !may_change_later(run) ||
+        (unrest_noticed_by(judge) <= run_now(run) && !has_unrest(judge))) {
+        return NULL;
+    }
+
+    struct ending *early = try_ending(run, SIM_NEVER);
+    bool passes = early->is_complete;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        passes &= early->expectations[i].held == TRUTH_TRUE;
+    }
+
+    const struct scenario_expect *changed = NULL;
+    if (passes) {
+        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        changed = late->is_complete ? find_change(scenario, early, late) : NULL;
+        munmap(late, ending_bytes(scenario));
+    }
+    munmap(early, ending_bytes(scenario));
+    return changed != NULL ? changed->text : NULL;
 }

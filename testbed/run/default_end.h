@@ -8,7 +8,9 @@
  *  D2. It does not go on if the file expects a harm that is there now.
  *  D3. A figure that changes only because the run is longer is no reason to go on.
  *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets what stopped
- *      the copy. */
+ *      the copy.
+ *  D5. An end that the file has written stays. The copies then only find a caveat, so they start no
+ *      further item, and have a budget of events. Sweeps and emulated PCs get no such copies. */
 #ifndef ORRERY_TESTBED_DEFAULT_END_H
 #define ORRERY_TESTBED_DEFAULT_END_H
 
@@ -19,5 +21,11 @@ struct run;
 /* Returns the later end of a run that has just reached its default end, or SIM_NEVER if it is
  * over. */
 sim_time default_end_later(struct run *run);
+/* Returns the text of an expectation that holds at the written end which the run has just reached,
+ * but not on the settled world. Returns NULL if there is none (D5). */
+const char *written_end_hides(struct run *run);
+/* Gives the run a caveat for such an expectation. A command that reports the verdict of a whole
+ * scenario calls this between run_go and run_finish. */
+void run_look_past_end(struct run *run);
 
 #endif

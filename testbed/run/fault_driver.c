@@ -301,8 +301,13 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
             note_release(driver, machine, false, active->cause);
             note_taken(driver, machine, false);
         }
+        if (!was_frozen && fault_driver_is_on(driver, machine)) {
+            fault_meetings_note_item(driver, active->item);
+        }
         set_frozen(driver, machine, true, active->cause);
-    } else if (!holds_machine(driver, machine, false) && give_back(driver, machine, false)) {
+    } else if (holds_machine(driver, machine, false)) {
+        fault_meetings_note(driver, FAULT_FREEZE, machine);
+    } else if (give_back(driver, machine, false)) {
         set_frozen(driver, machine, false, 0);
     }
 }

@@ -122,8 +122,8 @@ static struct census take_census(const struct active *active, bool is_end)
         case COUNTS_CARRIERS:
             census.present += count_carriers(driver->world, &fault->links);
             break;
-        case COUNTS_MACHINES: /* A machine that boots during a freeze is not frozen. */
-            census.present += is_end && kind == FAULT_FREEZE ? 0 : count_machines(driver, fault);
+        case COUNTS_MACHINES: /* A freeze notes for itself which machines it has stopped. */
+            census.present += kind == FAULT_FREEZE ? 0 : count_machines(driver, fault);
             break;
         case COUNTS_SERVICES:
             census.present += count_services(driver, fault);

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_onset.h"
 #include "checks/judge/judge_servers.h"
 #include "checks/oracles/oracles.h"
+#include "checks/verdict/caveat.h"
 #include "language/files/boot_files.h"
 #include "language/files/image_store.h"
 #include "language/files/replay_files.h"
@@ -13,6 +14,7 @@
 #include "language/load/scenario_growth.h"
 #include "language/rules/frame_filter.h"
 #include "language/scale/scale.h"
+#include "language/scenario_end.h"
 #include "language/scenario_load.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_timeline.h"
@@ -70,8 +72,9 @@ struct run {
     bool finished;
     bool interrupted;
     bool has_met_default_end;
-    bool halted;           /* the kernel was stopped by run_halt */
-    uint64_t draws_before; /* chance_draws when the run was made */
+    const char *broken_later; /* The expectation that run_look_past_end has found, or NULL. */
+    bool halted;              /* the kernel was stopped by run_halt */
+    uint64_t draws_before;    /* chance_draws when the run was made */
     struct run_result result;
     char failed_by[16];
 };
@@ -566,7 +569,8 @@ static enum sim_stop run_within_limit(struct run *run, sim_time until)
 /* Lets a run that has just reached its default end go on, if a pending reaction asks for that. */
 static bool passes_default_end(struct run *run)
 {
-    if (run->has_met_default_end || run->driven != NULL || !timeline_can_resume(run->timeline)) {
+    if (run->has_met_default_end || run->driven != NULL || !timeline_can_resume(run->timeline) ||
+        !scenario_end_is_default(&run->options.scenario->end)) {
         return false;
     }
     run->has_met_default_end = true;
@@ -576,6 +580,13 @@ static bool passes_default_end(struct run *run)
         timeline_resume(run->timeline, later);
     }
     return later != SIM_NEVER;
+}
+
+void run_look_past_end(struct run *run)
+{
+    if (run->driven == NULL && !run->has_met_default_end && timeline_can_resume(run->timeline)) {
+        run->broken_later = written_end_hides(run);
+    }
 }
 
 enum run_state run_go(struct run *run, sim_time until)
@@ -707,6 +718,18 @@ void run_judge_end(struct run *run)
     judge_finish(run->judge, now);
 }
 
+static void add_early_end(struct run *run)
+{
+    if (run->broken_later != NULL) {
+        struct report_text clause = {0};
+        report_add(&clause,
+                   "the run ended before a pending reaction, after which `%s` no longer holds",
+                   run->broken_later);
+        caveat_add(&run->result.results, CAVEAT_EARLY_END, "", clause.bytes);
+        run_result_conclude(&run->result);
+    }
+}
+
 bool run_finish(struct run *run, char *why, size_t why_capacity)
 {
     struct world *world = run->world;
@@ -743,6 +766,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
     };
     run_hash_text(&hash, run->result.hash_text);
     run_result_decide(&run->result);
+    add_early_end(run);
     if (run->writer != NULL) {
         run_judgements_record(world, &run->result);
     }

@@ -571,8 +571,7 @@ void timeline_move_end(struct timeline *timeline, sim_time at)
 
 bool timeline_can_resume(const struct timeline *timeline)
 {
-    return timeline->ended == end_text && timeline->health == NULL &&
-           scenario_end_is_default(&timeline->world->scenario->end);
+    return timeline->ended == end_text && timeline->health == NULL;
 }
 
 void timeline_resume(struct timeline *timeline, sim_time end)

@@ -29,7 +29,7 @@ void timeline_disarm(struct timeline *timeline);
 bool timeline_knows_end(const struct timeline *timeline);
 /* A known end is at another instant, after now. */
 void timeline_move_end(struct timeline *timeline, sim_time at);
-/* Returns whether the run has stopped at its default end, and may go on from there. */
+/* Returns whether the run has stopped at its own end, and may go on from there. */
 bool timeline_can_resume(const struct timeline *timeline);
 /* Lets such a run go on until `end`. */
 void timeline_resume(struct timeline *timeline, sim_time end);

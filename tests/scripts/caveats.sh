@@ -60,6 +60,40 @@ gives '' "$majority" 'db.away < 1min, prod.without-quorum < 1min'
 gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-most: 10s}'
 ! grep -q 'kept its quorum' out || fail 'a run that was cut short denies harm'
 
+gives unreachable/db '{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: ping}, {at: 9s, fault: {link: hv1/front, down: true}}' 'ping.lost == 0'
+own_cable='{at: 1s, ping: {from: desk, to: db, every: 1s}, as: ping}, {at: 5s, fault: {link: desk/front, down: true, for: 5s}}'
+gives unanswered-traffic/ping "$own_cable" 'ping.rtt.max < 1s'
+gives '' "$own_cable" 'ping.longest-gap < 10s'
+back='{within: 15s, after: crash.start, holds: db.state == running}'
+gives '' "$crash" "$back"
+gives outage/db "$crash, {at: 25s, fault: {machine: db, freeze: true, for: 3s}}" "$back"
+night='{at: 5s, patch: {cluster: prod, reboot: 5s}, as: night}'
+gives failed-order/night "$night" 'night.patched <= 3' --set vms.db.migration=none
+gives '' "$night" 'night.patched == 0' --set vms.db.migration=none
+gives unstarted-vm/db "$crash" 'db.away < 1s' --set vms.db.running=false
+gives '' "$crash" 'each(vms/*.away < 1s)' --set vms.db.running=false
+gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
+
+# ---- an end that comes too early ----
+gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' prod.quorum
+! grep -q 'kept its quorum' out || fail 'a run that ended early denies harm'
+gives '' '{at: 39s, fault: {machine: hv3, crash: true}}' prod.quorum
+gives early-end/db '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
+gives unstarted-order/late '{at: 50s, drain: {node: hv1}, as: late}' 'db.away < 1s'
+gives '' "$crash, {when: db.state == failed, restart: {vm: db}}" 'db.away < 1min'
+
+# ---- disks and replicas ----
+gives lost-storage/db '{at: 5s, fault: {machine: array, crash: true}}' prod.quorum \
+    --set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'vms.db.disks=[{size: 16MiB, place: array/vms}]'
+ledger=(--set 'nodes.lone.disks=[4GiB]' --set 'vms.app={node: lone, memory: 1MiB, disks: [{size: 64MiB}], guest: {ledgers: [{every: 2s}]}}')
+gives reverted-disks/app '{at: 5s, snapshot: {vm: app, name: s}}, {at: 20s, apply-snapshot: {vm: app, name: s}}' 'app.ledger.missing == 0' "${ledger[@]}"
+replica=("${ledger[@]}" --set 'nodes.dr={memory: 1GiB, nics: [lan], disks: [4GiB]}' --set 'vms.app.replica={to: dr, every: 30s, first-copy: done}')
+pause='{at: 5s, replicate: {vm: app, do: pause}}'
+gives unprotected/app "$pause" 'app.replica.age < 5min' "${replica[@]}"
+gives '' "$pause" 'app.replica.state == paused' "${replica[@]}"
+gives split-brain/app '{at: 5s, fault: {link: dr/lan, down: true}}, {at: 9s, fail-over: {vm: app, to: replica, how: unplanned}}' \
+    'app.replica.lost < 5min' "${replica[@]}"
+
 # ---- a known difference counts only near a limit ----
 proxmox=(--set clusters.prod.version=proxmox --set end.at=5min)
 gives difference/ha-timers "$crash" 'db.away < 4min' "${proxmox[@]}"
@@ -112,6 +146,20 @@ for file in cells.yaml sweep.yaml; do
     done
 done
 expect_exit 0 "$orrery" run sweep.yaml --strict --set 'accept=[still-down]'
+expect_exit 0 "$orrery" run sweep.yaml --set 'sweep.fault={link: hv1/front, down: true}'
+has out 'db could not be reached'
+expect_exit 0 "$orrery" run sweep.yaml --strict --set 'sweep.fault={link: hv1/front, down: true, for: 3s}'
+
+echo "{extends: world.yaml, timeline: [$crash], vary: {v: [2019, 2012]}, clusters: {prod: {version: \$v}}, report: [db.away], best: min db.restarts}" >best.yaml
+expect_exit 0 "$orrery" run best.yaml
+has out '^best +2012'
+has out '2019 .* \(open\)'
+expect_exit 0 "$orrery" test it.yaml --shard 2/2
+has out 'shard 2/2 has nothing to run'
+echo '{extends: world.yaml, assumptions: {ram: {guess: memory, cases: [{of: bd}, {of: db, key: memroy, value: 1MiB}]}}}' >typo.yaml
+expect_exit 0 "$orrery" check typo.yaml
+has out "warning: .*'bd'"
+has out "warning: .*'memroy'"
 
 # ---- what a new user starts from ----
 expect_exit 0 "$orrery" test --strict "$root"/scenarios/{live-migration,templates/{ci,cluster,fuzz,host-fails,teaching}}.yaml

@@ -7,6 +7,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "report/item_words.h"
+#include "testbed/run/default_end.h"
 #include "testbed/run/run.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/run/run_input.h"
@@ -72,6 +73,7 @@ static struct recording *record(struct explained *explained, const struct scenar
     }
     state_cache_use(run, state_cache_role_of(explained->path));
     (void)run_go(run, SIM_NEVER);
+    run_look_past_end(run);
     bool is_whole = run_finish(run, why, WHY_BYTES);
     run_free(run);
     return is_whole ? recording_open_bytes(explained->memory.bytes, explained->memory.length, why,

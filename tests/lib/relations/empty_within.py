@@ -13,7 +13,8 @@ def check_drawn(subject: Subject) -> list[str]:
     problems = []
     for vm, result in zip(("db", "web"), report["expectations"]):
         lasting_ns = report["metrics"][f"{vm}.paused-for_ns"]
-        if result["verdict"] == "pass" and lasting_ns >= 1000:
+        was_back = report["metrics"].get(f"{vm}.restarts", 0) > 0  # It has met the period, and stopped once more.
+        if result["verdict"] == "pass" and lasting_ns >= 1000 and not was_back:
             problems.append(f"`{result['text']}` holds, and {vm} stands still at the end of the period")
     return problems
 

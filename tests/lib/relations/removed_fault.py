@@ -52,6 +52,12 @@ def records_of(subject: Subject, timeline: list[Map], *options: str) -> tuple[Ma
                            not ('"machine.state"' in line and json.loads(line)["part"].partition("/")[0] in switches))
 
 
+def has_twin(item: Map, timeline: list[Map]) -> bool:
+    """Returns whether another fault has the same effect at the same instant, and so can take this one's place."""
+    effects = set(item["fault"]) - NO_EFFECTS
+    return any(each is not item and each.get("at", "") == item.get("at") and effects & set(each.get("fault", ())) for each in timeline)
+
+
 def check(subject: Subject) -> list[str]:
     if "sweep" in subject.written or not any("fault" in item for item in subject.written["timeline"]):
         raise LeftOut("it has a sweep, or no fault")
@@ -80,6 +86,6 @@ def check(subject: Subject) -> list[str]:
         name = f"{item['as']} ({', '.join(key for key in item['fault'] if key not in NO_EFFECTS)})"
         if differs and has_caveat:
             problems.append(f"{name} has a caveat, but changes the run")
-        elif not differs and not has_caveat and report["verdict"] == "pass":
+        elif not differs and not has_caveat and report["verdict"] == "pass" and not has_twin(item, timeline):
             problems.append(f"{name} changes nothing, and has no caveat")
     return problems

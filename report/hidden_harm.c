@@ -1,0 +1,203 @@
+/* report/hidden_harm.c - one rule for each harm that no property of a VM measures. */
+#include "report/hidden_harm.h"
+
+#include "base/quantity.h"
+#include "checks/judge/judge_disks.h"
+#include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_layouts.h"
+#include "checks/judge/judge_pcs.h"
+#include "checks/judge/judge_replica.h"
+#include "language/action.h"
+#include "language/expression/expectation_reads.h"
+#include "language/item.h"
+#include "language/part_labels.h"
+#include "language/rules/fault_rules.h"
+#include "language/scenario_end.h"
+#include "language/scenario_places.h"
+#include "language/scenario_storage.h"
+#include "language/scenario_vms.h"
+#include "report/report_private.h"
+
+static struct scenario_part vm_part(uint32_t vm)
+{
+    return (struct scenario_part){SCENARIO_VM, vm};
+}
+
+static const char *name_of(const struct uncovered *run, uint32_t vm)
+{
+    return run->result->scenario->vms[vm].label.shown;
+}
+
+static bool is_running(const struct uncovered *run, uint32_t vm)
+{
+    return judge_vm(run->result->judge, vm)->state == JUDGE_VM_RUNNING;
+}
+
+static const struct judge_failover *failover_of(const struct uncovered *run, uint32_t vm)
+{
+    const struct judge_replica *replica = judge_replica(run->result->judge, vm);
+    return replica != NULL ? replica->failover : NULL;
+}
+
+/* ---- storage that is gone, and that no request has missed ---- */
+
+/* Returns whether a fault keeps this disk, or all switches of this network, out of service. */
+static bool is_broken(const struct run_result *result, struct scenario_part part)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_fault *fault = &result->scenario->timeline[i].action.fault;
+        const struct judge_item *facts = judge_item(result->judge, i);
+        if (result->scenario->timeline[i].kind != SCENARIO_FAULT ||
+            facts->started_at == SIM_NEVER || facts->ended_at != SIM_NEVER) {
+            continue;
+        }
+        if ((fault->value[FAULT_CRASH] != QUANTITY_ABSENT &&
+             scenario_same_part(fault->at_switch, part)) ||
+            ((fault->value[FAULT_DISK_DEAD] != QUANTITY_ABSENT ||
+              fault->value[FAULT_DISK_STALL] != QUANTITY_ABSENT) &&
+             fault_has_part(&fault->disks, part))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_out_of_service(const struct uncovered *run, struct scenario_place place)
+{
+    if (is_broken(run->result, (struct scenario_part){SCENARIO_DISK, place.disk})) {
+        return true;
+    }
+    if (place.server.kind != SCENARIO_SAN) {
+        return false;
+    }
+
+    const struct scenario_indices portals = run->result->scenario->sans[place.server.index].portals;
+    bool is_cut_off = portals.count > 0;
+    for (uint32_t i = 0; i < portals.count; i++) {
+        is_cut_off &=
+            is_broken(run->result, (struct scenario_part){SCENARIO_NETWORK, portals.items[i]});
+    }
+    return is_cut_off || !uncovered_ends_as(run, place.server, "state", "running");
+}
+
+static void describe_lost_storage(struct report_text *clause, const struct uncovered *run,
+                                  uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    const struct judge *judge = run->result->judge;
+    if (!is_running(run, vm) || judge_disks_stalled(judge, vm) != 0 ||
+        failover_of(run, vm) != NULL) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < scenario->vms[vm].disk_count && clause->length == 0; i++) {
+        const struct scenario_vm_disk *disk = judge_disk_location(judge, vm, i);
+        const struct scenario_place place = scenario_place_of(scenario, disk);
+        if (judge_disk_is_attached(judge, vm, i) && is_out_of_service(run, place) &&
+            !covers_expect(&run->covers, disk->on, "state") &&
+            !covers_expect(&run->covers, vm_part(vm), "io.@(way|failed)")) {
+            report_add(clause, "%s had lost its disk on %s at the end, and had not noticed yet",
+                       name_of(run, vm), part_shown(scenario, disk->on));
+        }
+    }
+}
+
+/* ---- the other rules ---- */
+
+static void describe_split_brain(struct report_text *clause, const struct uncovered *run,
+                                 uint32_t vm)
+{
+    const struct judge_failover *failover = failover_of(run, vm);
+    char figure[REPORT_FIGURE_BYTES];
+    if (failover != NULL && failover->both_ran > 0) {
+        report_add(clause, "%s ran at both sites for %s", name_of(run, vm),
+                   report_time(failover->both_ran, figure));
+    }
+}
+
+/* A PC whose program has ended stays switched on, and so keeps its state. */
+static void describe_ended_program(struct report_text *clause, const struct uncovered *run,
+                                   uint32_t vm)
+{
+    const struct judge_pc *pc = judge_pc(run->result->judge, vm);
+    if (pc->stopped_at != SIM_NEVER && pc->state_count == 0 && is_running(run, vm) &&
+        judge_lasting_outage(run->result->judge, vm) != NULL &&
+        covers_have(&run->covers, vm_part(vm), "state") &&
+        !covers_have(&run->covers, vm_part(vm), "@(stopped|exit-value)")) {
+        report_add(clause, "the program of %s had ended, which its `state` does not show",
+                   name_of(run, vm));
+    }
+}
+
+static void describe_reverted_disks(struct report_text *clause, const struct uncovered *run,
+                                    uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    if (scenario->vms[vm].guest.ledger_count == 0 || !scenario->vms[vm].running) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count && clause->length == 0; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *facts = judge_item(run->result->judge, i);
+        if (action_has(item, ACTION_REVERTS_DISKS) && item_target_vm(item) == vm &&
+            facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED &&
+            covers_have(&run->covers, vm_part(vm), "ledger.missing")) {
+            report_add(clause,
+                       "`ledger.missing` of %s leaves out the records that the `%s` discarded",
+                       name_of(run, vm), action_of(item)->word);
+        }
+    }
+}
+
+/* A pattern may well match VMs that are off, so only a limit that names the VM counts. */
+static void describe_unstarted_vm(struct report_text *clause, const struct uncovered *run,
+                                  uint32_t vm)
+{
+    if (run->result->scenario->vms[vm].running ||
+        judge_vm(run->result->judge, vm)->node != SIM_NONE ||
+        covers_expect(&run->covers, vm_part(vm), "@(state|group)")) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < run->covers.count && clause->length == 0; i++) {
+        const struct cover *cover = &run->covers.items[i];
+        if (scenario_same_part(cover->part, vm_part(vm)) && cover->is_named && !cover->expects &&
+            cover->property->type == PROPERTY_QUANTITY) {
+            report_add(clause, "%s never ran, so the limit on its `%s` tested nothing",
+                       name_of(run, vm), cover->property->name);
+        }
+    }
+}
+
+/* A limit on the VM's outage was tried on the settled world, except in a sweep with an `end`. */
+static void describe_isolation(struct report_text *clause, const struct uncovered *run, uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    const struct scenario_part node = {SCENARIO_NODE, judge_vm(run->result->judge, vm)->node};
+    if (!is_running(run, vm) || scenario->vms[vm].cluster == SIM_NONE ||
+        !uncovered_ends_as(run, node, "membership", "isolated") ||
+        covers_expect(&run->covers, node, "membership")) {
+        return;
+    }
+
+    const bool was_tried =
+        scenario->sweep.source == NULL || scenario_end_is_default(&scenario->end);
+    if (!was_tried || !(covers_have(&run->covers, vm_part(vm), "@(away*|longest-pause)") ||
+                        any_expectation_reads(scenario, ANY_PART, "longest-gap"))) {
+        report_add(clause,
+                   "the run ended while %s was isolated, before the cluster had acted on %s",
+                   part_shown(scenario, node), name_of(run, vm));
+    }
+}
+
+const struct hidden_harm hidden_harms[] = {
+    {CAVEAT_SPLIT_BRAIN, describe_split_brain},
+    {CAVEAT_STILL_DOWN, describe_ended_program},
+    {CAVEAT_LOST_STORAGE, describe_lost_storage},
+    {CAVEAT_REVERTED_DISKS, describe_reverted_disks},
+    {CAVEAT_UNSTARTED_VM, describe_unstarted_vm},
+    {CAVEAT_EARLY_END, describe_isolation},
+    {0},
+};
