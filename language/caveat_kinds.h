@@ -32,7 +32,7 @@
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
     /* A run that ended early. */ \
     ROW(CAVEAT_CUT_SHORT, "cut-short", "none", "The `at-most` of `end` stopped the run, and no expectation says that it would.") \
-    ROW(CAVEAT_EARLY_END, "early-end", "a VM, or none", "The run ended before a reaction that breaks an expectation, or while the node of the VM was isolated.") \
+    ROW(CAVEAT_EARLY_END, "early-end", "none", "The run ended before a reaction that breaks an expectation or stops a VM, or while the node of a VM was isolated.") \
     ROW(CAVEAT_UNSTARTED_ORDER, "unstarted-order", "an order or an `exec`", "It never started, and is no reaction to a harm.") \
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \

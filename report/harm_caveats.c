@@ -180,7 +180,9 @@ static void add_hidden_harms(const struct survey *s)
             struct report_text clause = {0};
             harm->describe(&clause, &s->uncovered, vm);
             if (clause.length > 0) {
-                take_case(s, &cases, s->scenario->vms[vm].name, clause.bytes);
+                take_case(s, &cases,
+                          harm->kind != CAVEAT_EARLY_END ? s->scenario->vms[vm].name : "",
+                          clause.bytes);
             }
         }
         add_cases(s, &cases);

@@ -13,6 +13,7 @@
 #include "language/item.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_end.h"
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
@@ -42,7 +43,7 @@ static const struct judge_failover *failover_of(const struct uncovered *run, uin
 
 /* ---- storage that is gone, and that no request has missed ---- */
 
-/* Returns whether a fault keeps this disk, or all switches of this network, out of service. */
+/* Returns whether a fault keeps this disk, link or network out of service. */
 static bool is_broken(const struct run_result *result, struct scenario_part part)
 {
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
@@ -52,7 +53,8 @@ static bool is_broken(const struct run_result *result, struct scenario_part part
             facts->started_at == SIM_NEVER || facts->ended_at != SIM_NEVER) {
             continue;
         }
-        if ((fault->value[FAULT_CRASH] != QUANTITY_ABSENT &&
+        if ((fault->value[FAULT_DOWN] != QUANTITY_ABSENT && fault_has_part(&fault->links, part)) ||
+            (fault->value[FAULT_CRASH] != QUANTITY_ABSENT &&
              scenario_same_part(fault->at_switch, part)) ||
             ((fault->value[FAULT_DISK_DEAD] != QUANTITY_ABSENT ||
               fault->value[FAULT_DISK_STALL] != QUANTITY_ABSENT) &&
@@ -63,7 +65,26 @@ static bool is_broken(const struct run_result *result, struct scenario_part part
     return false;
 }
 
-static bool is_out_of_service(const struct uncovered *run, struct scenario_place place)
+static bool has_path(const struct run_result *result, struct scenario_part node, uint32_t san)
+{
+    const struct scenario *scenario = result->scenario;
+    const struct scenario_indices portals = scenario->sans[san].portals;
+    for (uint32_t i = 0; i < portals.count; i++) {
+        const struct scenario_part network = {SCENARIO_NETWORK, portals.items[i]};
+        struct report_text name = {0};
+        report_add(&name, "%s/%s", scenario_part_name(scenario, node),
+                   scenario_part_name(scenario, network));
+        const struct scenario_part link = scenario_find(scenario, name.bytes);
+        if (!is_broken(result, network) &&
+            (link.kind == SCENARIO_NO_PART || !is_broken(result, link))) {
+            return true;
+        }
+    }
+    return portals.count == 0;
+}
+
+static bool is_out_of_service(const struct uncovered *run, struct scenario_place place,
+                              uint32_t node)
 {
     if (is_broken(run->result, (struct scenario_part){SCENARIO_DISK, place.disk})) {
         return true;
@@ -72,13 +93,16 @@ static bool is_out_of_service(const struct uncovered *run, struct scenario_place
         return false;
     }
 
-    const struct scenario_indices portals = run->result->scenario->sans[place.server.index].portals;
-    bool is_cut_off = portals.count > 0;
-    for (uint32_t i = 0; i < portals.count; i++) {
-        is_cut_off &=
-            is_broken(run->result, (struct scenario_part){SCENARIO_NETWORK, portals.items[i]});
+    /* The I/O of a shared volume can be redirected through any node of its cluster. */
+    bool is_reached =
+        has_path(run->result, (struct scenario_part){SCENARIO_NODE, node}, place.server.index);
+    if (place.holds_files && place.cluster != SIM_NONE) {
+        const struct scenario_parts nodes = run->result->scenario->clusters[place.cluster].nodes;
+        for (uint32_t i = 0; i < nodes.count && !is_reached; i++) {
+            is_reached = has_path(run->result, nodes.items[i], place.server.index);
+        }
     }
-    return is_cut_off || !uncovered_ends_as(run, place.server, "state", "running");
+    return !is_reached || !uncovered_ends_as(run, place.server, "state", "running");
 }
 
 static void describe_lost_storage(struct report_text *clause, const struct uncovered *run,
@@ -94,7 +118,8 @@ static void describe_lost_storage(struct report_text *clause, const struct uncov
     for (uint32_t i = 0; i < scenario->vms[vm].disk_count && clause->length == 0; i++) {
         const struct scenario_vm_disk *disk = judge_disk_location(judge, vm, i);
         const struct scenario_place place = scenario_place_of(scenario, disk);
-        if (judge_disk_is_attached(judge, vm, i) && is_out_of_service(run, place) &&
+        if (judge_disk_is_attached(judge, vm, i) &&
+            is_out_of_service(run, place, judge_vm(judge, vm)->node) &&
             !covers_expect(&run->covers, disk->on, "state") &&
             !covers_expect(&run->covers, vm_part(vm), "io.@(way|failed)")) {
             report_add(clause, "%s had lost its disk on %s at the end, and had not noticed yet",
@@ -113,6 +138,21 @@ static void describe_split_brain(struct report_text *clause, const struct uncove
     if (failover != NULL && failover->both_ran > 0) {
         report_add(clause, "%s ran at both sites for %s", name_of(run, vm),
                    report_time(failover->both_ran, figure));
+    }
+}
+
+/* The health of a replica changes only when its next cycle fails. */
+static void describe_lost_replica(struct report_text *clause, const struct uncovered *run,
+                                  uint32_t vm)
+{
+    if (!uncovered_ends_as(run, vm_part(vm), "replica.health", "normal")) {
+        return;
+    }
+    const struct expression_value to = report_value(run->result, vm_part(vm), "replica.to");
+    const struct scenario_part node =
+        to.known ? scenario_find(run->result->scenario, to.word) : ANY_PART;
+    if (node.kind == SCENARIO_NODE && !uncovered_ends_as(run, node, "state", "running")) {
+        report_add(clause, "the node with the replica of %s was down at the end", name_of(run, vm));
     }
 }
 
@@ -193,11 +233,8 @@ static void describe_isolation(struct report_text *clause, const struct uncovere
 }
 
 const struct hidden_harm hidden_harms[] = {
-    {CAVEAT_SPLIT_BRAIN, describe_split_brain},
-    {CAVEAT_STILL_DOWN, describe_ended_program},
-    {CAVEAT_LOST_STORAGE, describe_lost_storage},
-    {CAVEAT_REVERTED_DISKS, describe_reverted_disks},
-    {CAVEAT_UNSTARTED_VM, describe_unstarted_vm},
-    {CAVEAT_EARLY_END, describe_isolation},
-    {0},
+    {CAVEAT_SPLIT_BRAIN, describe_split_brain},       {CAVEAT_STILL_DOWN, describe_ended_program},
+    {CAVEAT_LOST_STORAGE, describe_lost_storage},     {CAVEAT_UNPROTECTED, describe_lost_replica},
+    {CAVEAT_REVERTED_DISKS, describe_reverted_disks}, {CAVEAT_UNSTARTED_VM, describe_unstarted_vm},
+    {CAVEAT_EARLY_END, describe_isolation},           {0},
 };

@@ -68,7 +68,7 @@ static bool is_way_cut_at(const struct run_evidence *run, sim_time at)
     return false;
 }
 
-static bool has_met(const struct run_evidence *run, uint32_t item)
+bool fault_has_met(const struct run_evidence *run, uint32_t item)
 {
     const struct scenario_item *own = &run->scenario->timeline[item];
     const struct judge_item *seen = judge_item(run->judge, item);
@@ -95,7 +95,7 @@ void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence
     }
 
     for (uint32_t i = item; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
-        if (strcmp(scenario->timeline[i].given, own->given) == 0 && has_met(run, i)) {
+        if (strcmp(scenario->timeline[i].given, own->given) == 0 && fault_has_met(run, i)) {
             return;
         }
     }

@@ -7,6 +7,8 @@
 /* Adds a caveat for a fault that never started, for this reason. */
 void fault_caveats_add_unstarted(struct verdict_list *list, const struct run_evidence *run,
                                  uint32_t item, const char *reason);
+/* Returns whether a fault that has started has affected anything. */
+bool fault_has_met(const struct run_evidence *run, uint32_t item);
 /* Adds a caveat if a fault that has started met nothing in any of its repetitions, unless an
  * expectation on its `hits` asks for that. */
 void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence *run,

@@ -173,6 +173,20 @@ static void add_caveats(struct table *table)
     }
 }
 
+/* A fault may well miss at some points. It gives a caveat only if it has missed at all of them. */
+static void add_idle_fault(struct table *table)
+{
+    bool is_idle = table->group_count > 0;
+    for (uint64_t i = 0; i < table->count; i++) {
+        is_idle &= table->outcomes[i].is_idle;
+    }
+    if (is_idle) {
+        caveat_add(&table->results.list, CAVEAT_IDLE_FAULT, "",
+                   "the fault of the sweep affected nothing at any point");
+        caveats_weigh(&table->results.list, table->command->run->scenario, false);
+    }
+}
+
 static void add_results(struct table *table)
 {
     if (table->count > 0 && table->outcomes[0].point == 0) {
@@ -209,6 +223,7 @@ static void sort_out(struct table *table, const char *outcomes, size_t length)
     run_hash_text(&hash, table->hash);
     add_results(table);
     add_caveats(table);
+    add_idle_fault(table);
 }
 
 /* ---- the table ---------------------------------------------------------------------------------------------------------------- */

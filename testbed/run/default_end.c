@@ -32,6 +32,7 @@ struct ending {
     bool is_complete;
     bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
     sim_time at;
+    uint32_t stopped_vm; /* The result of find_stopped_vm. */
     struct judge_expectation expectations[];
 };
 
@@ -91,10 +92,27 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     }
 }
 
+/* Returns a VM that has gone down after `since` without a limit on its outages, or SIM_NONE. */
+static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        const struct scenario_part vm = {SCENARIO_VM, o->vm};
+        if (o->began > since && outage_length(judge, o) >= SIM_S &&
+            !outage_is_switched_off(judge, o) && !any_expectation_reads(scenario, vm, "away*") &&
+            !any_expectation_reads(scenario, vm, "longest-pause") &&
+            !any_expectation_reads(scenario, ANY_PART, "longest-gap")) {
+            return o->vm;
+        }
+    }
+    return SIM_NONE;
+}
+
 static void judge_copy(struct run *run, sim_time from, struct ending *ending)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
+    const sim_time first_end = run_now(run);
     run_leave_outputs(run);
     if (from != SIM_NEVER) {
         settle(run, from, ending);
@@ -102,6 +120,7 @@ static void judge_copy(struct run *run, sim_time from, struct ending *ending)
 
     run_judge_end(run);
     ending->at = run_now(run);
+    ending->stopped_vm = find_stopped_vm(judge, first_end);
     ending->has_unrest |= has_unrest(judge);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         ending->has_unrest |= judge_disks_stalled(judge, vm) != 0;
@@ -214,7 +233,15 @@ static bool may_change_later(struct run *run)
            is_disturbed(judge) && !has_expected_outage(judge);
 }
 
-sim_time default_end_later(struct run *run)
+static void describe_stop(struct report_text *hidden, const struct scenario *scenario,
+                          const struct ending *late)
+{
+    if (late->is_complete && late->stopped_vm != SIM_NONE) {
+        report_add(hidden, "%s is down", scenario->vms[late->stopped_vm].label.shown);
+    }
+}
+
+sim_time default_end_later(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
@@ -236,6 +263,8 @@ sim_time default_end_later(struct run *run)
             later = latest_end(run);
         } else if (late->at > early->at && find_change(scenario, early, late) != NULL) {
             later = late->at;
+        } else {
+            describe_stop(hidden, scenario, late);
         }
         munmap(late, ending_bytes(scenario));
     }
@@ -253,13 +282,13 @@ static bool has_pc(const struct scenario *scenario)
     return false;
 }
 
-const char *written_end_hides(struct run *run)
+void written_end_examine(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
     if (scenario->sweep.source != NULL || has_pc(scenario) || !may_change_later(run) ||
         (unrest_noticed_by(judge) <= run_now(run) && !has_unrest(judge))) {
-        return NULL;
+        return;
     }
 
     struct ending *early = try_ending(run, SIM_NEVER);
@@ -268,12 +297,16 @@ const char *written_end_hides(struct run *run)
         passes &= early->expectations[i].held == TRUTH_TRUE;
     }
 
-    const struct scenario_expect *changed = NULL;
     if (passes) {
         struct ending *late = try_ending(run, unrest_noticed_by(judge));
-        changed = late->is_complete ? find_change(scenario, early, late) : NULL;
+        const struct scenario_expect *changed =
+            late->is_complete ? find_change(scenario, early, late) : NULL;
+        if (changed != NULL) {
+            report_add(hidden, "`%s` no longer holds", changed->text);
+        } else {
+            describe_stop(hidden, scenario, late);
+        }
         munmap(late, ending_bytes(scenario));
     }
     munmap(early, ending_bytes(scenario));
-    return changed != NULL ? changed->text : NULL;
 }

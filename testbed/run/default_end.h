@@ -14,17 +14,19 @@
 #ifndef ORRERY_TESTBED_DEFAULT_END_H
 #define ORRERY_TESTBED_DEFAULT_END_H
 
+#include "base/report_text.h"
 #include "sim/types.h"
 
 struct run;
 
 /* Returns the later end of a run that has just reached its default end, or SIM_NEVER if it is
- * over. */
-sim_time default_end_later(struct run *run);
-/* Returns the text of an expectation that holds at the written end which the run has just reached,
- * but not on the settled world. Returns NULL if there is none (D5). */
-const char *written_end_hides(struct run *run);
-/* Gives the run a caveat for such an expectation. A command that reports the verdict of a whole
+ * over. In that case `hidden` may get a clause about a later harm, such as "db is down". */
+sim_time default_end_later(struct run *run, struct report_text *hidden);
+
+/* Appends such a clause for a run that has just reached its written end (D5). An expectation that
+ * no longer holds on the settled world comes first. */
+void written_end_examine(struct run *run, struct report_text *hidden);
+/* Does that, and keeps the clause for a caveat. A command that reports the verdict of a whole
  * scenario calls this between run_go and run_finish. */
 void run_look_past_end(struct run *run);
 

@@ -72,9 +72,9 @@ struct run {
     bool finished;
     bool interrupted;
     bool has_met_default_end;
-    const char *broken_later; /* The expectation that run_look_past_end has found, or NULL. */
-    bool halted;              /* the kernel was stopped by run_halt */
-    uint64_t draws_before;    /* chance_draws when the run was made */
+    struct report_text after_end; /* What its end hides (default_end.h). */
+    bool halted;                  /* the kernel was stopped by run_halt */
+    uint64_t draws_before;        /* chance_draws when the run was made */
     struct run_result result;
     char failed_by[16];
 };
@@ -575,7 +575,7 @@ static bool passes_default_end(struct run *run)
     }
     run->has_met_default_end = true;
 
-    const sim_time later = default_end_later(run);
+    const sim_time later = default_end_later(run, &run->after_end);
     if (later != SIM_NEVER) {
         timeline_resume(run->timeline, later);
     }
@@ -585,7 +585,7 @@ static bool passes_default_end(struct run *run)
 void run_look_past_end(struct run *run)
 {
     if (run->driven == NULL && !run->has_met_default_end && timeline_can_resume(run->timeline)) {
-        run->broken_later = written_end_hides(run);
+        written_end_examine(run, &run->after_end);
     }
 }
 
@@ -720,11 +720,11 @@ void run_judge_end(struct run *run)
 
 static void add_early_end(struct run *run)
 {
-    if (run->broken_later != NULL) {
+    if (run->after_end.length > 0 &&
+        (run->result.verdict == RUN_PASS || caveats_decide(&run->result.results))) {
         struct report_text clause = {0};
-        report_add(&clause,
-                   "the run ended before a pending reaction, after which `%s` no longer holds",
-                   run->broken_later);
+        report_add(&clause, "the run ended before a pending reaction, after which %s",
+                   run->after_end.bytes);
         caveat_add(&run->result.results, CAVEAT_EARLY_END, "", clause.bytes);
         run_result_conclude(&run->result);
     }

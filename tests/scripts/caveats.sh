@@ -78,12 +78,13 @@ gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s,
 gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' prod.quorum
 ! grep -q 'kept its quorum' out || fail 'a run that ended early denies harm'
 gives '' '{at: 39s, fault: {machine: hv3, crash: true}}' prod.quorum
-gives early-end/db '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
+gives early-end '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
+gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' 'hv1.state == running'
 gives unstarted-order/late '{at: 50s, drain: {node: hv1}, as: late}' 'db.away < 1s'
 gives '' "$crash, {when: db.state == failed, restart: {vm: db}}" 'db.away < 1min'
 
 # ---- disks and replicas ----
-gives lost-storage/db '{at: 5s, fault: {machine: array, crash: true}}' prod.quorum \
+gives lost-storage/db '{at: 5s, fault: {machine: array, crash: true}}' '' \
     --set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'vms.db.disks=[{size: 16MiB, place: array/vms}]'
 ledger=(--set 'nodes.lone.disks=[4GiB]' --set 'vms.app={node: lone, memory: 1MiB, disks: [{size: 64MiB}], guest: {ledgers: [{every: 2s}]}}')
 gives reverted-disks/app '{at: 5s, snapshot: {vm: app, name: s}}, {at: 20s, apply-snapshot: {vm: app, name: s}}' 'app.ledger.missing == 0' "${ledger[@]}"
@@ -91,6 +92,7 @@ replica=("${ledger[@]}" --set 'nodes.dr={memory: 1GiB, nics: [lan], disks: [4GiB
 pause='{at: 5s, replicate: {vm: app, do: pause}}'
 gives unprotected/app "$pause" 'app.replica.age < 5min' "${replica[@]}"
 gives '' "$pause" 'app.replica.state == paused' "${replica[@]}"
+gives unprotected/app '{at: 35s, fault: {machine: dr, crash: true}}' 'app.state == running' "${replica[@]}"
 gives split-brain/app '{at: 5s, fault: {link: dr/lan, down: true}}, {at: 9s, fail-over: {vm: app, to: replica, how: unplanned}}' \
     'app.replica.lost < 5min' "${replica[@]}"
 
@@ -149,6 +151,10 @@ expect_exit 0 "$orrery" run sweep.yaml --strict --set 'accept=[still-down]'
 expect_exit 0 "$orrery" run sweep.yaml --set 'sweep.fault={link: hv1/front, down: true}'
 has out 'db could not be reached'
 expect_exit 0 "$orrery" run sweep.yaml --strict --set 'sweep.fault={link: hv1/front, down: true, for: 3s}'
+for command in run test; do
+    expect_exit 4 "$orrery" "$command" sweep.yaml --strict --set 'sweep.fault={link: hv3/lan, frames: icmp, loss: 100%}'
+    has out 'affected nothing at any point'
+done
 
 echo "{extends: world.yaml, timeline: [$crash], vary: {v: [2019, 2012]}, clusters: {prod: {version: \$v}}, report: [db.away], best: min db.restarts}" >best.yaml
 expect_exit 0 "$orrery" run best.yaml
