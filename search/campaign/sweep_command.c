@@ -24,6 +24,8 @@
 
 #define STATUSES 6
 
+static const char idle_text[] = "the fault of the sweep affected nothing at any point";
+
 /* Outcomes of one sort: what was struck, and what came of it. */
 struct group {
     const struct sweep_outcome *first;
@@ -181,8 +183,7 @@ static void add_idle_fault(struct table *table)
         is_idle &= table->outcomes[i].is_idle;
     }
     if (is_idle) {
-        caveat_add(&table->results.list, CAVEAT_IDLE_FAULT, "",
-                   "the fault of the sweep affected nothing at any point");
+        caveat_add(&table->results.list, CAVEAT_IDLE_FAULT, "", idle_text);
         caveats_weigh(&table->results.list, table->command->run->scenario, false);
     }
 }
@@ -472,7 +473,8 @@ static void say_worst(const struct table *table, char out[RUN_SUMMARY_TEXT_BYTES
         }
     }
     if (first == NULL) {
-        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "the sweep found no point");
+        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s",
+                 table->group_count > 0 ? idle_text : "the sweep found no point");
         return;
     }
     char place[SWEEP_WHAT_BYTES + 32] = "without the fault", rest[48] = "";

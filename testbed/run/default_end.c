@@ -24,7 +24,7 @@
 #include <unistd.h>
 
 #define LOOK_NS SIM_S
-/* Past a written end, a copy may run this many events, and half of those of the run itself. */
+/* Past a written end, a copy may run this many events, and a tenth of those of the run. */
 #define SPARE_EVENTS 300000U
 
 /* What a copy has found at its end. It lies in memory that the copy shares with the run. */
@@ -79,7 +79,7 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     timeline_resume(run_timeline(run), latest);
     if (!scenario_end_is_default(&judge_scenario(judge)->end)) { /* D5 */
         (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
-        events_max = run_events(run) + (run_events(run) / 2) + SPARE_EVENTS;
+        events_max = run_events(run) + (run_events(run) / 10) + SPARE_EVENTS;
     }
 
     while (run_events(run) < events_max && run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {

@@ -151,8 +151,9 @@ expect_exit 0 "$orrery" run sweep.yaml --strict --set 'accept=[still-down]'
 expect_exit 0 "$orrery" run sweep.yaml --set 'sweep.fault={link: hv1/front, down: true}'
 has out 'db could not be reached'
 expect_exit 0 "$orrery" run sweep.yaml --strict --set 'sweep.fault={link: hv1/front, down: true, for: 3s}'
+sed 's|machine: lone, crash: true|link: desk/front, loss: 100%|' sweep.yaml >idle.yaml
 for command in run test; do
-    expect_exit 4 "$orrery" "$command" sweep.yaml --strict --set 'sweep.fault={link: hv3/lan, frames: icmp, loss: 100%}'
+    expect_exit 4 "$orrery" "$command" idle.yaml --strict
     has out 'affected nothing at any point'
 done
 

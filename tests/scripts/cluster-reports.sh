@@ -67,7 +67,7 @@ night='{at: 10s, drain: hv1, as: empty1}, {when: empty1..empty3.end, shut-down: 
   {when: boot1..boot3.end, return: empty1..empty3, as: home1..home3}, {when: home1..home2.end, drain: hv2..hv3, as: empty2..empty3}'
 ask "$night" '{when: home3.end}' 'each(*.restarts == 0)'
 ask "$night" '{at: 30s}'
-leads_with 'although the reboot of hv1 did not end boot1 \(shut-down\) had not ended'
+leads_with 'although the reboot of hv1 did not end; the run ended before boot2'
 [[ $(grep -c 'did not begin' report) == 1 ]] || fail 'what did not begin takes several lines'
 
 # Nodes that crash together are reported in one sentence.
