@@ -18,6 +18,7 @@ struct scenario_volume {
     struct scenario_label label;
     uint32_t lun;         /* SIM_NONE if the volume is a mirror in its cluster's pool. */
     int64_t copies;       /* The number of copies of a mirror, or QUANTITY_ABSENT. */
+    int64_t min_size;     /* The copies that a mirror on Ceph needs, or QUANTITY_ABSENT. */
     uint32_t coordinator; /* The initial coordinator, or SIM_NONE if the cluster chooses. */
     bool needs_coordinator, writes_through;
     int64_t pause_after_ns;
@@ -47,6 +48,20 @@ static inline int64_t scenario_volume_change_ns(const struct scenario_volume *vo
 
 struct pool_layout; /* cluster/pool/pool_layout.h */
 
+struct scenario_ceph {
+    const struct yaml_node *source; /* NULL unless the pool is Ceph. */
+    uint32_t network;
+    struct scenario_parts monitors;
+    uint32_t monitor_set; /* Derived: a bit for each member that has a monitor. */
+    int64_t grace_ns;
+    enum { SCENARIO_NOOUT_PATCH, SCENARIO_NOOUT_NEVER, SCENARIO_NOOUT_ALWAYS } noout;
+};
+
+static inline bool scenario_volume_is_on_ceph(const struct scenario_volume *volume)
+{
+    return volume->min_size > 0;
+}
+
 /* The drives of a cluster's nodes on which the cluster's mirrors are stored. */
 struct scenario_pool {
     const struct yaml_node *source; /* NULL if the cluster has no pool. */
@@ -59,7 +74,13 @@ struct scenario_pool {
     struct scenario_parts added_later;
     int64_t retire_after_ns; /* QUANTITY_ABSENT: never */
     enum { SCENARIO_DOMAIN_NODE, SCENARIO_DOMAIN_RACK, SCENARIO_DOMAIN_SITE } fault_domain;
+    struct scenario_ceph ceph;
 };
+
+static inline bool scenario_pool_is_ceph(const struct scenario_pool *pool)
+{
+    return pool->ceph.source != NULL;
+}
 
 enum scenario_network_role {
     SCENARIO_ROLE_AUTO, /* only while loading */

@@ -288,6 +288,16 @@ static void survey_cluster(struct survey *s, uint32_t index)
     }
 }
 
+static bool has_retired_drive(const struct survey *s, uint32_t cluster)
+{
+    const struct scenario_parts *drives = &s->scenario->clusters[cluster].pool.disks;
+    bool has_one = false;
+    for (uint32_t i = 0; i < drives->count; i++) {
+        has_one |= judge_drive_was_retired(s->judge, drives->items[i].index);
+    }
+    return has_one;
+}
+
 /* Records whether a volume changed its coordinator, whether a mirror was repaired or came back
  * online, and whether a volume on a LUN had redirected I/O. */
 static void survey_volume(struct survey *s, uint32_t index)
@@ -295,6 +305,15 @@ static void survey_volume(struct survey *s, uint32_t index)
     const struct scenario_volume *volume = s->scenario->volumes[index];
     s->version = s->scenario->clusters[volume->cluster].version;
     const struct judge_mirror *mirror = judge_mirror(s->judge, index);
+    if (scenario_volume_is_on_ceph(volume)) {
+        note(s, MET_CEPH_PATH, true);
+        note(s, MET_CEPH_STALL, mirror->last_ailment != NULL);
+        note(s, MET_CEPH_RECOVERY, mirror->repaired_bytes > 0);
+        note(s, MET_CEPH_BLOCKED,
+             mirror->spent_ns[POOL_BELOW_MIN_SIZE] > 0 && has_retired_drive(s, volume->cluster));
+        return;
+    }
+
     note(s, MET_HA_VOLUME, true);
     note(s, MET_NEW_COORDINATOR, judge_volume(s->judge, index)->mounts > 1);
     note(s, MET_REPAIR, mirror->repaired_bytes > 0);

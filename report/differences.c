@@ -143,6 +143,20 @@ static const struct difference {
                                 "A fault makes a drive of a pool return wrong data",
                                 "mirrors have no checksums and no scrubbing",
                                 "a real pool may notice the damage and repair it"},
+    [MET_CEPH_PATH] = {"ceph-path", ONLY(PROXMOX), "A volume is on Ceph",
+                       "one node relays the requests to a volume on Ceph, and needs the cluster's "
+                       "quorum to react to a failure",
+                       "real latencies and throughput differ"},
+    [MET_CEPH_STALL] = {"ceph-stall", ONLY(PROXMOX), "Ceph loses an OSD or its monitors",
+                        "all disks of a volume on Ceph wait together, and peering takes no time",
+                        "real stalls may be some seconds longer"},
+    [MET_CEPH_RECOVERY] = {"ceph-recovery", ONLY(PROXMOX), "Ceph recovers",
+                           "the speed of Ceph's recovery was not measured",
+                           "a real one may take far longer"},
+    [MET_CEPH_BLOCKED] =
+        {"ceph-blocked", ONLY(PROXMOX), "Ceph is below `min-size`, and marks OSDs out",
+         "disks wait for a recovery that copies only their `used` and written data, at full speed",
+         "real disks may hang for hours"},
     [MET_TAKEOVER] =
         {"share-takeover", FROM(2012) | ONLY(PROXMOX),
          "The file server of a VM changes its controller with a `takeover` under 20 s",
@@ -191,7 +205,8 @@ static const struct difference {
     [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX), "An HA rule moves a VM",
                           "rules move no VM during a drain, a patch or a partner's migration",
                           "real VMs may be in place sooner"},
-    [MET_HA_VOLUME] = {"ha-volumes", ONLY(PROXMOX), "The cluster has `volumes`",
+    [MET_HA_VOLUME] = {"ha-volumes", ONLY(PROXMOX),
+                       "The cluster has `volumes` that are not on Ceph",
                        "a volume is a Cluster Shared Volume, and not Ceph or shared LVM",
                        "real storage stalls and recovers in other ways"},
 };
@@ -216,6 +231,10 @@ static const struct longer_times bearings[CIRCUMSTANCES] = {
     [MET_NEW_COORDINATOR] = {"@(longest-takeover|" STALL_TIMES ")", 2, 0},
     [MET_REPAIR] = {"repair.time", 0, 0},
     [MET_MIRROR_RETURNS] = {"@(health|" RECOVERY ")", 0, 0},
+    [MET_CEPH_PATH] = {"io.latency.*", 0, 0},
+    [MET_CEPH_STALL] = {STALL_TIMES, 1, 6 * SIM_S}, /* osd_heartbeat_interval */
+    [MET_CEPH_RECOVERY] = {"repair.time", 0, 0},
+    [MET_CEPH_BLOCKED] = {"@(health|" STALL_TIMES ")", 0, 0},
     [MET_TAKEOVER] = {STALL_TIMES, 1, 20 * SIM_S},
     [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
     [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},

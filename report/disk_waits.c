@@ -2,6 +2,7 @@
 #include "report/disk_waits.h"
 
 #include "base/min_max.h"
+#include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_volumes.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
@@ -11,6 +12,8 @@
 #include "language/scenario_vms.h"
 
 #include <string.h>
+
+#define REQUEST_GAP_NS (5 * SIM_S) /* A wait may begin so long after its cause. */
 
 static bool covers_half(struct period vacancy, struct period wait)
 {
@@ -34,6 +37,19 @@ static uint32_t missed_coordinator(const struct judge *judge, uint32_t index, st
                : SIM_NONE;
 }
 
+/* Returns whether a mirror ceased to be healthy around the start of the wait or during it, or has
+ * been offline since. */
+static bool has_lost_health(const struct judge_mirror *mirror, struct period wait)
+{
+    const struct judge_ailment *ailment = mirror->last_ailment;
+    while (ailment != NULL && ailment->from >= wait.until) {
+        ailment = ailment->earlier;
+    }
+    return (ailment != NULL && ailment->from >= wait.from - REQUEST_GAP_NS &&
+            ailment->until > wait.from) ||
+           (mirror->health >= POOL_NO_COPY && wait.until >= mirror->since);
+}
+
 struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, uint32_t node,
                                 struct period wait)
 {
@@ -48,7 +64,12 @@ struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, ui
             cause.paths = fault_log_paths(&log, node, cause.san, wait);
         }
         for (uint32_t v = 0; v < scenario->volume_count && cause.volume == SIM_NONE; v++) {
-            if (place.name != NULL && strcmp(place.name, scenario->volumes[v]->name) == 0) {
+            if (place.name == NULL || strcmp(place.name, scenario->volumes[v]->name) != 0) {
+                continue;
+            }
+            if (scenario_volume_is_on_ceph(scenario->volumes[v])) {
+                cause.is_for_ceph |= has_lost_health(judge_mirror(result->judge, v), wait);
+            } else {
                 cause.coordinator = missed_coordinator(result->judge, v, wait);
                 cause.volume = cause.coordinator != SIM_NONE ? v : SIM_NONE;
             }
@@ -64,6 +85,9 @@ void disk_wait_add(struct report_text *text, const struct scenario *scenario,
         report_add(text, ", after a fault on %s to %s",
                    cause->paths == STRUCK_ALL_PATHS ? "every path" : "a path",
                    scenario->sans[cause->san].label.shown);
+    }
+    if (cause->is_for_ceph) {
+        report_add(text, ", while Ceph missed OSDs or monitors");
     }
     if (cause->volume != SIM_NONE) {
         report_add(text, ", while %s waited for a coordinator to replace %s",

@@ -12,6 +12,7 @@ struct disk_wait {
     /* An array with a disk of the VM, if faults struck the node's paths to it. */
     enum struck_paths paths;
     uint32_t san;
+    bool is_for_ceph; /* Ceph lost OSDs or monitors during the wait. */
 };
 
 /* Finds the causes of a wait of a VM that ran on `node`. */

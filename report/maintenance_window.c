@@ -415,12 +415,31 @@ static void add_placement_risk(void *context, const struct placement_risk *risk)
     survey->window->has_placement_risk |= add_risk(survey, risk->from, risk->until, text.bytes);
 }
 
+/* Returns the words for the risk while a mirror of the named cluster lacks a copy. */
+static const char *missing_copy_words(const struct scenario *scenario, const char *name)
+{
+    const char *words = "a mirror lacks a copy";
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        const struct scenario_volume *volume = scenario->volumes[i];
+        const struct scenario_cluster *cluster = &scenario->clusters[volume->cluster];
+        if (scenario_volume_is_on_ceph(volume) &&
+            (strcmp(cluster->name, name) == 0 || strcmp(cluster->label.shown, name) == 0)) {
+            if (volume->copies - 1 <= volume->min_size) {
+                return "Ceph lacks a copy, and one more crash blocks its disks";
+            }
+            words = "Ceph lacks a copy";
+        }
+    }
+    return words;
+}
+
 static void add_risks(struct maintenance_window *window, const struct history *history,
                       const struct history_cluster *cluster)
 {
-    static const char *const texts[SPARE_LACKS] = {[SPARE_NO_COPY] = "a mirror lacks a copy",
-                                                   [SPARE_NO_MEMORY] = "no memory to spare",
-                                                   [SPARE_NO_VOTE] = "no vote to spare"};
+    const char *const texts[SPARE_LACKS] = {
+        [SPARE_NO_COPY] = missing_copy_words(window->result->scenario, cluster->name),
+        [SPARE_NO_MEMORY] = "no memory to spare",
+        [SPARE_NO_VOTE] = "no vote to spare"};
     struct risk_survey survey = {.window = window, .cluster = cluster->name, .end = history->end};
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
         for (struct spare_span span = {0}; spare_next_of(history, cluster, lack, &span);) {

@@ -2,6 +2,7 @@
 #include "checks/judge/judge_mirrors.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
 #include "language/scenario_storage.h"
 #include "report/report_private.h"
 #include "report/sections.h"
@@ -39,7 +40,9 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
     static const char *const reasons[POOL_HEALTHS] = {
         [POOL_NO_COPY] = "a part of it had no current copy in reach",
         [POOL_NO_QUORUM] = "fewer than half of the drives of its pool were in reach",
-        [POOL_NO_CLUSTER] = "its cluster had no quorum"};
+        [POOL_NO_CLUSTER] = "its cluster had no quorum",
+        [POOL_BELOW_MIN_SIZE] = "Ceph had fewer copies of some data than `min-size`",
+        [POOL_NO_MONITORS] = "Ceph's monitors had no quorum"};
     uint32_t longest = POOL_NO_COPY;
     for (uint32_t i = longest; i < POOL_HEALTHS; i++) {
         longest = mirror->spent_ns[i] > mirror->spent_ns[longest] ? i : longest;
@@ -90,11 +93,15 @@ static void tell_lack(const struct teller *teller, uint32_t index)
 
 static void tell_retired(const struct teller *teller, uint32_t disk)
 {
+    const uint32_t cluster =
+        teller->scenario->nodes[teller->scenario->disks[disk]->machine.index].cluster;
     const uint64_t left = judge_drive_allocated(teller->judge, disk);
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     report_add_subject(&text, teller->scenario->disks[disk]->label.shown);
-    report_add(&text, " was retired, and ");
+    report_add(&text, " was %s, and ",
+               scenario_pool_is_ceph(&teller->scenario->clusters[cluster].pool) ? "marked out"
+                                                                                : "retired");
     if (left > 0) {
         report_add(&text, "%s of it had not been rebuilt when the run ended",
                    report_size(left, figure));

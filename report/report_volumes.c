@@ -212,7 +212,7 @@ static void show_volumes(struct report_page *page)
     char figure[REPORT_FIGURE_BYTES];
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         const struct judge_volume *volume = judge_volume(page->result->judge, i);
-        if (!begin_row(&listing)) {
+        if (scenario_volume_is_on_ceph(scenario->volumes[i]) || !begin_row(&listing)) {
             continue;
         }
         report_cell(listing.table, "%s", scenario->volumes[i]->label.shown);
@@ -243,7 +243,8 @@ static void show_redirection(struct report_page *page)
         const struct scenario_parts *members = members_of(scenario, v);
         for (uint32_t m = 0; m < members->count; m++) {
             const struct judge_access *access = &judge_volume(page->result->judge, v)->access[m];
-            if (access->requests == 0 || !begin_row(&listing)) {
+            if (access->requests == 0 || scenario_volume_is_on_ceph(scenario->volumes[v]) ||
+                !begin_row(&listing)) {
                 continue;
             }
             report_cell(listing.table, "%s", part_shown(scenario, members->items[m]));
@@ -313,7 +314,8 @@ static void show_events(struct report_page *page)
     char figure[REPORT_FIGURE_BYTES];
     for (const struct volume_event *event = judge_volume_events(page->result->judge); event != NULL;
          event = event->next) {
-        if (!event->is_of_hand_over && !is_of_leaving(page->result, event) && begin_row(&listing)) {
+        if (!event->is_of_hand_over && !is_of_leaving(page->result, event) &&
+            !scenario_volume_is_on_ceph(scenario->volumes[event->volume]) && begin_row(&listing)) {
             report_cell(listing.table, "%s", report_moment(event->at, figure));
             report_cell(listing.table, "%s", scenario->volumes[event->volume]->given);
             report_cell(listing.table, "%s", scenario->nodes[event->node].label.shown);

@@ -288,7 +288,7 @@ static sim_time time_offline(const struct checkup *c, uint32_t volume)
     }
     const struct judge_mirror *mirror = judge_mirror(c->judge, volume);
     /* The cluster's quorum is a separate requirement. */
-    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM];
+    return judge_mirror_offline(mirror) - mirror->spent_ns[POOL_NO_CLUSTER];
 }
 
 /* Requires that no mirror with all its nodes and drives has gone offline, because such a mirror

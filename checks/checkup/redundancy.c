@@ -42,6 +42,9 @@ struct reserve {
 static bool is_given_up(const struct situation *s, uint32_t cluster, uint32_t member, uint32_t disk)
 {
     const enum pool_drive_state state = judge_drive_state(s->judge, disk);
+    if (scenario_pool_is_ceph(&s->scenario->clusters[cluster].pool)) {
+        return state == POOL_DRIVE_RETIRED; /* Ceph may keep an OSD in (cluster/pool/ceph.h R5). */
+    }
     const bool rests =
         ordered_allows(s->ordered, (struct subject){ASPECT_DRIVE_MAINTENANCE, disk, 0}, 1);
     const bool is_member = (s->clusters[cluster].members >> member & 1U) != 0;
@@ -55,14 +58,15 @@ static struct reserve reserve_of(const struct situation *s, uint32_t cluster)
     const struct pool_layout *layout = s->scenario->clusters[cluster].pool.layout;
     const uint64_t slab_bytes =
         layout->slab_sectors * POOL_SECTOR_BYTES * (uint64_t)s->scenario->divisor;
+    const uint32_t members = spare_pool_members(&s->spare, &s->scenario->clusters[cluster],
+                                                s->clusters[cluster].members);
     struct reserve reserve = {0};
     for (uint32_t i = 0; i < layout->drive_count; i++) {
         const struct pool_drive *drive = &layout->drives[i];
         const struct scenario_part disk = scenario_find(s->scenario, drive->name);
         const uint64_t allocated = judge_drive_allocated(s->judge, disk.index);
         const enum pool_drive_state state = judge_drive_state(s->judge, disk.index);
-        if ((s->clusters[cluster].members >> drive->member & 1U) != 0 &&
-            spare_is_up(&s->spare, disk)) {
+        if ((members >> drive->member & 1U) != 0 && spare_is_up(&s->spare, disk)) {
             bool has_room = state != POOL_DRIVE_NOT_ADDED && allocated < drive->slots * slab_bytes;
             reserve.members_with_room |= (uint32_t)has_room << drive->member;
             reserve.domains_with_room |= (uint32_t)has_room << drive->domain;

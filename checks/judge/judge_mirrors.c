@@ -173,7 +173,8 @@ static const struct property_row rows[] = {
     {VOLUME, "health", IN_WORDS(healths), .id = HEALTH,
      .meaning = "Of a mirror. `degraded`: a copy is lacking, and no repair can bring it back. "
                 "`repairing`: one does. `offline`: a slab has no current copy in reach, or the "
-                "pool or its cluster has lost quorum."},
+                "pool or its cluster has lost quorum; on Ceph, a slab is below `min-size`, or the "
+                "monitors have lost quorum."},
     {VOLUME, "current-copies", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = CURRENT_COPIES,
      .meaning = "The fewest that any slab of a mirror has in use."},
     {VOLUME, "copies", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = COPIES,
@@ -223,8 +224,11 @@ const char *judge_mirror_health(const struct judge *judge, uint32_t volume)
 
 sim_time judge_mirror_offline(const struct judge_mirror *mirror)
 {
-    return mirror->spent_ns[POOL_NO_COPY] + mirror->spent_ns[POOL_NO_QUORUM] +
-           mirror->spent_ns[POOL_NO_CLUSTER];
+    sim_time offline_ns = 0;
+    for (uint32_t health = POOL_NO_COPY; health < POOL_HEALTHS; health++) {
+        offline_ns += mirror->spent_ns[health];
+    }
+    return offline_ns;
 }
 
 enum pool_drive_state judge_drive_state(const struct judge *judge, uint32_t disk)

@@ -2,6 +2,7 @@
 #include "checks/spare/spare.h"
 
 #include "base/min_max.h"
+#include "cluster/pool/ceph.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/fault_parts.h"
 #include "language/fault_table.h"
@@ -207,6 +208,12 @@ bool spare_carries_heartbeats(const struct scenario_cluster *cluster, uint32_t n
     return false;
 }
 
+static bool carries_pool(const struct scenario_cluster *cluster, uint32_t network)
+{
+    return scenario_pool_is_ceph(&cluster->pool) ? network == cluster->pool.ceph.network
+                                                 : spare_carries_heartbeats(cluster, network);
+}
+
 bool spare_carries_requests(const struct scenario *scenario, const struct scenario_vm *vm,
                             uint32_t network)
 {
@@ -219,7 +226,7 @@ bool spare_carries_requests(const struct scenario *scenario, const struct scenar
             return true;
         }
         if (scenario_place_is_mirror(place) &&
-            spare_carries_heartbeats(&scenario->clusters[place.server.index], network)) {
+            carries_pool(&scenario->clusters[place.server.index], network)) {
             return true;
         }
     }
@@ -556,12 +563,28 @@ bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster
 
 /* ---- storage ---- */
 
+uint32_t spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
+                            uint32_t members)
+{
+    const struct scenario_ceph *ceph = &cluster->pool.ceph;
+    uint32_t connected = 0;
+    if (!scenario_pool_is_ceph(&cluster->pool)) {
+        return members;
+    }
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        connected |= (uint32_t)has_working_link(spare, cluster->nodes.items[i], ceph->network) << i;
+    }
+    /* A watchdog may reset a node that is no member, and its monitor with it. */
+    return ceph_is_quorum(ceph->monitor_set, members & connected) ? members & connected : 0;
+}
+
 /* Adds the number of unavailable pool drives to `*drives`, and returns the set of nodes that own
  * such a drive. */
 static uint32_t count_lost_drives(const struct spare *spare, const struct scenario_cluster *cluster,
                                   uint32_t members, uint32_t *drives)
 {
     uint32_t degraded_nodes = 0;
+    members = spare_pool_members(spare, cluster, members);
     for (uint32_t i = 0; i < cluster->pool.disks.count; i++) {
         const struct scenario_part drive = cluster->pool.disks.items[i];
         uint32_t node = spare->scenario->disks[drive.index]->machine.index;
@@ -610,6 +633,13 @@ bool spare_can_access(const struct spare *spare, uint32_t node, struct scenario_
     if (volume->lun == SIM_NONE) {
         uint32_t drives = 0;
         uint32_t degraded_nodes = count_lost_drives(spare, cluster, members, &drives);
+        if (scenario_volume_is_on_ceph(volume)) {
+            const uint32_t member = scenario_member_of(cluster, node);
+            const uint32_t own = member != SIM_NONE ? 1U << member : 0;
+            return (spare_pool_members(spare, cluster, members) & own) != 0 &&
+                   (drives == 0 || (spare->had_recovered &&
+                                    set_size(degraded_nodes) + volume->min_size <= volume->copies));
+        }
         return drives == 0 || (spare->had_recovered &&
                                is_mirror_available(cluster->pool.layout, (uint32_t)volume->copies,
                                                    degraded_nodes, drives));

@@ -94,6 +94,10 @@ sim_time spare_removal_time(const struct scenario_cluster *cluster);
  * `members` of its cluster. */
 bool spare_can_access(const struct spare *spare, uint32_t node, struct scenario_part place,
                       uint32_t members);
+/* Returns those of the `members` that can use the cluster's pool. In Ceph they have to reach most
+ * monitors. */
+uint32_t spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
+                            uint32_t members);
 /* Returns how many nodes of the cluster have a pool drive that is unavailable, because the drive
  * is down or its node is not in `members`. */
 uint32_t spare_nodes_without_drive(const struct spare *spare,

@@ -85,6 +85,10 @@ void spare_waits_add(struct spare_waits *waits, const struct scenario *scenario,
         scenario->sans[place.server.index].takeover_ns > 0) {
         wait_ns += scenario->sans[place.server.index].takeover_ns;
     }
+    if (scenario_place_is_mirror(place) &&
+        scenario_pool_is_ceph(&scenario->clusters[place.cluster].pool)) {
+        wait_ns = max_i64(wait_ns, scenario->clusters[place.cluster].pool.ceph.grace_ns);
+    }
     wait_ns += spare_waits_of(scenario, vm).detection;
     sim_time timeout_ns =
         place.is_remote ? storage_timeout(scenario, vm, node, disk->on) : SIM_NEVER;

@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/groups/groups_orders.h"
+#include "cluster/pool/ceph.h"
 #include "cluster/vms/vms.h"
 #include "rt/reason.h"
 
@@ -48,6 +49,9 @@ const char *job_shut_down(struct job *job)
     if (is_done && job->order.leaves_cluster && job->order.how != SHUTDOWN_CLUSTER) {
         job_leave_volumes(job, RT_FOREVER);
         is_done = groups_leave(with->groups);
+    }
+    if (job->order.how != SHUTDOWN_CLUSTER) {
+        ceph_shut_down(with->pool);
     }
     return is_done ? NULL : REASON(NO_QUORUM, "it could not leave the cluster in order");
 }

@@ -7,6 +7,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
+#include "cluster/pool/ceph.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -403,7 +404,9 @@ static const char *refusal(const struct job *job, const struct last_order *last)
         return REASON(NO_QUORUM, "the cluster did not confirm the order in time");
     }
     bool is_mending = false;
-    return job->order.kind == ORDER_DRAIN ? orders_keep_host(job->orders, &is_mending) : NULL;
+    return job->order.kind == ORDER_DRAIN && !pool_is_ceph(job->orders->with.pool)
+               ? orders_keep_host(job->orders, &is_mending)
+               : NULL;
 }
 
 bool job_take_in_cluster(struct job *job)

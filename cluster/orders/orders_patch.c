@@ -12,6 +12,7 @@
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 #include "cluster/members/spare.h"
+#include "cluster/pool/ceph.h"
 #include "cluster/vms/vms.h"
 #include "rt/reason.h"
 
@@ -373,6 +374,7 @@ void job_patch(struct job *job)
         [PATCH_REFILLING] = refilling,
     };
     const struct patch_state *patch = &job->order.patch;
+    ceph_note_patch(job->orders->with.pool, true);
     while (job_read_with_lease(job)) {
         bool is_over = patch_is_over(job->orders, patch);
         const bool keeps_vms = may_stop_vms(patch) && patch->phase == PATCH_REBOOTING;
@@ -386,4 +388,5 @@ void job_patch(struct job *job)
         }
     }
     groups_keep_vms_on(job->orders->with.groups, 0);
+    ceph_note_patch(job->orders->with.pool, false);
 }

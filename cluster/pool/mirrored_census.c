@@ -40,6 +40,9 @@ static bool may_yet_come(const struct drive_link *link)
     bool is_expected =
         about.state == MEMBER_ABSENT || (about.state == MEMBER_IN && about.in_view) ||
         link->mirror->layout->drives[link->drive].member == link->mirror->service->self;
+    if (pool_is_ceph(link->mirror->service)) {
+        is_expected = pool_hears(link->mirror->service, link->session->member);
+    }
     if (link->rests) {
         return false;
     }
@@ -95,7 +98,8 @@ struct census census_take(const struct mirrored *mirror)
         }
     }
 
-    if (2 * census.present < census.expected && !RT_PLANTED(pool_ignores_quorum)) {
+    if (2 * census.present < census.expected && !pool_is_ceph(mirror->service) &&
+        !RT_PLANTED(pool_ignores_quorum)) {
         census.health = POOL_NO_QUORUM;
     } else if (!drive_set_includes(&census.usable, &mirror->enough) &&
                !RT_PLANTED(pool_drops_last_copy) &&
@@ -192,13 +196,16 @@ static void choose_resting(struct mirrored *mirror)
 }
 
 /* Returns whether the drive has failed or its node was evicted. The drives of a node that is
- * merely down are expected back. */
+ * merely down are expected back, except in Ceph. */
 static bool is_dead(const struct drive_link *link)
 {
     const struct pool_service *service = link->mirror->service;
     struct member_info about;
     if (link->state != LINK_DOWN || !is_added(link)) {
         return false;
+    }
+    if (pool_is_ceph(service)) {
+        return link->has_failed || service->ceph.hosts[link->session->member].state == CEPH_DOWN;
     }
     members_info(service->members, link->session->member, &about);
     return about.is_evicted ||
@@ -218,11 +225,15 @@ rt_time census_tend_drives(struct mirrored *mirror)
                           link->state == LINK_DOWN && drive_set_has(&mirror->retired, i));
             continue;
         }
-        link->retires_at = link->retires_at != 0 ? link->retires_at : now + after_ns;
-        if (now >= link->retires_at) {
+
+        if (link->retires_at == 0) {
+            const struct ceph_host *host = &mirror->service->ceph.hosts[link->session->member];
+            link->retires_at = (host->state == CEPH_DOWN ? host->down_at : now) + after_ns;
+        }
+        if (now < link->retires_at) {
+            next_look = link->retires_at < next_look ? link->retires_at : next_look;
+        } else if (!pool_is_ceph(mirror->service) || ceph_may_mark_out(mirror)) {
             drive_set_put(&mirror->retired, i, true);
-        } else if (link->retires_at < next_look) {
-            next_look = link->retires_at;
         }
     }
     return next_look;

@@ -228,6 +228,11 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
         marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
     }
 
+    if (!ceph_is_enough(mirror, (uint32_t)__builtin_popcount(reached))) {
+        mirrored_fail(mirror);
+        return false;
+    }
+
     mirrored_show(mirror,
                   (struct pool_sight){.what = POOL_ANSWERS,
                                       .waited_ns = rt_now(mirror->rt) - began,
@@ -320,6 +325,9 @@ enum rt_error mirrored_run(struct mirrored *mirror, struct rt_disk_request *requ
     if (request->op == RT_DISK_COMPARE_AND_WRITE || request->sector > sectors ||
         request->sectors > sectors - request->sector) {
         return RT_INVALID;
+    }
+    if (!ceph_await_hosts(mirror)) {
+        return RT_RESET;
     }
     if (request->sectors > 0 && request->sector + request->sectors <=
                                     pool_slab_end(mirror->layout, mirror->shape, request->sector)) {

@@ -97,7 +97,8 @@ void link_show(struct drive_link *link)
 
 void link_miss(struct drive_link *link)
 {
-    if (link->state != LINK_READY && !link->is_missed) {
+    if (link->state != LINK_READY && !link->is_missed &&
+        !ceph_is_silent(link->mirror->service, link->session->member)) {
         link->is_missed = true;
         link_show(link);
         links_void_proofs(link->mirror);

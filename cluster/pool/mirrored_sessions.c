@@ -53,7 +53,8 @@ void session_review(struct node_session *session)
         return;
     }
     members_info(session->mirror->service->members, session->member, &about);
-    if (about.state != MEMBER_IN || about.incarnation != session->incarnation ||
+    const bool has_left = about.state != MEMBER_IN || about.incarnation != session->incarnation;
+    if ((has_left && !pool_is_ceph(session->mirror->service)) ||
         !csv_lanes_reach(&session->lanes, session->member)) {
         session_break(session);
     } else if (!csv_lanes_review(&session->lanes)) {
@@ -111,6 +112,11 @@ static void name_session(void *context, struct csv_message *join)
     join->tag = pool_tag(session->links[0].drive, 0);
     join->volume = session->mirror->number;
     join->epoch = session->mirror->epoch;
+}
+
+static void find_paths(void *context, uint32_t member, struct paths *paths)
+{
+    pool_paths(((const struct node_session *)context)->mirror->service, member, paths);
 }
 
 RT_BLOCKS static void read_replies(struct rt *rt, void *context)
@@ -174,11 +180,10 @@ RT_BLOCKS static void tend_links(struct node_session *session)
 void session_task(struct rt *rt, void *context)
 {
     static const struct csv_lanes_kind kind = {POOL_PORT, POOL_IDLE_NS, name_session,
-                                               session_take_reply};
+                                               session_take_reply, find_paths};
     struct node_session *session = context;
     struct mirrored *mirror = session->mirror;
-    session->lanes = (struct csv_lanes){
-        .rt = rt, .members = mirror->service->members, .kind = &kind, .context = session};
+    session->lanes = (struct csv_lanes){.rt = rt, .kind = &kind, .context = session};
     while (!mirror->is_over) {
         if (!can_open(session)) {
             /* The wait lasts until the session's node is reachable. */

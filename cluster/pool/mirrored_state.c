@@ -185,6 +185,11 @@ static void go_online(struct mirrored *mirror)
     mirror->is_online = true;
     mirrored_show(mirror, (struct pool_sight){.what = POOL_BEGINS});
     mirrored_changed(mirror);
+}
+
+static void begin_serving(struct mirrored *mirror)
+{
+    mirror->is_serving = true;
     csv_medium_changed(mirror->service->csv, mirror->shape->volume);
 }
 
@@ -233,6 +238,9 @@ static bool awaits_drives(struct mirrored *mirror, const struct census *census, 
     if (mirror->is_online) {
         /* P13: the drive is ready at once */
         return census->health == POOL_NO_COPY && census->is_preparing;
+    }
+    if (pool_is_ceph(mirror->service) && !mirror->service->ceph.has_monitors) {
+        return true; /* The node has just booted, and soon hears them or ends the epoch. */
     }
     if (census->awaits_start && now < mirror->began + START_NS) {
         mirror->gathers_until = now + GATHER_NS;
@@ -284,7 +292,7 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     if (census.health != POOL_HEALTHY) {
         census_record(mirror, &census); /* a loss of health is recorded before the commit */
     }
-    if (mirror->is_online && !can_serve) {
+    if ((mirror->is_online && !can_serve) || (mirror->is_serving && !ceph_has_min_size(mirror))) {
         RT_REACHED("a mirror goes offline");
         mirrored_fail(mirror);
         return RT_OK;
@@ -302,6 +310,9 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     census_record(mirror, &census);
     if (can_serve && !mirror->is_online) {
         go_online(mirror);
+    }
+    if (mirror->is_online && !mirror->is_serving && ceph_has_min_size(mirror)) {
+        begin_serving(mirror);
     }
     return tend_work(mirror, next_look);
 }
@@ -381,7 +392,8 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
                           .number = volume->number,
                           .epoch = epoch,
                           .began = rt_now(service->rt),
-                          .gathers_until = rt_now(service->rt) + GATHER_NS,
+                          .gathers_until = rt_now(service->rt) + GATHER_NS +
+                                           (pool_is_ceph(service) ? CEPH_SILENCE_NS : 0),
                           .recorded = POOL_HEALTHS,
                           .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
                           .chunk_count = chunks};

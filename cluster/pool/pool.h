@@ -42,6 +42,7 @@
 #define POOL_REPAIR_DEPTH_MAX 16U
 #define POOL_BATCH_MOVES      64U /* the most moves in one transaction */
 
+struct ceph_settings;
 struct csv_service;
 struct db_change;
 struct members;
@@ -69,7 +70,7 @@ struct pool_sight {
         POOL_MOVES,   /* the coordinator proposes `moves` for this `version` of the entry */
         POOL_FINDS,   /* the coordinator has recorded this `health` and these drive `states` */
 
-        POOL_BELONGS, /* a `member` says whether it `has_quorum` */
+        POOL_BELONGS, /* a `member` says whether it `has_quorum`; in Ceph, of the monitors */
         POOL_WIDENS,  /* a copy has missed the range, and the coordinator has marked its groups */
     } what;
     uint32_t mirror, drive;
@@ -92,6 +93,7 @@ struct pool_sight {
  * to, for as long as the node runs. */
 struct pool_settings {
     const struct pool_layout *layout;
+    const struct ceph_settings *ceph; /* NULL unless the rules of ceph.h apply */
     uint32_t repair_depth;
     uint64_t repair_bytes_per_second; /* the limit for each mirror; 0: no limit */
     rt_time retire_after_ns; /* the time until a dead drive is retired; RT_FOREVER: never */

@@ -75,6 +75,7 @@ struct pool_mirror {
     const char *name; /* "prod/Volume1" */
     uint32_t volume;  /* its number in the cluster */
     uint32_t copies;
+    uint32_t min_size; /* ceph.h R3; 0 in other pools */
     uint64_t sectors;
     /* pool_lay_out sets the remaining fields. */
     struct pool_copy *table;        /* indexed by slab, then by copy; the caller allocates it */

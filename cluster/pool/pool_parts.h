@@ -5,6 +5,7 @@
  *                   pool_admin.c      added drives, maintenance, and the stop of the cluster (P14)
  *                   pool_plans.c      the plans in the database (P11)
  *                   pool_planner.c    the moves of a plan (P12)
+ *                   ceph_hosts.c      Ceph's heartbeats and monitors (ceph.h)
  *   a coordinator   mirrored_state.c    which drives are current (P1, P3, P6)
  *                   mirrored_census.c   what they are like: health, retirement, maintenance (P13)
  *                   mirrored_sessions.c its sessions with the nodes
@@ -14,6 +15,7 @@
  *                   mirrored_repair.c   makes them equal, and fills blank drives (P5)
  *                   mirrored_totals.c   how much a repair has yet to copy
  *                   mirrored_moves.c    moves copies to other drives (P10)
+ *                   ceph_mirrors.c      when Ceph blocks, and marks an OSD out
  *
  * A session is for one mirror, one epoch and one node. It has lanes, or calls on the coordinator's own node, with the messages of
  * cluster/volumes/csv_wire.h. Each tag names a drive. An ATTACH has the mirror as `volume`, and its reply
@@ -23,6 +25,7 @@
 #define ORRERY_CLUSTER_POOL_POOL_PARTS_H
 
 #include "cluster/base/tasks.h"
+#include "cluster/pool/ceph.h"
 #include "cluster/pool/pool.h"
 #include "cluster/pool/pool_planner.h"
 #include "cluster/volumes/csv_lanes.h"
@@ -197,6 +200,7 @@ struct mirrored {
     uint64_t epoch;
     rt_time began, gathers_until;
     bool is_entered, is_online, is_over;
+    bool is_serving;    /* it is online, and has had its `min_size` (ceph.h R3) */
     bool has_open_drop; /* a drop was proposed, and no commit has succeeded since */
     bool was_clean;
     /* `current` includes every drive that the database may name (P1) */
@@ -237,6 +241,22 @@ struct pool_volume {
     uint32_t moved;          /* how many of `moves` are applied to the layout */
 };
 
+/* What a node knows from Ceph's heartbeats. */
+struct ceph_view {
+    struct rt_socket *socket;
+    struct ceph_host {
+        enum { CEPH_UP, CEPH_SILENT, CEPH_DOWN } state;
+        bool was_heard; /* since this node booted */
+        rt_time heard_at, down_at;
+        rt_time
+            answers_until; /* until when this node confirms that it gets the host's heartbeats */
+    } hosts[MEMBERS_MAX];
+    bool has_monitors, is_cut_off; /* neither is set just after a boot */
+    rt_time monitors_since;        /* when `has_monitors` last changed */
+    rt_time leaves_until;
+    bool has_noout;
+};
+
 struct pool_service {
     struct rt *rt;
     const struct pool_settings *settings;
@@ -253,6 +273,7 @@ struct pool_service {
     struct served_drive *drives; /* as in the layout; only this node's are used */
     struct db_watch db_watch;
     struct members_watch members_watch;
+    struct ceph_view ceph;
     struct pool_volume volumes[];
 };
 
@@ -311,8 +332,12 @@ RT_CHECKED RT_BLOCKS enum rt_error pool_commit(struct pool_volume *volume,
 /* Confirms through the database that this epoch is the latest (P7). After false there may be a
  * later epoch, and this epoch is over. */
 RT_CHECKED RT_BLOCKS bool mirrored_confirm(struct mirrored *mirror);
-/* Returns whether the member is IN and in this node's view. */
+/* Returns whether the member is IN and in this node's view; in Ceph, whether it is UP. */
 bool pool_hears(const struct pool_service *service, uint32_t member);
+/* Updates `paths` with those that the pool's requests to the member may take. */
+void pool_paths(const struct pool_service *service, uint32_t member, struct paths *paths);
+/* Has the volumes and mirrors act on a change of the ceph_view. */
+void pool_review_paths(struct pool_service *service);
 /* Ends the epoch and gives up the key. Requests end with RESET. */
 void mirrored_fail(struct mirrored *mirror);
 
@@ -540,5 +565,24 @@ RT_CHECKED bool moves_tend(struct mirrored *mirror);
 RT_BLOCKS void moves_write(struct mirrored *mirror, const struct rt_disk_request *piece);
 /* For the keeper: commits a batch that is full or proposed. Errors of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error moves_commit(struct mirrored *mirror);
+
+/* ---- ceph_hosts.c ---- */
+
+/* Starts the heartbeats. Returns false if out of memory. */
+bool ceph_start(struct pool_service *service);
+/* Returns whether the pool is Ceph, and the member is neither heard nor marked down. */
+bool ceph_is_silent(const struct pool_service *service, uint32_t member);
+/* Updates `paths` as members_paths does, with Ceph's network (ceph.h R1). */
+void ceph_paths(const struct pool_service *service, uint32_t member, struct paths *paths);
+
+/* ---- ceph_mirrors.c; the first three return true in other pools ---- */
+
+/* Waits while a host with copies is silent (ceph.h R2). Returns false if the epoch ends first. */
+RT_CHECKED RT_BLOCKS bool ceph_await_hosts(struct mirrored *mirror);
+/* These return whether a number of copies, or those of each slab, satisfy ceph.h R3. */
+bool ceph_is_enough(const struct mirrored *mirror, uint32_t copies);
+bool ceph_has_min_size(const struct mirrored *mirror);
+/* Returns whether one more OSD may be marked out now (ceph.h R5). */
+bool ceph_may_mark_out(const struct mirrored *mirror);
 
 #endif

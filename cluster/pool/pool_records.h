@@ -14,7 +14,9 @@ enum pool_health {
     POOL_DEGRADED,
     POOL_NO_COPY,
     POOL_NO_QUORUM,
-    POOL_NO_CLUSTER, /* the cluster has no quorum; no coordinator reports this value */
+    POOL_NO_CLUSTER,     /* the cluster has no quorum; no coordinator reports this value */
+    POOL_BELOW_MIN_SIZE, /* ceph.h R3; no coordinator reports this value */
+    POOL_NO_MONITORS,    /* ceph.h R4; no coordinator reports this value */
     POOL_HEALTHS
 };
 

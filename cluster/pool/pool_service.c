@@ -174,7 +174,7 @@ static void begin(void *context, uint64_t epoch)
 static bool is_ready(void *context)
 {
     const struct pool_volume *volume = context;
-    return volume->mirror != NULL && volume->mirror->is_online;
+    return volume->mirror != NULL && volume->mirror->is_serving;
 }
 
 /* Ends this node's coordination of the mirror. If no mirror was started, only pauses as after a
@@ -209,9 +209,17 @@ RT_BLOCKS static enum rt_error confirm(void *context)
 static enum csv_reason trouble(void *context)
 {
     const struct pool_volume *volume = context;
+    if (volume->service->ceph.is_cut_off) {
+        return CSV_NO_POOL;
+    }
     return volume->entry.health == POOL_NO_COPY     ? CSV_NO_COPY
            : volume->entry.health == POOL_NO_QUORUM ? CSV_NO_POOL
                                                     : CSV_NO_REASON;
+}
+
+static void find_paths(void *context, uint32_t member, struct paths *paths)
+{
+    pool_paths(((const struct pool_volume *)context)->service, member, paths);
 }
 
 static const struct csv_medium_kind medium_kind = {.key = key_of,
@@ -222,15 +230,49 @@ static const struct csv_medium_kind medium_kind = {.key = key_of,
                                                    .is_ready = is_ready,
                                                    .end = end,
                                                    .confirm = confirm,
-                                                   .trouble = trouble};
+                                                   .trouble = trouble,
+                                                   .find_paths = find_paths};
 
 /* ---- events ---- */
 
 bool pool_hears(const struct pool_service *service, uint32_t member)
 {
     struct member_info about;
+    if (pool_is_ceph(service)) {
+        return service->ceph.hosts[member].state == CEPH_UP;
+    }
     members_info(service->members, member, &about);
     return about.state == MEMBER_IN && (about.in_view || member == service->self);
+}
+
+void pool_paths(const struct pool_service *service, uint32_t member, struct paths *paths)
+{
+    if (pool_is_ceph(service)) {
+        ceph_paths(service, member, paths);
+    } else {
+        members_paths(service->members, member, paths);
+    }
+}
+
+static void review_sessions(struct mirrored *mirror)
+{
+    for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+        session_review(&mirror->sessions[member]);
+    }
+    mirrored_changed(mirror);
+}
+
+void pool_review_paths(struct pool_service *service)
+{
+    for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
+        struct pool_volume *volume = &service->volumes[i];
+        if (volume->mirror != NULL && service->ceph.is_cut_off) {
+            mirrored_fail(volume->mirror); /* ceph.h R4 */
+        } else if (volume->mirror != NULL) {
+            review_sessions(volume->mirror);
+        }
+        csv_medium_paths_changed(service->csv, shape_of(volume)->volume, service->ceph.is_cut_off);
+    }
 }
 
 /* Reloads the pool's orders and the mirrors' entries, and wakes their tasks. Fails any mirror on
@@ -262,21 +304,19 @@ static void on_members(void *context, enum members_event event)
     struct pool_service *service = context;
     struct members_status status;
     members_status(service->members, &status);
-    pool_show(service, (struct pool_sight){.what = POOL_BELONGS,
-                                           .member = status.self,
-                                           .has_quorum = status.quorum});
+    if (!pool_is_ceph(service)) {
+        pool_show(service, (struct pool_sight){.what = POOL_BELONGS,
+                                               .member = status.self,
+                                               .has_quorum = status.quorum});
+    }
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
         if (volume->key != 0 && status.incarnation > fence_key_incarnation(volume->key)) {
             lose_key(volume);
         }
-        if (volume->mirror == NULL || event != MEMBERS_CHANGED) {
-            continue;
+        if (volume->mirror != NULL && event == MEMBERS_CHANGED) {
+            review_sessions(volume->mirror);
         }
-        for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
-            session_review(&volume->mirror->sessions[member]);
-        }
-        mirrored_changed(volume->mirror);
     }
 }
 
@@ -357,5 +397,5 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
     pool_load_orders(service);
     db_watch(members_database(members), &service->db_watch);
     members_watch(members, &service->members_watch);
-    return service;
+    return !pool_is_ceph(service) || ceph_start(service) ? service : NULL;
 }

@@ -301,6 +301,7 @@ void vms_change_disks(struct vms_operation *operation);
 void vms_end(struct vms_operation *operation);
 /* Returns the constant reason why the VM's settings forbid a live or quick migration, or NULL. */
 const char *vms_migration_obstacle(const struct vms_vm *vm, bool is_quick);
+const struct vms_vm_settings *vms_settings_of(const struct vms_vm *vm);
 /* Returns whether an operation of this kind is in progress or waiting. */
 bool vms_has(const struct vms_vm *vm, enum vms_kind kind);
 /* Returns whether an operation in progress changes the disks or moves them. */

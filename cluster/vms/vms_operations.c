@@ -72,6 +72,11 @@ const char *vms_kind_name(enum vms_kind kind)
     return kinds[kind].name;
 }
 
+const struct vms_vm_settings *vms_settings_of(const struct vms_vm *vm)
+{
+    return vm->settings;
+}
+
 const char *vms_migration_obstacle(const struct vms_vm *vm, bool is_quick)
 {
     if (RT_PLANTED(any_vm_migrates)) {

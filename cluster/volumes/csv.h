@@ -52,6 +52,7 @@ struct csv_volume_settings {
     uint32_t first_coordinator; /* MEMBER_NONE: the cluster chooses */
     bool needs_coordinator;     /* Even direct I/O is held while there is no coordinator. */
     bool writes_through;        /* all writes have FUA */
+    bool has_unmanaged_vms;     /* VMs that the cluster does not manage may use it, too. */
     rt_time pause_after_ns;     /* How long a request is held before its VM is paused (C6). */
     /* What a change of the coordinator takes on the old and on the new one, beyond their I/O. */
     rt_time unmount_ns, mount_ns;

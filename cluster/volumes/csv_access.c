@@ -31,6 +31,14 @@ static void set_path(struct csv_volume *volume, enum csv_path path)
     csv_roles_wake(volume->service);
 }
 
+void csv_medium_paths_changed(struct csv_service *service, uint32_t number, bool is_cut_off)
+{
+    struct csv_volume *volume = &service->volumes[number];
+    set_path(volume, is_cut_off ? CSV_PATH_LOST : CSV_PATH_UP);
+    csv_link_review(volume);
+    csv_changed(volume);
+}
+
 /* Tracks whether this node has a path to the LUN. Nobody waits for this task. */
 void csv_path_task(struct rt *rt, void *context)
 {
@@ -156,7 +164,7 @@ static struct wanted_access wanted_access_of(const struct csv_volume *volume)
         (volume->is_vacated || !volume->settings->maintenance_stops)) {
         return (struct wanted_access){CSV_MAINTENANCE, CSV_ADMINISTRATOR};
     }
-    if (volume->path != CSV_PATH_UP) {
+    if (volume->path != CSV_PATH_UP && csv_has_direct_io(volume)) {
         return (struct wanted_access){CSV_REDIRECTED, CSV_NO_PATH};
     }
     if (volume->service->is_isolated) {

@@ -38,7 +38,7 @@ RT_BLOCKS static void connect_first(struct rt *rt, void *context)
 /* Only heartbeats decide which paths are best. A failure of the peer's service says nothing of them. */
 bool csv_lanes_review(struct csv_lanes *lanes)
 {
-    members_paths(lanes->members, lanes->member, &lanes->paths);
+    lanes->kind->find_paths(lanes->context, lanes->member, &lanes->paths);
     lanes->best = paths_best(&lanes->paths, RT_FOREVER);
     return (lanes->used & ~lanes->best) == 0;
 }
@@ -46,7 +46,7 @@ bool csv_lanes_review(struct csv_lanes *lanes)
 bool csv_lanes_reach(const struct csv_lanes *lanes, uint32_t member)
 {
     struct paths paths = {0};
-    members_paths(lanes->members, member, &paths);
+    lanes->kind->find_paths(lanes->context, member, &paths);
     return paths_best(&paths, RT_FOREVER) != 0;
 }
 

@@ -19,6 +19,8 @@ struct csv_lanes_kind {
     void (*name_session)(void *context, struct csv_message *join);
     /* Takes over a message that has come on another lane than the first. */
     void (*take_reply)(void *context, struct csv_message *reply);
+    /* Updates the paths to a member, as members_paths does. */
+    void (*find_paths)(void *context, uint32_t member, struct paths *paths);
 };
 
 struct csv_lane {
@@ -30,7 +32,6 @@ struct csv_lane {
 /* The lanes of one session, indexed by path. The caller sets the fields up to `context`. */
 struct csv_lanes {
     struct rt *rt;
-    const struct members *members;
     const struct csv_lanes_kind *kind;
     void *context;
 

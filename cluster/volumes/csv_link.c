@@ -121,6 +121,16 @@ static void name_session(void *context, struct csv_message *greeting)
     greeting->serial = volume->link.serial;
 }
 
+static void find_paths(void *context, uint32_t member, struct paths *paths)
+{
+    const struct csv_volume *volume = context;
+    if (volume->kind->find_paths != NULL) {
+        volume->kind->find_paths(volume->medium, member, paths);
+    } else {
+        members_paths(volume->service->members, member, paths);
+    }
+}
+
 static void take_reply(void *volume, struct csv_message *reply)
 {
     reply->tag = reply->op == CSV_REPLY ? reply->tag : 0; /* no call has tag 0 */
@@ -194,11 +204,12 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
 
 void csv_link_task(struct rt *rt, void *context)
 {
-    static const struct csv_lanes_kind kind = {
-        .port = CSV_PORT, .name_session = name_session, .take_reply = take_reply};
+    static const struct csv_lanes_kind kind = {.port = CSV_PORT,
+                                               .name_session = name_session,
+                                               .take_reply = take_reply,
+                                               .find_paths = find_paths};
     struct csv_volume *volume = context;
-    volume->link.lanes = (struct csv_lanes){
-        .rt = rt, .members = volume->service->members, .kind = &kind, .context = volume};
+    volume->link.lanes = (struct csv_lanes){.rt = rt, .kind = &kind, .context = volume};
     csv_follow(volume, attach_once);
 }
 

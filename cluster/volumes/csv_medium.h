@@ -31,6 +31,8 @@ struct csv_medium_kind {
     RT_BLOCKS enum rt_error (*confirm)(void *medium);
     /* On any member: why the medium is not ready, or CSV_NO_REASON. */
     enum csv_reason (*trouble)(void *medium);
+    /* Optional: replaces members_paths for the link to the coordinator. */
+    void (*find_paths)(void *medium, uint32_t member, struct paths *paths);
 };
 
 /* Sets a volume's medium. Call it after csv_start, before the node first blocks. */
@@ -38,5 +40,8 @@ void csv_set_medium(struct csv_service *service, uint32_t number,
                     const struct csv_medium_kind *kind, void *medium);
 /* Notifies the volume that its medium's key, `is_ready` or `trouble` has changed. */
 void csv_medium_changed(struct csv_service *service, uint32_t number);
+/* Notifies the volume that `find_paths` has other results. A node that `is_cut_off` from the
+ * medium does not coordinate it. */
+void csv_medium_paths_changed(struct csv_service *service, uint32_t number, bool is_cut_off);
 
 #endif

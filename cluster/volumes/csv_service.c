@@ -84,6 +84,38 @@ static void on_database(void *context, const char *key)
     csv_roles_wake(service);
 }
 
+/* Returns whether a disk on the volume belongs to a VM that the cluster does not manage. No other
+ * node starts such a VM, so it outlives a fence of this node. */
+static bool is_unmanaged(const struct csv_volume *volume, const struct storage_volume *disk)
+{
+    const struct vms_vm *vm = volume != NULL && volume->settings->has_unmanaged_vms
+                                  ? vms_find(volume->service->vms, disk->vm)
+                                  : NULL;
+    return vm != NULL && !vms_settings_of(vm)->awaits_authority;
+}
+
+static void spare_unmanaged_vms(struct csv_service *service)
+{
+    const struct storage_volume *disk = NULL;
+    for (uint32_t at = 0; (disk = storage_next_disk(service->storage, &at)) != NULL;) {
+        if (is_unmanaged(csv_volume_under(service, disk), disk)) {
+            fence_spare_vm(service->storage, disk->vm);
+        }
+    }
+}
+
+/* Takes the files of these VMs into the node's new incarnation. */
+static void keep_unmanaged_files(const struct csv_service *service)
+{
+    for (uint32_t i = 0; i < service->volume_count; i++) {
+        for (struct csv_file *file = service->volumes[i].files; file != NULL; file = file->next) {
+            if (is_unmanaged(file->volume, file->disk)) {
+                file->incarnation = service->incarnation;
+            }
+        }
+    }
+}
+
 /* Updates the node's isolation and incarnation, and rechecks each volume's link and sessions. A
  * lease event that changes neither is ignored. */
 static void on_members(void *context, enum members_event event)
@@ -101,6 +133,7 @@ static void on_members(void *context, enum members_event event)
         service->first_incarnation =
             service->incarnation != 0 ? service->first_incarnation : status.incarnation;
         service->incarnation = status.incarnation;
+        keep_unmanaged_files(service);
     } else if (event == MEMBERS_LEASE && service->is_isolated == was_isolated) {
         return;
     }
@@ -188,6 +221,7 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
         }
     }
 
+    spare_unmanaged_vms(service);
     db_watch(service->db, &service->db_watch);
     db_watch(service->db, &service->host_watch);
     members_watch(members, &service->members_watch);

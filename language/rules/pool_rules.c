@@ -8,10 +8,16 @@
 #include "language/loader.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
+#include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
 
 #include <string.h>
+
+#define CEPH_MONITORS    3U
+#define CEPH_MIN_SIZE    2
+#define CEPH_DOWN_OUT_NS (600 * SIM_S)
+#define CEPH_PAUSE_NS    (8760 * QUANTITY_HOUR_NS) /* A guest's request waits without a limit. */
 
 static uint32_t member_with(const struct scenario_cluster *cluster,
                             const struct scenario_disk *disk)
@@ -163,6 +169,67 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
     volume->mirror_bytes -= volume->mirror_bytes % RT_PAGE_BYTES;
 }
 
+/* ---- Ceph ---- */
+
+/* Checks the network and the monitors of a pool that is Ceph, and fills in Ceph's defaults. */
+static void complete_ceph(const struct scenario *scenario, struct scenario_cluster *cluster,
+                          struct diagnostics *diagnostics)
+{
+    struct scenario_ceph *ceph = &cluster->pool.ceph;
+    for (uint32_t i = 0; i < cluster->nodes.count && ceph->network != SIM_NONE; i++) {
+        const struct scenario_node *node = &scenario->nodes[cluster->nodes.items[i].index];
+        if (scenario_nic_towards(scenario, &node->nics, ceph->network) != ceph->network) {
+            diagnostics_unconnected(diagnostics, loader_place(ceph->source, "network"),
+                                    "network: '%s' needs a NIC on '%s' to reach Ceph", node->name,
+                                    scenario->networks[ceph->network].name);
+            break;
+        }
+    }
+
+    for (uint32_t i = 0; i < ceph->monitors.count; i++) {
+        const uint32_t member = scenario_member_of(cluster, ceph->monitors.items[i].index);
+        if (member == SIM_NONE) {
+            diagnostics_unconnected(diagnostics, loader_place(ceph->source, "monitors"),
+                                    "monitors: '%s' is not a node of '%s'",
+                                    scenario_part_name(scenario, ceph->monitors.items[i]),
+                                    cluster->name);
+            break;
+        }
+        ceph->monitor_set |= 1U << member % MEMBERS_MAX;
+    }
+    if (ceph->monitors.count == 0) {
+        const uint32_t nodes = cluster->nodes.count;
+        ceph->monitor_set = (1U << (nodes < CEPH_MONITORS ? nodes : CEPH_MONITORS)) - 1;
+    }
+
+    if (yaml_tree_get(cluster->pool.source, "retire-after") == NULL) {
+        cluster->pool.retire_after_ns = CEPH_DOWN_OUT_NS;
+    }
+}
+
+/* Checks a volume's `min-size`, and gives a mirror on Ceph its defaults. */
+static void complete_min_size(const struct scenario_cluster *cluster,
+                              struct scenario_volume *volume, struct diagnostics *diagnostics)
+{
+    const bool is_given = volume->min_size > 0;
+    if (!scenario_pool_is_ceph(&cluster->pool) || volume->copies == QUANTITY_ABSENT) {
+        if (is_given) {
+            diagnostics_error(diagnostics, loader_place(volume->source, "min-size"),
+                              "min-size: it is for a `mirror` in a pool that has `ceph`");
+        }
+        return;
+    }
+
+    if (is_given && volume->min_size > volume->copies) {
+        diagnostics_error(diagnostics, loader_place(volume->source, "min-size"),
+                          "min-size: '%s' has only %d copies", volume->name, (int)volume->copies);
+    }
+    volume->min_size = is_given ? volume->min_size : CEPH_MIN_SIZE;
+    if (yaml_tree_get(volume->source, "pause-after") == NULL) {
+        volume->pause_after_ns = CEPH_PAUSE_NS;
+    }
+}
+
 /* ---- the layout ---- */
 
 /* Lists the cluster's pooled drives in the layout. With `awaits_nodes`, the drives of nodes that
@@ -206,11 +273,12 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
         }
 
         struct pool_mirror *mirror = &layout->mirrors[layout->mirror_count++];
-        *mirror =
-            (struct pool_mirror){.name = volume->name,
-                                 .volume = i,
-                                 .copies = (uint32_t)volume->copies,
-                                 .sectors = (uint64_t)volume->mirror_bytes / POOL_SECTOR_BYTES};
+        *mirror = (struct pool_mirror){
+            .name = volume->name,
+            .volume = i,
+            .copies = (uint32_t)volume->copies,
+            .min_size = scenario_volume_is_on_ceph(volume) ? (uint32_t)volume->min_size : 0,
+            .sectors = (uint64_t)volume->mirror_bytes / POOL_SECTOR_BYTES};
 
         slabs += pool_slab_count(layout, mirror);
         if (slabs > POOL_SLABS_MAX || pool_region_count(layout, mirror) > POOL_REGIONS_MAX) {
@@ -334,7 +402,11 @@ void pool_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics
         if (are_drives_known && cluster->pool.fault_domain != SCENARIO_DOMAIN_NODE) {
             check_domains(scenario, cluster, diagnostics);
         }
+        if (scenario_pool_is_ceph(&cluster->pool)) {
+            complete_ceph(scenario, cluster, diagnostics);
+        }
         for (uint32_t k = 0; k < cluster->volume_count; k++) {
+            complete_min_size(cluster, &cluster->volumes[k], diagnostics);
             if (cluster->volumes[k].copies != QUANTITY_ABSENT) {
                 check_mirror(cluster, &cluster->volumes[k],
                              are_drives_known ? nodes : POOL_COPIES_MAX, diagnostics);

@@ -317,13 +317,23 @@ static enum scenario_disk_as usual_file(const struct scenario_vm_disk *disk)
     return disk->parent != NULL ? SCENARIO_AS_VHD : SCENARIO_AS_FIXED_VHD;
 }
 
+/* Returns whether the VM may use a place of a cluster. Ceph also serves the guests without HA. */
+static bool may_use(const struct scenario *scenario, const struct scenario_vm *vm,
+                    struct scenario_place place)
+{
+    return vm->cluster == place.cluster ||
+           (scenario_place_is_mirror(place) &&
+            scenario_pool_is_ceph(&scenario->clusters[place.cluster].pool) &&
+            vm->node != SIM_NONE && scenario->nodes[vm->node].cluster == place.cluster);
+}
+
 /* A dynamic VHD takes its space as it grows, so its place can run full. */
 static void take_file(struct scenario *scenario, const struct scenario_vm *vm,
                       struct scenario_vm_disk *disk, struct scenario_part part,
                       struct diagnostics *diagnostics)
 {
     const struct scenario_place place = scenario_place(scenario, part);
-    if (place.cluster != SIM_NONE && vm->cluster != place.cluster) {
+    if (place.cluster != SIM_NONE && !may_use(scenario, vm, place)) {
         diagnostics_error(diagnostics, loader_place(disk->source, "place"),
                           "'%s' is for the VMs of its cluster; give '%s' `cluster: %s`", place.name,
                           vm->name, scenario->clusters[place.cluster].name);

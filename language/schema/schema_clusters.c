@@ -37,6 +37,15 @@ static const struct schema_key volume_keys[] = {
      .group = 1,
      .safe = SCHEMA_WRITTEN,
      .meaning = "In place of a LUN: so many copies on different nodes of the cluster's `pool`."},
+    {.name = "min-size",
+     AT(scenario_volume, min_size),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = POOL_COPIES_MAX,
+     .derived = "2",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "For a `mirror` on Ceph: its disks hang while some data has fewer copies."},
     {.name = "size",
      AT(scenario_volume, size_bytes),
      .type = SCHEMA_QUANTITY,
@@ -108,7 +117,7 @@ static const struct schema_key volume_keys[] = {
      .default_text = "20s",
      .safe = "3s",
      .meaning = "How long a request waits for the volume before its VM is paused and the node "
-                "reports the volume as offline."},
+                "reports the volume as offline. Ceph has no such limit by default."},
     {.name = "pause-limit",
      AT(scenario_volume, pause_limit_ns),
      .type = SCHEMA_QUANTITY,
@@ -189,6 +198,54 @@ static const struct schema_choice domain_choices[] = {
     {"site", SCENARIO_DOMAIN_SITE, "the `sites`"},
     {0}};
 
+static const struct schema_choice noout_choices[] = {
+    {"patch", SCENARIO_NOOUT_PATCH, "while a `patch` is under way"},
+    {"never", SCENARIO_NOOUT_NEVER, "not even then"},
+    {"always", SCENARIO_NOOUT_ALWAYS, "for the whole run"},
+    {0}};
+
+static const struct schema_key ceph_keys[] = {
+    {.name = "network",
+     AT(scenario_ceph, network),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_NETWORK),
+     .required = true,
+     .meaning = "The network of its requests and heartbeats. All nodes of the cluster are on it."},
+    {.name = "monitors",
+     AT(scenario_ceph, monitors),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_NODE),
+     .derived = "the cluster's first three nodes",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "The nodes with a monitor. All disks hang unless most of them are in reach."},
+    {.name = "heartbeat-grace",
+     AT(scenario_ceph, grace_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = 5 * SIM_S,
+     .max = QUANTITY_HOUR_NS,
+     .default_text = "20s",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How long all disks wait for a silent host, until its OSDs are marked down "
+                "(`osd_heartbeat_grace`)."},
+    {.name = "noout",
+     AT(scenario_ceph, noout),
+     .type = SCHEMA_CHOICE,
+     .choices = noout_choices,
+     .default_text = "patch",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "When the flag is set that keeps OSDs from being marked out."},
+};
+static const struct schema_map ceph_map = {
+    .name = "clusters.NAME.pool.ceph",
+    .bytes = sizeof(struct scenario_ceph),
+    KEYS(ceph_keys),
+    .shorthand = "network",
+    .source_marks = true,
+    .meaning = "The settings of a pool whose drives are the OSDs of Ceph. The name of a network "
+               "may stand in place of the map.",
+};
+
 static const struct schema_key pool_keys[] = {
     {.name = "disks",
      AT(scenario_pool, disks),
@@ -197,6 +254,11 @@ static const struct schema_key pool_keys[] = {
      .required = true,
      .meaning = "Its drives, at most 512: disks of the cluster's nodes, such as `hv*/disk*`. They "
                 "hold nothing else."},
+    {.name = "ceph",
+     AT(scenario_pool, ceph),
+     .type = SCHEMA_MAP,
+     .map = &ceph_map,
+     .meaning = "Makes it stall and recover [as Ceph does](../../guides/cluster/ceph.md)."},
     {.name = "added-later",
      AT(scenario_pool, added_later),
      .type = SCHEMA_PART_LIST,
@@ -218,7 +280,8 @@ static const struct schema_key pool_keys[] = {
      .derived = "never",
      .safe = "2s|20s",
      .meaning = "When a drive has been dead for so long, or its node evicted, its copies are "
-                "rebuilt in the free space of the others."},
+                "rebuilt in the free space of the others. With `ceph` it is the time from down to "
+                "out, also for the OSDs of a host that is down, and 10min by default."},
     {.name = "repair-depth",
      AT(scenario_pool, repair_depth),
      .type = SCHEMA_QUANTITY,

@@ -51,6 +51,8 @@ static const char *const health_words[] = {"healthy",
                                            "offline for want of a current copy",
                                            "offline for want of quorum",
                                            "offline with its cluster",
+                                           "offline with fewer copies than min-size",
+                                           "offline without a quorum of monitors",
                                            NULL};
 
 const char *const balloon_words[] = {

@@ -118,7 +118,8 @@ void check_quorum(struct validator *v)
             add_finding(v, v->is_proposed ? CHECK_WARNING : CHECK_FAIL, member_name(v, i),
                         "must not fail: after one such crash the cluster had no quorum",
                         quorum_remedy(cluster));
-        } else if (has_most_drives(cluster, v->nodes.items[i].index)) {
+        } else if (!scenario_pool_is_ceph(&cluster->pool) &&
+                   has_most_drives(cluster, v->nodes.items[i].index)) {
             v->critical_members |= 1u << i;
             add_finding(
                 v, CHECK_FAIL, member_name(v, i),

@@ -5,6 +5,7 @@
 #include "cluster/pool/pool_layout.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_sites.h"
+#include "search/validate/check_ceph.h"
 #include "search/validate/checks.h"
 
 #include <string.h>
@@ -148,6 +149,11 @@ void check_pool(struct validator *v)
                   free = slots_to_bytes(v, overall.free);
     v->check->summary = WORDS(v, "%s of the pool's %s are free", size_words(v, free),
                               size_words(v, slots_to_bytes(v, overall.total)));
+
+    if (scenario_pool_is_ceph(&v->scenario->clusters[v->cluster].pool)) {
+        check_ceph(v);
+        return;
+    }
 
     if (free < reserve) {
         add_finding(

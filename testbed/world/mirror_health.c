@@ -3,6 +3,7 @@
  * The health is what the latest coordinator has found, minus the drives of nodes that have lost
  * power since. It therefore changes before the cluster notices a crash, and is also defined
  * while there is no coordinator. */
+#include "cluster/pool/ceph.h"
 #include "language/scenario_clusters.h"
 #include "testbed/world/world_mirrors.h"
 
@@ -12,7 +13,8 @@ static struct world_machine *node_with(const struct world_pool *pool, uint32_t d
                          pool->cluster->nodes.items[pool->layout.drives[drive].member]);
 }
 
-/* Returns whether the pool's cluster has had quorum, and no running node has it now. */
+/* Returns whether the pool's cluster, or Ceph's monitors, have had quorum, and no running node has
+ * it now. */
 static bool has_lost_quorum(struct world_pool *pool)
 {
     const struct scenario_parts *nodes = &pool->cluster->nodes;
@@ -24,6 +26,41 @@ static bool has_lost_quorum(struct world_pool *pool)
     }
     pool->has_formed |= has_quorum;
     return pool->has_formed && !has_quorum;
+}
+
+/* Notes whether enough of Ceph's monitors have power. */
+static void count_monitors(struct world_pool *pool)
+{
+    const struct scenario_parts *nodes = &pool->cluster->nodes;
+    uint32_t powered = 0;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        powered |= (uint32_t)machine_is_on(world_machine(pool->world, nodes->items[i])->machine)
+                   << i;
+    }
+    if (!pool->are_monitors_off) {
+        pool->monitors_off_since = sim_now(pool->world->sim);
+    }
+    pool->are_monitors_off = !ceph_is_quorum(pool->cluster->pool.ceph.monitor_set, powered);
+}
+
+/* Returns the health of a mirror on Ceph, which is `health` unless that blocks its requests. */
+static enum pool_health health_on_ceph(const struct world_mirror *mirror, enum pool_health health,
+                                       bool lacks_quorum)
+{
+    struct drive_set acting = {{0}};
+    if (lacks_quorum || mirror->pool->are_monitors_off) {
+        return POOL_NO_MONITORS;
+    }
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        drive_set_put(
+            &acting, i,
+            mirror->states[i] == POOL_DRIVE_CURRENT ||
+                (mirror->states[i] == POOL_DRIVE_STALE && !drive_set_has(&mirror->blank, i)));
+    }
+    return health < POOL_NO_COPY && pool_fewest_copies(mirror->layout, mirror->shape, &acting) <
+                                        mirror->shape->min_size
+               ? POOL_BELOW_MIN_SIZE
+               : health;
 }
 
 /* Computes a mirror's health and its smallest number of copies, and records them if they have
@@ -52,7 +89,9 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     }
 
     const uint32_t copies = pool_fewest_copies(mirror->layout, mirror->shape, &in_use);
-    if (2 * present < expected) {
+    if (scenario_pool_is_ceph(&mirror->pool->cluster->pool)) {
+        health = health_on_ceph(mirror, health, lacks_cluster);
+    } else if (2 * present < expected) {
         health = POOL_NO_QUORUM;
     } else if (copies == 0 && !pool_covers(mirror->layout, mirror->shape, &in_reach)) {
         health = POOL_NO_COPY;
@@ -94,6 +133,9 @@ static void say_drive(struct world_pool *pool, uint32_t drive)
 void world_tell_health(struct world_pool *pool)
 {
     const bool lacks_cluster = has_lost_quorum(pool);
+    if (scenario_pool_is_ceph(&pool->cluster->pool)) {
+        count_monitors(pool);
+    }
     for (uint32_t i = 0; i < pool->layout.mirror_count; i++) {
         say_health(world_pool_mirror(pool, i), lacks_cluster);
     }

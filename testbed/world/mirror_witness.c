@@ -1,6 +1,7 @@
 /* testbed/world/mirror_witness.c - checks the actions of a mirror's coordinator against the
  * content of the drives. The rules are those of cluster/pool/pool.h. Copies are compared with
  * each other in whole pages, and with the written data byte by byte. */
+#include "cluster/pool/ceph.h"
 #include "language/scenario_clusters.h"
 #include "testbed/world/world_mirrors.h"
 
@@ -268,27 +269,50 @@ static bool has_slice(struct page_pool *pool, const struct disk *drive, uint64_t
     return has_all;
 }
 
+/* Returns whether a copy durably holds the data of a write. */
+static bool has_write(const struct world_mirror *mirror, struct pool_copy copy,
+                      const struct pool_sight *sight)
+{
+    uint64_t at = pool_drive_sector(mirror->layout, copy, sight->sector) * POOL_SECTOR_BYTES;
+    for (uint32_t i = 0; i < sight->data->count; i++) {
+        if (!has_slice(mirror->world->pages, mirror->drives[copy.drive], at,
+                       &sight->data->items[i])) {
+            return false;
+        }
+        at += sight->data->items[i].length;
+    }
+    return true;
+}
+
 /* Checks that an answered write is on each drive that the coordinator or the database considers
- * current (P1). */
+ * current (P1), and on `min_size` drives (ceph.h R3). A drive that was just pulled may have it. */
 static void expect_written(struct world_mirror *mirror, const struct pool_sight *sight)
 {
     const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sight->sector);
+    uint32_t written = 0;
     for (uint32_t i = 0; i < mirror->shape->copies; i++) {
         const uint32_t drive = copies[i].drive;
-        uint64_t at =
-            pool_drive_sector(mirror->layout, copies[i], sight->sector) * POOL_SECTOR_BYTES;
-        if (drive_set_has(&mirror->replaced, drive) ||
-            !(drive_set_has(&mirror->current, drive) || drive_set_has(&mirror->named, drive))) {
-            continue;
+        if (drive_set_has(&mirror->replaced, drive) || has_write(mirror, copies[i], sight)) {
+            written++;
+        } else if (drive_set_has(&mirror->current, drive) || drive_set_has(&mirror->named, drive)) {
+            say_wrong(mirror, "a write to sector %" PRIu64 " is answered, and %s lacks it",
+                      sight->sector, name_of(mirror, drive));
         }
-        for (uint32_t k = 0; k < sight->data->count && !mirror->is_wrong; k++) {
-            if (!has_slice(mirror->world->pages, mirror->drives[drive], at,
-                           &sight->data->items[k])) {
-                say_wrong(mirror, "a write to sector %" PRIu64 " is answered, and %s lacks it",
-                          sight->sector, name_of(mirror, drive));
-            }
-            at += sight->data->items[k].length;
-        }
+    }
+    if (written < mirror->shape->min_size) {
+        say_wrong(mirror, "a write to sector %" PRIu64 " is answered with fewer than %u copies",
+                  sight->sector, mirror->shape->min_size);
+    }
+}
+
+/* Checks that an answered write began before the coordinator had to miss the monitors (ceph.h R4).
+ * Its times are doubled, because its clock may be slow. */
+static void expect_monitors(struct world_mirror *mirror, const struct pool_sight *sight)
+{
+    const sim_time allowed_ns = 2 * (sight->waited_ns + CEPH_SILENCE_NS + CEPH_BEAT_NS);
+    if (mirror->pool->are_monitors_off &&
+        sim_now(mirror->world->sim) - mirror->pool->monitors_off_since > allowed_ns) {
+        say_wrong(mirror, "a write is answered, although Ceph's monitors have no quorum");
     }
 }
 
@@ -441,6 +465,7 @@ static void see_coordinator(struct world_mirror *mirror, const struct pool_sight
         expect_groups_marked(mirror, sight);
         break;
     case POOL_ANSWERS:
+        expect_monitors(mirror, sight);
         if (sight->data != NULL) {
             expect_written(mirror, sight);
         } else {

@@ -15,6 +15,9 @@ struct world_pool {
     uint8_t **taken;      /* For each drive, a bitmap of the slots that hold a copy. */
     uint32_t with_quorum; /* A bit set of the members that have quorum. */
     bool has_formed;
+    /* Whether too many of Ceph's monitors have no power for a quorum, and since when. */
+    bool are_monitors_off;
+    sim_time monitors_off_since;
     struct said_drive {
         bool is_said;
         enum pool_drive_state state;

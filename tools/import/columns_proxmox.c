@@ -60,10 +60,11 @@ static const struct column_rule nic[] = {
 
 static const struct column_rule storage[] = {
     READ("content;shared", "Whether it becomes a share"),
+    READ("pool;monhost", "Whether it is on the cluster's own Ceph, and in which pool"),
     MARKED(TOPIC_PLACEMENT, "nodes", "", "all nodes have the storage here"),
     MARKED(TOPIC_PLACEMENT, "disable", "False", "the storage works here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "bwlimit;options;smbversion", "", "the share has the default settings here"),
-    NO_BEARING("path;export;server;share;subdir;portal;target;pool;monhost;namespace;fs-name;vgname;base;volume;"
+    NO_BEARING("path;export;server;share;subdir;portal;target;namespace;fs-name;vgname;base;volume;"
                "username;password;domain;keyring", "They are addresses and credentials"),
     NO_BEARING("format;krbd;mkdir;create-*;is_mountpoint;preallocation;sparse;saferemove;maxfiles;prune-backups;max-protected-backups",
                "They say how files are made and removed"),

@@ -12,6 +12,7 @@
 #include "tools/import/assumptions.h"
 #include "tools/import/inventory.h"
 #include "tools/import/proxmox.h"
+#include "tools/import/proxmox_ceph.h"
 #include "tools/import/questions.h"
 #include "tools/import/table.h"
 #include "tools/import/workbook.h"
@@ -111,7 +112,7 @@ static void read_json(struct inventory *inventory, const char *file, const char 
     } else if (resources != NULL) {
         proxmox->json_file = file;
         proxmox->resources = json_incref(resources);
-    } else if (document != NULL) {
+    } else if (document != NULL && !proxmox_ceph_keep(inventory, file, document, proxmox)) {
         inventory_read_json(inventory, file, document);
     }
     json_decref(document);
@@ -186,6 +187,9 @@ static void read_files(struct inventory *inventory, const struct import_file *fi
         proxmox_read(inventory, &proxmox);
     }
     json_decref(proxmox.resources);
+    for (int i = 0; i < PROXMOX_CEPH_KINDS; i++) {
+        json_decref(proxmox.ceph[i].json);
+    }
     if (inventory->parts[INVENTORY_VMS].count + inventory->parts[INVENTORY_HOSTS].count == 0) {
         inventory_fail(inventory, "%s: %s%s", files[0].name,
                        tables.count > 0 && !has_known_table ? INVENTORY_NO_HEADER

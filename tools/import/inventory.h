@@ -127,6 +127,7 @@ struct inventory_cluster {
     uint32_t guessed_count; /* The number of VMs whose host was guessed. */
     /* The pool's number of copies and size of each drive, or 0 if the volumes are on an array. */
     int64_t copies, drive_bytes;
+    struct inventory_ceph *ceph; /* proxmox_ceph.h; NULL unless the pool is Ceph. */
     const char *array_key, *filer_key, *share_key, *drain_key, *patch_key;
 };
 
@@ -156,6 +157,10 @@ struct inventory_host {
     int64_t running_bytes, busy_bytes, largest_bytes, stored_bytes;
 };
 
+struct inventory_ceph_pool {
+    int64_t size, min_size, used_bytes;
+};
+
 struct inventory_volume {
     struct inventory_part part;
     struct inventory_cluster *cluster; /* NULL: a datastore, which any cluster may use */
@@ -164,6 +169,7 @@ struct inventory_volume {
      * share. */
     const char *protocol;
     struct inventory_host *owner;
+    struct inventory_ceph_pool ceph; /* All 0 unless the volume is on Ceph. */
     /* For a datastore: whether only one host reaches it, and whether it has become a volume. */
     bool is_local, is_used;
     int64_t size_bytes, stored_bytes;

@@ -9,6 +9,7 @@
 #include "base/quantity.h"
 #include "base/utf8.h"
 #include "sim/assert.h"
+#include "tools/import/proxmox_ceph.h"
 
 #define POOL_BYTES_MAX (64 * INVENTORY_TIB)
 #define IDE_DISKS_MAX  4u
@@ -124,7 +125,11 @@ static void print_host(FILE *out, const struct inventory *inventory,
         print_size(out, before, host->stored_bytes);
         before = ", ";
     }
-    for (int i = 0; host->cluster != NULL && host->cluster->copies > 0 && i < INVENTORY_POOL_DRIVES;
+    if (host->cluster != NULL && host->cluster->ceph != NULL) {
+        before = inventory_print_osds(out, host, before);
+    }
+    for (int i = 0;
+         host->cluster != NULL && host->cluster->drive_bytes > 0 && i < INVENTORY_POOL_DRIVES;
          i++) {
         fputs(before, out);
         print_size(out, "{size: ", host->cluster->drive_bytes);
@@ -256,7 +261,11 @@ static void print_pool(FILE *out, const struct inventory_cluster *cluster)
 static void print_volume(FILE *out, const struct inventory_cluster *cluster,
                          const struct inventory_volume *volume)
 {
-    if (cluster->copies > 0) {
+    if (cluster->ceph != NULL) {
+        fprintf(out, "      %s: {mirror: %" PRId64 ", min-size: %" PRId64, volume->part.key,
+                volume->ceph.size, volume->ceph.min_size);
+        print_size(out, ", size: ", volume->size_bytes);
+    } else if (cluster->copies > 0) {
         fprintf(out, "      %s: {mirror: %" PRId64, volume->part.key, cluster->copies);
         print_size(out, ", size: ", volume->size_bytes);
     } else {
@@ -323,7 +332,9 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
         }
     }
     print_keys(out, "    migration-networks", cluster->migration_networks);
-    if (cluster->copies > 0) {
+    if (cluster->ceph != NULL) {
+        inventory_print_ceph(out, inventory, cluster);
+    } else if (cluster->copies > 0) {
         print_pool(out, cluster);
     }
     INVENTORY_EACH(volume, volume, cluster->volumes) {

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "tools/import/proxmox_ceph.h"
+
 #define VM_DISKS_MAX    256u
 #define GUESSED_DISK    (100 * INVENTORY_GIB)
 #define DISK_BYTES_MAX  (62 * INVENTORY_TIB)
@@ -189,7 +191,10 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     volume->protocol = share_in(inventory, name) != NULL ? "smb"
                        : datastore != NULL               ? datastore->protocol
                                                          : NULL;
-    if (volume->protocol == NULL && cluster->is_proxmox) {
+    if (datastore != NULL && cluster->ceph != NULL) {
+        volume->ceph = datastore->ceph;
+    }
+    if (volume->protocol == NULL && cluster->is_proxmox && volume->ceph.size == 0) {
         inventory_note(inventory, &volume->part, TOPIC_STORAGE_PROTOCOL, "it is an NFS share");
         volume->protocol = "nfs";
     }
@@ -355,7 +360,11 @@ void inventory_complete_storage(struct inventory *inventory)
         complete_volume(inventory, volume);
     }
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
-        complete_pool(inventory, cluster);
+        if (cluster->ceph != NULL) {
+            inventory_complete_ceph(inventory, cluster);
+        } else {
+            complete_pool(inventory, cluster);
+        }
     }
     note_idle_datastores(inventory);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {

@@ -6,20 +6,18 @@
 #include <string.h>
 
 #include "tools/import/import.h"
+#include "tools/import/proxmox_ceph.h"
 #include "tools/import/proxmox_parts.h"
 
 #define LINKS_MAX  8 /* Corosync has the links 0 to 7. */
 #define NUMBER_MAX 4.5e15
 
-const char *const import_proxmox_files[] = {"corosync.conf",
-                                            "datacenter.cfg",
-                                            "storage.cfg",
-                                            "ha/resources.cfg",
-                                            "ha/rules.cfg",
-                                            "ha/groups.cfg",
-                                            "nodes/*/qemu-server/[0-9]*.conf",
-                                            "nodes/*/lxc/[0-9]*.conf",
-                                            NULL};
+const char *const import_proxmox_files[] = {
+    "corosync.conf",           "ceph.conf",
+    "datacenter.cfg",          "storage.cfg",
+    "ha/resources.cfg",        "ha/rules.cfg",
+    "ha/groups.cfg",           "nodes/*/qemu-server/[0-9]*.conf",
+    "nodes/*/lxc/[0-9]*.conf", NULL};
 
 /* ---- the sources ---- */
 
@@ -270,6 +268,7 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
     }
 
     *storage = (struct inventory_storage){.name = arena_print(&inventory->arena, "%s", name),
+                                          .type = type,
                                           .is_shared = is_shared,
                                           .has_images = content == NULL || *content == '\0' ||
                                                         strstr(content, "images") != NULL ||
@@ -298,10 +297,11 @@ static void read_storages(struct proxmox *pve)
     struct inventory *inventory = pve->inventory;
     const struct inventory_list sections = proxmox_sections(pve, "storage.cfg", PROXMOX_SECTIONS);
     INVENTORY_EACH(section, section, sections) {
-        const struct inventory_storage *storage =
+        struct inventory_storage *storage =
             add_storage(pve, section->name, section->type,
                         proxmox_text_flag(inventory, section, "shared", false),
                         proxmox_text_get(section, "content"));
+        storage->section = section;
         if (storage->volume != NULL) {
             proxmox_mark_keys(pve, PVE_STORAGE, section, &storage->volume->part);
         }
@@ -459,6 +459,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     if (pve.hosts.count < 2) {
         dissolve_cluster(&pve);
     } else {
+        proxmox_read_ceph(&pve);
         proxmox_read_ha(&pve);
     }
 }

@@ -10,7 +10,21 @@
 
 #include "tools/import/inventory.h"
 
+enum proxmox_ceph_kind {
+    PROXMOX_CEPH_OSDS,
+    PROXMOX_CEPH_POOLS,
+    PROXMOX_CEPH_DATABASE,
+    PROXMOX_CEPH_KINDS
+};
+
+/* What a command has printed about Ceph. */
+struct proxmox_ceph_output {
+    const char *file;
+    json_t *json; /* NULL if it was not given. */
+};
+
 struct proxmox_sources {
+    struct proxmox_ceph_output ceph[PROXMOX_CEPH_KINDS];
     const char *json_file;
     json_t *resources;           /* The array of pvesh, or NULL. */
     struct inventory_list files; /* `struct inventory_text` */

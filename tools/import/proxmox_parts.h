@@ -7,6 +7,8 @@
 #include "tools/import/proxmox_text.h"
 
 struct inventory_storage {
+    const struct inventory_section *section; /* NULL unless storage.cfg has it. */
+    const char *type;
     const char *name;
     bool is_shared, has_images;
     struct inventory_volume *volume; /* NULL unless it is shared. */

@@ -14,6 +14,7 @@ struct parser {
     struct inventory *inventory;
     const char *file;
     uint32_t line, depth;
+    bool is_continued;           /* The last line has ended with a backslash. */
     size_t indent, first_indent; /* Those of this line, and of the first section's head. */
     struct inventory_list sections;
     struct inventory_section *open[DEPTH_MAX];
@@ -86,6 +87,43 @@ static void parse_line(struct parser *parser, const char *line, enum proxmox_syn
     }
 }
 
+/* Returns a copy of some text without the blanks and quotes around it. */
+static char *trimmed(struct parser *parser, const char *text, size_t length)
+{
+    for (; length > 0 && strchr(BLANKS "\"", *text) != NULL; length--) {
+        text++;
+    }
+    while (length > 0 && strchr(BLANKS "\"", text[length - 1]) != NULL) {
+        length--;
+    }
+    return arena_copy(&parser->inventory->arena, text, length);
+}
+
+/* Reads a line of ceph.conf, in whose keys blanks and dashes stand for underscores. A line after a
+ * backslash continues a value, and is skipped. */
+static void parse_ini_line(struct parser *parser, const char *line)
+{
+    const size_t length = strcspn(line, "#;"), named = strcspn(line, "=]#;");
+    const bool is_rest = parser->is_continued;
+    parser->is_continued = length > 0 && line[length - 1] == '\\';
+    if (length == 0 || is_rest) {
+        return;
+    }
+
+    if (line[0] == '[' && line[named] == ']') {
+        parser->depth = 0;
+        open_section(parser, "", trimmed(parser, line + 1, named - 1));
+    } else if (named > 0 && line[named] == '=') {
+        char *key = trimmed(parser, line, named);
+        for (char *at = strpbrk(key, " -"); at != NULL; at = strpbrk(at, " -")) {
+            *at = '_';
+        }
+        add_property(parser, key, trimmed(parser, line + named + 1, length - named - 1));
+    } else {
+        fail(parser, "expected '[section]' or 'key = value'");
+    }
+}
+
 struct inventory_list proxmox_text_parse(struct inventory *inventory, const char *file,
                                          const char *text, enum proxmox_syntax syntax)
 {
@@ -105,7 +143,9 @@ struct inventory_list proxmox_text_parse(struct inventory *inventory, const char
             parser.open[0]->has_more |= strncmp(text, "[special:", 9) != 0;
             break;
         }
-        if (length > 0 && *text != '#') {
+        if (syntax == PROXMOX_INI) {
+            parse_ini_line(&parser, arena_copy(&inventory->arena, text, length));
+        } else if (length > 0 && *text != '#') {
             parse_line(&parser, arena_copy(&inventory->arena, text, length), syntax);
         }
         text = end + (*end != '\0');

@@ -13,6 +13,7 @@ enum proxmox_syntax {
     PROXMOX_KEYS,     /* "key: value" up to the first "[name]", as one section without a type */
     PROXMOX_SECTIONS, /* "type: name", and below it lines of "key value" */
     PROXMOX_BRACES,   /* "type {", lines of "key: value" and further sections, and "}" */
+    PROXMOX_INI,      /* "[name]", and below it lines of "key = value", as in ceph.conf */
 };
 
 struct inventory_property {

@@ -40,7 +40,9 @@ void history_add_health(struct report_text *text, const struct history_health *h
         [POOL_DEGRADED] = {"degraded", "degraded"},
         [POOL_NO_COPY] = {"offline (no current copy is in reach)", "offline"},
         [POOL_NO_QUORUM] = {"offline (the pool is without quorum)", "offline"},
-        [POOL_NO_CLUSTER] = {"offline (the cluster is without quorum)", "offline"}};
+        [POOL_NO_CLUSTER] = {"offline (the cluster is without quorum)", "offline"},
+        [POOL_BELOW_MIN_SIZE] = {"offline (Ceph has too few copies)", "offline"},
+        [POOL_NO_MONITORS] = {"offline (the monitors are without quorum)", "offline"}};
     char figure[REPORT_FIGURE_BYTES];
     report_add(text, "%s", words[health->health][brief]);
     if (!brief && health->health == POOL_DEGRADED && health->copies < health->of) {

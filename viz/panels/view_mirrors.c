@@ -8,8 +8,8 @@
 static void draw_health(struct display *display, const struct view *view, struct box box,
                         const struct history_health *health)
 {
-    static const enum ink inks[POOL_HEALTHS] = {INK_GRID,  INK_STORAGE, INK_WARNING,
-                                                INK_ALARM, INK_ALARM,   INK_ALARM};
+    static const enum ink inks[POOL_HEALTHS] = {INK_GRID,  INK_STORAGE, INK_WARNING, INK_ALARM,
+                                                INK_ALARM, INK_ALARM,   INK_ALARM,   INK_ALARM};
     const bool is_healthy = health->health == POOL_HEALTHY;
     const struct text_style style =
         parts_style(view, PARTS_SMALL, is_healthy ? INK_TEXT : INK_TEXT_ON_ACCENT);

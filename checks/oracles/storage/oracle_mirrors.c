@@ -2,6 +2,7 @@
  * witness saw it on the drives (testbed/world/mirror_witness.c). */
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/pool/pool_records.h"
+#include "language/scenario_clusters.h"
 #include "records/run_records.h"
 
 /* Fails the oracle if a mirror's witness has found a violation, unless a fault has damaged the
@@ -18,13 +19,15 @@ static void take_checked(void *context, const struct record *record)
 }
 
 /* Checks that a mirror is online only with at least half of its pool's drives
- * (cluster/pool/pool.h, P6). */
+ * (cluster/pool/pool.h, P6). Ceph has no such rule. */
 static void take_health(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     const struct mirror_health_fields *fields = record_fields(record);
     const uint32_t drives = (uint32_t)fields->of;
-    if (fields->health < POOL_NO_COPY && 2 * fields->drives < drives) {
+    if (fields->health < POOL_NO_COPY && 2 * fields->drives < drives &&
+        !scenario_volume_is_on_ceph(
+            oracle->scenario->volumes[scenario_find(oracle->scenario, record->text).index])) {
         oracle_check(oracle, record->time, false, "%s is used with %d of the %u drives of its pool",
                      record->text, (int)fields->drives, drives);
     }
@@ -40,6 +43,7 @@ const struct oracle_row mirrors_oracle = {
     .name = "mirrors",
     .meaning =
         "the copies of a mirror are equal outside of its marked regions, all current ones have "
-        "each answered write, no other is read, and a pool is used only with half of its drives",
+        "each answered write, no other is read, and a pool is used only with half of its drives, "
+        "or in Ceph with `min-size` copies and most monitors",
     .readings = readings,
 };

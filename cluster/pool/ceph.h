@@ -1,0 +1,49 @@
+/* cluster/pool/ceph.h - the rules by which a pool behaves as Ceph does. Its drives are the OSDs.
+ *
+ * The data is kept as pool.h says. These rules replace P6, and decide when requests wait.
+ *
+ *     a host:   UP ── no heartbeat ──► SILENT ── the grace is over ──► DOWN ──► its OSDs are out
+ *                └─────────────────── it shuts down in order ──────────┘
+ *
+ *  R1. Requests and heartbeats use Ceph's network. Only these heartbeats say which hosts are up.
+ *  R2. A disk is spread over all hosts, so all requests wait while a host with copies is SILENT.
+ *  R3. A write is answered only if `min_size` copies have it. While a slab has fewer copies that take
+ *      writes, the mirror serves no requests, and is still repaired.
+ *  R4. A node that does not hear most monitors serves no requests, and marks no host down.
+ *  R5. An OSD that stays down is marked out, which retires it. That waits while `noout` is set, or
+ *      while less than three quarters of the OSDs are in.
+ *
+ * Spec: Ceph, "Configuring Monitor/OSD Interaction", and OSDMonitor::can_mark_out. */
+#ifndef ORRERY_CLUSTER_POOL_CEPH_H
+#define ORRERY_CLUSTER_POOL_CEPH_H
+
+#include "cluster/members/members.h"
+
+#define CEPH_BEAT_NS    INT64_C(1000000000)
+#define CEPH_SILENCE_NS (5 * CEPH_BEAT_NS) /* A host is SILENT after so long without a heartbeat. */
+
+struct pool_service;
+
+struct ceph_settings {
+    uint32_t ip4[MEMBERS_MAX]; /* Each member's address on Ceph's network. */
+    uint32_t member_count;
+    uint32_t monitors; /* A bit for each member that has a monitor. */
+    rt_time grace_ns;
+    bool patch_sets_noout;
+};
+
+/* Returns whether a bit set of members has most of the `monitors`. */
+static inline bool ceph_is_quorum(uint32_t monitors, uint32_t members)
+{
+    return 2 * __builtin_popcount(monitors & members) > __builtin_popcount(monitors);
+}
+
+/* The functions below accept any pool, or NULL. They do nothing unless it is Ceph. */
+
+bool pool_is_ceph(const struct pool_service *service);
+/* Tells this node whether a patch of the cluster is under way (R5). */
+void ceph_note_patch(struct pool_service *service, bool is_under_way);
+/* Has this node's OSDs marked down at once, before it powers off. */
+RT_BLOCKS void ceph_shut_down(struct pool_service *service);
+
+#endif

@@ -1,0 +1,91 @@
+/* search/validate/check_ceph.c - which losses block the disks on Ceph, and whether it can recover. */
+#include "search/validate/check_ceph.h"
+
+#include "checks/spare/spare.h"
+#include "cluster/pool/ceph.h"
+#include "cluster/pool/pool_layout.h"
+#include "language/scenario_networks.h"
+
+#define NEARFULL_PERCENT 85 /* Ceph's default nearfull_ratio */
+
+/* Checks how many hosts a volume can lose before it has fewer copies than its `min-size`. */
+static void check_sizes(struct validator *v, const struct pool_mirror *mirror, uint32_t hosts)
+{
+    if (mirror->min_size == mirror->copies) {
+        add_finding(v, CHECK_FAIL, mirror->name,
+                    "would block whenever a host with OSDs is down: `min-size` demands all copies",
+                    "Keep one copy more than `min-size`.");
+    } else if (mirror->min_size + 1 == mirror->copies) {
+        add_finding(v, CHECK_WARNING, mirror->name,
+                    "would block if a host crashes while another reboots",
+                    "Keep reboots short, or use four copies and five monitors.");
+    }
+    if (mirror->min_size == 1) {
+        add_finding(v, CHECK_WARNING, mirror->name,
+                    "may acknowledge a write that only one OSD has, and lose it with that OSD",
+                    "Use `mirror: 3` and `min-size: 2`.");
+    }
+    if (hosts == mirror->copies) {
+        add_finding(v, CHECK_WARNING, mirror->name,
+                    "cannot recover while a host is down: each other host already has a copy",
+                    "Put OSDs into one more host.");
+    }
+}
+
+static void check_monitors(struct validator *v, uint32_t monitors)
+{
+    const uint32_t without_one = monitors & (monitors - 1);
+    if (!ceph_is_quorum(monitors, without_one)) {
+        add_finding(v, CHECK_FAIL, member_names(v, monitors),
+                    "must not fail: Ceph's monitors would have no quorum",
+                    "Give Ceph at least three `monitors`.");
+    }
+}
+
+/* Warns if Ceph's network is the only one with the cluster's heartbeats. */
+static void check_network(struct validator *v, const struct scenario_cluster *cluster)
+{
+    for (uint32_t i = 0; i < v->scenario->network_count; i++) {
+        if (i != cluster->pool.ceph.network && spare_carries_heartbeats(cluster, i)) {
+            return;
+        }
+    }
+    add_finding(v, CHECK_WARNING, v->scenario->networks[cluster->pool.ceph.network].name,
+                "carries Ceph and all heartbeats of the cluster, which a recovery may delay",
+                "Give the cluster a network that Ceph does not use.");
+}
+
+void check_ceph(struct validator *v)
+{
+    const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
+    const struct pool_layout *layout = cluster->pool.layout;
+    int64_t slots[MEMBERS_MAX] = {0}, total = 0, used = 0;
+    uint32_t hosts = 0, needed_hosts = 0;
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        const struct pool_drive *drive = &layout->drives[i];
+        if (drive->joins == POOL_FROM_START) {
+            hosts |= 1U << drive->member;
+            slots[drive->member] += drive->slots;
+            total += drive->slots;
+            used += drive->used_slots;
+        }
+    }
+
+    const uint32_t host_count = (uint32_t)__builtin_popcount(hosts);
+    bool can_recover = false;
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        check_sizes(v, &layout->mirrors[i], host_count);
+        can_recover |= host_count > layout->mirrors[i].copies;
+    }
+    check_monitors(v, cluster->pool.ceph.monitor_set);
+    check_network(v, cluster);
+
+    for (uint32_t i = 0; i < MEMBERS_MAX && can_recover; i++) {
+        needed_hosts |= (uint32_t)(100 * used > NEARFULL_PERCENT * (total - slots[i])) << i;
+    }
+    if ((needed_hosts & hosts) != 0) {
+        add_finding(v, CHECK_WARNING, member_names(v, needed_hosts & hosts),
+                    "must not stay down: a recovery would leave the other OSDs nearly full",
+                    "Add OSDs, or make the volumes smaller.");
+    }
+}

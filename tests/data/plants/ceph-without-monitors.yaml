@@ -1,0 +1,18 @@
+# The only monitor crashes, and enough copies are left.
+networks: {storage: 10Gbit/s}
+nodes:
+  pve1..pve3: {memory: 1GiB, nics: [storage], disks: [{size: 64MiB, model: nvme}]}
+clusters:
+  lab:
+    nodes: pve*
+    pool: {disks: pve*/disk*, slab: 1MiB, ceph: {network: storage, monitors: pve3}}
+    volumes: {rbd: {size: 32MiB, mirror: 3, coordinator: pve1}}
+vms:
+  db:
+    cluster: lab
+    node: pve1
+    memory: 1MiB
+    disks: [{size: 4MiB, place: lab/rbd, as: fixed-vhd}]
+    guest: {io: [{writes: 50%, rate: 2/s}]}
+timeline: [{at: 5s, fault: {machine: pve3, crash: true}}]
+end: {at: 1min}

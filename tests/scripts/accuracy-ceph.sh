@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# Gives the model of Ceph and the template ceph the same five faults, and prints their longest stalls.
+# What blocks must agree, and the times within a factor of two. Only the model runs without ORRERY_TEST_LONG.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" || exit 1
+
+fault_s=60
+# Each row has whether writes block for as long as the fault lasts, and the fault.
+faults=(
+    'no machine: node2, crash: true'
+    'no link: node1/lan, down: true'
+    'no machine: node3, freeze: true'
+    'yes machine: [node2, node3], crash: true'
+    'yes switch: lan, crash: true'
+)
+
+# Writes both scenarios. In the model, node5 and a second network keep the cluster's own quorum out of the way.
+write_scenarios() { # FAULT
+    cat >model.yaml <<END
+networks: {lan: {rate: 1Gbit/s, delay: 100us}, corosync: 1Gbit/s}
+nodes:
+  node1..node3: {memory: 4GiB, nics: [lan, corosync], disks: [5GiB]}
+  node4..node5: {memory: 4GiB, nics: [lan, corosync]}
+clusters:
+  lab:
+    nodes: node*
+    version: proxmox
+    networks: {lan: none}
+    pool: {disks: node*/disk*, ceph: lan}
+    volumes: {rbd: {size: 1GiB, mirror: 3, min-size: 2}}
+vms:
+  client:
+    cluster: lab
+    node: node4
+    memory: 1MiB
+    disks: [{size: 4MiB, place: lab/rbd, as: fixed-vhd}]
+    guest: {io: [{writes: 100%, rate: 5/s}]}
+timeline: [{at: 10s, fault: {$1, for: ${fault_s}s}}]
+end: {at: 150s}
+expect: [client.io.failed == 0]
+END
+    sed -e 's/for: 5s, timeout: 10s/for: 150s, timeout: 3min/; s/at-most: 6min/at-most: 10min/' \
+        -e "/^end:/i\\  - {when: writes.start, delay: 10s, fault: {$1, for: ${fault_s}s}}" ceph.yaml >real.yaml
+}
+
+# Runs a scenario, and sets stall_ms to one of its times.
+measure() { # SCENARIO METRIC
+    expect_exit 0 "$orrery" run "$1" --json run.json
+    stall_ms=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["metrics"][sys.argv[1]] // 10**6)' "$2" <run.json)
+}
+
+blocks() { # MILLISECONDS
+    if (($1 > (fault_s - 1) * 1000)); then echo yes; else echo no; fi
+}
+
+expect_exit 0 "$orrery" new ceph
+has_real=false
+if is_long 'the real Ceph, which takes CPU minutes'; then
+    build_images ceph.yaml
+    has_real=true
+fi
+
+for row in "${faults[@]}"; do
+    fault=${row#* }
+    write_scenarios "$fault"
+    expect_exit 0 "$orrery" check real.yaml
+    measure model.yaml client.io.longest-stall_ns
+    model_ms=$stall_ms
+    echo "$fault: the model stalls for $model_ms ms"
+    [[ $(blocks "$model_ms") == "${row%% *}" ]] || fail "$fault: the model differs in whether writes block"
+    $has_real || continue
+
+    measure real.yaml writes.longest-gap_ns
+    echo "$fault: Ceph stalls for $stall_ms ms"
+    [[ $(blocks "$stall_ms") == "${row%% *}" ]] || fail "$fault: Ceph differs in whether writes block"
+    ((stall_ms <= 2 * model_ms && model_ms <= 2 * stall_ms)) || fail "$fault: the stalls differ by more than a factor of two"
+done

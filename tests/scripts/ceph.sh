@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Tests that a pool with `ceph` stalls, blocks and recovers as cluster/pool/ceph.h says.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+world=tests/cluster/pool/ceph.yaml
+pool=clusters.lab.pool
+rbd=clusters.lab.volumes.rbd
+
+holds() { # ACTION CONDITION OPTION...
+    expect_exit 0 "$orrery" run $world --set "timeline=[{at: 10s, $1}]" --set "expect=['$2']" "${@:3}"
+}
+stalls() { # ACTION LEAST MOST OPTION...
+    holds "$1" "db.io.longest-stall >= $2 and db.io.longest-stall < $3 and db.io.failed == 0" "${@:4}"
+}
+
+# Any silent host costs the grace, and one that shuts down costs nothing.
+for host in pve1 pve2; do
+    stalls "fault: {machine: $host, crash: true}" 19s 23s
+    stalls "fault: {link: $host/storage, down: true}" 19s 23s
+    ! grep -q 'was offline' "$scratch/out" || fail "the volume is offline without $host"
+    stalls "fault: {link: $host/storage, loss: 100%, direction: from}" 19s 26s
+    stalls "shut-down: {machine: $host, for: 30s}" 0s 1s
+done
+stalls 'fault: {machine: pve2, crash: true}' 69s 73s --set $pool.ceph.heartbeat-grace=70s
+stalls 'fault: {disk: pve2/disk1, dead: true}' 0s 17s
+stalls 'fault: {link: pve2/lan, down: true, for: 30s}' 0s 1s
+holds 'fault: {link: pve5/storage, down: true, for: 1min}' 'db.io.longest-stall > 59s and db.node == pve5 and db.longest-pause == 0s'
+
+# A guest without HA migrates, and has its disk again when its node is back in the cluster.
+stalls 'live-migrate: {vm: db, to: pve2}, outcome: succeeded' 0s 1s --set vms.db.ha=ignored
+stalls 'fault: {link: pve5/lan, down: true, for: 80s}' 0s 30s --set vms.db.ha=ignored --set end.at=3min
+stalls 'fault: {switch: lan, crash: true, for: 80s}' 0s 5s --set vms.db.ha=ignored
+
+# Disks hang below min-size, until a host is back or the data is recovered.
+two='fault: {machine: [pve2, pve3], crash: true'
+stalls "$two, for: 1min}" 59s 65s
+expect_said 'fewer copies of some data'
+stalls "$two, for: 1min}" 19s 23s --set $rbd.min-size=1
+stalls "$two}" 619s 630s --set end.at=11min
+holds "$two}" 'pve3/disk1.pool-state == retired and pve3/disk2.pool-state == missing' --set $pool.retire-after=10s
+stalls 'shut-down: {machine: pve2, for: 1min}}, {at: 30s, fault: {machine: pve4, crash: true}' 39s 50s
+# A stall that has not ended keeps no limit.
+"$orrery" run $world --set "timeline=[{at: 10s, $two}}]" --set 'expect=[db.io.longest-stall < 5min]' --strict >"$scratch/out" &&
+    fail 'a disk that still hangs passes'
+expect_said 'still'
+
+# Without most monitors, enough copies do not help, and nothing is marked out.
+holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline and pve1/disk1.pool-state == missing' \
+    --set $rbd.min-size=1 --set $pool.retire-after=10s
+expect_said 'monitors had no quorum'
+stalls 'fault: {switch: storage, crash: true, for: 40s}' 39s 45s
+
+# A patch sets noout, and its page names the risk.
+patch='patch: {cluster: lab, nodes: [pve2], reboot: 1min}'
+holds "$patch" 'pve2/disk1.pool-state == missing' --set $pool.retire-after=10s --set end.at=1min
+holds "$patch" 'pve2/disk1.pool-state == retired' --set $pool.retire-after=10s --set end.at=1min --set $pool.ceph.noout=never
+holds "$patch}, {at: 2min, fault: {machine: pve4, crash: true}" 'pve4/disk1.pool-state == retired' --set $pool.retire-after=10s --set end.at=3min
+holds 'fault: {machine: pve4, crash: true}' 'lab/rbd.health == degraded' --set $pool.retire-after=10s --set $pool.ceph.noout=always
+stalls 'patch: {cluster: lab, reboot: 20s}, outcome: succeeded' 0s 1s --set end.at=5min --html "$scratch/night.html"
+grep -q 'one more crash blocks its disks' "$scratch/night.html" || fail 'the page lacks the risk'
+
+expect_exit 0 "$orrery" validate $world --only storage.pool
+expect_said 'crashes while another reboots'
+expect_exit 1 "$orrery" validate $world --only storage.pool --set $rbd.min-size=3 --set $pool.ceph.monitors=pve1
+expect_said 'would block whenever'
+expect_said 'monitors would have no quorum'
+
+refuses() { # TEXT SETTING...
+    local settings=("${@:2}")
+    expect_exit 2 "$orrery" check $world "${settings[@]/#/--set=}"
+    expect_said "$1"
+}
+refuses 'has only 3 copies' $rbd.min-size=4
+refuses 'in a pool that has' $rbd.min-size=2 $pool.ceph=null
+refuses 'to reach Ceph' networks.other=1Gbit/s $pool.ceph=other
+refuses 'is not a node of' 'nodes.lone={memory: 1GiB, nics: [storage]}' $pool.ceph.monitors=lone

@@ -1,0 +1,78 @@
+#!/usr/bin/env bash
+# Tests that `orrery import` reads the Ceph of a Proxmox VE cluster, and passes on none of its secrets.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+cp "$root"/tests/data/import/ceph/* .
+
+import() { # STATUS FILE...
+    expect_exit "$1" "$orrery" import pve "${@:2}" -o site.yaml
+    ! grep -l 'SECRET\|198\.51\.100\|keyring' out site*.yaml || fail 'a secret or an address has got out'
+}
+has() { # TEXT...
+    local text
+    for text in "$@"; do
+        grep -qF -- "$text" site-imported.yaml || fail "the scenario lacks: $text"
+    done
+}
+edited() { # STATUS FILE SED-SCRIPT
+    sed "$3" "$2" >edited.json
+    import "$1" edited.json
+}
+
+for i in 1 2 3 4 5; do
+    mkdir -p pve/nodes/pve0$i/qemu-server
+    printf 'name: vm%s\nmemory: 256\nscsi0: fast:vm-10%s-disk-0,size=8G\n' $i $i >pve/nodes/pve0$i/qemu-server/10$i.conf
+done
+printf 'rbd: fast\n\tpool ceph-vm\n' >pve/storage.cfg
+
+import 0
+has 'monitors: [pve01, pve02, pve03]' 'mirror: 3, min-size: 2' 'default size 3' 'equal OSDs'
+cp ceph.conf pve
+import 0 osds.json pools.json config.json
+has 'monitors: [pve01, pve03, pve05]' '{size: 2981GiB, model: nvme}' pve05/disk4
+! grep -q 'default size\|equal OSDs\|default times\|NFS' site-imported.yaml || fail 'what the files say is guessed'
+
+edited 0 pools.json 's/"size": 3, "min_size": 2/"size": 2, "min_size": 1/'
+has 'mirror: 2, min-size: 1'
+edited 0 pools.json 's/"replicated"/"erasure"/'
+has 'its type is rbd'
+edited 0 osds.json 's/sortbitwise/noout/; /osd.7"/s/"up"/"down"/'
+has 'noout: always' 'osd.7 is down'
+
+# `ceph osd df tree` does not nest its entries. Two nodes have no OSD here.
+for i in 1 2 3; do
+    echo "{\"id\": -$i, \"name\": \"pve0$i\", \"type\": \"host\", \"children\": [$i]}"
+    echo "{\"id\": $i, \"type\": \"osd\", \"device_class\": \"hdd\", \"kb\": 1073741824}"
+done | paste -sd, | sed 's/.*/{"nodes": [&], "stray": []}/' >tree.json
+import 0 tree.json
+[[ $(grep -c 'disks: .{size: 1TiB, model: sas-7200}' site-imported.yaml) == 3 ]] || fail 'the OSDs of the tree are not read'
+
+# ceph.conf overrides the database.
+interval='s/auth_allow[a-z_]*", "value": "false/mon_osd_down_out_interval", "value": "900/'
+edited 0 config.json "$interval"
+has 'retire-after: 900s'
+printf '[mon]\r\n; SECRET\r\nmon osd down out interval = 300 # SECRET\r\nosd-heartbeat-grace=10\r\nosd_max_backfills = 4\r\n' >>pve/ceph.conf
+edited 0 config.json "$interval"
+has 'retire-after: 300s' 'heartbeat-grace: 10s' osd_max_backfills
+
+edited 2 pools.json 's/"min_size": 2/"min_size": 4/'
+expect_said 'edited.json: entry 2: a pool needs'
+edited 2 osds.json '/osd.7"/s/3200631791616/"SECRET"/'
+expect_said 'edited.json: osd.7: total_space'
+edited 2 osds.json 's/pve0/SECRET/'
+expect_said 'edited.json: it has no OSD'
+import 2 osds.json tree.json
+expect_said 'name only one'
+for line in SECRET '[SECRET' 'osd_heartbeat_grace = SECRET'; do
+    printf '[global]\n%s\n' "$line" >pve/ceph.conf
+    import 2
+    expect_said 'ceph.conf:2: '
+done
+
+# Another cluster's Ceph is not on these nodes.
+cp ceph.conf pve
+printf '\tmonhost 198.51.100.77\n' >>pve/storage.cfg
+import 0
+has 'its type is rbd'

@@ -1,0 +1,130 @@
+/* tools/import/inventory_ceph.c - completes the Ceph of a cluster, and prints it. */
+#include "tools/import/proxmox_ceph.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/min_max.h"
+#include "base/quantity.h"
+
+#define OSD_BYTES_MAX (63 * INVENTORY_TIB)
+
+/* ---- sizes ---- */
+
+/* Returns whether the OSDs hold all copies of so many bytes, with at most one copy on each host. */
+static bool has_room(const struct inventory_cluster *cluster, int64_t bytes)
+{
+    int64_t usable_bytes = 0;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        int64_t own_bytes = 0;
+        INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
+            own_bytes += osd->host == host ? osd->size_bytes - INVENTORY_GIB : 0;
+        }
+        usable_bytes += min_i64(own_bytes, bytes);
+    }
+    return usable_bytes >= bytes * cluster->copies;
+}
+
+/* Doubles the sizes of the OSDs. Returns false if none can grow. */
+static bool enlarge_osds(const struct inventory_ceph *ceph)
+{
+    bool has_grown = false;
+    INVENTORY_EACH(osd, osd, ceph->osds) {
+        has_grown |= osd->size_bytes < OSD_BYTES_MAX;
+        osd->size_bytes = min_i64(2 * osd->size_bytes, OSD_BYTES_MAX);
+    }
+    return has_grown;
+}
+
+void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster)
+{
+    const struct inventory_ceph *ceph = cluster->ceph;
+    int64_t total_bytes = 0;
+    if (cluster->volumes.count == 0) {
+        cluster->ceph = NULL;
+        return;
+    }
+
+    /* A mirror takes its whole size from the OSDs, and Ceph only what is used. So a volume is not
+     * much larger than its data, which leaves the rest for a recovery. */
+    INVENTORY_EACH(volume, volume, cluster->volumes) {
+        const int64_t needed_bytes = volume->stored_bytes + (volume->stored_bytes / 16) +
+                                     volume->saved_bytes + INVENTORY_GIB;
+        volume->size_bytes = min_i64(
+            volume->size_bytes,
+            inventory_round_up(max_i64(needed_bytes, volume->ceph.used_bytes), INVENTORY_GIB));
+        inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
+                       "its size, which follows its data and not Ceph's free space");
+        total_bytes += volume->size_bytes + INVENTORY_GIB;
+        cluster->copies = max_i64(cluster->copies, volume->ceph.size);
+    }
+
+    const int64_t share_bytes =
+        max_i64(ceph->listed_bytes, 2 * total_bytes) * cluster->copies / ceph->osds.count;
+    INVENTORY_EACH(osd, osd, ceph->osds) {
+        const int64_t bytes = osd->size_bytes > 0 ? osd->size_bytes : share_bytes + INVENTORY_GIB;
+        osd->size_bytes = min_i64(inventory_round_up(bytes, INVENTORY_GIB), OSD_BYTES_MAX);
+    }
+    while (!has_room(cluster, total_bytes) && enlarge_osds(ceph)) {
+        inventory_note(inventory, &cluster->part, TOPIC_CEPH,
+                       "larger OSDs, because the real ones lack the room for the disks here");
+    }
+}
+
+/* ---- printing ---- */
+
+const char *inventory_print_osds(FILE *out, const struct inventory_host *host, const char *before)
+{
+    char size[QUANTITY_TEXT_BYTES];
+    INVENTORY_EACH(osd, osd, host->cluster->ceph->osds) {
+        if (osd->host == host) {
+            (void)fprintf(out, "%s{size: %s, model: %s}", before,
+                          quantity_print(QUANTITY_SIZE, osd->size_bytes, size), osd->model);
+            before = ", ";
+        }
+    }
+    return before;
+}
+
+/* Returns the key of the first network that leads to storage, or else of the first network. */
+static const char *network_of(const struct inventory *inventory)
+{
+    const struct inventory_list networks = inventory->parts[INVENTORY_NETWORKS];
+    INVENTORY_EACH(network, network, networks) {
+        if (network->has_storage && network->carrier == NULL && network->kind == NULL) {
+            return network->part.key;
+        }
+    }
+    return ((const struct inventory_network *)networks.items[0])->part.key;
+}
+
+void inventory_print_ceph(FILE *out, const struct inventory *inventory,
+                          const struct inventory_cluster *cluster)
+{
+    const struct inventory_ceph *ceph = cluster->ceph;
+    (void)fprintf(out, "    pool:\n      ceph:\n        network: %s\n", network_of(inventory));
+    INVENTORY_EACH(host, host, ceph->monitors) {
+        (void)fprintf(out, "%s%s", host_at == 0 ? "        monitors: [" : ", ", host->part.key);
+    }
+    (void)fputs("]\n", out);
+    if (ceph->grace_s >= 0) {
+        (void)fprintf(out, "        heartbeat-grace: %" PRId64 "s\n", ceph->grace_s);
+    }
+    if (ceph->has_noout || ceph->down_out_s == 0) {
+        (void)fputs("        noout: always\n", out);
+    }
+    if (ceph->down_out_s > 0) {
+        (void)fprintf(out, "      retire-after: %" PRId64 "s\n", ceph->down_out_s);
+    }
+
+    (void)fputs("      disks:\n", out);
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        /* If the host stores VMs locally, they are on its first disk. */
+        int number = host->stored_bytes > 0 ? 2 : 1;
+        INVENTORY_EACH(osd, osd, ceph->osds) {
+            if (osd->host == host) {
+                (void)fprintf(out, "        - %s/disk%d\n", host->part.key, number++);
+            }
+        }
+    }
+}

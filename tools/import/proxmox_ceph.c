@@ -1,0 +1,518 @@
+/* tools/import/proxmox_ceph.c - reads Ceph's settings, monitors, OSDs and pools.
+ *
+ * Spec: pveceph(1), and PVE/API2/Ceph/OSD.pm and Pool.pm of pve-manager. */
+#include "tools/import/proxmox_ceph.h"
+
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/min_max.h"
+
+#define DEFAULT_SIZE     3
+#define DEFAULT_MIN_SIZE 2
+#define DEFAULT_MONITORS 3U
+#define COPIES_MAX       4
+#define OSDS_MAX         512U
+#define GRACE_S_MIN      5
+#define GRACE_S_MAX      3600
+#define DOWN_OUT_S_MAX   31536000
+#define NUMBER_MAX       1e15
+#define WEIGHT_MAX       1e3
+
+struct reader {
+    struct proxmox *pve;
+    struct inventory *inventory;
+    struct inventory_part *part; /* The cluster, which gets the notes. */
+    struct inventory_ceph *ceph;
+    struct inventory_list conf; /* The sections of ceph.conf. */
+    const struct proxmox_ceph_output *osds, *pools, *database;
+};
+
+static bool has_text(const json_t *entry, const char *key, const char *text)
+{
+    return strcmp(proxmox_json_text(entry, key), text) == 0;
+}
+
+/* ---- the outputs of commands ---- */
+
+static enum proxmox_ceph_kind kind_of(const json_t *json)
+{
+    const json_t *first = json_array_get(json, 0);
+    if (json_object_get(json_object_get(json, "root"), "children") != NULL ||
+        (json_object_get(json, "nodes") != NULL && json_object_get(json, "stray") != NULL)) {
+        return PROXMOX_CEPH_OSDS;
+    }
+    if (json_object_get(first, "pool_name") != NULL) {
+        return PROXMOX_CEPH_POOLS;
+    }
+    return json_object_get(first, "section") != NULL && json_object_get(first, "value") != NULL
+               ? PROXMOX_CEPH_DATABASE
+               : PROXMOX_CEPH_KINDS;
+}
+
+bool proxmox_ceph_keep(struct inventory *inventory, const char *file, json_t *document,
+                       struct proxmox_sources *sources)
+{
+    json_t *data = json_object_get(document, "data"), *json = data != NULL ? data : document;
+    const enum proxmox_ceph_kind kind = kind_of(json);
+    if (kind == PROXMOX_CEPH_KINDS) {
+        return false;
+    }
+    if (sources->ceph[kind].json != NULL) {
+        inventory_fail(inventory, "%s: %s has the same list of Ceph; name only one", file,
+                       sources->ceph[kind].file);
+    } else {
+        sources->ceph[kind] = (struct proxmox_ceph_output){file, json_incref(json)};
+    }
+    return true;
+}
+
+/* Returns a field that is a number up to `most`, or a string with one; 0 if it is missing. `place`
+ * names the entry in an error. */
+static double number_in(const struct reader *reader, const char *place, const json_t *entry,
+                        const char *key, double most)
+{
+    const json_t *value = json_object_get(entry, key);
+    const char *text = json_string_value(value);
+    char *end = NULL;
+    const double number = text != NULL ? strtod(text, &end) : json_number_value(value);
+    const bool is_number = text != NULL ? end != text && *end == '\0' : json_is_number(value);
+    if (value != NULL && !(is_number && number >= 0 && number <= most)) {
+        inventory_fail(reader->inventory, "%s: %s has to be a number from 0 to %g", place, key,
+                       most);
+        return 0;
+    }
+    return number;
+}
+
+static const char *place_of_entry(const struct reader *reader, const char *file, size_t index)
+{
+    return arena_print(&reader->inventory->arena, "%s: entry %zu", file, index + 1);
+}
+
+/* ---- settings ---- */
+
+static bool is_for_all_daemons(const char *section)
+{
+    return strcmp(section, "global") == 0 || strcmp(section, "mon") == 0 ||
+           strcmp(section, "osd") == 0;
+}
+
+/* Returns the section of ceph.conf that decides a key, or NULL. Those of daemons override [global]. */
+static const struct inventory_section *section_with(const struct reader *reader, const char *key)
+{
+    const struct inventory_section *found = NULL;
+    INVENTORY_EACH(section, section, reader->conf) {
+        if (is_for_all_daemons(section->name) && proxmox_text_get(section, key) != NULL &&
+            (found == NULL || strcmp(section->name, "global") != 0)) {
+            found = section;
+        }
+    }
+    return found;
+}
+
+static const char *conf_text(const struct reader *reader, const char *key)
+{
+    const struct inventory_section *section = section_with(reader, key);
+    return section != NULL ? proxmox_text_get(section, key) : NULL;
+}
+
+/* Returns a setting from ceph.conf, or else from the database, or else `absent`. */
+static int64_t setting(const struct reader *reader, const char *key, int64_t absent)
+{
+    const struct inventory_section *section = section_with(reader, key);
+    int64_t value = -1;
+    if (section != NULL) {
+        return proxmox_text_number(reader->inventory, section, key, conf_text(reader, key), absent);
+    }
+    for (size_t i = 0; i < json_array_size(reader->database->json); i++) {
+        const json_t *entry = json_array_get(reader->database->json, i);
+        if (has_text(entry, "name", key) &&
+            is_for_all_daemons(proxmox_json_text(entry, "section")) &&
+            (value < 0 || !has_text(entry, "section", "global"))) {
+            value = (int64_t)number_in(reader, place_of_entry(reader, reader->database->file, i),
+                                       entry, "value", NUMBER_MAX);
+        }
+    }
+    return value >= 0 ? value : absent;
+}
+
+/* Adds a note if a setting changes how Ceph stalls or recovers, and is not simulated. */
+static void note_if_left_out(const struct reader *reader, const char *key)
+{
+    static const char *const patterns[] = {
+        "mon_osd_min_*",  "mon_osd_*_subtree_*", "osd_heartbeat_interval",   "osd_max_backfills",
+        "osd_recovery_*", "osd_mclock_profile",  "osd_crush_chooseleaf_type"};
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+        if (fnmatch(patterns[i], key, 0) == 0) {
+            inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS, "%s", patterns[i]);
+        }
+    }
+}
+
+static void read_settings(const struct reader *reader)
+{
+    struct inventory_ceph *ceph = reader->ceph;
+    ceph->grace_s = setting(reader, "osd_heartbeat_grace", -1);
+    ceph->down_out_s = min_i64(setting(reader, "mon_osd_down_out_interval", -1), DOWN_OUT_S_MAX);
+    if (ceph->grace_s >= 0) {
+        ceph->grace_s = max_i64(ceph->grace_s, 1);
+        inventory_limit(reader->inventory, reader->part, TOPIC_LIMITS, "heartbeat-grace",
+                        &ceph->grace_s, GRACE_S_MIN, GRACE_S_MAX);
+    }
+    if (reader->database->json == NULL && (ceph->grace_s < 0 || ceph->down_out_s < 0)) {
+        inventory_note(
+            reader->inventory, reader->part, TOPIC_CEPH,
+            "Ceph's default times until an OSD is down and out; `ceph config dump` has any others");
+    }
+
+    INVENTORY_EACH(section, section, reader->conf) {
+        INVENTORY_EACH(property, property, section->properties) {
+            note_if_left_out(reader, property->key);
+        }
+    }
+    for (size_t i = 0; i < json_array_size(reader->database->json); i++) {
+        note_if_left_out(reader,
+                         proxmox_json_text(json_array_get(reader->database->json, i), "name"));
+    }
+
+    const char *front = conf_text(reader, "public_network"),
+               *back = conf_text(reader, "cluster_network");
+    if (front != NULL && back != NULL && strcmp(front, back) != 0) {
+        inventory_note(reader->inventory, reader->part, TOPIC_NETWORK_SETTINGS,
+                       "Ceph's cluster_network; one network carries all its traffic here");
+    }
+}
+
+/* ---- monitors ---- */
+
+static struct inventory_host *host_named(const struct reader *reader, const char *name)
+{
+    INVENTORY_EACH(host, host, reader->pve->hosts) {
+        if (strcmp(host->part.name, name) == 0) {
+            return host;
+        }
+    }
+    return NULL;
+}
+
+/* Returns how many monitors `mon_host` lists, or 0. Brackets group the addresses of one. */
+static uint32_t count_addresses(const struct reader *reader)
+{
+    const struct inventory_list items =
+        proxmox_text_list(reader->inventory, conf_text(reader, "mon_host"));
+    uint32_t count = 0;
+    int depth = 0;
+    for (uint32_t i = 0; i < items.count; i++) {
+        count += depth == 0;
+        for (const char *at = items.items[i]; *at != '\0'; at++) {
+            depth += (*at == '[') - (*at == ']');
+        }
+    }
+    return count;
+}
+
+/* Reads the sections [mon.NODE]. Monitors that have none go to the first other nodes. */
+static void read_monitors(const struct reader *reader)
+{
+    struct inventory_list *monitors = &reader->ceph->monitors;
+    uint32_t count = 0;
+    INVENTORY_EACH(section, section, reader->conf) {
+        if (strncmp(section->name, "mon.", 4) == 0) {
+            const char *name = proxmox_text_get(section, "host");
+            struct inventory_host *host =
+                host_named(reader, name != NULL ? name : section->name + 4);
+            count++;
+            if (host != NULL) {
+                inventory_append_once(reader->inventory, monitors, host);
+            }
+        }
+    }
+
+    count = (uint32_t)max_i64(count, count_addresses(reader));
+    count = count > 0 ? count : DEFAULT_MONITORS;
+    INVENTORY_EACH(host, host, reader->pve->hosts) {
+        if (monitors->count < count) {
+            inventory_append_once(reader->inventory, monitors, host);
+            inventory_note(reader->inventory, reader->part, TOPIC_CEPH,
+                           "Ceph's monitors are on the first nodes, unless ceph.conf names a node");
+        }
+    }
+}
+
+/* ---- OSDs ---- */
+
+static void add_osd(const struct reader *reader, struct inventory_osd values)
+{
+    struct inventory_osd *osd = arena_alloc(&reader->inventory->arena, sizeof *osd);
+    *osd = values;
+    inventory_append(reader->inventory, &reader->ceph->osds, osd);
+}
+
+/* Adds an OSD below a `bucket` of the CRUSH tree, unless it is out. */
+static void read_osd(const struct reader *reader, const json_t *entry, const json_t *bucket)
+{
+    struct inventory *inventory = reader->inventory;
+    struct inventory_osd osd = {
+        .host = host_named(reader, proxmox_json_text(bucket, "name")),
+        .id = (int64_t)number_in(reader, reader->osds->file, entry, "id", NUMBER_MAX),
+        .model = has_text(entry, "device_class", "hdd") ? "sas-7200" : "flash-protected"};
+    const char *place =
+        arena_print(&inventory->arena, "%s: osd.%" PRId64, reader->osds->file, osd.id);
+    osd.model = has_text(entry, "device_class", "nvme") ? "nvme" : osd.model;
+
+    /* An OSD that is down reports no size, and its weight is usually its size in TiB. */
+    osd.size_bytes = max_i64((int64_t)number_in(reader, place, entry, "total_space", NUMBER_MAX),
+                             (int64_t)number_in(reader, place, entry, "kb", NUMBER_MAX) << 10);
+    if (osd.size_bytes < INVENTORY_MIB) {
+        osd.size_bytes = (int64_t)(number_in(reader, place, entry, "crush_weight", WEIGHT_MAX) *
+                                   (double)INVENTORY_TIB);
+    }
+    const bool is_out = json_object_get(entry, "reweight") != NULL &&
+                        number_in(reader, place, entry, "reweight", 1) <= 0;
+
+    INVENTORY_EACH(osd, other, reader->ceph->osds) {
+        if (other->id == osd.id) {
+            return; /* Several roots may have the same host. */
+        }
+    }
+    if (is_out || osd.size_bytes == 0) {
+        inventory_note(inventory, reader->part, TOPIC_IDLE, "OSDs that are out or have no size");
+    } else if (osd.host == NULL) {
+        inventory_note(inventory, reader->part, TOPIC_CEPH_DETAILS, "OSDs in other hosts");
+    } else if (reader->ceph->osds.count == OSDS_MAX) {
+        inventory_fail(inventory, "%s: a pool has at most %u OSDs", place, OSDS_MAX);
+    } else {
+        add_osd(reader, osd);
+    }
+    if (!is_out && has_text(entry, "status", "down")) {
+        inventory_note(inventory, reader->part, TOPIC_CEPH_DETAILS, "that osd.%" PRId64 " is down",
+                       osd.id);
+    }
+}
+
+/* Returns the entries of the CRUSH tree by their IDs, for an output that does not nest them. The
+ * caller releases the result. */
+static json_t *index_by_id(const struct reader *reader, const json_t *nodes)
+{
+    json_t *index = json_object();
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        json_t *node = json_array_get(nodes, i);
+        json_object_set(index,
+                        arena_print(&reader->inventory->arena, "%" JSON_INTEGER_FORMAT,
+                                    json_integer_value(json_object_get(node, "id"))),
+                        node);
+    }
+    return index;
+}
+
+static int by_id(const void *left, const void *right)
+{
+    const struct inventory_osd *a = *(void *const *)left, *b = *(void *const *)right;
+    return (a->id > b->id) - (a->id < b->id);
+}
+
+/* Reads the CRUSH tree. pvesh nests its buckets, and `ceph osd df tree` lists them with the IDs of
+ * their children. */
+static void read_osds(const struct reader *reader)
+{
+    struct inventory *inventory = reader->inventory;
+    json_t *nodes = json_object_get(reader->osds->json, "nodes"),
+           *index = index_by_id(reader, nodes);
+    struct inventory_list buckets = {0};
+    inventory_append(inventory, &buckets, json_object_get(reader->osds->json, "root"));
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        inventory_append(inventory, &buckets, json_array_get(nodes, i));
+    }
+
+    for (uint32_t i = 0; i < buckets.count && !inventory_failed(inventory); i++) {
+        const json_t *children = json_object_get(buckets.items[i], "children");
+        for (size_t k = 0; k < json_array_size(children); k++) {
+            json_t *child = json_array_get(children, k);
+            const json_t *entry =
+                json_is_integer(child)
+                    ? json_object_get(index, arena_print(&inventory->arena, "%" JSON_INTEGER_FORMAT,
+                                                         json_integer_value(child)))
+                    : child;
+            if (has_text(entry, "type", "osd")) {
+                read_osd(reader, entry, buckets.items[i]);
+            } else if (json_is_object(child)) {
+                inventory_append(inventory, &buckets, child);
+            }
+        }
+    }
+    json_decref(index);
+
+    struct inventory_list osds = reader->ceph->osds;
+    if (osds.count == 0) {
+        inventory_fail(inventory, "%s: it has no OSD in a node of this cluster",
+                       reader->osds->file);
+        return;
+    }
+    qsort((void *)osds.items, osds.count, sizeof osds.items[0], by_id);
+    reader->ceph->has_noout =
+        strstr(proxmox_json_text(reader->osds->json, "flags"), "noout") != NULL;
+}
+
+static void guess_osds(const struct reader *reader)
+{
+    INVENTORY_EACH(host, host, reader->pve->hosts) {
+        for (int i = 0; i < INVENTORY_POOL_DRIVES; i++) {
+            add_osd(reader, (struct inventory_osd){.host = host, .model = "nvme"});
+        }
+    }
+}
+
+static uint32_t count_osd_hosts(const struct reader *reader)
+{
+    uint32_t hosts = 0;
+    INVENTORY_EACH(host, host, reader->pve->hosts) {
+        INVENTORY_EACH(osd, osd, reader->ceph->osds) {
+            hosts |= (uint32_t)(osd->host == host) << host_at;
+        }
+    }
+    return (uint32_t)__builtin_popcount(hosts);
+}
+
+/* ---- pools ---- */
+
+/* Returns whether a storage's `monhost` belongs to another Ceph than that of ceph.conf. */
+static bool is_external(const struct reader *reader, const struct inventory_section *storage)
+{
+    const struct inventory_list theirs =
+        proxmox_text_list(reader->inventory, proxmox_text_get(storage, "monhost"));
+    const struct inventory_list ours =
+        proxmox_text_list(reader->inventory, conf_text(reader, "mon_host"));
+    bool is_ours = theirs.count == 0;
+    for (uint32_t i = 0; i < ours.count && !is_ours; i++) {
+        is_ours = strcmp(ours.items[i], theirs.items[0]) == 0;
+    }
+    return !is_ours;
+}
+
+/* Returns the name of the pool that has a storage's data, or NULL unless that is RBD on this Ceph. */
+static const char *pool_of(const struct reader *reader, const struct inventory_storage *storage)
+{
+    const struct inventory_section *section = storage->section;
+    if (storage->volume == NULL || strcmp(storage->type, "rbd") != 0) {
+        return NULL;
+    }
+    if (section == NULL) {
+        return storage->name;
+    }
+    if (is_external(reader, section) || proxmox_text_get(section, "data-pool") != NULL) {
+        return NULL;
+    }
+    const char *pool = proxmox_text_name(reader->inventory, proxmox_text_get(section, "pool"));
+    return pool != NULL ? pool : "rbd";
+}
+
+/* Reads the sizes of the named pool into `out`. Returns its entry, or NULL if they are defaults. */
+static const json_t *read_pool(const struct reader *reader, const char *name,
+                               struct inventory_ceph_pool *out)
+{
+    for (size_t i = 0; i < json_array_size(reader->pools->json); i++) {
+        const json_t *entry = json_array_get(reader->pools->json, i);
+        if (has_text(entry, "pool_name", name)) {
+            const char *place = place_of_entry(reader, reader->pools->file, i);
+            out->size = (int64_t)number_in(reader, place, entry, "size", OSDS_MAX);
+            out->min_size = (int64_t)number_in(reader, place, entry, "min_size", OSDS_MAX);
+            if (out->min_size < 1 || out->min_size > out->size) {
+                inventory_fail(reader->inventory,
+                               "%s: a pool needs a size, and a min_size from 1 to that", place);
+                return entry;
+            }
+            out->used_bytes =
+                (int64_t)number_in(reader, place, entry, "bytes_used", OSDS_MAX * NUMBER_MAX) /
+                out->size;
+            return entry;
+        }
+    }
+
+    out->size = setting(reader, "osd_pool_default_size", DEFAULT_SIZE);
+    out->min_size =
+        min_i64(setting(reader, "osd_pool_default_min_size", DEFAULT_MIN_SIZE), out->size);
+    out->min_size = out->min_size > 0 ? out->min_size : out->size - (out->size / 2);
+    return NULL;
+}
+
+/* Removes the note that the volume is a share in place of its real type. */
+static void remove_type_note(struct inventory_volume *volume)
+{
+    const struct inventory_list all = volume->part.notes;
+    volume->part.notes.count = 0;
+    INVENTORY_EACH(note, note, all) {
+        if (note->topic != TOPIC_STORAGE_TYPE) {
+            all.items[volume->part.notes.count++] = note;
+        }
+    }
+}
+
+/* Makes a mirror of a storage, unless no mirror can stand for it. Returns whether it did. */
+static bool read_storage(const struct reader *reader, const struct inventory_storage *storage)
+{
+    struct inventory_volume *volume = storage->volume;
+    struct inventory_ceph_pool pool = {0};
+    const char *name = pool_of(reader, storage);
+    const json_t *entry = name != NULL ? read_pool(reader, name, &pool) : NULL;
+    if (pool.size < 2 || pool.size > min_i64(COPIES_MAX, count_osd_hosts(reader)) ||
+        has_text(entry, "type", "erasure")) {
+        return false;
+    }
+
+    remove_type_note(volume);
+    volume->protocol = NULL;
+    volume->ceph = pool;
+    reader->ceph->listed_bytes = max_i64(reader->ceph->listed_bytes, volume->size_bytes);
+    if (entry == NULL) {
+        inventory_note(reader->inventory, reader->part, TOPIC_CEPH,
+                       "Ceph's default size %" PRId64 " and min_size %" PRId64
+                       "; `pveceph pool ls` has the real ones",
+                       pool.size, pool.min_size);
+    } else if (number_in(reader, reader->pools->file, entry, "crush_rule", NUMBER_MAX) > 0) {
+        inventory_note(reader->inventory, &volume->part, TOPIC_CEPH_DETAILS,
+                       "its CRUSH rule; it uses all OSDs here, with one copy on a host");
+    }
+    return true;
+}
+
+void proxmox_read_ceph(struct proxmox *pve)
+{
+    struct inventory *inventory = pve->inventory;
+    const struct reader reader = {.pve = pve,
+                                  .inventory = inventory,
+                                  .part = &pve->cluster->part,
+                                  .ceph = arena_alloc(&inventory->arena, sizeof *reader.ceph),
+                                  .conf = proxmox_sections(pve, "ceph.conf", PROXMOX_INI),
+                                  .osds = &pve->sources->ceph[PROXMOX_CEPH_OSDS],
+                                  .pools = &pve->sources->ceph[PROXMOX_CEPH_POOLS],
+                                  .database = &pve->sources->ceph[PROXMOX_CEPH_DATABASE]};
+    if (reader.osds->json != NULL) {
+        read_osds(&reader);
+    } else {
+        guess_osds(&reader);
+    }
+
+    bool is_used = false;
+    INVENTORY_EACH(storage, storage, pve->storages) {
+        is_used |= read_storage(&reader, storage);
+    }
+    if (!is_used) {
+        return;
+    }
+
+    pve->cluster->ceph = reader.ceph;
+    read_settings(&reader);
+    read_monitors(&reader);
+    if (reader.osds->json == NULL) {
+        inventory_note(
+            inventory, reader.part, TOPIC_CEPH,
+            "each node has %d equal OSDs; `pvesh get /nodes/NODE/ceph/osd` has the real ones",
+            INVENTORY_POOL_DRIVES);
+    }
+    INVENTORY_EACH(osd, osd, reader.ceph->osds) {
+        inventory_note(inventory, &osd->host->part, TOPIC_HOST_DISKS, "the models of its OSDs");
+    }
+}

@@ -1,0 +1,41 @@
+/* tools/import/proxmox_ceph.h - the Ceph of a Proxmox VE cluster, as the cluster's pool.
+ *
+ * It comes from ceph.conf, and from the JSON of its OSDs, its pools and its configuration database.
+ * Ceph's defaults stand in for each that is missing. Rule P1 of proxmox.h holds for all of them. */
+#ifndef ORRERY_TOOLS_PROXMOX_CEPH_H
+#define ORRERY_TOOLS_PROXMOX_CEPH_H
+
+#include "tools/import/proxmox_parts.h"
+
+struct inventory_osd {
+    struct inventory_host *host;
+    int64_t id, size_bytes; /* The size is 0 until it is guessed. */
+    const char *model;
+};
+
+struct inventory_ceph {
+    struct inventory_list osds, monitors;
+    int64_t grace_s, down_out_s; /* Negative for the default. */
+    bool has_noout;
+    int64_t listed_bytes; /* The largest size that pvesh lists for one of its storages. */
+};
+
+/* ---- proxmox_ceph.c ---- */
+
+/* Keeps a JSON document in `sources` if it is about Ceph, and returns whether it is. */
+bool proxmox_ceph_keep(struct inventory *inventory, const char *file, json_t *document,
+                       struct proxmox_sources *sources);
+/* Makes mirrors of the RBD storages that lie on the cluster's own nodes, which must be known. */
+void proxmox_read_ceph(struct proxmox *pve);
+
+/* ---- inventory_ceph.c; for a cluster that has `ceph` ---- */
+
+/* Decides the sizes of the volumes and OSDs once the disks are placed. Removes a Ceph without disks. */
+void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster);
+/* Prints a host's OSDs as items of a list, the first after `before`. Returns what precedes the next. */
+const char *inventory_print_osds(FILE *out, const struct inventory_host *host, const char *before);
+/* Prints the cluster's `pool`. */
+void inventory_print_ceph(FILE *out, const struct inventory *inventory,
+                          const struct inventory_cluster *cluster);
+
+#endif
