@@ -30,6 +30,8 @@
     ROW(CAVEAT_UNSTARTED_VM, "unstarted-vm", "a VM", "A limit names the VM, but it never ran.") \
     /* What an import guessed or left out. */ \
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
+    /* Harm that the model does not play out. */ \
+    ROW(CAVEAT_OVERFILLED, "overfilled", "a node", "Its guests used more memory than it has, so a real one would swap or kill a guest.") \
     /* A run that ended early. */ \
     ROW(CAVEAT_CUT_SHORT, "cut-short", "none", "The `at-most` of `end` stopped the run, and no expectation says that it would.") \
     ROW(CAVEAT_EARLY_END, "early-end", "none", "The run ended before a reaction that breaks an expectation or stops a VM, or while the node of a VM was isolated.") \

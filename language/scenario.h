@@ -72,6 +72,8 @@ struct scenario {
     const char *directory; /* paths in the scenario are relative to it */
     const char *name;
     const char *window_start; /* a time of day (base/clock_time.h), or NULL */
+    const char *window_date;  /* a date (base/calendar.h), or NULL */
+    const char *organisation; /* may be NULL */
     int64_t seed;             /* 0 or more */
     enum scenario_ties ties;
     int64_t scale;        /* as written; read it with scale_of (scale.h) */

@@ -155,6 +155,9 @@ struct scenario_cluster {
     struct scenario_placement placement;
     struct scenario_balance balance;
     struct scenario_ha_manager ha;
+    bool migrates_in_bulk;
+    struct scenario_backup_job *backup_jobs; /* language/backup_jobs.h */
+    uint32_t backup_job_count;
     struct scenario_policy policy;
     /* After loading, every network on which a member has a NIC, in the order of
      * scenario.networks. */

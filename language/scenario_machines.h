@@ -97,6 +97,9 @@ struct scenario_node {
     int64_t cores;
     int64_t memory_bytes;
     struct scenario_reserve reserve;
+    bool overcommits;
+    int64_t overcommit_bytes; /* Derived: how much more than its memory it may give to VMs. */
+    int64_t boot_ns;
     struct scenario_indices nics; /* The network of each NIC. */
     enum scenario_paging paging;
     enum scenario_dirty_log dirty_log;
@@ -125,6 +128,8 @@ struct scenario_client {
 
 /* Returns the bytes of memory that the node keeps for itself, a multiple of the page size. */
 int64_t scenario_node_reserve(const struct scenario_node *node);
+/* Returns the bytes of memory that the node may assign, its reserve included. */
+int64_t scenario_node_capacity(const struct scenario_node *node);
 /* Returns the bytes of memory that the node has left for VMs, a multiple of the page size. */
 int64_t scenario_node_room(const struct scenario_node *node);
 

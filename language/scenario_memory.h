@@ -42,6 +42,8 @@ void memory_rules_check_limits(const struct scenario_vm *vm,
                                struct diagnostics *diagnostics);
 /* Returns the least memory with which the VM runs. */
 int64_t scenario_least_memory(const struct scenario_vm *vm);
+/* Returns the memory that the VM takes from a node that overcommits. */
+int64_t scenario_used_memory(const struct scenario_vm *vm);
 /* Returns the guest's memory demand outside of phases, or 0 if it is unknown. Without a
  * `demand`, a guest with dynamic memory needs what its workload touches, and at least its
  * minimum. */

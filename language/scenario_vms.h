@@ -311,13 +311,19 @@ struct scenario_vm {
     int stop_action; /* enum vms_stop_action */
     enum { SCENARIO_FULL_FAILS, SCENARIO_FULL_PAUSES } when_full;
     bool has_backup_service;
-    enum { SCENARIO_MIGRATES_LIVE, SCENARIO_MIGRATES_QUICK, SCENARIO_MIGRATES_NEVER } migration;
+    enum {
+        SCENARIO_MIGRATES_LIVE,
+        SCENARIO_MIGRATES_QUICK,
+        SCENARIO_MIGRATES_NEVER,
+        SCENARIO_MIGRATES_BY_RESTART
+    } migration;
     enum { SCENARIO_STATE_NONE, SCENARIO_STATE_IF_SAVED, SCENARIO_STATE_ALWAYS } state_file;
     bool starts_without_disk;
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;
     struct scenario_ha_resource ha;
     int64_t startup_bytes; /* The value of the key `memory`. */
+    int64_t used_bytes;    /* May be QUANTITY_ABSENT; see scenario_used_memory. */
     struct scenario_dynamic_memory dynamic;
     int64_t memory_bytes; /* Derived: the most memory that the VM can ever have. */
     int64_t dirty_page_bytes;

@@ -220,6 +220,8 @@
     KIND(RUN_FAULT_MET, fault_met, "fault.met", FIELD(count, COUNT),                               \
          "A fault has met so many machines, services, calls or requests that no other record "     \
          "counts.", .detail = true)                                                                \
+    KIND(RUN_PART_USED, part_used, "part.used", FIELD(memory, BYTES),                              \
+         "This VM takes only so much memory, because its node overcommits.", .detail = true)       \
     KIND(RUN_JUDGED_CAVEAT, judged_caveat, "judged.caveat", /* no fields */,                       \
          "A caveat that the scenario does not accept. The gravest comes first.",                   \
          .text = "clause", .detail = true)

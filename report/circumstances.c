@@ -11,6 +11,7 @@
 #include "checks/judge/judge_patch.h"
 #include "checks/judge/judge_pcs.h"
 #include "checks/judge/judge_precopy.h"
+#include "checks/judge/judge_proxmox.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_shares.h"
 #include "checks/judge/judge_volumes.h"
@@ -388,6 +389,17 @@ static void survey_ha_outage(struct survey *s, const struct outage *outage)
          outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NO_SPACE);
 }
 
+/* Returns whether a patch had begun to reboot the VM's node when the outage began. */
+static bool is_by_patch(const struct survey *s, const struct outage *outage)
+{
+    for (const struct patched_node *n = judge_patched_nodes(s->judge); n != NULL; n = n->next) {
+        if (judge_patch_has_stopped(n, outage)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void survey_outage(struct survey *s, const struct outage *outage)
 {
     const struct scenario_vm *vm = &s->scenario->vms[outage->vm];
@@ -398,12 +410,17 @@ static void survey_outage(struct survey *s, const struct outage *outage)
         survey_ha_outage(s, outage);
     }
     note(s, MET_FULL_HOST, outage->wait_cause == CAUSE_NO_MEMORY);
+    note(s, MET_INSTANT_RESET,
+         outage->cause == OUTAGE_WATCHDOG && outage->to == outage->from &&
+             s->scenario->nodes[outage->from].boot_ns == 0);
     note(s, MET_DEAD_SERVICE, outage->service_died);
     note(s, MET_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
     note(s, MET_REPLICATING_HOST_SHUT_DOWN,
          vm->replica.site_count > 0 && (owned->stops + owned->saves > 0 ||
                                         (was_stopped && outage->reason == REASON_HOST_SHUT_DOWN)));
     if (vm->cluster == SIM_NONE) {
+        note(s, MET_NO_BULK_MIGRATION,
+             vm->migration != SCENARIO_MIGRATES_NEVER && is_by_patch(s, outage));
         note(s, MET_LONE_GUEST_CRASHED,
              outage->cause == OUTAGE_GUEST && outage->ended == SIM_NEVER &&
                  judge_pc(s->judge, outage->vm)->state_count > 0);
@@ -473,6 +490,9 @@ struct circumstances circumstances_of(const struct run_result *result)
             survey_patch_move(&s, m);
         }
     }
+
+    s.version = SCENARIO_VERSION_PROXMOX;
+    note(&s, MET_BACKUP_LOCK, judge_lock_waits(s.judge) != NULL);
 
     survey_drives(&s);
     return s.met;

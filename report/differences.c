@@ -3,6 +3,7 @@
 #include "checks/verdict/caveat.h"
 #include "language/versions.h"
 #include "report/circumstances.h"
+#include "report/maintenance_window.h"
 #include "report/sections.h"
 
 #include <ctype.h>
@@ -188,8 +189,21 @@ static const struct difference {
                              "a real one may first wait for its old lock, up to two minutes"},
     [MET_HA_OVERFILL] = {"ha-overfill", ONLY(PROXMOX),
                          "The node that Proxmox VE would choose for a VM lacks the memory",
-                         "a VM goes only to a node that has the memory for it",
+                         "a VM goes only to a node that has the memory for it, or has `overcommit`",
                          "a real node may swap, kill a VM, or fail the start"},
+    [MET_INSTANT_RESET] = {"reset-time", ONLY(PROXMOX),
+                           "A guest restarts on a node that was reset and has no `boot-time`",
+                           "a node without `boot-time` is back at once after a reset",
+                           "a real one boots for minutes"},
+    [MET_NO_BULK_MIGRATION] =
+        {"bulk-migration", ONLY(PROXMOX),
+         "A patch stops a guest without HA that has no `migration: none`",
+         "a patch moves a guest without HA only with `bulk-migrate`, and never "
+         "its local disks",
+         "an administrator may migrate it beforehand"},
+    [MET_BACKUP_LOCK] = {"backup-lock", ONLY(PROXMOX), "A migration meets the lock of a backup job",
+                         "a migration waits for the backup of its guest",
+                         "a real one fails, and has to be tried again"},
     [MET_HA_STUCK_SHUTDOWN] = {"ha-stuck-shutdown", ONLY(PROXMOX),
                                "A shutdown with the policy `migrate` stops a VM",
                                "a VM that cannot migrate is stopped and frozen",
@@ -240,6 +254,8 @@ static const struct longer_times bearings[CIRCUMSTANCES] = {
     [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
     [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
     [MET_HA_OVERFILL] = {"@(node|" RECOVERY ")", 0, 0},
+    [MET_INSTANT_RESET] = {OUTAGE_TIMES, 1, 240 * SIM_S},
+    [MET_BACKUP_LOCK] = {"@(outcome|failed)", 0, 0},
     [MET_HA_STUCK_SHUTDOWN] = {"@(outcome|duration)", 0, 0},
     [MET_HA_STORAGE_LOST] = {"@(node|io.failed|" RECOVERY ")", 0, 0},
     [MET_HA_NO_NODE] = {RECOVERY, 0, 0},
@@ -282,7 +298,10 @@ void differences_add_caveats(struct run_result *result, const struct covers *cov
 {
     const struct circumstances met = circumstances_of(result);
     for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
-        if (is_met(&met, i) && bears_on_verdict(result, covers, bearings[i])) {
+        /* With these, the page for a change request shows another night than the real one. */
+        const bool bears_on_window =
+            (i == MET_HA_OVERFILL || i == MET_NO_BULK_MIGRATION) && window_exists(result);
+        if (is_met(&met, i) && (bears_on_window || bears_on_verdict(result, covers, bearings[i]))) {
             struct report_text clause = {0};
             report_add(&clause, "in the model %s (%s)", differences[i].what, differences[i].error);
             caveat_add(&result->results, CAVEAT_DIFFERENCE, differences[i].name, clause.bytes);

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_gaps.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_proxmox.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "language/item.h"
@@ -402,6 +403,22 @@ static void add_end(const struct survey *s)
         report_add(&clause, "`at-most` stopped the run at %s, before the condition of its `end`",
                    report_moment(s->result->simulated_ns, figure));
         add(s, CAVEAT_CUT_SHORT, "", clause.bytes);
+    }
+}
+
+void harm_caveats_add_overfills(struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_node *node = &scenario->nodes[i];
+        const struct memory_peak *peak = judge_overfill(result->judge, i);
+        if (peak != NULL) {
+            struct report_text clause = {0};
+            report_add(&clause, "%s is overfilled: with %s it needs %d%% of its memory",
+                       node->label.shown, scenario->vms[peak->vm].label.shown,
+                       (int)(((peak->bytes * 100) + node->memory_bytes - 1) / node->memory_bytes));
+            caveat_add(&result->results, CAVEAT_OVERFILLED, node->name, clause.bytes);
+        }
     }
 }
 

@@ -12,5 +12,7 @@
 /* Adds them to the results of a run in which everything else has passed, and then the known
  * differences that bear on its expectations. */
 void harm_caveats_add(struct run_result *result);
+/* Adds those about overfilled nodes, which a run has whatever its verdict. */
+void harm_caveats_add_overfills(struct run_result *result);
 
 #endif

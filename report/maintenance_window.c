@@ -7,6 +7,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_patch.h"
+#include "checks/judge/judge_proxmox.h"
 #include "checks/judge/judge_trust.h"
 #include "language/item.h"
 #include "language/scenario_assumptions.h"
@@ -143,15 +144,9 @@ static const char *reason_of_stay(const struct scenario *scenario, uint32_t vm,
 /* Returns why the VM was still on a node that a patch rebooted, or NULL if none did. */
 static const char *reason_to_stay(const struct run_result *result, const struct outage *outage)
 {
-    if (outage->cause != OUTAGE_HOST_OFF &&
-        (outage->cause != OUTAGE_STOPPED || outage->reason != REASON_HOST_SHUT_DOWN)) {
-        return NULL;
-    }
     for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
          n = n->next) {
-        const sim_time reboots_at = n->began + n->spent[PATCH_WAITS] + n->spent[PATCH_DRAINS];
-        if (n->node != outage->from || outage->began < reboots_at ||
-            (n->step != PATCH_REBOOTS && outage->began >= reboots_at + n->spent[PATCH_REBOOTS])) {
+        if (!judge_patch_has_stopped(n, outage)) {
             continue;
         }
         for (const struct patch_stay *stay = n->stays; stay != NULL; stay = stay->next) {
@@ -381,6 +376,26 @@ static void add_order(struct maintenance_window *window, uint32_t item)
     }
 }
 
+/* Adds the waits for backup jobs. */
+static void add_lock_waits(struct maintenance_window *window)
+{
+    const struct scenario *scenario = window->result->scenario;
+    const struct judge *judge = window->result->judge;
+    char figure[REPORT_FIGURE_BYTES];
+    for (const struct lock_wait *wait = judge_lock_waits(judge); wait != NULL;
+         wait = wait->earlier) {
+        const struct scenario_node *node = &scenario->nodes[wait->node];
+        add_remark(
+            window, &window->delays,
+            (struct window_period){.name = node->name,
+                                   .shown = node->label.shown,
+                                   .from = wait->from,
+                                   .until = wait->from + wait->left_ns},
+            arena_print(&window->arena, "%s cannot migrate for %s: a backup job has locked it",
+                        scenario->vms[wait->vm].label.shown, report_time(wait->left_ns, figure)));
+    }
+}
+
 /* ---- risks ---- */
 
 struct risk_survey {
@@ -469,6 +484,7 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
             add_order(window, i);
         }
     }
+    add_lock_waits(window);
     extend_to_recovery(window);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         survey_vm(window, vm);

@@ -228,6 +228,9 @@ static struct cause cause_of(const struct outage *outage)
         [OUTAGE_GUEST_HUNG] = {.lead = "the guest hung"},
         [OUTAGE_IMPORT] = {.lead = "its disks were restored"},
     };
+    if (outage->is_restart_move) {
+        return (struct cause){.lead = "a container restarts when it moves"};
+    }
     if (outage->was_evicted) {
         return (struct cause){"", " was evicted", " were evicted"};
     }

@@ -3,12 +3,15 @@
 #include "checks/judge/judge_patch.h"
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
+#include "language/backup_jobs.h"
 #include "language/item.h"
 #include "language/scenario_assumptions.h"
+#include "language/scenario_clusters.h"
 #include "language/scenario_vms.h"
 #include "report/maintenance_window.h"
 #include "report/name_list.h"
 #include "report/report_html_private.h"
+#include "report/report_versions.h"
 #include "report/scale_note.h"
 #include "report/window_doubts.h"
 #include "sim/assert.h"
@@ -122,6 +125,65 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
     free(rows);
 }
 
+static void print_field(FILE *out, const char *name, const char *text)
+{
+    fprintf(out, "<li><b>%s:</b> ", name);
+    html_text(out, text);
+    fputs("</li>\n", out);
+}
+
+/* Prints the cluster of a patch, and what the scenario assumes about the work. */
+static void print_patch(FILE *out, const struct scenario *scenario,
+                        const struct scenario_item *item)
+{
+    const struct scenario_cluster *cluster = &scenario->clusters[item_index(item, "cluster")];
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    print_field(out, "Cluster", cluster->label.shown);
+
+    report_add(&text, "A host is away for %s to update and reboot.",
+               report_time(item_quantity(item, "reboot"), figure));
+    if (cluster->migrates_in_bulk) {
+        report_add(&text, " An administrator migrates the guests without HA away and back.");
+    }
+    print_field(out, "Assumptions", text.bytes);
+
+    for (uint32_t i = 0; i < cluster->backup_job_count; i++) {
+        const struct scenario_backup_job *job = &cluster->backup_jobs[i];
+        struct report_text line = {0};
+        report_add(
+            &line, "It starts at %s, and locks each guest for %s. %s", job->schedule_text,
+            report_time(job->vm_ns, figure),
+            scenario->window_start != NULL
+                ? "A guest that moves while it waits for its turn gets no backup."
+                : "The rehearsal leaves it out, because the scenario has no `window-start`.");
+        print_field(out, "Backup job", line.bytes);
+    }
+}
+
+/* Prints whose change this is, when it is made, and how. */
+static void print_particulars(FILE *out, const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    struct report_text date = {0};
+    if (scenario->window_date != NULL) {
+        report_add(&date, "%s, %s", calendar_weekday(calendar_parse_date(scenario->window_date)),
+                   scenario->window_date);
+    }
+
+    fputs("<ul>", out);
+    print_field(out, "Organisation",
+                scenario->organisation != NULL ? scenario->organisation
+                                               : "not given (`organisation`)");
+    print_field(out, "Date", date.length > 0 ? date.bytes : "not given (`window-date`)");
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (scenario->timeline[i].kind == SCENARIO_PATCH && scenario->timeline[i].repetition <= 1) {
+            print_patch(out, scenario, &scenario->timeline[i]);
+        }
+    }
+    fputs("</ul>\n", out);
+}
+
 /* Says where the figures come from, because the sheet may be passed on without the rest. */
 static void print_origin(const struct html_page *page)
 {
@@ -213,17 +275,14 @@ static void print_remarks(FILE *out, const struct maintenance_window *window,
 static void print_unmovable(FILE *out, const struct maintenance_window *window)
 {
     const struct run_result *result = window->result;
-    bool has_stopped_vm = false;
-    for (const struct window_period *each = window->down; each != NULL; each = each->next) {
-        has_stopped_vm |= !each->lasts_longer;
-    }
-
     bool stops = false, blocks = false;
     for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
          n = n->next) {
         const bool may_stop =
             item_chooses(&result->scenario->timeline[n->item], "unmovable", "shut-down");
-        stops |= may_stop && has_stopped_vm;
+        for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+            stops |= may_stop && judge_patch_has_stopped(n, o);
+        }
         blocks |= !may_stop && n->step == PATCH_FAILED && n->stays != NULL &&
                   n->spent[PATCH_REBOOTS] == 0;
     }
@@ -299,6 +358,13 @@ static void print_omissions(FILE *out, const struct scenario_assumption *assumpt
           out);
 }
 
+static void print_item(void *out, const char *text)
+{
+    fputs("<li>", out);
+    html_text(out, text);
+    fputs("</li>\n", out);
+}
+
 /* Lists the caveats, but for the harm that the tables show. Whoever approves the change
  * has seen neither the import nor the scenario, so the accepted ones are among them. */
 static void print_caveats(FILE *out, const struct run_result *result)
@@ -319,11 +385,15 @@ static void print_caveats(FILE *out, const struct run_result *result)
             }
         }
     }
+    if (count > 0) {
+        report_versions_tell(result, 0, print_item, out); /* only the overfilled nodes */
+    }
     fputs(count > 0 ? "</ul></section>\n" : "", out);
 }
 
 void html_window(const struct html_page *page, const struct maintenance_window *window)
 {
+    print_particulars(page->out, page->result);
     print_origin(page);
     print_caveats(page->out, page->result);
     print_down(page->out, window);

@@ -36,6 +36,7 @@ void run_result_decide(struct run_result *result)
     };
     verdict_list_close(&result->results);
     run_results_gather(&result->results, &evidence);
+    harm_caveats_add_overfills(result);
     run_result_conclude(result);
 
     /* Harm is found in the sentences of the report, which need a verdict. */

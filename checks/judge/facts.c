@@ -25,6 +25,7 @@
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(proxmox) \
     ROW(backups) \
     ROW(health) \
     ROW(resources) \

@@ -186,7 +186,9 @@ static void note_vms(struct state *state)
     }
     for (const struct outage *outage = judge_outages(judge); outage != NULL;
          outage = outage->next) {
-        note(state, outage->ended == SIM_NEVER || (outage->restarted && !waited_for_reboot(outage)),
+        note(state,
+             outage->ended == SIM_NEVER ||
+                 (outage->restarted && !waited_for_reboot(outage) && !outage->is_restart_move),
              "a VM was stopped");
     }
 }
@@ -259,6 +261,22 @@ static bool may_stop_vms(const struct scenario *scenario)
     return false;
 }
 
+/* Returns whether a container has moved, or backup jobs run. Neither depends on a size, so an order
+ * ends as it would without them. But no world of the evidence has them, and a migration that is a
+ * moment early can miss a lock of minutes. */
+static bool has_unmeasured_waits(const struct judge *judge)
+{
+    const struct scenario *scenario = judge->scenario;
+    bool has_any = false;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        has_any |= scenario->clusters[i].backup_job_count > 0 && scenario->window_start != NULL;
+    }
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        has_any |= o->is_restart_move;
+    }
+    return has_any;
+}
+
 static void finish(void *context, sim_time now)
 {
     (void)now;
@@ -270,6 +288,7 @@ static void finish(void *context, sim_time now)
     state->found = classify(state);
     state->found.may_stop_vms = may_stop_vms(state->judge->scenario);
     state->found.misses_repairs = repaired_region_bytes(state->judge) > POOL_REGION_BYTES_MAX;
+    state->found.has_unmeasured_waits = has_unmeasured_waits(state->judge);
     state->found.has_unordered_moves = has_unordered_moves(state->judge);
     const struct scale_evidence *evidence = &scale_evidence[state->found.name];
     state->found.lacking = scale_evidence_lacks(evidence, state->judge->scenario);

@@ -250,11 +250,15 @@ static void take_runs(void *context, const struct record *record)
                    nodes[runs.node].cluster == nodes[before.node].cluster;
     bool boots = runs.number != vm->loaded;
     if (is_another) {
+        const bool is_restart_move =
+            vm->state->scenario->vms[vm->index].migration == SCENARIO_MIGRATES_BY_RESTART &&
+            runs.node != before.node && vm->outage != NULL && vm->outage->cause == OUTAGE_PAUSE;
         vm->restarts += boots;
-        vm->failovers += boots && runs.node != before.node;
-        vm->moves += !boots && runs.node != before.node;
+        vm->failovers += boots && !is_restart_move && runs.node != before.node;
+        vm->moves += (!boots || is_restart_move) && runs.node != before.node;
         if (vm->outage != NULL) {
             vm->outage->restarted = boots;
+            vm->outage->is_restart_move = is_restart_move;
         }
     }
 
@@ -722,9 +726,11 @@ static const struct property_row rows[] = {
     {VM, "restarts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = RESTARTS,
      .meaning = "How often it booted again, on any node."},
     {VM, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = FAILOVERS,
-     .meaning = "How many of its restarts were on another node."},
+     .meaning =
+         "How many of its restarts were on another node, but for the migrations of a container."},
     {VM, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = MOVES,
-     .meaning = "How often it went on at another node with its memory."},
+     .meaning =
+         "How often it went on at another node with its memory, or migrated as a container."},
     {VM, "owner", .type = PROPERTY_NODE, .id = OWNER,
      .meaning = "The node to which its cluster has given it, whether or not it runs."},
     {VM, "group", IN_WORDS(group_states), .id = GROUP,

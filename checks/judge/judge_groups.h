@@ -48,6 +48,7 @@ struct outage {
     sim_time part_ended[OUTAGE_PARTS]; /* When each phase ended; 0 if it did not occur. */
     struct outage_hold *hold;          /* The last of them, or NULL. */
     bool restarted, left_off, failed;
+    bool is_restart_move; /* OUTAGE_PAUSE: a container was stopped, and booted on its target. */
     bool service_died; /* OUTAGE_LEASE: the node lost its lease because its cluster service died. */
     bool was_evicted;  /* OUTAGE_LEASE: the node lost its lease because it was evicted. */
     bool was_retried;  /* the cluster had given up, and tried again by itself */

@@ -24,8 +24,7 @@ bool judge_memory_is_full(const struct judge *judge, uint32_t node)
 {
     const struct scenario *scenario = judge->scenario;
     const int64_t rounding_bytes = (scale_of(scenario) * PAGE_BYTES) + VM_OVERHEAD_BYTES;
-    int64_t free_bytes =
-        scenario->nodes[node].memory_bytes - scenario_node_reserve(&scenario->nodes[node]);
+    int64_t free_bytes = scenario_node_room(&scenario->nodes[node]);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         if (judge->vms[i].node == node && judge->vms[i].state != JUDGE_VM_OFF) {
             const struct judge_gauge assigned =

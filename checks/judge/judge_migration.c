@@ -378,7 +378,9 @@ static void note_run(struct judge *judge, uint32_t vm, uint32_t node, bool is_lo
         if (item->action.migrate.vm != vm) {
             continue;
         }
-        m->arrived |= is_loaded && node == m->to_node && m->handover_given + m->handover_owned > 0;
+        m->arrived |=
+            (is_loaded || judge->scenario->vms[vm].migration == SCENARIO_MIGRATES_BY_RESTART) &&
+            node == m->to_node && m->handover_given + m->handover_owned > 0;
         settle_presumed(judge, i);
         if (downtime_move_runs(&m->downtime)) {
             judge_note_downtime(judge, vm, now - m->paused_at);

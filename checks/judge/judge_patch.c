@@ -113,6 +113,16 @@ bool judge_patch_has_move(const struct judge *judge, const struct own_move *move
     return patch_of(judge, move) != SIM_NONE;
 }
 
+bool judge_patch_has_stopped(const struct patched_node *node, const struct outage *outage)
+{
+    const sim_time reboots_at = node->began + node->spent[PATCH_WAITS] + node->spent[PATCH_DRAINS];
+    const bool is_with_host =
+        outage->cause == OUTAGE_HOST_OFF ||
+        (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_HOST_SHUT_DOWN);
+    return is_with_host && node->node == outage->from && outage->began >= reboots_at &&
+           (node->step == PATCH_REBOOTS || outage->began < reboots_at + node->spent[PATCH_REBOOTS]);
+}
+
 bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm)
 {
     bool is_away = false;

@@ -39,5 +39,7 @@ void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *o
 bool judge_patch_has_move(const struct judge *judge, const struct own_move *move);
 /* Returns whether the node's patch moved the VM off the node and has not moved it back. */
 bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm);
+/* Returns whether the outage began because the patch rebooted this node. */
+bool judge_patch_has_stopped(const struct patched_node *node, const struct outage *outage);
 
 #endif

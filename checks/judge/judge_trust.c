@@ -160,6 +160,9 @@ bool judge_trusts(const struct judge *judge, enum scale_kind kind)
         !scale_is_trusted(&scale_evidence[run_class->name], ESTIMATE_OUTCOME)) {
         return false; /* V5 */
     }
+    if (run_class->has_unmeasured_waits && kind != ESTIMATE_OUTCOME) {
+        return false;
+    }
     const bool follows_moves = kind == ESTIMATE_PLACEMENT || kind == ESTIMATE_MOVES ||
                                kind == ESTIMATE_NO_DOWNTIME || kind == ESTIMATE_VM_STATE;
     return run_class->lacking == NULL && !(follows_moves && run_class->has_unordered_moves) &&

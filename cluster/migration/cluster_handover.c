@@ -99,8 +99,13 @@ RT_BLOCKS static void free_taken(struct migration_source *m)
     struct rt *rt = m->service->rt;
     RT_ASSERT(rt, m->given && m->sure);
     struct migration_message done;
+    rt_time wait_ns = MIGRATION_ASK_NS;
+    if (m->stream != NULL && migration_restarts(m)) { /* The target is silent during the boot. */
+        rt_set_patience(rt, m->stream, 0);
+        wait_ns += vms_settings_of(m->record)->boot_ns;
+    }
     if (m->stream != NULL) {
-        (void)!migration_receive(rt, m->stream, &done, rt_now(rt) + MIGRATION_ASK_NS);
+        (void)!migration_receive(rt, m->stream, &done, rt_now(rt) + wait_ns);
     }
     vms_destroy(m->record, m->vm);
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_FREED);

@@ -6,6 +6,7 @@
 #include "cluster/migration/migration_sender.h"
 #include "cluster/migration/migration_streams.h"
 #include "cluster/migration/quick_migration.h"
+#include "cluster/vms/vms_backup_jobs.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -216,6 +217,9 @@ static uint64_t configure_flags(const struct migration_source *m)
     if (m->order.quick) {
         return MIGRATION_BY_DISK;
     }
+    if (migration_restarts(m)) {
+        return 0;
+    }
     return (m->transport.is_smb || m->transport.streams > 1 ? MIGRATION_WITH_STREAMS : 0) |
            (m->transport.has_costs ? m->order.compress_workers << MIGRATION_WORKERS_SHIFT : 0);
 }
@@ -312,7 +316,7 @@ RT_BLOCKS static enum rt_error send_state(struct migration_source *m)
 
 enum rt_error migration_source_pause(struct migration_source *m)
 {
-    RT_ASSERT(m->service->rt, m->logging || m->order.quick); /* M1 */
+    RT_ASSERT(m->service->rt, m->logging || m->order.quick || migration_restarts(m)); /* M1 */
     /* The target would run a VM that has to stand still for another reason. */
     const uint32_t lasting =
         (migration_keeps_pause(m) ? 0 : VMS_FOR_ADMINISTRATOR) | VMS_FOR_VOLUME;
@@ -373,6 +377,18 @@ RT_BLOCKS static enum rt_error copy_memory(struct migration_source *m)
     return err;
 }
 
+/* Steps 4 and 5 of a container, which only stops. Its target will boot it. */
+RT_BLOCKS static enum rt_error stop_container(struct migration_source *m)
+{
+    const enum rt_error err = migration_source_wanted(m);
+    if (err != RT_OK) {
+        return err;
+    }
+    migration_source_step(m, LIVE_MIGRATION_STOP_COPY);
+    m->paused_at = rt_now(m->service->rt);
+    return migration_source_pause(m);
+}
+
 /* ---- the whole ------------------------------------------------------------------------------------------------------------------- */
 
 /* The seven steps; of a quick migration the fourth and fifth are one. RT_OK once the hand-over is settled, either way; an error where it ended before the commit point. */
@@ -404,7 +420,9 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
     if (err != RT_OK) {
         return err;
     }
-    err = m->order.quick ? save_memory(m) : copy_memory(m);
+    err = m->order.quick          ? save_memory(m)
+          : migration_restarts(m) ? stop_container(m)
+                                  : copy_memory(m);
     if (err != RT_OK) {
         return err;
     }
@@ -698,9 +716,19 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
     return err == RT_IN_USE && (m->paused || m->given) ? RT_DENIED : err;
 }
 
+/* Waits while a backup job has locked the VM, as whoever is refused would try again. */
+RT_BLOCKS static enum rt_error await_backup(struct migration_source *m)
+{
+    const rt_time until = vms_meet_lock(vms_find(m->service->settings.vms, m->order.vm));
+    return until > 0 ? migration_source_take_time(m, until) : RT_OK;
+}
+
 RT_BLOCKS static enum rt_error attempt_in_turn(struct migration_source *m)
 {
-    enum rt_error err = take_place(m);
+    /* A locked VM keeps no other from its place, but it may be locked while it waits for one. */
+    enum rt_error err = await_backup(m);
+    err = err != RT_OK ? err : take_place(m);
+    err = err != RT_OK ? err : await_backup(m);
     if (err != RT_OK) {
         return err;
     }

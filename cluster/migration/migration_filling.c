@@ -324,7 +324,8 @@ RT_BLOCKS static enum rt_error fill_with(struct receiver *receiver,
     if (is_live && message->type == MIGRATION_PREPARE) {
         uint64_t flag = message->version >= MIGRATION_VERSION_PAUSED ? MIGRATION_STAYS_PAUSED : 0;
         result.stays_paused = (message->argument & flag) != 0;
-        result.is_whole = has_everything(receiver->rt, filling, message->argument & ~flag);
+        result.is_whole = vms_settings_of(filling->incoming->record)->moves_by_restart ||
+                          has_everything(receiver->rt, filling, message->argument & ~flag);
     } else if (is_ours && !is_live && message->type == MIGRATION_SAVED) {
         result = (struct migration_filled){.is_whole = true, .company = message->argument};
     }

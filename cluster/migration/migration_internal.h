@@ -209,10 +209,15 @@ void migration_source_discarded(struct migration_source *m, uint64_t objection);
 const char *migration_source_reason(const struct migration_source *m, enum rt_error err);
 /* Pauses the VM for this migration. An error and its reason. */
 RT_CHECKED RT_BLOCKS enum rt_error migration_source_pause(struct migration_source *m);
+/* Returns whether the VM is a container, which moves without its memory. */
+static inline bool migration_restarts(const struct migration_source *m)
+{
+    return vms_settings_of(m->record)->moves_by_restart;
+}
 /* Returns whether an administrator has paused the VM, and the migration takes that pause along. */
 static inline bool migration_keeps_pause(const struct migration_source *m)
 {
-    return m->order.policy.moves_paused && !m->order.quick &&
+    return m->order.policy.moves_paused && !m->order.quick && !migration_restarts(m) &&
            (vms_pauses(m->record) & VMS_FOR_ADMINISTRATOR) != 0;
 }
 /* Says that a step begins. */

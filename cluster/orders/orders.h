@@ -84,6 +84,9 @@ struct orders_services {
      * NULL, or why there can be no such migration. */
     const char *(*describe)(void *context, uint64_t request, uint16_t target,
                             struct migration_order *out);
+    /* Like `describe`, for a guest without HA in a patch. It leaves the request to the caller. */
+    const char *(*describe_bulk)(void *context, uint16_t vm, uint16_t target,
+                                 struct migration_order *out);
     /* Returns whether the administrator lets a request of a drain go to this host instead (O6). */
     bool (*allows)(void *context, uint64_t request, uint16_t target);
     void *context;

@@ -73,6 +73,9 @@ RT_BLOCKS static const char *migrate(const struct job *job, const struct order_m
 {
     const struct orders_services *with = &job->orders->with;
     struct migration_order order;
+    if (job_is_bulk_move(job, move)) {
+        return job_migrate_in_bulk(job, move);
+    }
     if (job->order.kind == ORDER_PATCH) { /* with the cluster's own policy */
         groups_migrate_to(with->groups, job->orders->settings->vms[move->vm].name,
                           orders_member_of(job->orders, move->target),
@@ -186,8 +189,9 @@ static bool has_vm(const struct job *job, const struct order_move *move)
     const char *name = orders->settings->vms[move->vm].name;
     struct group_info info;
     return !vms_is_off(vms_find(orders->with.vms, name)) &&
-           (!job->order.in_cluster || (groups_info(orders->with.groups, name, &info) &&
-                                       info.owner == orders_status(orders).self));
+           (!job->order.in_cluster || job_is_bulk_move(job, move) ||
+            (groups_info(orders->with.groups, name, &info) &&
+             info.owner == orders_status(orders).self));
 }
 
 /* Starts a task for each move from this node that is stored as in progress and has not begun. */

@@ -200,6 +200,20 @@ struct drain_rest {
 /* Counts these VMs, and records why each unmovable one stays. `out` gets the reason of the first. */
 struct drain_rest job_explain_rest(const struct job *job, char *out, size_t capacity);
 
+/* ---- orders_bulk.c ---- */
+
+/* Returns whether the move is that of a guest without HA in a patch. */
+bool job_is_bulk_move(const struct job *job, const struct order_move *move);
+/* Prepares such a move for the drain or the refill that begins. */
+void job_reset_bulk_move(const struct job *job, struct order_move *move, bool refills);
+/* On the drained host, plans the moves of its guests that have none yet. Returns whether the order
+ * has changed, and has to be written. */
+bool job_plan_bulk(struct job *job);
+/* Runs such a move to its end. Returns NULL, or why it could not begin. */
+RT_BLOCKS const char *job_migrate_in_bulk(const struct job *job, const struct order_move *move);
+/* On the drained host, returns why one of these guests forbids the reboot, or NULL. */
+const char *job_bulk_obstacle(struct job *job);
+
 /* ---- orders_moves.c ---- */
 
 /* Does a piece of this node's part, or waits a moment; in a cluster job_read_with_lease comes first.

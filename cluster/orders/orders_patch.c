@@ -68,11 +68,14 @@ RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
     }
     order->excluded = drains ? 0 : ~(1U << member_of(job));
     for (uint32_t i = 0; i < order->move_count; i++) {
-        bool was_there = order->moves[i].state != MOVE_SKIPPED;
-        order->moves[i].state =
-            drains || (was_there && order->patch.refills && !order->patch.was_paused)
-                ? MOVE_WAITING
-                : MOVE_SKIPPED;
+        struct order_move *move = &order->moves[i];
+        const bool refills = !drains && order->patch.refills && !order->patch.was_paused;
+        if (job_is_bulk_move(job, move)) {
+            job_reset_bulk_move(job, move, refills);
+        } else {
+            move->state =
+                drains || (refills && move->state != MOVE_SKIPPED) ? MOVE_WAITING : MOVE_SKIPPED;
+        }
     }
     job_plan(job, picture);
     rt_free(job->orders->rt, picture);
@@ -191,19 +194,22 @@ RT_BLOCKS static bool evacuate_rest(struct job *job, char why[PLACEMENT_WHY_BYTE
     return false;
 }
 
-/* Advances the moves of the drain. When they are over, evacuates any remaining VMs and volumes,
+/* Advances the moves of the drain. When they are over, plans those of guests without HA. After these it evacuates any remaining VMs and volumes,
  * and enters PATCH_BEFORE_REBOOT, or fails the host. */
 RT_BLOCKS static void draining(struct job *job)
 {
+    const bool is_here = job->order.host == job->orders->settings->self;
     char why[PLACEMENT_WHY_BYTES];
     if (!job_look_at_moves(job)) {
         return;
     }
     if (!job_member_lives(job, member_of(job)) || job->order.finisher != member_of(job)) {
         fail_host(job, REASON(NODE_DOWN, "it left the cluster while it was being drained"));
+    } else if (is_here && job_plan_bulk(job)) {
+        (void)job_write(job);
     } else if (!evacuate_rest(job, why)) {
         fail_host(job, why);
-    } else if (job_drain_volumes(job) != NULL) {
+    } else if (job_bulk_obstacle(job) != NULL || job_drain_volumes(job) != NULL) {
         fail_host(job, job->why);
     } else {
         if (job->order.patch.stops_unmovable) {

@@ -84,6 +84,9 @@ void job_plan(struct job *job, struct placement *picture)
     struct order_move *moves = job->order.moves;
     char why[PLACEMENT_WHY_BYTES];
     for (struct order_move *move = moves; move < moves + job->order.move_count; move++) {
+        if (job_is_bulk_move(job, move)) {
+            continue;
+        }
         bool is_left_out = job->order.kind == ORDER_PATCH && move->state == MOVE_SKIPPED;
         move->source = is_left_out ? HOST_NONE : source_of(job, picture, move);
         move->target = HOST_NONE;
@@ -119,7 +122,7 @@ struct drain_rest job_explain_rest(const struct job *job, char *out, size_t capa
         return rest;
     }
     for (uint32_t i = 0; i < job->order.move_count; i++) {
-        if (source_of(job, picture, &moves[i]) == HOST_NONE) {
+        if (job_is_bulk_move(job, &moves[i]) || source_of(job, picture, &moves[i]) == HOST_NONE) {
             continue;
         }
         if (place(job, picture, &moves[i], why) != MEMBER_NONE) {

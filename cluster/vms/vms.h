@@ -68,6 +68,9 @@ struct vms_vm_settings {
     bool pauses_when_full;
     bool lacks_backup_service;
     bool lacks_live_migration, lacks_quick_migration;
+    /* A container: a migration takes neither memory nor state along, and vms_run boots it. */
+    bool moves_by_restart;
+    rt_time boot_ns; /* How long a boot is expected to take. */
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
     uint64_t saved_sectors; /* The size of the area for the VM's saved state. */

@@ -182,7 +182,10 @@ enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance)
         return RT_NOT_FOUND;
     }
     enum rt_error err = RT_WRONG_STATE;
-    if (vm->state == VMS_ARRIVING) { /* vms_look counts a pause as an administrator's. */
+    if (vm->state == VMS_ARRIVING && vm->settings->moves_by_restart && vms_has(vm, VMS_ARRIVAL)) {
+        layout_apply(vm->service->storage, vm->settings->name);
+        err = rt_vm_boot(vm->service->rt, instance);
+    } else if (vm->state == VMS_ARRIVING) { /* vms_look counts a pause as an administrator's. */
         err = vm->arrives_paused ? rt_vm_pause(vm->service->rt, instance)
                                  : rt_vm_resume(vm->service->rt, instance);
     }

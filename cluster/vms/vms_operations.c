@@ -82,6 +82,10 @@ const char *vms_migration_obstacle(const struct vms_vm *vm, bool is_quick)
     if (RT_PLANTED(any_vm_migrates)) {
         return NULL;
     }
+    if (vm->settings->moves_by_restart) {
+        return is_quick ? REASON(INCOMPATIBLE, "a container cannot be saved (`migration: restart`)")
+                        : NULL;
+    }
     if (vm->settings->lacks_quick_migration) {
         return REASON(INCOMPATIBLE, "the VM cannot move while it is on (`migration: none`)");
     }

@@ -57,6 +57,8 @@ struct vms_vm {
     bool is_marked;         /* The store may still mark the VM as saved. */
     bool is_restorable;     /* Set by vms_set_restorable. */
     struct vms_operation marking; /* Blocks all other operations while the VM is marked. */
+    bool is_in_backup_job;        /* It ran here when the present job began. */
+    rt_time locked_until;         /* The end of its last backup by a job. */
     rt_time silent_since;         /* When the guest was first found hung, or 0 if it was healthy. */
     struct vms_operation *operations; /* The operations in progress or waiting, earliest first. */
     const struct vms_authority *authority;

@@ -59,6 +59,21 @@ static const char *name_of(struct arena *arena, const char *path)
     return copy;
 }
 
+/* Prepares a file for the one that extends it. The corrections of an import name the organisation,
+ * and a question about them has a name of its own. */
+static void prepare_base(struct yaml_node *base, const struct yaml_node *over)
+{
+    const struct yaml_node *new_name = yaml_tree_get(over, "name");
+    if (new_name != NULL && !yaml_tree_is_null(new_name) && yaml_tree_get(base, "name") != NULL &&
+        yaml_tree_get(base, "assumptions") != NULL && yaml_tree_get(base, "timeline") == NULL &&
+        yaml_tree_get(base, "organisation") == NULL) {
+        struct yaml_node *name = yaml_tree_remove(base, "name");
+        name->next = NULL;
+        yaml_tree_put(base, "organisation", name->key_place, name);
+    }
+    alternatives_make_room(base, over);
+}
+
 void scenario_tree_read(struct scenario_tree *tree, const char *name, const char *text,
                         size_t length, const struct scenario_options *options,
                         struct diagnostics *diagnostics)
@@ -78,7 +93,7 @@ void scenario_tree_read(struct scenario_tree *tree, const char *name, const char
         struct yaml_extends_options extends = {.file = tree->file,
                                                .directory = tree->directory,
                                                .ignore_files = tree->ignore_files,
-                                               .make_room = alternatives_make_room};
+                                               .make_room = prepare_base};
         tree->root = yaml_extends(arena, diagnostics, tree->root, &extends);
     }
     for (uint32_t i = 0; tree->root != NULL && i < options->set_count; i++) {

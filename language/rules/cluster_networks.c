@@ -323,12 +323,21 @@ static const struct scenario_cluster_network *use_of(const struct scenario_clust
     return NULL;
 }
 
+/* Returns whether migrations may take the network. Those of Proxmox VE need no link of Corosync. */
+static bool may_migrate_over(const struct scenario_cluster *cluster,
+                             const struct scenario_cluster_network *use)
+{
+    return use != NULL &&
+           (is_used(use) || (cluster->version == SCENARIO_VERSION_PROXMOX &&
+                             nics_include(&cluster->migration_networks, use->network)));
+}
+
 uint32_t cluster_migration_rank(const struct scenario *scenario,
                                 const struct scenario_cluster *cluster, uint32_t network)
 {
     const struct scenario_cluster_network *use = use_of(cluster, network);
     const struct scenario_indices *listed = &cluster->migration_networks;
-    if (use == NULL || !is_used(use)) {
+    if (!may_migrate_over(cluster, use)) {
         return 0;
     }
     for (uint32_t i = 0; i < listed->count; i++) {
@@ -385,7 +394,7 @@ static void check_migration_networks(const struct scenario *scenario,
     }
     for (uint32_t i = 0; i < listed->count; i++) {
         const struct scenario_cluster_network *use = use_of(cluster, listed->items[i]);
-        if (use == NULL || !is_used(use)) {
+        if (!may_migrate_over(cluster, use)) {
             diagnostics_unconnected(diagnostics, place,
                                     use == NULL
                                         ? "no node of '%s' has a NIC on '%s'"

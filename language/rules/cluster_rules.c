@@ -199,8 +199,7 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
     dealing.free_bytes = arena_alloc(&scenario->arena, scenario->node_count * sizeof(int64_t));
     dealing.lun_owners = arena_alloc(&scenario->arena, scenario->lun_count * sizeof(uint32_t));
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        int64_t bytes = scenario->nodes[i].memory_bytes;
-        dealing.free_bytes[i] = bytes == QUANTITY_ABSENT ? 0 : bytes;
+        dealing.free_bytes[i] = scenario_node_capacity(&scenario->nodes[i]);
     }
     for (uint32_t i = 0; i < scenario->lun_count; i++) {
         dealing.lun_owners[i] = SIM_NONE;

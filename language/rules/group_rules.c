@@ -1,9 +1,11 @@
 /* language/rules/group_rules.c - checks owners, start order and bundles of clustered VMs. */
+#include "base/calendar.h"
 #include "base/clock_time.h"
 #include "base/follow_on_errors.h"
 #include "language/loader.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_replica.h"
@@ -272,7 +274,13 @@ void group_rules_apply(struct scenario *scenario, struct diagnostics *diagnostic
         diagnostics_error(diagnostics, loader_place(scenario->source, "window-start"),
                           "'window-start' needs a time of day from '00:00' to '23:59'");
     }
+    if (scenario->window_date != NULL &&
+        calendar_parse_date(scenario->window_date) == CALENDAR_NO_DAY) {
+        diagnostics_error(diagnostics, loader_place(scenario->source, "window-date"),
+                          "'window-date' needs a year, a month and a day, as in '2027-03-09'");
+    }
     ha_rules_check(scenario, diagnostics);
+    proxmox_rules_apply(scenario, diagnostics);
     if (scenario->cluster_count > 0 && diagnostics_count(diagnostics) == 0) {
         check_bundles(scenario, diagnostics);
     }

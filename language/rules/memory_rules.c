@@ -10,6 +10,9 @@
 /* The limit on the sum of all VMs' maximums, because each node reserves address space for all of
  * them. */
 #define ALL_MAXIMA_BYTES_MAX (64 * TIB)
+/* A VM's page tables and rounding take less than this part of its memory, plus this minimum. */
+#define TABLE_SHARE    256
+#define TABLES_MIB_MIN 8
 
 int64_t scenario_node_reserve(const struct scenario_node *node)
 {
@@ -19,9 +22,20 @@ int64_t scenario_node_reserve(const struct scenario_node *node)
     return (pages < all ? max_i64(pages, 0) : all) * PAGE_BYTES;
 }
 
+int64_t scenario_node_capacity(const struct scenario_node *node)
+{
+    return max_i64(node->memory_bytes, 0) + node->overcommit_bytes;
+}
+
 int64_t scenario_node_room(const struct scenario_node *node)
 {
-    return max_i64(node->memory_bytes, 0) - scenario_node_reserve(node);
+    return scenario_node_capacity(node) - scenario_node_reserve(node);
+}
+
+int64_t scenario_used_memory(const struct scenario_vm *vm)
+{
+    return vm->used_bytes != QUANTITY_ABSENT ? min_i64(vm->used_bytes, vm->startup_bytes)
+                                             : vm->startup_bytes;
 }
 
 int64_t scenario_least_memory(const struct scenario_vm *vm)
@@ -112,6 +126,22 @@ static int64_t address_space_of(const struct scenario *scenario, uint32_t index)
     return max_i64(vm->startup_bytes, maximum - maximum % PAGE_BYTES);
 }
 
+/* Gives each node that overcommits the room for all VMs, with their page tables. */
+static void allow_overcommit(struct scenario *scenario)
+{
+    int64_t all_mib = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const int64_t mib = max_i64(scenario->vms[i].memory_bytes, 0) / MIB;
+        all_mib += mib + (mib / TABLE_SHARE) + TABLES_MIB_MIN;
+    }
+
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        struct scenario_node *node = &scenario->nodes[i];
+        const int64_t most = max_i64(ALL_MAXIMA_BYTES_MAX - max_i64(node->memory_bytes, 0), 0);
+        node->overcommit_bytes = node->overcommits ? min_i64(all_mib * MIB, most) : 0;
+    }
+}
+
 void memory_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     int64_t sum = 0;
@@ -138,4 +168,5 @@ void memory_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
         }
         sum += vm->memory_bytes;
     }
+    allow_overcommit(scenario);
 }

@@ -277,7 +277,7 @@ static void check_vm_fits(struct scenario *scenario, struct diagnostics *diagnos
         const struct scenario_node *node = &scenario->nodes[vm->node];
         used[vm->node] += vm->running ? scenario_least_memory(vm) : 0;
         quantity_print(QUANTITY_SIZE, node->memory_bytes, have);
-        if (vm->startup_bytes > node->memory_bytes) {
+        if (vm->startup_bytes > scenario_node_capacity(node)) {
             diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                               "'%s' has %s of memory and its node '%s' %s", vm->name,
                               quantity_print(QUANTITY_SIZE, vm->startup_bytes, need), node->name,
@@ -287,7 +287,8 @@ static void check_vm_fits(struct scenario *scenario, struct diagnostics *diagnos
     }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
-        if (node->memory_bytes != QUANTITY_ABSENT && used[i] > node->memory_bytes && !reported[i]) {
+        if (node->memory_bytes != QUANTITY_ABSENT && used[i] > scenario_node_capacity(node) &&
+            !reported[i]) {
             diagnostics_error(diagnostics, loader_place(node->source, "memory"),
                               "the VMs that start on '%s' have %s of memory and it has %s",
                               node->name, quantity_print(QUANTITY_SIZE, used[i], need),

@@ -1,6 +1,7 @@
 /* language/schema/schema_clusters.c - rows of the schema: failover clusters and their shared volumes. */
 #include "cluster/members/members_settings.h"
 #include "cluster/pool/pool.h"
+#include "language/backup_jobs.h"
 #include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
 #include "language/versions.h"
@@ -342,7 +343,9 @@ static const struct schema_choice role_choices[] = {
      "`cluster-and-client` if a client or a VM is on it; else `none` if an array is on it, it is "
      "none of the `migration-networks`, and the "
      "nodes share another network; else `cluster`"},
-    {"none", SCENARIO_ROLE_NONE, "the cluster does not use it, not even for migrations"},
+    {"none", SCENARIO_ROLE_NONE,
+     "the cluster does not use it; only Proxmox VE migrates over it, if `migration-networks` names "
+     "it"},
     {"cluster", SCENARIO_ROLE_CLUSTER, "for heartbeats and other traffic between nodes"},
     {"cluster-and-client", SCENARIO_ROLE_CLUSTER_AND_CLIENT, "for the same, and for clients"},
     {0}};
@@ -621,6 +624,19 @@ static const struct schema_key cluster_keys[] = {
      .derived = "all whose role is not `none`, the fastest first",
      .safe = SCHEMA_WRITTEN,
      .meaning = "The only networks that its migrations take, in the order of preference."},
+    {.name = "bulk-migrate",
+     AT(scenario_cluster, migrates_in_bulk),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "With `version: proxmox`: whether patches and drains also migrate the guests "
+                "without HA, as an administrator does with Bulk Migrate."},
+    {.name = "backup-jobs",
+     LIST_AT(scenario_cluster, backup_jobs, backup_job_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_backup_job,
+     .derived = "none",
+     .meaning = "With `version: proxmox`: its scheduled backups, which lock guests."},
     {.name = "preferred-site",
      AT(scenario_cluster, preferred_site),
      .type = SCHEMA_INDEX,

@@ -1,5 +1,6 @@
 /* language/schema/schema_ha.c - rows of the schema: the HA manager of Proxmox VE, its rules and its
- * resources. */
+ * resources, and backup jobs. */
+#include "language/backup_jobs.h"
 #include "language/scenario_groups.h"
 #include "language/scenario_ha.h"
 #include "language/schema_maps.h"
@@ -154,4 +155,43 @@ const struct schema_map schema_ha_resource = {
     .source_marks = true,
     .meaning = "The VM as a resource of a Proxmox VE cluster. A "
                "state may stand in place of the map.",
+};
+
+static const struct schema_key job_keys[] = {
+    {.name = "schedule",
+     AT(scenario_backup_job, schedule_text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "When it starts, as in `jobs.cfg`: `'22:00'` or `'mon..fri 2,21:30'`. Without "
+                "`window-date`, only the time of day counts."},
+    {.name = "vms",
+     AT(scenario_backup_job, vms),
+     .type = SCHEMA_INDEX_LIST,
+     .parts = PART(SCENARIO_VM),
+     .required = true,
+     .meaning = "Its guests, in the order in which a node backs them up."},
+    {.name = "node",
+     AT(scenario_backup_job, node),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_NODE),
+     .derived = "all nodes",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "The only node that runs it."},
+    {.name = "time-per-vm",
+     AT(scenario_backup_job, vm_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = 12 * HOURS,
+     .default_text = "2min",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How long the backup of one guest takes."},
+};
+
+const struct schema_map schema_backup_job = {
+    .name = "clusters.NAME.backup-jobs",
+    .bytes = sizeof(struct scenario_backup_job),
+    KEYS(job_keys),
+    .meaning = "A job of vzdump. Each node locks its running guests in turn, and a migration waits "
+               "for that lock. No data is copied. Jobs run only in a scenario with `window-start`.",
 };

@@ -724,6 +724,8 @@ static const struct schema_choice migration_choices[] = {
      "only by quick migration, which drains, patches and failback then use"},
     {"none", SCENARIO_MIGRATES_NEVER,
      "not at all, as with a GPU that is passed through; it can still fail over"},
+    {"restart", SCENARIO_MIGRATES_BY_RESTART,
+     "as a container of Proxmox VE: each migration stops it, and boots it on the target"},
     {0}};
 
 static const struct schema_choice when_full_choices[] = {
@@ -827,6 +829,15 @@ static const struct schema_key vm_keys[] = {
      .required = true,
      .meaning =
          "RAM of the guest, in whole pages of 4 KiB. With `dynamic-memory`, its startup memory."},
+    {.name = "used-memory",
+     AT(scenario_vm, used_bytes),
+     .rounding = SCHEMA_ROUND_FRACTIONS,
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_SIZE,
+     .max = 16 * TIB,
+     .derived = "all its `memory`",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How much of its `memory` it really takes from a node with `overcommit`."},
     {.name = "dynamic-memory",
      AT(scenario_vm, dynamic),
      .type = SCHEMA_MAP,
@@ -902,7 +913,8 @@ static const struct schema_key vm_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = migration_choices,
      .default_text = "live",
-     .safe = SCHEMA_ANY,
+     .safe = "quick|none",
+     .undrawn = "`restart` needs Proxmox VE, whose world has containers.",
      .meaning = "How the VM can move to another node while it is on."},
     {.name = "backup-service",
      AT(scenario_vm, has_backup_service),

@@ -6,6 +6,7 @@ const struct record_words vms_rows[] = {
     {"memory.vm", NULL, ORDINARY},
     {"owner.has-room", "has room for {text} again, after {time}", ORDINARY},
     {"owner.lacks-room", "pauses {text}, whose write finds no room", STEP(STEP_MAJOR, NULL)},
+    {"owner.locked", "waits {left} for the backup of {text}", STEP(STEP_MAJOR, NULL)},
     {"owner.leaves-off", "does not start {text} ({cause})", STEP(STEP_MAJOR, NULL)},
     {"owner.restored", "has restored {text} in {time}", STEP(STEP_MAJOR, NULL)},
     {"owner.saved", "has saved {text} in {time}", ORDINARY},

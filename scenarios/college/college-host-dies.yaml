@@ -1,4 +1,4 @@
-# `orrery import` renews this file unless it is edited. Checksum: ba12301b
+# `orrery import` renews this file unless it is edited. Checksum: 150b727d
 # yaml-language-server: $schema=orrery.schema.json
 # The fullest host loses power. Do its highly available VMs come back, and how long are they away?
 extends: 'college.yaml'
@@ -14,3 +14,4 @@ expect:
   - www.state == running
   - helpdesk.state == running
   - phones.state == running
+  - each(not nodes/*.overfilled)

@@ -1,4 +1,4 @@
-# `orrery import` renews this file unless it is edited. Checksum: 69af13f8
+# `orrery import` renews this file unless it is edited. Checksum: ebcf7c75
 # Corrections go into the file that extends this one.
 # yaml-language-server: $schema=orrery.schema.json
 # An imported inventory. `assumptions`, at its end, has what is guessed or left out.
@@ -8,25 +8,29 @@ networks:
     rate: 10Gbit/s
   storage:
     rate: 10Gbit/s
-  migration:
-    rate: 10Gbit/s
 
 nodes:
   pve1:
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
-    nics: [vmbr0, storage, migration]
+    nics: [vmbr0, storage]
+    overcommit: true
+    boot-time: 3min
   pve2:
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
-    nics: [vmbr0, storage, migration]
+    nics: [vmbr0, storage]
+    overcommit: true
+    boot-time: 3min
   pve3:
     memory: 32GiB
     cores: 10
     cpu: intel/icelake
-    nics: [vmbr0, storage, migration]
+    nics: [vmbr0, storage]
+    overcommit: true
+    boot-time: 3min
 
 file-servers:
   filer:
@@ -42,6 +46,7 @@ clusters:
   pve:
     nodes: [pve1, pve2, pve3]
     version: proxmox
+    bulk-migrate: true
     ha:
       shutdown-policy: migrate
       rules:
@@ -51,8 +56,7 @@ clusters:
     networks:
       vmbr0: cluster-and-client
       storage: none
-      migration: cluster
-    migration-networks: [migration]
+    migration-networks: [storage]
 
 vms:
   dc1:
@@ -62,7 +66,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 60GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -77,7 +81,7 @@ vms:
     vcpus: 1
     nics: [vmbr0]
     disks:
-      - {size: 16GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 16GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -92,7 +96,7 @@ vms:
     vcpus: 4
     nics: [vmbr0]
     disks:
-      - {size: 120GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 120GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 2MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -107,7 +111,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 40GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -122,7 +126,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 40GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -137,7 +141,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 800GiB, as: vhdx, bus: scsi, place: filer/nas-bulk}
+      - {size: 800GiB, bus: scsi, place: filer/nas-bulk}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -152,7 +156,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 60GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -167,7 +171,7 @@ vms:
     vcpus: 1
     nics: [vmbr0]
     disks:
-      - {size: 16GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 16GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -182,7 +186,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 32GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -197,7 +201,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 60GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -212,7 +216,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 40GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -227,7 +231,7 @@ vms:
     vcpus: 1
     nics: [vmbr0]
     disks:
-      - {size: 20GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 20GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -242,7 +246,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 80GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 80GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -257,7 +261,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 40GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -272,7 +276,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 100GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 100GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -287,7 +291,7 @@ vms:
     vcpus: 1
     nics: [vmbr0]
     disks:
-      - {size: 40GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 40GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -304,7 +308,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 32GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -319,7 +323,7 @@ vms:
     vcpus: 1
     nics: [vmbr0]
     disks:
-      - {size: 32GiB, as: vhdx, bus: scsi, place: filer/nas-vms}
+      - {size: 32GiB, bus: scsi, place: filer/nas-vms}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -335,7 +339,7 @@ vms:
     vcpus: 2
     nics: [vmbr0]
     disks:
-      - {size: 60GiB, as: vhdx, bus: scsi, place: filer/nas-bulk}
+      - {size: 60GiB, bus: scsi, place: filer/nas-bulk}
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
@@ -353,6 +357,21 @@ assumptions:
     affects: nothing
     cases:
       - note: 'templates'
+  host-reserve:
+    guess: the memory that hosts use themselves
+    affects: placement
+    cases:
+      - note: 'it uses no memory itself'
+        of: pve1 pve2 pve3
+        key: reserve
+  host-boot-time:
+    guess: how long hosts take to boot after a reset
+    affects: paths
+    cases:
+      - note: 'boot-time'
+        of: pve1 pve2 pve3
+        key: boot-time
+        value: '3min'
   host-cpu:
     guess: the processors of hosts
     affects: moves
@@ -372,23 +391,21 @@ assumptions:
       - note: 'each host has one NIC on each network'
         of: pve1 pve2 pve3
         key: nics
-        value: '[vmbr0, storage, migration]'
+        value: '[vmbr0, storage]'
   network-layout:
     guess: which traffic each network carries
     affects: paths
     cases:
-      - note: 'it carries corosync''s only link'
+      - note: 'it carries the traffic of corosync'
         of: vmbr0
-      - note: 'a path to the storage'
+      - note: 'it has a NIC of its own'
         of: storage
-      - note: 'it has a NIC of its own, and is a further link of corosync'
-        of: migration
   network-rate:
     guess: the rates of networks
     affects: speed
     cases:
       - note: 'rate'
-        of: vmbr0 storage migration
+        of: vmbr0 storage
         key: rate
         value: '10Gbit/s'
   storage-hardware:

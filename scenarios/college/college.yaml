@@ -6,13 +6,12 @@ window-start: '22:00'
 networks:
   vmbr0: {rate: 1Gbit/s, switches: 2, team: 2}
   storage: {mtu: 9000B}      # One switch carries both NFS and migrations.
-  migration: null
 nodes:
-  pve1: {reserve: 3GiB, cpu: intel/cascadelake, nics: [vmbr0, storage]}
-  pve2: {reserve: 3GiB, cpu: intel/cascadelake, nics: [vmbr0, storage]}
-  pve3: {reserve: 3GiB, cpu: intel/cascadelake, nics: [vmbr0, storage]}
+  pve1: {reserve: 3GiB, cpu: intel/cascadelake}
+  pve2: {reserve: 3GiB, cpu: intel/cascadelake}
+  pve3: {reserve: 3GiB, cpu: intel/cascadelake}
 clusters:
-  pve: {networks: {storage: cluster, migration: null}, migration-networks: [storage]}
+  pve: {networks: {storage: cluster}}
 file-servers:
   filer:
     controllers: 1

@@ -6,6 +6,7 @@
 
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_memory.h"
+#include "checks/judge/judge_proxmox.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_storage.h"
@@ -229,6 +230,17 @@ static int64_t await_memory_shortfall(struct trial *trial, uint32_t lost)
     return lacking;
 }
 
+/* Returns the name of the first node that the trial has overfilled, or NULL. */
+static const char *overfilled_node(const struct trial *trial)
+{
+    for (uint32_t i = 0; i < trial->scenario->node_count; i++) {
+        if (judge_overfill(trial->judge, i) != NULL) {
+            return trial->scenario->nodes[i].name;
+        }
+    }
+    return NULL;
+}
+
 static void check_memory_pressure(struct trial *trial, uint32_t lost)
 {
     struct validator *v = trial->v;
@@ -240,6 +252,12 @@ static void check_memory_pressure(struct trial *trial, uint32_t lost)
             WORDS(v, "cannot fail without leaving guests up to %s short of their peak demand",
                   report_size((uint64_t)lacking, figure)),
             "Add memory or a node, or accept that guests page until the node is back.");
+    }
+
+    if (overfilled_node(trial) != NULL) {
+        add_finding(v, CHECK_FAIL, member_name(v, lost),
+                    WORDS(v, "cannot fail without overfilling %s", overfilled_node(trial)),
+                    "Add memory or a node, or spread the large guests with HA rules.");
     }
 }
 
@@ -376,7 +394,7 @@ static int crash_in_child(void *context, uint32_t index, FILE *out)
     }
     const uint32_t lost = (uint32_t)__builtin_ctz(later);
     const sim_time longest_ns = crash_and_wait(&crashes->trial, lost);
-    if (down_memory_bytes(&crashes->trial, lost) == 0 &&
+    if (down_memory_bytes(&crashes->trial, lost) == 0 && overfilled_node(&crashes->trial) == NULL &&
         await_memory_shortfall(&crashes->trial, lost) == 0) {
         (void)fwrite(&longest_ns, sizeof longest_ns, 1, out);
     }

@@ -167,7 +167,8 @@ static void report_older_cpu(struct validator *v, const char *direction)
         const struct scenario_vm *vm = &v->scenario->vms[i];
         has_vms = has_vms || vm->cluster == v->cluster;
         if (vm->cluster == v->cluster && !vm->guest.compatible &&
-            vm->migration != SCENARIO_MIGRATES_NEVER) {
+            vm->migration != SCENARIO_MIGRATES_NEVER &&
+            vm->migration != SCENARIO_MIGRATES_BY_RESTART) {
             add_finding(v, CHECK_WARNING, vm->name, WORDS(v, "cannot migrate, once %s", direction),
                         "Boot these VMs on the oldest processor, or give their guests "
                         "`compatible: true`.");

@@ -232,7 +232,8 @@ static void check_processor(const struct scenario *scenario, const struct scenar
 {
     const struct scenario_vm *vm = &scenario->vms[migrate->vm];
     const struct scenario_node *to = &scenario->nodes[migrate->to];
-    if (vm->node == SIM_NONE || !knows_cpu(to) || !knows_cpu(&scenario->nodes[vm->node])) {
+    if (vm->node == SIM_NONE || vm->migration == SCENARIO_MIGRATES_BY_RESTART || !knows_cpu(to) ||
+        !knows_cpu(&scenario->nodes[vm->node])) {
         return;
     }
     if (vm->guest.machine == SCENARIO_PC) {

@@ -6,6 +6,7 @@
 #include "checks/judge/values.h"
 #include "language/loader.h"
 #include "language/rules/policy_rules.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
@@ -156,7 +157,8 @@ static void list_vms(struct world *world, struct stored_order *order)
     const struct scenario *scenario = world->scenario;
     order->moves = arena_alloc(&world->arena, (scenario->vm_count + 1) * sizeof *order->moves);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        if (!world_is_group(world, order->host, vm)) {
+        if (!world_is_group(world, order->host, vm) &&
+            !proxmox_rules_move_in_bulk(scenario, vm, order->host)) {
             continue;
         }
         uint32_t at = order->move_count++;

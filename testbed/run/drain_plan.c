@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_places.h"
@@ -179,6 +180,9 @@ static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
         report_add(why, "%s is off", target->name);
     } else if (scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
         report_add(why, "%s keeps its replica", target->name);
+    } else if (proxmox_rules_move_in_bulk(scenario, vm, drain->order->node) &&
+               target->cluster != scenario->nodes[drain->order->node].cluster) {
+        report_add(why, "%s is not in the cluster", target->name);
     } else if (!world_has_networks_of_vm(scenario, node, vm)) {
         report_add(why, "%s lacks one of its networks", target->name);
     } else if (takes_disks && target->disk_count == 0) {
@@ -283,10 +287,11 @@ static void choose(struct drain *drain, struct move *move, uint64_t *free_bytes)
 }
 
 /* Returns whether the VM or another one of its LUN group cannot migrate, or the VM is one
- * that Proxmox VE does not manage, and if so records that the VM stays. */
+ * that Proxmox VE does not manage and nobody migrates in bulk, and if so records that the VM stays. */
 static bool stays_by_setting(const struct drain *drain, const struct move *move)
 {
-    if (ha_rules_govern(scenario_of(drain), drain->order->node)) {
+    if (ha_rules_govern(scenario_of(drain), drain->order->node) &&
+        !proxmox_rules_move_in_bulk(scenario_of(drain), move->vm, drain->order->node)) {
         drain_plan_say_stays(drain->item, drain->plan, move->vm,
                              REASON(NO_TARGET, "maintenance moves only HA resources"));
         return true;

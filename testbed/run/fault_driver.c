@@ -247,7 +247,7 @@ bool fault_driver_is_on(struct fault_driver *driver, struct scenario_part part)
         return vm_is_on(driver->world, part.index);
     }
     const struct machine *machine = world_machine(driver->world, part)->machine;
-    return machine_is_on(machine) ||
+    return machine_is_on(machine) || world_machine(driver->world, part)->is_booting ||
            (machine_parent(machine) != NULL && !machine_is_on(machine_parent(machine)));
 }
 

@@ -114,6 +114,10 @@ static void say_vms(struct world *world)
         struct report_text networks = {0};
         add_networks(&networks, world->scenario, vm);
         say(world, RUN_PART_VM, spec->origin, values, networks.bytes);
+        if (world->scenario->nodes[vm->node].overcommits) {
+            say(world, RUN_PART_USED, spec->origin, (const int64_t[]){scenario_used_memory(vm)},
+                "");
+        }
         if (!vm->running) {
             say(world, RUN_PART_OFF, spec->origin, NULL, "");
         }

@@ -35,7 +35,8 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
     const struct scenario_vm *vm = scenario_site_vm(world->scenario, index);
     const struct scenario_failover *failover = &vm->failover;
     bool can_be_saved = scenario_place_of(world->scenario, &vm->saved).is_remote &&
-                        vm->migration != SCENARIO_MIGRATES_NEVER;
+                        vm->migration != SCENARIO_MIGRATES_NEVER &&
+                        vm->migration != SCENARIO_MIGRATES_BY_RESTART;
     *out = (struct group_settings){
         .name = vm->name,
         .number = index,
@@ -61,7 +62,8 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .can_be_saved = can_be_saved,
         .migrates_only_quick = vm->migration == SCENARIO_MIGRATES_QUICK,
         .never_migrates = vm->migration == SCENARIO_MIGRATES_NEVER,
-        .any_processor = vm->guest.machine == SCENARIO_PC,
+        .any_processor =
+            vm->guest.machine == SCENARIO_PC || vm->migration == SCENARIO_MIGRATES_BY_RESTART,
         .any_generation = vm->guest.compatible,
     };
 
@@ -342,6 +344,13 @@ static const void *settings_of(struct world *world, struct scenario_part machine
 
 /* ---- the watchdog of a node ---- */
 
+static void end_boot(void *context)
+{
+    struct world_machine *machine = context;
+    const struct scenario_part node = {SCENARIO_NODE, (uint32_t)(machine - machine->world->nodes)};
+    world_set_power(machine->world, node, true, 0);
+}
+
 static void reset_node(void *context)
 {
     struct world_machine *machine = context;
@@ -349,7 +358,14 @@ static void reset_node(void *context)
     const struct scenario_part node = {SCENARIO_NODE, (uint32_t)(machine - world->nodes)};
     uint64_t cause = world_say(world, RUN_WATCHDOG, machine->origin, 0, NULL, "");
     world_switch_node_off(world, node.index, "was reset by its watchdog", cause);
-    world_set_power(world, node, true, cause);
+    if (machine->node->boot_ns == 0) {
+        world_set_power(world, node, true, cause);
+        return;
+    }
+
+    machine->is_booting = true;
+    machine->boot = sim_event_new(world->sim, world->control_origin, end_boot, machine);
+    sim_event_arm(world->sim, machine->boot, sim_now(world->sim) + machine->node->boot_ns);
 }
 
 struct watchdog_setting {

@@ -35,7 +35,7 @@ const struct node_service node_service_memory = {
 struct host_memory_options world_host_memory(const struct scenario *scenario,
                                              const struct scenario_node *node)
 {
-    struct host_memory_options options = {.bytes = (uint64_t)node->memory_bytes,
+    struct host_memory_options options = {.bytes = (uint64_t)scenario_node_capacity(node),
                                           .counts_pages = scenario->divisor > 1};
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);

@@ -2,13 +2,18 @@
 #include "testbed/world/service_orders.h"
 
 #include "cluster/pool/pool.h"
+#include "cluster/vms/vms.h"
+#include "language/rules/cluster_networks.h"
+#include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "rt/reason.h"
 #include "testbed/world/node_services.h"
+#include "testbed/world/service_vms.h"
 #include "testbed/world/stand_in.h"
 
 #include <stdlib.h>
@@ -116,6 +121,47 @@ static bool allows(void *context, uint64_t request, uint16_t target)
            (move->action.migrate.storage == NULL || scenario->nodes[target].disk_count > 0);
 }
 
+/* Fills in the migration of a guest without HA from this node to `target`, by the policy and over
+ * the networks of their cluster. Returns NULL, or why the guest cannot run there. */
+static const char *describe_bulk(void *context, uint16_t index, uint16_t target,
+                                 struct migration_order *out)
+{
+    const struct world_machine *node = context;
+    const struct world *world = node->world;
+    const struct scenario *scenario = world->scenario;
+    const struct scenario_vm *vm = &scenario->vms[index];
+    const uint32_t source = (uint32_t)(node - world->nodes);
+    if (storage_out_of_reach(scenario, index, target) != NULL) {
+        return REASON(NO_TARGET, "it has a disk that other nodes do not reach");
+    }
+    if (!world_has_networks_of_vm(scenario, target, index) ||
+        world_refuses_vm(world, index, target) != NULL) {
+        return REASON(INCOMPATIBLE, "other nodes lack its networks or its processor");
+    }
+
+    const struct scenario_cluster *cluster = &scenario->clusters[node->node->cluster];
+    uint32_t networks[MIGRATION_ADDRESSES_MAX];
+    struct scenario_indices over = {networks, 0};
+    for (uint32_t rank = 1; rank <= cluster->network_count; rank++) {
+        for (uint32_t i = 0; i < cluster->network_count && over.count < MIGRATION_ADDRESSES_MAX;
+             i++) {
+            if (cluster_migration_rank(scenario, cluster, cluster->networks[i].network) == rank) {
+                networks[over.count++] = cluster->networks[i].network;
+            }
+        }
+    }
+
+    *out = (struct migration_order){
+        .policy = policy_rules_policy(&cluster->policy),
+        .compresses_as_node = true,
+        .queue_when_busy = true,
+        .announcement = vms_settings_of(world_vm_record(world, source, index))->announcement};
+    (void)snprintf(out->vm, sizeof out->vm, "%s", vm->name);
+    world_migration_peer(world, source, &over, target, &out->self);
+    world_migration_peer(world, target, &over, source, &out->target);
+    return NULL;
+}
+
 static void *start(struct world_machine *machine, const void *settings)
 {
     const struct node_orders *own = settings;
@@ -128,6 +174,7 @@ static void *start(struct world_machine *machine, const void *settings)
         .groups = world_service(machine, &node_service_groups),
         .volumes = world_service(machine, &node_service_volumes),
         .describe = describe,
+        .describe_bulk = describe_bulk,
         .allows = allows,
         .pool = world_service(machine, &node_service_pool),
         .context = machine,

@@ -7,6 +7,7 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "san/disk/rt_disks.h"
+#include "testbed/world/backup_starts.h"
 #include "testbed/world/node_services.h"
 #include "testbed/world/service_memory.h"
 #include "testbed/world/world_replicas.h"
@@ -26,6 +27,7 @@ struct known_vm {
 struct node_vms {
     struct vms_settings settings;
     const struct known_vm *known; /* Sorted by name, and shared by all nodes. */
+    struct backup_timetable *backups;
     void *memory;
 };
 
@@ -48,6 +50,8 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
         .lacks_backup_service = !vm->has_backup_service,
         .lacks_live_migration = vm->migration != SCENARIO_MIGRATES_LIVE,
         .lacks_quick_migration = vm->migration == SCENARIO_MIGRATES_NEVER,
+        .moves_by_restart = vm->migration == SCENARIO_MIGRATES_BY_RESTART,
+        .boot_ns = vm->failover.boot_ns,
         .stop_action = (enum vms_stop_action)vm->stop_action,
 
         .saved_sectors = (uint64_t)vm->saved.size_bytes / DISK_SECTOR_BYTES,
@@ -194,6 +198,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
     out->settings.vms = vms;
     out->settings.host = machine.index;
     add_saved_disks(world, machine.index, out);
+    out->backups = arena_alloc(&world->arena, sizeof *out->backups);
+    out->backups->first = backup_starts_of(&world->arena, scenario, machine.index);
     out->memory = arena_alloc(&world->arena, vms_bytes(&out->settings));
     return out;
 }
@@ -201,8 +207,20 @@ static const void *settings_of(struct world *world, struct scenario_part machine
 static void *start(struct world_machine *machine, const void *settings)
 {
     const struct node_vms *own = settings;
-    return vms_start(machine->rt, &own->settings, world_service(machine, &node_service_storage),
-                     own->memory);
+    struct backup_timetable *backups = own->backups;
+    backups->service = vms_start(machine->rt, &own->settings,
+                                 world_service(machine, &node_service_storage), own->memory);
+
+    /* Only at the beginning of the run is a job already under way. */
+    const sim_time now = sim_now(machine->world->sim);
+    while (now > 0 && backups->first != NULL && backups->first->at < now) {
+        backups->first = backups->first->next;
+    }
+    if (backups->first != NULL) {
+        backups->origin = rt_now(machine->rt) - now;
+        vms_start_backup_jobs(backups);
+    }
+    return backups->service;
 }
 
 const struct node_service node_service_vms = {

@@ -95,6 +95,9 @@ const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t no
                    ? "an older processor"
                    : NULL;
     }
+    if (world->scenario->vms[vm].migration == SCENARIO_MIGRATES_BY_RESTART) {
+        return NULL;
+    }
     struct processor_question question = {.vm = vm};
     bool is_filled = false;
     uint32_t host = world_find_instance(world, vm, &is_filled);
@@ -203,6 +206,11 @@ static void set_power(struct world *world, struct scenario_part part, bool on, c
 {
     struct world_machine *m = world_machine(world, part);
     struct machine *within = machine_parent(m->machine);
+    if (m->is_booting) { /* Whoever switches its power ends the boot. */
+        m->is_booting = false;
+        sim_event_cancel(world->sim, m->boot);
+        sim_event_free(world->sim, m->boot);
+    }
     if (machine_is_on(m->machine) == on || (on && within != NULL && !machine_is_on(within))) {
         return;
     }

@@ -73,6 +73,8 @@ struct world_machine {
     const struct wire_pace **paces; /* by network: of the NIC's wire */
     struct vm_host vm_host;
     bool has_watchdog;
+    bool is_booting; /* after a reset; it counts as off until the event `boot` */
+    uint32_t boot;
     const char *went_off; /* how it last did; NULL: it lost power */
     bool prevents_quorum; /* an option for its next boot */
     uint32_t holds;       /* while an administrator has any, it boots without starting its VMs */

@@ -698,6 +698,11 @@ static void free_machines(struct world *world, enum scenario_part_kind kind, uin
 void world_take_down(struct world *world)
 {
     world_opening_end(world);
+    for (uint32_t i = 0; i < world->scenario->node_count; i++) {
+        if (world->nodes[i].is_booting) {
+            world_switch_node_off(world, i, NULL, 0);
+        }
+    }
     world_free_replicas(world);
     free_machines(world, SCENARIO_CLIENT, world->scenario->client_count);
     free_machines(world, SCENARIO_NODE, world->scenario->node_count);

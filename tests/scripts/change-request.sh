@@ -96,7 +96,7 @@ says '1 VM is interrupted' 'unknown web it is a container'
 printf '%s\n' Name,Host,Platform,RAM v{1..4},p1,pve,2048 w,p2,pve,2048 {pay,roll},p2,pve,much >vms.csv
 expect_exit 0 "$orrery" import vms.csv
 "$orrery" run vms-patch-night.yaml --scale 512 --set 'timeline.night.patch={cluster: pve, nodes: [p1], reboot: 1min}' \
-    --set 'nodes.p3={memory: 32GiB, nics: [lan, iscsi-a]}' --set 'clusters.pve.nodes=p*' --quiet --html out 2>/dev/null
+    --set 'nodes.p3={memory: 32GiB, nics: [lan, iscsi-a]}' --set 'clusters.pve.nodes=p*' --set=vms.v{1..4}.disks.0.as=vhdx --quiet --html out 2>/dev/null
 says 'cannot tell whether a VM pauses' 'the row of pay' 'the row of roll'
 
 # A loss of the network differs from last time, and so does a longer one.

@@ -75,7 +75,9 @@ meets host-reserve versions/reserve --cell version=2022,memory=8000MiB
 meets 'smart-paging host-reserve' memory/smart-paging --set nodes.node1.version=2022
 
 meets ha-timers proxmox/host-crashes
-meets 'ha-timers ha-own-lock' proxmox/without-ha
+meets 'ha-timers ha-own-lock reset-time' proxmox/without-ha
+meets bulk-migration proxmox/containers --set clusters.lab.bulk-migrate=false
+meets backup-lock proxmox/backup-job
 meets 'ha-timers ha-overfill' proxmox/overfill
 meets 'ha-timers ha-rule-moves' proxmox/rules-are-enforced
 meets '' proxmox/shutdown-policies --cell policy=migrate

@@ -29,7 +29,7 @@ member() { # NAME ID
 
 put corosync.conf 'nodelist {' "$(member ash 2)" "$(member birch 1)" '}' 'quorum {' '  device {' '    model: net' '    net {' '      host: 192.0.2.9' '    }' \
     '  }' '  provider: corosync_votequorum' '}' 'totem {' '  cluster_name: wood # SECRET' '}'
-put datacenter.cfg 'http_proxy: http://me:SECRET@192.0.2.8' 'ha: shutdown_policy=migrate' 'migration: secure,network=192.0.2.0/24' \
+put datacenter.cfg 'http_proxy: http://me:SECRET@192.0.2.8' 'ha: shutdown_policy=migrate' 'migration: secure,network=192.0.2.128/25' \
     'bwlimit: default=1000,migration=500000' 'max_workers: 2' 'crs: ha=static'
 put storage.cfg 'lvmthin: local-lvm' '\tcontent rootdir,images' '' 'nfs: tank' '\tserver 192.0.2.7' '\tcontent images' '' 'rbd: ceph' '\tkeyring SECRET' '\tkrbd'
 put ha/resources.cfg 'vm: 100' '\tcomment SECRET' '' 'vm: 101' '\tgroup left' '' 'vm: 102' '\tstate stopped' '' 'ct: 200' '\tstate started'
@@ -90,7 +90,7 @@ has 'nodes: {ash: 0}'
 while IFS='|' read -r line barred said; do
     put nodes/birch/qemu-server/103.conf 'name: dongle' "$line"
     import 0 "$pve"
-    [[ $(grep -c 'migration: none' site-imported.yaml) == "$barred" ]] || fail "$line: not $barred VMs are barred"
+    [[ $(grep -c '^    migration: none' site-imported.yaml) == "$barred" ]] || fail "$line: not $barred VMs are barred"
     has "$said"
 done <<'CASES'
 ide2: local-lvm:iso/a.iso,media=cdrom|1|a CD of its node

@@ -152,9 +152,12 @@ static void add_all(struct walk *walk)
     }
 
     walk->section = "nodes";
-    INVENTORY_EACH(part, host, parts[INVENTORY_HOSTS]) {
-        add_printed(walk, host->key, TOPIC_HOST_NICS, "each host has one NIC on each network");
-        add_notes(walk, host->key, host);
+    INVENTORY_EACH(host, host, parts[INVENTORY_HOSTS]) {
+        if (!host->lists_nics) {
+            add_printed(walk, host->part.key, TOPIC_HOST_NICS,
+                        "each host has one NIC on each network");
+        }
+        add_notes(walk, host->part.key, &host->part);
     }
     INVENTORY_EACH(cluster, cluster, parts[INVENTORY_CLUSTERS]) {
         add_cluster(walk, cluster);

@@ -13,13 +13,13 @@ static const struct column_rule guest[] = {
     READ("name|hostname;memory;cores;sockets;vcpus", "The VM, its `memory` and its `vcpus`"),
     READ("onboot", "`starts-with-node`"),
     READ("template", "A template is left out"),
-    READ("ide?;sata?;rootfs;" NUMBERED("scsi") ";" NUMBERED("virtio") ";" NUMBERED("mp"), "`disks`"),
+    READ("ide?;sata?;rootfs;cdrom;" NUMBERED("scsi") ";" NUMBERED("virtio") ";" NUMBERED("mp"), "`disks`"),
     READ("efidisk?;tpmstate?", "A note, if it is local"),
     READ(NUMBERED("net"), "`nics`"),
-    READ("serial?;parallel?;virtiofs?;ivshmem;amd-sev;" NUMBERED("hostpci") ";" NUMBERED("usb") ";" NUMBERED("dev"),
+    READ("serial?;parallel?;virtiofs?;ivshmem;amd-sev;intel-tdx;" NUMBERED("hostpci") ";" NUMBERED("usb") ";" NUMBERED("dev"),
          "`migration: none`, unless it is a socket or SPICE"),
     MARKED(TOPIC_DEVICES, "lock;args;hookscript", "", "nothing hinders a migration here"),
-    MARKED(TOPIC_PLACEMENT, "balloon;shares;hugepages;keephugepages", "0", "it takes all its memory from any host here"),
+    MARKED(TOPIC_PLACEMENT, "balloon;shares;hugepages;keephugepages", "0", "its `used-memory` never changes here"),
     MARKED(TOPIC_SHARES, "cpulimit;cpuunits;numa?", "0", "VMs compete as equals here"),
     MARKED(TOPIC_SHARES, "affinity", "", "it runs on any core here"),
     MARKED(TOPIC_SPEED, "migrate_speed", "0", "the cluster's `policy` decides here"),
@@ -33,7 +33,7 @@ static const struct column_rule guest[] = {
                "scsihw;smbios?;spice_enhancements;startdate;tablet;tdf;vga;vmgenid",
                "Firmware and emulated devices move with the VM"),
     NO_BEARING("ci*;ipconfig*;nameserver;searchdomain;sshkeys;timezone;env;entrypoint", "They configure software in the guest"),
-    NO_BEARING("cmode;console;debug;features;swap;tty;unprivileged;lxc*", "They belong to a container, which is marked as a whole"),
+    NO_BEARING("cmode;console;debug;features;swap;tty;unprivileged;lxc*", "They configure the inside of a container"),
     NO_BEARING("description;meta;parent;protection;tags;vmstatestorage", "They describe the guest or its snapshots"),
     {0},
 };
@@ -62,7 +62,7 @@ static const struct column_rule storage[] = {
     READ("content;shared", "Whether it becomes a share"),
     READ("pool;monhost", "Whether it is on the cluster's own Ceph, and in which pool"),
     MARKED(TOPIC_PLACEMENT, "nodes", "", "all nodes have the storage here"),
-    MARKED(TOPIC_PLACEMENT, "disable", "False", "the storage works here"),
+    MARKED(TOPIC_PLACEMENT, "disable", "False", "its guests cannot migrate, but they start here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "bwlimit;options;smbversion", "", "the share has the default settings here"),
     NO_BEARING("path;export;server;share;subdir;portal;target;namespace;fs-name;vgname;base;volume;"
                "username;password;domain;keyring", "They are addresses and credentials"),
@@ -100,12 +100,14 @@ static const struct column_rule ha[] = {
 
 static const struct column_rule listed_guest[] = {
     READ("vmid;name;node;status;hastate;template;maxmem;maxcpu;maxdisk", "The VM; its file in /etc/pve goes first"),
+    READ("mem;memhost", "`used-memory`"),
     MARKED(TOPIC_DEVICES, "lock", "", "nothing hinders a migration here"),
     {0},
 };
 
 static const struct column_rule listed_node[] = {
     READ("node;status;maxmem;maxcpu", "The node, its `memory` and its `cores`"),
+    READ("mem", "`reserve`, which is what its guests do not account for"),
     MARKED(TOPIC_HOST_STATE, "hastate", "online", "the node takes VMs here"),
     NO_BEARING("maxdisk;level;cgroup-mode", "They describe the node's own system"),
     {0},
@@ -121,7 +123,7 @@ static const struct column_rule listed_storage[] = {
 const struct column_rule proxmox_listed_columns[] = {
     READ("type", "Whether it is a node, a storage, a VM or a container"),
     NO_BEARING("id;pool;tags", "They name or group the entry"),
-    NO_BEARING("cpu;mem;memhost;disk;diskread;diskwrite;netin;netout;uptime", "They are passing readings; the workload is a guess of its own"),
+    NO_BEARING("cpu;disk;diskread;diskwrite;netin;netout;uptime", "They are passing readings; the workload is a guess of its own"),
     {0},
 };
 

@@ -153,6 +153,13 @@ static void read_file(struct inventory *inventory, const struct import_file *fil
     }
 
     char *text = decode(inventory, file);
+    if (!inventory_failed(inventory) && proxmox_is_interfaces(text)) {
+        struct import_file named = *file;
+        named.inner = "interfaces";
+        keep_proxmox_file(inventory, &named, proxmox);
+        free(text);
+        return;
+    }
     if (!inventory_failed(inventory) && !is_json(text)) {
         const char *slash = strrchr(file->name, '/');
         struct inventory_table *table = arena_alloc(&inventory->arena, sizeof *table);

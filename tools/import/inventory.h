@@ -109,6 +109,13 @@ struct inventory_rule {
     bool is_strict;
 };
 
+/* A backup job of Proxmox VE. */
+struct inventory_backup {
+    const char *schedule;
+    struct inventory_list vms;
+    struct inventory_host *host; /* The only one that runs it, or NULL. */
+};
+
 struct inventory_cluster {
     struct inventory_part part;
     const char *datacenter;
@@ -117,7 +124,7 @@ struct inventory_cluster {
     int64_t listed_host_count;
     int64_t build; /* The build number of Windows. */
     bool is_proxmox;
-    struct inventory_list rules;
+    struct inventory_list rules, backups;
     enum inventory_witness witness;
     int64_t heartbeat_ms, heartbeat_threshold;
     int64_t isolation_s; /* Negative if unknown. */
@@ -147,6 +154,8 @@ struct inventory_host {
     struct inventory_hardware hardware;
     int64_t migrations_max;
     bool no_vote, runs_proxmox;
+    bool lists_nics;
+    int64_t used_memory_bytes; /* What the host and its guests use together; 0 if unknown. */
     /* Whether vHost lists the host, and whether it does so without a cluster. */
     bool is_listed, stands_alone;
     bool has_vms;
@@ -200,6 +209,8 @@ struct inventory_vm {
     bool clustered, off, compatible, is_dynamic;
     enum inventory_answer ha; /* What the column HA of a spreadsheet says. */
     bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
+    bool is_container;
+    int64_t used_memory_bytes; /* What it takes from a host of Proxmox VE; 0 if unknown. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;
     int64_t vcpus, load_percent;
     /* The totals of all the VM's disks, for when the disks are not listed. */

@@ -164,6 +164,9 @@ static void complete_cluster(struct inventory *inventory, struct inventory_clust
         inventory_note(inventory, part, TOPIC_HA_RULES, "no HA rules");
         cluster->witness = INVENTORY_WITNESS_NONE;
     }
+    if (cluster->is_proxmox) {
+        inventory_set(inventory, part, "bulk-migrate", "true");
+    }
     if (cluster->build == 0 && !cluster->is_proxmox) {
         inventory_note(inventory, part, TOPIC_VERSION,
                        "version, which decides how soon VMs fail over; it follows Hyper-V, "
@@ -209,6 +212,9 @@ static void complete_rules(struct inventory *inventory, struct inventory_vm *vm)
     if (vm->clustered && vm->host->cluster->is_proxmox && vm->priority != NULL) {
         vm->is_ignored = strcmp(vm->priority, "no-auto-start") == 0;
         vm->priority = NULL;
+    }
+    if (vm->clustered && vm->is_container) {
+        inventory_set(inventory, &vm->part, "migration", "restart");
     }
     keep_members(inventory, vm, &vm->preferred_owners);
     keep_members(inventory, vm, &vm->possible_owners);
@@ -300,6 +306,7 @@ static void carry(struct inventory *inventory, struct inventory_network *network
         carrier->role = network->role;
     }
     carrier->has_vms |= network->has_vms;
+    carrier->has_storage |= network->has_storage;
     carrier->rate_bps = carrier->rate_bps > 0 ? carrier->rate_bps : network->rate_bps;
 }
 
@@ -419,8 +426,10 @@ static void complete_networks(struct inventory *inventory)
         }
         inventory_limit(inventory, &network->part, TOPIC_NETWORK_RATE, "rate", &network->rate_bps,
                         1000000, 100 * GUESSED_BPS);
-        if (network->carrier == NULL && is_for_storage(network) && storage_count < 2 &&
-            (is_used[INVENTORY_ISCSI] || inventory->parts[INVENTORY_CLUSTERS].count == 0)) {
+        if (network->carrier == NULL && network->has_storage) {
+            storage_count++;
+        } else if (network->carrier == NULL && is_for_storage(network) && storage_count < 2 &&
+                   (is_used[INVENTORY_ISCSI] || inventory->parts[INVENTORY_CLUSTERS].count == 0)) {
             inventory_note(inventory, &network->part, TOPIC_NETWORK_LAYOUT,
                            "a path to the storage");
             network->has_storage = true;

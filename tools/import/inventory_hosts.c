@@ -5,6 +5,7 @@
 #include "tools/import/inventory.h"
 
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <string.h>
 #include <strings.h>
 
@@ -144,7 +145,7 @@ static void add_vm(struct inventory *inventory, struct inventory_vm *vm)
     int64_t busy_bytes = max_i64(vm->memory_bytes, vm->is_dynamic ? vm->demand_bytes * 6 / 5 : 0);
     inventory_append(inventory, &host->vms, vm);
     if (!vm->off) {
-        host->running_bytes += vm->memory_bytes;
+        host->running_bytes += vm->used_memory_bytes > 0 ? vm->used_memory_bytes : vm->memory_bytes;
         host->busy_bytes += busy_bytes + INVENTORY_VM_OVERHEAD;
         host->largest_bytes = max_i64(host->largest_bytes, busy_bytes + INVENTORY_VM_OVERHEAD);
     }
@@ -231,6 +232,27 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     }
 }
 
+/* Lets a host of Proxmox VE overcommit, and gives it the memory that it uses beyond its guests. */
+static void complete_proxmox_host(struct inventory *inventory, struct inventory_host *host)
+{
+    struct inventory_part *part = &host->part;
+    const int64_t own_mib =
+        (min_i64(host->used_memory_bytes, host->hardware.memory_bytes) - host->running_bytes) /
+        INVENTORY_MIB;
+    inventory_set(inventory, part, "overcommit", "true");
+    if (own_mib > 0) {
+        inventory_set(inventory, part, "reserve",
+                      arena_print(&inventory->arena, "%" PRId64 "MiB", own_mib));
+    } else {
+        inventory_note(inventory, part, TOPIC_HOST_RESERVE, "it uses no memory itself");
+    }
+
+    if (host->cluster != NULL) {
+        inventory_set(inventory, part, "boot-time", "3min");
+        inventory_note(inventory, part, TOPIC_HOST_BOOT, "boot-time");
+    }
+}
+
 /* ---- the hosts of a cluster, or a standalone host ---- */
 
 /* Fills in and clamps the memory, cores, CPU and migration settings of the hosts of one cluster, or
@@ -248,6 +270,9 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
     guess_memory(inventory, hosts);
     INVENTORY_EACH(host, host, hosts) {
         fit_memory(inventory, host);
+        if (host->runs_proxmox) {
+            complete_proxmox_host(inventory, host);
+        }
         if (host->hardware.cores == 0) {
             inventory_note(inventory, &host->part, TOPIC_HOST_CORES, "cores");
             host->hardware.cores = known_cores > 0 ? known_cores : 32;

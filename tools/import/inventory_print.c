@@ -102,7 +102,10 @@ static void print_networks_with(FILE *out, const struct inventory *inventory, co
     fputs(before, out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         const bool is_way = cluster != NULL && network->has_storage && network->bus == cluster->bus;
-        const bool is_other = !network->has_storage || (cluster != NULL && network->role != NULL);
+        const bool has_clients =
+            network->role != NULL && (network->has_vms || strcmp(network->role, "none") != 0);
+        const bool is_other =
+            !network->has_storage || has_clients || (cluster != NULL && network->role != NULL);
         if (network->carrier == NULL && (is_way || (others && is_other))) {
             fprintf(out, "%s%s", separator, network->part.key);
             separator = ", ";
@@ -119,6 +122,7 @@ static void print_host(FILE *out, const struct inventory *inventory,
     fprintf(out, "\n    cores: %" PRId64 "\n    cpu: %s\n", host->hardware.cores,
             host->hardware.cpu);
     print_networks_with(out, inventory, "    nics", host->cluster, true);
+    print_setting_lines(out, &host->part, "", "    ");
     print_setting_map(out, &host->part, "migration");
     const char *before = "    disks: [";
     if (host->stored_bytes > 0) {
@@ -311,6 +315,19 @@ static void print_ha(FILE *out, const struct inventory_cluster *cluster)
     }
 }
 
+static void print_backups(FILE *out, const struct inventory_cluster *cluster)
+{
+    INVENTORY_EACH(backup, job, cluster->backups) {
+        fputs(job_at == 0 ? "    backup-jobs:\n      - schedule: " : "      - schedule: ", out);
+        inventory_print_text(out, job->schedule);
+        fputs("\n        time-per-vm: 2min\n", out);
+        if (job->host != NULL) {
+            fprintf(out, "        node: %s\n", job->host->part.key);
+        }
+        print_keys(out, "        vms", job->vms);
+    }
+}
+
 static void print_cluster(FILE *out, const struct inventory *inventory,
                           const struct inventory_cluster *cluster)
 {
@@ -325,6 +342,7 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
     print_setting_map(out, &cluster->part, "balance");
     print_setting_map(out, &cluster->part, "policy");
     print_ha(out, cluster);
+    print_backups(out, cluster);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL && network->role != NULL) {
             fprintf(out, "%s      %s: %s\n", heading, network->part.key, network->role);
@@ -351,7 +369,9 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
         if (disk->used_bytes > 0) {
             print_size(out, ", used: ", disk->used_bytes);
         }
-        fputs(disk->fixed ? ", as: fixed-vhdx" : ", as: vhdx", out);
+        if (!vm->host->runs_proxmox) {
+            fputs(disk->fixed ? ", as: fixed-vhdx" : ", as: vhdx", out);
+        }
         fputs(disk->is_scsi || disk_at >= IDE_DISKS_MAX ? ", bus: scsi" : "", out);
         if (disk->volume != NULL) {
             const struct inventory_cluster *cluster = disk->volume->cluster;
@@ -399,11 +419,15 @@ static void print_class(FILE *out, const char *key, const char *class)
     }
 }
 
-#define GUESSED_BOOT_TIME "    failover:\n      boot-time: 60s\n"
+/* Begins the map `failover` with a guessed boot time. */
+static void print_boot_time(FILE *out, const struct inventory_vm *vm)
+{
+    fprintf(out, "    failover:\n      boot-time: %s\n", vm->is_container ? "10s" : "60s");
+}
 
 static void print_failover(FILE *out, const struct inventory_vm *vm)
 {
-    fputs(GUESSED_BOOT_TIME, out);
+    print_boot_time(out, vm);
     if (vm->priority != NULL) {
         fprintf(out, "      priority: %s\n", vm->priority);
     }
@@ -425,6 +449,9 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     fprintf(out, "    node: %s\n%s", vm->host->part.key, vm->off ? "    running: false\n" : "");
 
     print_size(out, "    memory: ", vm->memory_bytes);
+    if (vm->used_memory_bytes > 0) {
+        print_size(out, "\n    used-memory: ", vm->used_memory_bytes);
+    }
     if (vm->is_dynamic) {
         print_size(out, "\n    dynamic-memory: {minimum: ",
                    vm->minimum_bytes > 0 ? vm->minimum_bytes : vm->memory_bytes);
@@ -442,7 +469,7 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
         print_failover(out, vm);
         print_setting_map(out, &vm->part, "ha");
     } else if (vm->host->cluster != NULL) { /* A patch restarts it with its host. */
-        fputs(GUESSED_BOOT_TIME, out);
+        print_boot_time(out, vm);
     }
     fputs(vm->is_ignored ? "    ha: ignored\n    stop-action: shut-down\n" : "", out);
     if (!vm->clustered || vm->host->cluster->is_proxmox) {
@@ -526,6 +553,7 @@ char *inventory_print(const struct inventory *inventory)
             print_head(out, &network->part);
             print_quantity(out, "    rate: ", QUANTITY_RATE, network->rate_bps);
             fputc('\n', out);
+            print_setting_lines(out, &network->part, "", "    ");
             if (network->kind != NULL) {
                 fprintf(out, "    kind: %s\n", network->kind);
             }

@@ -50,6 +50,7 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
         inventory_limit(inventory, &vm->part, TOPIC_DISK_SIZE, "the size of a disk",
                         &disk->size_bytes, 4 * INVENTORY_MIB, DISK_BYTES_MAX);
         disk->size_bytes = inventory_round_up(disk->size_bytes, INVENTORY_MIB);
+        disk->fixed |= vm->host->runs_proxmox; /* It has no VHDX, whose growth would stall. */
         listed_bytes += disk->size_bytes;
     }
 

@@ -12,12 +12,21 @@
 #define LINKS_MAX  8 /* Corosync has the links 0 to 7. */
 #define NUMBER_MAX 4.5e15
 
-const char *const import_proxmox_files[] = {
-    "corosync.conf",           "ceph.conf",
-    "datacenter.cfg",          "storage.cfg",
-    "ha/resources.cfg",        "ha/rules.cfg",
-    "ha/groups.cfg",           "nodes/*/qemu-server/[0-9]*.conf",
-    "nodes/*/lxc/[0-9]*.conf", NULL};
+const char *const import_proxmox_files[] = {"corosync.conf",
+                                            "ceph.conf",
+                                            "datacenter.cfg",
+                                            "storage.cfg",
+                                            "jobs.cfg",
+                                            "vzdump.cron",
+                                            "interfaces",
+                                            "network/interfaces",
+                                            "nodes/*/interfaces",
+                                            "ha/resources.cfg",
+                                            "ha/rules.cfg",
+                                            "ha/groups.cfg",
+                                            "nodes/*/qemu-server/[0-9]*.conf",
+                                            "nodes/*/lxc/[0-9]*.conf",
+                                            NULL};
 
 /* ---- the sources ---- */
 
@@ -106,16 +115,20 @@ static int by_node_id(const void *left, const void *right)
     return order != 0 ? order : (a->line > b->line) - (a->line < b->line);
 }
 
-/* Adds a node of corosync.conf, and returns the number of its links. */
-static uint32_t read_member(struct proxmox *pve, const struct inventory_section *node)
+/* Adds a node of corosync.conf, and its addresses to the links that have none yet. */
+static void read_member(struct proxmox *pve, const struct inventory_section *node,
+                        const char *links[LINKS_MAX])
 {
     struct inventory *inventory = pve->inventory;
     const char *name = proxmox_text_name(inventory, proxmox_text_get(node, "name"));
     const int64_t votes = number_of(pve, node, "quorum_votes", 1);
-    uint32_t links = 0;
+    if (name == NULL) { /* Older files have the name in place of the address. */
+        name = proxmox_text_name(inventory, proxmox_text_get(node, "ring0_addr"));
+        name = name != NULL && strpbrk(name, ".:") == NULL ? name : NULL;
+    }
     if (name == NULL || *name == '\0') {
         proxmox_text_refuse(inventory, node, "name", "is missing in this node");
-        return 0;
+        return;
     }
     struct inventory_host *host = proxmox_host(pve, name);
     if (host != NULL) {
@@ -126,9 +139,10 @@ static uint32_t read_member(struct proxmox *pve, const struct inventory_section 
                        "that it has %" PRId64 " votes; it has one here", votes);
     }
     for (int i = 0; i < LINKS_MAX; i++) {
-        links += proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i)) != NULL;
+        links[i] = links[i] != NULL
+                       ? links[i]
+                       : proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i));
     }
-    return links;
 }
 
 static void read_qdevice(struct proxmox *pve)
@@ -145,16 +159,15 @@ static void read_qdevice(struct proxmox *pve)
     }
 }
 
-/* Adds the cluster with the nodes of corosync.conf, in the order of their IDs. Returns the number
- * of its links, or 0 if that is unknown. */
-static uint32_t read_corosync(struct proxmox *pve)
+/* Adds the cluster with the nodes of corosync.conf, in the order of their IDs. `links` gets an address
+ * on each of its links. */
+static void read_corosync(struct proxmox *pve, const char *links[LINKS_MAX])
 {
     struct inventory *inventory = pve->inventory;
     const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
     struct inventory_list nodes = {0};
     const char *name = NULL;
     bool has_qdevice = false, has_options = false;
-    uint32_t links = 0;
 
     INVENTORY_EACH(section, section, sections) {
         if (strcmp(section->type, "node") == 0) {
@@ -180,13 +193,12 @@ static uint32_t read_corosync(struct proxmox *pve)
         inventory_note(inventory, &pve->cluster->part, TOPIC_WITNESS,
                        "its name, one vote for each node, and no QDevice; corosync.conf "
                        "has them");
-        return 0;
+        return;
     }
 
     qsort((void *)nodes.items, nodes.count, sizeof nodes.items[0], by_node_id);
     INVENTORY_EACH(section, node, nodes) {
-        const uint32_t own = read_member(pve, node);
-        links = own > links ? own : links;
+        read_member(pve, node, links);
     }
     pve->knows_nodes = true;
 
@@ -198,7 +210,6 @@ static uint32_t read_corosync(struct proxmox *pve)
                        "the options of corosync's quorum, such as two_node; a majority "
                        "of all votes decides here");
     }
-    return links;
 }
 
 static int by_node_name(const void *left, const void *right)
@@ -232,6 +243,7 @@ static void read_listed_nodes(struct proxmox *pve)
         }
 
         host->hardware.memory_bytes = proxmox_json_number(pve, nodes.items[i], "maxmem");
+        host->used_memory_bytes = proxmox_json_number(pve, nodes.items[i], "mem");
         host->hardware.cores = proxmox_json_number(pve, nodes.items[i], "maxcpu");
         proxmox_mark_fields(pve, PVE_LISTED_NODE, nodes.items[i], &host->part);
         if (strcmp(proxmox_json_text(nodes.items[i], "status"), "online") != 0) {
@@ -258,8 +270,8 @@ struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char 
 static struct inventory_storage *add_storage(struct proxmox *pve, const char *name,
                                              const char *type, bool is_shared, const char *content)
 {
-    static const char *const shared_types[] = {"nfs",   "cifs",        "glusterfs", "cephfs",
-                                               "iscsi", "iscsidirect", "rbd",       "zfs"};
+    static const char *const shared_types[] = {
+        "nfs", "cifs", "glusterfs", "cephfs", "iscsi", "iscsidirect", "rbd", "zfs", "drbd"};
 
     struct inventory *inventory = pve->inventory;
     struct inventory_storage *storage = arena_alloc(&inventory->arena, sizeof *storage);
@@ -302,6 +314,7 @@ static void read_storages(struct proxmox *pve)
                         proxmox_text_flag(inventory, section, "shared", false),
                         proxmox_text_get(section, "content"));
         storage->section = section;
+        storage->is_disabled = proxmox_text_flag(inventory, section, "disable", false);
         if (storage->volume != NULL) {
             proxmox_mark_keys(pve, PVE_STORAGE, section, &storage->volume->part);
         }
@@ -332,28 +345,42 @@ static void read_storages(struct proxmox *pve)
 
 /* ---- networks and settings ---- */
 
-static struct inventory_network *add_network(struct proxmox *pve, const char *name,
-                                             const char *role)
+/* Adds the networks of Corosync's links. */
+static void add_links(struct proxmox *pve, const char *const links[LINKS_MAX])
 {
-    struct inventory_network *network = inventory_add(pve->inventory, INVENTORY_NETWORKS, name);
-    network->role = role;
-    return network;
+    uint32_t first = 0;
+    while (first + 1 < LINKS_MAX && links[first] == NULL) {
+        first++;
+    }
+    proxmox_read_interfaces(pve, links[first]);
+
+    for (uint32_t i = first + 1; i < LINKS_MAX; i++) {
+        if (links[i] != NULL) {
+            struct inventory_network *link = proxmox_network_to(
+                pve, links[i], arena_print(&pve->inventory->arena, "corosync%u", i));
+            link->role = strcmp(link->role, "none") == 0 ? "cluster" : link->role;
+        }
+    }
 }
 
-/* Adds the networks of the nodes. /etc/pve does not say which addresses share a NIC. */
-static void add_networks(struct proxmox *pve, uint32_t links)
+/* Adds the network that leads to Ceph, or else to the first shared storage with an address. */
+static void add_storage_network(struct proxmox *pve)
 {
-    struct inventory *inventory = pve->inventory;
-    pve->lan = add_network(pve, "vmbr0", "cluster-and-client");
-    inventory_note(inventory, &pve->lan->part, TOPIC_NETWORK_LAYOUT,
-                   "it carries corosync's %s link", links > 1 ? "first" : "only");
-    add_network(pve, "storage", "none");
-    for (uint32_t i = 1; i < links; i++) {
-        struct inventory_network *link =
-            add_network(pve, arena_print(&inventory->arena, "corosync%u", i), "cluster");
-        inventory_note(inventory, &link->part, TOPIC_NETWORK_LAYOUT,
-                       "this link has a network of its own");
+    static const char *const keys[] = {"server", "portal", "monhost"};
+    const struct inventory_list sections = proxmox_sections(pve, "storage.cfg", PROXMOX_SECTIONS);
+    const struct inventory_list ceph = proxmox_sections(pve, "ceph.conf", PROXMOX_INI);
+    const char *address = NULL;
+    INVENTORY_EACH(section, section, ceph) {
+        address = address != NULL ? address : proxmox_text_get(section, "public_network");
     }
+    INVENTORY_EACH(section, section, sections) {
+        const bool holds_disks = proxmox_storage(pve, section->name)->volume != NULL ||
+                                 strcmp(section->type, "iscsi") == 0;
+        for (size_t i = 0; holds_disks && address == NULL && i < sizeof keys / sizeof *keys; i++) {
+            address = proxmox_text_get(section, keys[i]);
+        }
+    }
+    proxmox_network_to(pve, address, "storage")->has_storage = true;
 }
 
 static void read_ha_settings(struct proxmox *pve, const struct inventory_section *keys)
@@ -417,10 +444,10 @@ static void read_datacenter(struct proxmox *pve)
                           arena_print(&inventory->arena, "%" PRId64 "KiB/s", (bps + 8191) / 8192));
         }
 
-        if (proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false)) {
-            way = add_network(pve, "migration", "cluster");
-            inventory_note(inventory, &way->part, TOPIC_NETWORK_LAYOUT,
-                           "it has a NIC of its own, and is a further link of corosync");
+        const char *subnet =
+            proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false);
+        if (subnet != NULL) {
+            way = proxmox_network_to(pve, subnet, "migration");
         }
 
         read_ha_settings(pve, keys);
@@ -448,9 +475,12 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     if (sources->resources == NULL && sources->files.count == 0) {
         return;
     }
-    add_networks(&pve, read_corosync(&pve));
+    const char *links[LINKS_MAX] = {0};
+    read_corosync(&pve, links);
     read_listed_nodes(&pve);
+    add_links(&pve, links);
     read_storages(&pve);
+    add_storage_network(&pve);
     read_datacenter(&pve);
     proxmox_read_guests(&pve);
     if (!pve.knows_nodes) {
@@ -461,5 +491,6 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     } else {
         proxmox_read_ceph(&pve);
         proxmox_read_ha(&pve);
+        proxmox_read_backups(&pve);
     }
 }

@@ -39,6 +39,8 @@ struct inventory_text {
 
 /* Returns the array of resources in a JSON document, or NULL if pvesh did not write it. */
 json_t *proxmox_resources_in(json_t *document);
+/* Returns whether a text is a copy of /etc/network/interfaces. */
+bool proxmox_is_interfaces(const char *text);
 /* Adds the cluster to the inventory, unless the sources are empty. */
 void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sources);
 

@@ -41,11 +41,7 @@ static struct inventory_guest *add_guest(struct proxmox *pve, int64_t id, bool i
     guest->vm->host = host;
     guest->vm->clustered = true;
     inventory_append(inventory, &pve->guests, guest);
-    if (is_container) {
-        inventory_note(inventory, &guest->vm->part, TOPIC_CONTAINERS,
-                       "that it is a container, which restarts when it moves; it is a "
-                       "VM here");
-    }
+    guest->vm->is_container = is_container;
     return guest;
 }
 
@@ -90,9 +86,11 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
                       const struct inventory_section *keys, const struct inventory_property *disk)
 {
     struct inventory *inventory = pve->inventory;
-    const char *volume =
-        proxmox_text_option(inventory, disk->value, guest->sid[0] == 'c' ? "volume" : "file", true);
-    const char *media = proxmox_text_option(inventory, disk->value, "media", false);
+    const char *volume = proxmox_text_option(inventory, disk->value, "volume", true);
+    volume = volume != NULL ? volume : proxmox_text_option(inventory, disk->value, "file", false);
+    const char *media = strcmp(disk->key, "cdrom") == 0
+                            ? "cdrom"
+                            : proxmox_text_option(inventory, disk->value, "media", false);
     const char *shared = proxmox_text_option(inventory, disk->value, "shared", false);
     const bool has_storage = volume != NULL && strchr(volume, ':') != NULL && volume[0] != '/';
     const struct inventory_storage *storage =
@@ -135,6 +133,10 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
     if (storage == NULL) {
         inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
                        "a disk is local, since storage.cfg lacks its storage");
+    } else if (storage->is_disabled) {
+        inventory_note(inventory, &guest->vm->part, TOPIC_UNMOVABLE,
+                       "a disabled storage bars its migration");
+        inventory_set(inventory, &guest->vm->part, "migration", "none");
     }
     proxmox_mark_options(pve, PVE_DISK, disk->value, &guest->vm->part);
     add_disk(pve, guest, storage, disk_bytes(inventory, keys, disk));
@@ -149,10 +151,7 @@ static void read_nic(struct proxmox *pve, struct inventory_vm *vm, const char *v
         inventory_note(inventory, &vm->part, TOPIC_NETWORK_SETTINGS, "a NIC without a bridge");
         return;
     }
-    struct inventory_network *network =
-        inventory_find_or_add(inventory, INVENTORY_NETWORKS, bridge);
-    network->role = network->role != NULL ? network->role : "none";
-    inventory_append_once(inventory, &vm->networks, network);
+    inventory_append_once(inventory, &vm->networks, proxmox_network_of_bridge(pve, bridge));
     proxmox_mark_options(pve, PVE_NIC, value, &vm->part);
 }
 
@@ -163,7 +162,8 @@ static bool is_device_of_node(const struct inventory_property *device)
     if (is_key(device->key, "serial+([0-9])")) {
         return strcmp(device->value, "socket") != 0;
     }
-    return is_key(device->key, "@(ivshmem|amd-sev|@(hostpci|usb|parallel|dev|virtiofs)+([0-9]))") &&
+    return is_key(device->key,
+                  "@(ivshmem|amd-sev|intel-tdx|@(hostpci|usb|parallel|dev|virtiofs)+([0-9]))") &&
            strstr(device->value, "spice") == NULL;
 }
 
@@ -175,7 +175,7 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
     vm->lists_disks = vm->lists_networks = true;
     INVENTORY_EACH(property, each, keys->properties) {
         if (is_key(each->key, "@(ide|sata|scsi|virtio|efidisk|tpmstate|mp)+([0-9])") ||
-            is_key(each->key, "rootfs")) {
+            is_key(each->key, "@(rootfs|cdrom)")) {
             read_disk(pve, guest, keys, each);
         } else if (is_key(each->key, "net+([0-9])")) {
             read_nic(pve, vm, each->value);
@@ -270,7 +270,7 @@ static const struct inventory_storage *likely_storage(const struct proxmox *pve)
 {
     const struct inventory_storage *best = NULL;
     INVENTORY_EACH(storage, each, pve->storages) {
-        if (each->volume != NULL &&
+        if (each->volume != NULL && !each->is_disabled &&
             (best == NULL || each->volume->size_bytes > best->volume->size_bytes ||
              (each->volume->size_bytes == best->volume->size_bytes &&
               strcmp(each->name, best->name) < 0))) {
@@ -305,6 +305,20 @@ static void read_entry(struct proxmox *pve, const json_t *entry)
     inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
                    "one NIC, and one disk on %s; its file in /etc/pve has them",
                    storage != NULL ? storage->name : "its node");
+}
+
+/* Reads how much of its host's memory a guest takes. `mem` may be what a VM's own system reports,
+ * so `memhost` of newer versions goes first. */
+static void read_used_memory(struct proxmox *pve, const struct inventory_guest *guest)
+{
+    struct inventory_vm *vm = guest->vm;
+    int64_t bytes = proxmox_json_number(pve, guest->listed, "memhost");
+    bytes = bytes > 0 ? bytes : proxmox_json_number(pve, guest->listed, "mem");
+    if (bytes > 0 && bytes < vm->memory_bytes) {
+        vm->used_memory_bytes = inventory_round_up(bytes, INVENTORY_MIB);
+    } else if (bytes == 0 && vm->is_container && !vm->off) {
+        inventory_note(pve->inventory, &vm->part, TOPIC_USED_MEMORY, "it uses all its memory");
+    }
 }
 
 static int by_id(const void *left, const void *right)
@@ -357,7 +371,7 @@ void proxmox_read_guests(struct proxmox *pve)
         qsort((void *)files.items, files.count, sizeof files.items[0], by_file_id);
     }
     INVENTORY_EACH(text, file, files) {
-        if (strncmp(file->inner, "nodes/", 6) == 0 && !inventory_failed(inventory)) {
+        if (is_key(file->inner, "nodes/*.conf") && !inventory_failed(inventory)) {
             read_file(&reading, file);
         }
     }
@@ -371,6 +385,7 @@ void proxmox_read_guests(struct proxmox *pve)
         const char *status = proxmox_json_text(guest->listed, "status");
         proxmox_mark_fields(pve, PVE_LISTED_GUEST, guest->listed, &guest->vm->part);
         guest->vm->off = strcmp(status, "stopped") == 0;
+        read_used_memory(pve, guest);
         if (!guest->vm->off && strcmp(status, "running") != 0) {
             inventory_note(inventory, &guest->vm->part, TOPIC_VM_STATE,
                            "it runs, unless HA has stopped it");

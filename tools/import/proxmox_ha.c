@@ -245,6 +245,7 @@ void proxmox_read_ha(struct proxmox *pve)
         read_group(pve, section);
         proxmox_mark_keys(pve, PVE_HA, section, &pve->cluster->part);
     }
+    proxmox_drop_conflicts(pve);
 
     INVENTORY_EACH(guest, guest, pve->guests) {
         if (guest->ha_state != NULL) {
@@ -254,6 +255,6 @@ void proxmox_read_ha(struct proxmox *pve)
     }
     if (!has_resources) {
         inventory_note(pve->inventory, &pve->cluster->part, TOPIC_NO_HA,
-                       "no guest is an HA resource, so none fails over or leaves a drained node");
+                       "no guest is an HA resource, so none fails over");
     }
 }

@@ -10,7 +10,7 @@ struct inventory_storage {
     const struct inventory_section *section; /* NULL unless storage.cfg has it. */
     const char *type;
     const char *name;
-    bool is_shared, has_images;
+    bool is_shared, has_images, is_disabled;
     struct inventory_volume *volume; /* NULL unless it is shared. */
 };
 
@@ -30,7 +30,8 @@ struct proxmox {
     struct inventory_cluster *cluster;
     struct inventory_network *lan;
     struct inventory_list hosts, storages, guests;
-    bool knows_nodes; /* `hosts` has all nodes of the cluster. */
+    struct inventory_list interfaces, subnets; /* They belong to proxmox_networks.c. */
+    bool knows_nodes;                          /* `hosts` has all nodes of the cluster. */
 };
 
 /* Returns the sections of a file of /etc/pve, or none if that is missing. */
@@ -56,5 +57,18 @@ void proxmox_mark_fields(struct proxmox *pve, enum proxmox_kind kind, const json
 
 void proxmox_read_guests(struct proxmox *pve);
 void proxmox_read_ha(struct proxmox *pve);
+/* Removes the HA rules that Proxmox VE disables because they conflict. */
+void proxmox_drop_conflicts(struct proxmox *pve);
+void proxmox_read_backups(struct proxmox *pve);
+
+/* Reads /etc/network/interfaces, and adds the first network. */
+void proxmox_read_interfaces(struct proxmox *pve, const char *first_link);
+/* Returns the network that leads to an address or a subnet, which may be NULL. Unless an earlier call
+ * has returned that network, it is added with the role `none`, and named after its bridge or else
+ * `use`. If the files do not tell, it is a network of its own, with a note. */
+struct inventory_network *proxmox_network_to(struct proxmox *pve, const char *address,
+                                             const char *use);
+/* Returns the network of a guest's bridge. */
+struct inventory_network *proxmox_network_of_bridge(struct proxmox *pve, const char *bridge);
 
 #endif

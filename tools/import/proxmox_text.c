@@ -16,6 +16,7 @@ struct parser {
     uint32_t line, depth;
     bool is_continued;           /* The last line has ended with a backslash. */
     size_t indent, first_indent; /* Those of this line, and of the first section's head. */
+    bool keeps_first;
     struct inventory_list sections;
     struct inventory_section *open[DEPTH_MAX];
 };
@@ -32,8 +33,11 @@ static void open_section(struct parser *parser, const char *type, const char *na
         return;
     }
     struct inventory_section *section = arena_alloc(&parser->inventory->arena, sizeof *section);
-    *section = (struct inventory_section){
-        .file = parser->file, .type = type, .name = name, .line = parser->line};
+    *section = (struct inventory_section){.file = parser->file,
+                                          .type = type,
+                                          .name = name,
+                                          .line = parser->line,
+                                          .keeps_first = parser->keeps_first};
     inventory_append(parser->inventory, &parser->sections, section);
     parser->open[parser->depth++] = section;
 }
@@ -127,7 +131,8 @@ static void parse_ini_line(struct parser *parser, const char *line)
 struct inventory_list proxmox_text_parse(struct inventory *inventory, const char *file,
                                          const char *text, enum proxmox_syntax syntax)
 {
-    struct parser parser = {.inventory = inventory, .file = file, .line = 1};
+    struct parser parser = {
+        .inventory = inventory, .file = file, .line = 1, .keeps_first = syntax == PROXMOX_SECTIONS};
     if (syntax == PROXMOX_KEYS) {
         open_section(&parser, "", "");
     }
@@ -135,7 +140,7 @@ struct inventory_list proxmox_text_parse(struct inventory *inventory, const char
         parser.indent = strspn(text, BLANKS);
         text += parser.indent;
         const char *end = strchrnul(text, '\n');
-        size_t length = (size_t)(end - text);
+        size_t length = strcspn(text, syntax == PROXMOX_BRACES ? "#\n" : "\n");
         while (length > 0 && strchr(BLANKS, text[length - 1]) != NULL) {
             length--;
         }
@@ -157,13 +162,15 @@ struct inventory_list proxmox_text_parse(struct inventory *inventory, const char
     return parser.sections;
 }
 
-/* Returns the last property with this key, or NULL. */
+/* Returns the property that counts for this key, or NULL. */
 static const struct inventory_property *find(const struct inventory_section *section,
                                              const char *key)
 {
     const struct inventory_property *found = NULL;
     INVENTORY_EACH(property, property, section->properties) {
-        found = strcmp(property->key, key) == 0 ? property : found;
+        found = strcmp(property->key, key) == 0 && (found == NULL || !section->keeps_first)
+                    ? property
+                    : found;
     }
     return found;
 }

@@ -24,7 +24,8 @@ struct inventory_property {
 struct inventory_section {
     const char *file, *type, *name;
     uint32_t line;
-    bool has_more; /* Snapshots or pending changes follow a guest's keys. */
+    bool has_more;    /* Snapshots or pending changes follow a guest's keys. */
+    bool keeps_first; /* Of two equal keys the first counts, as in all PROXMOX_SECTIONS. */
     struct inventory_list properties;
 };
 

@@ -30,25 +30,36 @@ static bool is_kept_running(const struct inventory_vm *vm)
            (vm->priority == NULL || strcmp(vm->priority, "no-auto-start") != 0);
 }
 
-static bool has_work(const struct inventory_host *host)
+/* What a question can find out about a host. */
+enum work { NO_WORK, GUESTS_WITHOUT_HA, HA_GUESTS };
+
+static enum work work_of(const struct inventory_host *host)
 {
+    enum work work = NO_WORK;
     INVENTORY_EACH(vm, vm, host->vms) {
         if (is_kept_running(vm)) {
-            return true;
+            return HA_GUESTS;
         }
+        work = vm->is_ignored && !vm->off ? GUESTS_WITHOUT_HA : work;
     }
-    return false;
+    return work;
 }
 
-/* Returns, for up to HOSTS_MAX clusters, the host whose VMs need the most memory. Only hosts with a
- * VM that the cluster keeps running count. */
+static bool is_fuller(const struct inventory_host *host, const struct inventory_host *other)
+{
+    return work_of(host) != work_of(other) ? work_of(host) > work_of(other)
+                                           : host->busy_bytes > other->busy_bytes;
+}
+
+/* Returns, for up to HOSTS_MAX clusters, the host whose VMs need the most memory. Hosts with a
+ * VM that the cluster keeps running come first. */
 static struct inventory_list fullest_hosts(struct inventory *inventory)
 {
     struct inventory_list hosts = {0};
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         struct inventory_host *fullest = NULL;
         INVENTORY_EACH(host, host, cluster->hosts) {
-            if (has_work(host) && (fullest == NULL || host->busy_bytes > fullest->busy_bytes)) {
+            if (work_of(host) != NO_WORK && (fullest == NULL || is_fuller(host, fullest))) {
                 fullest = host;
             }
         }
@@ -73,6 +84,38 @@ static void print_head(FILE *out, const char *name, const char *question)
     fputs("timeline:\n", out);
 }
 
+/* Prints the expectation that no host is overfilled, if any overcommits. */
+static void expect_room(FILE *out, const struct subject *subject)
+{
+    bool overcommits = false;
+    INVENTORY_EACH(host, host, subject->hosts) {
+        overcommits |= host->runs_proxmox;
+    }
+    fputs(overcommits ? "  - each(not nodes/*.overfilled)\n" : "", out);
+}
+
+/* Prints the expectation that a drain restarts nothing but containers. */
+static void expect_no_restarts(FILE *out, const struct subject *subject)
+{
+    uint32_t containers = 0;
+    INVENTORY_EACH(host, host, subject->hosts) {
+        INVENTORY_EACH(vm, vm, host->vms) {
+            containers += vm->is_container && !vm->off;
+        }
+    }
+    if (containers == 0) {
+        fputs("  - each(*.restarts == 0)\n", out);
+        return;
+    }
+
+    INVENTORY_EACH(host, host, subject->hosts) {
+        INVENTORY_EACH(vm, vm, host->vms) {
+            fprintf(out, "  - %s.restarts %s\n", vm->part.key,
+                    vm->is_container ? "<= 1  # a container restarts when it moves" : "== 0");
+        }
+    }
+}
+
 /* Prints a scenario that drains the subject's hosts and expects all VMs to move without a restart.
  * Always returns true. */
 static bool ask_drain(FILE *out, const struct subject *subject)
@@ -89,7 +132,7 @@ static bool ask_drain(FILE *out, const struct subject *subject)
         fprintf(out, "  - %s.failed == 0\n  - %s.outcome == succeeded\n", host->cluster->drain_key,
                 host->cluster->drain_key);
     }
-    fputs("  - each(*.restarts == 0)\n", out);
+    expect_no_restarts(out, subject);
     return true;
 }
 
@@ -102,19 +145,27 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
                "The fullest host loses power. Do its highly available VMs come back, and how long "
                "are they away?");
     INVENTORY_EACH(host, host, subject->hosts) {
-        fprintf(out, "  - {at: 30s, fault: {machine: %s, crash: true}}\n", host->part.key);
+        const bool has_ha = work_of(host) == HA_GUESTS;
+        fputs(has_ha ? ""
+                     : "  # Without HA its guests wait for it, and start only with "
+                       "`starts-with-node`.\n",
+              out);
+        fprintf(out, "  - {at: 30s, fault: {machine: %s, crash: true%s}}\n", host->part.key,
+                has_ha ? "" : ", for: 5min");
         isolation_s =
             max_i64(isolation_s,
                     host->cluster->isolation_s >= 0 ? host->cluster->isolation_s : ISOLATION_S);
     }
     fprintf(out, "end: {at: %" PRId64 "s}\nexpect:\n", 30 + isolation_s + RECOVERY_S);
     INVENTORY_EACH(host, host, subject->hosts) {
+        const bool has_ha = work_of(host) == HA_GUESTS;
         INVENTORY_EACH(vm, vm, host->vms) {
-            if (is_kept_running(vm)) {
+            if (has_ha ? is_kept_running(vm) : !vm->off) {
                 fprintf(out, "  - %s.state == running\n", vm->part.key);
             }
         }
     }
+    expect_room(out, subject);
     return true;
 }
 

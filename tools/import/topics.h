@@ -10,7 +10,6 @@
 /* clang-format off */
 #define IMPORT_TOPICS(GUESS, LEFT_OUT) \
     /* The input as a whole. */ \
-    LEFT_OUT(TOPIC_CONTAINERS, "containers", AFFECTS_RESTARTS, NULL, "that containers restart when they move") \
     LEFT_OUT(TOPIC_UNREAD, "unread", AFFECTS_EVERYTHING, NULL, "parts of the inventory that could not be read") \
     LEFT_OUT(TOPIC_UNKNOWN, "unknown", AFFECTS_EVERYTHING, NULL, "tables, columns and keys that Orrery does not know") \
     LEFT_OUT(TOPIC_IDLE, "idle", AFFECTS_NOTHING, NULL, "what does not run") \
@@ -20,6 +19,8 @@
     /* Hosts and clusters. */ \
     GUESS(TOPIC_HOSTS, "hosts", AFFECTS_PLACEMENT, NULL, "which hosts there are") \
     GUESS(TOPIC_HOST_MEMORY, "host-memory", AFFECTS_PLACEMENT, "memory", "the memory of hosts") \
+    GUESS(TOPIC_HOST_RESERVE, "host-reserve", AFFECTS_PLACEMENT, "reserve", "the memory that hosts use themselves") \
+    GUESS(TOPIC_HOST_BOOT, "host-boot-time", AFFECTS_PATHS, "boot-time", "how long hosts take to boot after a reset") \
     GUESS(TOPIC_HOST_CORES, "host-cores", AFFECTS_LOAD, "cores", "the cores of hosts") \
     GUESS(TOPIC_HOST_CPU, "host-cpu", AFFECTS_MOVES, "cpu", "the processors of hosts") \
     GUESS(TOPIC_HOST_DISKS, "host-disks", AFFECTS_STORAGE, "disks", "the disks of hosts") \
@@ -33,6 +34,8 @@
     GUESS(TOPIC_HA_RULES, "ha-rules", AFFECTS_PLACEMENT, "ha.rules", "that the cluster has no HA rules") \
     LEFT_OUT(TOPIC_PLACEMENT, "placement", AFFECTS_PLACEMENT, NULL, "rules and settings that decide where VMs run") \
     LEFT_OUT(TOPIC_FAILOVER, "failover", AFFECTS_FAILOVER, NULL, "settings of failover") \
+    GUESS(TOPIC_BACKUP_TIME, "backup-time", AFFECTS_SPEED, "backup-jobs.0.time-per-vm", "how long a backup locks a guest") \
+    LEFT_OUT(TOPIC_BACKUP_JOBS, "backup-jobs", AFFECTS_MOVES, NULL, "backup jobs and their settings") \
     GUESS(TOPIC_NO_HA, "no-ha", AFFECTS_NOTHING, NULL, "that the inventory has all HA resources") \
     /* Networks and storage. */ \
     GUESS(TOPIC_NETWORK_LAYOUT, "network-layout", AFFECTS_PATHS, NULL, "which traffic each network carries") \
@@ -56,6 +59,7 @@
     GUESS(TOPIC_VM_HOST, "vm-host", AFFECTS_PLACEMENT, "node", "the hosts of VMs") \
     GUESS(TOPIC_VM_STATE, "vm-state", AFFECTS_PLACEMENT, "running", "which VMs run") \
     GUESS(TOPIC_VM_MEMORY, "vm-memory", AFFECTS_PLACEMENT, "memory", "the memory of VMs") \
+    GUESS(TOPIC_USED_MEMORY, "used-memory", AFFECTS_PLACEMENT, "used-memory", "how much memory guests use") \
     GUESS(TOPIC_VCPUS, "vcpus", AFFECTS_LOAD, "vcpus", "the vCPUs of VMs") \
     GUESS(TOPIC_DYNAMIC_MEMORY, "dynamic-memory", AFFECTS_PLACEMENT, "dynamic-memory", "the limits of dynamic memory") \
     GUESS(TOPIC_DEMAND, "demand", AFFECTS_PLACEMENT, "guest.demand", "how much memory VMs demand") \

@@ -145,6 +145,7 @@ struct history_vm {
     const char *name;
     uint32_t origin;
     uint64_t pages;
+    uint64_t used_bytes;            /* what it takes from a node that overcommits; otherwise 0 */
     struct content_layout content;  /* at the start */
     struct history_writer *writers; /* of its memory, by their numbers from 1 */
     uint32_t writer_count;

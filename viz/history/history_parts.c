@@ -316,6 +316,15 @@ static void take_link_sample(struct history_book *book, const struct record *rec
     HISTORY_ADD(book, link->use, link->use_count) = use;
 }
 
+static void take_used(struct history_book *book, const struct record *record)
+{
+    const struct part_used_fields *said = record_fields(record);
+    const struct history_place *place = history_place(book, record->origin);
+    if (place != NULL && place->sort == HISTORY_IS_VM) {
+        book->history.vms[place->index].used_bytes = history_count(said->memory);
+    }
+}
+
 static void take_off(struct history_book *book, const struct record *record)
 {
     const struct history_place *place = history_place(book, record->origin);
@@ -324,10 +333,16 @@ static void take_off(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_part_readings[] = {
-    {"part.network", take_network},    {"part.off", take_off},
-    {"part.label", take_label},        {"part.node", take_node},
-    {"part.client", take_client},      {"part.link", take_link},
-    {"node.totals", take_node_totals}, {"machine.state", take_power},
-    {"sample.node", take_load},        {"net.link_state", take_link_state},
-    {"sample.link", take_link_sample}, {0}};
+const struct history_reading history_part_readings[] = {{"part.network", take_network},
+                                                        {"part.off", take_off},
+                                                        {"part.label", take_label},
+                                                        {"part.node", take_node},
+                                                        {"part.client", take_client},
+                                                        {"part.link", take_link},
+                                                        {"node.totals", take_node_totals},
+                                                        {"machine.state", take_power},
+                                                        {"sample.node", take_load},
+                                                        {"net.link_state", take_link_state},
+                                                        {"sample.link", take_link_sample},
+                                                        {"part.used", take_used},
+                                                        {0}};

@@ -108,7 +108,8 @@ static bool lacks_copy(const struct history *history, const struct history_clust
 
 uint64_t spare_memory_of_vm(const struct history_vm *vm, sim_time at)
 {
-    uint64_t assigned = history_memory_at(&vm->memory, at).assigned;
+    uint64_t assigned =
+        vm->used_bytes > 0 ? vm->used_bytes : history_memory_at(&vm->memory, at).assigned;
     return assigned > 0 ? assigned : vm->pages * RT_PAGE_BYTES;
 }
 

@@ -45,7 +45,7 @@ static void take_vm(void *context, const struct record *record)
     int64_t assigned = fields->assigned;
     int64_t before = memory_ledger_take(&state->ledger, record).assigned;
     uint32_t node = oracle_index(oracle, (uint32_t)fields->host, SCENARIO_NODE);
-    int64_t host_pages = oracle->scenario->nodes[node].memory_bytes / PAGE_BYTES;
+    int64_t host_pages = scenario_node_capacity(&oracle->scenario->nodes[node]) / PAGE_BYTES;
     char sum_text[REPORT_FIGURE_BYTES], size_text[REPORT_FIGURE_BYTES];
     state->pages[node] += assigned - before;
     if (assigned != before && assigned != 0 && before != 0) {

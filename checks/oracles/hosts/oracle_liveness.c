@@ -8,8 +8,8 @@
  *  V1. The VM needs its source until OWNED, its target from GIVEN on, and a path between them
  *      until OWNED. Time counts from the last disturbance of these or of the VM's storage
  *      (impact.h).
- *  V2. The limit is 10 s, plus the time that the VM's pages, LUNs and migration policy need.
- *      After a disturbance, initiators get an extra minute.
+ *  V2. The limit is 10 s, plus the time that the VM's pages, LUNs and migration policy need,
+ *      and the boot of a container. After a disturbance, initiators get an extra minute.
  *  V3. Only a power loss or an administrator may destroy the VM's last instance. As an
  *      exception, a target that cannot read a saved VM leaves it to the source, which may give
  *      up while the disturbance lasts.
@@ -231,6 +231,7 @@ static void begin_phase(struct oracle_run *oracle, const struct migration *migra
     } else {
         hand_over->limit_ns =
             BASE_LIMIT_NS + spare_slack(scenario) +
+            (vm->migration == SCENARIO_MIGRATES_BY_RESTART ? vm->failover.boot_ns : 0) +
             (migration->save_began_at > 0 ? 2 * (now - migration->save_began_at) : 0);
     }
 

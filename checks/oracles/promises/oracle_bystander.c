@@ -36,6 +36,7 @@ struct violation {
 
 struct bystander {
     int64_t instance;                 /* The instance that ran last, or 0. */
+    uint32_t node;                    /* Its node. */
     sim_time paused_at, resumed_at;   /* When the VM was last paused and last resumed. */
     sim_time completed_at, failed_at; /* When a request last succeeded and last failed. */
     bool must_resume;         /* The VM is paused, and is required to resume with its memory. */
@@ -143,7 +144,7 @@ static const struct instance *current_instance(const struct oracle_run *oracle,
     return ran_last && !is_pc ? instance : NULL;
 }
 
-/* Checks that a VM that was required to resume has kept its memory. */
+/* Checks that a VM that was required to resume has kept its memory, unless it is a container that has moved. */
 static void take_runs(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
@@ -153,7 +154,10 @@ static void take_runs(void *context, const struct record *record)
     }
     struct bystander *bystander = bystander_of(oracle, instance->vm);
     bool has_memory = instance->ran || instance->is_loaded;
-    if (bystander->must_resume &&
+    const bool restarts_to_move =
+        oracle->scenario->vms[instance->vm].migration == SCENARIO_MIGRATES_BY_RESTART &&
+        instance->node != bystander->node;
+    if (bystander->must_resume && !restarts_to_move &&
         (has_memory
              ? is_unaffected_since(oracle, instance->vm, bystander->paused_at, HARM_TO_MEMORY)
              : !has_skip_reason(oracle, instance->vm, bystander->paused_at, HARM_TO_MEMORY))) {
@@ -166,6 +170,7 @@ static void take_runs(void *context, const struct record *record)
         bystander->is_paused_by_order = false; /* The pause has ended with the memory. */
     }
     bystander->instance = instance->number;
+    bystander->node = instance->node;
     bystander->resumed_at = record->time;
     if (!instance->ran) {
         bystander->paused_at = record->time;

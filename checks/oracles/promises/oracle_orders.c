@@ -14,6 +14,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/replica/replica_records.h"
+#include "cluster/vms/vms_records.h"
 #include "language/action.h"
 #include "language/item.h"
 #include "language/scenario_clusters.h"
@@ -396,7 +397,16 @@ static void take_end(void *context, const struct record *record)
 static void take_progress(void *context, const struct record *record)
 {
     const struct oracle_run *oracle = context;
-    ((struct state *)oracle->state)->progress_at = record->time;
+    struct state *state = oracle->state;
+    state->progress_at = max_i64(state->progress_at, record->time);
+}
+
+/* Counts the backup for which a migration waits as progress until its end. */
+static void take_lock(void *context, const struct record *record)
+{
+    const struct owner_locked_fields *fields = record_fields(record);
+    struct state *state = ((const struct oracle_run *)context)->state;
+    state->progress_at = max_i64(state->progress_at, record->time + fields->left);
 }
 
 /* Notes a change of a link's state. The link records every change, whether or not a fault caused
@@ -535,6 +545,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS_INTO(migration_record_kinds[MIGRATION_ROUND], oracle_skip_reported, take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
+    READS(vms_record_kinds[VMS_RECORD_LOCKED], take_lock),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),

@@ -1,0 +1,32 @@
+/* cluster/vms/vms_backup_jobs.h - the locks that the backup jobs of Proxmox VE put on guests.
+ *
+ *  J1. A node carries out one job at a time. It lists its running guests when the job begins, and
+ *      locks one after the other. It skips those that have left or are leaving.
+ *  J2. Jobs and locks end with the node's power.
+ *
+ * Source: exec_backup in VZDump.pm of pve-manager. */
+#ifndef ORRERY_CLUSTER_VMS_VMS_BACKUP_JOBS_H
+#define ORRERY_CLUSTER_VMS_VMS_BACKUP_JOBS_H
+
+#include "cluster/vms/vms.h"
+
+/* One start of a job. */
+struct backup_start {
+    struct backup_start *next; /* The list is in the order of `at`. */
+    rt_time at, vm_ns;
+    const char *const *vms; /* Their names, up to a NULL. */
+};
+
+struct backup_timetable {
+    struct vms_service *service;
+    const struct backup_start *first; /* A start in the past is taken up where it would be now. */
+    rt_time origin;                   /* The value of rt_now from which each `at` counts. */
+};
+
+/* Begins to follow the timetable, which is borrowed for as long as the node runs. */
+void vms_start_backup_jobs(struct backup_timetable *timetable);
+/* Returns when the lock of the VM ends, and records that a migration waits for it. Returns 0 if
+ * `vm` is NULL or is not locked. */
+rt_time vms_meet_lock(const struct vms_vm *vm);
+
+#endif
