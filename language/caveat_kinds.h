@@ -10,6 +10,8 @@
 /* Each row has the constant, the word, what the subject is, and the sentence of the manual. */
 /* clang-format off */
 #define CAVEAT_KINDS_LIST(ROW) \
+    /* A saved finding that no longer repeats. */ \
+    ROW(CAVEAT_CHANGED_SOFTWARE, "changed-software", "none", "The scenario is a finding, and its images, Orrery or the file have changed. One run does not show that the bug is fixed.") \
     /* Harm that no expectation covers. */ \
     ROW(CAVEAT_DATA_LOSS, "data-loss", "a VM", "The VM lost data, and no expectation limits that.") \
     ROW(CAVEAT_SPLIT_BRAIN, "split-brain", "a VM", "It ran at two sites at once after a failover to its replica.") \

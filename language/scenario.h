@@ -65,6 +65,14 @@ struct scenario_thresholds {
     int64_t value[SCENARIO_THRESHOLDS_MAX]; /* by enum rt_threshold */
 };
 
+/* What a saved finding states about itself. Its texts may be NULL. */
+struct scenario_finding {
+    const struct yaml_node *source; /* NULL if the scenario is no finding. */
+    const char *scenario; /* The loader applies it, and leaves NULL (load/finding_origin.h). */
+    const char *failure, *run, *fixed_run;
+    int64_t neighbours, failed, fixed_neighbours;
+};
+
 struct scenario {
     const struct yaml_node *source;
     struct arena arena;    /* owns all of it, texts and trees included */
@@ -149,6 +157,7 @@ struct scenario {
     struct scenario_column *report;
     uint32_t report_count;
     struct scenario_best best;
+    struct scenario_finding finding;
     struct scenario_name *names; /* of all of the above but expectations */
     uint32_t name_count;
 };

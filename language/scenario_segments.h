@@ -4,6 +4,7 @@
 
 #include "language/scenario_parts.h"
 
+struct expression;
 struct scenario;
 struct scenario_item;
 struct schema_choice;
@@ -17,6 +18,7 @@ struct scenario_segment {
     int64_t connection; /* The number among the parallel connections, or QUANTITY_ABSENT. */
     int phases;         /* A bit for each enum tcp_phase that matches. */
     int64_t since_ns;
+    struct expression *once; /* If it is not NULL, `since_ns` counts from when it first holds. */
 };
 
 /* Returns the choice of `phase` with the fewest phases that has all of these. */

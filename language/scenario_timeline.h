@@ -187,6 +187,7 @@ struct scenario_call {
     const char *function, *task, *object, *after;
     const char *service;
     int64_t from_ns;
+    struct expression *once; /* If it is not NULL, `from_ns` counts from when it first holds. */
 };
 
 /* The values of `outcome`. From STATED_SUCCEEDED on they are in the order of enum order_outcome. */

@@ -41,7 +41,7 @@ _orrery() {
         mapfile -t COMPREPLY < <(compgen -W 'read write execute' -- "$word")
         return
         ;;
-    --vm | --nodes | --only | --gva | --at | --every | --size | --speed | --text | --cell | --point | --jobs | --seeds | --filter | --shard | --cpu-limit | --wall-limit | --seed | --pcap-link | --pcap-from | --pcap-until | --pcap-frames | --until | --set | --runs | --for | --max-faults | --max-down | --recovery | --plan | --what | --from | --scale | --tolerance)
+    --vm | --nodes | --only | --gva | --at | --every | --size | --speed | --text | --cell | --point | --jobs | --seeds | --filter | --shard | --cpu-limit | --wall-limit | --seed | --pcap-link | --pcap-from | --pcap-until | --pcap-frames | --until | --set | --runs | --for | --max-faults | --max-down | --recovery | --plan | --what | --from | --scale | --tolerance | --neighbours)
         return
         ;;
     esac
@@ -53,12 +53,12 @@ _orrery() {
         ;;
     test)
         options='--seeds --filter --shard --jobs --cpu-limit --wall-limit --tap --junit --json --artifacts --baseline --tolerance --write-baseline
-            --scale --strict --help'
+            --scale --strict --neighbours --rate --record-fix --help'
         ;;
     fuzz)
         options='--runs --for --seed --shard --jobs --cpu-limit --fail-fast --faults --max-faults --max-down --recovery --oracles-only --set
             --artifacts --no-shrink --junit --json --html --plan --breed --scale --confirm --resume --baseline --write-baseline --strict
-            --script --may-fail --on --start --limit --reboot-time --help'
+            --neighbours --script --may-fail --on --start --limit --reboot-time --help'
         ;;
     merge) options='--junit --json --html --baseline --write-baseline --strict --help' ;;
     check) options='--cell --resolved --set --help' ;;

@@ -159,12 +159,24 @@ void report_add_fault(struct report_text *text, const struct scenario *scenario,
     report_add_fault_in(text, scenario, item, FAULT_PAST);
 }
 
+/* Adds from when on calls or segments count. `once` may be NULL. */
+static void add_since(struct report_text *text, sim_time since, const struct expression *once)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (once != NULL && since > 0) {
+        report_add(text, " since %s after '%s'", report_time(since, figure), once->text);
+    } else if (once != NULL) {
+        report_add(text, " since '%s'", once->text);
+    } else if (since > 0) {
+        report_add(text, " since %s", report_moment(since, figure));
+    }
+}
+
 /* Adds "data segment 3 from a to b on connection 1 of port 80 since 1 s". */
 static void add_segment(struct report_text *text, const struct scenario *scenario,
                         const struct scenario_item *item)
 {
     const struct scenario_segment *segment = &item->segment;
-    char figure[REPORT_FIGURE_BYTES];
     report_add(text, "%s segment %lld from %s to %s on ",
                scenario_phase_choice(segment->phases)->word, (long long)item->nth,
                part_shown(scenario, segment->from), part_shown(scenario, segment->to));
@@ -172,9 +184,7 @@ static void add_segment(struct report_text *text, const struct scenario *scenari
         report_add(text, "connection %lld of ", (long long)segment->connection);
     }
     report_add(text, "port %lld", (long long)segment->port);
-    if (segment->since_ns > 0) {
-        report_add(text, " since %s", report_moment(segment->since_ns, figure));
-    }
+    add_since(text, segment->since_ns, segment->once);
 }
 
 void report_add_call(struct report_text *text, const struct scenario *scenario, uint32_t item)
@@ -197,10 +207,7 @@ void report_add_call(struct report_text *text, const struct scenario *scenario, 
         }
     }
     report_add(text, " on %s", scenario_part_name(scenario, call->machine));
-    if (call->from_ns > 0) {
-        char figure[REPORT_FIGURE_BYTES];
-        report_add(text, " since %s", report_moment(call->from_ns, figure));
-    }
+    add_since(text, call->from_ns, call->once);
 }
 
 bool report_fault_lasts(const struct scenario *scenario, const struct scenario_fault *fault)

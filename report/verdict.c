@@ -6,6 +6,8 @@
 #include "report/report_private.h"
 #include "report/report_script.h"
 
+#include <stdlib.h>
+
 uint32_t run_result_missed_call(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
@@ -26,6 +28,22 @@ void run_result_conclude(struct run_result *result)
                             : "";
 }
 
+/* Adds the caveat of a finding that passes, unless this is the run of its recorded fix. */
+static void add_finding_caveat(struct run_result *result)
+{
+    const struct scenario_finding *finding = &result->scenario->finding;
+    if (finding->source == NULL || (finding->fixed_neighbours > 0 && finding->fixed_run != NULL &&
+                                    strtoull(finding->fixed_run, NULL, 16) == result->run_hash)) {
+        return;
+    }
+    caveat_add(&result->results, CAVEAT_CHANGED_SOFTWARE, "",
+               finding->failure != NULL
+                   ? "the software or the file has changed since this finding failed, and one run "
+                     "shows no fix (`orrery test` searches near it)"
+                   : "the software or the file has changed since this finding failed, and one run "
+                     "shows no fix (use `orrery test --rate` on the faulty version)");
+}
+
 void run_result_decide(struct run_result *result)
 {
     const struct run_evidence evidence = {
@@ -42,6 +60,7 @@ void run_result_decide(struct run_result *result)
     /* Harm is found in the sentences of the report, which need a verdict. */
     if (result->verdict == RUN_PASS || caveats_decide(&result->results)) {
         harm_caveats_add(result);
+        add_finding_caveat(result);
         run_result_conclude(result);
     }
 }

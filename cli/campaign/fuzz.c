@@ -7,6 +7,7 @@
 #include "cli/campaign/campaign_options.h"
 #include "cli/campaign/fuzz_results.h"
 #include "cli/script/script_fuzz.h"
+#include "language/schema/schema_finding.h"
 #include "search/campaign/output_write.h"
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/plans/budget.h"
@@ -54,6 +55,7 @@ enum {
     OPTION_SCALE,
     OPTION_CONFIRM,
     OPTION_CELL,
+    OPTION_NEIGHBOURS,
 };
 
 static const struct argp_option options[] = {
@@ -96,6 +98,8 @@ static const struct argp_option options[] = {
     {"artifacts", OPTION_ARTIFACTS, "DIR", 0,
      "write a folder for each finding below DIR; default: findings", 0},
     {"no-shrink", OPTION_NO_SHRINK, NULL, 0, "keep only the plans that failed, as they are", 0},
+    {"neighbours", OPTION_NEIGHBOURS, "N", 0,
+     "rate each shrunk finding among servers with at most N similar plans; default: 32", 0},
     {"confirm", OPTION_CONFIRM, NULL, 0, "with --scale: run each finding again at full size", 0},
     {"plan", OPTION_PLAN, "N", 0, "print plan N as a scenario instead of searching", 0},
     {NULL, 0, NULL, 0, "Help:", -1},
@@ -143,9 +147,14 @@ static uint32_t parse_family(struct argp_state *state, const char *word)
 }
 
 /* Parses the options that govern how plans are generated. */
-static error_t parse_rule(int key, char *arg, struct argp_state *state, struct plan_rules *rules)
+static error_t parse_rule(int key, char *arg, struct argp_state *state, struct fuzz_options *o)
 {
+    struct plan_rules *rules = &o->rules;
     switch (key) {
+    case OPTION_NEIGHBOURS:
+        o->neighbours_max =
+            (uint32_t)parse_count(state, "neighbours", arg, 0, FINDING_NEIGHBOURS_MAX);
+        return 0;
     case OPTION_SEED:
         rules->seed = parse_count(state, "seed", arg, 0, INT64_MAX);
         return 0;
@@ -249,7 +258,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         }
         return 0;
     default:
-        return parse_rule(key, arg, state, &o->rules);
+        return parse_rule(key, arg, state, o);
     }
 }
 
@@ -320,6 +329,7 @@ int cmd_fuzz(int argc, char **argv)
                   .down_max = BUDGET_QUORUM},
         .load.set = a.set,
         .shard_count = 1,
+        .neighbours_max = SURVEY_RATING_RUNS,
         .artifacts = "findings",
     };
 

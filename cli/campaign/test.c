@@ -12,9 +12,11 @@
 #include "cli/base/output_check.h"
 #include "cli/base/shipped_scenario.h"
 #include "cli/campaign/campaign_options.h"
+#include "language/schema/schema_finding.h"
 #include "search/campaign/test_documents.h"
 #include "search/campaign/test_print.h"
 #include "search/campaign/wall_clock.h"
+#include "search/fuzz/regression/retest.h"
 #include "sim/assert.h"
 
 struct test_arguments {
@@ -43,6 +45,9 @@ enum {
     OPTION_WRITE_BASELINE,
     OPTION_TOLERANCE,
     OPTION_STRICT,
+    OPTION_NEIGHBOURS,
+    OPTION_RATE,
+    OPTION_RECORD_FIX,
 };
 
 static const struct argp_option options[] = {
@@ -77,6 +82,18 @@ static const struct argp_option options[] = {
      0},
     {"write-baseline", OPTION_WRITE_BASELINE, "FILE", 0,
      "write all metrics to FILE; with --filter or --shard its other runs stay", 0},
+    {NULL, 0, NULL, 0, "Saved findings:", 4},
+    {"neighbours", OPTION_NEIGHBOURS, "N", 0,
+     "run at most N similar plans to decide whether a finding is fixed, even if a fix is recorded; "
+     "default: 200",
+     0},
+    {"rate", OPTION_RATE, NULL, 0,
+     "update the file of each finding that fails: tie its faults to the software's progress, and "
+     "count its failing neighbours",
+     0},
+    {"record-fix", OPTION_RECORD_FIX, NULL, 0,
+     "note in the file of each fixed finding that it is, so that later tests run few neighbours",
+     0},
     {NULL, 0, NULL, 0, "Help:", -1},
     {0},
 };
@@ -88,6 +105,37 @@ static void take_tolerance(struct argp_state *state, struct test_arguments *a, c
     char why[QUANTITY_ERROR_BYTES];
     if (!tolerance_parse(text, &a->tolerances[a->tolerance_count++], why)) {
         argp_error(state, "--tolerance %s: %s", text, why);
+    }
+}
+
+static error_t parse_finding_option(int key, const char *arg, struct argp_state *state,
+                                    struct test_finding_options *findings)
+{
+    if (key == OPTION_NEIGHBOURS) {
+        const uint64_t count = command_line_count(state, "neighbours", arg);
+        if (count < 1 || count > FINDING_NEIGHBOURS_MAX) {
+            argp_error(state, "--neighbours %s: must be from 1 to %d", arg, FINDING_NEIGHBOURS_MAX);
+        }
+        findings->neighbours_max = (uint32_t)count;
+    } else if (key == OPTION_RATE) {
+        findings->rates = true;
+    } else if (key == OPTION_RECORD_FIX) {
+        findings->records_fix = true;
+    } else {
+        return ARGP_ERR_UNKNOWN;
+    }
+    return 0;
+}
+
+static void check_together(struct argp_state *state, const struct test_arguments *a)
+{
+    const struct test_finding_options *findings = &a->suite.findings;
+    if (a->tolerance_count > 0 && a->baseline == NULL) {
+        argp_error(state, "--tolerance goes with --baseline FILE");
+    }
+    if ((findings->rates || findings->records_fix) &&
+        (a->suite.has_seeds || a->artifacts != NULL)) {
+        argp_error(state, "--rate and --record-fix go with neither --seeds nor --artifacts");
     }
 }
 
@@ -151,12 +199,10 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         if (a->files.count == 0 && !a->bad_path) {
             argp_error(state, "which scenarios, or folders of scenarios?");
         }
-        if (a->tolerance_count > 0 && a->baseline == NULL) {
-            argp_error(state, "--tolerance goes with --baseline FILE");
-        }
+        check_together(state, a);
         return 0;
     default:
-        return ARGP_ERR_UNKNOWN;
+        return parse_finding_option(key, arg, state, &a->suite.findings);
     }
 }
 
@@ -167,7 +213,8 @@ static const struct argp parser = {
     .doc = "Run scenarios, and every *.yaml below folders, each run in a process of its own.\vA "
            "scenario that varies is run in each of its cells. Files in folders that have neither a "
            "timeline nor expectations, such as profiles, are skipped. The full reports of failures "
-           "are printed last.\n\n"
+           "are printed last. A finding of `orrery fuzz` that no longer fails passes only if "
+           "enough similar plans do; see docs/guides/testing/regressions.md.\n\n"
            "Examples:\n"
            "  mkdir -p scenarios; orrery new two-node -o scenarios/first.yaml\n"
            "  orrery test scenarios/\n"
@@ -309,7 +356,7 @@ static int test_all(struct test_arguments *a)
 
 int cmd_test(int argc, char **argv)
 {
-    struct test_arguments a = {.suite = {.shard_count = 1},
+    struct test_arguments a = {.suite = {.shard_count = 1, .findings.run = retest_finding},
                                .tolerances = calloc((size_t)argc, sizeof *a.tolerances)};
     SIM_ASSERT(a.tolerances != NULL);
     int status = COMMAND_WRONG_INPUT;

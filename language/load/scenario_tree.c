@@ -12,6 +12,7 @@
 #include "language/files/volume_files.h"
 #include "language/load/alternatives.h"
 #include "language/load/expect_sentences.h"
+#include "language/load/finding_origin.h"
 #include "language/load/preparation_world.h"
 #include "language/load/scale_choice.h"
 #include "language/load/yaml_set.h"
@@ -96,6 +97,9 @@ void scenario_tree_read(struct scenario_tree *tree, const char *name, const char
                                                .make_room = prepare_base};
         tree->root = yaml_extends(arena, diagnostics, tree->root, &extends);
     }
+    if (tree->root != NULL) {
+        finding_origin_apply(tree, text, length, diagnostics);
+    }
     for (uint32_t i = 0; tree->root != NULL && i < options->set_count; i++) {
         yaml_set(arena, diagnostics, tree->root, options->set[i]);
     }
@@ -159,6 +163,7 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
     diagnostics_set_basis(diagnostics, BASIS_TEXT);
     if (tree->good && diagnostics_reports(diagnostics) == errors_before) {
         assumptions_settle(scenario, diagnostics);
+        finding_origin_check(scenario, diagnostics);
     }
     if (scenario->prepare.source != NULL && tree->good &&
         diagnostics_reports(diagnostics) == errors_before) {

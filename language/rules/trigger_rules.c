@@ -108,6 +108,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
     refuse_key(call, "task", of_guest, diagnostics);
     refuse_key(call, "after", of_guest, diagnostics);
     refuse_key(call, "from", !of_guest, diagnostics);
+    refuse_key(call, "once", !of_guest, diagnostics);
     refuse_key(call, "service", !of_guest || call->name >= GUEST_CALL_NAME(GUEST_DISK_WRITE),
                diagnostics);
     refuse_key(call, "object",

@@ -67,6 +67,12 @@ static const struct schema_key call_keys[] = {
      .max = YEAR,
      .derived = "the start of the run",
      .meaning = "In a VM: earlier calls do not count."},
+    {.name = "once",
+     AT(scenario_call, once),
+     .type = SCHEMA_CONDITION,
+     .derived = "the start of the run",
+     .meaning =
+         "In a VM: calls count only once this condition has held, and `from` counts from then."},
 };
 
 const struct schema_map schema_call = {

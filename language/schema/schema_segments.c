@@ -45,6 +45,11 @@ static const struct schema_key segment_keys[] = {
      .max = YEAR,
      .default_text = "0s",
      .meaning = "Earlier segments do not count."},
+    {.name = "once",
+     AT(scenario_segment, once),
+     .type = SCHEMA_CONDITION,
+     .derived = "the start of the run",
+     .meaning = "Segments count only once this condition has held, and `since` counts from then."},
 };
 
 const struct schema_map schema_segment = {

@@ -3,6 +3,7 @@
 #include "language/scenario_assumptions.h"
 #include "language/scenario_images.h"
 #include "language/scenario_resources.h"
+#include "language/schema/schema_finding.h"
 #include "language/schema_maps.h"
 
 /* ---- end and expectations ------------------------------------------------------------------------------------------ */
@@ -608,6 +609,12 @@ static const struct schema_key scenario_keys[] = {
      .within = true,
      .undrawn = UNDRAWN_HARNESS,
      .meaning = "What an import has guessed or left out, by name."},
+    {.name = "finding",
+     AT(scenario, finding),
+     .type = SCHEMA_MAP,
+     .map = &schema_finding,
+     .undrawn = UNDRAWN_HARNESS,
+     .meaning = "Marks a finding of `orrery fuzz`, and says how it failed."},
     {.name = "extends",
      .type = SCHEMA_STEP,
      .derived = "none",

@@ -3,6 +3,7 @@
 #include "language/load/scale_choice.h"
 #include "language/load/scenario_tree.h"
 #include "language/scale/scale.h"
+#include "language/scenario_images.h"
 #include "language/schema.h"
 #include "language/yaml/yaml_extends.h"
 #include "search/campaign/command_status.h"
@@ -114,6 +115,12 @@ static int sweep(const struct test_child_options *options, const struct sweep_co
     }
 }
 
+static bool is_finding(const struct run_input *input)
+{
+    return input->scenario->finding.source != NULL && input->recording == NULL &&
+           scenario_boots_images(input->scenario);
+}
+
 int test_child_run(const struct test_child_options *options, FILE *out)
 {
     const struct test_item *item = options->item;
@@ -164,13 +171,11 @@ int test_child_run(const struct test_child_options *options, FILE *out)
     if (sweep_command_wanted(input.scenario)) {
         return sweep(options, &(struct sweep_command){.run = &run, .repeat = repeat}, out);
     }
-    return run_summary_make(
-        &(struct run_summary_options){
-            .run = run,
-            .artifacts = options->artifacts,
-            .metrics = options->metrics,
-        },
-        out);
+    const struct run_summary_options whole_run = {
+        .run = run, .artifacts = options->artifacts, .metrics = options->metrics};
+    return is_finding(&input) && options->findings.run != NULL
+               ? options->findings.run(&options->findings, &whole_run, out)
+               : run_summary_make(&whole_run, out);
 }
 
 int test_child_count_cells(const char *path, FILE *out)

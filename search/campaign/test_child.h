@@ -23,6 +23,7 @@ struct test_child_options {
     int64_t scale;         /* 0: the scenario's own */
     const char *artifacts; /* folder, or NULL */
     bool metrics;          /* hand them on */
+    struct test_finding_options findings;
     enum test_part part;
     uint32_t share, shares;
     const struct sweep_shares *sweep; /* of a conclusion */

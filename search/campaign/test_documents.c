@@ -44,6 +44,16 @@ static void put_obstacles(FILE *out, const struct verdict_list *results)
     }
 }
 
+static void put_evidence(FILE *out, const char *name, const struct finding_evidence *evidence)
+{
+    if (evidence != NULL) {
+        junit_text(out, name);
+        junit_text(out, ": ");
+        junit_text(out, evidence->sentence);
+        junit_text(out, "\n");
+    }
+}
+
 static void put_case(FILE *out, const struct test_suite *suite, uint32_t index)
 {
     const struct test_run *run = &suite->runs[index];
@@ -72,6 +82,7 @@ static void put_case(FILE *out, const struct test_suite *suite, uint32_t index)
     junit_attribute(out, "message", run->message);
     junit_attribute(out, "type", type_of(run));
     fputc('>', out);
+    put_evidence(out, "finding", run->evidence);
     put_obstacles(out, &run->results);
     junit_text(out, run->report != NULL ? run->report : "");
     if (run->said != NULL) {
@@ -123,6 +134,7 @@ static void put_suite(FILE *out, const struct test_document *document, uint32_t 
         uint32_t r = test_suite_first(suite, item);
         for (; r != SIM_NONE; r = test_suite_next(suite, r)) {
             char *name = test_suite_run_name(suite, r);
+            put_evidence(out, name, suite->runs[r].evidence);
             junit_caveats(out, name, &suite->runs[r].caveats);
             free(name);
         }
@@ -188,6 +200,20 @@ static const char *verdict_word_of(enum test_outcome outcome)
     return words[outcome];
 }
 
+static json_t *evidence_json(const struct finding_evidence *evidence)
+{
+    static const char *const states[] = {[FINDING_FAILS] = "fails",
+                                         [FINDING_FIXED] = "fixed",
+                                         [FINDING_STILL_FIXED] = "fix-recorded",
+                                         [FINDING_UNDECIDED] = "undecided"};
+    return json_pack(
+        "{s:s, s:b, s:i, s:i, s:i, s:i, s:i, s:i, s:o}", "state", states[evidence->state],
+        "changed", evidence->has_changed, "neighbours_before", (int)evidence->judged_before,
+        "failed_before", (int)evidence->failed_before, "passes_needed", (int)evidence->needed,
+        "neighbours", (int)evidence->runs, "passed", (int)evidence->passed, "failing_neighbour",
+        (int)evidence->failing_neighbour, "evidence", json_output_text(evidence->sentence));
+}
+
 static json_t *run_json(const struct test_suite *suite, uint32_t index)
 {
     const struct test_run *run = &suite->runs[index];
@@ -209,6 +235,9 @@ static json_t *run_json(const struct test_suite *suite, uint32_t index)
                         json_output_text(run->message != NULL ? run->message : ""));
     json_object_set_new(object, "results", verdict_list_json(&run->results));
     report_caveats_json(object, &run->caveats);
+    if (run->evidence != NULL) {
+        json_object_set_new(object, "finding", evidence_json(run->evidence));
+    }
     if (run->has_hash) {
         json_object_set_new(object, "run_hash", json_string(run->hash));
         json_object_set_new(object, "draws", json_integer((json_int_t)run->draws));

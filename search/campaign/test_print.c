@@ -161,6 +161,9 @@ static void print_line(struct test_print *print, const struct test_suite *suite,
         fprintf(print->out, "  (%.2f s, CPU %.2f s)", sum.wall_seconds, sum.cpu_seconds);
     }
     fputc('\n', print->out);
+    if (suite->runs[sum.worst].evidence != NULL) {
+        terminal_print(print->out, "         %s\n", suite->runs[sum.worst].evidence->sentence);
+    }
     print_results(print->out, &suite->runs[sum.worst]);
     print_caveats(print->out, suite, item);
 }
@@ -249,6 +252,11 @@ static void print_points(struct test_print *print, const struct test_suite *suit
             print_result_list(print->out, &run->results);
             fputs("  ...\n", print->out);
             free(repeat);
+        }
+        if (run->evidence != NULL) {
+            fputs("# ", print->out);
+            print_escaped(print->out, run->evidence->sentence);
+            fputc('\n', print->out);
         }
         print_comments(print->out, &run->caveats);
     }

@@ -101,6 +101,13 @@ char *test_suite_repeat(const struct test_suite *suite, uint32_t run)
 {
     const struct test_run *r = &suite->runs[run];
     const struct test_item *item = &suite->items[r->item];
+    if (r->evidence != NULL && r->evidence->runs > 0) {
+        char *test = repeat_command_new(
+            &(struct repeat_options){.command = "test", .file = item->file, .no_seed = true});
+        char *command = print_text("%s --neighbours %u", test, r->evidence->runs);
+        free(test);
+        return command;
+    }
     return repeat_command_new(&(struct repeat_options){
         .file = item->file,
         .cell = cell_text(item),
@@ -212,6 +219,9 @@ static int work(void *context, uint32_t index, FILE *out)
     const struct test_job *job = &suite->jobs[index];
     const struct test_run *run = &suite->runs[job->run];
     const struct test_item *item = &suite->items[run->item];
+    struct test_finding_options findings = suite->options.findings;
+    findings.parallel = (shares_of(suite) + suite->item_count - 1) / suite->item_count;
+    findings.cpu_limit = suite->options.cpu_limit;
     return test_child_run(
         &(struct test_child_options){
             .item = item,
@@ -221,6 +231,7 @@ static int work(void *context, uint32_t index, FILE *out)
             .scale = suite->options.scale,
             .artifacts = job->repeat ? run->artifacts : NULL,
             .metrics = suite->options.metrics,
+            .findings = findings,
             .part = job->part,
             .share = job->share,
             .shares = shares_of(suite),
@@ -434,6 +445,11 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
         run->downtime_ns = summary.downtime_ns;
         if (summary.json_length > 0) {
             run->metrics = print_text("%s", summary.json);
+        }
+        if (summary.extra_length == sizeof *run->evidence) {
+            run->evidence = malloc(sizeof *run->evidence);
+            SIM_ASSERT(run->evidence != NULL);
+            memcpy(run->evidence, summary.extra, sizeof *run->evidence);
         }
     }
     if (end->said[0] != 0) {
@@ -877,6 +893,7 @@ void test_suite_free(struct test_suite *suite)
         free(run->said);
         free(run->artifacts);
         free(run->metrics);
+        free(run->evidence);
         if (run->sweep != NULL) { /* stopped by a signal */
             sweep_shares_free(run->sweep);
             free(run->sweep);

@@ -21,6 +21,7 @@
 #include "search/campaign/command_results.h"
 #include "search/campaign/run_summary.h"
 #include "search/campaign/scenario_files.h"
+#include "search/campaign/test_finding.h"
 
 #include <jansson.h>
 
@@ -65,8 +66,9 @@ struct test_run {
     char *said;    /* on standard error; NULL for nothing */
     char *
         metrics; /* as JSON; NULL where they were not asked for, or the run did not come to its end */
-    char *artifacts;            /* folder; NULL */
-    struct sweep_shares *sweep; /* while its shares are run; else NULL */
+    char *artifacts;                   /* folder; NULL */
+    struct finding_evidence *evidence; /* NULL unless it has tested a finding */
+    struct sweep_shares *sweep;        /* while its shares are run; else NULL */
 };
 
 struct test_item {
@@ -98,9 +100,10 @@ struct test_suite_options {
     uint32_t parallel;
     double wall_limit, cpu_limit;
     bool strict_order;
-    const char *artifacts;          /* folder, which is there; NULL: none */
-    bool metrics;                   /* keep each run's */
-    struct test_baseline *baseline; /* or NULL */
+    const char *artifacts;                /* folder, which is there; NULL: none */
+    bool metrics;                         /* keep each run's */
+    struct test_baseline *baseline;       /* or NULL */
+    struct test_finding_options findings; /* The suite sets `parallel` and `cpu_limit`. */
     void (*item_done)(void *context, struct test_suite *suite, uint32_t item);
     void (*run_done)(void *context, struct test_suite *suite); /* for progress */
     void *context;

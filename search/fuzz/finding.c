@@ -10,6 +10,7 @@
 #include "search/campaign/output_write.h"
 #include "search/campaign/repeat_command.h"
 #include "search/fuzz/plans/inputs.h"
+#include "search/fuzz/regression/anchors.h"
 #include "search/fuzz/trials/booted.h"
 #include "search/fuzz/trials/shrink_losses.h"
 #include "search/fuzz/trials/uncached.h"
@@ -25,6 +26,8 @@
 /* So many assertions that differ only in names and numbers are findings of their own. Any others
  * share one, because a program may put a value into each message. */
 #define ALIKE_ASSERTIONS_MAX 8U
+/* A finding is rated until the test of its fix would cost at most this many times as much. */
+#define RATING_COST_FACTOR 5U
 
 /* Returns whether this campaign already uses the folder for a finding or for unjudged plans. */
 static bool is_folder_in_use(const struct fuzz *fuzz, const char *folder)
@@ -124,11 +127,37 @@ static void set_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, const 
                                 finding->verdict.failure.message, onset_note, notes, text);
 }
 
+/* Returns whether `orrery test` can search near the finding: it is a failure of servers, and its file
+ * alone repeats it. */
+static bool has_neighbours(const struct fuzz *fuzz, const struct fuzz_finding *finding)
+{
+    const struct trial_verdict *verdict = &finding->verdict;
+    return finding->has_causes && fuzz->runner.run_script == NULL && !verdict->crashed &&
+           (verdict->status == COMMAND_FAILED || verdict->status == COMMAND_ORACLE);
+}
+
+/* Returns the finding's scenario as its file has it. */
+static const char *saved_text(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                              const struct fuzz_finding *finding)
+{
+    const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
+    const struct statement statement = {
+        .symptom = parts.symptom,
+        .run = arena_print(&fuzz->arena, "%016" PRIx64, finding->verdict.run_hash),
+        .judged = finding->rate.failed + finding->rate.passed,
+        .failed = finding->rate.failed,
+    };
+    return statement_saved_text(&fuzz->arena, finding->text, &subject->origin,
+                                fuzz->options.artifacts,
+                                has_neighbours(fuzz, finding) ? statement : (struct statement){0});
+}
+
 /* Writes the finding's scenario as `name` in its folder, and makes that the finding's file. */
-static void write_scenario(struct fuzz *fuzz, struct fuzz_finding *finding, const char *name)
+static void write_scenario(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                           struct fuzz_finding *finding, const char *name)
 {
     set_file(fuzz, finding, (struct repeat_options){.file = path_in(fuzz, finding, name)});
-    fuzz->write_failed |= !output_write_text(finding->file, finding->text);
+    fuzz->write_failed |= !output_write_text(finding->file, saved_text(fuzz, subject, finding));
 }
 
 /* Removes the files that an earlier campaign wrote when it shrank the same plan, and that this one
@@ -252,9 +281,11 @@ static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *
     }
 
     set_scenario(fuzz, finding, "", trial->text);
-    finding->folder =
-        make_folder(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan), finding->text);
-    write_scenario(fuzz, finding, "plan.yaml");
+    (void)durable_name_make_folder(fuzz->options.artifacts,
+                                   0777); /* The text depends on its place. */
+    finding->folder = make_folder(fuzz, subject, arena_print(&fuzz->arena, "plan%" PRIu64, plan),
+                                  saved_text(fuzz, subject, finding));
+    write_scenario(fuzz, subject, finding, "plan.yaml");
     return finding;
 }
 
@@ -309,11 +340,15 @@ void finding_keep_unjudged(struct fuzz *fuzz, struct fuzz_subject *subject, cons
 }
 
 /* Writes passing.yaml, and runs it to record passing.orr. */
-static void write_passing(struct fuzz *fuzz, const struct fuzz_finding *finding, const char *text)
+static void write_passing(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                          const struct fuzz_finding *finding, const char *text)
 {
     struct sketch sketch;
     sketch_from_text(&sketch, text, 0);
-    fuzz->write_failed |= !output_write_text(path_in(fuzz, finding, "passing.yaml"), text);
+    fuzz->write_failed |=
+        !output_write_text(path_in(fuzz, finding, "passing.yaml"),
+                           statement_saved_text(&fuzz->arena, text, &subject->origin,
+                                                fuzz->options.artifacts, (struct statement){0}));
     trial_run(&fuzz->runner,
               &(struct trial_batch){
                   .sketch = &sketch, .count = 1, .record = path_in(fuzz, finding, "passing.orr")});
@@ -334,7 +369,8 @@ static const char *item_lines(struct arena *arena, const struct sketch *sketch)
 
 /* Updates the finding with the result of shrinking. Writes minimal.yaml, and passing.yaml if a
  * similar plan passes. */
-static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struct sketch *sketch,
+static void write_minimal(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                          struct fuzz_finding *finding, struct sketch *sketch,
                           const struct shrink_result *result)
 {
     const char *notes = result->removal_notes;
@@ -348,7 +384,7 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
         const char *text =
             arena_print(&sketch->arena, "# This passes. It is minimal.yaml, except that %s.\n%s",
                         result->difference, result->passing);
-        write_passing(fuzz, finding, text);
+        write_passing(fuzz, subject, finding, text);
     }
 
     const struct failure found = finding->verdict.failure;
@@ -368,7 +404,7 @@ static void write_minimal(struct fuzz *fuzz, struct fuzz_finding *finding, struc
     finding->minimal = result->complete;
     finding->items = finding->minimal ? item_lines(&fuzz->arena, sketch) : NULL;
     set_scenario(fuzz, finding, notes, sketch_text(sketch));
-    write_scenario(fuzz, finding, "minimal.yaml");
+    write_scenario(fuzz, subject, finding, "minimal.yaml");
 }
 
 /* A run that looks for the failure of a finding. */
@@ -417,6 +453,17 @@ static struct trial_verdict record_run(struct fuzz *fuzz, const struct fuzz_subj
     return rerun;
 }
 
+/* Counts the failing neighbours of minimal.yaml, and writes it again with that rate. */
+static void rate_finding(struct fuzz *fuzz, const struct fuzz_subject *subject,
+                         struct fuzz_finding *finding)
+{
+    const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
+    finding->rate = survey_run(&fuzz->runner, finding->text,
+                               (struct survey_goal){parts.symptom, fuzz->options.neighbours_max,
+                                                    .cost_factor = RATING_COST_FACTOR});
+    write_scenario(fuzz, subject, finding, "minimal.yaml");
+}
+
 /* Shrinks the sketch, and makes the result the finding's scenario. */
 static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject,
                            struct fuzz_finding *finding, struct sketch *sketch)
@@ -424,7 +471,10 @@ static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject
     struct shrink_result result = shrink(&fuzz->runner, sketch, &subject->worlds, finding->picks,
                                          &finding->verdict, &subject->rules);
     shrink_losses(&fuzz->runner, sketch, &result);
-    booted_close(&fuzz->runner); /* A recording must begin at time 0. */
+    booted_close(&fuzz->runner); /* Anchors and recordings need runs from time 0. */
+    if (has_neighbours(fuzz, finding)) {
+        (void)anchors_add(&fuzz->runner, sketch, &result.verdict);
+    }
     remove_stale_files(fuzz, finding);
     if (!result.verdict.timed_out) {
         set_file(fuzz, finding,
@@ -437,7 +487,10 @@ static void shrink_finding(struct fuzz *fuzz, const struct fuzz_subject *subject
             finding->precursors = NULL;
         }
     }
-    write_minimal(fuzz, finding, sketch, &result);
+    write_minimal(fuzz, subject, finding, sketch, &result);
+    if (has_neighbours(fuzz, finding)) {
+        rate_finding(fuzz, subject, finding);
+    }
     /* An entry may have only the tested cause. A search that the finding has stopped must not pass. */
     finding->known =
         finding->verdict.failure.is_cause_cleared && !fuzz->options.fail_fast &&

@@ -82,6 +82,7 @@ static bool add_subject(struct fuzz *fuzz, const struct scenario *scenario,
         fuzz_subject(fuzz, scenario->file,
                      template != NULL ? fuzz_templates_cell(fuzz, text, template) : text, NULL);
     subject->cell_number = subject->cell[0] != '\0' ? cell + 1 : 0;
+    subject->origin = statement_origin_of(&fuzz->arena, scenario);
     subject->scale = scale_note_of(scenario);
     subject->rules = fuzz->options.rules;
     subject->rules.has_expectations = scenario->expect_count > 0 && !fuzz->options.oracles_only;

@@ -27,6 +27,8 @@
 #include "search/fuzz/archive/archive.h"
 #include "search/fuzz/fuzz_premises.h"
 #include "search/fuzz/fuzz_status_line.h"
+#include "search/fuzz/regression/statement.h"
+#include "search/fuzz/regression/survey.h"
 #include "search/fuzz/trials/trial.h"
 
 #define FUZZ_UNJUDGED_NAMED 20U /* So many plans of a subject that were not judged are named. */
@@ -57,6 +59,7 @@ struct fuzz_finding {
     const char *items;     /* The added items, one per line; NULL unless `minimal` is set. */
     const char *explain;   /* The command that explains the failure, or NULL. */
     const char *full_size; /* The result of --confirm for `file`, in words, or NULL. */
+    struct survey rate;    /* Its neighbours, if any have run. */
     bool minimal;
     /* Its signature tells causes apart: it is about servers, and not from a file without causes. */
     bool has_causes;
@@ -93,6 +96,7 @@ struct fuzz_subject {
     struct fuzz_subject *next;
     const char *file, *cell, *name;
     uint32_t cell_number; /* Counted from 1; 0 if the file does not vary. */
+    struct statement_origin origin;
     struct worlds worlds;
     struct sketch sketch; /* The editable scenario of the first world. */
     struct plan_rules rules;
@@ -140,6 +144,7 @@ struct fuzz_options {
     bool counts_cpu;  /* `seconds` is CPU time rather than wall time. */
     double cpu_limit; /* CPU seconds per run; 0 derives them from the run without faults. */
     uint32_t shard, shard_count; /* Shards are numbered from 0. */
+    uint32_t neighbours_max;     /* The most runs that rate one finding. */
     bool oracles_only, fail_fast, no_shrink, mutates, confirm;
     bool is_strict;                 /* The option --strict. */
     bool requires_assertions;       /* See fuzz_assertions.h. */

@@ -13,6 +13,7 @@
 #include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_verdict.h"
+#include "search/fuzz/regression/words.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -189,6 +190,11 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
     }
 
     print_lines(out, finding->items);
+    if (finding->rate.runs > 0) {
+        struct report_text rate = {0};
+        words_add_rate(&rate, &finding->rate);
+        print_lines(out, rate.bytes);
+    }
     print_lines(out, fuzz_output_precursors(subject, finding).bytes);
     if (finding->full_size != NULL) {
         terminal_print(out, "        at full size: %s\n", finding->full_size);

@@ -333,12 +333,32 @@ static void on_condition(void *context, enum truth truth)
 
 /* ---- life ---------------------------------------------------------------------------------------------------------------------------- */
 
+/* Lets the item's calls or segments count, when its `once` holds for the first time. */
+static void on_once(void *context, enum truth truth)
+{
+    const struct timeline_item *item = context;
+    const struct scenario_item *own = timeline_scenario_item(item);
+    const sim_time wait = own->trigger == SCENARIO_CALL ? own->call.from_ns : own->segment.since_ns;
+    if (truth == TRUTH_TRUE && *item->counts_from == SIM_NEVER) {
+        *item->counts_from = sim_now(item->timeline->world->sim) + (wait > 0 ? wait : 0);
+    }
+}
+
+static const struct expression *once_of(const struct scenario_item *item)
+{
+    return item->call.once != NULL ? item->call.once : item->segment.once;
+}
+
 static void watch_conditions(struct timeline *timeline, uint32_t first)
 {
     const struct scenario *scenario = timeline->world->scenario;
     for (uint32_t i = first; i < scenario->item_count; i++) {
         if (scenario->timeline[i].trigger == SCENARIO_WHEN) {
             judge_watch(timeline->judge, scenario->timeline[i].when, on_condition,
+                        &timeline->items[i]);
+        } else if (once_of(&scenario->timeline[i]) != NULL) {
+            *timeline->items[i].counts_from = SIM_NEVER;
+            judge_watch(timeline->judge, once_of(&scenario->timeline[i]), on_once,
                         &timeline->items[i]);
         }
     }
@@ -479,7 +499,21 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
     return timeline;
 }
 
-/* A condition on items that have not started has never been true. */
+/* Returns whether the condition is `COUNTER >= N`, for a counter that never falls. */
+static bool awaits_count(const struct expression *when)
+{
+    const struct expression_node *root = when->root;
+    if (root->op != EXPRESSION_GREATER_OR_EQUAL || root->left->op != EXPRESSION_REFERENCE ||
+        root->right->op != EXPRESSION_CONSTANT) {
+        return false;
+    }
+    const char *name = when->references[0].property_text;
+    return strcmp(name, "acknowledged") == 0 || strcmp(name, "operations") == 0 ||
+           strcmp(name, "moves") == 0;
+}
+
+/* Returns whether the condition has never been true. That is known if it is about items that have
+ * not started, or awaits a count that is not reached. */
 static bool is_ahead(const struct timeline *timeline, const struct expression *when)
 {
     bool ahead = when->quantifier_count == 0;
@@ -487,7 +521,7 @@ static bool is_ahead(const struct timeline *timeline, const struct expression *w
         struct scenario_part part = when->references[i].part;
         ahead = part.kind == SCENARIO_ACTION && !timeline->items[part.index].fired;
     }
-    return ahead;
+    return ahead || (awaits_count(when) && judge_evaluate(timeline->judge, when) == TRUTH_FALSE);
 }
 
 bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_end *end)
@@ -499,6 +533,9 @@ bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item)
 {
     SIM_ASSERT(timeline->has_begun);
+    if (once_of(item) != NULL) {
+        return is_ahead(timeline, once_of(item));
+    }
     if (item->trigger == SCENARIO_SEGMENT) {
         return item->segment.since_ns > sim_now(timeline->world->sim);
     }

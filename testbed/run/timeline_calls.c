@@ -169,6 +169,7 @@ static void listen_to_guest(struct timeline_item *item, const struct scenario_it
         .item = item,
         .written = written,
         .listener = {written->call.name, written->call.from_ns, SIM_NEVER, hear_guest, each, NULL}};
+    item->counts_from = &each->listener.from;
     guest_calls_listen(world->agents, written->call.machine.index, &each->listener);
 }
 

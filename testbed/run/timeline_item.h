@@ -23,7 +23,8 @@ struct timeline_item {
     uint64_t cause;     /* The id of the item's RUN_ACTION_STARTS record. */
     /* The id of the record that made its condition true; 0 if the clock fired it. */
     uint64_t trigger;
-    uint16_t client_port; /* The client's port in the segment at which the item started. */
+    uint16_t client_port;  /* The client's port in the segment at which the item started. */
+    sim_time *counts_from; /* When its listener for calls or segments begins, if it has one. */
     /* Used by testbed/actions/order.h; the end of the delivery arms `event`. */
     struct delivery delivery;
     bool is_followed; /* The order stays open after its task returns (order.h). */

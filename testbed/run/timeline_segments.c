@@ -43,5 +43,6 @@ void timeline_segments_add(struct timeline_item *item)
                                                   .until = SIM_NEVER,
                                                   .hear = hear_segment,
                                                   .context = waiting};
+    item->counts_from = &waiting->listener.from;
     guest_tcp_listen(world, &waiting->listener);
 }

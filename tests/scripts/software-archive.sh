@@ -48,7 +48,7 @@ for marks in edges guidance sometimes; do
 done
 search+=(--cell marks=sometimes --no-shrink)
 "${search[@]}" --plan "$(jq '.scenarios[0].findings[0].plan' found.json)" >printed.yaml
-expect_exit 0 diff <(grep -v '^#' printed.yaml) <(grep -v '^#' findings/*/plan.yaml)
+expect_exit 0 diff <(sed "/^#/d; s|$(pwd -P)/||" printed.yaml) <(grep -vE '^(#|finding:)' findings/*/plan.yaml)
 
 # ---- no result depends on the jobs, or on parked forks ----
 disks=(--set 'nodes.node1..node2.disks=[1GiB]' --set 'vms.db.disks=[64MiB]' --faults 'machine,network' --oracles-only)

@@ -74,7 +74,7 @@ compare
 
 # Standard error would say if the run from time 0 had another hash than the fork.
 finds() { # WORDS FILE OPTION...
-    expect_exit 1 "$orrery" fuzz "${@:2}" --jobs 1 --runs 200 --fail-fast
+    expect_exit 1 "$orrery" fuzz "${@:2}" --jobs 1 --neighbours 0 --runs 200 --fail-fast
     expect_said "$1"
     ! grep -qE 'differs|could not be judged' out || fail "$(<out)"
 }

@@ -84,7 +84,7 @@ expect_said "'other' is in neither"
 
 # In a search, only the run without faults has seen `other` answer. The finding's file repeats the verdict.
 echo "{extends: world.yaml, end: {when: w.end}, timeline: [$(work "$standby, list: \"if {server} other after 150 exit 1|list\"")]}" >it.yaml
-expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 30 --faults machine --fail-fast --artifacts members
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --neighbours 0 --runs 30 --faults machine --fail-fast --artifacts members
 expect_said 'other did not answer w again'
 expect_exit 5 "$orrery" run members/*/minimal.yaml
 

@@ -43,7 +43,7 @@ END
 world /data/values >disk.yaml
 world /tmp/values >memory.yaml
 build_images disk.yaml
-search() { expect_exit 1 "$orrery" fuzz "$1.yaml" --jobs 1 --runs 3 --faults machine --fail-fast --artifacts "$1" "${@:2}"; }
+search() { expect_exit 1 "$orrery" fuzz "$1.yaml" --jobs 1 --neighbours 0 --runs 3 --faults machine --fail-fast --artifacts "$1" "${@:2}"; }
 names() { grep -qE "discarded[^;]* /data/$1" "$2"; }
 
 # ---- Of two files that the same operations wrote, only the one with the values is named. ----

@@ -27,7 +27,7 @@ touch -d 2020-01-01 ./* .env # The import takes the guests' date from the files.
 expect_exit 0 "$orrery" new --from compose.yaml -o shop.yaml
 sed -i 's/^  # /  /; s|vm: VM.*|vm: web, servers: web, every: 100ms, for: 3s, add: "wget -qO- {server}/{value}", list: "wget -qO- {server}/"}|' shop.yaml
 expect_exit 0 "$orrery" image shop.yaml
-expect_exit 1 "$orrery" fuzz shop.yaml --jobs 1 --runs 40 --fail-fast
+expect_exit 1 "$orrery" fuzz shop.yaml --jobs 1 --neighbours 0 --runs 40 --fail-fast
 expect_said 'expected writes.lost == 0'
 expect_exit 0 "$orrery" pack findings/*plan* -o lost.zip
 

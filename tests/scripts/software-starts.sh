@@ -43,7 +43,7 @@ expect_exit 0 "$orrery" run findings/*/plan.yaml
 write "[ -e key ] || { echo k >key; dd if=/dev/null of=other conv=fsync; }; $keyed" "$durable"
 sed -i 's/as: w,/delay: 50s, &/' it.yaml
 rm -rf findings
-expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 10 --faults machine --fail-fast
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --neighbours 0 --runs 10 --faults machine --fail-fast
 expect_said 'the power was cut early'
 expect_said '/data/key'
 expect_exit 5 "$orrery" run findings/*/minimal.yaml
@@ -77,7 +77,7 @@ is_long 'the searches for a second bug and for a leader' || exit 0
 # A bug behind that of the key is found from the settled start, in a file that repeats it.
 write "$keyed" 'mkdir -p o/x && echo {value} >o/x/{value} && dd if=/dev/null of=other conv=fsync'
 rm -rf findings
-expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 24 --faults machine
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --neighbours 0 --runs 24 --faults machine
 ! grep -q differs out || fail "a settled plan has another hash from time 0: $(<out)"
 expect_exit 1 "$orrery" run "$(grep -lF 'as: fuzz-sync}' findings/*/minimal.yaml | head -n 1)"
 

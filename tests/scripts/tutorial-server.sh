@@ -8,7 +8,7 @@
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 follow_tutorial test-a-server.md
-expect_files 'findings/*/'{minimal.yaml,report.html,guests.log} failed/power-cut.yaml/report.html search.xml
+expect_files 'findings/*/'{minimal.yaml,report.html,guests.log} failed/tests/power-cut.yaml/report.html search.xml
 ! grep -q '<failure' results.xml search.xml || fail 'the results have a failure after the fix'
 
 commands=$(grep -oE '\borrery (image|test|fuzz) .*' servers.yml) || fail 'the workflow runs nothing'
@@ -20,7 +20,7 @@ PATH=$PATH:$root/build/actionlint/bin
 
 # README.md quotes the finding of the shipped example, which uses the same image.
 mkdir "$scratch/readme" && cd "$scratch/readme" || exit 1
-expect_exit 1 bash -c "$(grep -m 1 '^orrery fuzz ' "$root/README.md")"
+expect_exit 1 bash -c "$(grep -m 1 '^orrery fuzz ' "$root/README.md" | sed 's/ fuzz / fuzz --neighbours 0 /')"
 # shellcheck disable=SC2016 # the backquotes are Markdown
 mapfile -t quoted < <(sed -n '/^FAIL /,/^```/{/^```/!p}' "$root/README.md")
 [[ ${#quoted[@]} -gt 0 ]] || fail 'README.md quotes no finding'

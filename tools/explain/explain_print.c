@@ -327,11 +327,11 @@ struct inputs {
 };
 
 /* Counts one difference between the scenarios, and describes it if it is among the first
- * INPUTS_SHOWN. Ignores the name and, with `skips_timeline`, the timeline. */
+ * INPUTS_SHOWN. Ignores the name, `finding` and, with `skips_timeline`, the timeline. */
 static void add_input(void *context, const char *path, const char *a, const char *b)
 {
     struct inputs *inputs = context;
-    if (strcmp(path, "name") == 0 ||
+    if (strcmp(path, "name") == 0 || strncmp(path, "finding", strlen("finding")) == 0 ||
         (inputs->skips_timeline && strncmp(path, "timeline", 8) == 0)) {
         return;
     }

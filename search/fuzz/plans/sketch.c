@@ -53,6 +53,7 @@ void sketch_from_scenario(struct sketch *sketch, const struct scenario *scenario
     bool had_sweep = yaml_tree_remove(sketch->root, "sweep") != NULL;
     yaml_tree_remove(sketch->root, "report");
     yaml_tree_remove(sketch->root, "best");
+    yaml_tree_remove(sketch->root, "finding");
     yaml_tree_remove(sketch->root, "strict"); /* It applies to the search, and not to each plan. */
     sketch->root = sketch_parse(sketch, portable_text(&sketch->arena, sketch->root));
     if (had_sweep) {

@@ -1,0 +1,269 @@
+#include "search/fuzz/regression/neighbours.h"
+
+#include "language/expression/expression.h"
+#include "language/scenario_images.h"
+#include "language/scenario_load.h"
+#include "language/scenario_machines.h"
+#include "language/scenario_vms.h"
+#include "search/fuzz/plans/servers.h"
+#include "search/fuzz/regression/plan_items.h"
+#include "sim/chance.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define SEED_MAX          999999999
+#define STEP_MAX          INT64_C(2) /* The usual bound on the step of N2. */
+#define JITTER_US         50         /* It gives even the shortest delay another value. */
+#define NTH_SPREAD        2
+#define PREEMPTION_FACTOR 3
+
+struct neighbour {
+    struct sketch *sketch;
+    struct chance chance;
+    uint64_t draws;
+};
+
+/* Returns a number from `low` to `high`, both included. */
+static int64_t draw(struct neighbour *n, int64_t low, int64_t high)
+{
+    return low + (int64_t)chance_below_uncounted(n->chance, n->draws++, (uint64_t)(high - low) + 1);
+}
+
+static void set_text(struct yaml_node *node, const char *text)
+{
+    node->text = text;
+    node->length = (uint32_t)strlen(text);
+}
+
+static void put_number(struct neighbour *n, struct yaml_node *map, const char *key, int64_t number)
+{
+    yaml_tree_put(map, key, (struct source_place){0},
+                  sketch_parse(n->sketch, arena_print(&n->sketch->arena, "%" PRId64, number)));
+}
+
+/* ---- instants (N2, N3) ---- */
+
+static bool stays(const struct yaml_node *item)
+{
+    const char *name = plan_item_name(item);
+    return strcmp(name, SERVERS_SYNC_ITEM) == 0 || strcmp(name, SKETCH_SCHEDULE) == 0;
+}
+
+/* Returns the count of operations that a condition awaits, or 0. `condition` may be NULL. */
+static int64_t awaited_count(struct neighbour *n, const struct yaml_node *condition)
+{
+    if (condition == NULL) {
+        return 0;
+    }
+    struct diagnostics *ignored = diagnostics_new();
+    (void)diagnostics_add_source(ignored, SOURCE_FILE, "", "", 0);
+    const struct expression *parsed = expression_parse(&n->sketch->arena, ignored, condition->text,
+                                                       (struct source_place){0}, false);
+    diagnostics_free(ignored);
+
+    const struct expression_node *root = parsed != NULL ? parsed->root : NULL;
+    if (root == NULL || root->op != EXPRESSION_GREATER_OR_EQUAL ||
+        root->left->op != EXPRESSION_REFERENCE || root->right->op != EXPRESSION_CONSTANT) {
+        return 0;
+    }
+    const char *name = parsed->references[0].property_text;
+    return strcmp(name, "acknowledged") == 0 || strcmp(name, "operations") == 0
+               ? MIN(root->right->value, INT32_MAX)
+               : 0;
+}
+
+/* Draws the step of all counts. It is sometimes far back, for software that has become slower, but
+ * moves nothing before the second operation or an item that stays. */
+static int64_t draw_step(struct neighbour *n)
+{
+    int64_t lowest = INT32_MAX;
+    int64_t floor = 2;
+    for (struct yaml_node *item = NULL; (item = plan_items_next(n->sketch->root, item)) != NULL;) {
+        const int64_t count = awaited_count(n, plan_item_trigger(item).condition);
+        if (stays(item)) {
+            floor = INT32_MAX;
+        } else if (count > 0) {
+            lowest = MIN(lowest, count);
+        }
+    }
+
+    const int64_t room = MAX(lowest - floor, 0);
+    switch (draw(n, 0, 3)) {
+    case 0:
+        return 0;
+    case 1:
+        return draw(n, -room, 0);
+    default:
+        return draw(n, -MIN(room, STEP_MAX), STEP_MAX);
+    }
+}
+
+static void move_start(struct neighbour *n, struct plan_trigger trigger, int64_t step)
+{
+    const int64_t count = awaited_count(n, trigger.condition);
+    const char *condition = trigger.condition != NULL ? trigger.condition->text : NULL;
+    if (condition != NULL && count > 0) {
+        set_text(trigger.condition,
+                 arena_print(&n->sketch->arena, "%.*s= %" PRId64, (int)strcspn(condition, "="),
+                             condition, count + step));
+    }
+
+    if (trigger.time != NULL) {
+        const int64_t us = trigger.time_ns / SIM_US;
+        const int64_t spread = count > 0 ? us : us / 4;
+        set_text(trigger.time,
+                 sketch_time(n->sketch, draw(n, us - spread, us + spread + JITTER_US) * SIM_US));
+    }
+}
+
+static void choose_other_call(struct neighbour *n, struct yaml_node *item,
+                              struct yaml_node *pattern)
+{
+    const int64_t nth = MAX(plan_items_quantity(yaml_tree_get(item, "nth"), QUANTITY_COUNT), 1);
+    if (draw(n, 0, 1) == 0) {
+        put_number(n, item, "nth", draw(n, 1, nth + NTH_SPREAD));
+    }
+    if (draw(n, 0, 3) == 0) {
+        yaml_tree_remove(pattern, "object");
+    }
+}
+
+/* ---- random numbers (N4) ---- */
+
+static void prolong_preemption(struct neighbour *n, const struct yaml_node *fault)
+{
+    struct yaml_node *duration = yaml_tree_get(fault, "for");
+    const int64_t ms = plan_items_quantity(duration, QUANTITY_TIME) / SIM_MS;
+    if (yaml_tree_get(fault, "preempt") != NULL && ms > 0) {
+        set_text(duration, sketch_time(n->sketch, draw(n, ms, PREEMPTION_FACTOR * ms) * SIM_MS));
+    }
+}
+
+/* Gives each `reseed` another seed. If there is none, it adds one at the first fault's anchor. Returns
+ * false if there is no anchor either. */
+static bool reseed(struct neighbour *n)
+{
+    struct sketch *sketch = n->sketch;
+    const struct yaml_node *anchor = NULL;
+    bool has_reseed = false;
+    for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
+        struct yaml_node *own = yaml_tree_get(item, "reseed");
+        if (yaml_tree_get(own, "seed") != NULL) {
+            put_number(n, own, "seed", draw(n, 1, SEED_MAX));
+        }
+        has_reseed |= own != NULL;
+        if (anchor == NULL && yaml_tree_get(item, "fault") != NULL) {
+            anchor = plan_item_trigger(item).condition;
+        }
+    }
+
+    if (!has_reseed && anchor != NULL) {
+        struct yaml_node *item = sketch_inject(sketch, "{when: x, reseed: {}, as: fuzz-seed}");
+        set_text(yaml_tree_get(item, "when"), anchor->text);
+        put_number(n, yaml_tree_get(item, "reseed"), "seed", draw(n, 1, SEED_MAX));
+    }
+    return has_reseed || anchor != NULL;
+}
+
+/* ---- roles (N5) ---- */
+
+static bool are_peers(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    const struct scenario_guest *one = &scenario->vms[a].guest;
+    const struct scenario_guest *other = &scenario->vms[b].guest;
+    bool are = servers_is_server(scenario, a) && servers_is_server(scenario, b) &&
+               one->image == other->image && one->program_count == other->program_count;
+    for (uint32_t i = 0; are && i < one->program_count; i++) {
+        are = strcmp(one->programs[i].name, other->programs[i].name) == 0;
+    }
+    return are;
+}
+
+/* Returns the VM that is `turns` places further in the circle of its peers. */
+static uint32_t peer_of(const struct scenario *scenario, uint32_t vm, uint32_t turns)
+{
+    uint32_t peer = vm;
+    while (turns > 0 && servers_is_server(scenario, vm)) {
+        peer = (peer + 1) % scenario->vm_count;
+        turns -= are_peers(scenario, vm, peer);
+    }
+    return peer;
+}
+
+/* Returns the name that replaces that of a server or of its node, or NULL. */
+static const char *peer_name(const struct scenario *scenario, const char *name, uint32_t turns)
+{
+    const struct scenario_part part = scenario_find(scenario, name);
+    if (part.kind == SCENARIO_VM) {
+        return scenario->vms[peer_of(scenario, part.index, turns)].name;
+    }
+    for (uint32_t vm = 0; part.kind == SCENARIO_NODE && vm < scenario->vm_count; vm++) {
+        const uint32_t node = scenario->vms[peer_of(scenario, vm, turns)].node;
+        if (scenario->vms[vm].node == part.index && node != part.index && node != SIM_NONE) {
+            return scenario->nodes[node].name;
+        }
+    }
+    return NULL;
+}
+
+/* Replaces the machines in a node and below it, also in names such as `node1/lan`. */
+static void rotate(struct sketch *sketch, const struct scenario *scenario, struct yaml_node *node,
+                   uint32_t turns)
+{
+    if (node->kind == YAML_NODE_SCALAR &&
+        (node->key == NULL || strcmp(node->key, "service") != 0)) {
+        const size_t length = strcspn(node->text, "/");
+        const char *peer =
+            peer_name(scenario, arena_copy(&sketch->arena, node->text, length), turns);
+        if (peer != NULL) {
+            set_text(node, arena_print(&sketch->arena, "%s%s", peer, node->text + length));
+        }
+    }
+    for (struct yaml_node *child = node->first_child; child != NULL; child = child->next) {
+        rotate(sketch, scenario, child, turns);
+    }
+}
+
+/* Applies N5, unless the result is no valid scenario. */
+static void exchange_roles(struct sketch *sketch, uint32_t turns)
+{
+    struct scenario *scenario = sketch_load(sketch, NULL);
+    struct yaml_node *before = sketch_save(sketch);
+    for (struct yaml_node *item = NULL;
+         scenario != NULL && (item = plan_items_next(sketch->root, item)) != NULL;) {
+        if (!stays(item)) {
+            rotate(sketch, scenario, item, turns);
+        }
+    }
+    scenario_free(scenario);
+
+    scenario = sketch_load(sketch, NULL);
+    sketch->root = scenario != NULL ? sketch->root : before;
+    scenario_free(scenario);
+}
+
+bool neighbour_make(struct sketch *sketch, uint32_t number)
+{
+    struct neighbour n = {.sketch = sketch, .chance = chance_key(number, "finding.neighbour", "")};
+    const int64_t step = draw_step(&n);
+    for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
+        const struct plan_trigger trigger = plan_item_trigger(item);
+        if (stays(item) || sketch_is_undo(item)) {
+            continue;
+        }
+        move_start(&n, trigger, step);
+        prolong_preemption(&n, yaml_tree_get(item, "fault"));
+        if (trigger.map != item) {
+            choose_other_call(&n, item, trigger.map);
+        }
+    }
+
+    const bool is_reseeded = reseed(&n);
+    if (!is_reseeded) {
+        put_number(&n, sketch->root, "seed", draw(&n, 1, SEED_MAX));
+    }
+    exchange_roles(sketch, number - 1);
+    return is_reseeded;
+}

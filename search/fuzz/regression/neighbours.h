@@ -1,0 +1,23 @@
+/* search/fuzz/regression/neighbours.h - plans that have the shape of a finding, and differ in what an edit of
+ * the software would change too.
+ *
+ *  N1. A neighbour depends only on the finding's scenario and on its number. Stored rates count these
+ *      neighbours, so a change that makes them fail less often needs a new key.
+ *  N2. All awaited counts of operations move by the same step. A delay after such a count
+ *      is drawn from zero to twice its length, and any other time stays within a quarter of it.
+ *  N3. An item at a call or a segment may take another of its kind, and some calls lose their `object`.
+ *  N4. The guests get other random numbers. Preemptions differ, and go on up to three times as long.
+ *  N5. Servers with the same image and services take each other's places in turn, with their nodes,
+ *      because another of them may have the role that the failure needs.
+ *  N6. The sync of a settled start and the schedule of a test template stay as they are. A finding
+ *      without a `reseed` or an anchored fault gets another `seed`. */
+#ifndef ORRERY_SEARCH_NEIGHBOURS_H
+#define ORRERY_SEARCH_NEIGHBOURS_H
+
+#include "search/fuzz/plans/sketch.h"
+
+/* Turns the sketch of a finding into its neighbour with this number, which counts from 1. Returns
+ * false if it has another `seed`, and so not the finding's start. That is the same for all numbers. */
+bool neighbour_make(struct sketch *sketch, uint32_t number);
+
+#endif

@@ -1,0 +1,73 @@
+#include "search/fuzz/regression/plan_items.h"
+
+#include "base/quantity.h"
+
+#include <string.h>
+
+#define PREFIX "fuzz"
+
+const char *plan_item_name(const struct yaml_node *item)
+{
+    const struct yaml_node *name = yaml_tree_get(item, "as");
+    return name != NULL && name->kind == YAML_NODE_SCALAR ? name->text : "";
+}
+
+static bool is_added(const struct yaml_node *item)
+{
+    const char *name = plan_item_name(item);
+    return strncmp(name, PREFIX, strlen(PREFIX)) == 0 &&
+           strspn(name + strlen(PREFIX), "-0123456789") > 0;
+}
+
+struct yaml_node *plan_items_next(const struct yaml_node *root, const struct yaml_node *previous)
+{
+    const struct yaml_node *timeline = yaml_tree_get(root, "timeline");
+    if (timeline == NULL) {
+        return NULL;
+    }
+    struct yaml_node *item = previous != NULL ? previous->next : timeline->first_child;
+    while (item != NULL && !is_added(item)) {
+        item = item->next;
+    }
+    return item;
+}
+
+int64_t plan_items_quantity(const struct yaml_node *node, enum quantity_kind kind)
+{
+    char error[QUANTITY_ERROR_BYTES];
+    int64_t value = 0;
+    return node != NULL && node->kind == YAML_NODE_SCALAR &&
+                   quantity_parse(kind, node->text, &value, error)
+               ? value
+               : 0;
+}
+
+static struct plan_trigger trigger_in(struct yaml_node *map, const char *condition,
+                                      const char *time)
+{
+    return (struct plan_trigger){map, yaml_tree_get(map, condition), yaml_tree_get(map, time),
+                                 plan_items_quantity(yaml_tree_get(map, time), QUANTITY_TIME)};
+}
+
+struct plan_trigger plan_item_trigger(struct yaml_node *item)
+{
+    if (yaml_tree_get(item, "call") != NULL) {
+        return trigger_in(yaml_tree_get(item, "call"), "once", "from");
+    }
+    if (yaml_tree_get(item, "segment") != NULL) {
+        return trigger_in(yaml_tree_get(item, "segment"), "once", "since");
+    }
+    return trigger_in(item, "when", yaml_tree_get(item, "when") != NULL ? "delay" : "at");
+}
+
+void plan_items_mark(struct sketch *sketch)
+{
+    const struct yaml_node *item = plan_items_next(sketch->root, NULL);
+    bool are_last = !sketch_is_undo(item);
+    uint32_t count = 0;
+    for (; item != NULL; item = item->next) {
+        are_last &= is_added(item);
+        count += !sketch_is_undo(item);
+    }
+    sketch->injected = are_last ? count : 0;
+}

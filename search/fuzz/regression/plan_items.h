@@ -1,0 +1,26 @@
+/* search/fuzz/regression/plan_items.h - the items that a search has added to a finding, and their triggers.
+ *
+ * A saved file shows them only by their names: `fuzz` and a digit or a hyphen. */
+#ifndef ORRERY_SEARCH_PLAN_ITEMS_H
+#define ORRERY_SEARCH_PLAN_ITEMS_H
+
+#include "search/fuzz/plans/sketch.h"
+
+/* The nodes that say when an item starts. */
+struct plan_trigger {
+    struct yaml_node *map;       /* The item, or its `call` or `segment`. */
+    struct yaml_node *condition; /* `when` or `once`, or NULL. */
+    struct yaml_node *time;      /* `at`, `delay`, `from` or `since`, or NULL. */
+    sim_time time_ns;
+};
+
+/* Returns the added item after `previous`, or with NULL the first. Returns NULL after the last. */
+struct yaml_node *plan_items_next(const struct yaml_node *root, const struct yaml_node *previous);
+const char *plan_item_name(const struct yaml_node *item);
+struct plan_trigger plan_item_trigger(struct yaml_node *item);
+/* Returns the quantity in a node, or 0 if the node is NULL or has none. */
+int64_t plan_items_quantity(const struct yaml_node *node, enum quantity_kind kind);
+/* Makes the added items the injected ones, or none of them if another item follows one. */
+void plan_items_mark(struct sketch *sketch);
+
+#endif

@@ -1,0 +1,142 @@
+#include "search/fuzz/regression/rewrite.h"
+
+#include "base/terminal.h"
+#include "base/text_file.h"
+#include "language/files/image_store.h"
+#include "language/files/prepared_store.h"
+#include "language/load/portable.h"
+#include "language/scenario_load.h"
+#include "search/campaign/output_write.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define WHY_BYTES 1024U
+
+static void set_digest(struct yaml_patch *patch, const struct yaml_node *map, const char *digest)
+{
+    if (yaml_tree_get(map, "digest") != NULL) {
+        yaml_patch_set(patch, map, "digest", statement_quote(patch->arena, digest), NULL);
+    }
+}
+
+static void update_digests(struct yaml_patch *patch, const struct scenario *scenario)
+{
+    char why[WHY_BYTES]; /* The finding has just run, so all that it uses can be opened. */
+    struct boot_options boot;
+    struct prepared_disks disks;
+    for (uint32_t i = 0; i < scenario->image_count; i++) {
+        const struct scenario_image *image = &scenario->images[i];
+        if (image_store_boot(scenario, image, &boot, why, sizeof why)) {
+            set_digest(patch, yaml_tree_get(yaml_tree_get(patch->root, "images"), image->name),
+                       boot.digest);
+        }
+    }
+    if (scenario->prepare.source != NULL && scenario->prepare.packed == NULL &&
+        prepared_store_open(scenario, &disks, why, sizeof why)) {
+        set_digest(patch, yaml_tree_get(patch->root, "prepare"), basename(disks.folder));
+    }
+}
+
+/* Returns the rest of a path that is `folder` or lies below it, or NULL. */
+static const char *below(const char *folder, const char *path)
+{
+    const size_t length = strlen(folder);
+    return strncmp(path, folder, length) == 0 && (path[length] == '/' || path[length] == '\0')
+               ? path + length
+               : NULL;
+}
+
+/* Replaces the folder `project` with `up` in each path. `marked` is the same tree as `parent`, but
+ * each of its paths has a prefix, which tells them from other texts. */
+static void shorten_paths(struct yaml_patch *patch, const struct yaml_node *parent,
+                          const struct yaml_node *marked, const char *project, const char *up)
+{
+    marked = marked->first_child;
+    for (const struct yaml_node *node = parent->first_child; node != NULL && marked != NULL;
+         node = node->next, marked = marked->next) {
+        const bool is_path = node->key != NULL && node->kind == YAML_NODE_SCALAR &&
+                             marked->kind == YAML_NODE_SCALAR && node->text[0] == '/' &&
+                             marked->text[0] == '.';
+        const char *rest = is_path ? below(project, marked->text + 1) : NULL;
+        if (rest != NULL) {
+            yaml_patch_set(
+                patch, parent, node->key,
+                statement_quote(patch->arena, arena_print(patch->arena, "%s%s", up, rest)), NULL);
+        }
+        shorten_paths(patch, node, marked, project, up);
+    }
+}
+
+/* Makes the paths below the current folder relative, if the file lies there too and names no scenario. */
+static void make_paths_relative(struct yaml_patch *patch, const struct scenario *scenario)
+{
+    char project[PATH_MAX];
+    char own[PATH_MAX];
+    const char *way = realpath(".", project) != NULL && realpath(scenario->directory, own) != NULL
+                          ? below(project, own)
+                          : NULL;
+    if (way == NULL || yaml_tree_get(yaml_tree_get(patch->root, "finding"), "scenario") != NULL) {
+        return;
+    }
+
+    const char *up = *way == '\0' ? "." : "..";
+    while (*way != '\0' && (way = strchr(way + 1, '/')) != NULL) {
+        up = arena_print(patch->arena, "%s/..", up);
+    }
+    shorten_paths(patch, patch->root, portable_tree_below(patch->arena, scenario, "."), project,
+                  up);
+}
+
+/* Returns the new text of the file, or NULL if that would not be one valid scenario of its own. */
+static const char *new_text(struct yaml_patch *patch, const struct scenario *scenario,
+                            const struct statement *statement, const struct anchors *anchors)
+{
+    if (patch->root == NULL || yaml_tree_get(patch->root, "extends") != NULL) {
+        return NULL;
+    }
+    statement_write(patch, statement);
+    if (anchors != NULL) {
+        anchors_write(anchors, patch);
+        update_digests(patch, scenario);
+        make_paths_relative(patch, scenario);
+    }
+    const char *text = yaml_patch_end(patch);
+    if (text == NULL) {
+        return NULL;
+    }
+
+    struct diagnostics *ignored = diagnostics_new();
+    struct scenario *loaded =
+        scenario_load_text(scenario->file, text, strlen(text),
+                           &(struct scenario_options){.directory = scenario->directory}, ignored);
+    text = loaded != NULL ? text : NULL;
+    scenario_free(loaded);
+    diagnostics_free(ignored);
+    return text;
+}
+
+bool rewrite_finding(const struct scenario *scenario, const struct statement *statement,
+                     const struct anchors *anchors)
+{
+    struct arena arena = {0};
+    struct text_error error;
+    size_t length = 0;
+    char *old = text_file_bytes(scenario->file, YAML_TREE_BYTES_MAX, &length, &error);
+    const char *text = NULL;
+    if (old != NULL && strlen(old) == length && !text_file_is_pipe(scenario->file)) {
+        struct yaml_patch patch = yaml_patch_begin(&arena, old);
+        text = new_text(&patch, scenario, statement, anchors);
+    }
+
+    if (text == NULL) {
+        terminal_complain("%s: cannot be updated; that needs a file in UTF-8 without `extends`, "
+                          "`vary` and aliases",
+                          scenario->file);
+    }
+    const bool is_written = text != NULL && output_write_text(scenario->file, text);
+    free(old);
+    arena_close(&arena);
+    return is_written;
+}

@@ -1,0 +1,137 @@
+#include "search/fuzz/regression/survey.h"
+
+#include "checks/verdict/caveat.h"
+#include "search/campaign/command_status.h"
+#include "search/fuzz/regression/decision.h"
+#include "search/fuzz/regression/neighbours.h"
+#include "search/fuzz/regression/plan_items.h"
+#include "search/fuzz/trials/booted.h"
+#include "search/fuzz/trials/guest_tracer.h"
+
+#include <string.h>
+
+struct surveyor {
+    struct sketch sketch;
+    struct survey_goal goal;
+    struct survey counts;
+};
+
+static void make_neighbour(void *context, uint32_t index, struct plan *plan)
+{
+    (void)plan;
+    (void)neighbour_make(&((struct surveyor *)context)->sketch, index + 1);
+}
+
+static bool has_symptom(const struct trial *trial, const char *symptom)
+{
+    struct trial_verdict each;
+    for (uint32_t cursor = 0; trial_next_failure(trial, &cursor, &each);) {
+        if (failure_has_same_symptom(each.failure.signature, symptom) ||
+            failure_matches(&each.failure, symptom)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_caveat(const struct trial *trial, enum caveat_kind kind,
+                       const struct yaml_node *item)
+{
+    const struct run_summary summary = {.results = trial->results,
+                                        .result_count = trial->result_count};
+    for (uint32_t i = 0; i < summary.result_count; i++) {
+        const struct verdict_result each = run_summary_result(&summary, i);
+        if (each.kind == VERDICT_CAVEAT && caveat_kind_of(each.name) == kind &&
+            strcmp(caveat_subject(&each), plan_item_name(item)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns why a neighbour without the finding's failure has not passed (S2), or NULL. */
+static const char *trouble_of(const struct sketch *sketch, const struct trial *trial)
+{
+    if (trial->verdict.status != COMMAND_HELD) {
+        return trial_failed(&trial->verdict) ? trial->verdict.failure.message
+                                             : trial->verdict.doubt;
+    }
+
+    uint32_t faults = 0;
+    uint32_t idle = 0;
+    for (const struct yaml_node *item = NULL;
+         (item = plan_items_next(sketch->root, item)) != NULL;) {
+        if (has_caveat(trial, CAVEAT_UNSTARTED_FAULT, item)) {
+            return "a fault never started";
+        }
+        if (yaml_tree_get(item, "fault") != NULL && !sketch_is_undo(item)) {
+            faults++;
+            idle += has_caveat(trial, CAVEAT_IDLE_FAULT, item);
+        }
+    }
+    return faults > 0 && idle == faults ? "the faults affected nothing" : NULL;
+}
+
+static bool count_neighbour(void *context, uint32_t index, const struct trial *trial)
+{
+    struct surveyor *s = context;
+    struct survey *counts = &s->counts;
+    const char *trouble = trouble_of(&s->sketch, trial);
+    counts->runs = index + 1;
+    if (has_symptom(trial, s->goal.symptom)) {
+        counts->failed++;
+    } else if (trouble == NULL) {
+        counts->passed++;
+    } else {
+        if (counts->other_failures == 0) {
+            (void)snprintf(counts->trouble, sizeof counts->trouble, "%s", trouble);
+        }
+        counts->other_failures += trial_failed(&trial->verdict) && !trial->verdict.timed_out;
+    }
+
+    if (s->goal.passes > 0) {
+        return counts->failed == 0 && counts->passed < s->goal.passes;
+    }
+    const uint32_t needed = decision_passes_needed(counts->failed, counts->failed + counts->passed);
+    return needed == 0 || needed > s->goal.cost_factor * counts->runs;
+}
+
+/* Returns whether the neighbours differ from the sketch only in their injected items (booted.h, B1). */
+static bool may_share_start(struct sketch *sketch)
+{
+    struct sketch copy;
+    sketch_from_text(&copy, sketch_text(sketch), sketch->injected);
+    const bool may = sketch->injected > 0 && neighbour_make(&copy, 1);
+    sketch_close(&copy);
+    return may;
+}
+
+struct survey survey_run(struct trial_runner *runner, const char *text, struct survey_goal goal)
+{
+    struct surveyor s = {.goal = goal};
+    sketch_from_text(&s.sketch, text, 0);
+    plan_items_mark(&s.sketch);
+    if (goal.runs_max > 0 && may_share_start(&s.sketch)) {
+        (void)booted_boot(runner, &s.sketch, SIM_NEVER);
+    }
+    if (runner->booted.run != NULL) {
+        state_cache_catch_up(runner->booted.run);
+        guest_tracer_prepare(runner->booted.run);
+    }
+
+    /* A test does not know the search's recovery time, and both have to count alike. */
+    const sim_time recovery_ns = runner->recovery_ns;
+    const double cpu_before = runner->cpu_seconds;
+    runner->recovery_ns = 0;
+    (void)trial_run(runner, &(struct trial_batch){.sketch = &s.sketch,
+                                                  .count = goal.runs_max,
+                                                  .edit = make_neighbour,
+                                                  .done = count_neighbour,
+                                                  .context = &s});
+    runner->recovery_ns = recovery_ns;
+    s.counts.cpu_seconds = runner->cpu_seconds - cpu_before;
+
+    booted_close(runner);
+    sketch_close(&s.sketch);
+    return s.counts;
+}
