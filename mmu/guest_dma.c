@@ -1,4 +1,5 @@
 /* A processor's memory as devices, loaders and chips see it: DMA, ROM and holes. */
+#include "mmu/guest_tlb.h"
 #include "mmu/shadow_paging.h"
 
 #include <string.h>

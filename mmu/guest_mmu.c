@@ -2,7 +2,9 @@
 
 #include "mmu/guest_guard.h"
 #include "mmu/guest_tables.h"
+#include "mmu/guest_tlb.h"
 #include "mmu/shadow_paging.h"
+#include "sim/pages/sparse_array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -48,70 +50,6 @@ uint8_t *guest_frame_first_write(struct guest_mmu *mmu, uint64_t frame, sim_time
     return bytes;
 }
 
-/* ---- the TLB ---------------------------------------------------------------------------------------------------------------------- */
-
-static struct guest_tlb_entry *entry_at(struct guest_mmu *mmu, uint32_t slot)
-{
-    return slot < GUEST_TLB_ENTRIES ? &mmu->tlb.supervisor[slot]
-                                    : &mmu->tlb.user[slot - GUEST_TLB_ENTRIES];
-}
-
-static void entry_clear(struct guest_mmu *mmu, uint32_t slot)
-{
-    struct guest_tlb_entry *entry = entry_at(mmu, slot);
-    entry->read = entry->write = GUEST_TLB_NONE;
-    entry->execute = GUEST_PLACE_NONE;
-    mmu->states[slot] &= TLB_LISTS;
-}
-
-static uint32_t large_region(uint64_t linear)
-{
-    return (linear >> 22 ^ linear >> 34) % LARGE_REGIONS;
-}
-
-static uint32_t huge_region(uint64_t linear)
-{
-    return (linear >> HUGE_SHIFT ^ linear >> 42) % LARGE_REGIONS;
-}
-
-/* Remembers which slots let the processor store to a frame, so that they are found when that ends. */
-static inline void note_writer(struct guest_mmu *mmu, uint32_t frame, uint32_t slot)
-{
-    uint16_t *writers = &mmu->writers[frame];
-    *writers =
-        *writers == WRITERS_NONE || *writers == slot + 1 ? (uint16_t)(slot + 1) : WRITERS_MANY;
-}
-
-static void withdraw_at(struct guest_mmu *mmu, uint32_t slot, uint32_t frame, bool entirely)
-{
-    struct guest_tlb_entry *entry = entry_at(mmu, slot);
-    if (guest_place_frame(entry->execute) == frame) {
-        entry->write = GUEST_TLB_NONE;
-        mmu->states[slot] &= entirely ? (uint8_t)~TLB_STORES : UINT8_MAX;
-    }
-}
-
-/* No store to that page without coming by guest_mmu_access; `entirely`: not even for free. */
-static void withdraw(struct guest_mmu *mmu, uint32_t frame, bool entirely)
-{
-    uint32_t writers = mmu->writers[frame];
-    if (writers == WRITERS_NONE) {
-        return;
-    }
-    if (writers == WRITERS_MANY) {
-        for (const struct guest_slots *used = mmu->used; used < mmu->used + 2; used++) {
-            for (uint32_t i = 0; i < used->count; i++) {
-                withdraw_at(mmu, used->slots[i], frame, entirely);
-            }
-        }
-    } else {
-        withdraw_at(mmu, writers - 1, frame, entirely);
-    }
-    if (entirely) {
-        mmu->writers[frame] = WRITERS_NONE;
-    }
-}
-
 static const uint8_t claim_flags[GUEST_CLAIMS] = {
     [GUEST_CLAIM_CODE] = FRAME_CODE, [GUEST_CLAIM_TABLE] = FRAME_TABLE};
 
@@ -124,7 +62,7 @@ void guest_frame_claim(struct guest_mmu *mmu, uint32_t frame, enum guest_claim c
     }
     mmu->frames[frame] |= claim_flags[claim];
     for (uint32_t i = 0; i < siblings->count; i++) {
-        withdraw(siblings->all[i], frame, claim == GUEST_CLAIM_TABLE);
+        guest_tlb_withdraw(siblings->all[i], frame, claim == GUEST_CLAIM_TABLE);
     }
 }
 
@@ -147,7 +85,7 @@ void guest_guard_set(struct guest_mmu *mmu, uint64_t frame)
     if (frame < mmu->frame_count) {
         mmu->frames[frame] |= FRAME_GUARDED;
         for (uint32_t i = 0; i < siblings->count; i++) {
-            withdraw(siblings->all[i], (uint32_t)frame, true);
+            guest_tlb_withdraw(siblings->all[i], (uint32_t)frame, true);
         }
     }
 }
@@ -155,62 +93,6 @@ void guest_guard_set(struct guest_mmu *mmu, uint64_t frame)
 bool guest_guard_covers(const struct guest_mmu *mmu, struct gpa gpa)
 {
     return gpa.v >> MMU_PAGE_SHIFT == mmu->siblings->guarded;
-}
-
-static void flush_list(struct guest_mmu *mmu, uint32_t list, bool keep_global)
-{
-    struct guest_slots *used = &mmu->used[list];
-    for (uint32_t i = 0; i < used->count; i++) {
-        uint32_t slot = used->slots[i];
-        uint8_t state = mmu->states[slot] &= (uint8_t) ~(TLB_LISTED << list);
-        if (keep_global && (state & TLB_GLOBAL) != 0) {
-            continue;
-        }
-        if ((state & TLB_STORES) != 0) {
-            uint16_t *writers = &mmu->writers[guest_place_frame(entry_at(mmu, slot)->execute)];
-            /* Of several writers a global one may remain. */
-            *writers = keep_global && *writers == WRITERS_MANY ? WRITERS_MANY : WRITERS_NONE;
-        }
-        entry_clear(mmu, slot);
-    }
-    used->count = 0;
-}
-
-void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global)
-{
-    flush_list(mmu, 0, keep_global);
-    if (!keep_global) {
-        flush_list(mmu, 1, false);
-        memset(mmu->large_regions, 0, sizeof mmu->large_regions);
-        memset(mmu->huge_regions, 0, sizeof mmu->huge_regions);
-    }
-    mmu->statistics.flushes++;
-}
-
-/* Takes a translation up. `stores`: it may be stored through, for all that tables and log say. */
-static inline void fill(struct guest_mmu *mmu, struct guest_tlb_entry *entry, uint64_t at,
-                        uint32_t frame, uint32_t state, bool stores, const uint8_t *page)
-{
-    uint32_t slot = (uint32_t)(entry - mmu->tlb.supervisor); /* `user` follows */
-    uint32_t list = (state & TLB_GLOBAL) != 0, lists = mmu->states[slot] & TLB_LISTS;
-    entry->read = at;
-    entry->execute = guest_place((state & TLB_NO_EXECUTE) != 0 ? at ^ MMU_PAGE_BYTES : at, frame);
-    entry->host = (uintptr_t)page - at;
-    entry->write = stores && (mmu->frames[frame] & FRAME_CODE) == 0 ? at : GUEST_TLB_NONE;
-    if (stores) {
-        note_writer(mmu, frame, slot);
-    }
-    if ((lists & (uint32_t)TLB_LISTED << list) == 0) {
-        mmu->used[list].slots[mmu->used[list].count++] = (uint16_t)slot;
-    }
-    mmu->states[slot] =
-        (uint8_t)(lists | (uint32_t)TLB_LISTED << list | state | (stores ? TLB_STORES : 0));
-    if (SIM_UNLIKELY((state & TLB_LARGE) != 0)) {
-        mmu->large_regions[large_region(at) / 64] |= UINT64_C(1) << large_region(at) % 64;
-    }
-    if (SIM_UNLIKELY((state & TLB_HUGE) != 0)) {
-        mmu->huge_regions[huge_region(at) / 64] |= UINT64_C(1) << huge_region(at) % 64;
-    }
 }
 
 /* ---- life ------------------------------------------------------------------------------------------------------------------------- */
@@ -288,15 +170,15 @@ static void join_siblings(struct guest_mmu *mmu, const struct guest_mmu *first)
 
 struct guest_mmu *guest_mmu_new(const struct guest_mmu_options *options)
 {
-    struct guest_mmu *mmu = aligned_alloc(_Alignof(struct guest_mmu), sizeof *mmu);
-    SIM_ASSERT(mmu != NULL);
-    memset(mmu, 0, sizeof *mmu);
+    struct guest_mmu *mmu = sparse_array_new(sizeof *mmu);
+    SIM_ASSERT((uintptr_t)mmu % _Alignof(struct guest_mmu) == 0);
     mmu->memory = options->memory;
     mmu->second_level = vm_memory_tables(options->memory);
     mmu->frame_count = vm_memory_page_count(options->memory);
     SIM_ASSERT(mmu->frame_count < 1u << GUEST_FRAME_BITS);
     join_siblings(mmu, options->first);
-    mmu->writers = zeroed(mmu->frame_count, sizeof *mmu->writers);
+    guest_tlb_init(mmu, options->first != NULL ? guest_tlb_is_large(options->first->tlb.shape)
+                                               : options->has_large_tlb);
     mmu->depths = zeroed(range_count(mmu), sizeof *mmu->depths);
     mmu->costs = options->costs != NULL ? *options->costs : guest_mmu_costs_default;
     mmu->pse36 = options->pse36;
@@ -305,9 +187,6 @@ struct guest_mmu *guest_mmu_new(const struct guest_mmu_options *options)
     mmu->code_changed = options->code_changed;
     mmu->context = options->context;
     memset(mmu->ones, 0xff, sizeof mmu->ones);
-    for (uint32_t slot = 0; slot < 2 * GUEST_TLB_ENTRIES; slot++) {
-        entry_clear(mmu, slot);
-    }
     mmu->epoch = vm_memory_epoch(mmu->memory);
     if (options->paging == GUEST_PAGING_SHADOW) {
         mmu->shadow = shadow_paging_new(mmu);
@@ -331,8 +210,8 @@ void guest_mmu_free(struct guest_mmu *mmu)
         free(mmu->frames);
     }
     free(mmu->depths);
-    free(mmu->writers);
-    free(mmu);
+    guest_tlb_close(mmu);
+    sparse_array_free(mmu, sizeof *mmu);
 }
 
 struct guest_tlb *guest_mmu_tlb(struct guest_mmu *mmu)
@@ -393,38 +272,9 @@ bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_re
     return true;
 }
 
-static void invalidate_huge(struct guest_mmu *mmu, uint64_t linear)
-{
-    if ((mmu->huge_regions[huge_region(linear) / 64] >> huge_region(linear) % 64 & 1) == 0) {
-        return;
-    }
-    for (uint32_t slot = 0; slot < 2 * GUEST_TLB_ENTRIES; slot++) {
-        if ((mmu->states[slot] & TLB_HUGE) != 0 &&
-            (entry_at(mmu, slot)->read ^ linear) >> HUGE_SHIFT == 0) {
-            entry_clear(mmu, slot);
-        }
-    }
-}
-
-/* Whatever the TLB holds of a large page goes with any address in it (SDM Vol. 3, "Operations that Invalidate TLBs and Paging-Structure
- * Caches": small entries made of a large page). */
 void guest_mmu_invalidate(struct guest_mmu *mmu, uint64_t linear, sim_time *host_ns)
 {
-    uint64_t large = mmu->format >= GUEST_FORMAT_PAE ? MMU_LARGE_BYTES : 2 * MMU_LARGE_BYTES;
-    entry_clear(mmu, guest_tlb_slot(linear, false));
-    entry_clear(mmu, guest_tlb_slot(linear, true));
-    invalidate_huge(mmu, linear);
-    bool any =
-        (mmu->large_regions[large_region(linear) / 64] >> large_region(linear) % 64 & 1) != 0;
-    for (uint64_t offset = 0; offset < large && any; offset += MMU_PAGE_BYTES) {
-        uint64_t at = (linear & ~(large - 1)) + offset;
-        for (uint32_t half = 0; half < 2; half++) {
-            uint32_t slot = guest_tlb_slot(at, half != 0);
-            if ((mmu->states[slot] & TLB_LARGE) != 0 && entry_at(mmu, slot)->read == at) {
-                entry_clear(mmu, slot);
-            }
-        }
-    }
+    guest_tlb_invalidate(mmu, linear);
     if (mmu->shadow != NULL) {
         mmu->statistics.switches++;
         *host_ns += mmu->costs.switch_ns;
@@ -473,18 +323,17 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint64_t linear
     if (SIM_UNLIKELY(!guest_reaches_ram(mmu, leaf->frame, write))) {
         return GUEST_MMU_DEVICE;
     }
-    struct guest_tlb_entry *entry =
-        &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
     uint8_t *known = &mmu->frames[leaf->frame];
-    const uint8_t *page;
     if (write && (*known & FRAME_ROM) == 0) {
-        page = guest_frame_write(mmu, leaf->frame, &out->host_ns);
+        (void)guest_frame_write(mmu, leaf->frame, &out->host_ns);
     } else {
-        page = guest_frame_read(mmu, leaf->frame);
+        (void)guest_frame_read(mmu, leaf->frame);
     }
     bool stores = (*known & (FRAME_OPEN | FRAME_ROM | FRAME_TABLE | FRAME_GUARDED)) == FRAME_OPEN &&
                   leaf->dirty && guest_allows(mmu, leaf->rights, true, user);
-    fill(mmu, entry, at, (uint32_t)leaf->frame, leaf->state, stores, page);
+    uint8_t state = (uint8_t)(leaf->state | (stores ? TLB_STORES : 0));
+    const struct guest_tlb_entry *entry =
+        guest_tlb_fill(mmu, (struct guest_translation){at, (uint32_t)leaf->frame, state, user});
     out->host = (uint8_t *)(entry->host + linear);
     if (!write || SIM_LIKELY(entry->write == at)) {
         return GUEST_MMU_READY;
@@ -498,13 +347,18 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint64_t linear
     return GUEST_MMU_ONCE;
 }
 
-/* A store that only decoded instructions kept from the TLB (T2). */
-static enum guest_mmu_answer store_near_code(struct guest_mmu *mmu, struct guest_tlb_entry *entry,
-                                             uint64_t linear, struct guest_mmu_result *out)
+/* Serves an access whose entry allows it. The processor asks all the same if the entry was a victim,
+ * if the access crosses pages, or for a store near decoded instructions (T2). */
+static enum guest_mmu_answer hit(struct guest_mmu *mmu, struct guest_tlb_entry *entry,
+                                 uint64_t linear, bool write, struct guest_mmu_result *out)
 {
     uint32_t frame = guest_place_frame(entry->execute);
     out->gpa.v = (uint64_t)frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
     out->host = (uint8_t *)(entry->host + linear);
+    if (!write) {
+        return GUEST_MMU_READY;
+    }
+
     out->code = (mmu->frames[frame] & FRAME_CODE) != 0;
     if (out->code) {
         return GUEST_MMU_ONCE;
@@ -584,10 +438,10 @@ static inline bool miss_plainly(struct guest_mmu *mmu, uint64_t linear, bool wri
     }
     bool stores = (known & FRAME_OPEN) != 0 && (pte & ENTRY_DIRTY) != 0 &&
                   guest_allows(mmu, pde & pte, true, user);
-    struct guest_tlb_entry *entry =
-        &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
-    fill(mmu, entry, linear & ~(uint64_t)PAGE_MASK, frame,
-         (pte & mmu->global_bit) != 0 ? TLB_GLOBAL : 0, stores, guest_frame_bytes(mmu, frame));
+    uint8_t state =
+        (uint8_t)(((pte & mmu->global_bit) != 0 ? TLB_GLOBAL : 0) | (stores ? TLB_STORES : 0));
+    const struct guest_tlb_entry *entry = guest_tlb_fill(
+        mmu, (struct guest_translation){linear & ~(uint64_t)PAGE_MASK, frame, state, user});
     out->host = (uint8_t *)(entry->host + linear);
     out->gpa.v = (uint64_t)frame << MMU_PAGE_SHIFT | (linear & PAGE_MASK);
     /* Three walks of three entries through large leaves, and the guest's two entries. */
@@ -654,15 +508,21 @@ enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint64_t linear,
                                        enum guest_access access, bool user,
                                        struct guest_mmu_result *out)
 {
-    struct guest_tlb_entry *entry =
-        &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
     *out = (struct guest_mmu_result){0};
     SIM_ASSERT_SLOW(mmu->format == GUEST_FORMAT_FOUR_LEVEL ? guest_is_canonical(linear)
                                                            : linear <= UINT32_MAX);
-    if (access == GUEST_WRITE && entry->read == (linear & ~(uint64_t)PAGE_MASK) &&
-        (mmu->states[guest_tlb_slot(linear, user)] & TLB_STORES) != 0) {
-        return store_near_code(mmu, entry, linear, out);
+
+    /* A small TLB walks again for a read that crosses pages. */
+    if (access == GUEST_WRITE || guest_tlb_is_large(mmu->tlb.shape)) {
+        const uint32_t slot = guest_tlb_slot(mmu, linear, user);
+        struct guest_tlb_entry *entry = &mmu->tlb.slots[slot];
+        const bool is_present = entry->read == (linear & ~(uint64_t)PAGE_MASK) ||
+                                (mmu->victim_count > 0 && guest_tlb_recall(mmu, linear, user));
+        if (is_present && guest_tlb_allows(mmu->states[slot], access)) {
+            return hit(mmu, entry, linear, access == GUEST_WRITE, out);
+        }
     }
+
     uint64_t misses = mmu->statistics.misses[access]++;
     return SIM_UNLIKELY(misses % COMPARED_EACH == 0) ? miss_compared(mmu, linear, access, user, out)
                                                      : miss(mmu, linear, access, user, out);

@@ -21,6 +21,8 @@
  *  T5. Each processor of a VM has an MMU of its own: TLB, registers, shadow tables. These siblings
  *      share what is known of frames. T2 holds for all of them together, and DMA through any of
  *      them reaches all.
+ *  T6. An entry that was never filled may be all zeros, and so takes no memory. Its tags look like
+ *      page 0, so compare them only for an access whose first byte has that entry's index.
  *
  * Shadow tables have neither four levels nor execute-disable.
  *
@@ -33,8 +35,10 @@
 
 /* ---- the TLB, direct-mapped by linear page; one for supervisor accesses, one for user ones ------------------------------------- */
 
-#define GUEST_TLB_ENTRIES 4096u
-#define GUEST_TLB_NONE    0x800u /* equals no page address, even with alignment bits added */
+#define GUEST_TLB_ENTRIES       65536u /* Of each half of a large TLB. */
+#define GUEST_TLB_SMALL_ENTRIES 4096u
+#define GUEST_TLB_VICTIMS       8u /* A large TLB keeps so many evicted entries, which cost no walk. */
+#define GUEST_TLB_NONE          0x800u /* equals no page address, even with alignment bits added */
 
 /* Of a processor with 64-bit mode; others have 36. */
 #define GUEST_ADDRESS_BITS 40u
@@ -75,17 +79,39 @@ struct guest_tlb_entry {
     uintptr_t host;
 };
 
+/* How a TLB is indexed. A small one mixes high bits in, so that a copy between addresses that lie a
+ * power of two apart does not evict its own source. A large one leaves that to its victims. It spans
+ * 256 MiB, since Linux without randomization puts the stack 128 MiB above the libraries. */
+struct guest_tlb_shape {
+    uint32_t index_mask, mixed_mask;
+};
+static inline struct guest_tlb_shape guest_tlb_shape(bool is_large)
+{
+    return is_large ? (struct guest_tlb_shape){GUEST_TLB_ENTRIES - 1, 0}
+                    : (struct guest_tlb_shape){GUEST_TLB_SMALL_ENTRIES - 1, UINT8_MAX};
+}
+static inline bool guest_tlb_is_large(struct guest_tlb_shape shape)
+{
+    return shape.mixed_mask == 0;
+}
+/* Neighbouring pages never share an entry, so the tag of an access's last byte also tells that it stays in its page. */
+static inline uint32_t guest_tlb_index(struct guest_tlb_shape shape, uint64_t linear)
+{
+    return ((uint32_t)linear >> MMU_PAGE_SHIFT & shape.index_mask) ^
+           ((uint32_t)linear >> 24 & shape.mixed_mask);
+}
+
 /* First member of struct guest_mmu, so that the processor reaches it without a call. */
 struct guest_tlb {
-    struct guest_tlb_entry supervisor[GUEST_TLB_ENTRIES];
-    struct guest_tlb_entry user[GUEST_TLB_ENTRIES];
+    union {
+        struct {
+            struct guest_tlb_entry supervisor[GUEST_TLB_ENTRIES];
+            struct guest_tlb_entry user[GUEST_TLB_ENTRIES];
+        };
+        struct guest_tlb_entry slots[2 * GUEST_TLB_ENTRIES];
+    };
+    struct guest_tlb_shape shape;
 };
-/* High bits are mixed in, so that a copy between addresses that lie a power of two apart does not evict its own source.
- * Neighbouring pages never share an entry, so the tag of an access's last byte also tells that it stays in its page. */
-static inline uint32_t guest_tlb_index(uint64_t linear)
-{
-    return ((uint32_t)linear >> MMU_PAGE_SHIFT ^ (uint32_t)linear >> 24) & (GUEST_TLB_ENTRIES - 1);
-}
 
 struct guest_mmu;
 
@@ -119,7 +145,8 @@ struct guest_mmu_options {
     const struct guest_mmu_costs *costs; /* NULL: default */
     /* What the processor's pages can have: 4 MiB pages above 4 GiB, and bit 12 or 7 of a leaf for PAT. Elsewhere these bits are reserved. */
     bool pse36, pat;
-    bool wide; /* physical addresses have GUEST_ADDRESS_BITS */
+    bool wide;          /* physical addresses have GUEST_ADDRESS_BITS */
+    bool has_large_tlb; /* Later siblings ignore it, and get the shape of the first. */
     /* Bytes in which decoded instructions may lie have been changed by somebody else than the processor. */
     void (*code_changed)(void *context, struct gpa gpa, uint32_t bytes);
     void *context;
@@ -161,6 +188,10 @@ enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint64_t linear,
                                        enum guest_access access, bool user,
                                        struct guest_mmu_result *out);
 void guest_mmu_table_written(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes);
+/* Makes the next store to each linear page that the caller `wants` come by guest_mmu_access. That
+ * costs the guest nothing. */
+void guest_mmu_intercept_stores(struct guest_mmu *mmu, bool (*wants)(void *context, uint64_t page),
+                                void *context);
 
 /* ---- decoded instructions ------------------------------------------------------------------------------------------------------------- */
 

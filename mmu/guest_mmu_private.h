@@ -1,6 +1,6 @@
 /* mmu/guest_mmu_private.h - the inside of mmu/guest_mmu.h, shared by its files:
  *
- *     guest_mmu.c      the TLB; accesses; registers
+ *     guest_mmu.c      accesses; registers                     guest_tlb.c      the TLB
  *     guest_dma.c      what devices and loaders call
  *     guest_transfer.c what the simulator reads and writes     guest_snapshot.c an exact copy
  *     guest_tables.h   the guest's tables: formats, and the walk of a TLB miss
@@ -56,7 +56,7 @@ enum {
 
 /* Which slots of a TLB may let its processor store to a frame; other values are a slot plus 1. */
 #define WRITERS_NONE 0u
-#define WRITERS_MANY UINT16_MAX
+#define WRITERS_MANY UINT32_MAX
 
 enum guest_claim { GUEST_CLAIM_CODE, GUEST_CLAIM_TABLE, GUEST_CLAIMS };
 
@@ -82,6 +82,15 @@ enum {
     TLB_LISTED = 1 << 4, /* stands in used[0]; the next bit: in used[1] */
     TLB_LISTS = 3 * TLB_LISTED,
     TLB_HUGE = 1 << 6, /* as TLB_LARGE, of a page of 1 GiB */
+    TLB_VALID = 1 << 7,
+};
+
+/* What a TLB entry says, apart from where the host has the bytes. */
+struct guest_translation {
+    uint64_t page; /* Its linear address. */
+    uint32_t frame;
+    uint8_t state; /* Without TLB_LISTS. */
+    bool user;
 };
 
 #define LARGE_REGIONS 4096u
@@ -105,9 +114,9 @@ struct guest_mmu {
     uint8_t *frames; /* by guest-physical page */
     uint8_t *
         *ranges; /* by 2 MiB of guest-physical memory: where the bytes are, if any were touched */
-    uint8_t *depths;   /* by 2 MiB: second-level entries that a walk reads there; 0: not known */
-    uint32_t shape;    /* of the second level, when `depths` was last right */
-    uint16_t *writers; /* by guest-physical page */
+    uint8_t *depths;      /* by 2 MiB: second-level entries that a walk reads there; 0: not known */
+    uint32_t shape;       /* of the second level, when `depths` was last right */
+    uint32_t *writers[2]; /* for each list of `used`, by guest-physical page */
     struct guest_siblings *siblings;
     uint32_t bit; /* its own among them */
     struct second_level *second_level;
@@ -132,11 +141,13 @@ struct guest_mmu {
     void *context;
     guest_mmu_observer *observer;
     void *observer_context;
-    uint8_t states[2 * GUEST_TLB_ENTRIES]; /* by slot */
+    uint32_t victim_count;
+    struct guest_translation victims[GUEST_TLB_VICTIMS]; /* The oldest comes first. */
+    uint8_t states[2 * GUEST_TLB_ENTRIES];               /* by slot */
     /* What a flush looks at: slots that were filled with a page of one address space, and with a global one. */
     struct guest_slots {
         uint32_t count;
-        uint16_t slots[2 * GUEST_TLB_ENTRIES];
+        uint32_t slots[2 * GUEST_TLB_ENTRIES];
     } used[2];
     uint8_t ones[MMU_PAGE_BYTES];    /* what tables outside of RAM read as */
     uint8_t ignored[MMU_PAGE_BYTES]; /* where stores to ROM go */
@@ -183,13 +194,5 @@ void guest_code_changed(struct guest_mmu *mmu, struct gpa gpa, uint32_t bytes);
 /* Stores to the page, by any sibling, come by guest_mmu_access until all have released it (G2). */
 void guest_frame_claim(struct guest_mmu *mmu, uint32_t frame, enum guest_claim claim);
 void guest_frame_release(struct guest_mmu *mmu, uint32_t frame, enum guest_claim claim);
-
-/* ---- the TLB ------------------------------------------------------------------------------------------------------------------------ */
-
-static inline uint32_t guest_tlb_slot(uint64_t linear, bool user)
-{
-    return guest_tlb_index(linear) + (user ? GUEST_TLB_ENTRIES : 0);
-}
-void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global);
 
 #endif

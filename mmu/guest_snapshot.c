@@ -1,6 +1,6 @@
 #include "mmu/guest_snapshot.h"
 
-#include "mmu/guest_mmu_private.h"
+#include "mmu/guest_tlb.h"
 #include "mmu/last_handle.h"
 #include "sim/pages/content_hash.h"
 
@@ -235,47 +235,18 @@ void guest_snapshot_load_ram(struct guest_mmu *mmu, struct guest_snapshot_base *
 
 /* ---- the TLB ---- */
 
-/* The members of an MMU that are copied as they are. */
-#define FIELD(name)                                                                                \
-    {                                                                                              \
-        offsetof(struct guest_mmu, name), sizeof((struct guest_mmu *)NULL)->name                   \
-    }
-static const struct {
-    size_t offset, bytes;
-} fields[] = {FIELD(tlb),           FIELD(states),       FIELD(used),      FIELD(pdpte),
-              FIELD(large_regions), FIELD(huge_regions), FIELD(statistics)};
-
 void guest_snapshot_save_tlb(const struct guest_mmu *mmu, struct state_writer *out)
 {
     SIM_ASSERT(mmu->shadow == NULL);
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        state_put_bytes(out, (const char *)mmu + fields[i].offset, (uint32_t)fields[i].bytes);
-    }
-    state_put_bytes(out, mmu->writers, (uint32_t)(mmu->frame_count * sizeof *mmu->writers));
-}
-
-/* Fits an entry to this process, in which the frames lie elsewhere and other code is decoded. */
-static void fit_entry(const struct guest_mmu *mmu, struct guest_tlb_entry *entry)
-{
-    if (entry->read == GUEST_TLB_NONE) {
-        return;
-    }
-    const uint32_t frame = guest_place_frame(entry->execute);
-    entry->host = (uintptr_t)guest_frame_bytes(mmu, frame) - entry->read;
-    if ((mmu->frames[frame] & FRAME_CODE) != 0) {
-        entry->write = GUEST_TLB_NONE; /* This costs the guest nothing (guest_mmu.h T2). */
-    }
+    guest_tlb_save(mmu, out);
+    state_put_bytes(out, mmu->pdpte, sizeof mmu->pdpte);
+    state_put_bytes(out, &mmu->statistics, sizeof mmu->statistics);
 }
 
 void guest_snapshot_load_tlb(struct guest_mmu *mmu, struct state_reader *in)
 {
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        guest_snapshot_get(in, (char *)mmu + fields[i].offset, fields[i].bytes);
-    }
-    guest_snapshot_get(in, mmu->writers, mmu->frame_count * sizeof *mmu->writers);
-    for (uint32_t i = 0; i < GUEST_TLB_ENTRIES; i++) {
-        fit_entry(mmu, &mmu->tlb.supervisor[i]);
-        fit_entry(mmu, &mmu->tlb.user[i]);
-    }
+    guest_tlb_load(mmu, in);
+    guest_snapshot_get(in, mmu->pdpte, sizeof mmu->pdpte);
+    guest_snapshot_get(in, &mmu->statistics, sizeof mmu->statistics);
     guest_mmu_check(mmu);
 }

@@ -25,7 +25,8 @@ static size_t copy_piece(const struct guest_mmu *mmu, const struct guest_transfe
 /* Reads through the kernel's entry in the TLB. Returns false if there is none for all the bytes. */
 static bool read_cached(const struct guest_mmu *mmu, const struct guest_transfer *peek)
 {
-    const struct guest_tlb_entry *entry = &mmu->tlb.supervisor[guest_tlb_index(peek->address)];
+    const struct guest_tlb_entry *entry =
+        &mmu->tlb.supervisor[guest_tlb_index(mmu->tlb.shape, peek->address)];
     const uint64_t offset = peek->address & PAGE_MASK;
     if (mmu->epoch != vm_memory_epoch(mmu->memory) || entry->read != peek->address - offset ||
         peek->length > MMU_PAGE_BYTES - offset) {

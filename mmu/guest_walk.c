@@ -1,5 +1,6 @@
 /* The plain side of paging: the same translation as mmu/guest_tables.h, one reference after the other, without caches and without changing anything.
  * Written apart from it on purpose: guest_mmu_access compares both now and then. */
+#include "mmu/guest_tlb.h"
 #include "mmu/shadow_paging.h"
 
 /* Bits of an EPT violation's qualification (SDM Vol. 3, "Exit Qualification for EPT Violations"). */
@@ -260,12 +261,7 @@ void guest_mmu_walk(const struct guest_mmu *mmu, uint64_t linear, enum guest_acc
                             .out = out,
                             .access = access,
                             .user = user};
-    const struct guest_tlb_entry *entry =
-        &(user ? mmu->tlb.user : mmu->tlb.supervisor)[guest_tlb_index(linear)];
-    uint8_t state = mmu->states[guest_tlb_slot(linear, user)];
-    out->in_tlb = entry->read == (linear & ~(uint64_t)PAGE_MASK) &&
-                  (access != GUEST_WRITE || (state & TLB_STORES) != 0) &&
-                  (access != GUEST_EXECUTE || (state & TLB_NO_EXECUTE) == 0);
+    out->in_tlb = guest_tlb_holds(mmu, linear, access, user);
     uint32_t hardware = 0;
     bool shadowed = mmu->shadow != NULL && note_shadow(&walker, (uint32_t)linear);
     hardware = out->count;
@@ -325,43 +321,12 @@ void guest_mmu_walk_physical(struct vm_memory *memory, struct gpa gpa, enum gues
 
 /* ---- check -------------------------------------------------------------------------------------------------------------------------------- */
 
-static void check_entry(const struct guest_mmu *mmu, const struct guest_tlb_entry *entry,
-                        uint8_t state)
-{
-    uint32_t frame = guest_place_frame(entry->execute);
-    if (entry->read == GUEST_TLB_NONE) {
-        SIM_ASSERT(entry->write == GUEST_TLB_NONE);
-        SIM_ASSERT((state & TLB_STORES) == 0);
-        return;
-    }
-    uint8_t known = mmu->frames[frame];
-    SIM_ASSERT((state & TLB_LISTS) != 0);
-    SIM_ASSERT((known & FRAME_READ) != 0);
-    SIM_ASSERT((uint8_t *)(entry->host + entry->read) == guest_frame_bytes(mmu, frame));
-    if ((state & TLB_STORES) == 0) {
-        SIM_ASSERT(entry->write == GUEST_TLB_NONE);
-        return;
-    }
-
-    SIM_ASSERT(entry->write == GUEST_TLB_NONE || (known & FRAME_CODE) == 0);
-    SIM_ASSERT((known & (FRAME_OPEN | FRAME_TABLE | FRAME_ROM | FRAME_HOLE)) == FRAME_OPEN);
-    SIM_ASSERT((known & FRAME_GUARDED) == 0);
-    bool large;
-    const uint64_t *leaf = second_level_leaf(
-        mmu->second_level, (struct gpa){(uint64_t)frame << MMU_PAGE_SHIFT}, &large);
-    SIM_ASSERT(second_level_leaf_writable(mmu->second_level, *leaf));
-    SIM_ASSERT(second_level_leaf_dirty(mmu->second_level, *leaf));
-}
-
 void guest_mmu_check(const struct guest_mmu *mmu)
 {
     if (mmu->epoch != vm_memory_epoch(mmu->memory)) {
         return; /* guest_mmu_begin has to come first */
     }
-    for (uint32_t i = 0; i < GUEST_TLB_ENTRIES; i++) {
-        check_entry(mmu, &mmu->tlb.supervisor[i], mmu->states[i]);
-        check_entry(mmu, &mmu->tlb.user[i], mmu->states[GUEST_TLB_ENTRIES + i]);
-    }
+    guest_tlb_check(mmu);
     if (mmu->shadow != NULL) {
         shadow_paging_check(mmu);
     }

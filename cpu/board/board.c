@@ -272,6 +272,7 @@ static void add_processors(struct board *board, const struct board_options *opti
             .pse36 = has_64,
             .pat = has_64,
             .wide = has_64,
+            .has_large_tlb = options->has_large_tlb,
             .code_changed = code_changed,
             .context = processor,
         });

@@ -38,6 +38,7 @@ struct board_options {
     uint64_t clock_hz;
     struct vm_memory *memory; /* resident; borrowed */
     enum guest_paging paging;
+    bool has_large_tlb; /* mmu/guest_mmu.h */
     uint32_t nic_count;
     struct board_nic_options {
         enum board_nic kind;

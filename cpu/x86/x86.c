@@ -28,6 +28,7 @@ struct x86 *x86_new(const struct x86_options *options)
     cpu->clock_hz = options->clock_hz;
     cpu->entropy = options->entropy;
     cpu->memory = options->memory;
+    cpu->tlb_shape = guest_mmu_tlb(cpu->memory)->shape;
     cpu->bus = options->bus;
     cpu->bus_context = options->bus_context;
     cpu->costs = options->costs != NULL ? *options->costs : x86_costs_default;

@@ -275,7 +275,7 @@ bool x86_decode_block(struct x86 *cpu, const struct x86_code *code, struct x86_b
         .mode = (uint16_t)code->mode,
         .second_frame = SIM_NONE,
         .offset = (uint16_t)(code->linear & ~X86_PAGE_MASK),
-        .tlb_index = (uint16_t)guest_tlb_index(code->linear),
+        .tlb_index = (uint16_t)guest_tlb_index(cpu->tlb_shape, code->linear),
     };
     if (!decode_next(cpu, &b, &source, code->mode)) {
         if (!read_second_page(cpu, code, &source)) {

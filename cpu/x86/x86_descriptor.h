@@ -152,7 +152,7 @@ static inline uint8_t *x86_known(const struct x86 *cpu, uint64_t linear, uint32_
 {
     const struct guest_tlb *tlb = (const struct guest_tlb *)(const void *)cpu->memory;
     const struct guest_tlb_entry *entry =
-        &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
+        &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(cpu->tlb_shape, linear)];
     uint64_t page = access == GUEST_WRITE ? entry->write : entry->read;
     bool known = page == ((linear + bytes - 1) & ~(uint64_t)(MMU_PAGE_BYTES - 1));
     return known ? (uint8_t *)(entry->host + linear) : NULL;

@@ -87,7 +87,7 @@ x86_handler *x86_select_float(struct x86_op *op);
 /* ---- memory ---- */
 
 /* Does `*hint` allow the access (x86_op.h O6)? If it does not, or the operand is not aligned, and
- * `search` is set, the entry of the address becomes the hint and decides. */
+ * `search` is set, the entry of the address decides, and becomes the hint if it hits. */
 static X86_INLINE bool x86_hits(const struct x86 *cpu, const struct guest_tlb_entry **hint,
                                 uint64_t linear, uint32_t bytes, enum guest_access access,
                                 bool search)
@@ -99,8 +99,14 @@ static X86_INLINE bool x86_hits(const struct x86 *cpu, const struct guest_tlb_en
     if (!search) {
         return false;
     }
-    *hint = &cpu->tlb[guest_tlb_index(linear)];
-    return X86_HIT(access == GUEST_WRITE ? (*hint)->write : (*hint)->read, linear, bytes);
+
+    /* An entry that misses may be zeroed, and must not become a hint (mmu/guest_mmu.h T6). */
+    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];
+    if (!X86_HIT(access == GUEST_WRITE ? entry->write : entry->read, linear, bytes)) {
+        return false;
+    }
+    *hint = entry;
+    return true;
 }
 
 /* The guest's operands need not be aligned. */

@@ -32,7 +32,7 @@ static const struct x87_mode flat_mode = {.wide = true, .protected_mode = true};
     static X86_OP(name)                                                                            \
     {                                                                                              \
         LINEAR;                                                                                    \
-        const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];                  \
+        const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];  \
         if (SIM_UNLIKELY(!X86_HIT(entry->read, linear, op->a + 1u) || !is_easy(cpu))) {            \
             return x86_op_call(cpu, op);                                                           \
         }                                                                                          \
@@ -48,7 +48,7 @@ FLOAT_READ(read_index, X86_LINEAR_INDEX)
     static X86_OP(name)                                                                            \
     {                                                                                              \
         LINEAR;                                                                                    \
-        const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];                  \
+        const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];  \
         if (SIM_UNLIKELY(!X86_HIT(entry->write, linear, op->a + 1u) || !is_easy(cpu))) {           \
             return x86_op_call(cpu, op);                                                           \
         }                                                                                          \

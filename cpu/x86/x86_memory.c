@@ -67,7 +67,7 @@ static void give_bytes(uint8_t *to, uint32_t bytes, uint64_t value)
 static struct guest_tlb_entry *entry_of(const struct x86 *cpu, uint64_t linear, bool user)
 {
     struct guest_tlb *tlb = (struct guest_tlb *)(void *)cpu->memory; /* its first member */
-    return &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
+    return &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(cpu->tlb_shape, linear)];
 }
 
 /* Each store to a page that a debugger guards comes here. As with stores near code, that costs the guest nothing (mmu/guest_mmu.h T2). */

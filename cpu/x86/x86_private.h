@@ -200,6 +200,7 @@ struct x86 {
     bool faulted;                /* the last instruction ended in `fault` */
     struct guest_tlb_entry *tlb; /* the half that data accesses of the present CPL use */
     const struct guest_tlb_entry *stack_hint; /* within `tlb` (x86_op.h O6) */
+    struct guest_tlb_shape tlb_shape;         /* that of `memory` and its siblings */
     uint32_t eflags;                          /* all but arithmetic ones */
     uint8_t cpl;
     bool interrupt; /* the line */

@@ -196,7 +196,7 @@ static struct x86_block *recall_block(const struct x86 *cpu, uint32_t mode)
     struct x86_block *block = cpu->blocks->jumps[x86_jump_index(cpu->eip)];
     uint64_t page = cpu->fetch;
     if (!guest_place_holds(page, cpu->eip)) {
-        page = cpu->tlb[guest_tlb_index(cpu->eip)].execute;
+        page = cpu->tlb[guest_tlb_index(cpu->tlb_shape, cpu->eip)].execute;
     }
     bool same = block->eip == cpu->eip && block->mode == mode && block->place == page;
     return same && block->cost <= cpu->budget ? block : NULL;
@@ -322,18 +322,18 @@ static __attribute__((noinline)) void run_translated(struct x86 *cpu)
 
 /* ---- under a watch ------------------------------------------------------------------------------------------------------------------------- */
 
+static bool is_guarded(void *context, uint64_t page)
+{
+    struct x86_watch *watch = context;
+    return watch->guards(watch, page, false);
+}
+
 /* Blocks may lead past a new breakpoint, and stores may reach a page that is now guarded. */
 static void follow_edition(struct x86 *cpu, struct x86_watch *watch)
 {
-    struct guest_tlb *tlb = guest_mmu_tlb(cpu->memory);
     cpu->watch_edition = watch->edition;
     x86_drop_blocks(cpu);
-    for (uint32_t i = 0; i < 2 * GUEST_TLB_ENTRIES; i++) {
-        struct guest_tlb_entry *entry = &(i % 2 != 0 ? tlb->user : tlb->supervisor)[i / 2];
-        if (entry->write != GUEST_TLB_NONE && watch->guards(watch, entry->write, false)) {
-            entry->write = GUEST_TLB_NONE;
-        }
-    }
+    guest_mmu_intercept_stores(cpu->memory, is_guarded, watch);
 }
 
 static uint64_t steps_of(const struct x86 *cpu)

@@ -147,7 +147,7 @@ static uint32_t within_page(struct x86 *cpu, const struct x86_op *op, enum x86_r
                                          write ? GUEST_WRITE : GUEST_READ, &linear)) {
         return 0;
     }
-    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];
+    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];
     if ((write ? entry->write : entry->read) != (linear & X86_PAGE_MASK)) {
         return 0;
     }

@@ -61,7 +61,7 @@ Test(guest_mmu, without_paging_addresses_are_physical)
     *out.host = 0x5a;
     cr_assert_eq(peek(&f, 0x1234) & 0xff, 0x5a);
     const struct guest_tlb_entry *entry =
-        &guest_mmu_tlb(f.mmu)->supervisor[guest_tlb_index(0x1234)];
+        &guest_mmu_tlb(f.mmu)->supervisor[guest_tlb_index(guest_tlb_shape(false), 0x1234)];
     cr_assert_eq(entry->write, 0x1000);
     cr_assert_eq(entry->read, 0x1000);
     cr_assert_eq(*(uint8_t *)(entry->host + 0x1234), 0x5a);

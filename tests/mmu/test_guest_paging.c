@@ -136,7 +136,7 @@ static enum guest_mmu_answer reach(struct machine *machine, uint32_t linear,
 {
     struct guest_tlb *tlb = guest_mmu_tlb(machine->mmu);
     const struct guest_tlb_entry *entry =
-        &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(linear)];
+        &(user ? tlb->user : tlb->supervisor)[guest_tlb_index(tlb->shape, linear)];
     uint64_t tag = access == GUEST_WRITE     ? entry->write
                    : access == GUEST_EXECUTE ? guest_place_page(entry->execute)
                                              : entry->read;
@@ -284,6 +284,7 @@ static void run_open(struct run *run, uint64_t seed)
             .paging = kinds[i].paging,
             .pse36 = run->plain.pse36,
             .pat = run->plain.pat,
+            .has_large_tlb = (seed & 4) != 0,
         });
         guest_mmu_set_rom(run->machines[i].mmu, ROM, ROM);
         guest_mmu_set_hole(run->machines[i].mmu, HOLE, HOLE);

@@ -303,7 +303,7 @@ Test(shadow_paging, a_page_that_becomes_a_table_is_traced)
     poke(&f, DATA + 5 * 4, 0x00555000 | P | W);
     (void)access_ready(&f, LINEAR, GUEST_WRITE);
     const struct guest_tlb_entry *entry =
-        &guest_mmu_tlb(f.mmu)->supervisor[guest_tlb_index(LINEAR)];
+        &guest_mmu_tlb(f.mmu)->supervisor[guest_tlb_index(guest_tlb_shape(false), LINEAR)];
     cr_assert_eq(entry->write, LINEAR);
     cr_assert_eq(access_ready(&f, (50u << 22) + 0x5000, GUEST_READ).gpa.v, 0x00555000);
     cr_assert_eq(entry->write, GUEST_TLB_NONE);
@@ -363,18 +363,21 @@ Test(guest_walk, global_pages_outlive_cr3_and_large_ones_go_at_once)
     (void)access_ready(&f, LINEAR, GUEST_WRITE);
     (void)access_ready(&f, LINEAR + 0x2000, GUEST_WRITE);
     cr_assert(guest_mmu_set_registers(f.mmu, &registers, &ns));
-    cr_assert_eq(tlb[guest_tlb_index(LINEAR)].read, GUEST_TLB_NONE);
-    cr_assert_eq(tlb[guest_tlb_index(LINEAR + 0x2000)].write, LINEAR + 0x2000);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LINEAR)].read, GUEST_TLB_NONE);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LINEAR + 0x2000)].write,
+                 LINEAR + 0x2000);
     guest_mmu_watch_code(f.mmu, DATA >> 12);
-    cr_assert_eq(tlb[guest_tlb_index(LINEAR + 0x2000)].write, GUEST_TLB_NONE);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LINEAR + 0x2000)].write,
+                 GUEST_TLB_NONE);
     registers.cr4 = 0x10;
     cr_assert(guest_mmu_set_registers(f.mmu, &registers, &ns));
-    cr_assert_eq(tlb[guest_tlb_index(LINEAR + 0x2000)].read, GUEST_TLB_NONE);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LINEAR + 0x2000)].read,
+                 GUEST_TLB_NONE);
     (void)access_ready(&f, LARGE + 0x5000, GUEST_READ);
     (void)access_ready(&f, LINEAR, GUEST_READ);
     guest_mmu_invalidate(f.mmu, LARGE + 0x300000, &ns);
-    cr_assert_eq(tlb[guest_tlb_index(LARGE + 0x5000)].read, GUEST_TLB_NONE);
-    cr_assert_eq(tlb[guest_tlb_index(LINEAR)].read, LINEAR);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LARGE + 0x5000)].read, GUEST_TLB_NONE);
+    cr_assert_eq(tlb[guest_tlb_index(guest_tlb_shape(false), LINEAR)].read, LINEAR);
     cr_assert_eq(ns, 0);
     close(&f);
 }

@@ -148,7 +148,7 @@ static X86_INLINE void x86_long_look_ahead(const struct x86_op *op)
 
 /* Declares `cell`, the operand at `linear`, or runs `otherwise` on a TLB miss (G5). */
 #define X86_LONG_CELL(bits, access, otherwise)                                                     \
-    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];                      \
+    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];      \
     if (SIM_UNLIKELY(                                                                              \
             !X86_HIT((access) == GUEST_WRITE ? entry->write : entry->read, linear, (bits) / 8))) { \
         otherwise;                                                                                 \

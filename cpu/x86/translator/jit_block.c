@@ -217,8 +217,7 @@ void jit_go_to(struct jit_builder *b, enum host_condition when, uint64_t eip)
 
 static void emit_page_check(struct jit_builder *b, uint64_t eip)
 {
-    size_t mapped = guest_tlb_index(eip) * sizeof(struct guest_tlb_entry) +
-                    offsetof(struct guest_tlb_entry, execute);
+    size_t mapped = jit_tlb_offset(b, eip) + offsetof(struct guest_tlb_entry, execute);
     emit_move(b->e, 8, JIT_T0,
               jit_field_at(offsetof(struct jit_processor, places) + b->page * sizeof(uint64_t)));
     emit_alu(b->e, HOST_CMP, 8, JIT_T0, host_at(JIT_TLB, (int32_t)mapped));
@@ -244,7 +243,7 @@ static void emit_crossing_check(struct jit_builder *b, const struct jit_instruct
                                 const uint8_t *next_page)
 {
     uint64_t linear = i->next_eip & X86_PAGE_MASK;
-    emit_constant(b->e, JIT_T1, guest_tlb_index(linear) * sizeof(struct guest_tlb_entry));
+    emit_constant(b->e, JIT_T1, jit_tlb_offset(b, linear));
     emit_constant(b->e, JIT_T0, guest_place(linear, 0));
     emit_alu(b->e, HOST_XOR, 8, JIT_T0, JIT_TLB_FIELD(execute));
     emit_shift(b->e, HOST_SHR, 8, JIT_T0, GUEST_FRAME_BITS);
@@ -303,7 +302,7 @@ static void emit_body(struct jit_builder *b, struct block *block)
     emit_alu_constant(b->e, HOST_CMP, 4, host_direct(JIT_BUDGET), (int32_t)need);
     emit_exit(b, HOST_IF_B, JIT_EXIT_BUDGET, first->eip);
     if (block->key.kind == JIT_CAREFUL) {
-        (void)emit_jump(b->e, HOST_BY_CALL, b->cache->gates.move_window);
+        (void)emit_jump(b->e, HOST_BY_CALL, b->cache->gates.move_window[jit_has_large_tlb(b)]);
     }
     for (const struct jit_instruction *i = first; i <= last; i++) {
         need -= i->cost;

@@ -29,6 +29,17 @@ struct jit_builder {
     bool has_sse, has_avx; /* The block has already checked that SSE or AVX is usable. */
 };
 
+static inline bool jit_has_large_tlb(const struct jit_builder *b)
+{
+    return (b->cache->pages[b->page].features & JIT_LARGE_TLB) != 0;
+}
+/* Returns the offset of the TLB entry for a constant address. */
+static inline size_t jit_tlb_offset(const struct jit_builder *b, uint64_t linear)
+{
+    return guest_tlb_index(guest_tlb_shape(jit_has_large_tlb(b)), linear) *
+           sizeof(struct guest_tlb_entry);
+}
+
 /* ---- flags (jit_operands.c) ---- */
 void jit_save_flags(struct jit_builder *b);
 /* Saves the guest's flags in AX. Call it before emitting code that clobbers the host's flags. */

@@ -32,6 +32,9 @@ struct jit_content {
     uint16_t next, first_page;
 };
 
+/* Among the features of a page: its code indexes a large TLB. CPUID has this bit only on Itanium. */
+#define JIT_LARGE_TLB (UINT64_C(1) << 30)
+
 struct jit_page {
     uint64_t linear, features;
     uint16_t content, next; /* the next page of that content */
@@ -95,7 +98,8 @@ struct jit_cache {
     struct jit_exit *exits;
     struct emitter free;
     struct jit_gates {
-        const uint8_t *enter, *exit, *look_up, *not_found, *move_window, *load_mxcsr;
+        const uint8_t *enter, *exit, *look_up, *not_found, *load_mxcsr;
+        const uint8_t *move_window[2]; /* For a small and a large TLB. */
     } gates;
     uint32_t generation;
     bool scrambles; /* X86_TRANSLATE_SCRAMBLED */

@@ -21,14 +21,19 @@ void jit_emit_load_flags(struct emitter *e)
 }
 
 /* guest_tlb_index, times the size of an entry. */
-void jit_emit_tlb_offset(struct emitter *e, uint32_t linear)
+void jit_emit_tlb_offset(struct emitter *e, bool is_large, uint32_t linear)
 {
     _Static_assert(sizeof(struct guest_tlb_entry) == 1 << 5, "the shift below");
-    emit_move(e, 4, JIT_T1, host_direct(linear));
-    emit_shift(e, HOST_SHR, 4, JIT_T1, 12);
-    emit_alu(e, HOST_XOR, 4, JIT_T1, host_direct(linear));
+    if (linear != JIT_T1) {
+        emit_move(e, 4, JIT_T1, host_direct(linear));
+    }
+    if (!is_large) {
+        emit_shift(e, HOST_SHR, 4, JIT_T1, 12);
+        emit_alu(e, HOST_XOR, 4, JIT_T1, host_direct(linear));
+    }
     emit_shift(e, HOST_SHR, 4, JIT_T1, MMU_PAGE_SHIFT - 5);
-    emit_alu_constant(e, HOST_AND, 4, host_direct(JIT_T1), (GUEST_TLB_ENTRIES - 1) << 5);
+    emit_alu_constant(e, HOST_AND, 4, host_direct(JIT_T1),
+                      (int32_t)guest_tlb_shape(is_large).index_mask << 5);
 }
 
 void jit_emit_look_up(struct emitter *e, enum host_condition how)
@@ -127,9 +132,9 @@ static void emit_enter(struct emitter *e, const uint8_t *resume, const uint8_t *
 
 /* Emits the gate that moves the stack window to the page of the guest's RSP, if the TLB allows
  * stores to that page. */
-static void emit_move_window(struct emitter *e)
+static void emit_move_window(struct emitter *e, bool is_large)
 {
-    jit_emit_tlb_offset(e, jit_home(X86_ESP).base);
+    jit_emit_tlb_offset(e, is_large, jit_home(X86_ESP).base);
     emit_move(e, 8, JIT_T0, jit_home(X86_ESP));
     emit_alu_constant(e, HOST_AND, 8, host_direct(JIT_T0), -(int32_t)MMU_PAGE_BYTES);
     emit_alu(e, HOST_CMP, 8, JIT_T0, JIT_TLB_FIELD(write));
@@ -159,10 +164,12 @@ void jit_gates_emit(struct jit_cache *cache, jit_exit_handler *handler)
     jit_emit_look_up(&e, HOST_ALWAYS);
     gates->enter = e.at;
     emit_enter(&e, resume, gates->look_up);
-    gates->move_window = e.at;
-    emit_move_window(&e);
     gates->load_mxcsr = e.at;
     jit_emit_load_mxcsr(&e);
+    for (uint32_t shape = 0; shape < 2; shape++) {
+        gates->move_window[shape] = e.at;
+        emit_move_window(&e, shape != 0);
+    }
 }
 
 void jit_gates_enter(const struct jit_cache *cache, struct x86 *cpu, struct jit_resumption at)

@@ -6,7 +6,7 @@
  *  A3. An exit calls C, which returns where to resume. So the host's stack keeps a return
  *      address for each guest call, and the host predicts returns. These addresses are only
  *      guesses, which each return verifies. A call costs at least two cycles, so one budget
- *      bounds the stack to 240 kB. */
+ *      bounds the stack to 240 kB more than it had. */
 #ifndef ORRERY_CPU_X86_JIT_GATES_H
 #define ORRERY_CPU_X86_JIT_GATES_H
 
@@ -51,8 +51,9 @@ void jit_gates_enter(const struct jit_cache *cache, struct x86 *cpu, struct jit_
 
 /* Emits code that loads the host's flags from AX. */
 void jit_emit_load_flags(struct emitter *e);
-/* Emits code that sets T1 to the offset of the TLB entry for the address in register `linear`. */
-void jit_emit_tlb_offset(struct emitter *e, uint32_t linear);
+/* Emits code that sets T1 to the offset of the TLB entry for the address in register `linear`.
+ * With a large TLB that may be T1 itself. */
+void jit_emit_tlb_offset(struct emitter *e, bool is_large, uint32_t linear);
 #define JIT_TLB_FIELD(member)                                                                      \
     host_indexed(JIT_TLB, JIT_T1, 0, offsetof(struct guest_tlb_entry, member))
 /* Jumps to, or calls, the guest's address in T0. */

@@ -139,9 +139,7 @@ static struct host_operand at_constant(struct jit_builder *b, const struct jit_i
 {
     uint64_t linear = constant_of(i);
     emit_constant(b->e, JIT_T0, (linear + (uint64_t)tag_distance(i)) & (uint64_t)tag_mask(i));
-    ask_entry(
-        b, i,
-        host_at(JIT_TLB, (int32_t)(guest_tlb_index(linear) * sizeof(struct guest_tlb_entry))));
+    ask_entry(b, i, host_at(JIT_TLB, (int32_t)jit_tlb_offset(b, linear)));
     if (host_fits_32(linear)) {
         return host_at(JIT_T0, (int32_t)linear);
     }
@@ -150,17 +148,37 @@ static struct host_operand at_constant(struct jit_builder *b, const struct jit_i
     return host_at(JIT_T0, 0);
 }
 
+/* Emits code that sets T0 to the tag that the operand at `offset` needs, and T1 to the offset of its
+ * TLB entry. */
+static void emit_tag_and_offset(struct jit_builder *b, const struct jit_instruction *i,
+                                struct host_operand offset)
+{
+    const int32_t distance = tag_distance(i);
+    if (jit_has_large_tlb(b) && jit_segment(i) < X86_FS) {
+        /* The index is on the longer path to the host's address, so it comes first. */
+        uint32_t linear = offset.base;
+        if (linear == HOST_NONE || offset.index != HOST_NONE || offset.displacement != 0) {
+            linear = JIT_T1;
+            emit_lea(b->e, 8, linear, offset);
+        }
+        emit_lea(b->e, 8, JIT_T0, host_at(linear, distance));
+        jit_emit_tlb_offset(b->e, true, linear);
+    } else {
+        emit_lea(b->e, 8, JIT_T0, offset);
+        add_segment_base(b, i);
+        jit_emit_tlb_offset(b->e, jit_has_large_tlb(b), JIT_T0);
+        if (distance != 0) {
+            emit_alu_constant(b->e, HOST_ADD, 8, host_direct(JIT_T0), distance);
+        }
+    }
+    emit_alu_constant(b->e, HOST_AND, 8, host_direct(JIT_T0), tag_mask(i));
+}
+
 /* Emits the TLB lookup for a computed address, and returns the host operand. */
 static struct host_operand at_variable(struct jit_builder *b, const struct jit_instruction *i)
 {
     struct host_operand offset = jit_offset(b, i);
-    emit_lea(b->e, 8, JIT_T0, offset);
-    add_segment_base(b, i);
-    jit_emit_tlb_offset(b->e, JIT_T0);
-    if (tag_distance(i) != 0) {
-        emit_alu_constant(b->e, HOST_ADD, 8, host_direct(JIT_T0), tag_distance(i));
-    }
-    emit_alu_constant(b->e, HOST_AND, 8, host_direct(JIT_T0), tag_mask(i));
+    emit_tag_and_offset(b, i, offset);
     ask_entry(b, i, JIT_TLB_FIELD(read));
     /* Adds the terms of the address again, now to the host offset in T0. */
     add_segment_base(b, i);

@@ -26,6 +26,9 @@
 /* A loop with more exits to plain functions than these parses each again at every turn. */
 #define PARSED 4096u
 
+/* The use of the host's stack up to which a budget is renewed in place. */
+#define SHALLOW_BYTES 8192U
+
 static enum x86_translation chosen;
 static uint64_t hidden_features;
 static struct jit_cache *cache;
@@ -111,7 +114,7 @@ static bool is_fetched(struct x86 *cpu, uint32_t page)
 static uint16_t fetched_page(struct x86 *cpu)
 {
     struct jit_processor *p = processor_of(cpu);
-    uint16_t *page = &p->pages[guest_tlb_index(cpu->eip)];
+    uint16_t *page = &p->pages[jit_likely_index(cpu->eip)];
     if (SIM_LIKELY(is_fetched(cpu, *page))) {
         return *page;
     }
@@ -120,7 +123,8 @@ static uint16_t fetched_page(struct x86 *cpu)
     if (content == 0) {
         return 0;
     }
-    *page = (uint16_t)jit_cache_page(cache, content, cpu->eip & X86_PAGE_MASK, cpu->features);
+    uint64_t features = cpu->features | (guest_tlb_is_large(cpu->tlb_shape) ? JIT_LARGE_TLB : 0);
+    *page = (uint16_t)jit_cache_page(cache, content, cpu->eip & X86_PAGE_MASK, features);
     p->places[*page] = cpu->fetch;
     return *page;
 }
@@ -183,7 +187,7 @@ static const struct jit_resumption nowhere;
  * does not allow stores to that page. */
 static bool open_window(struct x86 *cpu, uint64_t linear)
 {
-    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(linear)];
+    const struct guest_tlb_entry *entry = &cpu->tlb[guest_tlb_index(cpu->tlb_shape, linear)];
     bool is_open = entry->write == (linear & X86_PAGE_MASK);
     cpu->r[X86_WINDOW_PAGE] = linear & X86_PAGE_MASK;
     cpu->r[X86_WINDOW_HOST] = entry->host;
@@ -269,6 +273,19 @@ static const struct jit_entry *follow(struct x86 *cpu, struct jit_exit *from, st
                : jit_cache_find(cache, (struct jit_key){key.page, key.offset, JIT_NEAR});
 }
 
+/* Takes a new budget if the run has room for `need` and the host's stack is shallow (jit_gates.h
+ * A3). That keeps the return addresses on it. Returns false if nothing has changed. */
+static __attribute__((noinline)) bool renew_budget(struct x86 *cpu, uint32_t need)
+{
+    uintptr_t depth =
+        (uintptr_t)processor_of(cpu)->host_stack - (uintptr_t)__builtin_frame_address(0);
+    if (depth > SHALLOW_BYTES || x86_cycles(cpu) + (need / JIT_CYCLE) > cpu->limit) {
+        return false;
+    }
+    x86_arm(cpu);
+    return true;
+}
+
 /* Runs plain functions from cpu->eip on, up to a block that fits the budget. `from` is the exit that led here, or NULL. */
 static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
 {
@@ -302,7 +319,7 @@ static struct jit_resumption dispatch(struct x86 *cpu, struct jit_exit *from)
         const struct jit_entry *entry = from != NULL            ? follow(cpu, from, key)
                                         : cpu->eip == p->sequel ? jit_cache_find(cache, key)
                                                                 : entry_of(cpu, key);
-        if (entry != NULL && cpu->budget >= entry->need) {
+        if (entry != NULL && (cpu->budget >= entry->need || renew_budget(cpu, entry->need))) {
             return enter_block(cpu, entry->code);
         }
 

@@ -11,7 +11,8 @@
 #include "cpu/x86/translator/jit_cache.h"
 #include "cpu/x86/x86_translated.h"
 
-#define JIT_TARGETS 4096u
+#define JIT_TARGETS      16384u
+#define JIT_LIKELY_PAGES 16384U
 
 /* A processor followed by its translator state, so that translated code reaches both through one
  * register. */
@@ -26,7 +27,7 @@ struct jit_processor {
     const uint8_t *not_found;  /* A copy of the cache's gates.not_found. */
     uint64_t runs;             /* how often translated code was entered */
     uint64_t sequel; /* The eip after the last plain function. No block should begin there. */
-    uint16_t pages[GUEST_TLB_ENTRIES]; /* The likely cache page for each TLB index. */
+    uint16_t pages[JIT_LIKELY_PAGES]; /* The likely cache page, by jit_likely_index. */
     uint64_t places[JIT_PAGES];
     /* Far entries for indirect jumps, by jit_target_index. */
     struct jit_target {
@@ -37,6 +38,10 @@ struct jit_processor {
 static inline uint32_t jit_target_index(uint64_t eip)
 {
     return ((uint32_t)eip ^ (uint32_t)eip >> 12) % JIT_TARGETS;
+}
+static inline uint32_t jit_likely_index(uint64_t eip)
+{
+    return (eip >> MMU_PAGE_SHIFT ^ eip >> 26) % JIT_LIKELY_PAGES;
 }
 
 #endif
