@@ -78,7 +78,21 @@ void large_pages_take_heap(void)
     taken_bytes = bytes;
 }
 
+void large_pages_collapse(uint8_t *from, const uint8_t *to)
+{
+    from += -(uintptr_t)from % LARGE_PAGE_BYTES;
+    if (from < to) {
+        (void)madvise(from, (size_t)(to - from) / LARGE_PAGE_BYTES * LARGE_PAGE_BYTES,
+                      MADV_COLLAPSE);
+    }
+}
+
 #else
+
+void large_pages_collapse(uint8_t *from, const uint8_t *to)
+{
+    (void)from, (void)to;
+}
 
 void large_pages_begin_heap(void)
 {

@@ -16,5 +16,8 @@ void large_pages_take_heap(void);
  * page costs as much as the faults of about fifty small pages. The heap never shrinks
  * afterwards. */
 void large_pages_begin_heap(void);
+/* Copies each large page within a range that has been split, as by a store after a fork, onto a
+ * whole one. */
+void large_pages_collapse(uint8_t *from, const uint8_t *to);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "sim/crc32c.h"
+#include "sim/kernel/large_pages.h"
 
 #include <string.h>
 #include <sys/mman.h>
@@ -14,6 +15,9 @@
 #define BLOCK_EXITS_MAX (4u * JIT_BLOCK_INSTRUCTIONS)
 
 #define HOT_RUNS 6u
+
+/* Running so many cycles takes more than ten times as long as copying a byte of code. */
+#define COLLAPSE_CYCLES_PER_BYTE 2U
 
 _Static_assert(JIT_GATE_BYTES + JIT_EXITS * sizeof(struct jit_exit) < BLOCKS_AT,
                "exits end before blocks");
@@ -68,6 +72,16 @@ void jit_cache_clear(struct jit_cache *cache)
     cache->content_count = cache->page_count = cache->entry_count = cache->exit_count = 1;
     cache->exits[0].kind = JIT_EXIT_INDIRECT;
     memset(cache->buckets, 0, sizeof cache->buckets);
+}
+
+void jit_cache_count_cycles(struct jit_cache *cache, uint64_t cycles)
+{
+    uint8_t *blocks = cache->code + BLOCKS_AT;
+    cache->cycles += cycles;
+    if (cache->cycles > COLLAPSE_CYCLES_PER_BYTE * (uint64_t)(cache->free.at - blocks)) {
+        cache->cycles = 0;
+        large_pages_collapse(blocks, cache->free.at);
+    }
 }
 
 uint32_t jit_cache_content(struct jit_cache *cache, const uint8_t bytes[MMU_PAGE_BYTES])

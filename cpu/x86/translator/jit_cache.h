@@ -102,7 +102,8 @@ struct jit_cache {
         const uint8_t *move_window[2]; /* For a small and a large TLB. */
     } gates;
     uint32_t generation;
-    bool scrambles; /* X86_TRANSLATE_SCRAMBLED */
+    bool scrambles;  /* X86_TRANSLATE_SCRAMBLED */
+    uint64_t cycles; /* Those that guests have run since the last fork or collapse. */
     uint32_t content_count, page_count, entry_count, exit_count;
     uint16_t buckets[JIT_CONTENT_BUCKETS];
     uint8_t counters[JIT_COUNTERS];
@@ -120,6 +121,9 @@ bool jit_cache_has_room(const struct jit_cache *cache);
 /* Returns whether at least a third of each table is free. */
 bool jit_cache_has_third_free(const struct jit_cache *cache);
 void jit_cache_clear(struct jit_cache *cache);
+/* Counts cycles that a guest has run. After a fork, each link splits a large page of the code. Once
+ * the process has run long enough to pay for copying them, they are collapsed again. */
+void jit_cache_count_cycles(struct jit_cache *cache, uint64_t cycles);
 
 /* These return the index of a content or a page, adding it if it is new. */
 uint32_t jit_cache_content(struct jit_cache *cache, const uint8_t bytes[MMU_PAGE_BYTES]);

@@ -121,9 +121,9 @@ static int32_t tag_mask(const struct jit_instruction *i)
     return -(int32_t)MMU_PAGE_BYTES + (i->is_aligned ? i->rm_bytes - 1 : 0);
 }
 
-/* Exits unless T0 equals the tag of a TLB entry, and then loads the entry's host offset into T0. */
-static void ask_entry(struct jit_builder *b, const struct jit_instruction *i,
-                      struct host_operand entry)
+/* Exits unless T0 equals the tag of a TLB entry. Returns the entry's host offset as an operand. */
+static struct host_operand ask_entry(struct jit_builder *b, const struct jit_instruction *i,
+                                     struct host_operand entry)
 {
     struct host_operand tag = entry;
     tag.displacement += (int32_t)(i->rm == JIT_READ ? offsetof(struct guest_tlb_entry, read)
@@ -131,21 +131,18 @@ static void ask_entry(struct jit_builder *b, const struct jit_instruction *i,
     entry.displacement += (int32_t)offsetof(struct guest_tlb_entry, host);
     emit_alu(b->e, HOST_CMP, 8, JIT_T0, tag);
     jit_exit_to_plain(b, i, HOST_IF_NE);
-    emit_move(b->e, 8, JIT_T0, entry);
+    return entry;
 }
 
 /* Emits the TLB lookup for a constant address, and returns the host operand. */
 static struct host_operand at_constant(struct jit_builder *b, const struct jit_instruction *i)
 {
     uint64_t linear = constant_of(i);
-    emit_constant(b->e, JIT_T0, (linear + (uint64_t)tag_distance(i)) & (uint64_t)tag_mask(i));
-    ask_entry(b, i, host_at(JIT_TLB, (int32_t)jit_tlb_offset(b, linear)));
-    if (host_fits_32(linear)) {
-        return host_at(JIT_T0, (int32_t)linear);
-    }
-    emit_constant(b->e, JIT_T1, linear);
-    emit_alu(b->e, HOST_ADD, 8, JIT_T0, host_direct(JIT_T1));
-    return host_at(JIT_T0, 0);
+    uint64_t tag = (linear + (uint64_t)tag_distance(i)) & (uint64_t)tag_mask(i);
+    emit_constant(b->e, JIT_T0, tag);
+    emit_alu(b->e, HOST_ADD, 8, JIT_T0,
+             ask_entry(b, i, host_at(JIT_TLB, (int32_t)jit_tlb_offset(b, linear))));
+    return host_at(JIT_T0, (int32_t)(linear - tag));
 }
 
 /* Emits code that sets T0 to the tag that the operand at `offset` needs, and T1 to the offset of its
@@ -179,7 +176,7 @@ static struct host_operand at_variable(struct jit_builder *b, const struct jit_i
 {
     struct host_operand offset = jit_offset(b, i);
     emit_tag_and_offset(b, i, offset);
-    ask_entry(b, i, JIT_TLB_FIELD(read));
+    emit_move(b->e, 8, JIT_T0, ask_entry(b, i, JIT_TLB_FIELD(read)));
     /* Adds the terms of the address again, now to the host offset in T0. */
     add_segment_base(b, i);
     if (offset.index == HOST_NONE && offset.base != JIT_T1) {

@@ -394,7 +394,9 @@ enum jit_outcome jit_run(struct x86 *cpu)
     struct jit_resumption start = dispatch(cpu, NULL);
     if (start.code != NULL) {
         p->runs++;
+        const uint64_t before = x86_cycles(cpu);
         jit_gates_enter(cache, cpu, start);
+        jit_cache_count_cycles(cache, x86_cycles(cpu) - before);
     }
     return p->outcome;
 }
@@ -488,6 +490,7 @@ void x86_translator_after_fork(void)
 {
     if (hints != NULL) {
         jit_hints_begin_fork(hints);
+        cache->cycles = 0;
     }
 }
 
