@@ -175,6 +175,7 @@ static void execute(const uint8_t *data, size_t size, enum x86_translation trans
     struct x86_statistics statistics;
     uint8_t code[CODE_BYTES];
     x86_translator_choose(translation);
+    machine_choose_tlb(data[2] / 2 % 4 != 0);
     long_machine_open(&m, any_code_model(data), (data[0] & RING_3) != 0 ? 3 : 0);
     write_kernel(&m);
     for (size_t i = 0; i < sizeof code; i++) {

@@ -59,6 +59,13 @@ static void on_code(void *context, struct gpa gpa, uint32_t bytes)
     }
 }
 
+static bool has_large_tlb;
+
+void machine_choose_tlb(bool is_large)
+{
+    has_large_tlb = is_large;
+}
+
 void machine_open(struct machine *machine, uint32_t mebibytes, const char *model)
 {
     uint64_t pages = (uint64_t)mebibytes << 20 >> MMU_PAGE_SHIFT;
@@ -66,8 +73,10 @@ void machine_open(struct machine *machine, uint32_t mebibytes, const char *model
     machine->host = host_memory_new(machine->pages, (mebibytes + UINT64_C(32)) << 20);
     machine->vm = vm_memory_new(
         &(struct vm_memory_options){.host = machine->host, .page_count = pages, .resident = true});
-    machine->mmu = guest_mmu_new(&(struct guest_mmu_options){
-        .memory = machine->vm, .code_changed = on_code, .context = machine});
+    machine->mmu = guest_mmu_new(&(struct guest_mmu_options){.memory = machine->vm,
+                                                             .has_large_tlb = has_large_tlb,
+                                                             .code_changed = on_code,
+                                                             .context = machine});
     machine->bus =
         (struct x86_bus){port_read, port_write, memory_read, memory_write, acknowledge, NULL};
     const struct x86_model *found = x86_model_find(model != NULL ? model : "intel/pentium3");

@@ -19,6 +19,8 @@ struct machine {
     void *context;
 };
 
+/* Sets the shape of the TLB for the machines that are opened from now on. It is small at first. */
+void machine_choose_tlb(bool is_large);
 /* `model`: NULL is "intel/pentium3". The processor has been reset. */
 void machine_open(struct machine *machine, uint32_t mebibytes, const char *model);
 void machine_close(struct machine *machine);
