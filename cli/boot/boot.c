@@ -566,6 +566,7 @@ static int boot_guest(const struct boot_arguments *a)
                                   .processors = a->processors,
                                   .model = a->model,
                                   .clock_hz = a->clock_hz,
+                                  .has_large_tlb = true,
                                   .wall_clock_s = a->date_s,
                                   .entropy = chance_key(a->seed, "pc.entropy", "boot"),
                                   .disk_count = a->disk_count,

@@ -652,6 +652,11 @@ static void on_work(void *context, struct board_front *front, uint32_t processor
     agent_worked(agent, front_memory(front), processors, ns);
 }
 
+static bool preempts(void *context)
+{
+    return agent_is_preempted(((struct link_end *)context)->agent);
+}
+
 static void on_gone(void *context, const struct guest_mmu *memory, bool has_stopped)
 {
     guest_files_lose_memory(((struct link_end *)context)->agent->files, memory, has_stopped);
@@ -734,6 +739,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.disk_asked = on_disk_asked;
         end->channel.migrates = on_frame;
         end->channel.drops = on_foreign_frame;
+        end->channel.preempts = preempts;
         end->channel.tap = &agent->tap;
         /* A packed image may claim any digest. */
         end->channel.memo_store =

@@ -123,6 +123,8 @@ struct guest_mmu;
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
 /* Gives the guest's processors the tap, from their next slice on. */
 void agent_install_tap(struct agent *agent);
+/* Returns whether a fault preempts the guest's threads. */
+bool agent_is_preempted(const struct agent *agent);
 /* Implements `worked` of struct pc_channel. */
 void agent_worked(struct agent *agent, struct guest_mmu *memory, uint32_t processors, sim_time ns);
 

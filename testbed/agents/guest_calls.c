@@ -164,9 +164,14 @@ static uint64_t draw_distance(struct agent_tap *tap)
     return draw(tap, UINT64_C(1) << (DISTANCE_BITS_MAX - draw(tap, DISTANCE_SCALES)));
 }
 
+bool agent_is_preempted(const struct agent *agent)
+{
+    return agent->inside != NULL && agent->inside->preemption.most_ns > 0;
+}
+
 static bool may_preempt(const struct agent *agent)
 {
-    return agent->inside->preemption.most_ns > 0 && now_of(agent) >= agent->inside->suspended_until;
+    return agent_is_preempted(agent) && now_of(agent) >= agent->inside->suspended_until;
 }
 
 /* Starts a round and chooses at which of its sites to preempt. One round in four chooses among

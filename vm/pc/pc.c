@@ -45,6 +45,11 @@ static uint32_t processors_of(const struct pc *pc)
     return pc->with.spec->processors > 0 ? pc->with.spec->processors : 1;
 }
 
+static bool has_image(const struct pc *pc)
+{
+    return pc->with.spec->boot.digest[0] != '\0';
+}
+
 /* ---- running ---------------------------------------------------------------------------------------------------------------------- */
 
 /* Z3: what the processor did not have passes without it. */
@@ -81,6 +86,7 @@ void pc_set_stutter(struct pc *pc, sim_time most_ns)
 /* A halted processor has an interrupt. One that works, or waits for its host, goes on by itself. */
 void pc_wake(struct pc *pc)
 {
+    pc_shorten_slice(pc);
     if (pc->idle && !guest_cpu_stands(&pc->cpu)) {
         machine_timer_arm(&pc->timer, after_stutter(pc, machine_now(pc->with.machine)));
         pc->idle = false;
@@ -141,16 +147,39 @@ void pc_stop_by_watchdog(struct pc *pc)
     note_reset(pc, true);
 }
 
+/* Returns the length of the slice that begins now, and doubles that of the next (Z5). */
+static sim_time take_slice(struct pc *pc, sim_time worked)
+{
+    const struct pc_channel *channel = pc->with.spec->channel;
+    if (!has_image(pc) || pc->open_requests > 0 || pc->typed.length > 0 || pc->stutter_ns > 0 ||
+        (channel != NULL && channel->preempts != NULL && channel->preempts(channel->context))) {
+        pc_shorten_slice(pc);
+        return PC_SLICE_NS;
+    }
+
+    const sim_time length = pc->slice_ns;
+    pc->slice_ns = 2 * length < PC_SLICE_NS_MAX ? 2 * length : PC_SLICE_NS_MAX;
+
+    /* A guest that overran its period would ask its host late for the next, and then wait (Z3). */
+    const sim_time left = pc->cpu.end - worked > PC_SLICE_NS ? pc->cpu.end - worked : PC_SLICE_NS;
+    return length < left ? length : left;
+}
+
 /* Runs the board for one slice, and tells the channel how long it has worked. */
 static enum board_stop run_board(struct pc *pc)
 {
     const struct pc_channel *channel = pc->with.spec->channel;
     const struct x86_tap *tap = channel != NULL && channel->tap != NULL ? *channel->tap : NULL;
-    sim_time worked = front_worked(pc->front);
-    enum board_stop why = front_run(pc->front, front_now(pc->front) + PC_SLICE_NS, tap);
+    const sim_time before = front_worked(pc->front), length = take_slice(pc, before);
+    const enum board_stop why = front_run(pc->front, front_now(pc->front) + length, tap);
+
+    /* It has halted if it has worked for less, beyond the rounding of cycles to nanoseconds. */
+    const sim_time worked = front_worked(pc->front) - before;
+    if (why != BOARD_UNTIL || worked + 1 < length) {
+        pc_shorten_slice(pc);
+    }
     if (channel != NULL && channel->worked != NULL) {
-        channel->worked(channel->context, pc->front, processors_of(pc),
-                        front_worked(pc->front) - worked);
+        channel->worked(channel->context, pc->front, processors_of(pc), worked);
     }
     return why;
 }
@@ -282,6 +311,7 @@ static struct board_options board_options_of(struct pc *pc)
         .clock_hz = spec->clock_hz,
         .memory = options->memory,
         .paging = options->paging,
+        .has_large_tlb = has_image(pc),
         .balloon = options->balloon,
         .vmbus_disks = spec->vmbus_disks,
         .vmbus_balloon = spec->vmbus_balloon,
@@ -315,6 +345,7 @@ struct pc *pc_new(const struct pc_options *options)
     struct pc *pc = calloc(1, sizeof *pc);
     SIM_ASSERT(pc != NULL);
     pc->with = *options;
+    pc->slice_ns = PC_SLICE_NS;
     const struct board_options board = board_options_of(pc);
     pc->front = front_new(&board, &options->spec->boot);
     machine_timer_init(&pc->timer, options->machine, on_due, pc);
@@ -350,7 +381,7 @@ void pc_boot(struct pc *pc)
     bool loaded = saved_boot_resume(front_board(pc->front), &options, &pc->with.spec->boot) ||
                   boot_load(front_board(pc->front), &pc->with.spec->boot, why);
     /* The kernel of an image may have changed since it was checked. The run then has no verdict. */
-    SIM_ASSERT(loaded || pc->with.spec->boot.digest[0] != '\0');
+    SIM_ASSERT(loaded || has_image(pc));
     pc->stopped |= !loaded;
     if (pc->with.spec->frame_tap != NULL) {
         pc->with.spec->frame_tap->boots(pc->with.spec->frame_tap->context);

@@ -1,6 +1,6 @@
 /* vm/pc/pc.h - a guest that is a machine: a PC's board (cpu/board/board.h) between the clock, the cores, the NICs and the disks of its VM.
  *
- *     clock ── every PC_SLICE_NS while it works, at its next timer while it is halted ──► board_run
+ *     clock ── after each slice while it works, at its next timer while it is halted ──► board_run
  *     NIC  ◄─► frames as bytes            disks ◄─► requests            console ──► records, a line each
  *
  *  Z1. The board's time is the VM's monotonic clock. It runs ahead of it by one slice at most; what leaves the board leaves at the instant of the
@@ -10,6 +10,8 @@
  *      for a real guest.
  *      Its processors ask the host for the time that they used together in the period before.
  *  Z4. Saved state has what the guest sent and the world has not seen yet; requests to disks that it has not heard of are asked again (rt/rt.h R6).
+ *  Z5. A slice lasts PC_SLICE_NS. While a guest with an image only computes, each is twice as long as the last, up to PC_SLICE_NS_MAX.
+ *      A halt and any input or output end that. Slices stay short while a disk request is open, and under `stutter` and `preempt`.
  *
  * The network of a model carries IPv4 and ARP. Other frames of a guest are lost, and counted. */
 #ifndef ORRERY_VM_PC_H
@@ -21,7 +23,8 @@
 #include "san/disk/disk_request.h"
 #include "vm/guest/guest.h"
 
-#define PC_SLICE_NS (10 * SIM_US)
+#define PC_SLICE_NS     (10 * SIM_US)
+#define PC_SLICE_NS_MAX (200 * SIM_US)
 
 /* What it is; immutable, shared by the instances of a VM. */
 struct pc_spec {

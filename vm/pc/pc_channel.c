@@ -42,6 +42,7 @@ uint64_t pc_answer_call(void *context, uint32_t what, uint64_t address, uint64_t
     struct pc *pc = context;
     const struct pc_channel *channel = pc->with.spec->channel;
     const struct pc_call call = {pc, what, address, length};
+    pc_shorten_slice(pc);
     if (what == SAVED_BOOT_CALL && pc->with.spec->boot.digest[0] != '\0') {
         return (uint64_t)front_date(pc->front);
     }
@@ -63,6 +64,7 @@ void pc_notice_ring(struct pc *pc)
 void pc_ring(struct pc *pc)
 {
     if (rings(pc)) {
+        pc_shorten_slice(pc);
         *pc->with.spec->channel->rings = !front_type(pc->front, DOORBELL_PORT, '\n');
     }
 }

@@ -43,6 +43,8 @@ struct pc_channel {
     bool (*migrates)(void *context, const struct frame *frame);
     /* Called for a frame of the guest that the network cannot carry. May be NULL. */
     void (*drops)(void *context, const uint8_t *bytes, uint32_t length);
+    /* Returns whether a fault preempts the guest's threads. May be NULL. */
+    bool (*preempts)(void *context);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */
     const struct x86_tap *const *tap;
     /* If `*memo_store` is set, each instance that boots gets a memo (vm/pc/memo.h). May be NULL. */

@@ -103,6 +103,7 @@ static void give_back(struct pc_disk_request *request)
     struct pc *pc = request->pc;
     request->next = pc->unused;
     pc->unused = request;
+    pc->open_requests--;
 }
 
 /* Comes while the guest runs. */
@@ -171,6 +172,7 @@ static void on_disk(void *context, uint32_t disk, struct board_disk_request *ask
         pc->asked_last->next = request;
     }
     pc->asked_last = request;
+    pc->open_requests++;
     const struct pc_channel *channel = pc->with.spec->channel;
     if (channel != NULL && channel->disk_asked != NULL && !is_read_only(pc, disk)) {
         channel->disk_asked(channel->context, request->io.op);
@@ -252,6 +254,7 @@ void pc_hand_out(struct pc *pc)
 
 static void on_console(void *context, uint32_t port, uint8_t byte)
 {
+    pc_shorten_slice(context);
     pc_print(context, port, byte);
 }
 

@@ -63,7 +63,9 @@ struct pc {
     struct pc_bytes frames; /* sent in the last slice: NIC, length (2 bytes), frame, and so on */
     struct pc_disk_request *asked, *asked_last; /* in the last slice */
     struct pc_disk_request *unused;
-    sim_time stutter_ns; /* 0: it does not */
+    uint32_t open_requests; /* Those that the guest has made, and that have not ended. */
+    sim_time slice_ns;      /* The length of the next slice, if nothing keeps it short (pc.h Z5). */
+    sim_time stutter_ns;    /* 0: it does not */
     struct chance stutter;
     sim_time watchdog_at; /* The deadline of the watchdog when its timer was last armed. */
     bool watchdog_fails;
@@ -78,6 +80,11 @@ uint64_t pc_say(const struct pc *pc, enum pc_record kind, const int64_t *values,
 /* Something arrives: the board has the machine's time, and goes on with its processor when that is over. */
 void pc_bring_to_now(struct pc *pc);
 void pc_wake(struct pc *pc);
+/* Makes the next slice a short one, because the guest does more than compute (pc.h Z5). */
+static inline void pc_shorten_slice(struct pc *pc)
+{
+    pc->slice_ns = PC_SLICE_NS;
+}
 
 /* ---- watchdog ---- */
 /* Sets the machine's timer to the deadline of the board's watchdog, if the PC has one. */
