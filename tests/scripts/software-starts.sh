@@ -54,7 +54,7 @@ expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 5 --faults machine
 # Folders with pieces of a hash are as few kinds of points as numbered ones.
 kinds() { # FORMAT
     write "$serve" "d=\$\$(printf $1 \$\$((170 + {value} % 6))); mkdir -p o/\$\$d && echo {value} >o/\$\$d/{value} && sync"
-    "$orrery" fuzz it.yaml --jobs 1 --runs 5 --no-shrink | grep -oE '[0-9]+ kinds'
+    "$orrery" fuzz it.yaml --jobs 1 --runs 5 --no-shrink 2>&1 | grep -oE '[0-9]+ kinds'
 }
 [[ $(kinds %x) == "$(kinds %d | grep .)" ]] || fail 'hexadecimal folders are more kinds of points'
 
