@@ -171,13 +171,17 @@ bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
 
 /* Returns whether a clustered VM has a disk on a share for which it would wait indefinitely.
  * Only SMB with a `share-pause-limit` gives up on a share and lets the VM fail over
- * (docs/guides/cluster/shares.md). */
+ * (docs/guides/cluster/shares.md). It also waits for Ceph, where no node redirects for another. */
 static bool waits_for_share(const struct situation *s, uint32_t vm)
 {
     uint32_t cluster = s->vms[vm].at_site->cluster;
     const struct scenario_vm_disk *disk;
     for (uint32_t cursor = 0;
          cluster != SIM_NONE && (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
+        if (disk->on.kind == SCENARIO_VOLUME &&
+            scenario_volume_is_on_ceph(s->scenario->volumes[disk->on.index])) {
+            return true;
+        }
         if (disk->on.kind == SCENARIO_SHARE &&
             (s->scenario->shares[disk->on.index]->protocol == SCENARIO_NFS ||
              s->scenario->clusters[cluster].share_pause_limit_ns == QUANTITY_ABSENT)) {

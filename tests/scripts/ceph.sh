@@ -26,6 +26,7 @@ stalls 'fault: {machine: pve2, crash: true}' 69s 73s --set $pool.ceph.heartbeat-
 stalls 'fault: {disk: pve2/disk1, dead: true}' 0s 17s
 stalls 'fault: {link: pve2/lan, down: true, for: 30s}' 0s 1s
 holds 'fault: {link: pve5/storage, down: true, for: 1min}' 'db.io.longest-stall > 59s and db.node == pve5 and db.longest-pause == 0s'
+holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5'
 
 # A guest without HA migrates, and has its disk again when its node is back in the cluster.
 stalls 'live-migrate: {vm: db, to: pve2}, outcome: succeeded' 0s 1s --set vms.db.ha=ignored
