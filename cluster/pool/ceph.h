@@ -32,10 +32,20 @@ struct ceph_settings {
     bool patch_sets_noout;
 };
 
+/* Returns the size of a bit set. Node software may not call the compiler's library for that. */
+static inline uint32_t ceph_set_size(uint32_t set)
+{
+    uint32_t size = 0;
+    for (; set != 0; set >>= 1) {
+        size += set & 1U;
+    }
+    return size;
+}
+
 /* Returns whether a bit set of members has most of the `monitors`. */
 static inline bool ceph_is_quorum(uint32_t monitors, uint32_t members)
 {
-    return 2 * __builtin_popcount(monitors & members) > __builtin_popcount(monitors);
+    return 2 * ceph_set_size(monitors & members) > ceph_set_size(monitors);
 }
 
 /* The functions below accept any pool, or NULL. They do nothing unless it is Ceph. */

@@ -228,7 +228,7 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
         marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
     }
 
-    if (!ceph_is_enough(mirror, (uint32_t)__builtin_popcount(reached))) {
+    if (!ceph_is_enough(mirror, ceph_set_size(reached))) {
         mirrored_fail(mirror);
         return false;
     }
