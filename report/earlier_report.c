@@ -1,5 +1,6 @@
 #include "report/earlier_report.h"
 
+#include "base/json_size.h"
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "base/text_file.h"
@@ -9,6 +10,7 @@
 #include <stdlib.h>
 
 #define FILE_BYTES_MAX ((size_t)256 << 20)
+#define VALUES_MAX     2000000u
 #define ADVICE                                                                                     \
     "--since needs the report that 'orrery run --json' writes of a single run or a recording"
 
@@ -25,6 +27,12 @@ bool earlier_report_read(struct earlier_report *report)
     char *text = text_file_read(report->path, FILE_BYTES_MAX, TEXT_STRICT, &length, &error);
     if (text == NULL) {
         terminal_complain("%s; " ADVICE, text_file_explain(report->path, &error, why, sizeof why));
+        return false;
+    }
+
+    if (json_size_of(text, "").values > VALUES_MAX) {
+        terminal_complain("%s: it has more than %u values; " ADVICE, report->path, VALUES_MAX);
+        free(text);
         return false;
     }
 

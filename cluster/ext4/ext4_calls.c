@@ -29,6 +29,7 @@ void ext4_free(struct ext4 *fs)
     ext4_cache_free(fs);
     ext4_runs_free(fs, &fs->journal.extents);
     rt_page_unref(fs->rt, fs->ones);
+    rt_free(fs->rt, fs->hints);
     rt_free(fs->rt, fs);
 }
 

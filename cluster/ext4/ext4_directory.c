@@ -5,13 +5,26 @@
  * change of such a directory they get that checksum, and the index is gone. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "cluster/ext4/ext4_hints.h"
+
+#define SLOTS_PER_NAME 128u
+
+/* Where searches of the root directory go on after its first block, as indices of its blocks. */
+struct ext4_hints {
+    uint32_t first_with_room[UINT8_MAX + 1]; /* By the length of a name. */
+    uint32_t slot_count;
+    uint32_t first_with_name[]; /* By the hash of a name; UINT32_MAX if no block has it. */
+};
+
 /* Goes through the records of a directory, the unused ones too. */
 struct cursor {
     struct ext4 *fs;
     const struct ext4_inode *directory;
     struct ext4_tree tree;
     uint32_t extent, next_in_extent;
-    uint64_t number; /* the number of the current block */
+    uint32_t passed;  /* how many blocks have been read or skipped */
+    uint32_t skip_to; /* the index of the block to read after the first, or 0 */
+    uint64_t number;  /* the number of the current block */
     const uint8_t *block;
     uint32_t end;                  /* the offset at which the block's records end */
     uint32_t previous, at, length; /* the previous record's offset; this one's offset and length */
@@ -45,6 +58,39 @@ static bool damaged(const struct cursor *cursor, const char *what)
                         cursor->directory->number, cursor->number, what);
 }
 
+/* ---- hints ---- */
+
+void ext4_keep_hints(struct ext4 *fs, uint32_t name_count)
+{
+    const uint32_t slot_count = name_count * SLOTS_PER_NAME + 1;
+    fs->hints = rt_alloc(fs->rt, sizeof *fs->hints + slot_count * sizeof(uint32_t));
+    if (fs->hints != NULL) {
+        *fs->hints = (struct ext4_hints){.slot_count = slot_count};
+        memset(fs->hints->first_with_name, UINT8_MAX, slot_count * sizeof(uint32_t));
+    }
+}
+
+static bool has_hints(const struct ext4 *fs, const struct ext4_inode *directory)
+{
+    return fs->hints != NULL && directory->number == ROOT_INODE;
+}
+
+static uint32_t *hint_for_name(const struct ext4 *fs, const struct ext4_entry *entry)
+{
+    const uint32_t hash = ext4_crc(fs, 0, entry->name, entry->name_length);
+    return &fs->hints->first_with_name[hash % fs->hints->slot_count];
+}
+
+/* Notes that `entry` goes into the block with this index, the first that has room for it. */
+static void note_hints(const struct cursor *cursor, const struct ext4_entry *entry, uint32_t index)
+{
+    if (has_hints(cursor->fs, cursor->directory)) {
+        uint32_t *first = hint_for_name(cursor->fs, entry);
+        *first = index < *first ? index : *first;
+        cursor->fs->hints->first_with_room[entry->name_length] = index;
+    }
+}
+
 /* ---- reading ---- */
 
 static bool open_cursor(struct cursor *cursor, struct ext4 *fs, const struct ext4_inode *directory)
@@ -60,21 +106,31 @@ static bool close_cursor(struct cursor *cursor)
     return cursor->fs->error == RT_OK;
 }
 
+static void pass_block(struct cursor *cursor)
+{
+    cursor->passed++;
+    if (++cursor->next_in_extent == cursor->tree.extents.items[cursor->extent].count) {
+        cursor->extent++;
+        cursor->next_in_extent = 0;
+    }
+}
+
 /* Moves the cursor to the directory's next block, and verifies its checksum unless it is an index
  * block. Returns false at the end or on an error, which sets `fs->error`. */
 static bool next_block(struct cursor *cursor)
 {
     struct ext4 *fs = cursor->fs;
+    while (cursor->passed > 0 && cursor->passed < cursor->skip_to &&
+           cursor->extent < cursor->tree.extents.count) {
+        pass_block(cursor);
+    }
     if (cursor->extent == cursor->tree.extents.count) {
         return false;
     }
     const struct ext4_run *extent = &cursor->tree.extents.items[cursor->extent];
     bool is_first = extent->logical + cursor->next_in_extent == 0;
-    cursor->number = extent->start + cursor->next_in_extent++;
-    if (cursor->next_in_extent == extent->count) {
-        cursor->extent++;
-        cursor->next_in_extent = 0;
-    }
+    cursor->number = extent->start + cursor->next_in_extent;
+    pass_block(cursor);
     cursor->block = ext4_block_read(fs, cursor->number);
     if (cursor->block == NULL) {
         return false;
@@ -131,6 +187,9 @@ static bool next_record(struct cursor *cursor)
 static bool seek_name(struct cursor *cursor, const struct ext4_entry *wanted)
 {
     const struct ext4_entry *entry = &cursor->entry;
+    if (has_hints(cursor->fs, cursor->directory)) {
+        cursor->skip_to = *hint_for_name(cursor->fs, wanted);
+    }
     while (next_record(cursor)) {
         if (entry->inode != 0 && entry->name_length == wanted->name_length &&
             memcmp(entry->name, wanted->name, wanted->name_length) == 0) {
@@ -253,6 +312,9 @@ static bool add_in_new_block(struct cursor *cursor, struct ext4_inode *directory
  * on an error. */
 static bool add(struct cursor *cursor, struct ext4_inode *directory, const struct ext4_entry *entry)
 {
+    if (has_hints(cursor->fs, directory)) {
+        cursor->skip_to = cursor->fs->hints->first_with_room[entry->name_length];
+    }
     while (next_record(cursor)) {
         uint32_t used = cursor->entry.inode != 0 ? record_bytes(cursor->entry.name_length) : 0;
         if (cursor->length - used < record_bytes(entry->name_length)) {
@@ -265,8 +327,10 @@ static bool add(struct cursor *cursor, struct ext4_inode *directory, const struc
         ext4_set(block + cursor->at, ENTRY_LENGTH, used);
         put_record(block + cursor->at + used, cursor->length - used, entry);
         seal(cursor, block);
+        note_hints(cursor, entry, cursor->passed - 1);
         return ext4_inode_write(cursor->fs, directory);
     }
+    note_hints(cursor, entry, cursor->passed);
     return cursor->fs->error == RT_OK && add_in_new_block(cursor, directory, entry);
 }
 
@@ -310,6 +374,10 @@ bool ext4_directory_set(struct ext4 *fs, struct ext4_inode *directory,
                         const struct ext4_entry *entry)
 {
     struct cursor cursor = {.fs = fs};
+    if (has_hints(fs, directory)) {
+        rt_free(fs->rt, fs->hints);
+        fs->hints = NULL;
+    }
     bool ok =
         drop_index(fs, directory) && open_cursor(&cursor, fs, directory) && set(&cursor, entry);
     return close_cursor(&cursor) && ok && ext4_inode_write(fs, directory);

@@ -105,6 +105,7 @@ struct ext4 {
     /* The groups in which the searches for free space begin. */
     uint32_t data_cursor, metadata_cursor, inode_cursor;
     bool fragmented; /* the last search for a long run was in vain, and nothing was freed since */
+    struct ext4_hints *hints; /* NULL without ext4_keep_hints */
 };
 
 static inline uint64_t ext4_min(uint64_t a, uint64_t b)

@@ -1,6 +1,8 @@
 /* language/files/volume_files.c - makes the volumes of a scenario, with their VHDs. */
 #include "language/files/volume_files.h"
 
+#include "base/min_max.h"
+#include "cluster/ext4/ext4_hints.h"
 #include "cluster/replica/replica.h"
 #include "cluster/volumes/csv_wire.h"
 #include "language/disk_files.h"
@@ -31,6 +33,7 @@
 /* The sizes of a miniature volume, and of each of its files. */
 #define MODEL_BYTES      (UINT64_C(64) << 30)
 #define MODEL_FILE_BYTES (UINT64_C(1) << 20)
+#define MODEL_VM_BYTES   (UINT64_C(128) << 20) /* with many VMs, a group of inodes for each */
 #define FILE_EXTRA_BYTES (UINT64_C(256) << 20) /* ample for tables, logs and spare room */
 #define WHY_BYTES        (2 * VOLUME_IMAGE_WHY_BYTES)
 
@@ -370,6 +373,9 @@ static bool add_vhd(struct maker *maker, const struct lodger *lodger, struct vol
     } else {
         vhd.content.used.count = 0; /* a parent is shared */
     }
+    if (maker->in_miniature && disk->parent == NULL) { /* Only a chain has to be readable. */
+        return volume_image_add_file(&maker->image, vhd.path, 0);
+    }
     const char *key = vhd.kind != VHD_FIXED && disk->used_bytes > 0 ? "used" : "size";
     return volume_image_add_vhd(&maker->image, &vhd) ||
            refuse(maker, disk->source, key, "%s", maker->image.why);
@@ -525,6 +531,9 @@ static bool make_volume_of(struct maker *maker, struct memory_disk *disk, uint64
                   ? open_image(maker, disk)
                   : volume_image_format(&maker->image, disk, volume->name, volume->given) ||
                         refuse(maker, volume->source, "lun", "%s", maker->image.why);
+    if (ok && volume->image == NULL) {
+        ext4_keep_hints(maker->image.fs, maker->scenario->vm_count);
+    }
     ok = ok && check_move_targets(maker) && for_each_disk(maker, look_in_image) &&
          for_each_disk(maker, add_fixed) && for_each_disk(maker, add_growing) &&
          add_state_files(maker) && for_each_disk(maker, list_parents);
@@ -542,7 +551,8 @@ static bool make_volume(struct maker *maker, struct memory_disk *disk)
                                     : scenario_place(maker->scenario, maker->on).size_bytes);
     if (maker->only_checks && plainly_fits(maker, bytes)) {
         maker->in_miniature = true;
-        bool ok = make_volume_of(maker, disk, MODEL_BYTES);
+        const uint64_t wanted = max_u64(MODEL_BYTES, maker->scenario->vm_count * MODEL_VM_BYTES);
+        bool ok = make_volume_of(maker, disk, min_u64(wanted, bytes));
         maker->in_miniature = false;
         if (ok) {
             return true;

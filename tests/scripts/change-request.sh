@@ -109,6 +109,7 @@ says 'web: all gaps in its networks 3[0-9.]* s 5[0-9.]* s'
 cp first.json kept.json
 head -c 300 first.json >cut.json
 echo '[]' >list.json
+head -c 2000001 /dev/zero | tr '\0' , >dense.json
 while IFS='|' read -r options said; do
     # shellcheck disable=SC2086
     expect_exit 2 "$orrery" run world.yaml $options
@@ -117,6 +118,7 @@ done <<'CASES'
 --since first.json --json ./first.json|would replace the report
 --since cut.json|cut.json:
 --since list.json|it lacks 'metrics'
+--since dense.json|more than 2000000 values
 --since page.html|page.html:1:1
 --since none.json|none.json
 --set window-start='24:00'|needs a time of day

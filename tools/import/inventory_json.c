@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/json_size.h"
 #include "sim/assert.h"
 #include "tools/import/row.h"
 
@@ -405,30 +406,16 @@ static void read_document(const struct entry *entry)
 }
 
 /* Checks the number of values and list items in the text, and records an error if there are too
- * many. This runs before jansson builds its tree, which takes some 200 bytes for a value. */
+ * many. In Proxmox's list of all resources, the guests are the items with a `vmid`. */
 static bool is_within_limits(struct inventory *inventory, const char *file, const char *text)
 {
-    uint32_t depth = 0, value_count = 0, item_count = 0;
-    for (const char *at = text; *at != '\0'; at++) {
-        if (*at == '"') {
-            while (at[1] != '\0' && *++at != '"') {
-                at += *at == '\\' && at[1] != '\0';
-            }
-        } else if (*at == '[' || *at == '{' || *at == ',') {
-            depth += *at != ',';
-            value_count++;
-            item_count = depth < 2 ? 0 : item_count + (depth == 2);
-        } else if (*at == ']' || *at == '}') {
-            depth -= depth > 0;
-        }
-        if (item_count > INVENTORY_PARTS_MAX || value_count > VALUES_MAX) {
-            return inventory_fail(inventory,
-                                  "%s: the inventory has more than %u VMs or other items in a "
-                                  "list, or more than %u values",
-                                  file, INVENTORY_PARTS_MAX, VALUES_MAX);
-        }
-    }
-    return true;
+    const struct json_size size = json_size_of(text, "vmid");
+    return (size.longest_member <= INVENTORY_PARTS_MAX && size.matches <= INVENTORY_PARTS_MAX &&
+            size.values <= VALUES_MAX) ||
+           inventory_fail(inventory,
+                          "%s: the inventory has more than %u VMs or other items in a "
+                          "list, or more than %u values",
+                          file, INVENTORY_PARTS_MAX, VALUES_MAX);
 }
 
 json_t *inventory_parse_json(struct inventory *inventory, const char *file, const char *text)

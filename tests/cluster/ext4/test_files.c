@@ -2,6 +2,8 @@
  * their limits, and for their I/O cost. */
 #include "tests/cluster/ext4/model.h"
 
+#include "cluster/ext4/ext4_hints.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -273,4 +275,34 @@ Test(files, large_volumes_and_files_take_few_requests)
         }
         volume_close(&volume);
     }
+}
+
+/* Creates names of many lengths in the root, some of them twice, and saves the volume. */
+static void fill_root(bool with_hints)
+{
+    enum { NAMES = 700 };
+    struct volume volume;
+    volume_init(&volume, 64 * GIB);
+    volume_format(&volume, 4096);
+    if (with_hints) {
+        ext4_keep_hints(volume.fs, 4); /* Few slots make names collide. */
+    }
+
+    for (int i = 0; i < 2 * NAMES; i++) {
+        char name[128];
+        struct ext4_file file;
+        snprintf(name, sizeof name, "%0*d", i % NAMES * 37 % 100, i % NAMES);
+        CHECK(ext4_create(volume.fs, name, EXT4_FILE, &file, RT_FOREVER) ==
+              (i < NAMES ? RT_OK : RT_IN_USE));
+    }
+    volume_judge(&volume);
+    volume_close(&volume);
+}
+
+Test(files, hints_leave_each_name_in_its_place)
+{
+    fill_root(false);
+    shell("debugfs -R 'dump / plain' img && test -s plain");
+    fill_root(true);
+    shell("debugfs -R 'dump / hinted' img && cmp plain hinted");
 }
