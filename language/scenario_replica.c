@@ -1,7 +1,9 @@
 /* language/scenario_replica.c - the sites of a replicated VM. */
 #include "language/scenario_replica.h"
 
+#include "language/replica_jobs.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_machines.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
 
@@ -11,12 +13,23 @@ const struct scenario_replica_site *scenario_site(const struct scenario_replica 
     return site == 2 ? &replica->third : &replica->second;
 }
 
+bool scenario_has_job(const struct scenario *scenario, uint32_t site_vm)
+{
+    const struct scenario_vm *vm = &scenario->vms[scenario_vm_original(scenario, site_vm)];
+    const uint32_t cluster = vm->replica.site_count > 0 && vm->node != SIM_NONE
+                                 ? scenario->nodes[vm->node].cluster
+                                 : SIM_NONE;
+    return cluster < scenario->cluster_count &&
+           scenario->clusters[cluster].version == SCENARIO_VERSION_PROXMOX;
+}
+
 const char *scenario_site_name(const struct scenario *scenario, uint32_t vm, uint32_t site)
 {
     const struct scenario_vm *there =
         scenario_site_vm(scenario, scenario->vms[vm].replica.site_vms[site]);
-    return there->cluster != SIM_NONE ? scenario->clusters[there->cluster].name
-                                      : scenario->nodes[there->node].name;
+    return there->cluster != SIM_NONE && !scenario_has_job(scenario, vm)
+               ? scenario->clusters[there->cluster].name
+               : scenario->nodes[there->node].name;
 }
 
 uint32_t scenario_site_of(const struct scenario *scenario, uint32_t vm, uint32_t node)
@@ -24,8 +37,9 @@ uint32_t scenario_site_of(const struct scenario *scenario, uint32_t vm, uint32_t
     const struct scenario_replica *replica = &scenario_site_vm(scenario, vm)->replica;
     for (uint32_t site = 1; site < replica->site_count && node != SIM_NONE; site++) {
         const struct scenario_vm *there = scenario_site_vm(scenario, replica->site_vms[site]);
-        if (there->cluster != SIM_NONE ? scenario->nodes[node].cluster == there->cluster
-                                       : node == there->node) {
+        if (there->cluster != SIM_NONE && !scenario_has_job(scenario, vm)
+                ? scenario->nodes[node].cluster == there->cluster
+                : node == there->node) {
             return site;
         }
     }

@@ -18,6 +18,8 @@
 #include "cluster/migration/migration_policy.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/replica_jobs.h"
+#include "language/rules/ha_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
@@ -25,14 +27,17 @@
 #include "language/scenario_storage.h"
 #include "language/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
+#include "report/report_private.h"
 
 #include <string.h>
 
 #define ROUNDS_OF_2008_R2 10U
 #define TAKEOVER_NS_LEAST (20 * SIM_S) /* The shortest published takeover time of a file server. */
+#define MPIO_REMOVAL_NS   (20 * SIM_S) /* The default of PDORemovePeriod. */
 #define MEASURED_LINK_BPS INT64_C(10000000000) /* The fastest link on which Hyper-V was timed. */
 
 struct survey {
+    const struct run_result *result;
     const struct scenario *scenario;
     const struct judge *judge;
     enum scenario_version version; /* The version of the part that is being examined. */
@@ -98,6 +103,29 @@ static bool survey_transport(struct survey *s, const struct scenario_migration_r
     return may_compress && !is_too_fast;
 }
 
+/* Returns whether the rules of a replicated HA resource rank a node without its copy as high as
+ * one with it. */
+static bool may_miss_copy(const struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    if (vm->ha.rank == 0 || !scenario_has_job(s->scenario, index)) {
+        return false;
+    }
+
+    const uint32_t target = scenario_site_vm(s->scenario, vm->replica.site_vms[1])->node;
+    const struct scenario_parts *nodes = &s->scenario->clusters[vm->cluster].nodes;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const uint32_t node = nodes->items[i].index;
+        const int32_t priority = ha_rules_priority(vm, node);
+        if (node != vm->node && node != target &&
+            (priority >= ha_rules_priority(vm, target) ||
+             priority >= ha_rules_priority(vm, vm->node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Records the circumstances of a migration: its transport, a broken SMB channel, compression, and a
  * stop after ten rounds. */
 static void survey_migration(struct survey *s, uint32_t item)
@@ -117,6 +145,8 @@ static void survey_migration(struct survey *s, uint32_t item)
     }
     if (move->completed) {
         (void)survey_transport(s, &rules, move->way);
+        const struct scenario_item *order = &s->scenario->timeline[item];
+        note(s, MET_JOB_PLACEMENT, order->of_drain && may_miss_copy(s, order->action.migrate.vm));
         note(s, MET_COMPRESSION, move->packed[0].pages > 0);
         note(s, MET_TEN_ROUNDS,
              move->round_count == ROUNDS_OF_2008_R2 + 1 &&
@@ -381,6 +411,11 @@ static void survey_ha_outage(struct survey *s, const struct outage *outage)
     const struct scenario_cluster *cluster =
         &s->scenario->clusters[s->scenario->vms[outage->vm].cluster];
     note(s, MET_HA_TIMERS, lost_host || (was_shut_down && outage->to != outage->from));
+    note(s, MET_HA_DEVICE,
+         outage->restarted && outage->to != outage->from &&
+             s->scenario->vms[outage->vm].migration == SCENARIO_MIGRATES_NEVER);
+    note(s, MET_JOB_PLACEMENT,
+         outage->restarted && outage->to != outage->from && may_miss_copy(s, outage->vm));
     note(s, MET_HA_QUICK_RETURN, lost_host && outage->to == outage->from);
     note(s, MET_HA_STUCK_SHUTDOWN,
          was_shut_down && cluster->ha.shutdown_policy == SHUTDOWN_MIGRATE);
@@ -431,6 +466,26 @@ static void survey_outage(struct survey *s, const struct outage *outage)
     }
 }
 
+/* Records whether the array of a VM left it without a path for long, or changed its controller by
+ * order. */
+static void survey_array(struct survey *s, uint32_t vm, uint32_t san)
+{
+    const struct expression_value stall =
+        report_value(s->result, (struct scenario_part){SCENARIO_VM, vm}, "io.longest-stall");
+    const struct judge_items faults = judge_items_of(s->judge, SCENARIO_FAULT);
+    note(s, MET_ARRAY_WITHOUT_PATH, stall.known && stall.number > MPIO_REMOVAL_NS);
+    for (uint32_t n = 0; n < faults.count; n++) {
+        const struct scenario_fault *fault = &s->scenario->timeline[faults.items[n]].action.fault;
+        const bool hands_over = fault->value[FAULT_FAIL_OVER] != QUANTITY_ABSENT &&
+                                judge_action_start(s->judge, faults.items[n]) != SIM_NEVER;
+        for (uint32_t i = 0; hands_over && i < fault->machines.count; i++) {
+            note(s, MET_ARRAY_HAND_OVER,
+                 scenario_same_part(fault->machines.items[i],
+                                    (struct scenario_part){SCENARIO_SAN, san}));
+        }
+    }
+}
+
 static void survey_vm(struct survey *s, uint32_t vm)
 {
     const struct judge_held_vm *held =
@@ -446,7 +501,11 @@ static void survey_vm(struct survey *s, uint32_t vm)
              san != SIM_NONE && san >= s->scenario->array_count &&
                  judge_file_server(s->judge, san)->takeovers > 0 &&
                  s->scenario->sans[san].takeover_ns < TAKEOVER_NS_LEAST);
+        if (san < s->scenario->array_count && s->scenario->sans[san].controllers > 1) {
+            survey_array(s, vm, san);
+        }
     }
+    note(s, MET_JOB_COMPARISON, replica != NULL && replica->legs[0].resyncs > 0);
     note(s, MET_HA_OVERFILL, judge_overfilled_node(s->judge, vm) != SIM_NONE);
     note(s, MET_FULL_DISK, judge_owned_vm(s->judge, vm)->full_pauses > 0);
     note(s, MET_FULL_VOLUME, held != NULL && held->pauses > 0 && held->reason == CSV_VOLUME_FULL);
@@ -461,7 +520,7 @@ static void survey_vm(struct survey *s, uint32_t vm)
 
 struct circumstances circumstances_of(const struct run_result *result)
 {
-    struct survey s = {.scenario = result->scenario, .judge = result->judge};
+    struct survey s = {.result = result, .scenario = result->scenario, .judge = result->judge};
 
     for (uint32_t i = 0; i < s.scenario->item_count; i++) {
         survey_item(&s, i);
@@ -484,6 +543,7 @@ struct circumstances circumstances_of(const struct run_result *result)
 
     for (const struct own_move *m = judge_own_moves(s.judge); m != NULL; m = m->next) {
         look_from(&s, m->from);
+        note(&s, MET_JOB_PLACEMENT, may_miss_copy(&s, m->vm));
         note(&s, MET_HA_RULE_MOVE, m->reason == REASON_HA_RULE);
         note(&s, MET_BALANCING, m->completed && m->reason == REASON_BALANCE);
         if (m->completed && judge_patch_has_move(s.judge, m)) {

@@ -163,6 +163,16 @@ static const struct difference {
          "The file server of a VM changes its controller with a `takeover` under 20 s",
          "the `takeover` is shorter than the 20 to 90 s that were published for NAS devices",
          "the real stall may be longer"},
+    [MET_ARRAY_WITHOUT_PATH] = {"mpio-removal", ALL,
+                                "A VM waits over 20 s for an array with two controllers",
+                                "MPIO keeps a disk that has no path, which Windows removes after "
+                                "its PDORemovePeriod of 20 s",
+                                "real VMs may pause or fail until the disks are scanned again"},
+    [MET_ARRAY_HAND_OVER] =
+        {"array-hand-over", ALL | ONLY(PROXMOX),
+         "The array of a VM changes its controller by `fail-over`",
+         "a planned change of controllers takes a few seconds, whatever `takeover` says",
+         "a real array with a standby controller may stall for as long as after a crash"},
     [MET_PLANNED_FAILOVER] = {"planned-failover", FROM(2012),
                               "A VM makes a planned failover to its replica",
                               "a planned failover shuts its VM down, which Hyper-V leaves to you",
@@ -210,12 +220,29 @@ static const struct difference {
                                "a real shutdown waits until somebody stops the VM"},
     [MET_HA_STORAGE_LOST] = {"ha-storage", ONLY(PROXMOX),
                              "The cluster turns an HA resource off for want of its storage",
-                             "a VM whose node has lost its storage fails over",
-                             "a real one stays on that node, with failing disks"},
+                             "a VM that has lost its SMB share or shared volume for long is turned "
+                             "off until that is back",
+                             "a real one runs on, with failing disks"},
     [MET_HA_NO_NODE] = {"ha-failed-start", ONLY(PROXMOX),
                         "An HA resource cannot start for want of its storage, or of room there",
                         "a VM that cannot start is tried again without a limit",
                         "a real one ends in `error` after `max_restart` and `max_relocate`"},
+    [MET_HA_DEVICE] =
+        {"ha-device", ONLY(PROXMOX),
+         "An HA resource with `migration: none` restarts on another node",
+         "a VM that a device of its node keeps from migrating finds that device on every node",
+         "without it the real start fails, and the VM stays down"},
+    [MET_JOB_PLACEMENT] = {"pvesr-placement", ONLY(PROXMOX),
+                           "An HA resource with a replica changes its node, and no rule prefers "
+                           "both nodes of its job to all others",
+                           "a replicated VM goes only to the node that has its copy",
+                           "the real HA manager may choose another, where a migration copies all "
+                           "disks and a recovery fails"},
+    [MET_JOB_COMPARISON] = {"pvesr-comparison", ONLY(PROXMOX),
+                            "A replication job compares the disks, as after a crash or a failover",
+                            "a job that has lost its log reads both copies, where ZFS sends from "
+                            "the last common snapshot",
+                            "a real copy is up to date sooner"},
     [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX), "An HA rule moves a VM",
                           "rules move no VM during a drain, a patch or a partner's migration",
                           "real VMs may be in place sooner"},
@@ -250,6 +277,8 @@ static const struct longer_times bearings[CIRCUMSTANCES] = {
     [MET_CEPH_RECOVERY] = {"repair.time", 0, 0},
     [MET_CEPH_BLOCKED] = {"@(health|" STALL_TIMES ")", 0, 0},
     [MET_TAKEOVER] = {STALL_TIMES, 1, 20 * SIM_S},
+    [MET_ARRAY_WITHOUT_PATH] = {"@(io.pauses|io.failed|restarts|" RECOVERY ")", 0, 0},
+    [MET_ARRAY_HAND_OVER] = {STALL_TIMES, 1, 20 * SIM_S},
     [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
     [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
     [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
@@ -259,6 +288,8 @@ static const struct longer_times bearings[CIRCUMSTANCES] = {
     [MET_HA_STUCK_SHUTDOWN] = {"@(outcome|duration)", 0, 0},
     [MET_HA_STORAGE_LOST] = {"@(node|io.failed|" RECOVERY ")", 0, 0},
     [MET_HA_NO_NODE] = {RECOVERY, 0, 0},
+    [MET_HA_DEVICE] = {"@(node|" RECOVERY ")", 0, 0},
+    [MET_JOB_PLACEMENT] = {"@(node|duration|" RECOVERY ")", 0, 0},
     [MET_HA_VOLUME] = {STALL_TIMES, 2, 0},
 };
 

@@ -4,6 +4,7 @@
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_patch.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
@@ -42,6 +43,7 @@ struct seen_name {
 struct incident {
     const struct outage *longest;
     struct names vms, from, to;
+    struct names with_devices; /* HA resources that cannot migrate, and restarted elsewhere. */
 };
 
 struct incidents {
@@ -112,9 +114,9 @@ static void add_name_list(struct report_text *text, const struct names *names)
 static bool is_told(const struct run_result *result, const struct outage *outage)
 {
     const struct scenario_vm *vm = scenario_vm_on(result->scenario, outage->vm, outage->from);
-    /* A failover to a replica is reported by its action. */
-    bool stays =
-        outage->to == SIM_NONE || vm == scenario_vm_on(result->scenario, outage->vm, outage->to);
+    /* A failover to a replica at another site is reported by its action. */
+    bool stays = outage->to == SIM_NONE || scenario_has_job(result->scenario, outage->vm) ||
+                 vm == scenario_vm_on(result->scenario, outage->vm, outage->to);
     return vm->cluster != SIM_NONE && stays && (outage->cause != OUTAGE_PAUSE || outage->restarted);
 }
 
@@ -174,6 +176,12 @@ static void add_outage(const struct run_result *result, const struct outage *out
     names_add(&all->arena, &incident->from, scenario->nodes[outage->from].label.shown);
     if (outage->to != SIM_NONE) {
         names_add(&all->arena, &incident->to, scenario->nodes[outage->to].label.shown);
+    }
+
+    const struct scenario_vm *vm = &scenario->vms[outage->vm];
+    if (vm->ha.rank > 0 && vm->migration == SCENARIO_MIGRATES_NEVER && outage->restarted &&
+        outage->to != outage->from) {
+        names_add(&all->arena, &incident->with_devices, vm->label.shown);
     }
 }
 
@@ -324,6 +332,11 @@ static void tell_incident(const struct teller *teller, const struct incident *in
     if (outage->ended != SIM_NEVER) {
         report_add(&text, "; %s %s on ", many ? "they" : "it", outcome_of(outage));
         add_names(&text, &incident->to, "nodes");
+        if (incident->with_devices.count > 0) {
+            report_add(&text, ", assuming that the devices of ");
+            add_names(&text, &incident->with_devices, "VMs");
+            report_add(&text, " exist there too");
+        }
     } else if (outage->failed && outage->wait_cause != CAUSE_DAMAGED) {
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
     } else if (outage->left_off && !outage->failed) {

@@ -3,9 +3,11 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_replica.h"
 #include "language/expression/expectation_reads.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "records/words/value_words.h"
+#include "report/lost_writes.h"
 #include "report/report_private.h"
 #include "report/sections.h"
 
@@ -129,6 +131,45 @@ static void tell_harm(const struct teller *teller, const struct way *way)
     }
 }
 
+/* Reports what a failover of a job's VM has lost. No item of the timeline tells of it. */
+static void tell_job_failover(const struct teller *teller, uint32_t vm,
+                              const struct judge_failover *failover)
+{
+    const char *name = teller->scenario->vms[vm].label.shown;
+    const bool has_lost = judge_failover_lost_writes(failover);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+
+    report_add(&text, "%s failed over to its replica on %s", name,
+               scenario_site_name(teller->scenario, vm, failover->to));
+    report_add(&text, " at %s and ", report_when(teller->result, failover->began, figure));
+    report_add_lost_writes(&text, failover);
+    if (!has_lost) {
+        report_add(&text, ", because its guest wrote nothing after the last sync at %s",
+                   report_when(teller->result, failover->cut, figure));
+        teller_say_as(teller, &text,
+                      (struct sentence_traits){HARM_AT_RISK, 0, "lost nothing", name});
+        return;
+    }
+
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){HARM_LOST_DATA, failover->lost, "failed over", name});
+    teller_count_in(teller, TOTAL_LOST_WRITES);
+    teller_set_gist(teller, name, "lost", "lost up to", failover->lost, " of writes");
+}
+
+static void tell_job_failovers(const struct teller *teller)
+{
+    for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
+        const struct judge_failover *failover = scenario_has_job(teller->scenario, vm)
+                                                    ? judge_replica(teller->judge, vm)->failover
+                                                    : NULL;
+        for (; failover != NULL; failover = failover->earlier) {
+            tell_job_failover(teller, vm, failover);
+        }
+    }
+}
+
 /* Reports each leg with harm. If there is none, reports the longest lag. */
 static void tell(const struct teller *teller)
 {
@@ -136,6 +177,7 @@ static void tell(const struct teller *teller)
     struct report_text text = {0};
     struct way worst = {0};
     bool has_harm = false;
+    tell_job_failovers(teller);
     for (uint32_t i = 0; i < 2 * teller->scenario->vm_count; i++) {
         struct way way;
         if (way_at(teller->result, i, &way) && harm_of(&way) != HARM_NONE) {

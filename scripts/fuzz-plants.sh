@@ -17,6 +17,8 @@ trap 'rm -rf "$scratch"' EXIT
 # Prints the world that runs the code with a planted bug, chosen by the bug's name and scenario.
 world_for() { # PLANT SCENARIO
     case "$1 $2" in
+    job_*) echo proxmox-replication ;;
+    ha_*) echo proxmox ;;
     *snapshots/replicated*) echo replica-disks ;;
     *replica-moves* | replica_outlives*) echo everything ;;
     *replica*) echo replica ;;

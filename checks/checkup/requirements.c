@@ -12,8 +12,10 @@
 #include "checks/judge/judge_volumes.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare_waits.h"
+#include "cluster/replica/replica.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/replica_jobs.h"
 #include "language/rules/fault_rules.h"
 #include "language/rules/ha_rules.h"
 #include "language/scenario_machines.h"
@@ -589,7 +591,7 @@ static sim_time time_to_replicate(const struct situation *s, uint32_t vm,
                     spare_time_to_copy(s->scenario, vm, replica->rate_bps) +
                     spare_time_to_copy(s->scenario, vm, replica->first_copy.rate_bps);
     }
-    return total_ns;
+    return total_ns + (scenario_has_job(s->scenario, vm) ? REPLICA_JOB_RETRY_NS_MAX : 0);
 }
 
 /* Returns the skip reason for a replica that has no recent cut, or SKIP_NONE. */

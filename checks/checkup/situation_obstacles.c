@@ -8,6 +8,7 @@
 #include "checks/judge/judge_layouts.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_volumes.h"
+#include "language/replica_jobs.h"
 #include "language/rules/ha_rules.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_networks.h"
@@ -225,7 +226,9 @@ enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)
         (s->allocations[vm].node != SIM_NONE || situation_admits(s, vm, status->node))) {
         return SKIP_NONE;
     }
-    if (local_obstacle == SKIP_NO_STORAGE && waits_for_share(s, vm)) {
+    /* Proxmox VE moves no HA resource for its storage. */
+    if (local_obstacle == SKIP_NO_STORAGE &&
+        (waits_for_share(s, vm) || status->at_site->ha.rank > 0)) {
         return local_obstacle;
     }
     /* The cluster starts such a VM on no other node, and it is not off, so nobody else does. */
@@ -284,6 +287,9 @@ static bool is_site_reachable(const struct situation *s, uint32_t vm,
         bool belongs_to_site = site->cluster != SIM_NONE
                                    ? s->scenario->nodes[node].cluster == site->cluster
                                    : node == last_node;
+        if (scenario_has_job(s->scenario, vm)) {
+            belongs_to_site = node == site->node;
+        }
         if (!belongs_to_site || host_obstacle(s, site, node) != SKIP_NONE) {
             continue;
         }

@@ -4,6 +4,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_groups.h"
 #include "cluster/members/members_records.h"
+#include "language/replica_jobs.h"
 #include "language/scale/scale.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
@@ -33,11 +34,19 @@ struct judge_cut {
     struct judge_cut *older;
 };
 
+/* A change of the site of a job's VM. It has a negative request, and no item. */
+struct site_change {
+    struct judge_failover facts;
+    int64_t request;
+    struct site_change *earlier;
+};
+
 /* The context of the readings of one VM. */
 struct entry {
     struct judge_replica facts;
     struct state *state;
     struct scenario_part part;
+    struct site_change *changes;
     uint32_t test_origin;
     uint32_t test_ledgers; /* A bit for each ledger that the test copy has read since it booted. */
 };
@@ -70,6 +79,7 @@ bool judge_replica_is_outdated(struct judge *judge, const struct record *record)
     uint32_t node = judge_part_of(judge, (uint32_t)said->host).index;
     const struct judge_replica *replica = judge_replica(judge, vm);
     return replica != NULL && replica->sites[replica->primary].running != 0 &&
+           !scenario_has_job(judge_scenario(judge), vm) &&
            scenario_site_of(judge_scenario(judge), vm, node) != replica->primary;
 }
 
@@ -221,7 +231,10 @@ static void take_opened(void *context, const struct record *record)
     struct entry *entry = context;
     const struct replica_opened_fields *said = record_fields(record);
     struct judge_site *site = site_of(entry, record);
-    take_received(entry, record);
+    /* The former primary of a job keeps its copy until it hears from the new one. */
+    if (said->replica != 0 || !scenario_has_job(entry->state->scenario, entry->part.index)) {
+        take_received(entry, record);
+    }
     site->node = judge_part_of(entry->state->judge, record->origin).index;
     site->lacks_quorum = entry->state->lacks_quorum[site->node];
     site->points = (uint32_t)said->points;
@@ -379,8 +392,31 @@ static void take_quorum(void *context, const struct record *record)
 
 /* ---- failovers ---- */
 
-static void failover_changed(const struct state *state, const struct judge_failover *failover)
+/* Returns the facts of the failover with this request, which begin as zeroes. */
+static struct judge_failover *failover_for(struct entry *entry, int64_t request)
 {
+    if (request > 0) {
+        return &entry->state->failovers[request - 1];
+    }
+
+    struct site_change *change = entry->changes;
+    while (change != NULL && change->request != request) {
+        change = change->earlier;
+    }
+    if (change == NULL) {
+        change = arena_alloc(entry->state->arena, sizeof *change);
+        *change = (struct site_change){.request = request, .earlier = entry->changes};
+        entry->changes = change;
+    }
+    return &change->facts;
+}
+
+static void failover_changed(const struct entry *entry, const struct judge_failover *failover)
+{
+    const struct state *state = entry->state;
+    if (entry->changes != NULL) {
+        return; /* No item stands for it. */
+    }
     judge_changed(state->judge,
                   (struct scenario_part){SCENARIO_ACTION, (uint32_t)(failover - state->failovers)});
 }
@@ -431,7 +467,7 @@ static void take_life(void *context, const struct record *record)
     const struct replica_life_fields *said = record_fields(record);
     struct judge_replica *replica = &entry->facts;
     enum replica_how how = (enum replica_how)said->how;
-    struct judge_failover *failover = &entry->state->failovers[said->request - 1];
+    struct judge_failover *failover = failover_for(entry, said->request);
 
     before_age_changes(entry, record->time);
     if (how == REPLICA_HOW_CANCELLED) {
@@ -449,6 +485,12 @@ static void take_life(void *context, const struct record *record)
         if (how == REPLICA_HOW_TEST) {
             replica->test = failover;
             entry->test_ledgers = 0;
+        } else if (how == REPLICA_HOW_PLANNED && said->request < 0) { /* a move, not a failover */
+            replica->sites[failover->to].status[0] = replica->sites[failover->from].status[0];
+            replica->sites[failover->to].status[0].to = failover->from;
+            replica->sites[failover->to].is_off = false;
+            replica->sites[failover->from].latest = failover->cut;
+            replica_rank_first(failover->to, &replica->primary, &replica->former);
         } else {
             failover->earlier = replica->failover;
             replica->failover = replica->sites[failover->to].failover = failover;
@@ -467,7 +509,7 @@ static void take_loss(void *context, const struct record *record)
 {
     struct entry *entry = context;
     const struct replica_loss_fields *said = record_fields(record);
-    struct judge_failover *failover = &entry->state->failovers[said->request - 1];
+    struct judge_failover *failover = failover_for(entry, said->request);
     const struct judge_site *from = &entry->facts.sites[said->from];
     sim_time until = from->running != 0 ? record->time : from->stopped;
     if (failover->how != REPLICA_HOW_TEST) {
@@ -485,7 +527,7 @@ static void take_loss(void *context, const struct record *record)
     } else if (failover->may_hide_loss) {
         RAISE(failover->lost, until - failover->cut);
     }
-    failover_changed(entry->state, failover);
+    failover_changed(entry, failover);
 }
 
 /* Counts a disk that the replica lacks at a failover, and remembers the first such disk. */
@@ -554,7 +596,7 @@ static void take_runs(void *context, const struct record *record)
         failover->to_node = site->ran_on;
         failover->started = record->time;
         failover->downtime = downtime_before(&entry->facts, from, site, record->time);
-        failover_changed(entry->state, failover);
+        failover_changed(entry, failover);
     }
     site->has_run = true;
 }

@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
 #define SHUT_DOWN_NS (30 * GROUPS_S) /* the guest's time to shut down before it is turned off */
@@ -111,6 +112,18 @@ RT_BLOCKS static void release_disks(struct group *group)
                              in(group, LEAVE_NS + group->settings->unmount_ns));
     }
     group->disks_in_transit = false;
+}
+
+/* Releases the disks of a group that leaves, after sending the last writes of a replicated VM. If
+ * they do not arrive, the move would lose them, so the group stays. */
+RT_BLOCKS static void send_and_release_disks(struct group *group)
+{
+    /* The timeouts of the connection and the disks end this wait. */
+    if (vms_copy_send(group->record, VMS_COPY_LAST, RT_FOREVER) != RT_OK) {
+        group->leave.wanted = false;
+    } else if (group->leave.wanted) {
+        release_disks(group);
+    }
 }
 
 void bundle_leave(struct group *first, uint32_t to, enum group_reason reason)
@@ -644,7 +657,7 @@ static step *step_without_vm(struct group *group)
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
         if (has_to_release_to_leave(group)) {
             RT_SOMETIMES(!has_to_release(group), "a group leaves before its disks were taken");
-            return release_disks;
+            return group->leave.wanted ? send_and_release_disks : release_disks;
         }
         if (group->leave.wanted) {
             return bundle_is_released(group) ? give_away : NULL;

@@ -248,7 +248,9 @@ RT_BLOCKS static void look_after_groups(struct groups *groups)
         if (group->probing) {
             continue;
         }
-        if (group->settings->lun_volume != NULL && !RT_PLANTED(lun_not_probed)) {
+        /* The HA manager of Proxmox VE does not look at storage. */
+        if (group->settings->lun_volume != NULL && !groups->settings->ha.is_on &&
+            !RT_PLANTED(lun_not_probed)) {
             group->probing = spawn_detached(groups->rt, "group-probe", probe_lun, group);
         }
         move_if_due(group, is_check_due);

@@ -15,6 +15,7 @@
  * One rule comes before all but P1:
  *
  *  P7. A member that is cut off from the bundle's storage is chosen only if there is no other.
+ *      That is no reason for a VM to leave it (H5).
  *
  * Under the HA manager of Proxmox VE these rules replace P1 to P6 (placement_ha.c):
  *

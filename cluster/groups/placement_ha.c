@@ -148,8 +148,12 @@ static uint32_t choose_among(const struct placement *placement,
     const uint32_t leading =
         request->may_stay ? placement_ha_leading_member(placement, group) : MEMBER_NONE;
     const uint32_t allowed = usable & ~placement_ha_rivals(placement, group);
-    const uint32_t candidates = of_top_priority(own, usable) & allowed;
-    if (request->may_stay && !own->fails_back && (allowed & set_of_member(present)) != 0) {
+    const uint32_t candidates = RT_PLANTED(ha_recovery_ignores_priority) && !request->may_stay
+                                    ? allowed
+                                    : of_top_priority(own, usable) & allowed;
+    const bool fails_back =
+        (own->fails_back && !RT_PLANTED(ha_never_fails_back)) || RT_PLANTED(ha_always_fails_back);
+    if (request->may_stay && !fails_back && (allowed & set_of_member(present)) != 0) {
         return (allowed & set_of_member(leading)) != 0 ? leading : present;
     }
     uint32_t member = (candidates & set_of_member(leading)) != 0 ? leading : MEMBER_NONE;

@@ -7,6 +7,7 @@
 #include "cluster/migration/migration_streams.h"
 #include "cluster/migration/quick_migration.h"
 #include "cluster/vms/vms_backup_jobs.h"
+#include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -158,6 +159,22 @@ RT_BLOCKS static enum rt_error set_up(struct migration_source *m)
         return RT_IN_USE;
     }
     m->yields = false;
+    return err;
+}
+
+/* Updates the target's copy of the disks, if a job replicates them. */
+RT_BLOCKS static enum rt_error update_copy(struct migration_source *m)
+{
+    enum rt_error err = RT_TIMED_OUT;
+    while (err == RT_TIMED_OUT) {
+        err = vms_copy_send(m->record, VMS_COPY_EARLY, rt_now(m->service->rt) + MIGRATION_ASK_NS);
+        if (err != RT_OK && migration_source_wanted(m) != RT_OK) {
+            return RT_CANCELLED;
+        }
+    }
+    if (err != RT_OK) {
+        migration_source_why(m, REASON(UNREACHABLE, "its disks could not be replicated"), "");
+    }
     return err;
 }
 
@@ -398,6 +415,7 @@ RT_BLOCKS static enum rt_error live_migrate(struct migration_source *m)
 
     migration_source_step(m, LIVE_MIGRATION_CONNECT);
     enum rt_error err = set_up(m);
+    err = err != RT_OK ? err : update_copy(m);
     if (err != RT_OK) {
         return err;
     }

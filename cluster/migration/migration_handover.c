@@ -3,6 +3,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/storage/storage_vms.h"
+#include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -118,6 +119,11 @@ enum rt_error migration_source_release_disks(struct migration_source *m)
     if (err != RT_OK) {
         migration_source_why(m, REASON(STALLED, "its disk requests did not finish: "),
                              disk_reason(m, err));
+        return err;
+    }
+    err = vms_copy_send(m->record, VMS_COPY_LAST, disk_deadline(m));
+    if (err != RT_OK) {
+        migration_source_why(m, REASON(UNREACHABLE, "its last writes could not be replicated"), "");
         return err;
     }
     /* After the commit point the target goes on without this node. */

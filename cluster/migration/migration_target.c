@@ -4,6 +4,7 @@
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
+#include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -355,6 +356,9 @@ enum rt_error migration_target_take_disks(struct rt *rt, struct migration_incomi
     enum rt_error err = RT_OK;
     if (settings->storage != NULL) {
         err = storage_arrive(settings->storage, incoming->entry.vm, rt_now(rt) + TAKE_NS);
+    }
+    if (err == RT_OK) {
+        err = vms_copy_take(incoming->record, rt_now(rt) + TAKE_NS);
     }
     if (err == RT_OK && incoming->by_disk) {
         err = quick_migration_fill(rt, incoming);

@@ -79,6 +79,26 @@ static uint16_t source_of(const struct job *job, const struct placement *picture
     return (host == job->order.host) == job_drains(job) ? host : HOST_NONE;
 }
 
+/* Returns whether the HA manager would leave the VM away from a host that returns from
+ * maintenance. Its failback, priorities and partners come before that host (placement.h H4). */
+static bool stays_away(const struct job *job, struct placement *picture,
+                       const struct order_move *move)
+{
+    if (!picture->settings->ha.is_on || job_drains(job)) {
+        return false;
+    }
+
+    const uint32_t host = orders_member_of(job->orders, job->order.host);
+    const struct placement_request request = {.group = group_of(job, move),
+                                              .from = MEMBER_NONE,
+                                              .favourite = MEMBER_NONE,
+                                              .migrates = true,
+                                              .may_stay = true};
+    picture->groups[request.group].home = 1U << host;
+    return placement_obstacle(picture, &request, host) == OBSTACLE_NONE &&
+           placement_ha_choose(picture, &request) != host;
+}
+
 void job_plan(struct job *job, struct placement *picture)
 {
     struct order_move *moves = job->order.moves;
@@ -89,6 +109,9 @@ void job_plan(struct job *job, struct placement *picture)
         }
         bool is_left_out = job->order.kind == ORDER_PATCH && move->state == MOVE_SKIPPED;
         move->source = is_left_out ? HOST_NONE : source_of(job, picture, move);
+        if (move->source != HOST_NONE && stays_away(job, picture, move)) {
+            move->source = HOST_NONE;
+        }
         move->target = HOST_NONE;
         move->state = move->source != HOST_NONE ? MOVE_STAYS : MOVE_SKIPPED;
     }

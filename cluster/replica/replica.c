@@ -94,7 +94,7 @@ static rt_time next_look(const struct relation *relation)
     if (relation->site != NULL) {
         return site_tick(relation->site);
     }
-    bool may_hold = relation->was_acquired || vms_owns(relation->record);
+    bool may_hold = relation->vm->is_job || relation->was_acquired || vms_owns(relation->record);
     return may_hold ? rt_now(relation->service->rt) + POLL_NS : RT_FOREVER;
 }
 
@@ -136,6 +136,7 @@ static void on_vm(void *context, const struct vms_event *event)
     relation->has_parted &= event->what != VMS_ACQUIRED;
     if (event->what == VMS_OWNED_ELSEWHERE) {
         relation->has_parted = true;
+        relation->is_announced = false;
         if (site_lock_is_held(&relation->orders)) { /* A signal costs CPU time. */
             rt_signal_all(service->rt, &relation->changed);
         }
@@ -165,7 +166,7 @@ RT_BLOCKS static enum rt_error part_with_vm(void *service, const char *vm, rt_ti
         return RT_OK;
     }
     relation->has_parted = true;
-    return relation_leave(relation, deadline);
+    return relation->vm->is_job ? RT_OK : relation_leave(relation, deadline);
 }
 
 /* Closes the VM's site on this node, and waits for the guest's writes and the site's own disk
@@ -234,7 +235,11 @@ struct replica_service *replica_service_start(struct rt *rt,
         relation->record = vms_find(vms, relation->vm->name);
         relation->test_record = vms_find(vms, relation->vm->test_name);
         RT_ASSERT(rt, relation->record != NULL && relation->test_record != NULL);
-        vms_set_veto(relation->record, &site_host_veto, relation);
+        if (relation->vm->is_job) {
+            site_job_attach(relation);
+        } else {
+            vms_set_veto(relation->record, &site_host_veto, relation);
+        }
         measure_disks(rt, relation);
         started = spawn_detached(rt, "replica", supervise, relation) && started;
     }

@@ -36,6 +36,8 @@
  *      the disk is removed at the primary too.
  * R11. Each site enlarges its own disks. A replica refuses a page beyond their end, and a comparison
  *      with disks of other sizes. The sender then keeps its log, and waits to be resumed.
+ * R12. A *job* replicates between two nodes of one cluster, as pvesr of Proxmox VE does. The node
+ *      that has the VM is the primary, so R5, R6 and R9 give way to the rules of site_job.c.
  *
  * States, health and the causes of a resynchronisation follow what Microsoft has published about
  * Hyper-V Replica; docs/guides/cluster/replica.md lists the sources. The formats are our own. */
@@ -49,6 +51,13 @@
 #define REPLICA_SITES_MAX  3u
 #define REPLICA_NO_SITE    REPLICA_SITES_MAX
 #define REPLICA_POINTS_MAX 24u
+
+/* A job that has failed waits once, twice and three times this long, and from then on the most. */
+#define REPLICA_JOB_RETRY_NS     INT64_C(300000000000)
+#define REPLICA_JOB_RETRY_NS_MAX (6 * REPLICA_JOB_RETRY_NS)
+/* The texts of REPLICA_STEP with which a node of a job says that the VM's disks are now its own. */
+#define REPLICA_STEP_OWN    "own disks"
+#define REPLICA_STEP_ARRIVE "arrive"
 
 struct storage_service;
 struct vms_service;
@@ -82,6 +91,7 @@ struct replica_vm {
     /* With `follows_vm`, the site has several nodes and no cluster. The node that had the VM
      * last acts for the site. */
     bool follows_vm, starts_here;
+    bool is_job; /* R12 */
     struct replica_site sites[REPLICA_SITES_MAX];
     uint32_t site_count;
     const struct replica_disk *disks; /* The replicated disks. */

@@ -93,6 +93,11 @@ void site_step(struct site *site, const char *step)
     SITE_SAY(site, REPLICA_STEP, step, 0);
 }
 
+void relation_step(const struct relation *relation, const char *step)
+{
+    say(relation, REPLICA_STEP, step, (int64_t[8]){0});
+}
+
 const char *site_error_text(enum rt_error err)
 {
     return err == RT_INVALID     ? REASON(BAD_DATA, "the data are damaged")

@@ -87,6 +87,7 @@ struct relation {
     bool has_started;      /* the VM was started for `started_for`, which the journal may not say */
     uint32_t started_for;  /* The request for which the VM was started. */
     uint32_t takeovers; /* Incremented when the site takes the VM over, and when it reports that. */
+    bool is_announced;  /* The node of a job has recorded that the VM's disks are its own. */
     struct site_lock orders;
     /* The index of the address at which each site last answered. */
     uint32_t last_address[REPLICA_SITES_MAX];
@@ -148,6 +149,13 @@ struct site {
         uint32_t said;                   /* state and health, as last recorded */
         char said_why[REPLICA_REASON_BYTES]; /* The reason that was recorded with them. */
     } sender;
+    struct site_job {
+        /* The cut that a move waits for, as a value of sender.cuts, or 0. */
+        uint32_t awaited;
+        uint32_t failures_before; /* sender.failures when that wait began */
+        uint32_t failures;        /* The failed runs since the last one that succeeded. */
+        bool is_mirroring;        /* J4 */
+    } job;
     uint64_t position;    /* The progress of the incoming transfer, ahead of state.in.position. */
     const void *receiver; /* The connection whose chunks are accepted. It is never dereferenced. */
     enum rt_error work_error; /* The result of the last attempt at state.in.work. */
@@ -204,6 +212,8 @@ void relation_answer(const struct relation *relation, uint32_t request, const ch
 void site_say_commit(const struct site *site);
 /* Records that the site begins a step. */
 void site_step(struct site *site, const char *step);
+/* Like site_step, also while the site is closed. */
+void relation_step(const struct relation *relation, const char *step);
 /* Records "what: the error". */
 void site_complain(struct site *site, const char *what, enum rt_error err);
 /* Describes an error like format_error, with narrower texts for the errors that have a special
@@ -408,6 +418,22 @@ RT_BLOCKS bool site_heed_rival(struct site *site);
 /* Fails the order that waits for a start or a hand-over, if there is one. */
 void site_fail_start(struct site *site, const char *why);
 
+/* ---- site_job.c: R12 ---- */
+/* Registers the job with cluster/vms. */
+void site_job_attach(struct relation *relation);
+/* Returns whether the VM belongs to this node. */
+bool site_job_has_vm(const struct relation *relation);
+/* Makes the site the primary if its node has got the VM. Returns how long to wait before the next
+ * call, or RT_FOREVER. */
+RT_BLOCKS rt_time site_job_lead(struct site *site);
+/* Makes a former primary the replica of the other site, under the disks lock. Does nothing while
+ * this node has the VM. */
+RT_CHECKED RT_BLOCKS enum rt_error site_job_follow(struct site *site);
+/* Returns whether a scheduled run is due, and sets `*next` to when to ask again. */
+bool site_job_tick(struct site *site, rt_time *next);
+/* Counts a failed run, and returns the delay before the next. */
+rt_time site_job_retry_ns(struct site *site, bool was_answered);
+
 /* ---- site_host.c: the interface to cluster/vms ---- */
 extern const struct vms_veto site_host_veto;
 /* Returns whether this node should open the site on its own initiative (R9). */
@@ -416,6 +442,8 @@ bool site_host_holds(const struct relation *relation);
 bool site_host_may_open(const struct relation *relation);
 /* Returns whether this node may speak for the site. */
 bool site_host_speaks(const struct relation *relation);
+/* Returns whether this node may send the site's changes and report its status. */
+bool site_host_sends(const struct relation *relation);
 RT_CHECKED RT_BLOCKS enum rt_error site_host_remember(const struct relation *relation, bool holds);
 bool site_host_runs(const struct relation *relation);
 bool site_host_has_vm(const struct relation *relation);

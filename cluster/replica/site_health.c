@@ -73,13 +73,14 @@ static const char *why_warning(const struct site *site, enum replica_state state
     if (out->is_partial) {
         return SITE_PARTIAL;
     }
-    if (site_clock(site) - out->delivered > SITE_HOUR) {
+    if (site_clock(site) - out->delivered > SITE_HOUR && !site->vm->is_job) {
         return "the last cycle ended more than an hour ago";
     }
     if (site->sender.is_late) {
         return "a cycle is overdue";
     }
-    return (uint64_t)out->missed * 100 > (uint64_t)out->cycles * MISSED_PERCENT_MAX
+    return !site->vm->is_job &&
+                   (uint64_t)out->missed * 100 > (uint64_t)out->cycles * MISSED_PERCENT_MAX
                ? "more than 20% of the cycles were missed"
                : NULL;
 }
@@ -94,7 +95,7 @@ static void report(struct site *site, bool always, bool missed)
         site->sender.said = 0;
         return;
     }
-    if (!site_host_speaks(site->relation)) {
+    if (!site_host_sends(site->relation)) {
         return;
     }
     enum replica_state state = site_state_of(site);
@@ -130,11 +131,21 @@ static bool count_cycle(struct site *site)
     if (!out->has_copied || out->paused || site_state_of(site) >= REPLICA_STATE_PREPARED) {
         return false;
     }
-    bool missed = site->sender.due || out->cut.id != 0;
+    bool is_moving = site->job.is_mirroring || site->job.awaited != 0;
+    bool missed = (site->sender.due || out->cut.id != 0) && !is_moving;
     out->cycles++;
     out->missed += missed;
     site->sender.is_late |= missed;
     return missed;
+}
+
+/* Makes a cycle due. A job that has failed keeps to the delay before its retry. */
+static void begin_interval(struct site *site)
+{
+    report(site, true, count_cycle(site));
+    site->sender.due = true;
+    site->sender.prompt |= site->job.failures == 0;
+    rt_signal_all(site->rt, &site->changed);
 }
 
 rt_time site_tick(struct site *site)
@@ -143,12 +154,18 @@ rt_time site_tick(struct site *site)
     if (out->to == REPLICA_NO_SITE) {
         return RT_FOREVER; /* site_sender_aim wakes the supervisor */
     }
+    if (site->vm->is_job) {
+        rt_time next = RT_FOREVER;
+        if (site_job_tick(site, &next)) {
+            begin_interval(site);
+        }
+        return next;
+    }
+
     rt_time late = site_clock(site) - out->next_cycle, every = site->vm->sites[out->to].every_ns;
     if (late >= 0) {
         out->next_cycle += (late / every + 1) * every;
-        report(site, true, count_cycle(site));
-        site->sender.due = site->sender.prompt = true;
-        rt_signal_all(site->rt, &site->changed);
+        begin_interval(site);
     }
     return out->next_cycle - site->clock_offset;
 }

@@ -52,19 +52,28 @@ static bool held_last_is(const struct relation *relation, bool wanted)
  * has formed. */
 bool site_host_speaks(const struct relation *relation)
 {
-    return vms_owns(relation->record) || site_host_runs(relation) ||
+    return relation->vm->is_job || vms_owns(relation->record) || site_host_runs(relation) ||
            RT_PLANTED(replica_outlives_owner);
+}
+
+bool site_host_sends(const struct relation *relation)
+{
+    return relation->vm->is_job ? relation->is_announced && site_job_has_vm(relation)
+                                : site_host_speaks(relation);
 }
 
 /* If the VM is gone during a migration, another node may own it already. */
 bool site_host_may_open(const struct relation *relation)
 {
-    return site_host_has_vm(relation) ||
+    return relation->vm->is_job || site_host_has_vm(relation) ||
            (site_host_speaks(relation) && !vms_has(relation->record, VMS_MIGRATION));
 }
 
 bool site_host_holds(const struct relation *relation)
 {
+    if (relation->vm->is_job) {
+        return true;
+    }
     if (!vms_owns(relation->record)) {
         return false;
     }

@@ -129,7 +129,8 @@ void site_log_add(struct site *site, uint64_t first, const struct rt_slices *pag
         RT_SOMETIMES(site->log.first == site->log.last, "the buffer is full before its batch");
         rt_signal(rt, &site->log.filled);
     }
-    if ((uint64_t)site_log_bytes(site) > site_present_pages(site) * RT_PAGE_BYTES / 2) {
+    if (!site->vm->is_job &&
+        (uint64_t)site_log_bytes(site) > site_present_pages(site) * RT_PAGE_BYTES / 2) {
         site_log_drop(site, "the log grew beyond half the size of the disks");
     }
 }

@@ -199,6 +199,16 @@ RT_BLOCKS static struct verdict serve_open(struct connection *connection)
     return err != RT_OK ? verdict_of(err) : check_sender(connection);
 }
 
+/* Serves the same request for a job, under the disks lock (site_job.c J3). */
+RT_BLOCKS static struct verdict serve_job_open(struct connection *connection)
+{
+    const enum rt_error err = site_job_follow(connection->site);
+    if (err == RT_OK && connection->site->state.role != SITE_REPLICA) {
+        return (struct verdict){REPLICA_HTTP_BUSY, REASON(WRONG_STATE, "it still has the VM")};
+    }
+    return err != RT_OK ? verdict_of(err) : check_sender(connection);
+}
+
 /* ---- digests ---- */
 
 /* Stores the page's hash at `index`, if it has one. Allocates `*hashes` for the first such page. */
@@ -620,7 +630,9 @@ RT_BLOCKS static struct verdict dispatch(struct connection *connection)
         rt_signal_all(connection->service->rt, &connection->site->changed);
         return ACCEPTED;
     case REPLICA_OP_OPEN:
-        return serve_open(connection);
+        return connection->site->vm->is_job && connection->site->state.role != SITE_REPLICA
+                   ? locked(connection, serve_job_open)
+                   : serve_open(connection);
     case REPLICA_OP_DIGESTS:
         return locked(connection, serve_digests);
     case REPLICA_OP_CHANGES:

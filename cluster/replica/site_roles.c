@@ -215,7 +215,11 @@ RT_BLOCKS static rt_time do_next(struct site *site)
     if (site_awaits_media(site)) {
         return locked(site, site_import) == RT_OK ? 0 : MEDIA_POLL_NS;
     }
-    return adjust_log(site) ? 0 : RT_FOREVER; /* until the state or the VM changes */
+    if (adjust_log(site)) {
+        return 0;
+    }
+    /* The wait ends when the state or the VM changes. */
+    return site->vm->is_job ? site_job_lead(site) : RT_FOREVER;
 }
 
 void site_play_role(struct site *site)

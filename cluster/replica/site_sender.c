@@ -55,6 +55,10 @@ void site_sender_aim(struct site *site, uint32_t to, uint64_t base)
         .base = base,
         .next_cycle = site_clock(site) + site->vm->sites[to != REPLICA_NO_SITE ? to : 1].every_ns,
     };
+    if (site->vm->is_job) {
+        out->next_cycle = 0;
+        site->job = (struct site_job){0};
+    }
     restart_schedule(site);
     site->sender.due = site->sender.is_late = false;
     site->sender.trouble[0] = site->sender.halt[0] = 0;
@@ -112,7 +116,8 @@ static bool may_send(const struct site *site)
     const struct site_state *state = &site->state;
     bool passes_on = state->role == SITE_REPLICA && state->in.merged != 0 && !state->in.is_own;
     return !RT_PLANTED(no_replication) && !state->out.paused && site->sender.halt[0] == 0 &&
-           (state->role == SITE_PRIMARY || passes_on);
+           (state->role == SITE_PRIMARY || passes_on) &&
+           (!site->vm->is_job || site_host_sends(site->relation));
 }
 
 /* Returns whether the sender may send now, and a copy of the disks or a cycle is due or
@@ -218,6 +223,7 @@ RT_BLOCKS static void finish_cycle(const struct site_call *call)
     out->cut = (struct site_cut){0};
     out->delivered = site_clock(site);
     site->sender.is_late = false;
+    site->job.failures = 0;
     out->is_partial = site_uses_any(site, call->answer.dropped);
     spool_delete(&site->spool, &out->sealed);
     site_sender_succeeds(site);
@@ -284,6 +290,9 @@ RT_BLOCKS static enum rt_error send_cut(struct site_call *call)
     enum rt_error err = unless_interrupted(call, RT_OK);
     call->line->compress = site->vm->compress;
     call->line->rate_bps = first_rate > 0 ? first_rate : site->vm->rate_bps;
+    if (site->job.is_mirroring) {
+        call->line->rate_bps = 0; /* These cycles belong to the migration. */
+    }
 
     if (err == RT_OK && out->phase == SITE_COPYING && position < pages) {
         site_step(site, REPLICA_STEP_COPY);
@@ -474,7 +483,7 @@ static void give_turn_up(struct site *site)
 static bool needs_turn(const struct site *site)
 {
     return site->relation->service->settings->max_transfers > 0 && !site->state.handing_over &&
-           site->state.out.phase == SITE_TRACKING && has_work(site);
+           !site->job.is_mirroring && site->state.out.phase == SITE_TRACKING && has_work(site);
 }
 
 /* ---- the task ---- */
@@ -496,8 +505,9 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
         RT_REACHED("the receiving site is starting or moving");
         return rested + SITE_SECOND;
     }
-    /* A planned failover has shut the VM down, and the replica still merges what came before. */
-    if (status == REPLICA_HTTP_BUSY && vms_has(site->relation->record, VMS_FAILOVER)) {
+    /* A planned failover or a move waits, and the replica still merges what came before. */
+    if (status == REPLICA_HTTP_BUSY &&
+        (vms_has(site->relation->record, VMS_FAILOVER) || site->job.awaited != 0)) {
         site_sender_succeeds(site);
         return rested < SITE_SECOND ? rested + (rested / 4) + HURRIED_RETRY_NS : SITE_SECOND;
     }
@@ -517,6 +527,9 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
 
     sender->refusal = status;
     sender->failures++;
+    if (site->vm->is_job && has_work(site)) {
+        return site_job_retry_ns(site, status != 0);
+    }
     return rested < SITE_RETRY_NS      ? SITE_RETRY_NS
            : 2 * rested < RETRY_NS_MAX ? 2 * rested
                                        : RETRY_NS_MAX;
@@ -529,7 +542,7 @@ void site_sender(struct site *site)
     while (!site->closed) {
         bool wants = site->state.handing_over || has_work(site) || rest > 0;
         bool is_aimed = site->state.out.to != REPLICA_NO_SITE;
-        bool speaks = is_aimed && site_host_speaks(site->relation);
+        bool speaks = is_aimed && site_host_sends(site->relation);
         bool is_due = speaks && (site->sender.prompt || (wants && rt_now(rt) >= rest_until));
 
         if (!is_due || !needs_turn(site)) {

@@ -73,6 +73,7 @@ struct vms_vm_settings {
     rt_time boot_ns; /* How long a boot is expected to take. */
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
+    bool boots_slowly;      /* rt_vm_boot takes time, so a start with the host needs a task. */
     uint64_t saved_sectors; /* The size of the area for the VM's saved state. */
     /* The initial values, which hold until a stored entry overrides them. */
     uint32_t first_host;

@@ -3,6 +3,7 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/storage/layout.h"
+#include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -138,7 +139,7 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
         RT_REACHED("a boot finds that its site has become a replica");
         vms_destroy(vm, instance);
         *why = veto;
-        return RT_REFUSED;
+        return vm->copier != NULL ? RT_MEDIUM : RT_REFUSED; /* A job's copy may become usable. */
     }
     if (!vm->authority->admit(vm->authority_context, instance)) {
         vms_destroy(vm, instance);
@@ -182,6 +183,9 @@ enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance)
         return RT_NOT_FOUND;
     }
     enum rt_error err = RT_WRONG_STATE;
+    if (vm->state == VMS_ARRIVING && vm->copier != NULL) {
+        vm->copier->runs(vm->veto_context);
+    }
     if (vm->state == VMS_ARRIVING && vm->settings->moves_by_restart && vms_has(vm, VMS_ARRIVAL)) {
         layout_apply(vm->service->storage, vm->settings->name);
         err = rt_vm_boot(vm->service->rt, instance);

@@ -62,7 +62,8 @@ struct vms_vm {
     rt_time silent_since;         /* When the guest was first found hung, or 0 if it was healthy. */
     struct vms_operation *operations; /* The operations in progress or waiting, earliest first. */
     const struct vms_authority *authority;
-    const struct vms_veto *veto; /* NULL if no veto is set. */
+    const struct vms_veto *veto;     /* NULL if no veto is set. */
+    const struct vms_copier *copier; /* NULL unless a job replicates the VM. */
     void *authority_context, *veto_context;
 };
 

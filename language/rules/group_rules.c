@@ -10,6 +10,7 @@
 #include "language/scenario_clusters.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
+#include "sim/assert.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -69,7 +70,8 @@ int64_t group_rules_dislike(const struct scenario *scenario, const struct scenar
     if (vm->ha.rank > 0) {
         return ha_rules_dislike(scenario, vm, node);
     }
-    for (uint32_t i = 0; own->source != NULL && i < scenario->vm_count; i++) {
+    const bool has_class = own->affinity != NULL || own->anti_affinity != NULL;
+    for (uint32_t i = 0; has_class && i < scenario->vm_count; i++) {
         if (scenario->vms[i].node == node) {
             apart += is_same_class(own->anti_affinity, scenario->vms[i].failover.anti_affinity);
             together = together || is_same_class(own->affinity, scenario->vms[i].failover.affinity);
@@ -171,19 +173,19 @@ static void check_start_order(struct scenario *scenario, struct diagnostics *dia
 static void check_bundles(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     uint32_t *bundles = storage_companies(scenario);
+    uint32_t *sizes = calloc(scenario->vm_count + 1, sizeof *sizes);
+    SIM_ASSERT(sizes != NULL);
+
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
-        uint32_t before = 0;
-        for (uint32_t j = 0; vm->cluster != SIM_NONE && j < i; j++) {
-            before += bundles[j] == bundles[i];
-        }
-        if (before == GROUPS_BUNDLE_MAX) {
+        if (sizes[bundles[i]]++ == GROUPS_BUNDLE_MAX && vm->cluster != SIM_NONE) {
             diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
                               "more than %u VMs would fail over together with the LUN of '%s'; use "
                               "more LUNs, or a shared volume",
                               GROUPS_BUNDLE_MAX, vm->name);
         }
     }
+    free(sizes);
     free(bundles);
 }
 

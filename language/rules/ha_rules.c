@@ -3,6 +3,7 @@
 
 #include "language/item.h"
 #include "language/loader.h"
+#include "language/replica_jobs.h"
 #include "language/rules/storage_rules.h"
 #include "language/scenario_replica.h"
 #include "language/yaml/name_range.h"
@@ -450,11 +451,8 @@ static void check_luns(const struct scenario *scenario, struct diagnostics *diag
 {
     uint32_t *companies = storage_companies(scenario);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        uint32_t other = 0;
-        while (other < i && companies[other] != companies[i]) {
-            other++;
-        }
-        refuse(&(struct refusal){scenario->vms[i].ha.rank > 0 && other < i, scenario->vms[i].source,
+        const bool shares = companies[i] < i; /* A company has the number of its first VM. */
+        refuse(&(struct refusal){scenario->vms[i].ha.rank > 0 && shares, scenario->vms[i].source,
                                  "disks", "a LUN for several VMs needs `shared: true`"},
                1, diagnostics);
     }
@@ -503,9 +501,10 @@ void ha_rules_check(const struct scenario *scenario, struct diagnostics *diagnos
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         const bool is_governed = ha_rules_govern(scenario, vm->node);
-        if (is_governed && vm->replica.site_count > 0) {
-            refuse(&(struct refusal){true, vm->source, "replica", "Orrery does not model pvesr"}, 1,
-                   diagnostics);
+        if (vm->replica.site > 0) {
+            refuse(&(struct refusal){is_governed && !scenario_has_job(scenario, i), vm->source,
+                                     "to", "its nodes keep only replicas of its own VMs"},
+                   1, diagnostics);
         } else if (vm->ha.rank > 0) {
             check_resource(vm, diagnostics);
         } else if (vm->ha.source != NULL && (!is_governed || vm->ha.state != SCENARIO_HA_IGNORED)) {

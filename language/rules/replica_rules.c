@@ -6,6 +6,8 @@
 #include "cluster/replica/replica.h"
 #include "language/loader.h"
 #include "language/part_names.h"
+#include "language/replica_jobs.h"
+#include "language/rules/job_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/rules/timeline_rules.h"
 #include "language/scenario_clusters.h"
@@ -224,7 +226,6 @@ static void add_sites(struct scenario *scenario, uint32_t index, struct diagnost
 {
     struct scenario_vm *vm = &scenario->vms[index];
     struct scenario_replica *replica = &vm->replica;
-    check_intervals(replica, diagnostics);
     decide_first_copy(&replica->first_copy, diagnostics);
     if (replica->first_copy.by == REPLICA_SEED_DONE && vm->from.source != NULL) {
         COMPLAIN(replica->second.source, "first-copy",
@@ -451,13 +452,22 @@ static void check_networks(const struct scenario *scenario, uint32_t site_vm,
 
 void replica_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario_has_job(scenario, i)) {
+            job_rules_apply(scenario, i, diagnostics);
+        } else if (scenario->vms[i].replica.second.to != NULL) {
+            check_intervals(&scenario->vms[i].replica, diagnostics);
+        }
+    }
+
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         struct scenario_vm *vm = scenario_site_vm(scenario, i);
         if (!is_placed(vm)) {
             continue;
         }
         vm->journal.place = journal_place(scenario, vm, diagnostics);
-        if (vm->replica.site > 0 && check_apart(scenario, vm, diagnostics)) {
+        if (vm->replica.site > 0 &&
+            (scenario_has_job(scenario, i) || check_apart(scenario, vm, diagnostics))) {
             check_networks(scenario, i, diagnostics);
         }
     }

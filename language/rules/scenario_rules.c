@@ -17,6 +17,7 @@
 #include "language/rules/address_rules.h"
 #include "language/rules/fabric_rules.h"
 #include "language/rules/image_rules.h"
+#include "language/rules/job_rules.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/pool_rules.h"
@@ -519,6 +520,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     qos_rules_apply(scenario, diagnostics);
     check_bursts(scenario, diagnostics);
     timeline_rules_apply(scenario, diagnostics);
+    job_rules_check_orders(scenario, diagnostics);
     if (diagnostics_reports(diagnostics) == reports) {
         snapshot_rules_apply(scenario, diagnostics);
     }

@@ -79,8 +79,8 @@ static const struct schema_key failover_keys[] = {
      .max = YEAR,
      .default_text = "0s",
      .safe = "2s",
-     .meaning = "How long its operating system takes to boot after a failover. A model guest has "
-                "no boot of its own, so set this for realistic downtimes."},
+     .meaning = "How long its operating system takes to boot after a failover, or with its node. A "
+                "model guest has no boot of its own, so set this for realistic downtimes."},
     {.name = "restarts",
      AT(scenario_failover, restarts),
      .type = SCHEMA_QUANTITY,

@@ -180,7 +180,8 @@ static const struct schema_key replica_keys[] = {
      .max = YEAR,
      .default_text = "5min",
      .safe = SCHEMA_WRITTEN,
-     .meaning = "How often changes are sent: `30s`, `5min` or `15min`."},
+     .meaning = "How often changes are sent: `30s`, `5min` or `15min`. In a Proxmox VE cluster it "
+                "is from `1min` to a week, and `15min` by default."},
     {.name = "points",
      AT(scenario_replica_site, points),
      .type = SCHEMA_QUANTITY,
@@ -237,7 +238,8 @@ static const struct schema_key replica_keys[] = {
      .type = SCHEMA_FLAG,
      .default_text = "true",
      .safe = SCHEMA_ANY,
-     .meaning = "Compresses pages on the line, which takes processor time at both ends."},
+     .meaning = "Compresses pages on the line, which takes processor time at both ends. In a "
+                "Proxmox VE cluster the default is `false`."},
     {.name = "rate",
      AT(scenario_replica, rate_bps),
      RATE_LIMIT,
@@ -287,7 +289,8 @@ const struct schema_map schema_replica = {
     .shorthand = "to",
     .source_marks = true,
     .meaning = "Keeps a copy of the VM's disks at another site. The actions `fail-over` and "
-               "`replicate` use it.",
+               "`replicate` use it. In a Proxmox VE cluster it is a replication job to another "
+               "node, which migrations and HA use.",
     .example = "networks: {line: 10Mbit/s}\n"
                "nodes:\n"
                "  office: {memory: 8GiB, nics: [line], disks: [300GiB]}\n"

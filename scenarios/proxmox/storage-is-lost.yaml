@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
-# Here Orrery differs from Proxmox VE, which would leave db where it is, and the report says so.
+# The HA manager does not look at storage, so db stays where it is.
 name: all nodes lose the LUN of a VM for a while
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 sans:
@@ -14,4 +14,4 @@ timeline:
   - {at: 10s, fault: {switch: storage, crash: true, for: 3min}}
 end: {at: 5min}
 expect:
-  - db.restarts == 1 and db.state == running
+  - db.restarts == 0 and db.node == pve3 and db.state == running

@@ -5,6 +5,7 @@
 #include "base/share.h"
 #include "cluster/groups/placement.h"
 #include "cluster/replica/replica.h"
+#include "language/replica_jobs.h"
 #include "language/rules/replica_rules.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_networks.h"
@@ -124,7 +125,9 @@ int64_t replicas_memory(const struct validator *v)
     int64_t bytes = 0;
     for (uint32_t i = 0; scenario != NULL && i < scenario->standby_count; i++) {
         const struct scenario_vm *standby = scenario_site_vm(scenario, scenario->vm_count + i);
-        if (standby->running && !v->is_proposed && scenario_lists_node(&v->nodes, standby->node)) {
+        if (standby->running && !v->is_proposed &&
+            !scenario_has_job(scenario, scenario->vm_count + i) &&
+            scenario_lists_node(&v->nodes, standby->node)) {
             bytes += standby->startup_bytes;
         }
     }

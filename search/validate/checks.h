@@ -122,6 +122,9 @@ struct scenario *load_edited(struct validator *v, const struct parsed_text *pars
                              const struct scenario_edit *edit, const char **errors);
 /* Removes `key` from each entry of the tree's section `parts`, such as "vms". */
 void setup_remove_key(struct yaml_node *root, const char *parts, const char *key);
+/* Removes the replicas of the scenario's VMs from its tree, except for replication jobs, without
+ * which their VMs cannot be in a cluster. */
+void setup_remove_replicas(const struct scenario *scenario, struct yaml_node *root);
 /* Removes from the tree everything that belongs to steps after `last`, except for the timeline. */
 void setup_keep_steps(struct yaml_node *root, enum setup_step last);
 /* Reads the scenario file. Prints the errors and returns false if the file cannot be understood. */

@@ -4,6 +4,7 @@
 #include "language/action.h"
 #include "language/load/resolved.h"
 #include "language/load/yaml_set.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
 #include "sim/pages/page.h"
@@ -83,6 +84,16 @@ void setup_remove_key(struct yaml_node *root, const char *parts, const char *key
     for (struct yaml_node *part = section != NULL ? section->first_child : NULL; part != NULL;
          part = part->next) {
         yaml_tree_remove(part, key);
+    }
+}
+
+void setup_remove_replicas(const struct scenario *scenario, struct yaml_node *root)
+{
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario->vms[i].replica.second.to != NULL && !scenario_has_job(scenario, i)) {
+            yaml_tree_remove(yaml_tree_get(yaml_tree_get(root, "vms"), scenario->vms[i].name),
+                             "replica");
+        }
     }
 }
 
@@ -326,7 +337,7 @@ void check_steps(struct validator *v)
 /* ---- one cluster ---- */
 
 /* Removes from the YAML tree all clusters but the one under test, the VMs on their nodes, and the
- * `replica` of every VM. */
+ * replicas at other sites. */
 static void drop_other_clusters(const void *context, struct arena *arena, struct yaml_node *root,
                                 struct diagnostics *diagnostics)
 {
@@ -344,7 +355,7 @@ static void drop_other_clusters(const void *context, struct arena *arena, struct
             yaml_tree_remove(yaml_tree_get(root, "vms"), original->vms[i].name);
         }
     }
-    setup_remove_key(root, "vms", "replica");
+    setup_remove_replicas(original, root);
 }
 
 bool setup_isolate_cluster(struct validator *v, struct validator *isolated)

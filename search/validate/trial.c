@@ -104,7 +104,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
         setup_remove_key(root, "clusters", "volumes");
     }
     if (!plan->with_replicas) {
-        setup_remove_key(root, "vms", "replica");
+        setup_remove_replicas(derivation->v->scenario, root);
     }
     setup_remove_key(root, "clusters", "balance");
     setup_remove_key(root, "clusters", "joins-later");

@@ -1,6 +1,7 @@
 /* search/validate/trial_growth.c - adds VMs and memory to the tree of a trial, and removes
  * settings that cost time but do not affect whether the VMs fit. */
 #include "language/load/yaml_set.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "search/validate/trial.h"
@@ -26,7 +27,7 @@ static bool remove_disk_files(const struct scenario *scenario, const struct scen
             files++;
         }
     }
-    if (files == vm->disk_count) {
+    if (files == vm->disk_count && !scenario_has_job(scenario, (uint32_t)(vm - scenario->vms))) {
         yaml_tree_remove(keys, "disks");
     }
     return files > 0 && files < vm->disk_count;
@@ -80,7 +81,8 @@ void trial_grow(const struct validator *v, const struct trial_growth *growth, st
         if (vm->cluster != v->cluster) {
             continue;
         }
-        if (yaml_tree_get(vm->source, "node") == NULL) { /* The loader places these VMs again. */
+        /* The loader places these VMs again. */
+        if (yaml_tree_get(vm->source, "node") == NULL && !scenario_has_job(scenario, i)) {
             yaml_tree_remove(yaml_tree_get(yaml_tree_get(root, "vms"), vm->name), "node");
         }
         if (growth->percent > 0) {

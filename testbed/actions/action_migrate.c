@@ -7,6 +7,7 @@
 #include "checks/judge/values.h"
 #include "language/cpu_table.h"
 #include "language/loader.h"
+#include "language/replica_jobs.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/pc_rules.h"
@@ -272,7 +273,8 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
     const struct scenario_node *to = &scenario->nodes[migrate->to];
     decide_migration_over(scenario, migrate, diagnostics);
     const struct scenario_vm *vm = scenario_vm_on(scenario, migrate->vm, migrate->to);
-    if (vm->replica.site > 0 && vm->cluster == SIM_NONE) {
+    if (vm->replica.site > 0 && vm->cluster == SIM_NONE &&
+        !scenario_has_job(scenario, migrate->vm)) {
         diagnostics_error(diagnostics, loader_place(migrate->source, "to"),
                           "'%s' keeps the replica of '%s'; the VM gets there by `fail-over`",
                           to->name, vm->name);
@@ -294,7 +296,9 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
         diagnostics_unconnected(diagnostics, loader_place(migrate->source, "to"),
                                 "'%s' has a disk on '%s', which '%s' does not reach%s", vm->name,
                                 scenario_place_of(scenario, disk).medium, to->name,
-                                vm->cluster != SIM_NONE
+                                scenario_has_job(scenario, migrate->vm)
+                                    ? "; it moves only between the nodes of its replication job"
+                                : vm->cluster != SIM_NONE
                                     ? "; use a LUN or volume that all nodes reach"
                                 : disk->as != SCENARIO_AS_WHOLE
                                     ? "; a `live-migrate` with `storage: local` takes it along"

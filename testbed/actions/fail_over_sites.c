@@ -5,6 +5,7 @@
 #include "language/loader.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
+#include "report/lost_writes.h"
 #include "report/teller.h"
 #include "testbed/actions/replica_order.h"
 
@@ -167,44 +168,6 @@ void fail_over_sites_subject(struct report_text *text, const struct scenario *sc
     report_add(text, "%s failover of %s", phrases[order->how], scenario->vms[order->vm].name);
 }
 
-/* Appends which writes the failover lost. */
-static void add_loss(struct report_text *text, const struct judge_failover *failover)
-{
-    char figure[REPORT_FIGURE_BYTES];
-    bool lacks = failover->lacking_count > 0 && failover->kept_by == failover->to;
-    if (failover->lost_bytes == 0 && failover->may_hide_loss) {
-        report_add(text, "lost the last %s of writes (too few to count at this scale)",
-                   report_time(failover->lost, figure));
-        return;
-    }
-    if (failover->lost_bytes == 0) {
-        report_add(text, "lost nothing");
-        return;
-    }
-
-    if (!lacks) {
-        report_add(text, "lost the last %s of writes", report_time(failover->lost, figure));
-    } else {
-        report_add(text, "lost the writes to disk %u", failover->lacking_disk);
-        if (failover->lacking_count > 1) {
-            report_add(text, " and %u more", failover->lacking_count - 1);
-        }
-        report_add(text, ", which the new site lacks");
-    }
-    if (lacks && failover->lost_bytes > failover->lacking_bytes) {
-        report_add(text, ", and the last %s of the other writes",
-                   report_time(failover->lost_since_cut, figure));
-    }
-
-    report_add(text, " (%s%s", lacks ? "in all " : "", report_size(failover->lost_bytes, figure));
-    if (failover->lost_records > 0) {
-        report_add(
-            text, ", %s",
-            report_plural(failover->lost_records, "ledger record", "ledger records", figure));
-    }
-    report_add(text, ")");
-}
-
 /* Appends which disks are not replicated, and how much written data they leave at the old site. */
 static void add_left_behind(struct report_text *text, const struct scenario *scenario, uint32_t vm,
                             const struct judge_left_behind *left)
@@ -255,7 +218,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
         }
         report_end_gist(&text);
         report_add(&text, "; a real failover would have ");
-        add_loss(&text, failover);
+        report_add_lost_writes(&text, failover);
         add_left_behind(&text, teller->scenario, order->vm, &failover->left);
     } else if (failover->how != REPLICA_HOW_NONE && failover->started != SIM_NEVER) {
         report_add(&text, "%s failed over %s -> %s (%s) at %s", vm,
@@ -271,7 +234,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
             report_add(&text, "then yielded to %s, so it ",
                        scenario_site_name(teller->scenario, order->vm, failover->kept_by));
         }
-        add_loss(&text, failover);
+        report_add_lost_writes(&text, failover);
         add_left_behind(&text, teller->scenario, order->vm, &failover->left);
         if (failover->both_ran > 0) {
             report_add(&text, "; it ran at both sites for %s",

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_replica.h"
 #include "language/item.h"
 #include "language/loader.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "testbed/world/node_services.h"
@@ -16,6 +17,13 @@ bool replica_order_check(const struct scenario *scenario, uint32_t vm,
         diagnostics_error(diagnostics, loader_place(source, "vm"),
                           "'%s' has no replica; give it `replica: {to: NODE}`",
                           scenario->vms[vm].name);
+    }
+    if (vm != SIM_NONE && scenario_has_job(scenario, vm)) {
+        diagnostics_error(diagnostics, loader_place(source, "vm"),
+                          "'%s' has a replication job, which takes no orders; the VM gets to its "
+                          "copy by a migration, or by HA",
+                          scenario->vms[vm].name);
+        return false;
     }
     return vm != SIM_NONE && scenario->vms[vm].replica.site_count > 0 &&
            scenario->vms[vm].node != SIM_NONE;

@@ -2,6 +2,7 @@
 #include "testbed/run/drain_plan.h"
 
 #include "base/report_text.h"
+#include "language/replica_jobs.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/proxmox_rules.h"
 #include "language/rules/storage_rules.h"
@@ -110,8 +111,9 @@ static bool is_lost(struct world *world, uint32_t vm)
 
 static bool is_at_other_site(const struct drain *drain, uint32_t vm)
 {
-    return scenario_vm_on(scenario_of(drain), vm, drain->order->node) !=
-           world_vm_at_primary(drain->world, vm);
+    return !scenario_has_job(scenario_of(drain), vm) &&
+           scenario_vm_on(scenario_of(drain), vm, drain->order->node) !=
+               world_vm_at_primary(drain->world, vm);
 }
 
 /* Returns whether the VM belongs in the plan. A return lists a cluster's VMs wherever they are,
@@ -178,7 +180,8 @@ static bool refuses(const struct drain *drain, uint32_t node, uint32_t vm,
 
     if (!world_runs_service(drain->world, node, &node_service_migration)) {
         report_add(why, "%s is off", target->name);
-    } else if (scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
+    } else if (!scenario_has_job(scenario, vm) &&
+               scenario_vm_on(scenario, vm, node) != world_vm_at_primary(drain->world, vm)) {
         report_add(why, "%s keeps its replica", target->name);
     } else if (proxmox_rules_move_in_bulk(scenario, vm, drain->order->node) &&
                target->cluster != scenario->nodes[drain->order->node].cluster) {

@@ -1,6 +1,7 @@
 /* testbed/run/vm_orders.c - finds the hosts for an order about a VM, and records what they do. */
 #include "testbed/run/vm_orders.h"
 
+#include "language/replica_jobs.h"
 #include "language/scenario_replica.h"
 #include "records/power_state.h"
 #include "testbed/run/fault_private.h"
@@ -283,14 +284,15 @@ struct vm_order *vm_order_give(struct world *world, struct vm_order wanted)
     uint32_t home = world_home_of_vm(world, order->vm);
     uint32_t host = world_node_of_vm(world, order->vm);
     const struct scenario_vm *vm = &scenario->vms[order->vm];
-    if (vm->starts_with_node && vm->replica.site_count > 0 &&
+    const bool has_sites = vm->replica.site_count > 0 && !scenario_has_job(scenario, order->vm);
+    if (vm->starts_with_node && has_sites &&
         scenario_site_of(scenario, order->vm, home) != world->replicas[order->vm].primary) {
         home = world_owner_of_vm(world, order->vm); /* A former primary has started the VM since. */
     }
     if (sets_power(order) && world_is_group(world, home, order->vm)) {
         order->at_home.stage = STAGE_FOR_CLUSTER;
         give_to(order, &order->at_home, world_groups_contact(world, home));
-    } else if (order->verb != VMS_ORDER_ON && host != SIM_NONE &&
+    } else if (order->verb != VMS_ORDER_ON && host != SIM_NONE && has_sites &&
                scenario_site_of(scenario, order->vm, host) !=
                    scenario_site_of(scenario, order->vm, home)) {
         give_to(order, &order->at_home, host);

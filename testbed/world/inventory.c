@@ -3,6 +3,7 @@
 
 #include "cluster/base/memory_limits.h"
 #include "cluster/migration/migration_records.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
@@ -92,7 +93,8 @@ uint32_t world_home_of_vm(const struct world *world, uint32_t vm)
         return last;
     }
     for (uint32_t node = 0; node < scenario->node_count; node++) {
-        if (scenario_site_of(scenario, vm, node) == scenario_site_of(scenario, vm, last) &&
+        if ((scenario_has_job(scenario, vm) ||
+             scenario_site_of(scenario, vm, node) == scenario_site_of(scenario, vm, last)) &&
             world_see_vm(world, node, vm).lives_here) {
             return node;
         }

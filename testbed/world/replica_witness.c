@@ -375,6 +375,9 @@ void replica_witness_hear(struct replica_witness *witness, enum replica_record k
     struct site *site = &witness->sites[number];
     if (kind == REPLICA_CUT && values[4] != 0) {
         repeat_cut(witness, find_cut(witness, values[4]), values[2]);
+    } else if (kind == REPLICA_CUT && witness->replica->sites[number].cut != 0) {
+        /* The node of a job has prepared for a VM that did not come. */
+        repeat_cut(witness, find_cut(witness, witness->replica->sites[number].cut), values[2]);
     } else if (kind == REPLICA_CUT) {
         take_cut(witness, number, values[2]);
     } else if (kind == REPLICA_RECEIVED) {

@@ -4,6 +4,7 @@
 #include "cluster/members/members_settings.h"
 #include "cluster/volumes/csv.h"
 #include "language/cpu_table.h"
+#include "language/replica_jobs.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
@@ -235,7 +236,8 @@ static void describe_groups(struct world *world, uint32_t cluster, struct groups
     struct group_settings *groups =
         arena_alloc(&world->arena, (scenario->vm_count + 1) * sizeof *groups);
     for (uint32_t vm = 0; vm < scenario_site_vm_count(scenario); vm++) {
-        if (scenario_site_vm(scenario, vm)->cluster == cluster) {
+        const bool is_copy = vm >= scenario->vm_count && scenario_has_job(scenario, vm);
+        if (scenario_site_vm(scenario, vm)->cluster == cluster && !is_copy) {
             describe_vm(world, vm, &groups[out->count]);
             describe_place(world, &scenario->clusters[cluster], &groups[out->count++]);
         }

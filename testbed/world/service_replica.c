@@ -1,4 +1,5 @@
 /* testbed/world/service_replica.c - the replica service, on the nodes of a replicated VM's sites. */
+#include "language/replica_jobs.h"
 #include "language/rules/replica_rules.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
@@ -77,6 +78,7 @@ static void describe(struct world *world, uint32_t site_vm, uint32_t node, struc
         .test_name = test->name,
         .number = built->vm,
         .site = replica->site,
+        .is_job = scenario_has_job(world->scenario, site_vm),
         .starts_here = vm->node == node,
         .site_count = replica->site_count,
         .journal = vm->journal.name,

@@ -1,6 +1,7 @@
 /* testbed/world/service_vms.c - the owner of the VMs, on every node. */
 #include "testbed/world/service_vms.h"
 
+#include "language/replica_jobs.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_places.h"
 #include "language/scenario_storage.h"
@@ -47,6 +48,7 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
         .announcement = {(uint32_t)vm->announce.count, vm->announce.spacing_ns,
                          vm->announce.step_ns, vm->announce.spacing_max_ns},
         .pauses_when_full = vm->when_full == SCENARIO_FULL_PAUSES,
+        .boots_slowly = spec->boot_ns > 0,
         .lacks_backup_service = !vm->has_backup_service,
         .lacks_live_migration = vm->migration != SCENARIO_MIGRATES_LIVE,
         .lacks_quick_migration = vm->migration == SCENARIO_MIGRATES_NEVER,
@@ -77,7 +79,8 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
         own->stop_action = is_test ? VMS_STOP_TURN_OFF : own->stop_action;
         own->starts_with_host = vm->starts_with_node && !is_test && there->cluster == SIM_NONE;
         own->has_replica = vm->replica.site_count > 0 && !is_test;
-        own->first_host = there->node;
+        own->first_host =
+            !is_test && scenario_has_job(world->scenario, index) ? vm->node : there->node;
         own->begins_on = site == 0 && !is_test && vm->running && !vm->awaits_import;
         if (balloon_is_dynamic(&world->vm_specs[spec])) {
             own->limits = world->vm_specs[spec].memory->limits;

@@ -2,6 +2,7 @@
  * the roles of the sites. */
 #include "testbed/world/world_replicas.h"
 
+#include "language/replica_jobs.h"
 #include "language/rules/replica_rules.h"
 #include "language/scenario_replica.h"
 #include "language/service_records.h"
@@ -9,7 +10,12 @@
 #include "testbed/world/replica_losses.h"
 #include "testbed/world/stand_in.h"
 #include "testbed/world/world_costs.h"
+#include "testbed/world/world_layouts.h"
 #include "testbed/world/world_private.h"
+#include "vm/hypervisor/memory_witness.h"
+#include "vm/runtime/local_specs.h"
+
+#include <string.h>
 
 #define MEDIA_MODEL         "sas-7200"
 #define MEDIA_SPARE_SECTORS (UINT64_C(1) << 16)
@@ -179,6 +185,17 @@ static void add_media(struct world_replica *replica)
 
 /* ---- the run ---- */
 
+/* Makes each node of a job run the VM on its own disks. */
+static void add_local_specs(const struct world_replica *replica)
+{
+    struct world *world = replica->world;
+    for (uint32_t site = 0; site < vm_of(replica)->replica.site_count; site++) {
+        struct local_spec *local = arena_alloc(&world->arena, sizeof *local);
+        local->spec = &world->vm_specs[vm_of(replica)->replica.site_vms[site]];
+        rt_vms_add_local_spec(world->nodes[replica->sites[site].node].side, local);
+    }
+}
+
 void world_add_replicas(struct world *world)
 {
     for (uint32_t i = 0; i < world->scenario->vm_count; i++) {
@@ -189,6 +206,9 @@ void world_add_replicas(struct world *world)
         }
         if (settings->site_count > 0 && settings->first_copy.by == REPLICA_BY_MEDIA) {
             add_media(&world->replicas[i]);
+        }
+        if (scenario_has_job(world->scenario, i)) {
+            add_local_specs(&world->replicas[i]);
         }
     }
 }
@@ -207,24 +227,35 @@ void world_free_replicas(struct world *world)
     }
 }
 
-/* Writes a record with the replicated VM as its origin. `kind` is an index into `kinds`, the record
- * table of a service. */
-static void say(const struct world_replica *replica, const struct rt_record_kind *kinds,
+/* Writes a record. `kind` is an index into `kinds`, the record table of a service. */
+static void say(struct world *world, uint32_t origin, const struct rt_record_kind *kinds,
                 uint32_t kind, const int64_t *values, const char *text)
 {
-    struct world *world = replica->world;
     uint32_t row = 0;
     while (service_records[row].kinds != kinds) {
         row++;
     }
-    recorder_record(world->recorder, world->service_kinds[row].base + kind,
-                    world->vm_specs[replica->vm].origin, 0, values, text);
+    recorder_record(world->recorder, world->service_kinds[row].base + kind, origin, 0, values,
+                    text);
 }
 
 void world_say_truth(const struct world_replica *replica, enum replica_truth kind,
                      const int64_t *values, const char *text)
 {
-    say(replica, replica_truth_kinds, kind, values, text);
+    say(replica->world, replica->world->vm_specs[replica->vm].origin, replica_truth_kinds, kind,
+        values, text);
+}
+
+/* Writes a record on behalf of the replica service, and passes it to the witness. A change of site comes from the new node, and anything else from the VM. */
+static void say_for_service(const struct world_replica *replica, enum replica_record kind,
+                            const int64_t *values)
+{
+    struct world *world = replica->world;
+    const uint32_t origin = kind == REPLICA_LIFE
+                                ? world->nodes[replica->sites[values[1]].node].origin
+                                : world->vm_specs[replica->vm].origin;
+    say(world, origin, replica_record_kinds, kind, values, "");
+    replica_witness_hear(replica->witness, kind, values, "");
 }
 
 /* Records the first cut of a replica that begins already seeded. No node makes this cut: it is
@@ -232,8 +263,7 @@ void world_say_truth(const struct world_replica *replica, enum replica_truth kin
 static void say_first_cut(const struct world_replica *replica)
 {
     const int64_t values[] = {replica->vm, 0, REPLICA_FIRST_CUT, false, 0};
-    say(replica, replica_record_kinds, REPLICA_CUT, values, "");
-    replica_witness_hear(replica->witness, REPLICA_CUT, values, "");
+    say_for_service(replica, REPLICA_CUT, values);
 }
 
 void world_say_replicas(struct world *world)
@@ -301,6 +331,56 @@ static void take_yield(struct world_replica *replica, uint32_t site, uint32_t wi
     replica_losses_record(replica->losses);
 }
 
+/* Records that the VM of a job goes on with the disks of another site. Its node cannot say so,
+ * because it may have missed that the VM was away. No order stands behind the change, so its
+ * request is negative, as is the cut of disks that have received none. */
+static void change_site(struct world_replica *replica, uint32_t site, bool has_memory)
+{
+    struct world *world = replica->world;
+    const uint32_t *specs = vm_of(replica)->replica.site_vms;
+    const int64_t request = -++replica->changes;
+    const int64_t cut = replica->sites[site].cut != 0 ? replica->sites[site].cut : request;
+    const enum replica_how how =
+        has_memory || cut == replica->parting_cut ? REPLICA_HOW_PLANNED : REPLICA_HOW_UNPLANNED;
+
+    if (cut == request) {
+        replica_witness_hear(replica->witness, REPLICA_STEP, (int64_t[]){replica->vm, site},
+                             REPLICA_STEP_KEEP_DISKS);
+        say_for_service(replica, REPLICA_CUT, (int64_t[]){replica->vm, site, cut, false, 0});
+    }
+    say_for_service(replica, REPLICA_LIFE,
+                    (int64_t[]){replica->vm, site, request, cut, how, 1 + replica->changes});
+    if (has_memory) {
+        memory_witness_copy(&world->vms, &world->vm_specs[specs[replica->primary]],
+                            &world->vm_specs[specs[site]]);
+    }
+
+    replica->sites[site].cut = 0;
+    take_life(replica, site, false);
+}
+
+/* Follows the cuts at the sites of a job, and the moves of its VM. */
+static void follow_job(struct world_replica *replica, enum replica_record kind,
+                       const int64_t *values, const char *text)
+{
+    const uint32_t number = (uint32_t)values[1];
+    struct world_site *site = &replica->sites[number];
+    const char *step = kind == REPLICA_STEP ? text : "";
+    const bool arrives = strcmp(step, REPLICA_STEP_ARRIVE) == 0;
+
+    if (kind == REPLICA_RECEIVED || (kind == REPLICA_OPENED && values[3] != 0)) {
+        site->cut = values[2];
+    } else if (strcmp(step, REPLICA_STEP_LOCK) == 0 &&
+               !world_is_on_at_site(replica->world, vm_of(replica)->replica.site_vms[number])) {
+        replica->parting_cut = replica->sites[1 - number].cut;
+    } else if (arrives || strcmp(step, REPLICA_STEP_OWN) == 0) {
+        if (number != replica->primary || site->cut != 0) {
+            change_site(replica, number, arrives);
+        }
+        replica->parting_cut = 0;
+    }
+}
+
 struct sighting {
     const struct world_machine *node;
     enum replica_record kind;
@@ -318,6 +398,10 @@ static void take_sighting(struct world *world, const void *data)
     struct world_replica *replica = &world->replicas[values[0]];
     struct world_site *site = &replica->sites[values[1]];
     replica_witness_hear(replica->witness, kind, values, sighting->text);
+    if (scenario_has_job(world->scenario, replica->vm)) {
+        follow_job(replica, kind, values, sighting->text);
+    }
+
     site->has_yielded |= kind == REPLICA_LOCKED;
     if (kind == REPLICA_OPENED) {
         site->node = (uint32_t)(sighting->node - world->nodes);
@@ -348,7 +432,9 @@ void world_observe_replica(void *context, enum replica_record kind, const int64_
 {
     struct sighting sighting = {.node = context, .kind = kind};
     bool reads = kind == REPLICA_MERGED || kind == REPLICA_OPENED || kind == REPLICA_ENDED ||
-                 kind == REPLICA_LIFE;
+                 kind == REPLICA_LIFE ||
+                 (kind == REPLICA_STEP &&
+                  (strcmp(text, REPLICA_STEP_OWN) == 0 || strcmp(text, REPLICA_STEP_ARRIVE) == 0));
     for (uint32_t i = 0; i < RECORD_VALUES_MAX && replica_record_kinds[kind].fields[i].name != NULL;
          i++) {
         sighting.values[i] = values[i];
@@ -361,6 +447,9 @@ void world_observe_replica(void *context, enum replica_record kind, const int64_
 uint32_t world_unaware_host(const struct world *world, uint32_t vm)
 {
     const struct scenario_vm *own = &world->scenario->vms[vm];
+    if (scenario_has_job(world->scenario, vm)) {
+        return SIM_NONE;
+    }
     for (uint32_t i = 0; own->starts_with_node && i < own->replica.site_count; i++) {
         const struct world_site *site = &world->replicas[vm].sites[i];
         if (i != world->replicas[vm].primary && (i == 0 || site->has_failover) &&

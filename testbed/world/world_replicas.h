@@ -27,7 +27,11 @@ struct world_replica {
         bool has_yielded; /* The site has yielded to another site since it was last the primary. */
         /* There has been a failover to this site, and the last one was not cancelled. */
         bool has_failover;
+        /* Of a job: the cut that the site has received since it last had the VM, or 0. */
+        int64_t cut;
     } sites[REPLICA_SITES_MAX];
+    /* Of a job: how often the VM has changed its site, and the cut with which it is to move. */
+    int64_t changes, parting_cut;
     struct machine *media_power;
     struct disk *media;
     struct machine_timer media_arrives;

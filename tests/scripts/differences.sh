@@ -27,6 +27,11 @@ in_office no-relay 2012 'fault: {between: node2, and: node1, partition: true}'
 in_office offline-shuts-down 2022 'fail-over: {vm: db, to: node1}' --set 'vms.db.failover={offline-action: shut-down}'
 in_office 'last-owner coordinator-time' 2022 'fault: {machine: node*, crash: true, for: 2s}' --set 'vms.db.failover={preferred-owners: [node3]}'
 
+reads=(--set 'vms.db.guest={io: [{rate: 1/s}]}')
+pair=("${reads[@]}" --set sans.array.controllers=2 --set sans.array.takeover=30s)
+in_office 'coordinator-time mpio-removal' 2022 'fault: {machine: array/controller1, crash: true}' "${pair[@]}"
+in_office array-hand-over 2022 'fault: {machine: array, fail-over: true}' "${pair[@]}"
+
 fast=(--set 'networks={lan: {rate: 25Gbit/s, rdma: true}, cluster: {rate: 25Gbit/s, rdma: true}, storage: 1Gbit/s}')
 smb=(--set 'nodes={node1..node3: {memory: 1GiB, nics: [lan, cluster, storage], migration: {transport: smb}}}')
 in_office 'fixed-times stream-rate no-compression' 2022 "$move" "${fast[@]}"
@@ -83,7 +88,13 @@ meets 'ha-timers ha-rule-moves' proxmox/rules-are-enforced
 meets '' proxmox/shutdown-policies --cell policy=migrate
 meets ha-stuck-shutdown proxmox/shutdown-policies --cell policy=migrate --set vms.db.migration=none
 in_office ha-volumes proxmox 'pause-node: node3' --set clusters.office.witness=none
-meets 'ha-storage ha-failed-start' proxmox/storage-is-lost
+meets '' proxmox/storage-is-lost
+in_office 'ha-storage ha-failed-start ha-volumes' proxmox 'fault: {switch: storage, crash: true}' --set clusters.office.witness=none \
+    "${reads[@]}" --set clusters.office.volumes.Volume1.pause-limit=10s --set end.at=3min
+meets 'ha-timers ha-device' proxmox/host-crashes --set vms.db.migration=none
+expect_said assuming
+meets 'ha-timers pvesr-comparison' proxmox/replica-fails-over
+meets pvesr-placement proxmox/replica-migrates --set 'clusters.lab.ha.rules=[]'
 
 # This PC's firmware consists of HLT instructions, and runs with interrupts off.
 head -c 65536 /dev/zero | tr '\0' '\364' >"$scratch/halts"

@@ -62,7 +62,7 @@ has 'version: proxmox' 'nodes: [birch, ash]' 'witness: witness' 'memory: 24GiB' 
     'nodes: {birch: 2, ash: 0}' 'strict: true' 'resources: [web, spare]' 'migration: none' 'starts-with-node: true'
 ! grep -q 'golden\|orphan\|unused' site-imported.yaml || fail "a template, an orphan or a disabled rule was imported"
 [[ $(grep -c 'ha: ignored' site-imported.yaml) == 2 ]] || fail "not just the dongle and the local container are outside HA"
-for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no pvesr (vms: dns)' 'snapshots or pending changes (vms: web)'; do
+for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no replication job (vms: dns)' 'snapshots or pending changes (vms: web)'; do
     expect_said "$text"
 done
 expect_exit 0 "$orrery" run site-drain.yaml
@@ -123,6 +123,9 @@ CASES
 echo '[{"id": SECRET' >cut.json
 import 2 cut.json
 expect_said 'cut.json:1:'
+seq -f '{"vmid": %g},' 16385 >many.json # The guests are counted before the text is parsed.
+import 2 many.json
+expect_said 'more than 16384 VMs'
 import 2 "$pve" "$pve"
 ln -s ../../../priv/token.cfg "$pve/nodes/ash/qemu-server/105.conf"
 import 2 "$pve"

@@ -26,6 +26,8 @@ holds() { # CONDITION LINE...
 restarted='it.outcome == succeeded and gpu.node == n2 and gpu.restarts == 1 and web.restarts == 0'
 blocked='it.outcome == failed and gpu.restarts + web.restarts == 0'
 holds "$restarted and lone.state == running and gpu.away < it.duration" 'vary: {reboot: [10s, 20min]}'
+holds 'lone.away > 60s and lone.state == running' 'vary: {version: [2022]}' 'vms: {lone: {failover: {boot-time: 1min}}}' \
+    'end: {when: lone.restarts == 1, at-most: 5min}'
 holds "$restarted" 'vary: {version: [2022]}' 'vms: {gpu: {migration: live, failover: {possible-owners: [n2], priority: no-auto-start}}}'
 holds "$restarted" 'vms: {gpu: {migration: live, memory: 64MiB}}' 'nodes: {n2: {memory: 128MiB}}'
 holds "$restarted and lone.state != running" 'timeline: [{at: 2s, power: {machine: lone, do: power-off}}]'

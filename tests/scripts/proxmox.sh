@@ -47,7 +47,7 @@ for order in evict force-quorum; do
 done
 refuses 'use `ha.shutdown-policy`' clusters.lab.on-shutdown=migrate
 refuses 'preferred-owners: not possible' 'vms.db.failover.preferred-owners=[pve1]'
-refuses 'pvesr' 'nodes.far={memory: 256MiB, nics: [lan], disks: [1GiB]}' 'nodes.pve1..pve3.disks=[1GiB]' \
+refuses 'job needs another node' 'nodes.far={memory: 256MiB, nics: [lan], disks: [1GiB]}' 'nodes.pve1..pve3.disks=[1GiB]' \
     'vms.db={node: pve3, memory: 4MiB, disks: [4MiB], replica: {to: far}}'
 refuses '`ha` needs' clusters.lab.version=2022 vms.db.ha=stopped
 

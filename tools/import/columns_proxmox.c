@@ -74,6 +74,7 @@ static const struct column_rule storage[] = {
 static const struct column_rule datacenter[] = {
     READ("ha;max_workers;bwlimit;migration", "`ha`, `policy.bandwidth` and `migration-networks`"),
     READ("crs;fencing", "A note, unless it is the default"),
+    MARKED(TOPIC_NETWORK_SETTINGS, "replication", "", "replication jobs use the network of migrations here"),
     NO_BEARING("console;consent-text;description;email_from;http_proxy;keyboard;language;mac_prefix;next-id;notify;"
                "registered-tags;tag-style;u2f;user-tag-access;webauthn", "They concern the web interface, mail and new guests"),
     {0},
@@ -94,6 +95,12 @@ static const struct column_rule ha[] = {
     READ("state;group;failback;nofailback", "`ha` of the VM"),
     READ("nodes;resources;affinity;strict;restricted;disable", "`ha.rules`"),
     MARKED(TOPIC_FAILOVER, "max_restart;max_relocate", "1", "failed starts have no limit here"),
+    NO_BEARING("comment", "It is a text for people"),
+    {0},
+};
+
+static const struct column_rule replication[] = {
+    READ("target;source;schedule;rate;disable;remove_job", "`replica` of the VM"),
     NO_BEARING("comment", "It is a text for people"),
     {0},
 };
@@ -137,6 +144,7 @@ const struct table_kind proxmox_kinds[PVE_KINDS + 1] = {
     [PVE_DATACENTER] = {.name = "datacenter.cfg", .rules = datacenter, .shared = none},
     [PVE_COROSYNC] = {.name = "corosync.conf", .rules = corosync, .shared = none},
     [PVE_HA] = {.name = "the HA files", .rules = ha, .shared = none},
+    [PVE_REPLICATION] = {.name = "replication.cfg", .rules = replication, .shared = none},
     [PVE_LISTED_GUEST] = {.name = "a guest in pvesh", .rules = listed_guest, .shared = proxmox_listed_columns},
     [PVE_LISTED_NODE] = {.name = "a node in pvesh", .rules = listed_node, .shared = proxmox_listed_columns},
     [PVE_LISTED_STORAGE] = {.name = "a storage in pvesh", .rules = listed_storage, .shared = proxmox_listed_columns},

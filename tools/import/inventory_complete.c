@@ -467,7 +467,7 @@ void inventory_complete(struct inventory *inventory)
     }
     INVENTORY_EACH(vm, vm, parts[INVENTORY_VMS]) {
         complete_rules(inventory, vm);
-        if (vm->replica_server != NULL) {
+        if (vm->replica_server != NULL && vm->replica_host == NULL) {
             complete_replica(inventory, vm);
         }
     }

@@ -479,7 +479,14 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     if (vm->replica_host != NULL) {
         fprintf(out, "    replica: {to: %s", vm->replica_host->part.key);
         print_quantity(out, ", every: ", QUANTITY_TIME, vm->replica_s * SIM_S);
-        fprintf(out, ", points: %" PRId64 ", first-copy: done", vm->replica_points);
+        const struct inventory_cluster *cluster = vm->replica_host->cluster;
+        if (cluster == NULL) {
+            fprintf(out, ", points: %" PRId64, vm->replica_points);
+        } else if (cluster->migration_networks.count > 0) { /* A job uses that of migrations. */
+            const struct inventory_network *over = cluster->migration_networks.items[0];
+            fprintf(out, ", over: %s", over->part.key);
+        }
+        fputs(", first-copy: done", out);
         print_settings(out, &vm->part, "replica.", ", ", ", ");
         fputs("}\n", out);
     }

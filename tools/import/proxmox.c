@@ -24,6 +24,7 @@ const char *const import_proxmox_files[] = {"corosync.conf",
                                             "ha/resources.cfg",
                                             "ha/rules.cfg",
                                             "ha/groups.cfg",
+                                            "replication.cfg",
                                             "nodes/*/qemu-server/[0-9]*.conf",
                                             "nodes/*/lxc/[0-9]*.conf",
                                             NULL};
@@ -483,6 +484,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     add_storage_network(&pve);
     read_datacenter(&pve);
     proxmox_read_guests(&pve);
+    proxmox_read_replication(&pve);
     if (!pve.knows_nodes) {
         inventory_note(inventory, &inventory->whole, TOPIC_HOSTS, "each node has a guest");
     }

@@ -111,10 +111,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
     }
 
     if (is_key(disk->key, "@(efidisk|tpmstate)*")) {
-        if (is_local) {
-            inventory_note(inventory, &guest->vm->part, TOPIC_FAILOVER,
-                           "its local EFI or TPM disk, which another node lacks after a failure");
-        }
+        guest->has_local_firmware |= is_local;
         return;
     }
 

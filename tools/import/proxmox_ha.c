@@ -70,10 +70,9 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
     if (guest->ha_state != NULL) {
         guest->vm->off |= strcmp(guest->ha_state, "started") != 0;
     }
-    if (guest->ha_state != NULL && guest->has_local_disk) {
+    if (guest->ha_state != NULL && guest->has_local_disk && guest->vm->replica_host == NULL) {
         inventory_note(inventory, &guest->vm->part, TOPIC_LOCAL_HA,
-                       "that it is an HA resource; it has a local disk, and Orrery has "
-                       "no pvesr");
+                       "that it is an HA resource; it has a local disk, and no replication job");
         guest->ha_state = NULL;
     }
     guest->vm->is_ignored = guest->ha_state == NULL;

@@ -17,9 +17,10 @@ struct inventory_storage {
 struct inventory_guest {
     struct inventory_vm *vm;
     int64_t id;
-    const char *sid;      /* "vm:100" or "ct:100" */
-    const json_t *listed; /* Its entry in the JSON, or NULL. */
-    const char *ha_state; /* NULL unless it is an HA resource. */
+    bool has_local_firmware; /* Its EFI or TPM disk lies on its node. */
+    const char *sid;         /* "vm:100" or "ct:100" */
+    const json_t *listed;    /* Its entry in the JSON, or NULL. */
+    const char *ha_state;    /* NULL unless it is an HA resource. */
     const char *group;
     bool has_local_disk, has_node_rule, stays_away;
 };
@@ -56,6 +57,7 @@ void proxmox_mark_fields(struct proxmox *pve, enum proxmox_kind kind, const json
                          struct inventory_part *part);
 
 void proxmox_read_guests(struct proxmox *pve);
+void proxmox_read_replication(struct proxmox *pve);
 void proxmox_read_ha(struct proxmox *pve);
 /* Removes the HA rules that Proxmox VE disables because they conflict. */
 void proxmox_drop_conflicts(struct proxmox *pve);

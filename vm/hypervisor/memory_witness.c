@@ -105,6 +105,15 @@ void memory_witness_go_back(struct vm_world *world, const struct vm_spec *spec, 
                     NULL, name);
 }
 
+void memory_witness_copy(struct vm_world *world, const struct vm_spec *from,
+                         const struct vm_spec *to)
+{
+    if (world->memory_witness != NULL) {
+        disks_of(world, to)->state = disks_of(world, from)->state;
+        disks_of(world, to)->user = disks_of(world, from)->user;
+    }
+}
+
 void memory_witness_overwrite(struct vm_world *world, const struct vm_spec *spec)
 {
     (void)change(world, spec, NULL);

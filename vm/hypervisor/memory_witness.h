@@ -31,6 +31,9 @@ uint64_t memory_witness_disks(const struct vm_world *world, const struct vm_spec
  * snapshot's name. */
 void memory_witness_go_back(struct vm_world *world, const struct vm_spec *spec, uint64_t state,
                             const char *name);
+/* Gives the disks of `to` the state of those of `from`, of which they are a complete copy. */
+void memory_witness_copy(struct vm_world *world, const struct vm_spec *from,
+                         const struct vm_spec *to);
 /* Gives the disks a new state, because something other than the VM writes them. */
 void memory_witness_overwrite(struct vm_world *world, const struct vm_spec *spec);
 

@@ -6,6 +6,7 @@
 #include "vm/hypervisor/balloon.h"
 #include "vm/hypervisor/vm_scsi.h"
 #include "vm/hypervisor/vm_sizes.h"
+#include "vm/runtime/local_specs.h"
 #include "vm/runtime/rt_memory.h"
 #include "vm/vm_records.h"
 
@@ -18,6 +19,7 @@ struct vms {
     struct vm_host *host;
     const struct vm_costs *costs;
     struct rt_side *side;
+    const struct local_spec *local_specs;
     struct rt_condition asked,
         settled;               /* disks: a guest wants something; a VM has nothing taken any more */
     struct rt_condition noted; /* the supervisor has a new event */
@@ -220,12 +222,31 @@ static bool lacks_features(const struct vm_host *host, const struct vm_spec *spe
     return spec->pc == NULL && (refused >> booted_on & 1U) != 0;
 }
 
+void rt_vms_add_local_spec(struct rt_side *side, struct local_spec *local)
+{
+    struct vms *vms = side->vms;
+    local->next = vms->local_specs;
+    vms->local_specs = local;
+}
+
+/* Returns the host's own spec of the same VM if it has one, or else `spec`, which may be NULL. */
+static const struct vm_spec *local_spec_of(const struct vms *vms, const struct vm_spec *spec)
+{
+    for (const struct local_spec *local = vms->local_specs; local != NULL; local = local->next) {
+        if (spec != NULL && local->spec->origin == spec->origin) {
+            return local->spec;
+        }
+    }
+    return spec;
+}
+
 static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t length,
                                 struct rt_vm **out, const char **why)
 {
     struct vms *vms = vms_of(rt);
     struct own_config own;
-    const struct vm_spec *spec = spec_of(vms->host->world, config, length, &own);
+    const struct vm_spec *spec =
+        local_spec_of(vms, spec_of(vms->host->world, config, length, &own));
     uint64_t pages = own.assigned;
     if (spec == NULL || (pages > 0 && !balloon_is_dynamic(spec))) {
         *why = "the configuration names no VM that could be built here";

@@ -11,6 +11,7 @@
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_timeline.h"
@@ -51,7 +52,9 @@ static uint32_t node_of(const struct oracle_run *oracle, const struct record *re
 static struct owners *owners_of(const struct oracle_run *oracle, uint32_t vm, uint32_t node)
 {
     const struct state *state = oracle->state;
-    uint32_t entry = scenario_site_vm_on(oracle->scenario, vm, node);
+    uint32_t entry = scenario_has_job(oracle->scenario, vm)
+                         ? vm
+                         : scenario_site_vm_on(oracle->scenario, vm, node);
     uint32_t cluster = scenario_site_vm(oracle->scenario, entry)->cluster;
     bool is_judged = cluster != SIM_NONE && oracle->scenario->nodes[node].cluster == cluster &&
                      !state->was_forced[cluster];

@@ -6,9 +6,10 @@
  * machine runs, and all nodes of the VM's cluster have quorum.
  *
  * The result of a checkup (checks/checkup/checkup.h) also counts for this oracle. A checkup
- * does not accept the reasons that the cluster reports. */
+ * does not accept the reasons that the cluster reports. So do the rules of ha_priorities.h. */
 #include "base/min_max.h"
 #include "base/report_text.h"
+#include "checks/oracles/cluster/ha_priorities.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare_waits.h"
@@ -47,7 +48,13 @@ struct state {
     struct recovery *vms;
     bool *has_quorum; /* by node */
     sim_time settled_since;
+    struct ha_priorities *ha;
 };
+
+static struct ha_priorities *priorities_of(const struct oracle_run *oracle)
+{
+    return ((const struct state *)oracle->state)->ha;
+}
 
 /* Returns the time within which a healthy cluster must run the VM again. */
 static sim_time time_limit(const struct scenario *scenario, const struct scenario_vm *vm)
@@ -104,6 +111,7 @@ static void take_change(void *context, const struct record *record)
     }
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
         judge_vm_now(oracle, i, record->time);
+        ha_priorities_judge(state->ha, i, record->time);
     }
     state->settled_since = record->time;
 }
@@ -152,6 +160,7 @@ static void require_recovery(struct oracle_run *oracle, int64_t vm, const struct
 static void take_gone(void *context, const struct record *record)
 {
     const struct instance *instance = instance_of(context, record);
+    ha_priorities_take_gone(priorities_of(context), record);
     if (instance != NULL && instance->running) {
         require_recovery(context, instance->vm, instance, record->time);
     }
@@ -162,6 +171,7 @@ static void take_gone(void *context, const struct record *record)
 static void take_runs(void *context, const struct record *record)
 {
     const struct instance *instance = instance_of(context, record);
+    ha_priorities_take_runs(priorities_of(context), record);
     if (instance != NULL) {
         judge_vm_now(context, instance->vm, record->time);
         struct recovery *recovery = recovery_of(context, instance->vm);
@@ -200,6 +210,7 @@ static void take_owned(void *context, const struct record *record)
     if (fields->epoch < recovery->epoch) {
         return; /* A stale record from a node that was frozen. */
     }
+    ha_priorities_take_owned(priorities_of(oracle), record);
     recovery->epoch = fields->epoch;
     recovery->owner = record->origin;
     if (recovery->is_off) {
@@ -212,6 +223,11 @@ static void take_owned(void *context, const struct record *record)
     if (instances_of(oracle, (uint32_t)fields->vm)->count == 0 && !may_be_old) {
         require_recovery(oracle, fields->vm, NULL, record->time);
     }
+}
+
+static void take_move(void *context, const struct record *record)
+{
+    ha_priorities_take_move(priorities_of(context), record);
 }
 
 static void take_offline(void *context, const struct record *record)
@@ -319,8 +335,10 @@ static void take_checkup(void *context, const struct record *record)
 static bool waits(const struct oracle_run *oracle, sim_time now)
 {
     const struct state *state = oracle->state;
-    (void)now;
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
+        if (ha_priorities_waits(state->ha, i, now)) {
+            return true;
+        }
         if (oracle->scenario->vms[i].cluster != SIM_NONE && !is_stopped_on_purpose(oracle, i) &&
             state->vms[i].since != SIM_NEVER) {
             return true;
@@ -334,6 +352,7 @@ static void *open_state(struct oracle_run *oracle)
     struct state *state = arena_alloc(oracle->arena, sizeof *state);
     state->vms = arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof *state->vms);
     state->has_quorum = arena_alloc(oracle->arena, oracle->scenario->node_count * sizeof(bool));
+    state->ha = ha_priorities_new(oracle, state->has_quorum, &state->settled_since);
     for (uint32_t i = 0; i < oracle->scenario->vm_count; i++) {
         state->vms[i].since = SIM_NEVER;
     }
@@ -351,6 +370,7 @@ static const struct reading readings[] = {
     READS(vm_record_kinds[VM_GONE], take_gone),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(groups_record_kinds[GROUPS_OWNED], take_owned),
+    READS(groups_record_kinds[GROUPS_MOVES], take_move),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(groups_record_kinds[GROUPS_LEASE_EXPIRED], take_lease),
     READS(groups_record_kinds[GROUPS_WAITS], take_waits),

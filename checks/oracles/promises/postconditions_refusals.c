@@ -8,6 +8,7 @@
 #include "cluster/replica/replica_records.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_places.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
@@ -163,7 +164,10 @@ static void take_reverted(void *context, const struct record *record)
 static void take_failover(void *context, const struct record *record)
 {
     const struct replica_life_fields *fields = record_fields(record);
-    note_effect(context, FAILED_OVER, (uint32_t)fields->vm, record->time);
+    struct oracle_run *oracle = context;
+    if (!scenario_has_job(oracle->scenario, (uint32_t)fields->vm)) { /* A job needs no order. */
+        note_effect(oracle, FAILED_OVER, (uint32_t)fields->vm, record->time);
+    }
 }
 
 static void *open_state(struct oracle_run *oracle)

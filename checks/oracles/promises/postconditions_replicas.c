@@ -13,9 +13,11 @@
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare_waits.h"
+#include "cluster/replica/replica.h"
 #include "cluster/replica/replica_records.h"
 #include "language/action.h"
 #include "language/item.h"
+#include "language/replica_jobs.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_vms.h"
@@ -114,13 +116,14 @@ static void take_error(void *context, const struct record *record)
 }
 
 /* Returns the time limit for P1 and P2: 2.5 times the VM's replication interval, but at least
- * settling_timeout. With `at_any_site`, the longer of the two sites' intervals counts. */
+ * settling_timeout. With `at_any_site`, the longer of the two sites' intervals counts. A job may also have to wait for its retry. */
 static sim_time time_limit(const struct scenario *scenario, uint32_t vm, bool at_any_site)
 {
     const struct scenario_replica *replica = &scenario->vms[vm].replica;
     sim_time interval_ns =
         max_i64(replica->second.every_ns, at_any_site ? replica->third.every_ns : 0);
-    return max_i64(interval_ns / 2 * LIMIT_HALF_INTERVALS, settling_timeout(scenario));
+    const sim_time retry_ns = scenario_has_job(scenario, vm) ? REPLICA_JOB_RETRY_NS_MAX : 0;
+    return retry_ns + max_i64(interval_ns / 2 * LIMIT_HALF_INTERVALS, settling_timeout(scenario));
 }
 
 /* Returns whether the sender has an error that may persist until an administrator acts. That is

@@ -348,7 +348,7 @@ static void take_stays(void *context, const struct record *record)
 static void take_replica_life(void *context, const struct record *record)
 {
     const struct replica_life_fields *fields = record_fields(record);
-    if (fields->how == REPLICA_HOW_UNPLANNED) {
+    if (fields->how == REPLICA_HOW_UNPLANNED && fields->request > 0) {
         affect_vm(context, (uint32_t)fields->vm, record->time, true);
     }
 }

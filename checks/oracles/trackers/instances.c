@@ -236,6 +236,9 @@ static void take_replica_life(void *context, const struct record *record)
 {
     struct vm_instances *vm = context;
     const struct replica_life_fields *fields = record_fields(record);
+    if (fields->request < 0) {
+        return; /* The VM of a job must never run twice. */
+    }
     if (fields->how == REPLICA_HOW_UNPLANNED) {
         vm->incarnations[fields->site] = fields->request;
     } else if (fields->how == REPLICA_HOW_PLANNED) {
