@@ -8,7 +8,7 @@ cp "$root"/tests/data/import/ceph/* .
 
 import() { # STATUS FILE...
     expect_exit "$1" "$orrery" import pve "${@:2}" -o site.yaml
-    ! grep -l 'SECRET\|198\.51\.100\|keyring' out site*.yaml || fail 'a secret or an address has got out'
+    ! grep -l 'SECRET\|203\.0\.113\|keyring' out site*.yaml || fail 'a secret or an address has got out'
 }
 has() { # TEXT...
     local text
@@ -73,6 +73,6 @@ done
 
 # Another cluster's Ceph is not on these nodes.
 cp ceph.conf pve
-printf '\tmonhost 198.51.100.77\n' >>pve/storage.cfg
+printf '\tmonhost 203.0.113.77\n' >>pve/storage.cfg
 import 0
 has 'its type is rbd'
