@@ -72,7 +72,8 @@
     ACTION(add_to_pool, SCENARIO_ADD_TO_POOL, ORDER) \
     ACTION(storage_maintenance, SCENARIO_STORAGE_MAINTENANCE, ORDER) \
     ACTION(set_migration, SCENARIO_SET_MIGRATION, ORDER) \
-    ACTION(reseed, SCENARIO_RESEED, EVENT)
+    ACTION(reseed, SCENARIO_RESEED, EVENT) \
+    ACTION(post_copy, SCENARIO_POST_COPY, ORDER)
 
 #define ACTION_CONSTANT(name, kind, result) kind,
 

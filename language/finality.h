@@ -29,6 +29,7 @@
     ROW(OPEN_RESYNCING, "during a comparison") \
     ROW(OPEN_MERGING, "during a merge") \
     ROW(OPEN_UNREPAIRED, "while the mirror lacks a copy") \
+    ROW(OPEN_LACKING_PAGES, "while a post-copy lacks pages, unless the file expects its failure") \
     ROW(OPEN_UNFINISHED, "until it has ended") \
     ROW(OPEN_UNSUCCESSFUL, "unless it has succeeded")
 /* clang-format on */

@@ -23,6 +23,7 @@ enum scenario_remedy {
     SCENARIO_REMEDY_SWITCH,
     SCENARIO_REMEDY_ABORT,
     SCENARIO_REMEDY_THROTTLE,
+    SCENARIO_REMEDY_POST_COPY,
 };
 /* The chosen variant of a policy rule, in the order in which the reference lists the variants. */
 enum scenario_policy_way {
@@ -42,12 +43,21 @@ struct scenario_policy {
     enum scenario_remedy remedy;
     int64_t trigger_ppb, throttle_first_ppb, throttle_step_ppb, throttle_max_ppb;
     int64_t limit_ns_per_gib, progress_limit_ns;
+    enum scenario_policy_way limit_counts;
+    int64_t post_copy_after_ns, recovery_limit_ns;
     int64_t threshold_max_ns, threshold_steps, threshold_after, threshold_every_ns;
     int64_t doubles_after;
     int64_t sync_every_ns, page_cost_ns, zero_page_cost_ns;
     int64_t silence_timeout_ns, disk_wait_ns;
-    uint32_t batch_pages; /* Set by scale.c, and otherwise 0. It has no key. */
-    bool has_page_cost;   /* Derived: `page-cost` differs from that of the `like` preset. */
+    uint32_t batch_pages;   /* Set by scale.c, and otherwise 0. It has no key. */
+    uint32_t limit_divisor; /* The same. */
+    bool has_page_cost;     /* Derived: `page-cost` differs from that of the `like` preset. */
 };
+
+/* Returns whether a decided policy can begin post-copy by itself. */
+static inline bool scenario_policy_has_post_copy(const struct scenario_policy *policy)
+{
+    return policy->remedy == SCENARIO_REMEDY_POST_COPY || policy->post_copy_after_ns > 0;
+}
 
 #endif

@@ -53,6 +53,11 @@ extern const struct version_row version_rows[];
 const struct version_row *version_row_of(const char *key);
 /* Returns the full name of a version, such as "Windows Server 2012 R2". */
 const char *version_name(enum scenario_version version);
+/* Returns whether the version is one of Windows Server, none of which has post-copy. */
+static inline bool version_is_hyper_v(enum scenario_version version)
+{
+    return version != SCENARIO_VERSION_NONE && version < SCENARIO_VERSION_PROXMOX;
+}
 
 /* One occurrence of a row's key, in a cluster, volume, node or VM. */
 struct version_setting {

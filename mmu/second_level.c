@@ -1,5 +1,7 @@
 #include "mmu/second_level.h"
 
+#include "mmu/missing_pages.h"
+
 #include <string.h>
 
 #define ENTRIES            512u
@@ -271,6 +273,19 @@ void second_level_merge(struct second_level *tables, struct gpa gpa)
     forget(tables, gpa);
 }
 
+bool second_level_set_present(struct second_level *tables, struct gpa gpa, bool present)
+{
+    uint64_t *leaf = second_level_cached_leaf(tables, gpa);
+    if (leaf == NULL) {
+        if (!second_level_split(tables, gpa)) {
+            return false;
+        }
+        leaf = &table_of(tables, *find_pde(tables, gpa))[index_at(gpa, LEVEL_PTE)];
+    }
+    *leaf = present ? *leaf | SECOND_LEVEL_RIGHTS : *leaf & ~SECOND_LEVEL_RIGHTS;
+    return true;
+}
+
 /* ---- translation ------------------------------------------------------------------------------------------------------ */
 
 /* Where a walk ended. */
@@ -434,7 +449,8 @@ static void check_table(const struct second_level *tables, struct spa frame, uin
     for (uint32_t i = 0; i < ENTRIES; i++) {
         uint64_t entry = table[i];
         if (!is_present(tables, entry)) {
-            SIM_ASSERT(entry == 0);
+            SIM_ASSERT(entry == 0 || level == LEVEL_PTE); /* missing_pages.h X1 */
+            census->small_leaves += level == LEVEL_PTE;
         } else if (is_leaf(entry, level)) {
             check_leaf(tables, entry, level);
             census->large_leaves += level == LEVEL_PDE;

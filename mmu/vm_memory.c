@@ -1,6 +1,7 @@
 #include "mmu/vm_memory.h"
 
 #include "mmu/last_handle.h"
+#include "mmu/missing_pages.h"
 
 #include <stdlib.h>
 
@@ -35,6 +36,8 @@ struct vm_memory {
     vm_memory_observer *observer;
     void *observer_context;
     const uint16_t *observer_notes;
+    vm_memory_pager *pager; /* NULL unless pages are missing */
+    void *pager_context;
     struct second_level tables;
 };
 
@@ -270,6 +273,40 @@ static __attribute__((noinline)) void tell_observer(const struct vm_memory *memo
     memory->observer(memory->observer_context, index, is_first_store(memory, index));
 }
 
+/* ---- missing pages ---- */
+
+void vm_memory_set_pager(struct vm_memory *memory, vm_memory_pager *pager, void *context)
+{
+    SIM_ASSERT(!dirty_log_is_on(memory->log)); /* missing_pages.h X3 */
+    memory->pager = pager;
+    memory->pager_context = context;
+}
+
+bool vm_memory_has_pager(const struct vm_memory *memory)
+{
+    return memory->pager != NULL;
+}
+
+static bool is_missing(const struct vm_memory *memory, uint64_t index)
+{
+    bool large;
+    return SIM_UNLIKELY(memory->pager != NULL) &&
+           second_level_leaf(&memory->tables, page_gpa(index), &large) == NULL;
+}
+
+/* Translates an access of the guest. If the page is missing, it waits for the pager and tries again. */
+static inline enum mmu_fault translate(struct vm_memory *memory, uint64_t index,
+                                       enum mmu_access access, struct spa *out)
+{
+    enum mmu_fault fault = second_level_translate(&memory->tables, page_gpa(index), access, out);
+    if (SIM_UNLIKELY(fault == MMU_NOT_PRESENT)) {
+        SIM_ASSERT(memory->pager != NULL);
+        memory->pager(memory->pager_context, index);
+        fault = second_level_translate(&memory->tables, page_gpa(index), access, out);
+    }
+    return fault;
+}
+
 /* ---- the guest ---------------------------------------------------------------------------------------------------------- */
 
 /* Somebody else than the processor has changed pages of a processor's memory. */
@@ -287,7 +324,7 @@ static inline struct spa store_to(struct vm_memory *memory, uint64_t index, sim_
     struct gpa gpa = page_gpa(index);
     struct spa spa;
     if (!dirty_log_store(memory->log, gpa, &spa, guest_ns)) {
-        enum mmu_fault fault = second_level_translate(&memory->tables, gpa, MMU_WRITE, &spa);
+        enum mmu_fault fault = translate(memory, index, MMU_WRITE, &spa);
         if (SIM_UNLIKELY(fault != MMU_OK)) {
             SIM_ASSERT(fault == MMU_PROTECTED);
             dirty_log_fault(memory->log, gpa, guest_ns);
@@ -317,7 +354,7 @@ sim_time vm_memory_store(struct vm_memory *memory, uint64_t index, struct page p
 bool vm_memory_can_post(const struct vm_memory *memory)
 {
     return !memory->watched && !memory->resident && memory->observer == NULL &&
-           !dirty_log_is_on(memory->log);
+           memory->pager == NULL && !dirty_log_is_on(memory->log);
 }
 
 static struct posted_stores *posted_of(struct vm_memory *memory)
@@ -359,7 +396,7 @@ struct page vm_memory_load(struct vm_memory *memory, uint64_t index)
     settle(memory);
     SIM_ASSERT(index < memory->page_count);
     struct spa spa;
-    enum mmu_fault fault = second_level_translate(&memory->tables, page_gpa(index), MMU_READ, &spa);
+    enum mmu_fault fault = translate(memory, index, MMU_READ, &spa);
     SIM_ASSERT(fault == MMU_OK);
     return host_memory_get(memory->host, spa);
 }
@@ -368,7 +405,7 @@ const uint8_t *vm_memory_read_address(struct vm_memory *memory, uint64_t index)
 {
     SIM_ASSERT(index < memory->page_count);
     struct spa spa;
-    enum mmu_fault fault = second_level_translate(&memory->tables, page_gpa(index), MMU_READ, &spa);
+    enum mmu_fault fault = translate(memory, index, MMU_READ, &spa);
     SIM_ASSERT(fault == MMU_OK);
     return host_memory_read_address(memory->host, spa);
 }
@@ -403,7 +440,7 @@ bool vm_memory_is_protected(const struct vm_memory *memory, uint64_t index)
     bool large;
     SIM_ASSERT(index < memory->page_count);
     const uint64_t *leaf = second_level_leaf(&memory->tables, page_gpa(index), &large);
-    return !second_level_leaf_writable(&memory->tables, *leaf);
+    return leaf == NULL || !second_level_leaf_writable(&memory->tables, *leaf);
 }
 
 struct page vm_memory_last_handle(const struct vm_memory *memory, uint64_t index)
@@ -421,6 +458,9 @@ struct page vm_memory_peek(const struct vm_memory *memory, uint64_t index)
 void vm_memory_peek_bytes(const struct vm_memory *memory, struct gpa at, uint32_t length, void *out)
 {
     settle(memory);
+    if (is_missing(memory, at.v >> MMU_PAGE_SHIFT)) {
+        memory->pager(memory->pager_context, at.v >> MMU_PAGE_SHIFT);
+    }
     const struct spa frame = page_spa(memory, at.v >> MMU_PAGE_SHIFT);
     host_memory_copy_out(memory->host, (struct spa){frame.v + (at.v % MMU_PAGE_BYTES)}, length,
                          out);
@@ -573,7 +613,8 @@ uint64_t vm_memory_compare(const struct vm_memory *a, const struct vm_memory *b,
         }
         for (uint32_t slot = 0; slot < range_pages(a, range); slot++) {
             uint64_t index = (uint64_t)range * MMU_LARGE_PAGES + slot;
-            if (host_memory_frame_equal(a->host, page_spa(a, index), b->host, page_spa(b, index))) {
+            if (is_missing(a, index) ||
+                host_memory_frame_equal(a->host, page_spa(a, index), b->host, page_spa(b, index))) {
                 continue;
             }
             if (different == 0) {
@@ -591,6 +632,9 @@ void vm_memory_check(const struct vm_memory *memory)
 {
     second_level_check(&memory->tables);
     dirty_log_check(memory->log);
+    if (memory->pager != NULL) {
+        return; /* The leaves are compared with the regions once all are present. */
+    }
     uint64_t small_ranges = 0;
     for (uint32_t range = 0; range < memory->range_count; range++) {
         bool large;

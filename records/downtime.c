@@ -32,7 +32,7 @@ static enum downtime_change stop(struct downtime *vm, sim_time now)
 
 static enum downtime_change come_up(struct downtime *vm, sim_time now)
 {
-    if (!vm->is_down || vm->host_hangs) {
+    if (!vm->is_down || vm->host_hangs || vm->is_stalled) {
         return DOWNTIME_SAME;
     }
     vm->is_down = false;
@@ -53,6 +53,7 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
         vm->outdated = vm->last;
     }
     vm->is_frozen = vm->is_frozen && instance.number == vm->last.number; /* D9 */
+    vm->is_stalled = vm->is_stalled && instance.number == vm->last.number;
     vm->last = instance;
     vm->runs_since = now;
     vm->has_arrived = is_elsewhere && vm->is_down;
@@ -108,6 +109,18 @@ enum downtime_change downtime_heartbeat(struct downtime *vm, sim_time now, int64
         return come_up(vm, now);
     }
     return vm->is_down ? DOWNTIME_SAME : go_down(vm, max_i64(silent_since, vm->runs_since));
+}
+
+enum downtime_change downtime_stalled(struct downtime *vm, sim_time now, int64_t instance,
+                                      sim_time since)
+{
+    if (instance != vm->last.number) {
+        return DOWNTIME_SAME;
+    }
+    vm->is_stalled = since != SIM_NEVER;
+    return vm->is_stopped || vm->is_frozen
+               ? DOWNTIME_SAME
+               : downtime_heartbeat(vm, now, instance, max_i64(since, vm->up_since));
 }
 
 enum downtime_change downtime_watchdog(struct downtime *vm, sim_time now)

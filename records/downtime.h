@@ -22,7 +22,9 @@
  *  D9. A guest that hangs stays down when its instance is paused and resumed.
  *  D10. An outage goes on if the VM stops again in the instant in which it began to run.
  *  D11. An instance that runs on after a failover to another site does not count, until that
- *      failover is cancelled or yields. */
+ *      failover is cancelled or yields.
+ *  D12. A guest in post-copy is down during a long wait for a page. Its longest wait, however short,
+ *      is the migration's downtime if it exceeds the pause. */
 #ifndef ORRERY_RECORDS_DOWNTIME_H
 #define ORRERY_RECORDS_DOWNTIME_H
 
@@ -47,7 +49,7 @@ struct downtime {
     sim_time lease_until; /* The end of the node's lease, or 0 while that is being renewed. */
     bool is_down, was_down;
     /* The state of the last instance itself, independent of its host. */
-    bool is_stopped, is_frozen;
+    bool is_stopped, is_frozen, is_stalled;
     bool host_hangs;
     bool has_arrived; /* The last `vm.runs` ended an outage, on another node. */
 };
@@ -77,6 +79,9 @@ enum downtime_change downtime_stops(struct downtime *vm, sim_time now, int64_t i
  * answers again. */
 enum downtime_change downtime_heartbeat(struct downtime *vm, sim_time now, int64_t instance,
                                         sim_time silent_since);
+/* Handles `vm.stalled` (D12). `since` is when the wait began, or SIM_NEVER if it has ended. */
+enum downtime_change downtime_stalled(struct downtime *vm, sim_time now, int64_t instance,
+                                      sim_time since);
 /* Handles `machine.watchdog` of the node of the last instance. */
 enum downtime_change downtime_watchdog(struct downtime *vm, sim_time now);
 

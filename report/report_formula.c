@@ -6,6 +6,7 @@
  * hit the same page again, and W (1 - e^(-D T / W)) of them are different (the expected number of non-empty cells when D T balls fall
  * into W cells). R is what TCP carries over its links at best, divided by the 4,104 bytes of a page and its entry; D and W are what
  * the scenario's writers say. Figures are integers in thousandths of a page. */
+#include "checks/judge/judge_postcopy.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "language/working_set.h"
@@ -287,6 +288,10 @@ void report_formula(FILE *out, const struct run_result *result, uint32_t item)
     fprintf(out, "\n%s", lead);
     if (m->round_count == 0 || m->network == SIM_NONE) {
         report_wrap(out, sizeof lead - 1, 5, "no round was sent, so there is nothing to compare.");
+        return;
+    }
+    if (judge_postcopy(result->judge, item) != NULL) {
+        report_wrap(out, sizeof lead - 1, 5, "the formulas do not describe post-copy.");
         return;
     }
     if (formula.vm->guest.all_writer_count == 0 && formula.vm->guest.trace.source != NULL) {

@@ -235,6 +235,7 @@ static struct cause cause_of(const struct outage *outage)
         [OUTAGE_WATCHDOG] = {"", " lost quorum and was reset", " lost quorum and were reset"},
         [OUTAGE_GUEST_HUNG] = {.lead = "the guest hung"},
         [OUTAGE_IMPORT] = {.lead = "its disks were restored"},
+        [OUTAGE_POST_COPY] = {.lead = "pages were missing in post-copy"},
     };
     if (outage->is_restart_move) {
         return (struct cause){.lead = "a container restarts when it moves"};

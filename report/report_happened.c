@@ -5,6 +5,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_memory.h"
 #include "checks/judge/judge_patch.h"
+#include "checks/judge/judge_postcopy.h"
 #include "language/action.h"
 #include "language/expression/expectation_reads.h"
 #include "language/fault_table.h"
@@ -248,11 +249,20 @@ static void tell_failure(const struct teller *teller, uint32_t item)
     /* By force, for one, it may run at the target after a migration that failed. */
     bool arrived = next_migration(teller, item) == NULL && next_own_move(teller, item) == NULL &&
                    vm->state == JUDGE_VM_RUNNING && vm->node == m->to_node;
-    add_way(teller, item, arrived ? "was not handed over" : "did not move", &text);
+    const bool had_post_copy = judge_postcopy(teller->judge, item) != NULL;
+    add_way(teller, item,
+            had_post_copy ? "did not survive its move"
+            : arrived     ? "was not handed over"
+                          : "did not move",
+            &text);
     report_end_gist(&text);
     report_add(&text, ": ");
     add_failure(teller, item, &text);
-    add_fate(teller, item, &text);
+    if (had_post_copy) {
+        add_absence(m, "; it ", &text);
+    } else {
+        add_fate(teller, item, &text);
+    }
     if (step == JUDGE_WAITING && vm->state == JUDGE_VM_OFF &&
         teller->scenario->vms[migrate->vm].cluster != SIM_NONE && !m->ordered &&
         judge_result(teller->judge, item).cause == CAUSE_NOT_FOUND) {
@@ -287,7 +297,12 @@ static void tell_open(const struct teller *teller, uint32_t item)
     enum judge_step step = report_last_step(m);
     const char *source = teller_node(teller, m->from_node),
                *target = teller_node(teller, m->to_node);
-    if (m->handover_given > 0 && m->running_known && m->resumed_node != m->from_node) {
+    const struct judge_postcopy *postcopy = judge_postcopy(teller->judge, item);
+    if (postcopy != NULL && postcopy->missing_pages > 0) {
+        add_way(teller, item, postcopy->is_lost ? "did not survive its move" : "was still moving",
+                &text);
+        report_add(&text, "%s", postcopy->is_lost ? "" : " when the run ended");
+    } else if (m->handover_given > 0 && m->running_known && m->resumed_node != m->from_node) {
         add_way(teller, item, "moved", &text);
         add_absence(m, " and ", &text);
         report_end_gist(&text);
@@ -581,13 +596,24 @@ static bool was_throttled(const struct teller *teller, uint32_t vm)
     return false;
 }
 
+/* Returns the time that a guest lost other than by the waits of post-copy, which have a sentence of their own. */
+static sim_time stolen_but_for_waits(const struct teller *teller, uint32_t vm)
+{
+    sim_time stolen = judge_work(teller->judge, vm)->stolen;
+    for (const struct judge_postcopy *each = judge_postcopies(teller->judge); each != NULL;
+         each = each->next) {
+        stolen -= each->vm == vm ? each->waited_ns : 0;
+    }
+    return stolen;
+}
+
 /* A guest that came short of processor time. */
 static void tell_work(const struct teller *teller, uint32_t vm)
 {
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES], of[REPORT_FIGURE_BYTES];
     const struct judge_work *work = judge_work(teller->judge, vm);
-    if (work->stolen > 0 && work->stolen > work->work / 1000 &&
+    if (stolen_but_for_waits(teller, vm) > work->work / 1000 &&
         !judge_memory_slowed(teller->judge, vm)) {
         report_add_subject(&text, teller->scenario->vms[vm].label.shown);
         report_add(&text, " was %s",

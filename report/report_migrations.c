@@ -2,6 +2,7 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_postcopy.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
@@ -51,12 +52,13 @@ void report_add_late_round(struct report_table *table, const char *name,
 
 /* Adds the row for what was sent while the VM was paused. A note gives the rest of the pause,
  * which went to disks and resuming. */
-static void add_final(struct report_table *table, const struct judge_migration *m)
+static void add_final(struct report_table *table, const struct judge_migration *m,
+                      const struct judge_postcopy *postcopy)
 {
     const struct judge_round *final = &m->rounds[m->round_count - 1];
     char figure[REPORT_FIGURE_BYTES], note[REPORT_FIGURE_BYTES + 64] = "";
     sim_time pause = m->running_known ? m->resumed_at - m->paused_at : 0;
-    sim_time rest = pause - final->took;
+    sim_time rest = (postcopy != NULL ? postcopy->pause_ns : pause) - final->took;
     if (rest > 0) {
         snprintf(note, sizeof note, "(+%s %s)", report_time(rest, figure),
                  m->completed && rest < SIM_S ? "disks, resume" : "until it ran again");
@@ -97,7 +99,7 @@ struct report_table *report_rounds(const struct run_result *result, uint32_t ite
     struct report_table *table = report_pre_copy_rounds(
         result, item, m->rounds, m->round_count - (m->has_final ? 1 : 0), all);
     if (m->has_final) {
-        add_final(table, m);
+        add_final(table, m, judge_postcopy(result->judge, item));
     }
     return table;
 }

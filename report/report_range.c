@@ -14,6 +14,7 @@
 #include "report/sections.h"
 
 #include "base/json_output.h"
+#include "checks/judge/judge_postcopy.h"
 #include <string.h>
 
 #include <string.h>
@@ -56,7 +57,8 @@ bool report_has_range(const struct run_result *result, uint32_t item)
     const struct scenario_vm *vm = vm_of(result, item);
     const struct judge_migration *m = judge_migration(result->judge, item);
     return vm->guest.dirty.source != NULL && (set_is_open(vm) || spread_is_open(vm)) &&
-           m->round_count > 0 && m->pages_sent > m->zero_pages && m->network != SIM_NONE;
+           m->round_count > 0 && m->pages_sent > m->zero_pages && m->network != SIM_NONE &&
+           judge_postcopy(result->judge, item) == NULL;
 }
 
 /* ---- calculating ----------------------------------------------------------------------------- */

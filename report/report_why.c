@@ -8,6 +8,7 @@
 #include "report/why_causes.h"
 #include "sim/assert.h"
 
+#include "checks/judge/judge_postcopy.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_machines.h"
@@ -51,7 +52,8 @@ enum judge_step report_last_step(const struct judge_migration *m)
 
 sim_time report_after_last_page(const struct judge_migration *m)
 {
-    bool is_known = m->completed && m->running_known && m->has_final;
+    bool is_known = m->completed && m->running_known && m->has_final &&
+                    m->paused_at < m->step_at[JUDGE_POST_COPY];
     return is_known ? m->resumed_at - m->paused_at - m->rounds[m->round_count - 1].took : 0;
 }
 
@@ -265,7 +267,8 @@ static void add_vain_rounds(const struct why_facts *facts, struct report_text *t
 {
     char size[REPORT_FIGURE_BYTES], time[REPORT_FIGURE_BYTES], more[REPORT_FIGURE_BYTES];
     uint64_t bytes = 0;
-    if (facts->rounds < 2 || !is_rule(facts->m, MIGRATION_STOP_ROUNDS)) {
+    if (facts->rounds < 2 || !is_rule(facts->m, MIGRATION_STOP_ROUNDS) ||
+        judge_postcopy(facts->result->judge, facts->item) != NULL) {
         return;
     }
     uint32_t first = first_vain_round(facts);
@@ -333,7 +336,8 @@ static void add_timeouts(const struct why_facts *facts, struct report_text *text
     char time[REPORT_FIGURE_BYTES];
     const struct judge_migration *m = facts->m;
     for (uint32_t step = 0; step < JUDGE_STEPS; step++) {
-        if (m->timeouts[step] == 0) {
+        /* Post-copy has several connections, whose waits overlap. */
+        if (m->timeouts[step] == 0 || step == JUDGE_POST_COPY) {
             continue;
         }
         bool pause = step >= JUDGE_STOP_COPY && m->paused_known && m->running_known &&

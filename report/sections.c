@@ -9,6 +9,7 @@
     ROW(down) \
     ROW(gaps) \
     ROW(guest_migrations) \
+    ROW(postcopy) \
     ROW(resources) \
     ROW(cause) \
     ROW(workloads) \

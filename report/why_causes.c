@@ -303,7 +303,8 @@ static void tell_losses(const struct why_facts *facts, struct report_text *text)
 
 static bool ran_out_of_time(const struct why_facts *facts)
 {
-    return is_rule(facts->m, MIGRATION_STOP_TIME) || is_rule(facts->m, MIGRATION_STOP_PROGRESS);
+    return is_rule(facts->m, MIGRATION_STOP_TIME) || is_rule(facts->m, MIGRATION_STOP_PROGRESS) ||
+           is_rule(facts->m, MIGRATION_STOP_DUE) || is_rule(facts->m, MIGRATION_STOP_ORDERED);
 }
 
 /* Returns the last round, counted from 1, that was neither throttled nor cut short, and so shows

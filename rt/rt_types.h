@@ -392,6 +392,7 @@ struct rt {
     const int64_t *thresholds;            /* See rt/thresholds.h. NULL selects the usual values. */
     const struct rt_copy_table *copies;   /* NULL except in a scaled run */
     uint32_t copy_depth;                  /* see rt_copy_depth */
+    const struct rt_paging_table *paging; /* rt/paging.h; NULL on a side without demand paging */
 };
 
 #endif

@@ -34,6 +34,7 @@ world_for() { # PLANT SCENARIO
     *volume* | *' suite') echo busy-volume ;;
     */disks.yaml) echo local ;;
     *cluster-* | *failover-*) echo cluster ;;
+    post_copy_*) echo post-copy ;;
     */streams.yaml) echo streams ;;
     *machine*) echo pc ;;
     *disk-changes*) echo disks ;;

@@ -115,7 +115,16 @@
     KIND(VM_SNAPSHOTS_FOUND, vm_snapshots_found, "vm.snapshots-found", FIELD(count, COUNT),        \
          "The snapshots of a VM that lie on its storage at the end of the run.", .detail = true) \
     KIND(VM_HANDLED, vm_handled, "vm.handled", FIELD(instance, NUMBER),                            \
-         "A user's own service makes a call that changes an instance of the VM.")
+         "A user's own service makes a call that changes an instance of the VM.")                  \
+    /* The figures are totals of the instance. `stale` counts pages that arrived with other */     \
+    /* content than the source had, and `lost` says that the instance is being destroyed. */       \
+    KIND(VM_MISSING_PAGES, vm_missing_pages, "vm.missing-pages",                                   \
+         FIELD(instance, NUMBER) FIELD(missing, PAGES) FIELD(waits, COUNT) FIELD(waited, NS)       \
+         FIELD(longest, NS) FIELD(stale, PAGES) FIELD(first_stale, NUMBER) FIELD(lost, FLAG),      \
+         "How many pages a VM in post-copy still lacks, and how long its guest has waited.")       \
+    KIND(VM_STALLED, vm_stalled, "vm.stalled",                                                     \
+         FIELD(instance, NUMBER) FIELD(stalled, FLAG) FIELD(waited, NS) FIELD(page, NUMBER),       \
+         "A guest has waited half a second for one missing page, or such a wait has ended.")
 /* clang-format on */
 
 enum vm_record { RECORD_CONSTANTS(VM_RECORD_LIST) VM_RECORD_KINDS };

@@ -11,6 +11,7 @@
     ROW(carried) \
     ROW(disks) \
     ROW(precopy) \
+    ROW(postcopy) \
     ROW(gaps) \
     ROW(groups) \
     ROW(volumes) \

@@ -16,8 +16,8 @@
 const char *judge_step_word(enum judge_step step)
 {
     static const char *const words[JUDGE_STEPS] = {
-        "waiting",   "connect", "configure", "reserve", "storage", "pre-copy",
-        "stop-copy", "save",    "disks",     "resume",  "restore", "done",
+        "waiting", "connect", "configure", "reserve", "storage",   "pre-copy", "stop-copy",
+        "save",    "disks",   "resume",    "restore", "post-copy", "done",
     };
     return words[step];
 }

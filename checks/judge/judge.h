@@ -41,6 +41,7 @@ enum judge_step {
     JUDGE_DISKS,
     JUDGE_RESUME,
     JUDGE_RESTORE,
+    JUDGE_POST_COPY,
     JUDGE_DONE,
     JUDGE_STEPS
 };

@@ -165,7 +165,10 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     vm->ended = outage;
     vm->outage = NULL;
     if (vm->move != NULL && vm->move->how == NULL) {
-        vm->move->downtime = length;
+        /* Stalls in post-copy follow the pause. */
+        const bool is_shorter_stall =
+            outage->cause == OUTAGE_POST_COPY && length < vm->move->downtime;
+        vm->move->downtime = is_shorter_stall ? vm->move->downtime : length;
     }
     judge_changed(vm->state->judge, part_of(vm));
 }
@@ -314,6 +317,15 @@ static void take_heartbeat(void *context, const struct record *record)
     if (change == DOWNTIME_DOWN) {
         vm->outage->part_ended[OUTAGE_DETECTION] = record->time;
     }
+}
+
+static void take_stalled(void *context, const struct record *record)
+{
+    struct vm_facts *vm = context;
+    const struct vm_stalled_fields *said = record_fields(record);
+    const sim_time since = said->stalled != 0 ? record->time - said->waited : SIM_NEVER;
+    follow(vm, downtime_stalled(&vm->downtime, record->time, said->instance, since),
+           OUTAGE_POST_COPY, record->time);
 }
 
 static void take_snapshot_step(void *context, const struct record *record)
@@ -821,6 +833,7 @@ static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_GONE], find_vm, take_gone),
     READS_INTO(pc_record_kinds[PC_STOPPED], find_vm, take_gone),
     READS_INTO(pc_record_kinds[PC_HEARTBEAT], find_vm, take_heartbeat),
+    READS_INTO(vm_record_kinds[VM_STALLED], find_vm, take_stalled),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(run_record_kinds[RUN_WATCHDOG], take_watchdog),
     READS(members_record_kinds[CLUSTER_LEASE], take_renewal),

@@ -16,7 +16,8 @@ enum outage_cause {
     OUTAGE_SNAPSHOT,
     OUTAGE_STOPPED, /* The cluster stopped the VM, for the outage's `reason`. */
     OUTAGE_WATCHDOG,
-    OUTAGE_IMPORT, /* An import or a restore turned the VM off. */
+    OUTAGE_IMPORT,    /* An import or a restore turned the VM off. */
+    OUTAGE_POST_COPY, /* The guest waited for a missing page, or was lost for lack of it. */
 };
 
 /* The phases of the downtime of a VM that restarts, in chronological order. */

@@ -1,6 +1,7 @@
 /* What records say of migrations and of the VMs that they move. */
 #include "base/min_max.h"
 #include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_postcopy.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/judge_replica.h"
 #include "cluster/groups/groups_records.h"
@@ -82,6 +83,14 @@ static void *find_migration(void *context, const struct record *record)
 void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struct result result)
 {
     struct judge_migration *m = &judge->items[item].migration;
+    /* After a post-copy the pages decide, since a source may be lost or never hear of the last one. */
+    const struct judge_postcopy *postcopy = judge_postcopy(judge, item);
+    if (postcopy != NULL && postcopy->missing_pages == 0) {
+        result = result_of(OUTCOME_SUCCEEDED, "completed");
+    } else if (postcopy != NULL && result.outcome == OUTCOME_SUCCEEDED) {
+        result = SOURCE_LOST;
+    }
+
     list_move(judge, item);
     m->ended = true;
     downtime_move_ends(&m->downtime);
@@ -116,6 +125,10 @@ static void take_ordered(void *context, const struct record *record)
 static void take_step(void *context, const struct record *record)
 {
     struct judge_migration *m = context;
+    /* The target begins post-copy, whether its source lags behind or is lost. */
+    if (m->step == JUDGE_POST_COPY || (m->ended && record_says(record, MIGRATION_STEP_POST_COPY))) {
+        return;
+    }
     for (uint32_t step = 0; step < JUDGE_STEPS; step++) {
         if (record_says(record, judge_step_word((enum judge_step)step))) {
             m->step = (enum judge_step)step;
@@ -156,6 +169,15 @@ static void take_round(void *context, const struct record *record)
     m->pages_sent += round->pages;
     m->zero_pages += round->zero_pages;
     m->bytes_sent += round->bytes;
+}
+
+static void take_fetched(void *context, const struct record *record)
+{
+    struct judge_migration *m = context;
+    const struct migration_fetched_fields *said = record_fields(record);
+    m->pages_sent += (uint64_t)said->pages;
+    m->zero_pages += (uint64_t)said->zero_pages;
+    m->bytes_sent += (uint64_t)said->bytes;
 }
 
 static void take_handover(void *context, const struct record *record)
@@ -232,7 +254,8 @@ static void take_ended(void *context, const struct record *record)
     const struct migration_ended_fields *said = record_fields(record);
     const struct judge_migration *m = find_migration(context, record);
     /* A source that has crashed while it cleaned up tells of the end after its reboot. */
-    if (m != NULL && !(m->completed && m->arrived)) {
+    if (m != NULL && !(m->completed && m->arrived) &&
+        !(m->ended && judge_postcopy(context, (uint32_t)(said->request - 1)) != NULL)) {
         judge_end_migration(
             context, (uint32_t)(said->request - 1), record->time,
             m->lost_at_target
@@ -365,7 +388,7 @@ static void end_pause(struct judge_migration *m, uint32_t node, sim_time now)
     m->running_known = true;
     m->paused_at = m->longest_from;
     m->resumed_at = m->longest_until;
-    m->last_resumed_at = now;
+    m->last_resumed_at = m->step_at[JUDGE_POST_COPY] == SIM_NEVER ? now : m->last_resumed_at;
     m->resumed_node = node;
 }
 
@@ -409,6 +432,37 @@ static void moves_again(struct judge *judge, struct scenario_part part, sim_time
         judge_evaluate_part(judge, part); /* J3: paused-for at its longest */
     }
     v->still_since = SIM_NEVER;
+}
+
+void judge_stall_begins(struct judge *judge, const struct judge_postcopy *postcopy, sim_time since)
+{
+    if (judge->vms[postcopy->vm].ran != postcopy->instance) {
+        return; /* Its cluster has restarted the VM elsewhere. */
+    }
+    stands_still(judge, postcopy->vm, since);
+
+    struct judge_migration *m =
+        postcopy->item != SIM_NONE ? &judge->items[postcopy->item].migration : NULL;
+    if (m != NULL && m->downtime.phase == DOWNTIME_MOVE_UP) {
+        list_move(judge, postcopy->item);
+        m->downtime.phase = DOWNTIME_MOVE_DOWN;
+        m->running_known = false;
+        m->paused_at = since;
+        judge_migration_changed(judge, postcopy->item);
+    }
+}
+
+void judge_stall_ends(struct judge *judge, const struct judge_postcopy *postcopy, sim_time now)
+{
+    const struct scenario_part vm = {SCENARIO_VM, postcopy->vm};
+    if (judge->vms[vm.index].ran != postcopy->instance) {
+        return;
+    }
+    if (judge->vms[vm.index].state == JUDGE_VM_RUNNING) {
+        moves_again(judge, vm, now);
+    }
+    note_run(judge, vm.index, postcopy->to, false, now);
+    judge_changed(judge, vm);
 }
 
 /* A VM that hangs stands still, as one that is paused. What is paused, off or lost meanwhile does not run because it thaws. */
@@ -774,6 +828,7 @@ const struct reading judge_migration_readings[] = {
     READS(migration_record_kinds[MIGRATION_ORDERED], take_ordered),
     READS_INTO(migration_record_kinds[MIGRATION_STEP], find_migration, take_step),
     READS_INTO(migration_record_kinds[MIGRATION_ROUND], find_migration, take_round),
+    READS_INTO(migration_record_kinds[MIGRATION_FETCHED], find_migration, take_fetched),
     READS_INTO(migration_record_kinds[MIGRATION_HANDOVER], find_migration, take_handover),
     READS_INTO(migration_record_kinds[MIGRATION_PACE], find_migration, take_pace),
     READS_INTO(migration_record_kinds[MIGRATION_THROTTLED], find_migration, take_throttled),

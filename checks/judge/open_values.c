@@ -6,6 +6,7 @@
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_mirrors.h"
+#include "checks/judge/judge_postcopy.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/judge_replica.h"
 #include "checks/judge/judge_reported.h"
@@ -329,6 +330,11 @@ static const char *why_open(const struct judge *judge, struct scenario_part part
     case OPEN_UNREPAIRED:
         return when(judge_mirror(judge, index)->copies < judge->scenario->volumes[index]->copies,
                     "still lacked a copy");
+    case OPEN_LACKING_PAGES:
+        return when(judge_postcopy(judge, index) != NULL &&
+                        judge_postcopy(judge, index)->missing_pages > 0 &&
+                        !(judge_postcopy(judge, index)->is_lost && is_failure_meant(judge, part)),
+                    "still lacked pages");
     case OPEN_UNFINISHED:
         return when(end_of(judge, part) == SIM_NEVER, "had not ended");
     case OPEN_UNSUCCESSFUL:

@@ -66,6 +66,7 @@
     ROW(postconditions_snapshots) \
     ROW(postconditions_refusals) \
     ROW(postconditions_migrations) \
+    ROW(postconditions_post_copy) \
     ROW(true_causes) \
     ROW(stated_outcomes) \
     ROW(restrictions) \

@@ -97,6 +97,7 @@ static uint32_t activities_of(const struct scenario_item *item)
     case SCENARIO_DEMAND:
         return GREW;
     case SCENARIO_CANCEL:
+    case SCENARIO_POST_COPY:
     case SCENARIO_PAUSE_NODE:
     case SCENARIO_RESUME_NODE:
     case SCENARIO_PREFER:

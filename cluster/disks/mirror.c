@@ -260,6 +260,17 @@ enum rt_error mirror_complete(struct mirror *mirror)
 
 /* ---- creating and freeing ---- */
 
+uint64_t mirror_part_bytes(const struct move *move, uint32_t part)
+{
+    const struct storage_volume *volume =
+        move->vm->settings->locations[move->from->locations[part]].volume;
+    const uint64_t bytes = layout_size(move->from, part);
+    if (bytes > 0) {
+        return bytes;
+    }
+    return volume->vhd != 0 ? volume->vhd_bytes : volume->sectors * 512;
+}
+
 /* Adds part `number` of the VM's layout to the storage move, and starts to track its changed
  * blocks. Fails the mirror if memory runs out. */
 static void add_part(struct mirror *mirror, uint32_t number)
@@ -267,11 +278,7 @@ static void add_part(struct mirror *mirror, uint32_t number)
     struct vm_layout *vm = mirror->move->vm;
     struct mirrored_part *part = &mirror->parts[mirror->part_count++];
     uint32_t source = mirror->move->from->locations[number];
-    const struct storage_volume *volume = vm->settings->locations[source].volume;
-    uint64_t bytes = layout_size(mirror->move->from, number);
-    if (bytes == 0) {
-        bytes = volume->vhd != 0 ? volume->vhd_bytes : volume->sectors * 512;
-    }
+    uint64_t bytes = mirror_part_bytes(mirror->move, number);
 
     *part = (struct mirrored_part){
         .tap = mirror_tap,

@@ -22,6 +22,8 @@ typedef enum rt_error mirror_write(const struct move *move, const struct move_ex
 
 struct mirror;
 
+/* Returns the size of a part of the VM's layout, as its guest sees it. */
+uint64_t mirror_part_bytes(const struct move *move, uint32_t part);
 /* Creates a mirror and begins to track writes. The destinations must be empty. `move` is
  * borrowed. Returns NULL if out of memory. */
 struct mirror *mirror_new(const struct move *move, const struct move_options *options,

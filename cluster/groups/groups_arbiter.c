@@ -21,6 +21,12 @@ static uint32_t member_named(const struct groups *groups, const char *name)
     return MEMBER_NONE;
 }
 
+static bool is_down(void *context, const char *node)
+{
+    const uint32_t member = member_named(context, node);
+    return member == MEMBER_NONE || groups_member(context, member).state != MEMBER_IN;
+}
+
 static bool is_at_rest(const struct group *first)
 {
     const struct group *group = first;
@@ -272,6 +278,7 @@ void groups_arbitrate(struct groups *groups)
         .unmount_ns = unmount_ns,
         .was_away = was_away,
         .claim = claim,
+        .is_down = is_down,
         .end = end,
     };
     migration_service_set_arbiter(groups->with.migration, &groups->arbiter);

@@ -166,10 +166,13 @@ static void order_migration(struct group *group, uint32_t to, enum group_reason 
     };
     const int64_t values[] = {group->settings->number, to, reason, (int64_t)order.request};
     format_text(order.vm, sizeof order.vm, "%s", group->settings->name);
-    /* The target never calls back (A3), so the address of this node is only for form. */
+    /* Without post-copy the target never calls back (A3), so the address of this node is only for form. */
     order.self.address_count = 1;
     format_text(order.self.name, sizeof order.self.name, "%s", rt_id(groups->rt));
     describe_peer(groups, to, &order.target);
+    if (migration_policy_has_post_copy(&order.policy)) {
+        describe_peer(groups, groups->status.self, &order.self);
+    }
     if (terms != NULL) {
         terms->amend(terms->context, to, &order);
     }

@@ -2,6 +2,7 @@
  * (cluster/migration/migration_arbiter.h). */
 #include "cluster/migration/migration_internal.h"
 
+#include "cluster/migration/postcopy.h"
 #include "cluster/storage/storage_moves.h"
 #include "rt/reason.h"
 
@@ -92,8 +93,8 @@ RT_BLOCKS static bool keep(struct migration_source *m)
     return true;
 }
 
-/* Destroys the source's instance after the target has claimed the VM, and reports success. First
- * waits briefly for the target's last message. */
+/* Destroys the source's instance after the target has claimed the VM, and reports the outcome.
+ * First waits briefly for the target's last message, and for the end of a post-copy. */
 RT_BLOCKS static void free_taken(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
@@ -107,12 +108,15 @@ RT_BLOCKS static void free_taken(struct migration_source *m)
     if (m->stream != NULL) {
         (void)!migration_receive(rt, m->stream, &done, rt_now(rt) + wait_ns);
     }
+    const bool is_complete = postcopy_source_await(m);
     vms_destroy(m->record, m->vm);
     migration_record_handover(rt, m->order.request, m->id, HANDOVER_FREED);
     if (m->service->settings.clean_up_ns > 0) {
         (void)!rt_sleep_until(rt, rt_now(rt) + m->service->settings.clean_up_ns);
     }
-    migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
+    if (is_complete) {
+        migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
+    }
 }
 
 void cluster_handover_conclude(struct migration_source *m)
@@ -233,7 +237,7 @@ bool cluster_handover_receive(struct migration_incoming *incoming, struct rt_str
         !resume(incoming)) {
         return false;
     }
-    vms_end(&incoming->operation);
+    postcopy_target_start(incoming);
     rt_vm_announce(rt, incoming->vm, &incoming->announcement);
     return true;
 }

@@ -5,6 +5,7 @@
 #include "cluster/migration/migration_rounds.h"
 #include "cluster/migration/migration_sender.h"
 #include "cluster/migration/migration_streams.h"
+#include "cluster/migration/postcopy.h"
 #include "cluster/migration/quick_migration.h"
 #include "cluster/vms/vms_backup_jobs.h"
 #include "cluster/vms/vms_copies.h"
@@ -37,6 +38,8 @@ const char *live_migration_step_name(enum live_migration_step step)
         return MIGRATION_STEP_RESTORE;
     case LIVE_MIGRATION_STORAGE:
         return MIGRATION_STEP_STORAGE;
+    case LIVE_MIGRATION_POST_COPY:
+        return MIGRATION_STEP_POST_COPY;
     }
     return "?";
 }
@@ -75,6 +78,9 @@ void migration_source_discarded(struct migration_source *m, uint64_t objection)
     } else if (objection == MIGRATION_NO_DISKS) {
         migration_source_why(m, REASON(STORAGE_OFFLINE, "the target does not reach the VM's disks"),
                              "");
+    } else if (objection == MIGRATION_NO_TABLES) {
+        migration_source_why(
+            m, REASON(NO_MEMORY, "the target has no memory for the page tables of post-copy"), "");
     } else { /* it does not say why */
         migration_source_why(m, REASON(STALLED, "unexpected answer from the target: "),
                              migration_message_name(MIGRATION_DISCARDED));
@@ -642,7 +648,8 @@ RT_BLOCKS static enum rt_error prepare(struct migration_source *m)
         migration_source_why(m, REASON(WRONG_STATE, "the VM does not run"), "");
         return RT_WRONG_STATE;
     }
-    enum rt_error err = quick_migration_gather(m);
+    enum rt_error err = postcopy_source_check(m);
+    err = err != RT_OK ? err : quick_migration_gather(m);
     if (err != RT_OK) {
         return err;
     }
@@ -721,7 +728,8 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
     RT_ASSERT(rt, m->packer == NULL && m->again == NULL); /* N3 */
     RT_ASSERT(rt, m->streams == NULL);
     RT_ASSERT(rt, m->share_percent == 0); /* O3 */
-    migration_disks_end(m, m->outcome == OUTCOME_SUCCEEDED);
+    migration_disks_end(m, m->outcome == OUTCOME_SUCCEEDED || m->postcopy.has_left);
+    postcopy_source_end(m);
     if (m->group != NULL) {
         m->service->arbiter->end(m->group, m->id);
         m->group = NULL;

@@ -26,7 +26,8 @@ enum live_migration_step {
     LIVE_MIGRATION_RESUME,
     LIVE_MIGRATION_SAVE, /* these two in place of others: cluster/migration/quick_migration.h */
     LIVE_MIGRATION_RESTORE,
-    LIVE_MIGRATION_STORAGE, /* before pre-copy, if the disks move too: migration_disks.h */
+    LIVE_MIGRATION_STORAGE,   /* before pre-copy, if the disks move too: migration_disks.h */
+    LIVE_MIGRATION_POST_COPY, /* after resume, if pages were left behind: postcopy.h */
 };
 const char *live_migration_step_name(enum live_migration_step step);
 

@@ -56,6 +56,8 @@ struct migration_arbiter {
     /* Claims the VM after ARBITER_HERE. Returns true if the instance has a lease and may be
      * resumed. Blocks. */
     bool (*claim)(struct group *group, uint64_t ticket, struct rt_vm *vm);
+    /* Returns whether the cluster has declared the named node to be down. */
+    bool (*is_down)(void *context, const char *node);
     void (*end)(struct group *group, uint64_t ticket);
 };
 

@@ -5,6 +5,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/disks/mirror.h"
+#include "cluster/migration/migration_rounds.h"
 #include "cluster/migration/migration_sender.h"
 #include "rt/reason.h"
 
@@ -189,6 +190,30 @@ RT_BLOCKS static void move_at_source(struct rt *rt, void *context)
     rt_signal_all(rt, &disks->source->service->changed);
 }
 
+/* Counts the disks that move towards the policy's time limit, if the policy does so. Returns when
+ * that limit aborts their copy, or RT_FOREVER. */
+static rt_time begin_time_limit(struct migration_source *m)
+{
+    struct rt *rt = m->service->rt;
+    const struct migration_policy *policy = &m->order.policy;
+    const struct move *move = &m->disks->move;
+    m->disk_pages = 0;
+    for (uint32_t part = 0;
+         policy->limit_counts_disks && !m->order.quick && part < move->to->part_count; part++) {
+        m->disk_pages +=
+            move_copies(move, part) ? mirror_part_bytes(move, part) / RT_PAGE_BYTES : 0;
+    }
+    if (m->disk_pages == 0 ||
+        (policy->remedy != MIGRATION_ABORT && policy->remedy != MIGRATION_THROTTLE)) {
+        return RT_FOREVER;
+    }
+
+    const uint64_t ram_pages = migration_mark_pages(rt, m->vm, m->pages, m->dirty);
+    memset(m->dirty, 0, (size_t)((m->pages + 63) / 64) * sizeof *m->dirty);
+    const rt_time limit_ns = migration_policy_time_limit_ns(policy, ram_pages + m->disk_pages);
+    return limit_ns < RT_FOREVER - rt_now(rt) ? rt_now(rt) + limit_ns : RT_FOREVER;
+}
+
 /* Waits until the copy of the disks has ended, periodically asking the target for a confirmation.
  * Fails if that fails, the VM stops or the migration has to end. */
 RT_BLOCKS static enum rt_error await_copier(struct migration_source *m)
@@ -196,21 +221,29 @@ RT_BLOCKS static enum rt_error await_copier(struct migration_source *m)
     struct rt *rt = m->service->rt;
     rt_time every_ns = m->order.policy.silence_timeout_ns / 4;
     rt_time ask_at = rt_now(rt) + every_ns;
+    const rt_time began = rt_now(rt), abort_at = begin_time_limit(m);
+    const rt_time end_at = abort_at < m->give_up_at ? abort_at : m->give_up_at;
     enum rt_error err = RT_OK;
     while (err == RT_OK && !m->disks->copied) {
         struct rt_vm_info info;
-        err = rt_wait(rt, &m->service->changed, ask_at < m->give_up_at ? ask_at : m->give_up_at);
+        err = rt_wait(rt, &m->service->changed, ask_at < end_at ? ask_at : end_at);
         err = err == RT_CANCELLED ? err : migration_source_wanted(m);
         rt_vm_info(rt, m->vm, &info);
         if (err == RT_OK && info.state == RT_VM_FAILED) {
             migration_source_why(m, REASON(VM_LOST, "the VM was stopped during the migration"), "");
             err = RT_WRONG_STATE;
         }
+        if (err == RT_OK && rt_now(rt) >= abort_at) {
+            migration_source_why(
+                m, REASON(NO_CONVERGENCE, "the time for its memory and disks was over"), "");
+            err = RT_CANCELLED;
+        }
         if (err == RT_OK && rt_now(rt) >= ask_at) {
             err = migration_sender_confirm(m);
             ask_at = rt_now(rt) + every_ns;
         }
     }
+    m->disks_ns = m->disk_pages > 0 ? rt_now(rt) - began : 0;
     return err;
 }
 

@@ -4,6 +4,7 @@
 #include "cluster/migration/migration_filling.h"
 
 #include "cluster/migration/migration_rounds.h"
+#include "cluster/migration/postcopy.h"
 
 #define WORD_BITS 64U
 /* how long to wait for a new stream after the last has broken */
@@ -286,6 +287,25 @@ RT_BLOCKS static enum rt_error load_state(struct receiver *receiver,
     return err;
 }
 
+/* Receives MISSING and drops its pages, which from then on need not arrive before PREPARE. */
+RT_BLOCKS static enum rt_error drop_pages(struct receiver *receiver,
+                                          const struct migration_message *message)
+{
+    struct migration_filling *filling = receiver->filling;
+    struct postcopy_piece piece;
+    enum rt_error err = postcopy_receive_piece(receiver->rt, receiver->stream, message,
+                                               filling->incoming->pages, &piece);
+    for (uint32_t i = 0; err == RT_OK && !filling->is_over && i < piece.count; i++) {
+        filling->incoming->present[piece.first_word + i] |= piece.words[i];
+        err = postcopy_target_drop(filling->incoming, piece.first_word + i, piece.words[i]);
+    }
+    if (err != RT_OK) {
+        decide(receiver, (struct migration_filled){
+                             .objection = err == RT_NO_MEMORY ? MIGRATION_NO_TABLES : 0});
+    }
+    return err;
+}
+
 /* Returns whether the state and all `sent` entries have arrived. Streams may have sent a batch
  * twice. */
 static bool has_everything(struct rt *rt, const struct migration_filling *filling, uint64_t sent)
@@ -314,6 +334,13 @@ RT_BLOCKS static enum rt_error fill_with(struct receiver *receiver,
     }
     if (is_live && message->type == MIGRATION_STATE) {
         return load_state(receiver, message);
+    }
+    if (is_live && message->type == MIGRATION_POST_COPY &&
+        postcopy_target_open(filling->incoming, message) == RT_OK) {
+        return RT_OK;
+    }
+    if (is_live && message->type == MIGRATION_MISSING && filling->incoming->postcopy != NULL) {
+        return drop_pages(receiver, message);
     }
     if (is_live && message->type == MIGRATION_PASS && filling->has_streams) {
         receiver->pass = message->argument;

@@ -1,4 +1,5 @@
 /* cluster/migration/migration_handover.c - the source's side of a hand-over, from PREPARE on (cluster/migration/migration_service.h H1 to H5). */
+#include "cluster/migration/postcopy.h"
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
@@ -88,7 +89,8 @@ enum rt_error migration_source_give(struct migration_source *m)
         migration_source_why(m, REASON(VM_LOST, "the VM was stopped during the migration"), "");
         return RT_WRONG_STATE;
     }
-    enum rt_error err = migration_send(rt, m->stream, &prepare, NULL, m->give_up_at);
+    enum rt_error err = postcopy_source_announce(m);
+    err = err != RT_OK ? err : migration_send(rt, m->stream, &prepare, NULL, m->give_up_at);
     if (err != RT_OK) {
         migration_source_why(m, REASON(UNREACHABLE, "PREPARE could not be sent: "),
                              migration_source_reason(m, err));
@@ -216,6 +218,7 @@ RT_BLOCKS static bool part_with_vm(struct rt *rt, struct migration_source *m)
 
 RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
 {
+    const bool is_complete = postcopy_source_await(m);
     if (!part_with_vm(rt, m)) {
         return; /* a target that has forgotten would answer GO with DISCARDED (H4) */
     }
@@ -224,7 +227,9 @@ RT_BLOCKS static void free_given(struct rt *rt, struct migration_source *m)
     if (m->service->settings.clean_up_ns > 0) {
         (void)!rt_sleep_until(rt, rt_now(rt) + m->service->settings.clean_up_ns);
     }
-    migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
+    if (is_complete) {
+        migration_source_result(m, OUTCOME_SUCCEEDED, "completed", "");
+    }
 }
 
 /* The VM's LUNs, where they were given, and its disks. */
@@ -330,6 +335,7 @@ bool migration_source_settle(struct rt *rt, struct migration_source *m)
             err = hear_of_go(m, &answer);
         }
         if (err == RT_OK && answer.id == m->id && answer.type == MIGRATION_DONE) {
+            m->postcopy.is_used |= answer.argument == MIGRATION_LACKS_PAGES; /* after a reboot */
             free_given(rt, m);
             return true;
         }

@@ -18,6 +18,8 @@
 #define MIGRATION_ASK_NS     1000000000
 #define MIGRATION_ASK_NS_MAX 4000000000
 
+#define MIGRATION_FETCHED_IDS 64U
+
 /* What the operations of both ends refuse others with. */
 #define MIGRATION_DOING REASON(BUSY, "the VM is migrating")
 static inline rt_time migration_ask_longer(rt_time patience_ns)
@@ -85,6 +87,18 @@ struct migration_source {
     rt_time paused_at;
     uint32_t share_percent;        /* of its time that the guest has; 0 outside of rounds */
     struct migration_disks *disks; /* cluster/migration/migration_disks.h; may be NULL */
+    /* What the policy's time limit counts of moved disks: their size, and the time of their copy. */
+    uint64_t disk_pages;
+    rt_time disks_ns;
+    struct postcopy_source {
+        bool is_ordered;  /* by an administrator */
+        bool is_chosen;   /* Pre-copy has ended in favour of it. */
+        bool is_used;     /* The target runs the VM, or will, without some of its pages. */
+        bool has_left;    /* The VM is the target's, whatever the outcome. */
+        uint64_t *unsent; /* A bitmap of the pages that the background copy has yet to send. */
+        uint64_t next_word;
+        rt_time heard_at; /* The last sign of life from the target. */
+    } postcopy;
     /* by way of a LUN (cluster/migration/quick_migration.h) */
     struct saved_vm saved;
     enum quick_migration_stage stage;
@@ -143,6 +157,8 @@ struct migration_incoming {
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */
     uint64_t *present;
     struct migration_filling *filling; /* while connections fill it; else NULL */
+    struct postcopy_target *postcopy;  /* from POST_COPY until the VM runs; else NULL */
+    bool lacked_pages;                 /* when the VM began to run */
     struct rt_announcement announcement;
     struct rt_condition changed;
 };
@@ -153,6 +169,10 @@ struct migration_service {
     const struct migration_arbiter *arbiter; /* NULL outside of a cluster */
     struct migration_source *outgoing;
     struct migration_incoming *incoming;
+    struct postcopy_target *fetching; /* The VMs that run here and lack pages. */
+    /* A ring with the ids of the last post-copies that have completed here, for their sources. */
+    uint64_t fetched[MIGRATION_FETCHED_IDS];
+    uint32_t fetched_count;
     struct migration_cores cores;
     rt_time booked_until, booked_ns; /* of its bandwidth: when that is free again, and the sum */
     rt_time begin_at;                /* the next outgoing migration begins no earlier */

@@ -13,14 +13,17 @@ __extension__ typedef unsigned __int128 wide;
     .throttle_first_percent = 20, .throttle_step_percent = 10, .throttle_percent_max = 99
 /* KubeVirt's downtime tuning. It is off until a maximum is given. */
 #define RAMP .ramp = {.every_ns = 10 * S, .steps = 7, .first_round = 3}
+/* Orrery's own choice. QEMU waits for ever, and leaves it to an administrator to give up. */
+#define RECOVERY .recovery_limit_ns = 300 * S
 #define PLAIN_HOST                                                                                 \
-    THROTTLE, RAMP, .silence_timeout_ns = MIGRATION_TIMEOUT_NS,                                    \
-                    .disk_wait_ns = MIGRATION_TIMEOUT_NS, .disk_timeout_ns = 60 * S
+    THROTTLE, RAMP, RECOVERY, .silence_timeout_ns = MIGRATION_TIMEOUT_NS,                          \
+                              .disk_wait_ns = MIGRATION_TIMEOUT_NS, .disk_timeout_ns = 60 * S
 /* libvirt gives up after six keep-alive intervals of 5 s. QEMU waits for disk requests until they
  * end, which open-iscsi's replacement_timeout bounds. */
 #define KVM_HOST                                                                                   \
-    THROTTLE, RAMP, .continuous = true, .sync_every_ns = 5 * S, .silence_timeout_ns = 30 * S,      \
-                    .disk_wait_ns = 120 * S, .disk_timeout_ns = 120 * S, .moves_paused = true
+    THROTTLE, RAMP, RECOVERY, .continuous = true, .sync_every_ns = 5 * S,                          \
+                              .silence_timeout_ns = 30 * S, .disk_wait_ns = 120 * S,               \
+                              .disk_timeout_ns = 120 * S, .moves_paused = true
 
 struct migration_policy migration_policy_named(enum migration_policy_name name)
 {
@@ -59,6 +62,7 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                                 .last_bandwidth = true,
                                 .remedy = MIGRATION_ABORT,
                                 .limit_ns_per_gib = 150 * S,
+                                .limit_counts_disks = true,
                                 .outgoing_max = 2,
                                 .cluster_max = 5,
                                 KVM_HOST},
@@ -78,7 +82,7 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
 bool migration_policy_valid(const struct migration_policy *p)
 {
     bool ends = p->rounds_max > 0 || p->pause_threshold_ns > 0 || p->pages_few > 0 ||
-                p->sent_percent_max > 0 || p->limit_ns_per_gib > 0;
+                p->sent_percent_max > 0 || p->limit_ns_per_gib > 0 || p->post_copy_after_ns > 0;
     bool rates = p->rate_max_bps == 0
                      ? p->rate_step_bps == 0 && !p->stop_at_rate
                      : p->rate_start_bps > 0 && p->rate_start_bps <= p->rate_max_bps;
@@ -117,6 +121,14 @@ void migration_policy_begin(const struct migration_policy *policy,
     };
 }
 
+rt_time migration_policy_time_limit_ns(const struct migration_policy *policy, uint64_t pages)
+{
+    const uint64_t bytes =
+        pages * RT_PAGE_BYTES * (policy->limit_divisor > 0 ? policy->limit_divisor : 1);
+    const wide ns = (wide)policy->limit_ns_per_gib * ((bytes + GIB - 1) / GIB);
+    return policy->limit_ns_per_gib > 0 && ns < (wide)RT_FOREVER ? (rt_time)ns : RT_FOREVER;
+}
+
 enum migration_decision migration_policy_sample(const struct migration_policy *policy,
                                                 struct migration_progress *progress, rt_time now,
                                                 uint64_t left_pages)
@@ -132,9 +144,8 @@ enum migration_decision migration_policy_sample(const struct migration_policy *p
         progress->least_left_pages = left_pages;
         progress->progressed_at = now;
     }
-    uint64_t gib = (progress->ram_pages * RT_PAGE_BYTES + GIB - 1) / GIB;
-    if (policy->limit_ns_per_gib > 0 &&
-        (wide)(now - progress->began_at) > (wide)policy->limit_ns_per_gib * gib) {
+    if (now - progress->began_at + progress->disks_ns >
+        migration_policy_time_limit_ns(policy, progress->ram_pages + progress->disk_pages)) {
         return MIGRATION_STOP_TIME;
     }
     if (policy->progress_limit_ns > 0 &&
@@ -369,6 +380,20 @@ bool migration_decision_is_remedied(enum migration_decision decision)
            decision != MIGRATION_STOP_THRESHOLD && decision != MIGRATION_STOP_FEW;
 }
 
+bool migration_policy_has_post_copy(const struct migration_policy *policy)
+{
+    return policy->remedy == MIGRATION_RESUME_EARLY || policy->post_copy_after_ns > 0;
+}
+
+/* As in KubeVirt, a migration that makes no progress is aborted even if post-copy is allowed. */
+bool migration_policy_post_copies(const struct migration_policy *policy,
+                                  enum migration_decision decision)
+{
+    return decision == MIGRATION_STOP_DUE || decision == MIGRATION_STOP_ORDERED ||
+           (policy->remedy == MIGRATION_RESUME_EARLY && migration_decision_is_remedied(decision) &&
+            decision != MIGRATION_STOP_PROGRESS);
+}
+
 static void throttle_more(const struct migration_policy *policy,
                           struct migration_progress *progress)
 {
@@ -386,7 +411,8 @@ enum migration_act migration_policy_act(const struct migration_policy *policy,
     if (decision == MIGRATION_GO_ON) {
         return MIGRATION_ACT_GO_ON;
     }
-    if (!migration_decision_is_remedied(decision) || policy->remedy == MIGRATION_SWITCH) {
+    if (!migration_decision_is_remedied(decision) || policy->remedy == MIGRATION_SWITCH ||
+        migration_policy_post_copies(policy, decision)) {
         return MIGRATION_ACT_SWITCH;
     }
     /* A limit of time is no reason to slow the guest down: nothing is left to gain. */
@@ -447,6 +473,8 @@ const char *migration_decision_text(enum migration_decision decision)
         [MIGRATION_STOP_DIRTYING] = "too much was written again while pages were sent",
         [MIGRATION_STOP_TIME] = "the time for a VM of its size was over",
         [MIGRATION_STOP_PROGRESS] = "there was no progress for too long",
+        [MIGRATION_STOP_DUE] = "the time for post-copy had come",
+        [MIGRATION_STOP_ORDERED] = "post-copy was ordered",
     };
     return decision < MIGRATION_DECISIONS ? texts[decision] : texts[MIGRATION_GO_ON];
 }

@@ -62,9 +62,10 @@ enum migration_policy_name {
 
 /* What to do when a rule says that it does not converge. */
 enum migration_remedy {
-    MIGRATION_SWITCH,   /* pause the VM and send what is left */
-    MIGRATION_ABORT,    /* the VM stays */
-    MIGRATION_THROTTLE, /* slow the guest down, more each time; at the most of it, switch */
+    MIGRATION_SWITCH,       /* pause the VM and send what is left */
+    MIGRATION_ABORT,        /* the VM stays */
+    MIGRATION_THROTTLE,     /* slow the guest down, more each time; at the most of it, switch */
+    MIGRATION_RESUME_EARLY, /* switch, and send what is left by post-copy */
 };
 
 struct migration_policy {
@@ -87,6 +88,11 @@ struct migration_policy {
     uint32_t throttle_first_percent, throttle_step_percent, throttle_percent_max;
     rt_time limit_ns_per_gib;  /* of RAM, whole GiB rounded up */
     rt_time progress_limit_ns; /* without less left to send than ever before */
+    bool limit_counts_disks; /* Disks that move count towards that size, and their copy as time. */
+    uint32_t
+        limit_divisor; /* If not 0, each page counts so many times there, as in a scaled run. */
+    rt_time post_copy_after_ns; /* Post-copy begins when pre-copy has lasted so long. */
+    rt_time recovery_limit_ns;  /* An interrupted post-copy is given up after so long. */
     bool continuous;
     rt_time sync_every_ns; /* a continuous policy that throttles ends later rounds after this */
     /* The threshold rises to `max_ns` in equal steps, from round `first_round` on. It rises at most
@@ -141,6 +147,9 @@ struct migration_progress {
     rt_time checked_at, window_at;
     uint64_t window_bytes;
     uint32_t windows; /* finished since the connection was last empty */
+    /* Set by the caller: the size of the disks that have moved, and how long their copy took. */
+    uint64_t disk_pages;
+    rt_time disks_ns;
     /* Set by the caller. The buffers of streams can hold more than a window measures, so whole rounds count. */
     bool has_streams;
 };
@@ -157,6 +166,8 @@ enum migration_decision {
     MIGRATION_STOP_DIRTYING,  /* too much was written in two periods */
     MIGRATION_STOP_TIME,      /* the time for its size is over */
     MIGRATION_STOP_PROGRESS,  /* nothing got better for too long */
+    MIGRATION_STOP_DUE,       /* the time for post-copy has come */
+    MIGRATION_STOP_ORDERED,   /* an administrator has asked for post-copy */
     MIGRATION_DECISIONS
 };
 
@@ -172,6 +183,13 @@ void migration_policy_begin(const struct migration_policy *policy,
 enum migration_decision migration_policy_sample(const struct migration_policy *policy,
                                                 struct migration_progress *progress, rt_time now,
                                                 uint64_t left_pages);
+/* Returns how long a migration of so many pages may take, or RT_FOREVER. */
+rt_time migration_policy_time_limit_ns(const struct migration_policy *policy, uint64_t pages);
+/* Returns whether the policy can begin post-copy by itself. */
+bool migration_policy_has_post_copy(const struct migration_policy *policy);
+/* Returns whether a switch for this decision leaves the remaining pages to post-copy. */
+bool migration_policy_post_copies(const struct migration_policy *policy,
+                                  enum migration_decision decision);
 /* The threshold that is in force. */
 rt_time migration_policy_threshold_ns(const struct migration_policy *policy,
                                       const struct migration_progress *progress);

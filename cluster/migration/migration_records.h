@@ -48,7 +48,15 @@
          FIELD(request, NUMBER) FIELD(number, COUNT) FIELD(address, NUMBER) FIELD(bytes, BYTES)    \
          FIELD(took, NS) FIELD(limit, NUMBER) FIELD(percent, COUNT) FIELD(broke, FLAG),            \
          "What a stream's connection carried, and which limit it used most at one end.",           \
-         .text = "end")
+         .text = "end")                                                                            \
+    KIND(MIGRATION_FETCHED, migration_fetched, "migration.fetched",                                \
+         FIELD(request, NUMBER) FIELD(pages, PAGES) FIELD(zero_pages, PAGES) FIELD(bytes, BYTES),  \
+         "What the target has received in post-copy since its last such record.")                  \
+    KIND(MIGRATION_INTERRUPTED, migration_interrupted, "migration.interrupted",                    \
+         FIELD(request, NUMBER) FIELD(interrupted, FLAG),                                          \
+         "The target has lost its connection in post-copy, or has recovered it.")                  \
+    KIND(MIGRATION_ABANDONED, migration_abandoned, "migration.abandoned", FIELD(request, NUMBER),  \
+         "The target gives up a VM whose missing pages will not come.", .text = "why")
 /* clang-format on */
 
 enum migration_record { RECORD_CONSTANTS(MIGRATION_RECORD_LIST) MIGRATION_RECORDS };
@@ -88,6 +96,7 @@ static inline int64_t migration_limit_rank(int64_t limit, int64_t percent)
 #define MIGRATION_STEP_DISKS     "disks"
 #define MIGRATION_STEP_RESUME    "resume"
 #define MIGRATION_STEP_RESTORE   "restore"
+#define MIGRATION_STEP_POST_COPY "post-copy"
 
 /* Texts of MIGRATION_HANDOVER. */
 #define HANDOVER_PREPARED             "prepared"

@@ -1,6 +1,7 @@
 #include "cluster/migration/migration_rounds.h"
 
 #include "cluster/migration/migration_sender.h"
+#include "cluster/migration/postcopy.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -109,7 +110,10 @@ static bool ends_early(struct migration_source *m)
     const struct migration_policy *policy = &m->order.policy;
     rt_time now = rt_now(m->service->rt);
     raise_threshold(m, now);
-    m->early = migration_policy_sample(policy, &m->progress, now, m->left_pages);
+    m->early = postcopy_source_due(m);
+    if (m->early == MIGRATION_GO_ON) {
+        m->early = migration_policy_sample(policy, &m->progress, now, m->left_pages);
+    }
     return m->early != MIGRATION_GO_ON ||
            migration_policy_wants_sync(policy, &m->progress, m->round_began_at, now, m->left_pages);
 }
@@ -227,6 +231,18 @@ RT_BLOCKS static enum rt_error drain(struct migration_source *m)
     return err == RT_OK ? migration_sender_confirm(m) : err;
 }
 
+/* Returns what follows from a round that has been measured. Post-copy that is due goes before all but
+ * convergence. */
+static enum migration_decision decide(const struct migration_source *m)
+{
+    const enum migration_decision due = postcopy_source_due(m);
+    const enum migration_decision decision =
+        m->early != MIGRATION_GO_ON ? m->early
+                                    : migration_policy_decide(&m->order.policy, &m->progress);
+    const bool converges = decision != MIGRATION_GO_ON && !migration_decision_is_remedied(decision);
+    return converges || due == MIGRATION_GO_ON ? decision : due;
+}
+
 /* Sends a round, measures it, and asks the policy. A round that a continuous policy cuts short
  * flows into the next; the target confirms it only if it may be the last. The guest goes on writing
  * while the send buffer drains, so the log is then read once more. Streams confirm every round
@@ -244,7 +260,8 @@ RT_BLOCKS static enum rt_error copy_round(struct migration_source *m,
     raise_threshold(m, m->round_began_at);
     enum rt_error err = send_dirty(m);
     RT_ASSERT(rt, m->early == MIGRATION_GO_ON || policy->limit_ns_per_gib > 0 ||
-                      policy->progress_limit_ns > 0); /* O1 */
+                      policy->progress_limit_ns > 0 ||
+                      migration_policy_post_copies(policy, m->early)); /* O1 */
     bool flows_on = m->left_pages > 0 && m->early == MIGRATION_GO_ON && m->streams == NULL;
     if (err == RT_OK && flows_on) {
         err = count_dirtied(m);
@@ -265,7 +282,7 @@ RT_BLOCKS static enum rt_error copy_round(struct migration_source *m,
     progress->sent_bytes = m->sent.bytes;
     progress->took_ns = rt_now(rt) - m->round_began_at;
     migration_policy_measure(policy, progress);
-    *decision = m->early != MIGRATION_GO_ON ? m->early : migration_policy_decide(policy, progress);
+    *decision = decide(m);
     *act = migration_policy_act(policy, progress, *decision);
     RT_ASSERT(rt, *decision != MIGRATION_STOP_THRESHOLD || progress->goodput_bps > 0); /* O2 */
     RT_ASSERT(rt, progress->throttle_percent <= policy->throttle_percent_max);         /* O3 */
@@ -357,6 +374,8 @@ static enum rt_error begin_rounds(struct migration_source *m)
     m->rate_bps = m->progress.rate_bps;
     m->share_percent = FULL_PERCENT;
     m->progress.has_streams = m->streams != NULL;
+    m->progress.disk_pages = m->disk_pages;
+    m->progress.disks_ns = m->disks_ns;
     m->pace_at = 0;
     return RT_OK;
 }
@@ -375,6 +394,7 @@ enum rt_error migration_rounds_copy(struct migration_source *m)
             record_rule(m, decision);
         }
         if (act == MIGRATION_ACT_SWITCH) {
+            m->postcopy.is_chosen = migration_policy_post_copies(&m->order.policy, decision);
             return RT_OK;
         }
         if (act == MIGRATION_ACT_ABORT) {
@@ -432,6 +452,7 @@ enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *p
     if (!RT_PLANTED(no_final_harvest)) {
         err = harvest(m, pages);
     }
+    err = err != RT_OK ? err : postcopy_source_defer(m);
     m->left_pages += m->progress.dirtied_pages + *pages; /* at most */
     const bool is_few_scaled = rt_is_scaled(m->service->rt) && m->streams == NULL &&
                                m->left_pages <= (knows_rate ? MIGRATION_BATCH_PAGES : 0);

@@ -4,6 +4,7 @@
 #include "cluster/base/tasks.h"
 #include "cluster/migration/migration_disks.h"
 #include "cluster/migration/migration_run.h"
+#include "cluster/migration/postcopy.h"
 #include "cluster/migration/quick_migration.h"
 #include "rt/reason.h"
 
@@ -33,7 +34,7 @@ static bool is_void(const struct migration_incoming *incoming)
 static uint32_t places_taken(const struct migration_service *service, const char *peer,
                              bool counts_yielding)
 {
-    uint32_t active = 0;
+    uint32_t active = postcopy_target_count(service, peer);
     for (const struct migration_source *s = service->outgoing; s != NULL; s = s->next) {
         active += s->counted && !s->order.quick && (counts_yielding || !s->yields) &&
                   (peer == NULL || strcmp(s->order.target.name, peer) == 0);
@@ -174,6 +175,13 @@ RT_BLOCKS static void serve_visitor(struct rt *rt, void *context)
             break;
         case MIGRATION_GO:
             migration_target_go(rt, visitor.service, visitor.stream, message.id);
+            break;
+        case MIGRATION_FETCH:
+        case MIGRATION_REQUEST:
+            postcopy_source_serve(visitor.service, visitor.stream, &message);
+            break;
+        case MIGRATION_AWAIT:
+            postcopy_target_answer(visitor.service, visitor.stream, message.id);
             break;
         case MIGRATION_QUERY:
             answer_query(rt, visitor.service, visitor.stream, &message);
@@ -662,7 +670,7 @@ void migration_service_write_off(struct migration_service *service, const struct
 
 uint32_t migration_service_active(const struct migration_service *service)
 {
-    uint32_t active = 0;
+    uint32_t active = postcopy_target_count(service, NULL);
     for (const struct migration_source *s = service->outgoing; s != NULL; s = s->next) {
         active++;
     }

@@ -90,6 +90,11 @@ RT_CHECKED enum rt_error migration_service_order(struct migration_service *servi
 /* Ends a migration if it has not passed GIVEN. NOT_FOUND, WRONG_STATE (too late). */
 RT_CHECKED enum rt_error migration_service_cancel(struct migration_service *service,
                                                   uint64_t request);
+/* Makes a live migration end its pre-copy as soon as it can, and go on by post-copy. Returns NULL, or
+ * the REASON of a refusal, for which it may use `why`. */
+#define MIGRATION_WHY_BYTES 128U
+const char *migration_service_start_post_copy(struct migration_service *service, uint64_t request,
+                                              char why[MIGRATION_WHY_BYTES]);
 /* An administrator says that the source will not come back: the target runs its PREPARED VM. NOT_FOUND. */
 RT_CHECKED enum rt_error migration_service_force_resume(struct migration_service *service,
                                                         const char *vm);

@@ -1,6 +1,7 @@
 #include "cluster/migration/migration_target.h"
 
 #include "cluster/migration/migration_filling.h"
+#include "cluster/migration/postcopy.h"
 #include "cluster/migration/quick_migration.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
@@ -57,6 +58,7 @@ static void drop_entry(struct rt *rt, struct migration_incoming *incoming)
     }
     rt_signal_all(rt, &incoming->changed);
     rt_signal_all(rt, &incoming->service->changed);
+    postcopy_target_close(incoming);
     rt_free(rt, incoming->present);
     rt_free(rt, incoming);
 }
@@ -397,7 +399,7 @@ RT_BLOCKS static bool take_over(struct rt *rt, struct migration_incoming *incomi
     vms_note_hand_over(incoming->record, VMS_OWNED, incoming->entry.id);
     vms_acquire(incoming->record);
     bool runs = !RT_PLANTED(owned_not_resumed) && vms_run(incoming->record, incoming->vm) == RT_OK;
-    vms_end(&incoming->operation);
+    postcopy_target_start(incoming);
     if (runs) {
         rt_vm_announce(rt, incoming->vm, &incoming->announcement);
     }
@@ -437,7 +439,9 @@ RT_BLOCKS static void report_done(struct rt *rt, struct migration_service *servi
                                   struct rt_stream *stream, uint64_t id)
 {
     struct migration_message message = {.type = MIGRATION_GO};
-    enum rt_error err = migration_say(rt, stream, MIGRATION_DONE, id, 0, RT_FOREVER);
+    const uint64_t flags =
+        migration_incoming_find(service, id)->lacked_pages ? MIGRATION_LACKS_PAGES : 0;
+    enum rt_error err = migration_say(rt, stream, MIGRATION_DONE, id, flags, RT_FOREVER);
     while (err == RT_OK &&
            message.type == MIGRATION_GO) { /* it may have been told more than once */
         err = migration_receive(rt, stream, &message, RT_FOREVER);

@@ -15,10 +15,11 @@
 const char *migration_message_name(enum migration_message_type type)
 {
     static const char *const names[MIGRATION_MESSAGE_TYPES] = {
-        "?",        "CONFIGURE", "RESERVED",  "REFUSED", "PAGES", "ROUND_END",
-        "ROUND_OK", "STATE",     "PREPARE",   "READY",   "GO",    "DONE",
-        "FORGET",   "CANCEL",    "DISCARDED", "DISCARD", "QUERY", "PACKED",
-        "SAVED",    "DISKS",     "CONFIRM",   "JOIN",    "PASS",
+        "?",        "CONFIGURE", "RESERVED",  "REFUSED", "PAGES",  "ROUND_END",
+        "ROUND_OK", "STATE",     "PREPARE",   "READY",   "GO",     "DONE",
+        "FORGET",   "CANCEL",    "DISCARDED", "DISCARD", "QUERY",  "PACKED",
+        "SAVED",    "DISKS",     "CONFIRM",   "JOIN",    "PASS",   "POST_COPY",
+        "MISSING",  "FETCH",     "REQUEST",   "AWAIT",   "STATUS",
     };
     return type < MIGRATION_MESSAGE_TYPES ? names[type] : names[0];
 }
@@ -32,6 +33,8 @@ static bool length_allowed(enum migration_message_type type, uint64_t argument, 
         return length > 0 && length <= MIGRATION_CONFIGURE_BYTES_MAX + (1u << 20);
     case MIGRATION_REFUSED:
         return length <= 255;
+    case MIGRATION_MISSING:
+        return length > 0 && length <= 8 * MIGRATION_MISSING_WORDS && length % 8 == 0;
     case MIGRATION_STATE:
         return length > 0 && length <= MIGRATION_CONTENT_MAX;
     case MIGRATION_PAGES:
@@ -49,12 +52,13 @@ static bool length_allowed(enum migration_message_type type, uint64_t argument, 
 /* The least version that has a type. */
 static uint32_t least_version(enum migration_message_type type)
 {
-    return type == MIGRATION_PACKED    ? MIGRATION_VERSION_PACKED
-           : type == MIGRATION_SAVED   ? MIGRATION_VERSION_SAVED
-           : type == MIGRATION_DISKS   ? MIGRATION_VERSION_DISKS
-           : type == MIGRATION_CONFIRM ? MIGRATION_VERSION_PERMIT
-           : type >= MIGRATION_JOIN    ? MIGRATION_VERSION_STREAMS
-                                       : MIGRATION_VERSION;
+    return type == MIGRATION_PACKED      ? MIGRATION_VERSION_PACKED
+           : type == MIGRATION_SAVED     ? MIGRATION_VERSION_SAVED
+           : type == MIGRATION_DISKS     ? MIGRATION_VERSION_DISKS
+           : type == MIGRATION_CONFIRM   ? MIGRATION_VERSION_PERMIT
+           : type >= MIGRATION_POST_COPY ? MIGRATION_VERSION_POST_COPY
+           : type >= MIGRATION_JOIN      ? MIGRATION_VERSION_STREAMS
+                                         : MIGRATION_VERSION;
 }
 
 void migration_encode_header(const struct migration_message *message,
@@ -80,7 +84,7 @@ enum rt_error migration_decode_header(const uint8_t bytes[MIGRATION_HEADER_BYTES
     uint32_t type = decode_u16(&in);
     if (magic != MAGIC || type == 0 || type >= MIGRATION_MESSAGE_TYPES ||
         version < least_version((enum migration_message_type)type) ||
-        version > MIGRATION_VERSION_PAUSED) {
+        version > MIGRATION_VERSION_POST_COPY) {
         return RT_INVALID;
     }
     struct migration_message decoded = {.type = (enum migration_message_type)type,

@@ -1,4 +1,4 @@
-/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 8 (docs/reference/formats.md, "Live migration").
+/* cluster/migration/migration_wire.h - the messages of a migration, versions 1 to 9 (docs/reference/formats.md, "Live migration").
  *
  *       0        4       6      8                16               24       28       32
  *      ┌────────┬───────┬──────┬────────────────┬────────────────┬────────┬────────┬─────────────┐
@@ -34,6 +34,7 @@
  * Version 7 adds JOIN and PASS (cluster/migration/migration_streams.h). CONFIGURE only offers them, by a flag that older
  * targets ignore, and they follow only if RESERVED has the same flag.
  * Version 8 adds MIGRATION_STAYS_PAUSED to the argument of PREPARE.
+ * Version 9 adds the messages from POST_COPY on (cluster/migration/postcopy.h).
  *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
@@ -43,25 +44,29 @@
 #include "cluster/base/codec.h"
 #include "rt/rt.h"
 
-#define MIGRATION_PORT            6600 /* DOMAIN: Hyper-V's */
-#define MIGRATION_VERSION         1u
-#define MIGRATION_VERSION_PACKED  2u
-#define MIGRATION_VERSION_SAVED   3u
-#define MIGRATION_VERSION_TIMED   4u
-#define MIGRATION_VERSION_DISKS   5u
-#define MIGRATION_VERSION_PERMIT  6u
-#define MIGRATION_VERSION_STREAMS 7u
-#define MIGRATION_VERSION_PAUSED  8u
-#define MIGRATION_BY_DISK         1u
-#define MIGRATION_HEADER_BYTES    32u
-#define MIGRATION_BATCH_PAGES     64u
-#define MIGRATION_CONTENT_MAX     (64u << 20)
-#define MIGRATION_NAME_MAX        64u
-#define MIGRATION_ADDRESSES_MAX   8u
-#define MIGRATION_TRY_AGAIN       1u /* argument of REFUSED */
-#define MIGRATION_BAD_STATE       1u /* argument of DISCARDED */
-#define MIGRATION_STRANGER        2u /* likewise */
-#define MIGRATION_NO_DISKS        3u /* of both */
+#define MIGRATION_PORT              6600 /* DOMAIN: Hyper-V's */
+#define MIGRATION_VERSION           1u
+#define MIGRATION_VERSION_PACKED    2u
+#define MIGRATION_VERSION_SAVED     3u
+#define MIGRATION_VERSION_TIMED     4u
+#define MIGRATION_VERSION_DISKS     5u
+#define MIGRATION_VERSION_PERMIT    6u
+#define MIGRATION_VERSION_STREAMS   7u
+#define MIGRATION_VERSION_PAUSED    8u
+#define MIGRATION_VERSION_POST_COPY 9u
+#define MIGRATION_MISSING_WORDS     256u /* the most words of a bitmap in one MISSING */
+#define MIGRATION_BY_DISK           1u
+#define MIGRATION_HEADER_BYTES      32u
+#define MIGRATION_BATCH_PAGES       64u
+#define MIGRATION_CONTENT_MAX       (64u << 20)
+#define MIGRATION_NAME_MAX          64u
+#define MIGRATION_ADDRESSES_MAX     8u
+#define MIGRATION_TRY_AGAIN         1u /* argument of REFUSED */
+#define MIGRATION_BAD_STATE         1u /* argument of DISCARDED */
+#define MIGRATION_STRANGER          2u /* likewise */
+#define MIGRATION_NO_DISKS          3u /* of both */
+#define MIGRATION_NO_TABLES         4u /* of DISCARDED */
+#define MIGRATION_LACKS_PAGES       1u /* argument of DONE */
 
 /* In the argument of PREPARE: an administrator has paused the VM. */
 #define MIGRATION_STAYS_PAUSED (UINT64_C(1) << 63)
@@ -96,6 +101,12 @@ enum migration_message_type {
     MIGRATION_CONFIRM,
     MIGRATION_JOIN,
     MIGRATION_PASS,
+    MIGRATION_POST_COPY,
+    MIGRATION_MISSING,
+    MIGRATION_FETCH,
+    MIGRATION_REQUEST,
+    MIGRATION_AWAIT,
+    MIGRATION_STATUS,
     MIGRATION_MESSAGE_TYPES
 };
 

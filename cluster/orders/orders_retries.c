@@ -57,6 +57,9 @@ static void amend(void *context, uint32_t member, struct migration_order *order)
         order->compresses_as_node = limited.compresses_as_node;
         order->quick |= limited.quick;
         order->target = limited.target;
+        if (migration_policy_has_post_copy(&order->policy)) {
+            order->self = limited.self;
+        }
     }
 }
 

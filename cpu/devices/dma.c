@@ -1,6 +1,8 @@
 /* cpu/devices/dma.c - cuts a guest's buffers into slices of pages. */
 #include "cpu/devices/dma.h"
 
+#include "mmu/missing_pages.h"
+
 void dma_to_rope(struct guest_mmu *memory, struct gpa from, uint32_t bytes, struct rope *data)
 {
     while (bytes > 0) {
@@ -18,6 +20,7 @@ void dma_from_rope(struct guest_mmu *memory, struct gpa to, uint32_t bytes, stru
     struct page_pool *pages = guest_mmu_pages(memory);
     uint8_t copy[PAGE_BYTES];
     while (bytes > 0 && data->bytes > 0) {
+        missing_pages_await(memory, to);
         struct slice slice = rope_take(data, pages, bytes);
         if (to.v % PAGE_BYTES == 0 && slice.length == PAGE_BYTES) {
             guest_mmu_dma_put(memory, (uint32_t)(to.v / PAGE_BYTES), slice.page);

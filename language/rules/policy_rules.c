@@ -5,6 +5,7 @@
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/postcopy_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
@@ -61,6 +62,9 @@ static struct scenario_policy named(enum scenario_policy_like like)
         .throttle_max_ppb = p.throttle_percent_max * PERCENT,
         .limit_ns_per_gib = p.limit_ns_per_gib,
         .progress_limit_ns = p.progress_limit_ns,
+        .limit_counts = way_of(!p.limit_counts_disks),
+        .post_copy_after_ns = p.post_copy_after_ns,
+        .recovery_limit_ns = p.recovery_limit_ns,
         .threshold_after = p.ramp.first_round - 1,
         .threshold_max_ns = p.ramp.max_ns,
         .threshold_every_ns = p.ramp.every_ns,
@@ -80,6 +84,7 @@ struct migration_policy policy_rules_policy(const struct scenario_policy *p)
         [SCENARIO_REMEDY_SWITCH] = MIGRATION_SWITCH,
         [SCENARIO_REMEDY_ABORT] = MIGRATION_ABORT,
         [SCENARIO_REMEDY_THROTTLE] = MIGRATION_THROTTLE,
+        [SCENARIO_REMEDY_POST_COPY] = MIGRATION_RESUME_EARLY,
     };
     SIM_ASSERT(p->like != SCENARIO_POLICY_LIKE_DERIVED);
     SIM_ASSERT(p->remedy != SCENARIO_REMEDY_DERIVED);
@@ -107,6 +112,10 @@ struct migration_policy policy_rules_policy(const struct scenario_policy *p)
         .throttle_percent_max = (uint32_t)(p->throttle_max_ppb / PERCENT),
         .limit_ns_per_gib = p->limit_ns_per_gib,
         .progress_limit_ns = p->progress_limit_ns,
+        .limit_counts_disks = p->limit_counts == SCENARIO_POLICY_SECOND,
+        .limit_divisor = p->limit_divisor,
+        .post_copy_after_ns = p->post_copy_after_ns,
+        .recovery_limit_ns = p->recovery_limit_ns,
         .ramp.first_round = (uint32_t)p->threshold_after + 1,
         .ramp.max_ns = p->threshold_max_ns,
         .ramp.every_ns = p->threshold_every_ns,
@@ -131,6 +140,8 @@ bool policy_rules_is_published(const struct scenario_policy *policy)
     published.bandwidth_bps = policy->bandwidth_bps;
     published.silence_timeout_ns = policy->silence_timeout_ns;
     published.disk_wait_ns = policy->disk_wait_ns;
+    published.recovery_limit_ns = policy->recovery_limit_ns;
+    published.limit_counts = policy->limit_counts;
     for (uint32_t i = 0; i < schema_key_count(map); i++) {
         const struct schema_key *key = schema_key_at(map, i);
         const char *own = (const char *)policy + key->offset;
@@ -192,6 +203,12 @@ static void decide(struct scenario_policy *own, const struct scenario_policy *ba
     overlay_quantity(&out.throttle_step_ppb, own->throttle_step_ppb);
     overlay_quantity(&out.throttle_max_ppb, own->throttle_max_ppb);
     overlay_quantity(&out.limit_ns_per_gib, own->limit_ns_per_gib);
+    if (own->limit_ns_per_gib != QUANTITY_ABSENT) {
+        out.limit_counts = SCENARIO_POLICY_FIRST;
+    }
+    overlay_way(&out.limit_counts, own->limit_counts);
+    overlay_quantity(&out.post_copy_after_ns, own->post_copy_after_ns);
+    overlay_quantity(&out.recovery_limit_ns, own->recovery_limit_ns);
     overlay_quantity(&out.progress_limit_ns, own->progress_limit_ns);
     overlay_quantity(&out.threshold_after, own->threshold_after);
     overlay_quantity(&out.threshold_max_ns, own->threshold_max_ns);
@@ -323,7 +340,7 @@ struct scenario_policy policy_rules_converging(const struct scenario *scenario, 
     struct scenario_policy policy = *policy_rules_of_vm(scenario, vm);
     policy.rounds = 2;
     policy.remedy = SCENARIO_REMEDY_SWITCH;
-    policy.limit_ns_per_gib = policy.progress_limit_ns = 0;
+    policy.limit_ns_per_gib = policy.progress_limit_ns = policy.post_copy_after_ns = 0;
     return policy;
 }
 
@@ -440,6 +457,7 @@ void policy_rules_apply(struct scenario *scenario, struct diagnostics *diagnosti
             check_policy(&item->action.drain.policy, item->action.drain.source, diagnostics);
         }
     }
+    postcopy_rules_check(scenario, diagnostics);
 }
 
 /* ---- drains ---------------------------------------------------------------------------------------------------------------------- */

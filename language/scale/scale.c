@@ -315,7 +315,12 @@ void scale_after_rules(struct scenario *small, const struct scenario *full)
         if (scenario_action_moves_one(item->kind)) {
             struct scenario_migrate *migrate = &item->action.migrate;
             divide_policy(&migrate->policy, migrate->compress.source != NULL, divisor);
-            keep_time_limit(&migrate->policy, small->vms[migrate->vm].startup_bytes, divisor);
+            if (migrate->storage != NULL &&
+                migrate->policy.limit_counts == SCENARIO_POLICY_SECOND) {
+                migrate->policy.limit_divisor = (uint32_t)divisor;
+            } else {
+                keep_time_limit(&migrate->policy, small->vms[migrate->vm].startup_bytes, divisor);
+            }
         } else if (scenario_action_moves_many(item->kind)) {
             divide_policy(&item->action.drain.policy, false, divisor);
         } else if (item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_QUEUE] > 0) {

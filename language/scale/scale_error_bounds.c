@@ -98,6 +98,7 @@ static void add_policy(struct scale_policies *all, const struct scenario_policy 
 {
     all->threshold_ns = max_i64(all->threshold_ns, policy->threshold_ns);
     all->may_abort |= policy->remedy == SCENARIO_REMEDY_ABORT;
+    all->may_post_copy |= scenario_policy_has_post_copy(policy);
 }
 
 struct scale_policies scale_policies(const struct scenario *scenario)

@@ -61,7 +61,7 @@ struct scale_error_bounds scale_error_bounds(const struct scenario *scenario, in
 /* What all migration policies of a scenario allow. */
 struct scale_policies {
     sim_time threshold_ns; /* The longest predicted pause at which pre-copy ends. */
-    bool may_abort;
+    bool may_abort, may_post_copy;
 };
 struct scale_policies scale_policies(const struct scenario *scenario);
 

@@ -132,6 +132,9 @@ const char *scale_evidence_lacks(const struct scale_evidence *evidence,
     if (has_zipf_writers(scenario)) {
         return "a writer with `order: zipf`";
     }
+    if (scale_policies(scenario).may_post_copy) {
+        return "a policy with post-copy";
+    }
     if (scale_policies(scenario).may_abort) {
         return "a policy that aborts migrations";
     }

@@ -25,8 +25,8 @@ static const struct schema_choice like_choices[] = {
     {"xen-later", SCENARIO_POLICY_XEN_LATER,
      "Xen 4.7 and later: 5 rounds, or fewer than 50 pages left"},
     {"kubevirt", SCENARIO_POLICY_KUBEVIRT,
-     "KubeVirt: QEMU's rule without auto-converge; aborted after 150 s for each GiB of RAM (older "
-     "versions: 800 s)"},
+     "KubeVirt: QEMU's rule without auto-converge; aborted after 150 s for each GiB of RAM and "
+     "moved disks (older versions: 800 s)"},
     {"proxmox", SCENARIO_POLICY_PROXMOX,
      "Proxmox VE: QEMU with auto-converge and no rate limit; the threshold is 100 ms, and doubles "
      "while the migration makes no progress"},
@@ -36,6 +36,15 @@ static const struct schema_choice remedy_choices[] = {
     {"switch", SCENARIO_REMEDY_SWITCH, "pause the VM and send the remaining pages"},
     {"abort", SCENARIO_REMEDY_ABORT, "abort the migration; the VM stays on the source"},
     {"throttle", SCENARIO_REMEDY_THROTTLE, "throttle the guest in steps; at the maximum, switch"},
+    {"post-copy", SCENARIO_REMEDY_POST_COPY,
+     "run the VM on the target at once, and send the remaining pages afterwards"},
+    {0}};
+static const struct schema_choice counts_choices[] = {
+    {"as-policy", SCENARIO_POLICY_DERIVED,
+     "`disks-too` for `kubevirt` unless `limit-per-gib` is given, else `memory`"},
+    {"memory", SCENARIO_POLICY_FIRST, "the VM's RAM, and the time of pre-copy"},
+    {"disks-too", SCENARIO_POLICY_SECOND,
+     "also the size of the disks that move with the VM, and the time of their copy"},
     {0}};
 static const struct schema_choice few_choices[] = {
     AS_POLICY,
@@ -151,8 +160,18 @@ static const struct schema_key policy_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = remedy_choices,
      .default_text = "as-policy",
-     .safe = SCHEMA_ANY,
-     .meaning = "What to do when the migration does not converge. Post-copy is not modelled."},
+     .safe = "switch|abort|throttle",
+     .undrawn =
+         "With `post-copy` the loss of either host loses the VM, so a world has to ask for it.",
+     .meaning = "What to do when the migration does not converge."},
+    CONSTANT("post-copy-after", post_copy_after_ns, QUANTITY_TIME, 0, YEAR,
+             "Switch to post-copy when pre-copy has lasted this long, whatever "
+             "`when-not-converging` says. 0s: never.",
+             .safe = SCHEMA_WRITTEN),
+    CONSTANT("recovery-limit", recovery_limit_ns, QUANTITY_TIME, 0, YEAR,
+             "A post-copy that is interrupted for this long loses the VM (5min in all policies). "
+             "0s: it waits for ever, as QEMU does.",
+             .safe = SCHEMA_WRITTEN),
     CONSTANT("trigger", trigger_ppb, QUANTITY_SHARE, 0, 100 * QUANTITY_WHOLE_PPB,
              "Auto-converge trigger: applies the second time that more than this share of the data "
              "sent in a second is dirtied again. 0%: off. 50% with `throttle`.",
@@ -167,6 +186,8 @@ static const struct schema_key policy_keys[] = {
              "Completion time-out per GiB of RAM (rounded up); then `when-not-converging` applies. "
              "0s: no limit.",
              .safe = "30s"),
+    CHOICE("limit-counts", limit_counts, counts_choices, "What `limit-per-gib` counts.",
+           .undrawn = "It only moves the time-out that `limit-per-gib` draws."),
     CONSTANT("progress-limit", progress_limit_ns, QUANTITY_TIME, 0, YEAR,
              "Progress time-out: how long the number of remaining pages may go without a new "
              "minimum. 0s: no limit.",

@@ -2,10 +2,13 @@
 #include "records/words/rows.h"
 
 const struct record_words migration_rows[] = {
+    {"migration.abandoned", "gives the VM up: {text}",
+     STEP(STEP_MAJOR, "{part} gives {guest} up in post-copy: {text}")},
     {"migration.ended", "migration ended: {reason}",
      STEPS({"completed=1", STEP_ORDINARY, "{part} completes the migration of {guest}"},
            {"", STEP_MAJOR, "The migration of {guest} fails on {part}"},
            {NULL, STEP_MAJOR, "The migration of {guest} fails on {part}: {reason}"})},
+    {"migration.fetched", "fetched {pages}", ROUTINE},
     {"migration.handover", "hand-over: {text}",
      STEPS({"prepared", STEP_ORDINARY, "{part} has all of {guest} and is ready"},
            {"given", STEP_MAJOR, "{part} gives up {guest}: the commit point"},
@@ -16,6 +19,9 @@ const struct record_words migration_rows[] = {
            {"freed", STEP_ROUTINE, "{part} frees the memory of {guest}"},
            {"forgotten", STEP_ROUTINE, "{part} closes its record of the hand-over"},
            {NULL, STEP_ROUTINE, "{part} records the hand-over as {text}"})},
+    {"migration.interrupted", "post-copy {interrupted?is interrupted|goes on}",
+     STEPS({"interrupted=1", STEP_SYMPTOM, "The post-copy of {guest} is interrupted"},
+           {NULL, STEP_ORDINARY, "The post-copy of {guest} goes on"})},
     {"migration.ordered", "will migrate {text}",
      STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"migration.pace", NULL, ROUTINE},
@@ -37,6 +43,7 @@ const struct record_words migration_rows[] = {
            {"disks", STEP_ROUTINE, "{part} hands over the disks of {guest}"},
            {"resume", STEP_ROUTINE, "{part} asks the target to resume {guest}"},
            {"restore", STEP_ROUTINE, "{part} asks the target to restore {guest}"},
+           {"post-copy", STEP_ORDINARY, "Post-copy of {guest} begins"},
            {NULL, STEP_ROUTINE, "The migration of {guest} begins its step '{text}'"})},
     {"migration.stream", "stream {number} carried {bytes} in {took}",
      STEPS({"broke=1", STEP_SYMPTOM, "Stream {number} of the migration of {guest} breaks"},

@@ -6,6 +6,7 @@
 #include "sim/chance.h"
 #include "sim/machine/failed_allocations.h"
 #include "sim/machine/fiber.h"
+#include "sim/machine/stall.h"
 
 __extension__ typedef unsigned __int128 machine_uint128;
 
@@ -27,6 +28,7 @@ _Static_assert(sizeof(struct machine_block) % _Alignof(max_align_t) == 0, "block
 struct machine {
     struct machine_head head; /* first: machine.h reads it there */
     uint32_t freezes, pauses;
+    bool is_stalled;
     uint64_t stop_cause, crash_cause;
     uint64_t incarnation;
 
@@ -564,7 +566,8 @@ static void machine_settle(struct machine *machine)
     const struct machine *parent = machine->parent;
     bool clock_runs = machine->head.state == MACHINE_ON && machine->pauses == 0 &&
                       (parent == NULL || parent->head.clock_runs);
-    bool runs = clock_runs && machine->freezes == 0 && (parent == NULL || parent->head.runs);
+    bool runs = clock_runs && machine->freezes == 0 && !machine->is_stalled &&
+                (parent == NULL || parent->head.runs);
     bool ran = machine->head.runs;
     if (machine->head.clock_runs != clock_runs) {
         machine_rebase(machine);
@@ -631,6 +634,7 @@ void machine_crash(struct machine *machine)
     machine->head.clock_runs = false;
     machine->freezes = 0;
     machine->pauses = 0;
+    machine->is_stalled = false;
     machine->head.base_local = 0;
     machine->head.base_fraction = 0;
     while (machine->first_timer != NULL) {
@@ -666,6 +670,14 @@ void machine_thaw(struct machine *machine)
         machine->freezes--;
         machine_settle(machine);
     }
+}
+
+void machine_set_stalled(struct machine *machine, bool is_stalled)
+{
+    SIM_ASSERT(machine->telling == 0);
+    SIM_ASSERT(machine->head.state == MACHINE_ON);
+    machine->is_stalled = is_stalled;
+    machine_settle(machine);
 }
 
 void machine_pause(struct machine *machine)
@@ -844,8 +856,9 @@ void machine_check(const struct machine *machine)
     SIM_ASSERT(!on || parent == NULL || parent->head.state == MACHINE_ON);
     SIM_ASSERT(machine->head.clock_runs ==
                (on && machine->pauses == 0 && (parent == NULL || parent->head.clock_runs)));
-    SIM_ASSERT(machine->head.runs == (machine->head.clock_runs && machine->freezes == 0 &&
-                                      (parent == NULL || parent->head.runs)));
+    SIM_ASSERT(machine->head.runs ==
+               (machine->head.clock_runs && machine->freezes == 0 && !machine->is_stalled &&
+                (parent == NULL || parent->head.runs)));
     SIM_ASSERT(on || machine->freezes + machine->pauses == 0);
     SIM_ASSERT(on || machine->first_timer == NULL);
     SIM_ASSERT(machine->head.base_fraction < MACHINE_RATE);

@@ -469,8 +469,8 @@ static struct expression_value migration_value(const struct judge *judge, struct
 }
 
 static const char *const migration_steps[] = {
-    "waiting", "connect", "configure", "reserve", "storage", "pre-copy", "stop-copy",
-    "save",    "disks",   "resume",    "restore", "done",    NULL};
+    "waiting", "connect", "configure", "reserve", "storage",   "pre-copy", "stop-copy",
+    "save",    "disks",   "resume",    "restore", "post-copy", "done",     NULL};
 
 static const char *const migration_outcomes[] = {"succeeded", "failed", "cancelled", "refused",
                                                  NULL};
@@ -479,10 +479,10 @@ static const struct property_row rows[] = {
     {.name = "step", IN_WORDS(migration_steps), .meaning = "The step it is in."},
     {.name = "outcome", IN_WORDS(migration_outcomes), .meaning = "Its result, once it has ended."},
     {.name = "downtime",
-     IN_UNIT(QUANTITY_TIME, FINAL_STATE),
+     IN_UNIT(QUANTITY_TIME, OPEN_LACKING_PAGES),
      .meaning = "Time from pausing the VM until it runs again, on either node, even if it was "
                 "switched off or restarted in between. If a drain tries several targets, it is "
-                "the longest such time."},
+                "the longest such time. In post-copy, a longer wait for one page takes its place."},
     {PROPERTY_OF(SCENARIO_QUICK_MIGRATE), "save-time", IN_UNIT(QUANTITY_TIME, FINAL_STATE),
      .meaning = "The part of the downtime spent saving the VM."},
     {.name = "hand-over-time",

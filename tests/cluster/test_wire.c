@@ -112,6 +112,10 @@ Test(wire, versions)
         {"DISKS of version 5", MIGRATION_DISKS, 5, 16, 0, true},
         {"CONFIRM of version 6", MIGRATION_CONFIRM, 6, 0, 0, true},
         {"CONFIRM of version 5", MIGRATION_CONFIRM, 5, 0, 0, false},
+        {"MISSING of version 9", MIGRATION_MISSING, 9, 2048, 0, true},
+        {"MISSING with too many words", MIGRATION_MISSING, 9, 2056, 0, false},
+        {"MISSING with half a word", MIGRATION_MISSING, 9, 12, 0, false},
+        {"POST_COPY of version 8", MIGRATION_POST_COPY, 8, 0, 0, false},
         {"a version that nobody knows", MIGRATION_GO, 99, 0, 0, false},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {

@@ -138,7 +138,8 @@ Test(document, covers_every_property)
             }
             struct scenario_part part = scenario->names[n].part;
             if (row->set != NULL &&
-                (part.kind != SCENARIO_ACTION || strncmp(row->name, "storage.", 8) == 0) &&
+                (part.kind != SCENARIO_ACTION || strncmp(row->name, "storage.", 8) == 0 ||
+                 strncmp(row->name, "post-copy.", 10) == 0) &&
                 !judge_value(world.result.judge, part, row).known) {
                 continue; /* of a feature that this scenario does not use */
             }

@@ -172,6 +172,7 @@ static const struct {
     {"hosts", hosts, ""},
     {"backups", "extends: tests/cluster/volumes/cases/chain.yaml\n", ""},
     {"dynamic memory", "extends: scenarios/memory/settings.yaml\n", ""},
+    {"post-copy", "extends: tests/data/post-copy/resumes.yaml\n", ""},
     {"shared NIC", "extends: tests/nic/networks/classes.yaml\n", ""},
     {"moving disks", "extends: tests/cluster/layouts/refusals.yaml\n", ""},
     {"moving files", "extends: tests/cluster/layouts/cluster-tour.yaml\n", ""},

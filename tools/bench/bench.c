@@ -57,6 +57,7 @@ static const struct bench_row rows[] = {
     {"tcp-8x256m", "8 pairs, one switch", BENCH_CPU_SECONDS, 0.5, NULL, 0},
     {"migrate-busy-1g", "a guest of 1 GiB that writes 62.5 MB/s, one cable", BENCH_CPU_SECONDS,
      0.35, NULL, 0},
+    {"post-copy-busy-1g", "the same by post-copy alone", BENCH_CPU_SECONDS, 0.7, NULL, 0},
     {"migrate-16-nodes", "8 of these at once, one switch", BENCH_CPU_SECONDS, 4, NULL, 0},
     {"drain-1t", "32 VMs of 32 GiB, two at a time, 25 Gbit/s", BENCH_CPU_SECONDS, 60, NULL, 0},
     {"migrate-64g", "an idle guest of 64 GiB over 10 Gbit/s", BENCH_MIB, 1536, NULL, 0},

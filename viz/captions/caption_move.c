@@ -3,6 +3,7 @@
 
 #include "cluster/migration/migration_records.h"
 #include "records/reported_migration.h"
+#include "viz/history/move_rounds.h"
 
 #include <string.h>
 
@@ -79,7 +80,8 @@ static void add_pause(struct report_text *text, const struct history *history,
     } else if (progress->prepared) {
         report_add(text, "%s is ready to run it, and %s commits", target, source);
     } else if (strcmp(progress->step, MIGRATION_STEP_STOP_COPY) != 0) {
-        report_add(text, "%s has all pages, and prepares to run it", target);
+        report_add(text, "%s has %s, and prepares to run it", target,
+                   move->missing_count > 0 ? "its state" : "all pages");
     } else if (pages == 0) {
         report_add(text, "its state goes to %s", target);
     } else {
@@ -101,6 +103,18 @@ static void add_waiting(struct report_text *text, const struct history *history,
     }
 }
 
+static void add_post_copy(struct report_text *text, const struct history *history,
+                          const struct history_move *move, sim_time at)
+{
+    char pages[REPORT_FIGURE_BYTES];
+    const struct history_missing state = move_missing_at(move, at);
+    const char *verb = state.stalled_since <= at ? "is stalled" : "runs";
+    report_add(text, "Post-copy: %s %s on %s, with %s still on %s", caption_vm(history, move->vm),
+               state.is_lost ? "was lost" : verb, caption_target(history, move),
+               report_plural(state.pages, "page", "pages", pages),
+               caption_machine(history, move->source));
+}
+
 void caption_add_phase(struct report_text *text, const struct history *history,
                        const struct history_move *move, sim_time at)
 {
@@ -111,6 +125,8 @@ void caption_add_phase(struct report_text *text, const struct history *history,
     struct progress progress = progress_of(move, at);
     if (move->from > at) {
         add_waiting(text, history, move, at);
+    } else if (move_missing_at(move, at).pages > 0) {
+        add_post_copy(text, history, move, at);
     } else if (reported_step_of(progress.step) == REPORTED_POST_COPY) {
         report_add(text, "Post-copy: %s takes over %s, and fetches its missing pages from %s",
                    target, vm, source);
@@ -119,7 +135,7 @@ void caption_add_phase(struct report_text *text, const struct history *history,
                    target);
     } else if (move->resumed <= at) {
         report_add(text, "%s runs again, ", vm);
-        report_add_absence(text, "and ", move->resumed - move->paused);
+        report_add_absence(text, "and ", move_downtime(move));
         if (move->completed) {
             report_add(text, "; %s frees its copy", source);
         }
@@ -164,6 +180,12 @@ void caption_add_outcome(struct report_text *text, const struct history *history
     bool away = move->paused != SIM_NEVER && move->resumed <= at;
     const char *vm = caption_vm(history, move->vm),
                *source = caption_machine(history, move->source);
+    if (move_missing_at(move, at).pages > 0) {
+        report_add_way(text, vm, "did not survive its move", source, caption_target(history, move));
+        report_add(text, ": ");
+        report_add_reason(text, move->how);
+        return;
+    }
     if (move->target == SIM_NONE) {
         report_add(text, "%s did not leave %s", vm, source);
     } else {
@@ -178,6 +200,6 @@ void caption_add_outcome(struct report_text *text, const struct history *history
         add_place(text, history, move, at);
     }
     if (away) {
-        report_add_absence(text, " and ", move->resumed - move->paused);
+        report_add_absence(text, " and ", move_downtime(move));
     }
 }

@@ -332,6 +332,16 @@ struct history_move {
         uint64_t carried_pages; /* that the round before left unsent, as a continuous policy does */
     } * progress;               /* none in older recordings */
     uint32_t progress_count;
+    /* The course of its post-copy. The figures are totals. */
+    struct history_missing {
+        sim_time at;
+        uint64_t pages, waits;
+        sim_time waited_ns, longest_ns; /* These cover the waits that have ended. */
+        sim_time stalled_since;         /* The start of a long wait that goes on, or SIM_NEVER. */
+        bool is_lost;
+    } * missing;
+    uint32_t missing_count;
+    sim_time stalled_since; /* As in the next item of `missing`. */
 };
 
 /* Something that a client tries again and again: pings, requests. */

@@ -211,6 +211,7 @@ void history_nested_move_ends(struct history_book *book, const struct history_mo
 /* What a migration hears from its VM and its source. */
 void history_move_reaches(struct history_book *book, uint32_t move, uint32_t machine);
 void history_move_paused(struct history_book *book, uint32_t move, sim_time at);
+void history_move_stalled(struct history_book *book, const struct record *record, sim_time since);
 void history_move_resumed(struct history_book *book, uint32_t move, sim_time at);
 void history_moves_lost(struct history_book *book, struct history_place *machine, sim_time at);
 /* What the present record says, where its kind's phrase does not tell it. */

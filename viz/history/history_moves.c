@@ -4,6 +4,7 @@
 #include "records/transfer_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_memory.h"
+#include "vm/vm_records.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -124,6 +125,7 @@ struct history_move *history_move_add(struct history_book *book, const struct re
                                 .until = SIM_NEVER,
                                 .paused = SIM_NEVER,
                                 .resumed = SIM_NEVER,
+                                .stalled_since = SIM_NEVER,
                                 .how = "",
                                 .rule = ""};
     uint32_t next = SIM_NONE;
@@ -317,6 +319,37 @@ static void take_handover(struct history_book *book, const struct record *record
     }
 }
 
+/* Returns the latest migration of the VM that is the record's origin, or NULL. */
+static struct history_move *move_of_vm(struct history_book *book, const struct record *record)
+{
+    const uint32_t vm = history_vm(book, record->origin);
+    return vm != SIM_NONE ? move_at(book, book->places[record->origin].move) : NULL;
+}
+
+void history_move_stalled(struct history_book *book, const struct record *record, sim_time since)
+{
+    struct history_move *move = move_of_vm(book, record);
+    if (move != NULL) {
+        move->stalled_since = since;
+    }
+}
+
+static void take_missing(struct history_book *book, const struct record *record)
+{
+    const struct vm_missing_pages_fields *said = record_fields(record);
+    struct history_move *move = move_of_vm(book, record);
+    if (move != NULL) {
+        HISTORY_ADD(book, move->missing, move->missing_count) =
+            (struct history_missing){.at = record->time,
+                                     .pages = history_count(said->missing),
+                                     .waits = history_count(said->waits),
+                                     .waited_ns = history_lasted(said->waited, record->time),
+                                     .longest_ns = history_lasted(said->longest, record->time),
+                                     .stalled_since = move->stalled_since,
+                                     .is_lost = said->lost != 0};
+    }
+}
+
 static void take_ended(struct history_book *book, const struct record *record)
 {
     const struct migration_ended_fields *said = record_fields(record);
@@ -327,10 +360,16 @@ static void take_ended(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_move_readings[] = {
-    {"migration.ordered", take_ordered},   {"migration.waits", take_waits},
-    {"migration.step", take_step},         {"migration.round", take_round},
-    {"migration.rule", take_rule},         {"migration.threshold", take_threshold},
-    {"sample.round", take_round_sample},   {"sample.stream", take_stream_sample},
-    {"migration.handover", take_handover}, {"migration.ended", take_ended},
-    {"migration.stream", take_stream},     {0}};
+const struct history_reading history_move_readings[] = {{"migration.ordered", take_ordered},
+                                                        {"migration.waits", take_waits},
+                                                        {"migration.step", take_step},
+                                                        {"migration.round", take_round},
+                                                        {"migration.rule", take_rule},
+                                                        {"migration.threshold", take_threshold},
+                                                        {"sample.round", take_round_sample},
+                                                        {"sample.stream", take_stream_sample},
+                                                        {"migration.handover", take_handover},
+                                                        {"migration.ended", take_ended},
+                                                        {"migration.stream", take_stream},
+                                                        {"vm.missing-pages", take_missing},
+                                                        {0}};

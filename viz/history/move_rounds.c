@@ -1,6 +1,7 @@
 /* viz/history/move_rounds.c - infers the round that has no record. */
 #include "viz/history/move_rounds.h"
 
+#include "base/min_max.h"
 #include "cluster/migration/migration_records.h"
 #include "viz/history/view_facts.h"
 
@@ -69,4 +70,31 @@ uint64_t move_round_sent(const struct history_move *move, const struct history_r
     const struct history_progress *last =
         move->progress_count > 0 ? &move->progress[move->progress_count - 1] : NULL;
     return last != NULL && last->round == round->number ? last->sent_pages : 0;
+}
+
+struct history_missing move_missing_at(const struct history_move *move, sim_time at)
+{
+    const uint32_t last = facts_last(move->missing, move->missing_count, sizeof *move->missing, at);
+    if (last == SIM_NONE) {
+        return (struct history_missing){0};
+    }
+
+    struct history_missing state = move->missing[last];
+    if (last + 1 < move->missing_count) { /* A stall is recorded only once it has become long. */
+        state.stalled_since = min_i64(state.stalled_since, move->missing[last + 1].stalled_since);
+    }
+    state.at = state.pages > 0 && !state.is_lost ? at : state.at;
+    const sim_time stall_ns = state.at - min_i64(state.stalled_since, state.at);
+    state.waited_ns += stall_ns;
+    state.longest_ns = max_i64(state.longest_ns, stall_ns);
+    return state;
+}
+
+sim_time move_downtime(const struct history_move *move)
+{
+    const sim_time wait_ns =
+        move->missing_count > 0
+            ? move_missing_at(move, move->missing[move->missing_count - 1].at).longest_ns
+            : 0;
+    return max_i64(move->resumed - move->paused, wait_ns);
 }

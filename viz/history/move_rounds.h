@@ -19,4 +19,10 @@ uint64_t move_round_carried(const struct history_move *move, const struct histor
 /* Returns how many pages an unfinished round had sent at its last sample, or 0 if that is not known. */
 uint64_t move_round_sent(const struct history_move *move, const struct history_round *round);
 
+/* Returns the state of the migration's post-copy at an instant, with a stall that goes on counted in.
+ * Its `at` is that instant, or the earlier end of the post-copy. Before it begins, all is zero. */
+struct history_missing move_missing_at(const struct history_move *move, sim_time at);
+/* Returns the downtime of a migration whose VM has resumed (records/downtime.h D6, D12). */
+sim_time move_downtime(const struct history_move *move);
+
 #endif

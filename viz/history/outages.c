@@ -8,6 +8,7 @@
 #include "viz/history/history_replicas.h"
 #include "viz/history/view_facts.h"
 #include "vm/pc/pc_records.h"
+#include "vm/vm_records.h"
 
 #include <string.h>
 
@@ -181,6 +182,18 @@ static void take_heartbeat(struct history_book *book, const struct record *recor
     }
 }
 
+static void take_stalled(struct history_book *book, const struct record *record)
+{
+    const struct vm_stalled_fields *said = record_fields(record);
+    struct history_vm *vm = vm_of(book, record->origin);
+    const sim_time since =
+        said->stalled != 0 ? record->time - history_lasted(said->waited, record->time) : SIM_NEVER;
+    if (vm != NULL) {
+        follow(book, vm, downtime_stalled(&vm->downtime, record->time, said->instance, since));
+        history_move_stalled(book, record, since);
+    }
+}
+
 static void take_way(struct history_book *book, const struct record *record)
 {
     const struct net_way_cut_fields *said = record_fields(record);
@@ -229,6 +242,10 @@ void history_outages_quorum_lost(struct history_book *book, const struct record 
 }
 
 const struct history_reading history_outage_readings[] = {
-    {"pc.stopped", take_pc_stopped},     {"pc.heartbeat", take_heartbeat},
-    {"machine.watchdog", take_watchdog}, {"group.lease-expired", history_outages_quorum_lost},
-    {"net.way_cut", take_way},           {0}};
+    {"pc.stopped", take_pc_stopped},
+    {"pc.heartbeat", take_heartbeat},
+    {"vm.stalled", take_stalled},
+    {"machine.watchdog", take_watchdog},
+    {"group.lease-expired", history_outages_quorum_lost},
+    {"net.way_cut", take_way},
+    {0}};

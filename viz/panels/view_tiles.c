@@ -1,9 +1,11 @@
 /* VMs as tiles in their nodes (viz/panels/view_scene.h). A name is written whole, or not at all. */
+#include "base/min_max.h"
 #include "base/report_text.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_memory.h"
 #include "viz/history/host_conditions.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_scene.h"
 #include "viz/panels/view_tile.h"
@@ -62,6 +64,19 @@ static enum tile_state state_on(const struct history *history, uint32_t number, 
 
 /* ---- one tile ---- */
 
+/* Returns the state of a VM that lacks pages, or NULL if it has all. */
+static const char *post_copy_words(const struct history_move *move, sim_time at, bool brief)
+{
+    const struct history_missing missing = move_missing_at(move, at);
+    if (missing.pages == 0 || missing.is_lost) {
+        return NULL;
+    }
+    if (missing.stalled_since != SIM_NEVER) {
+        return brief ? "waits" : "waits for a page";
+    }
+    return brief ? "runs" : "runs · lacks pages";
+}
+
 /* What a tile says below its name; `brief` is for narrow ones. */
 static void tile_words(const struct history *history, const struct tile *tile, sim_time at,
                        bool brief, char out[WORDS_BYTES])
@@ -96,10 +111,13 @@ static void tile_words(const struct history *history, const struct tile *tile, s
         }
     } else if (tile->state == TILE_WAITS) {
         words = brief ? "waits" : "waits for its disks";
+    } else if (move != NULL && post_copy_words(move, at, brief) != NULL) {
+        words = post_copy_words(move, at, brief);
     } else if (away > 0 && !brief &&
                history_stay_at(&history->vms[tile->vm], at) ==
                    history_stay_at(&history->vms[tile->vm], move->resumed)) {
-        snprintf(out, WORDS_BYTES, "runs · downtime %s", report_time(away, figure));
+        snprintf(out, WORDS_BYTES, "runs · downtime %s",
+                 report_time(max_i64(away, move_missing_at(move, at).longest_ns), figure));
         return;
     }
     snprintf(out, WORDS_BYTES, "%s", words);

@@ -3,6 +3,7 @@
 #include "viz/views/views.h"
 
 #include "viz/panels/view_parts.h"
+#include "viz/panels/view_postcopy.h"
 #include "viz/panels/view_streams.h"
 
 /* Heights, in tenths of an em. */
@@ -64,6 +65,12 @@ static struct view_claim claim(const struct history *history, const struct selec
 
 void view_migration_activity(struct display *display, const struct view *view, struct box rest)
 {
+    const int32_t postcopy = arrange_shows(view, LAYER_STRIPS) ? view_postcopy_height(view) : 0;
+    if (postcopy > 0 && rest.width > 0 && rest.height >= parts_em(view, ACTIVITY_LEAST)) {
+        const bool shares = rest.height - postcopy >= parts_em(view, ACTIVITY_LEAST + 5);
+        view_postcopy(display, view, arrange_cut_top(view, &rest, shares ? postcopy : rest.height));
+    }
+
     const int32_t streams = arrange_shows(view, LAYER_STRIPS) ? view_streams_height(view) : 0;
     if (streams > 0 && rest.width > 0 && rest.height >= parts_em(view, ACTIVITY_LEAST)) {
         const bool shares = rest.height - streams >= parts_em(view, ACTIVITY_LEAST + 5);
@@ -75,7 +82,7 @@ void view_migration_activity(struct display *display, const struct view *view, s
 /* Returns how much of `height` the rounds take. The rest is for the streams and the strips. */
 static int32_t rounds_height(const struct view *view, int32_t height)
 {
-    const int32_t streams = view_streams_height(view),
+    const int32_t streams = view_streams_height(view) + view_postcopy_height(view),
                   least = parts_em(view, streams > 0 ? ROUNDS_LEAST : ROUNDS_USUAL);
     int32_t high = height * (streams > 0 ? 48 : 58) / 100;
     high = high < height - streams ? high : height - streams;

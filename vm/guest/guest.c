@@ -5,6 +5,7 @@
 #include "sim/planted.h"
 #include "vm/guest/guest_debt.h"
 #include "vm/guest/guest_disk.h"
+#include "vm/guest/guest_paging.h"
 #include "vm/guest/guest_replay.h"
 #include "vm/guest/guest_service.h"
 #include "vm/guest/guest_touch.h"
@@ -60,6 +61,8 @@ struct guest {
     struct guest_services services;
     struct guest_cpu cpu;
     struct guest_disks *disks; /* NULL: it has none */
+    vm_memory_pager *stall;    /* NULL unless pages are missing */
+    void *stall_context;
 };
 
 /* ---- initial content --------------------------------------------------------------------------- */
@@ -361,6 +364,71 @@ static void pay_debt(void *context)
     }
 }
 
+/* ---- missing pages ---- */
+
+void guest_on_missing_page(struct guest *guest, vm_memory_pager *stall, void *context)
+{
+    guest->stall = stall;
+    guest->stall_context = context;
+}
+
+void guest_note_stall(struct guest *guest, sim_time stalled_ns)
+{
+    guest->cpu.stolen_ns += stalled_ns;
+    arm(guest);
+}
+
+/* Returns the page that a source touches next. */
+static uint64_t next_page(const struct guest *guest, uint32_t source)
+{
+    if (source == guest->touch_count) {
+        struct guest_replay_cursor cursor = *guest->replay.first;
+        return guest_replay_next(&cursor) % guest->usable_pages;
+    }
+    const struct guest_touch *touch = &guest->touches[source];
+    const uint64_t page = guest_touch_index(touch, guest_touch_choice(touch, touch->done));
+    return source < guest->spec->writer_count ? page % guest->usable_pages : page;
+}
+
+/* Makes the next touch of a source, which goes to `page`. */
+static void touch_once(struct guest *guest, uint32_t source, uint64_t page)
+{
+    if (source == guest->touch_count) {
+        guest->writer = guest->spec->writer_count + 1;
+        store(guest, guest_replays_next(&guest->replay), guest->spec->replay.page_class);
+        return;
+    }
+
+    struct guest_touch *touch = &guest->touches[source];
+    guest_touch_skip(touch);
+    guest_touch_count_draws(touch, 1);
+    if (source < guest->spec->writer_count) {
+        guest->writer = source + 1;
+        store(guest, page, touch->load->page_class);
+    } else {
+        (void)vm_memory_load(guest->memory, page);
+        guest->loads++;
+    }
+}
+
+/* Runs the tick in which `due` lies, up to the first touch of a missing page, and arms the timer. */
+static void run_tick_until_fault(struct guest *guest, sim_time due)
+{
+    const sim_time until = due - (due % GUEST_TICK_NS) + GUEST_TICK_NS;
+    sim_time before;
+    guest->posts = false;
+    for (uint32_t source = first_source(guest, &before); due_of(guest, source) < until;
+         source = first_source(guest, &before)) {
+        const uint64_t page = next_page(guest, source);
+        if (missing_pages_faults(guest->memory, page)) {
+            guest->stall(guest->stall_context, page);
+            break;
+        }
+        touch_once(guest, source, page);
+    }
+    arm(guest);
+}
+
 /* ---- events ----------------------------------------------------------------------------------- */
 
 /* Runs the tick in which `due` lies, and unless `only`, the following ones while no other event comes between. */
@@ -392,7 +460,9 @@ static void on_due(void *context)
     if (late >= GUEST_TICK_NS) {
         guest->late_ns += late; /* U1: what it could not do while it stood still comes later */
     }
-    if (due < guest->cpu.end) {
+    if (due < guest->cpu.end && guest->stall != NULL) {
+        run_tick_until_fault(guest, due);
+    } else if (due < guest->cpu.end) {
         bool coasts = guest->cpu.end == SIM_NEVER && late == 0 && may_coast(guest);
         run_ticks(guest, due, coasts);
         if (coasts) {

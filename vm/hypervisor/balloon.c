@@ -1,6 +1,7 @@
 /* vm/hypervisor/balloon.c - the account of an instance's memory, and what a shortage costs its guest. */
 #include "vm/hypervisor/balloon_private.h"
 
+#include "mmu/missing_pages.h"
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
 #include "sim/planted.h"
@@ -31,7 +32,8 @@ sim_time balloon_now(const struct balloon *balloon)
 bool balloon_is_held(const struct balloon *balloon)
 {
     return balloon->holds > 0 || vm_instance_state(balloon->instance) != VM_RUNNING ||
-           vm_memory_is_logged(vm_instance_memory(balloon->instance));
+           vm_memory_is_logged(vm_instance_memory(balloon->instance)) ||
+           vm_memory_has_pager(vm_instance_memory(balloon->instance));
 }
 
 void balloon_record(struct balloon *balloon)

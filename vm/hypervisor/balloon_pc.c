@@ -3,6 +3,7 @@
  * A PC's demand is its usable memory minus what it reports as available, rounded up to 2 MiB. */
 #include "vm/hypervisor/balloon_private.h"
 
+#include "vm/hypervisor/demand_paging.h"
 #include "vm/pc/pc_private.h"
 
 /* A guest that has reported nothing so long after its start is taken to have no driver. */
@@ -62,7 +63,7 @@ sim_time balloon_pc_turn(struct balloon *balloon)
         !pc_has_service(pc, VMBUS_BALLOON)) {
         balloon->driver = RT_BALLOON_MISSING;
     }
-    if (!pc_has_stopped(pc)) {
+    if (!pc_has_stopped(pc) && !demand_paging_is_active(balloon->instance)) {
         uint32_t pages = (uint32_t)(balloon->spec->guest.page_count - balloon->target);
         pc_bring_to_now(pc);
         if (balloon->spec->pc->vmbus_balloon) {

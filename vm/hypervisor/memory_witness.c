@@ -222,7 +222,8 @@ static void resume_image(const struct vm_instance *instance, struct memory_image
     const struct watched_disks *disks = disks_of(world, instance->spec);
     image->has_run = true;
     say_resumed(instance, image->disks,
-                image->has_digest && !content_hash_equal(image->digest, digest_of(instance)));
+                image->has_digest && instance->paging == NULL &&
+                    !content_hash_equal(image->digest, digest_of(instance)));
     bool was_saved = image->disks == disks->state && disks->user != NULL &&
                      vm_world_instance(world, image->instance) == NULL;
     for (uint32_t i = 0; was_saved && world->look != NULL && i < instance->spec->disk_count; i++) {

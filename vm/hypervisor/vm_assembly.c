@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/balloon.h"
+#include "vm/hypervisor/demand_paging.h"
 #include "vm/hypervisor/memory_witness.h"
 #include "vm/vm_walk.h"
 
@@ -322,6 +323,7 @@ void vm_instance_check(const struct vm_instance *instance)
 void vm_instance_destroy(struct vm_instance *instance)
 {
     struct vm_world *world = instance->host->world;
+    demand_paging_close(instance);
     memory_witness_goes(instance);
     vm_world_delist(instance);
 

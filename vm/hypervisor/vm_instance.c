@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/balloon.h"
+#include "vm/hypervisor/demand_paging.h"
 #include "vm/hypervisor/memory_witness.h"
 #include "vm/hypervisor/vm_scsi.h"
 #include "vm/hypervisor/vm_sizes.h"
@@ -80,6 +81,7 @@ static void begin(struct vm_instance *instance)
     vm_scsi_record(instance);
     vm_sizes_record(instance);
     instance->started = true;
+    demand_paging_starts(instance);
     if (instance->pc != NULL) {
         pc_start(instance->pc);
     } else {
@@ -191,7 +193,8 @@ enum vm_error vm_instance_resume(struct vm_instance *instance)
 
 enum vm_error vm_instance_save(const struct vm_instance *instance, struct state_writer *writer)
 {
-    if (instance->state != VM_PAUSED_STATE && instance->state != VM_LOADED) {
+    if (instance->state != VM_LOADED &&
+        (instance->state != VM_PAUSED_STATE || demand_paging_is_active(instance))) {
         return VM_WRONG_STATE;
     }
     memory_witness_saves(instance);

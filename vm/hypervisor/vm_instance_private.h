@@ -21,6 +21,7 @@ struct vm_instance {
     bool started; /* its guest has begun */
     struct vm_memory *memory;
     struct balloon *balloon;
+    struct demand_paging *paging; /* NULL unless pages are missing. */
     struct machine *machine;
     struct ip_stack *stack;
     struct tcp_layer *tcp;

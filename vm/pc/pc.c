@@ -241,10 +241,9 @@ static void weigh_load(struct pc *pc)
     pc->weighed = now;
 }
 
-static void on_due(void *context)
+static void take_turn(struct pc *pc, const struct pc_job *job)
 {
-    sim_event_is("processors of PC guests");
-    struct pc *pc = context;
+    (void)job;
     pc->idle = false;
     if (pc->stopped && pc->with.spec->records_resets) {
         return;
@@ -261,6 +260,17 @@ static void on_due(void *context)
         }
     }
     run_slice(pc);
+}
+
+static void on_due(void *context)
+{
+    sim_event_is("processors of PC guests");
+    struct pc *pc = context;
+    if (SIM_LIKELY(pc->paging == NULL)) {
+        take_turn(pc, NULL);
+    } else if (!pc_try_enter(pc, (struct pc_job){.run = take_turn}) && !pc->stopped) {
+        machine_timer_arm(&pc->timer, machine_now(pc->with.machine));
+    }
 }
 
 /* ---- life --------------------------------------------------------------------------------------------------------------------------- */
@@ -363,6 +373,7 @@ void pc_free(struct pc *pc)
     if (channel != NULL && channel->goes != NULL) {
         channel->goes(channel->context, front_memory(pc->front), pc->stopped_by_itself);
     }
+    pc_paging_close(pc);
     machine_unwatch(pc->with.machine, on_machine, pc);
     guest_cpu_close(&pc->cpu);
     machine_timer_close(&pc->timer);
@@ -426,13 +437,19 @@ void pc_set_share(struct pc *pc, enum guest_cpu_taker taker, int64_t share_ppb)
     guest_cpu_set_share(&pc->cpu, taker, share_ppb);
 }
 
-void pc_press_power_button(struct pc *pc)
+static void press_power_button(struct pc *pc, const struct pc_job *job)
 {
+    (void)job;
     if (pc->with.spec->board != BOARD_LEGACY && !pc->stopped) {
         pc_bring_to_now(pc);
         board_press_power_button(front_board(pc->front));
         pc_wake(pc);
     }
+}
+
+void pc_press_power_button(struct pc *pc)
+{
+    pc_enter(pc, (struct pc_job){.run = press_power_button});
 }
 
 struct board *pc_board(struct pc *pc)

@@ -151,12 +151,18 @@ void pc_feed(struct pc *pc)
     }
 }
 
+static void feed_now(struct pc *pc, const struct pc_job *job)
+{
+    (void)job;
+    pc_bring_to_now(pc);
+    pc_feed(pc);
+    pc_wake(pc);
+}
+
 void pc_type(struct pc *pc, const char *text)
 {
     pc_bytes_add(&pc->typed, text, (uint32_t)strlen(text));
-    if (pc->started && !pc->stopped && machine_runs(pc->with.machine)) {
-        pc_bring_to_now(pc);
-        pc_feed(pc);
-        pc_wake(pc);
+    if (pc->started && !pc->stopped && (machine_runs(pc->with.machine) || pc_has_jobs(pc))) {
+        pc_enter(pc, (struct pc_job){.run = feed_now});
     }
 }

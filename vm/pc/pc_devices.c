@@ -11,8 +11,9 @@
 
 /* ---- frames ---------------------------------------------------------------------------------------------------------------------- */
 
-static void give_to_guest(struct pc *pc, uint32_t nic, struct frame *frame)
+static void give_to_guest(struct pc *pc, const struct pc_job *job)
 {
+    struct frame *frame = job->frame;
     struct net *net = pc->with.net;
     uint8_t bytes[FRAME_BYTES_MAX];
     if (!pc->started || pc->stopped) {
@@ -23,14 +24,14 @@ static void give_to_guest(struct pc *pc, uint32_t nic, struct frame *frame)
     (void)sim_because(net->sim, frame->cause);
     net_free_frame(net, frame);
     pc_bring_to_now(pc);
-    front_receive(pc->front, nic, bytes, length);
+    front_receive(pc->front, job->number, bytes, length);
     pc_wake(pc);
 }
 
 void pc_pass_frame(struct pc *pc, struct pc_frame frame)
 {
     if (frame.is_for_guest) {
-        give_to_guest(pc, frame.nic, frame.frame);
+        pc_enter(pc, (struct pc_job){give_to_guest, frame.nic, .frame = frame.frame});
     } else {
         const struct frame_sink *out = &pc->with.nics[frame.nic].out;
         const struct pc_channel *channel = pc->with.spec->channel;
@@ -106,6 +107,13 @@ static void give_back(struct pc_disk_request *request)
     pc->open_requests--;
 }
 
+static void complete_request(struct pc *pc, const struct pc_job *job)
+{
+    pc_bring_to_now(pc);
+    front_disk_done(pc->front, job->number, job->request);
+    pc_wake(pc);
+}
+
 /* Comes while the guest runs. */
 static void on_done(void *context, struct disk_request *io)
 {
@@ -122,9 +130,7 @@ static void on_done(void *context, struct disk_request *io)
         asked->data = io->data;
     }
     give_back(request);
-    pc_bring_to_now(pc);
-    front_disk_done(pc->front, disk, asked);
-    pc_wake(pc);
+    pc_enter(pc, (struct pc_job){complete_request, disk, .request = asked});
 }
 
 static void on_gone(void *context, struct disk_request *io)

@@ -8,6 +8,7 @@
 
 #include "vm/pc/board_front.h"
 #include "vm/pc/pc.h"
+#include "vm/pc/pc_paging.h"
 #include "vm/pc/pc_records.h"
 
 #define PC_CONSOLES   3u
@@ -44,6 +45,7 @@ struct pc_line {
 struct pc {
     struct pc_options with;
     struct board_front *front;
+    struct pc_paging *paging; /* NULL unless pages are missing (pc_paging.h) */
     struct machine_timer timer;
     struct machine_timer second; /* of the integration services */
     bool hangs;                  /* by its heartbeat */

@@ -71,9 +71,9 @@ static void arm(struct pc *pc)
 
 /* Checks the guest's heartbeat, sends it the time every SECONDS_PER_SAMPLE seconds, and arms the
  * timer again. Does nothing if the PC has stopped. */
-static void on_second(void *context)
+static void serve_second(struct pc *pc, const struct pc_job *job)
 {
-    struct pc *pc = context;
+    (void)job;
     struct vmbus *bus = bus_of(pc);
     if (pc->stopped) {
         return;
@@ -86,18 +86,29 @@ static void on_second(void *context)
     arm(pc);
 }
 
+static void on_second(void *pc)
+{
+    pc_enter(pc, (struct pc_job){.run = serve_second});
+}
+
 void pc_services_init(struct pc *pc)
 {
     machine_timer_init(&pc->second, pc->with.machine, on_second, pc);
 }
 
+static void set_guest_clock(struct pc *pc, const struct pc_job *job)
+{
+    (void)job;
+    vmbus_send_time(bus_of(pc), true);
+    pc_wake(pc);
+    arm(pc);
+}
+
 void pc_services_resume(struct pc *pc)
 {
-    struct vmbus *bus = bus_of(pc);
-    if (bus != NULL && pc->started && !pc->stopped) {
-        vmbus_send_time(bus, true);
-        pc_wake(pc);
-        arm(pc);
+    /* A PC with jobs has only waited for a page, and its clock has gone on. */
+    if (bus_of(pc) != NULL && pc->started && !pc->stopped && !pc_has_jobs(pc)) {
+        pc_enter(pc, (struct pc_job){.run = set_guest_clock});
     }
 }
 
@@ -107,21 +118,32 @@ bool pc_has_service(const struct pc *pc, enum vmbus_device service)
     return bus != NULL && !pc->stopped && vmbus_has_driver(bus, service);
 }
 
+static void send_shut_down(struct pc *pc, const struct pc_job *job)
+{
+    (void)job;
+    vmbus_shut_down(bus_of(pc));
+    pc_wake(pc);
+}
+
 void pc_ask_to_shut_down(struct pc *pc)
 {
     if (pc_has_service(pc, VMBUS_SHUTDOWN)) {
-        vmbus_shut_down(bus_of(pc));
-        pc_wake(pc);
+        pc_enter(pc, (struct pc_job){.run = send_shut_down});
     } else {
         pc_press_power_button(pc);
     }
 }
 
+static void send_freeze(struct pc *pc, const struct pc_job *job)
+{
+    vmbus_freeze(bus_of(pc), job->number != 0);
+    pc_wake(pc);
+}
+
 void pc_freeze(struct pc *pc, bool held)
 {
     if (bus_of(pc) != NULL && !pc->stopped) {
-        vmbus_freeze(bus_of(pc), held);
-        pc_wake(pc);
+        pc_enter(pc, (struct pc_job){.run = send_freeze, .number = held});
     }
 }
 

@@ -1,5 +1,6 @@
 #include "vm/runtime/rt_vms.h"
 
+#include "mmu/missing_pages.h"
 #include "sim/assert.h"
 #include "sim/pages/page_run.h"
 #include "vm/guest/guest_cpu.h"
@@ -8,6 +9,7 @@
 #include "vm/hypervisor/vm_sizes.h"
 #include "vm/runtime/local_specs.h"
 #include "vm/runtime/rt_memory.h"
+#include "vm/runtime/rt_paging.h"
 #include "vm/vm_records.h"
 
 #include <stdlib.h>
@@ -23,6 +25,7 @@ struct vms {
     struct rt_condition asked,
         settled;               /* disks: a guest wants something; a VM has nothing taken any more */
     struct rt_condition noted; /* the supervisor has a new event */
+    struct rt_condition faulted;
 };
 
 const struct vm_costs vm_costs_default = {
@@ -53,6 +56,11 @@ struct vm_host *rt_vms_host(struct rt *rt)
     return vms_of(rt)->host;
 }
 
+struct rt_condition *rt_vms_faulted(struct rt *rt)
+{
+    return &vms_of(rt)->faulted;
+}
+
 /* The instance behind a handle, if it is still on this host. */
 static struct vm_instance *instance_of(struct rt *rt, const struct rt_vm *vm)
 {
@@ -70,7 +78,7 @@ struct vm_instance *rt_vms_to_change(struct rt *rt, const struct rt_vm *vm)
     return instance;
 }
 
-static enum rt_error error_of(enum vm_error error)
+enum rt_error rt_vms_error(enum vm_error error)
 {
     switch (error) {
     case VM_OK:
@@ -268,7 +276,7 @@ static enum rt_error vms_create(struct rt *rt, const void *config, uint32_t leng
     }
     if (error != VM_OK) {
         *why = vm_error_text(error);
-        return error_of(error);
+        return rt_vms_error(error);
     }
     vm_instance_set_processor(instance, own.processor);
     if (own.limits.maximum != 0 && balloon_is_dynamic(spec)) {
@@ -331,14 +339,14 @@ static enum rt_error vms_pause(struct rt *rt, struct rt_vm *vm)
 {
     spend(rt, vms_of(rt)->costs->pause);
     struct vm_instance *instance = rt_vms_to_change(rt, vm);
-    return instance != NULL ? error_of(vm_instance_pause(instance)) : RT_NOT_FOUND;
+    return instance != NULL ? rt_vms_error(vm_instance_pause(instance)) : RT_NOT_FOUND;
 }
 
 static enum rt_error vms_resume(struct rt *rt, struct rt_vm *vm)
 {
     spend(rt, vms_of(rt)->costs->resume);
     struct vm_instance *instance = rt_vms_to_change(rt, vm);
-    return instance != NULL ? error_of(vm_instance_resume(instance)) : RT_NOT_FOUND;
+    return instance != NULL ? rt_vms_error(vm_instance_resume(instance)) : RT_NOT_FOUND;
 }
 
 static enum rt_error vms_state_save(struct rt *rt, struct rt_vm *vm, void **bytes, uint32_t *length)
@@ -350,7 +358,7 @@ static enum rt_error vms_state_save(struct rt *rt, struct rt_vm *vm, void **byte
     }
     struct state_writer writer;
     state_writer_init(&writer);
-    enum rt_error err = error_of(vm_instance_save(instance, &writer));
+    enum rt_error err = rt_vms_error(vm_instance_save(instance, &writer));
     if (err == RT_OK) {
         *length = (uint32_t)writer.length;
         *bytes = machine_alloc(rt_side_of(rt)->machine, writer.length);
@@ -369,7 +377,8 @@ static enum rt_error vms_state_load(struct rt *rt, struct rt_vm *vm, const void 
 {
     spend(rt, vms_of(rt)->costs->state_load);
     struct vm_instance *instance = instance_of(rt, vm);
-    return instance != NULL ? error_of(vm_instance_load(instance, bytes, length)) : RT_NOT_FOUND;
+    return instance != NULL ? rt_vms_error(vm_instance_load(instance, bytes, length))
+                            : RT_NOT_FOUND;
 }
 
 /* ---- pages ------------------------------------------------------------------------------------------------------------------------ */
@@ -380,7 +389,8 @@ static enum rt_error vms_log_start(struct rt *rt, struct rt_vm *vm)
     if (instance == NULL) {
         return RT_NOT_FOUND;
     }
-    if (dirty_log_is_on(vm_memory_log(vm_instance_memory(instance)))) {
+    if (dirty_log_is_on(vm_memory_log(vm_instance_memory(instance))) ||
+        vm_memory_has_pager(vm_instance_memory(instance))) {
         return RT_WRONG_STATE;
     }
     rt_side_charge(vm_instance_log(instance, true));
@@ -607,13 +617,13 @@ static enum rt_error vms_disk_info(struct rt *rt, struct rt_vm *vm, uint32_t dis
 static enum rt_error vms_scsi_set(struct rt *rt, struct rt_vm *vm, const struct rt_vm_scsi *scsi)
 {
     struct vm_instance *instance = rt_vms_to_change(rt, vm);
-    return instance != NULL ? error_of(vm_scsi_set(instance, scsi)) : RT_NOT_FOUND;
+    return instance != NULL ? rt_vms_error(vm_scsi_set(instance, scsi)) : RT_NOT_FOUND;
 }
 
 static enum rt_error vms_disk_grow(struct rt *rt, struct rt_vm *vm, uint32_t disk, uint64_t sectors)
 {
     return disk < virtual_disks_count(disks_of(rt, vm))
-               ? error_of(vm_sizes_grow(instance_of(rt, vm), disk, sectors))
+               ? rt_vms_error(vm_sizes_grow(instance_of(rt, vm), disk, sectors))
                : RT_NOT_FOUND;
 }
 
@@ -765,7 +775,7 @@ static enum rt_error vms_boot(struct rt *rt, struct rt_vm *vm)
     }
     spend(rt, vms_of(rt)->costs->resume);
     struct vm_instance *instance = rt_vms_to_change(rt, vm);
-    return instance != NULL ? error_of(vm_instance_boot(instance)) : RT_NOT_FOUND;
+    return instance != NULL ? rt_vms_error(vm_instance_boot(instance)) : RT_NOT_FOUND;
 }
 
 static enum rt_error await_quiet(struct rt *rt, struct rt_vm *vm, rt_time deadline)
@@ -958,6 +968,7 @@ void rt_vms_attach(struct rt_side *side, struct vm_host *host, const struct vm_c
     side->vms = vms;
     side->rt.vms = &vm_table;
     side->rt.memory = &rt_memory_of_simulator;
+    side->rt.paging = &rt_paging_of_simulator;
     host->disks.changed = on_disks;
     host->disks.context = vms;
     host->supervisor.noted = on_noted;

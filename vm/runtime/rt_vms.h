@@ -19,6 +19,9 @@ extern const struct vm_costs vm_costs_default;
 void rt_vms_attach(struct rt_side *side, struct vm_host *host, const struct vm_costs *costs);
 void rt_vms_detach(struct rt_side *side);
 struct vm_host *rt_vms_host(struct rt *rt);
+/* Returns the condition on which the node's tasks wait for its guests to fault on missing pages. */
+struct rt_condition *rt_vms_faulted(struct rt *rt);
+enum rt_error rt_vms_error(enum vm_error error);
 /* The instance behind a handle, or NULL, for a call that changes it. That of a user's service is recorded. */
 struct vm_instance *rt_vms_to_change(struct rt *rt, const struct rt_vm *vm);
 

@@ -468,6 +468,18 @@ void x86_translator_choose(enum x86_translation translation)
     chosen = translation;
 }
 
+bool x86_translator_suspend(struct x86 *cpu)
+{
+    const bool translated = cpu->translates;
+    cpu->translates = false;
+    return translated;
+}
+
+void x86_translator_resume(struct x86 *cpu)
+{
+    cpu->translates = true;
+}
+
 void x86_translator_learn_from_forks(void)
 {
     if (hints == NULL && chosen != X86_TRANSLATE_NOTHING && x86_translator_is_available()) {

@@ -35,6 +35,12 @@ void x86_translator_choose(enum x86_translation translation);
  * memory. Otherwise the interpreter does everything. */
 bool x86_translator_is_available(void);
 
+struct x86;
+/* Makes a processor that has not run yet interpret everything, and returns whether it would have
+ * translated. If so, x86_translator_resume undoes that between two runs. */
+bool x86_translator_suspend(struct x86 *cpu);
+void x86_translator_resume(struct x86 *cpu);
+
 /* From now on, this process and its forks note which code they run, and pass it on translated to
  * later forks (jit_hints.h). Until then, the next two functions do nothing. */
 void x86_translator_learn_from_forks(void);

@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Tests post-copy: faults at each of its steps, what the report says, and where it is refused.
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+data=tests/data/post-copy
+expect_exit 0 "$orrery" test "$data"
+
+expect_words() { # CODE WORDS ARGUMENT...
+    expect_exit "$1" "$orrery" run "${@:3}"
+    tr -s ' \n' ' ' <"$scratch/out" | grep -qF "$2" || fail "not '$2': $(<"$scratch/out")"
+}
+expect_words 0 'the loss of node1 or node2 would have lost it' "$data/resumes.yaml"
+expect_words 0 'the source no longer has its pages' "$data/lost.yaml" --cell fault=source-returns
+
+# PCs whose network cards write into missing pages, and PCs with several processors.
+for name in answers-while-moving several-processors; do
+    expect_words 0 'its guest waited' "scenarios/machines/$name.yaml" --set policy.post-copy-after=1us --set policy.threshold=0s
+done
+
+cat >"$scratch/move.yaml" <<'END'
+policy: {post-copy-after: 1ms}
+networks: {lan: 1Gbit/s}
+nodes:
+  a: {memory: 8GiB, nics: [lan]}
+  b: {memory: 8GiB, nics: [lan]}
+vms: {web: {node: a, memory: 64MiB}}
+timeline: [{at: 100ms, live-migrate: {vm: web, to: b}, as: move}]
+expect: [move.outcome == refused]
+END
+expect_words 2 'Hyper-V has no post-copy' "$scratch/move.yaml" --set nodes.a.version=2022
+expect_words 0 'faults on huge pages' "$scratch/move.yaml" --set vms.web.dirty-page-size=2MiB

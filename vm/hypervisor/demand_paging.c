@@ -1,0 +1,268 @@
+#include "vm/hypervisor/demand_paging.h"
+
+#include "sim/machine/stall.h"
+#include "vm/guest/guest_paging.h"
+#include "vm/hypervisor/vm_instance_private.h"
+#include "vm/pc/pc_paging.h"
+
+#include <stdlib.h>
+
+/* The least time between two records of progress. */
+#define PROGRESS_NS (20 * SIM_MS)
+/* A wait of this length has records of its own, and counts as an outage. */
+#define LONG_WAIT_NS (500 * SIM_MS)
+
+struct demand_paging {
+    uint64_t missing_pages;
+    struct page *expected; /* For each missing page, what the origin had. NULL if that was gone. */
+    uint64_t stale_pages, first_stale;
+    sim_time recorded_at;
+
+    uint64_t awaited;     /* The page for which the guest waits, or DEMAND_PAGING_NO_PAGE. */
+    sim_time waits_since; /* On the guest's clock, which leaves pauses out. */
+    bool is_long_wait;
+    uint32_t long_wait_event;
+    uint64_t waits;
+    sim_time waited_ns, longest_ns; /* These cover the waits that have ended. */
+
+    sim_callback *faulted;
+    void *context;
+};
+
+static struct sim *sim_of(const struct vm_instance *instance)
+{
+    return machine_sim(instance->machine);
+}
+
+static void record_progress(const struct vm_instance *instance, bool is_lost)
+{
+    struct demand_paging *paging = instance->paging;
+    const int64_t values[] = {instance->number,
+                              (int64_t)paging->missing_pages,
+                              (int64_t)paging->waits,
+                              paging->waited_ns,
+                              paging->longest_ns,
+                              (int64_t)paging->stale_pages,
+                              (int64_t)paging->first_stale,
+                              is_lost};
+    paging->recorded_at = sim_now(sim_of(instance));
+    vm_instance_say(instance, VM_MISSING_PAGES, values);
+}
+
+/* ---- waits ---- */
+
+static sim_time wait_so_far(const struct vm_instance *instance)
+{
+    return machine_now(instance->machine) - instance->paging->waits_since;
+}
+
+static void set_long_wait(const struct vm_instance *instance, bool is_long)
+{
+    const int64_t values[] = {instance->number, is_long, wait_so_far(instance),
+                              (int64_t)instance->paging->awaited};
+    instance->paging->is_long_wait = is_long;
+    vm_instance_say(instance, VM_STALLED, values);
+    record_progress(instance, false);
+}
+
+static void on_long_wait(void *instance)
+{
+    set_long_wait(instance, true);
+}
+
+/* Stalls the guest until the page is supplied. */
+static void begin_wait(void *context, uint64_t index)
+{
+    struct vm_instance *instance = context;
+    struct demand_paging *paging = instance->paging;
+    SIM_ASSERT(paging->awaited == DEMAND_PAGING_NO_PAGE);
+    paging->awaited = index;
+    paging->waits_since = machine_now(instance->machine);
+    paging->waits++;
+
+    sim_event_arm(sim_of(instance), paging->long_wait_event,
+                  sim_now(sim_of(instance)) + LONG_WAIT_NS);
+    machine_set_stalled(instance->machine, true);
+    if (paging->faulted != NULL) {
+        paging->faulted(paging->context);
+    }
+}
+
+static void end_wait(struct vm_instance *instance)
+{
+    struct demand_paging *paging = instance->paging;
+    const sim_time waited_ns = wait_so_far(instance);
+    paging->waited_ns += waited_ns;
+    paging->longest_ns = waited_ns > paging->longest_ns ? waited_ns : paging->longest_ns;
+    sim_event_cancel(sim_of(instance), paging->long_wait_event);
+    if (paging->is_long_wait) {
+        set_long_wait(instance, false);
+    }
+
+    paging->awaited = DEMAND_PAGING_NO_PAGE;
+    if (instance->guest != NULL) {
+        guest_note_stall(instance->guest, waited_ns);
+    }
+    machine_set_stalled(instance->machine, false);
+}
+
+/* The memory's pager. A look from outside the guest, such as a debugger's, does not wait. */
+static void sleep_in_access(void *context, uint64_t index)
+{
+    struct vm_instance *instance = context;
+    if (instance->pc != NULL && pc_can_sleep(instance->pc)) {
+        begin_wait(instance, index);
+        pc_sleep(instance->pc);
+    }
+}
+
+/* ---- beginning and end ---- */
+
+static void open_paging(struct vm_instance *instance, bool has_origin)
+{
+    struct demand_paging *paging = calloc(1, sizeof *paging);
+    SIM_ASSERT(paging != NULL);
+    paging->awaited = DEMAND_PAGING_NO_PAGE;
+    paging->long_wait_event =
+        sim_event_new(sim_of(instance), instance->spec->origin, on_long_wait, instance);
+    if (has_origin) {
+        paging->expected = calloc(instance->spec->guest.page_count, sizeof *paging->expected);
+        SIM_ASSERT(paging->expected != NULL);
+    }
+
+    instance->paging = paging;
+    vm_memory_set_pager(instance->memory, sleep_in_access, instance);
+    if (instance->pc != NULL) {
+        pc_paging_begin(instance->pc);
+    } else {
+        guest_on_missing_page(instance->guest, begin_wait, instance);
+    }
+}
+
+void demand_paging_starts(struct vm_instance *instance)
+{
+    if (instance->paging != NULL) {
+        record_progress(instance, false);
+    }
+}
+
+void demand_paging_close(struct vm_instance *instance)
+{
+    struct demand_paging *paging = instance->paging;
+    if (paging == NULL) {
+        return;
+    }
+    if (instance->started) {
+        record_progress(instance, paging->missing_pages > 0);
+    }
+
+    const bool holds_pages = paging->expected != NULL && paging->missing_pages > 0;
+    for (uint64_t i = 0; holds_pages && i < instance->spec->guest.page_count; i++) {
+        page_unref(vm_memory_pages(instance->memory), paging->expected[i]);
+    }
+    vm_memory_set_pager(instance->memory, NULL, NULL);
+    if (instance->guest != NULL) {
+        guest_on_missing_page(instance->guest, NULL, NULL);
+    }
+    sim_event_free(sim_of(instance), paging->long_wait_event);
+    free(paging->expected);
+    free(paging);
+    instance->paging = NULL;
+}
+
+/* ---- pages ---- */
+
+enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t index)
+{
+    const struct vm_instance *origin = vm_world_instance(instance->host->world, instance->from);
+    if (instance->state != VM_LOADED) {
+        return VM_WRONG_STATE;
+    }
+    if (index >= instance->spec->guest.page_count ||
+        (instance->pc != NULL &&
+         missing_pages_is_cached(board_memory(pc_board(instance->pc)), index))) {
+        return VM_BAD_STATE;
+    }
+    if (missing_pages_faults(instance->memory, index)) {
+        return VM_OK;
+    }
+
+    if (instance->paging == NULL) {
+        open_paging(instance, origin != NULL);
+    }
+    if (!missing_pages_drop(instance->memory, index)) {
+        return VM_NO_MEMORY;
+    }
+    instance->paging->missing_pages++;
+    if (origin != NULL) {
+        instance->paging->expected[index] =
+            page_ref(vm_memory_pages(origin->memory), vm_memory_peek(origin->memory, index));
+    }
+    return VM_OK;
+}
+
+/* Counts a page that arrives as stale unless it is what the origin had. */
+static void compare_with_origin(struct demand_paging *paging, struct page_pool *pool,
+                                uint64_t index, struct page page)
+{
+    if (!page_same_handle(page, paging->expected[index]) &&
+        !page_equal(pool, page, paging->expected[index])) {
+        paging->first_stale = paging->stale_pages++ == 0 ? index : paging->first_stale;
+    }
+    page_unref(pool, paging->expected[index]);
+    paging->expected[index] = page_zero();
+}
+
+bool demand_paging_supply(struct vm_instance *instance, uint64_t index, struct page page)
+{
+    struct demand_paging *paging = instance->paging;
+    struct page_pool *pool = vm_memory_pages(instance->memory);
+    if (paging == NULL || index >= instance->spec->guest.page_count ||
+        !missing_pages_faults(instance->memory, index)) {
+        return false;
+    }
+
+    if (paging->expected != NULL) {
+        compare_with_origin(paging, pool, index, page);
+    }
+    if (instance->pages.writers != NULL) {
+        page_states_arrived(&instance->pages, index, page_is_zero(pool, page));
+    }
+    missing_pages_supply(instance->memory, index, page_ref(pool, page));
+    paging->missing_pages--;
+    if (index == paging->awaited) {
+        end_wait(instance);
+    }
+
+    if (paging->missing_pages == 0) {
+        missing_pages_merge(instance->memory);
+        demand_paging_close(instance);
+    } else if (instance->started &&
+               sim_now(sim_of(instance)) - paging->recorded_at >= PROGRESS_NS) {
+        record_progress(instance, false);
+    }
+    return true;
+}
+
+uint64_t demand_paging_awaited(const struct vm_instance *instance)
+{
+    return instance->paging != NULL ? instance->paging->awaited : DEMAND_PAGING_NO_PAGE;
+}
+
+void demand_paging_listen(struct vm_instance *instance, sim_callback *faulted, void *context)
+{
+    instance->paging->faulted = faulted;
+    instance->paging->context = context;
+}
+
+bool demand_paging_is_active(const struct vm_instance *instance)
+{
+    return instance->paging != NULL || (instance->pc != NULL && pc_has_jobs(instance->pc));
+}
+
+void demand_paging_mark_state(struct vm_instance *instance, uint64_t *bitmap)
+{
+    if (instance->pc != NULL) {
+        missing_pages_mark_roots(board_memory(pc_board(instance->pc)), bitmap);
+    }
+}
