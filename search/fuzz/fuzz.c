@@ -298,6 +298,7 @@ void fuzz_close(struct fuzz *fuzz)
         coverage_close(&subject->coverage);
         coverage_close(&subject->met_earlier);
         archive_close(&subject->archive);
+        guest_profile_close(&subject->profile);
         verdict_list_close(&subject->shards);
         fuzz_premises_close(&subject->premises);
         if (subject->next == NULL || subject->next->worlds.cells != subject->worlds.cells) {

@@ -30,6 +30,7 @@
 #include "search/fuzz/regression/statement.h"
 #include "search/fuzz/regression/survey.h"
 #include "search/fuzz/trials/trial.h"
+#include "testbed/agents/guest_profile.h"
 
 #define FUZZ_UNJUDGED_NAMED 20U /* So many plans of a subject that were not judged are named. */
 
@@ -105,6 +106,7 @@ struct fuzz_subject {
     struct fuzz_series *tried;
     struct coverage coverage;
     struct archive archive;
+    struct guest_profile profile;
     struct coverage met_earlier; /* The assertions that a resumed campaign has met in this file. */
     uint64_t plans, mutated, failed, unknown, faults;
     uint64_t partly_judged; /* Plans that failed, and in which something else was not judged. */

@@ -243,6 +243,9 @@ static json_t *subject_json(const struct fuzz *fuzz, const struct fuzz_subject *
     }
 
     set_coverage(object, &subject->coverage);
+    if (subject->profile.plans > 0) {
+        set_container(object, "profile", guest_profile_json(&subject->profile));
+    }
     if (subject->archive.entries.count > 0) {
         set_container(object, "archive", archive_json(&subject->archive));
     }

@@ -461,6 +461,8 @@ static void merge_subject(struct reader *reader, const json_t *object)
     subject->without_expectations += read_optional_count(reader, object, "without_expectations");
     subject->failed += read_number(reader, object, "failed", plans);
     subject->unknown += read_number(reader, object, "unknown", plans);
+    const json_t *profile = json_object_get(object, "profile");
+    expect(reader, profile == NULL || guest_profile_add(&subject->profile, profile), "profile");
 
     for (uint32_t i = 0; i < catalog_count; i++) {
         uint64_t count =

@@ -12,6 +12,7 @@
 #include "search/fuzz/fuzz_assertions.h"
 #include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
+#include "search/fuzz/fuzz_profile.h"
 #include "search/fuzz/fuzz_verdict.h"
 #include "search/fuzz/regression/words.h"
 
@@ -346,6 +347,7 @@ void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *sub
     }
     fuzz_evidence_print(subject, stdout, print_line);
     print_coverage(&subject->coverage);
+    fuzz_profile_print(subject, stdout);
     if (!fuzz_output_tests_guests(subject)) {
         fuzz_output_each_finding(subject, stdout, print_finding);
     }

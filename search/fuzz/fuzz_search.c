@@ -9,6 +9,7 @@
 #include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
+#include "search/fuzz/fuzz_profile.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/plans/schedule.h"
@@ -421,6 +422,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
         subject->judged[i] += trial->verdict.judged[i];
     }
 
+    fuzz_profile_note_plan(subject, trial);
     fuzz_evidence_record(search->fuzz, subject, trial);
     uint64_t number = search->drafts[index]->number;
     fuzz_caveats_note_plan(subject, number, trial);

@@ -1,6 +1,7 @@
 /* testbed/agents/agent_operations.c - validates and records the operations that the user's own
  * client reports. */
 #include "testbed/agents/agents_private.h"
+#include "testbed/agents/profile_log.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -32,6 +33,9 @@ void agents_say_operation(struct agents *agents, uint32_t origin,
     const int64_t values[] = {event->process, event->type,      event->f,
                               event->key,     event->has_value, event->value};
     agents_say(agents, GUEST_OPERATION, origin, values, event->server);
+    if (event->type == OPERATION_INVOKE) {
+        profile_log_operation(agents);
+    }
 }
 
 void agents_say_failure(struct agents *agents, uint32_t origin, enum guest_operation_end end,

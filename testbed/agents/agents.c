@@ -5,6 +5,7 @@
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_units.h"
+#include "testbed/agents/profile_log.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
 
@@ -612,6 +613,7 @@ static void on_boot(void *context)
     agent_heal_disk(agent, SIM_NONE);
     agent_end_migrations(agent, SIM_NONE);
     agent_forget_qemus(agent);
+    agent_forget_processes(agent);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);
@@ -649,7 +651,7 @@ static void on_work(void *context, struct board_front *front, uint32_t processor
 {
     struct agent *agent = ((struct link_end *)context)->agent;
     guest_files_end_slice(agent->files, front, processors);
-    agent_worked(agent, front_memory(front), processors, ns);
+    agent_worked(agent, front, processors, ns);
 }
 
 static bool preempts(void *context)
@@ -761,6 +763,7 @@ void agents_free(struct agents *agents)
     for (const struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
         json_decref(agent->assertions);
     }
+    profile_log_free(agents);
     arena_close(&agents->arena);
     free(agents->buffer);
     free(agents);

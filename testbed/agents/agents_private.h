@@ -72,8 +72,10 @@ struct agent {
     struct guest_files *files;     /* NULL unless the guest has an image and a disk. */
     struct guest_units *units;     /* NULL unless the guest has systemd and services. */
     struct profile_entry *profile; /* The samples of agent_profile.c, or NULL. */
-    sim_time unsampled_ns;
-    struct agent_qemu *qemus; /* By connection; NULL until the observer reports one. */
+    uint32_t *sampled; /* By process id, the stamp of the last sampled incarnation; or NULL. */
+    sim_time unsampled_ns, unsampled_boot_ns;
+    sim_time deferred_slice_ns; /* The work in the slice whose sample is still to be taken, or 0. */
+    struct agent_qemu *qemus;   /* By connection; NULL until the observer reports one. */
     /* The hashes of the names that agent_observe has recorded, and then zeros. */
     uint64_t observed[GUEST_OBSERVATIONS][AGENT_OBSERVATIONS_MAX];
     /* The counters for the limits of A2. */
@@ -97,6 +99,7 @@ struct agents {
     struct agent_domain *domains;         /* By resource; NULL until the observer reports a QEMU. */
     const struct agents_watcher *watcher; /* May be NULL. */
     struct memo_store *memo_store;        /* May be NULL. */
+    struct profile_log *profile_log;      /* NULL until it has an event. */
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
 };
 
@@ -118,6 +121,7 @@ void agent_disk_failed(struct agent *agent, uint64_t cause);
  * boots, which clears it for all services. */
 void agent_heal_disk(struct agent *agent, uint32_t service);
 
+struct board_front;
 struct guest_mmu;
 /* Returns the layout of the guest's kernel, which is read on first use, or NULL if it cannot be. */
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
@@ -126,7 +130,9 @@ void agent_install_tap(struct agent *agent);
 /* Returns whether a fault preempts the guest's threads. */
 bool agent_is_preempted(const struct agent *agent);
 /* Implements `worked` of struct pc_channel. */
-void agent_worked(struct agent *agent, struct guest_mmu *memory, uint32_t processors, sim_time ns);
+void agent_worked(struct agent *agent, struct board_front *front, uint32_t processors, sim_time ns);
+/* Forgets the sampled processes of a guest that boots. */
+void agent_forget_processes(struct agent *agent);
 
 /* Records a message of the journal that belongs to no service, and the failure of a unit that it reports. */
 void agent_hear_journal(struct agent *agent, const char *bytes, size_t length);

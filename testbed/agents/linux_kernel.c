@@ -35,6 +35,7 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [TASK_START] = "task_struct.start_time",
     [TASK_CANARY] = "task_struct.stack_canary",
     [TASK_EXECS] = "task_struct.self_exec_id",
+    [TASK_PROCESS_FLAGS] = "task_struct.flags",
     [TASK_MEMORY] = "task_struct.mm",
     [TASK_GROUP] = "task_struct.signal",
     [TASK_FS_BASE] = "task_struct.thread.fsbase",
@@ -89,6 +90,8 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [JOURNAL_RUNNING] = "journal_s.j_running_transaction",
     [JOURNAL_NEXT] = "journal_s.j_transaction_sequence",
     [JOURNAL_COMMITTED] = "journal_s.j_commit_sequence",
+    [MM_MAPPINGS] = "mm_struct.mm_mt.ma_root",
+    [MAPPING_FILE] = "vm_area_struct.vm_file",
 };
 
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)

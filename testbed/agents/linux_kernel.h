@@ -41,6 +41,7 @@ enum linux_field {
     TASK_START,
     TASK_CANARY,
     TASK_EXECS,
+    TASK_PROCESS_FLAGS,
     TASK_MEMORY,
     TASK_GROUP,
     TASK_FS_BASE,
@@ -91,12 +92,14 @@ enum linux_field {
     MOUNT_VOLUME,
     MOUNT_CHILDREN,
     MOUNT_SIBLINGS,
-    /* The offsets from here on are SIM_NONE if ext4 is a module. */
+    /* The offsets from here on are SIM_NONE if the kernel lacks them, as when ext4 is a module. */
     LINUX_REQUIRED_FIELDS,
     EXT4_JOURNAL = LINUX_REQUIRED_FIELDS,
     JOURNAL_RUNNING,
     JOURNAL_NEXT,
     JOURNAL_COMMITTED,
+    MM_MAPPINGS,
+    MAPPING_FILE,
     LINUX_FIELDS
 };
 

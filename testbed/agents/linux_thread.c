@@ -1,5 +1,6 @@
 #include "testbed/agents/linux_thread.h"
 
+#include "cpu/little_endian.h"
 #include "mmu/guest_transfer.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +16,7 @@
 #define LINUX_FMODE_CREATED  0x100000U
 #define OVERLAY_MAGIC        0x794c7630U
 #define LINUX_CREAT_OR_TRUNC 01100U
+#define PF_FORKNOEXEC        0x40U
 #define TIF_NEED_RESCHED     3U
 #define RESCHEDULE_VECTOR    0xfdU
 #define TASK_UNINTERRUPTIBLE 2U
@@ -52,6 +54,17 @@ bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NA
     uint64_t leader = field_of(thread, thread->task, TASK_LEADER);
     text_at(thread, leader + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
     return field_of(thread, thread->task, TASK_MEMORY) != 0;
+}
+
+struct linux_incarnation linux_thread_incarnation(const struct running_thread *thread)
+{
+    const uint64_t leader = field_of(thread, thread->task, TASK_LEADER);
+    const uint64_t started = field_of(thread, leader, TASK_START);
+    const uint64_t execs = field_of(thread, leader, TASK_EXECS);
+    const uint64_t flags = field_of(thread, leader, TASK_PROCESS_FLAGS);
+    return (struct linux_incarnation){.id = (uint32_t)field_of(thread, leader, TASK_ID),
+                                      .stamp = (uint32_t)(started + execs) << 1 | 1,
+                                      .is_fork = (flags & PF_FORKNOEXEC) != 0};
 }
 
 size_t linux_thread_arguments(const struct running_thread *thread, char out[GUEST_OBJECT_BYTES])
@@ -278,6 +291,52 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
         linux_thread_path_at(thread, path > 0 ? (int32_t)arguments[0] : LINUX_AT_FDCWD,
                              arguments[path], call->object);
     }
+}
+
+/* ---- mappings ---- */
+
+/* The mappings of a process are a maple tree (include/linux/maple_tree.h). A node holds its parent,
+ * the last address of each slot but the last, and the slots. A pointer to it has its type in bits 6:3. */
+enum { MAPLE_LEAF = 1, MAPLE_WITH_GAPS = 3, MAPLE_SLOTS = 16, MAPLE_SLOTS_WITH_GAPS = 10 };
+#define MAPLE_NODE_BYTES 256U
+#define MAPLE_DEPTH_MAX  8U
+
+/* Returns the `struct vm_area_struct` for an address, or 0. */
+static uint64_t mapping_at(const struct running_thread *t, uint64_t address)
+{
+    uint64_t entry = field_of(t, field_of(t, t->task, TASK_MEMORY), MM_MAPPINGS);
+    for (uint32_t depth = 0; depth < MAPLE_DEPTH_MAX; depth++) {
+        const uint64_t type = entry >> 3 & 15;
+        const size_t slots = type == MAPLE_WITH_GAPS ? MAPLE_SLOTS_WITH_GAPS : MAPLE_SLOTS;
+        uint8_t node[MAPLE_NODE_BYTES / sizeof entry][sizeof entry];
+        if (guest_peek(t->on->memory, entry - (entry % sizeof node), node, sizeof node) !=
+            sizeof node) {
+            return 0;
+        }
+
+        size_t slot = 0;
+        while (slot + 1 < slots && get_le64(node[1 + slot]) < address) {
+            slot++;
+        }
+        entry = get_le64(node[slots + slot]);
+        if (type == MAPLE_LEAF) {
+            return entry;
+        }
+    }
+    return 0;
+}
+
+bool linux_thread_mapped_file(const struct running_thread *thread, uint64_t address,
+                              char out[GUEST_OBJECT_BYTES])
+{
+    const uint32_t *fields = thread->kernel->fields;
+    const uint64_t mapping = fields[MM_MAPPINGS] != SIM_NONE ? mapping_at(thread, address) : 0;
+    const uint64_t file = mapping != 0 ? field_of(thread, mapping, MAPPING_FILE) : 0;
+    out[0] = '\0';
+    if (file != 0) {
+        prepend_place(thread, file + fields[FILE_PLACE], out);
+    }
+    return mapping != 0;
 }
 
 /* ---- preemption ---- */

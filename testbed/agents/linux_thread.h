@@ -26,6 +26,13 @@ struct running_thread linux_thread_on(const struct linux_kernel *kernel,
 const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
 /* Writes the name of the thread's process. Returns false for a thread of the kernel. */
 bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
+/* A process, from its fork or exec to its next exec. */
+struct linux_incarnation {
+    uint32_t id;
+    uint32_t stamp; /* It tells those with the same id apart within a boot, and is never 0. */
+    bool is_fork;   /* The process has made no exec. */
+};
+struct linux_incarnation linux_thread_incarnation(const struct running_thread *thread);
 /* Writes as much of its command line as fits, with a zero after each word, and returns the length. */
 size_t linux_thread_arguments(const struct running_thread *thread, char out[GUEST_OBJECT_BYTES]);
 /* Returns the number of the service whose control group contains the thread at any depth, or SIM_NONE. */
@@ -54,6 +61,10 @@ void linux_thread_path_of(const struct running_thread *thread, uint32_t descript
  * the path is empty, or is cut because it is too long or its page is not in memory. */
 bool linux_thread_path_at(const struct running_thread *thread, int32_t folder, uint64_t address,
                           char out[GUEST_OBJECT_BYTES]);
+/* Writes the path of the file that is mapped at a valid address, or "" for anonymous memory. Returns
+ * false if the mapping is not found, as in any kernel before Linux 6.1. */
+bool linux_thread_mapped_file(const struct running_thread *thread, uint64_t address,
+                              char out[GUEST_OBJECT_BYTES]);
 /* Returns the volume that stores the changes of an absolute path, or 0 if that is on no disk. */
 uint64_t linux_thread_volume(const struct running_thread *thread, const char *path);
 

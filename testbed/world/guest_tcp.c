@@ -4,6 +4,7 @@
 #include "language/scenario_places.h"
 #include "nic/tcp/tcp_tracker.h"
 #include "sim/assert.h"
+#include "testbed/agents/profile_log.h"
 #include "vm/pc/pc_frame_tap.h"
 
 #include <stdlib.h>
@@ -174,9 +175,22 @@ static void answer_with_reset(struct pc *pc, const struct transit *transit, uint
     pc_pass_frame(pc, (struct pc_frame){reset, asked->nic, !asked->is_for_guest});
 }
 
+/* Returns whether the guest begins a connection with this segment. A repeated SYN does not. */
+static bool is_own_syn(const struct tapped_guest *guest, const struct tcp_passage *passage)
+{
+    struct tcp_tracked tracked;
+    enum tcp_phase phase = TCP_PHASE_NONE;
+    return passage->sender == TCP_GUEST && (passage->frame->tcp.flags & TCP_SYN) != 0 &&
+           tcp_tracker_classify(&guest->tracker, passage, &tracked, &phase) &&
+           phase == TCP_PHASE_SYN;
+}
+
 static void follow(struct pc *pc, const struct transit *transit)
 {
     const struct tcp_passage passage = passage_of(transit);
+    if (is_own_syn(transit->guest, &passage)) {
+        profile_log_connection(transit->guest->world->agents, transit->guest->vm.index);
+    }
     if (tcp_tracker_follow(&transit->guest->tracker, &passage)) {
         answer_with_reset(pc, transit, passage.frame->cause);
     }

@@ -61,7 +61,8 @@ struct trial_verdict {
 struct trial {
     struct trial_verdict verdict;
     struct plan plan;
-    const char *text; /* The scenario's text, or NULL if the child ended before sending it. */
+    const char *text;    /* The scenario's text, or NULL if the child ended before sending it. */
+    const char *profile; /* The JSON of profile_log_print; NULL or "" if there is none. */
     const char *signals, *sightings, *points;
     size_t sighting_count, point_count;
     const void *failures; /* As in struct run_summary; trial_next_failure reads them. */

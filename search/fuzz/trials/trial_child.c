@@ -1,7 +1,8 @@
 /* search/fuzz/trials/trial_child.c - writes, runs and judges one variant.
  *
  * Its output is a struct plan, the scenario's text with its final zero, and a run summary whose
- * `extra` is a struct trial_verdict, the signals, the sightings, the points, and the number of those. */
+ * `extra` is a struct trial_verdict, the profile with its final zero, the signals, the sightings, the
+ * points, and the number of those. */
 #include "search/fuzz/trials/trial_child.h"
 
 #include "base/min_max.h"
@@ -27,6 +28,7 @@
 #include "search/fuzz/trials/signal_watch.h"
 #include "search/fuzz/trials/tracer.h"
 #include "sim/assert.h"
+#include "testbed/agents/profile_log.h"
 #include "testbed/run/state_cache.h"
 #include "testbed/world/service_crash.h"
 #include "testbed/world/world.h"
@@ -47,6 +49,7 @@ struct variant {
     struct trial_child *child;
     const struct draft *draft; /* NULL unless the variant is a plan. */
     struct plan plan;
+    const struct agents *agents; /* Those of a plan's run, or NULL. */
     struct tracer *tracer;
     struct guest_tracer *guest_tracer;
     struct leader_watch *leader_watch;
@@ -263,6 +266,17 @@ static void write_injection_points(const struct variant *variant, FILE *out)
     fwrite(&count, sizeof count, 1, out);
 }
 
+/* Writes the profile of a plan, without the start that it shares with other plans. */
+static void write_profile(const struct variant *variant, FILE *out)
+{
+    if (variant->draft != NULL) {
+        const struct trial_plans *plans = variant->child->batch->plans;
+        const bool has_own_start = variant->draft->cuts_early || plans->worlds->range_count > 0;
+        profile_log_print(variant->agents, has_own_start ? 0 : plans->rules->servers.begin, out);
+    }
+    fputc(0, out);
+}
+
 /* Writes the `extra` part of the run summary, in the layout described at the top of this file. */
 static void write_verdict(const struct run_result *result, void *context, FILE *out)
 {
@@ -309,6 +323,7 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         child->signal_watch != NULL ? signal_watch_signals(child->signal_watch) : NULL;
     verdict.signal_count = signals != NULL ? signals->count : 0;
     fwrite(&verdict, sizeof verdict, 1, out);
+    write_profile(variant, out);
     if (verdict.signal_count > 0) {
         fwrite(signals->entries, signals->entry_bytes, signals->count, out);
     }
@@ -371,6 +386,7 @@ static void drive_run(struct run *run, void *context)
     struct variant *variant = context;
     const struct plan_rules *rules = variant->child->batch->plans->rules;
     const struct draft *draft = variant->draft;
+    variant->agents = run_world(run)->agents;
     if (rules->keeps_archive && !variant->forked) {
         variant->child->signal_watch = signal_watch_new(run, &rules->servers);
     }
@@ -730,7 +746,8 @@ struct trial trial_child_read(const struct job_end *end)
         memcpy(&trial.verdict, summary.extra, sizeof trial.verdict);
         set_outcome(&trial, &summary);
         trial.verdict.has_needs = summary.has_needs;
-        trial.signals = summary.extra + sizeof trial.verdict;
+        trial.profile = summary.extra + sizeof trial.verdict;
+        trial.signals = trial.profile + strlen(trial.profile) + 1;
         trial.sightings = trial.signals + (trial.verdict.signal_count * sizeof(struct signal));
         const char *last = summary.extra + summary.extra_length - sizeof trial.point_count;
         memcpy(&trial.point_count, last, sizeof trial.point_count);
