@@ -23,4 +23,5 @@ def rows(db: connection) -> list[int]:
     return [row[0] for row in cursor]
 
 
-orrery.run(connect=connect, add=add, list=rows)
+# Without `rollback`, each refusal would cost the standby a new process.
+orrery.run(connect=connect, add=add, list=rows, rollback=connection.rollback)
