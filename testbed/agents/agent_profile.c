@@ -87,8 +87,9 @@ static void log_program(struct agent *agent, const struct running_thread *thread
 
     const struct linux_incarnation process = linux_thread_incarnation(thread);
     uint32_t *known = &agent->sampled[process.id % PROCESS_IDS];
-    sample.is_start = *known != process.stamp && !process.is_fork;
-    sample.is_fork = *known != process.stamp && process.is_fork;
+    const bool is_new = *known != process.stamp && process.id != 1; /* That began in the boot. */
+    sample.is_start = is_new && !process.is_fork;
+    sample.is_fork = is_new && process.is_fork;
     *known = process.stamp;
     profile_log_sample(agent->all, &sample);
 }
