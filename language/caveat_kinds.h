@@ -16,7 +16,7 @@
     ROW(CAVEAT_DATA_LOSS, "data-loss", "a VM", "The VM lost data, and no expectation limits that.") \
     ROW(CAVEAT_SPLIT_BRAIN, "split-brain", "a VM", "It ran at two sites at once after a failover to its replica.") \
     ROW(CAVEAT_STILL_DOWN, "still-down", "a VM, a volume or a resource", "It was out of service at the end, and no expectation says so.") \
-    ROW(CAVEAT_LOST_STORAGE, "lost-storage", "a VM", "Its storage was out of service at the end, and no request had noticed that.") \
+    ROW(CAVEAT_LOST_STORAGE, "lost-storage", "a VM", "Its storage was out of service at the end and no request had noticed that, or a failover left one of its disks behind.") \
     ROW(CAVEAT_FAILED_ORDER, "failed-order", "an order", "It failed, was refused or did not end, and no expectation says so.") \
     ROW(CAVEAT_FAILED_COMMAND, "failed-command", "an `exec`", "It failed or did not end, and no expectation says so.") \
     ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or stood still for a second or more, and no expectation limits that.") \
@@ -30,6 +30,9 @@
     ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
     ROW(CAVEAT_REVERTED_DISKS, "reverted-disks", "a VM", "A limit on `ledger.missing` held, but does not count what a restore, an import or a snapshot discarded.") \
     ROW(CAVEAT_UNSTARTED_VM, "unstarted-vm", "a VM", "A limit names the VM, but it never ran.") \
+    ROW(CAVEAT_UNTESTED_LIMIT, "untested-limit", "a part or an item", "A limit on it held, but what the limit measures had no chance to happen.") \
+    ROW(CAVEAT_PENDING_MERGE, "pending-merge", "a VM", "The files of a deleted snapshot were not merged at the end, and no expectation says so.") \
+    ROW(CAVEAT_UNDONE_MOVE, "undone-move", "a VM", "Its cluster moved it back after an ordered migration, and no expectation is about its node.") \
     /* What an import guessed or left out. */ \
     ROW(CAVEAT_LEFT_OUT, "left-out", "an entry of `assumptions`", "The scenario leaves out something of the real system that bears on the run.") \
     /* Harm that the model does not play out. */ \

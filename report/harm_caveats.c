@@ -21,6 +21,7 @@
 #include "report/report_private.h"
 #include "report/sentences.h"
 #include "report/uncovered.h"
+#include "report/untested_limits.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -334,6 +335,26 @@ static void add_waiting_clients(const struct survey *s)
     add_cases(s, &cases);
 }
 
+/* ---- limits that tested nothing ---- */
+
+/* A sweep gets none of these, because the occasion may come in another of its runs. */
+static void add_untested_limits(const struct survey *s)
+{
+    struct cases cases = {.kind = CAVEAT_UNTESTED_LIMIT};
+    for (uint32_t i = 0; i < s->uncovered.covers.count && s->scenario->sweep.source == NULL; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        const char *reason = untested_limit_reason(&s->uncovered, cover);
+        if (reason != NULL) {
+            const char *name = scenario_part_name(s->scenario, cover->part);
+            struct report_text clause = {0};
+            report_add(&clause, "the limit on `%s.%s` tested nothing: %s", name,
+                       cover->property->name, reason);
+            take_case(s, &cases, name, clause.bytes);
+        }
+    }
+    add_cases(s, &cases);
+}
+
 /* ---- quorum, and the end ---- */
 
 /* A cluster whose nodes are all gone has no use for quorum, and its VMs tell of the harm. */
@@ -442,6 +463,7 @@ void harm_caveats_add(struct run_result *result)
     add_quorum(&s);
     add_sentences(&s, CAVEAT_UNPROTECTED, HARM_UNPROTECTED);
     add_hidden_harms(&s);
+    add_untested_limits(&s);
 
     if (!s.is_swept) {
         add_orders(&s);

@@ -8,6 +8,7 @@
 #include "checks/judge/judge_layouts.h"
 #include "checks/judge/judge_pcs.h"
 #include "checks/judge/judge_replica.h"
+#include "checks/judge/judge_snapshots.h"
 #include "language/action.h"
 #include "language/expression/expectation_reads.h"
 #include "language/item.h"
@@ -16,6 +17,7 @@
 #include "language/scenario_clusters.h"
 #include "language/scenario_end.h"
 #include "language/scenario_places.h"
+#include "language/scenario_sites.h"
 #include "language/scenario_storage.h"
 #include "language/scenario_vms.h"
 #include "report/report_private.h"
@@ -128,6 +130,140 @@ static void describe_lost_storage(struct report_text *clause, const struct uncov
     }
 }
 
+/* ---- what a VM lacks at the site of its replica ---- */
+
+static bool runs_at_replica(const struct uncovered *run, uint32_t vm)
+{
+    return is_running(run, vm) && failover_of(run, vm) != NULL &&
+           failover_of(run, vm)->kept_by != 0;
+}
+
+/* Writes of the run to such a disk count as lost, but the data that it had before does not. */
+static void describe_left_disk(struct report_text *clause, const struct uncovered *run, uint32_t vm)
+{
+    const struct scenario_vm *own = &run->result->scenario->vms[vm];
+    if (!runs_at_replica(run, vm) || failover_of(run, vm)->lacking_bytes > 0) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < own->disk_count && clause->length == 0; i++) {
+        if (!own->disks[i].replicate && own->disks[i].used_bytes > 0) {
+            report_add(clause,
+                       "%s failed over without the data of its disk %u, which is not replicated",
+                       name_of(run, vm), i + 1);
+        }
+    }
+}
+
+/* Returns whether a client other than a witness is on a network of the VM, or has a route to one. */
+static bool has_client(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct scenario_part client = {SCENARIO_CLIENT, i};
+        bool is_witness = false;
+        for (uint32_t k = 0; k < scenario->cluster_count; k++) {
+            is_witness |= scenario_same_part(scenario->clusters[k].witness, client);
+        }
+        if (!is_witness && scenario_meeting(scenario, scenario_part_nics(scenario, client),
+                                            &vm->nics) != SIM_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A way that does not exist is never cut, and so makes no gap. */
+static void describe_lost_clients(struct report_text *clause, const struct uncovered *run,
+                                  uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    const uint32_t node = judge_vm(run->result->judge, vm)->node;
+    if (runs_at_replica(run, vm) && uncovered_has_gaps(run, vm) &&
+        has_client(scenario, &scenario->vms[vm]) &&
+        !has_client(scenario, scenario_vm_on(scenario, vm, node))) {
+        report_add(clause, "no client had a route to %s after its failover", name_of(run, vm));
+    }
+}
+
+/* ---- orders that succeeded, and did less or more than they say ---- */
+
+static void describe_pending_merge(struct report_text *clause, const struct uncovered *run,
+                                   uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    const struct judge_snapshots *snapshots = judge_snapshots(run->result->judge, vm);
+    if (snapshots == NULL || !snapshots->merging ||
+        covers_have(&run->covers, vm_part(vm), "snapshots.@(merging|depth)")) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count && clause->length == 0; i++) {
+        const struct judge_item *facts = judge_item(run->result->judge, i);
+        if (scenario->timeline[i].kind == SCENARIO_DELETE_SNAPSHOT &&
+            facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED &&
+            item_target_vm(&scenario->timeline[i]) == vm) {
+            report_add(clause, "a deleted snapshot of %s was not merged at the end",
+                       name_of(run, vm));
+        }
+    }
+}
+
+/* Returns whether the VM's last migration before this move was ordered for it alone, and succeeded. */
+static bool follows_migration(const struct uncovered *run, const struct own_move *move)
+{
+    const struct scenario *scenario = run->result->scenario;
+    sim_time latest = 0;
+    bool follows = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *facts = judge_item(run->result->judge, i);
+        if (scenario_action_moves_one(item->kind) && item->action.migrate.vm == move->vm &&
+            facts->ended_at <= move->began && facts->ended_at >= latest) {
+            latest = facts->ended_at;
+            follows = !item->of_drain && facts->outcome == OUTCOME_SUCCEEDED;
+        }
+    }
+    return follows;
+}
+
+static void describe_undone_move(struct report_text *clause, const struct uncovered *run,
+                                 uint32_t vm)
+{
+    for (const struct own_move *move = judge_own_moves(run->result->judge);
+         move != NULL && clause->length == 0; move = move->next) {
+        if (move->vm == vm && move->request != 0 && (move->completed || move->how == NULL) &&
+            (move->reason == REASON_HA_RULE || move->reason == REASON_FAILBACK) &&
+            follows_migration(run, move) &&
+            !covers_have(&run->covers, vm_part(vm), "@(node|owner|moves)")) {
+            report_add(clause, "the cluster %s %s away again after its migration",
+                       move->completed ? "moved" : "was moving", name_of(run, vm));
+        }
+    }
+}
+
+/* The outage counts as ordered, but the order names only a volume. */
+static void describe_maintenance(struct report_text *clause, const struct uncovered *run,
+                                 uint32_t vm)
+{
+    const struct outage *outage = judge_lasting_outage(run->result->judge, vm);
+    if (outage == NULL || outage->cause != OUTAGE_STOPPED ||
+        outage->reason != REASON_ADMINISTRATOR ||
+        covers_expect(&run->covers, vm_part(vm), "@(state|group)")) {
+        return;
+    }
+
+    const struct scenario *scenario = run->result->scenario;
+    for (uint32_t i = 0; i < scenario->vms[vm].disk_count && clause->length == 0; i++) {
+        const struct scenario_part place = judge_disk_location(run->result->judge, vm, i)->on;
+        if (place.kind == SCENARIO_VOLUME &&
+            uncovered_ends_as(run, place, "state", "maintenance") &&
+            !covers_expect(&run->covers, place, "state")) {
+            report_add(clause, "%s was off at the end, with %s in maintenance", name_of(run, vm),
+                       part_shown(scenario, place));
+        }
+    }
+}
+
 /* ---- the other rules ---- */
 
 static void describe_split_brain(struct report_text *clause, const struct uncovered *run,
@@ -233,8 +369,17 @@ static void describe_isolation(struct report_text *clause, const struct uncovere
 }
 
 const struct hidden_harm hidden_harms[] = {
-    {CAVEAT_SPLIT_BRAIN, describe_split_brain},       {CAVEAT_STILL_DOWN, describe_ended_program},
-    {CAVEAT_LOST_STORAGE, describe_lost_storage},     {CAVEAT_UNPROTECTED, describe_lost_replica},
-    {CAVEAT_REVERTED_DISKS, describe_reverted_disks}, {CAVEAT_UNSTARTED_VM, describe_unstarted_vm},
-    {CAVEAT_EARLY_END, describe_isolation},           {0},
+    {CAVEAT_SPLIT_BRAIN, describe_split_brain},
+    {CAVEAT_STILL_DOWN, describe_ended_program},
+    {CAVEAT_LOST_STORAGE, describe_lost_storage},
+    {CAVEAT_UNPROTECTED, describe_lost_replica},
+    {CAVEAT_REVERTED_DISKS, describe_reverted_disks},
+    {CAVEAT_UNSTARTED_VM, describe_unstarted_vm},
+    {CAVEAT_LOST_STORAGE, describe_left_disk},
+    {CAVEAT_UNREACHABLE, describe_lost_clients},
+    {CAVEAT_PENDING_MERGE, describe_pending_merge},
+    {CAVEAT_UNDONE_MOVE, describe_undone_move},
+    {CAVEAT_STILL_DOWN, describe_maintenance},
+    {CAVEAT_EARLY_END, describe_isolation},
+    {0},
 };

@@ -52,14 +52,16 @@ void fault_caveats_add_unstarted(struct verdict_list *list, const struct run_evi
     }
 }
 
-/* Returns whether a way to a VM was cut at this instant. That makes a gap even without traffic. */
+/* Returns whether a way to a VM was cut at this instant, for a second or more. The report tells of
+ * such a gap even without traffic. */
 static bool is_way_cut_at(const struct run_evidence *run, sim_time at)
 {
     for (uint32_t vm = 0; vm < run->scenario->vm_count; vm++) {
         const struct reachability *own = judge_reachability(run->judge, vm);
         for (uint32_t way = 0; way < own->way_count; way++) {
             for (uint32_t i = 0; i < own->ways[way].cuts.count; i++) {
-                if (own->ways[way].cuts.items[i].from == at) {
+                const struct reachability_period cut = own->ways[way].cuts.items[i];
+                if (cut.from == at && cut.until - at >= SIM_S) {
                     return true;
                 }
             }

@@ -1,11 +1,13 @@
 #include "search/campaign/cell_columns.h"
 
 #include "checks/judge/open_values.h"
+#include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expression.h"
 #include "language/scenario_timeline.h"
 #include "report/report_docs.h"
 #include "report/report_private.h"
+#include "report/untested_limits.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -206,6 +208,16 @@ static uint32_t named_columns(const struct run_result *result,
     return scenario->report_count;
 }
 
+/* Returns whether an order has failed, and the file neither expects nor accepts that. */
+static bool has_failed_order(const struct run_result *result)
+{
+    const struct verdict_result *caveat = caveats_next(&result->results, NULL);
+    while (caveat != NULL && caveat_kind_of(caveat->name) != CAVEAT_FAILED_ORDER) {
+        caveat = caveats_next(&result->results, caveat);
+    }
+    return caveat != NULL;
+}
+
 /* The column of `best:`, which is added where no other shows the same. How many columns there are then. */
 static uint32_t mark_best(const struct run_result *result, uint32_t count,
                           struct cell_value values[CELL_COLUMNS_MAX])
@@ -227,7 +239,9 @@ static uint32_t mark_best(const struct run_result *result, uint32_t count,
         values[i].best = 0;
     }
     values[column].best = best->kind == SCENARIO_BEST_MIN ? -1 : 1;
-    values[column].is_unranked = !open_values_allow_ranking(result->judge, best->of);
+    values[column].is_unranked = !open_values_allow_ranking(result->judge, best->of) ||
+                                 untested_figure_is_premature(result, best->of) ||
+                                 has_failed_order(result);
     return count;
 }
 

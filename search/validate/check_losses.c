@@ -475,6 +475,27 @@ static void fail_over_from(struct validator *v, struct losses *losses, uint32_t 
     trial_end(&trial);
 }
 
+/* Returns a clause about the running VMs that are set to stay down after a crash, or "". */
+static const char *unrestarted_words(struct validator *v)
+{
+    const char *first = NULL;
+    uint32_t count = 0;
+    for (uint32_t member = 0; member < v->nodes.count; member++) {
+        for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
+            const struct scenario_vm *vm = &v->scenario->vms[i];
+            if (vm->node == v->nodes.items[member].index && vm->running &&
+                !should_survive(v, i, member) && count++ == 0) {
+                first = vm->label.shown;
+            }
+        }
+    }
+
+    if (count > 1) {
+        return WORDS(v, "; %u do not fail over", count);
+    }
+    return count == 1 ? WORDS(v, "; %s does not fail over", first) : "";
+}
+
 void check_spare_memory(struct validator *v)
 {
     uint32_t members = 0;
@@ -508,8 +529,8 @@ void check_spare_memory(struct validator *v)
     if (losses.longest_ns == 0) {
         check_skip(v, "no VM can fail over");
     } else if (v->check->findings == NULL) {
-        v->check->summary =
-            WORDS(v, "VMs were back within %s of a node's crash", time_words(v, losses.longest_ns));
+        v->check->summary = WORDS(v, "VMs were back within %s of a node's crash%s",
+                                  time_words(v, losses.longest_ns), unrestarted_words(v));
         v->progress.is_finding_headroom = true;
         v->progress.trial = v->progress.trial_count = 0;
         find_memory_headroom(v);

@@ -230,7 +230,7 @@ static bool may_change_later(struct run *run)
 {
     const struct judge *judge = run_judge(run);
     return judge_scenario(judge)->expect_count > 0 && latest_end(run) > run_now(run) &&
-           is_disturbed(judge) && !has_expected_outage(judge);
+           !has_expected_outage(judge);
 }
 
 static void describe_stop(struct report_text *hidden, const struct scenario *scenario,
@@ -245,7 +245,7 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
-    if (!may_change_later(run)) {
+    if (!is_disturbed(judge) || !may_change_later(run)) {
         return SIM_NEVER;
     }
 
@@ -282,12 +282,33 @@ static bool has_pc(const struct scenario *scenario)
     return false;
 }
 
+/* Returns whether a VM has left its first node, and has a rule by which its cluster may move it back. */
+static bool may_fail_back(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if ((vm->ha.node_rule != NULL || vm->failover.failback_ns > 0) &&
+            judge_vm(judge, i)->state == JUDGE_VM_RUNNING && judge_vm(judge, i)->node != vm->node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_react(const struct judge *judge)
+{
+    return may_fail_back(judge) ||
+           (is_disturbed(judge) &&
+            (unrest_noticed_by(judge) > judge_now(judge) || has_unrest(judge)));
+}
+
 void written_end_examine(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
     if (scenario->sweep.source != NULL || has_pc(scenario) || !may_change_later(run) ||
-        (unrest_noticed_by(judge) <= run_now(run) && !has_unrest(judge))) {
+        !may_react(judge)) {
         return;
     }
 

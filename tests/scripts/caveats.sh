@@ -38,7 +38,7 @@ for sound in 'db.away < 1min' 'db.away > 1s' 'db.restarts == 1' 'db.node != hv1'
 done
 
 # A ping covers only an outage that it has noticed.
-gives outage/db "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: probe}" 'probe.lost == 0'
+gives 'outage/db, untested-limit/probe' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: probe}" 'probe.lost == 0'
 gives '' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30'
 
 loss='{at: 5s, fault: {machine: lone, crash: true}}'
@@ -60,7 +60,7 @@ gives '' "$majority" 'db.away < 1min, prod.without-quorum < 1min'
 gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-most: 10s}'
 ! grep -q 'kept its quorum' out || fail 'a run that was cut short denies harm'
 
-gives unreachable/db '{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: ping}, {at: 9s, fault: {link: hv1/front, down: true}}' 'ping.lost == 0'
+gives 'unreachable/db, untested-limit/ping' '{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: ping}, {at: 9s, fault: {link: hv1/front, down: true}}' 'ping.lost == 0'
 own_cable='{at: 1s, ping: {from: desk, to: db, every: 1s}, as: ping}, {at: 5s, fault: {link: desk/front, down: true, for: 5s}}'
 gives unanswered-traffic/ping "$own_cable" 'ping.rtt.max < 1s'
 gives '' "$own_cable" 'ping.longest-gap < 10s'
@@ -95,6 +95,41 @@ gives '' "$pause" 'app.replica.state == paused' "${replica[@]}"
 gives unprotected/app '{at: 35s, fault: {machine: dr, crash: true}}' 'app.state == running' "${replica[@]}"
 gives split-brain/app '{at: 5s, fault: {link: dr/lan, down: true}}, {at: 9s, fail-over: {vm: app, to: replica, how: unplanned}}' \
     'app.replica.lost < 5min' "${replica[@]}"
+
+planned='{at: 5s, fail-over: {vm: app, to: replica, how: planned}, as: over}'
+gives '' "$planned" 'over.lost-records == 0' "${replica[@]}"
+gives lost-storage/app "$planned" 'over.lost-bytes == 0B' "${replica[@]}" --set 'vms.app.disks=[{size: 64MiB}, {size: 8MiB, used: 1MiB, replicate: false}]'
+gives unreachable/app "$planned" 'app.away < 1min' "${replica[@]}" --set 'nodes.lone.nics=[lan, front]' --set 'vms.app.nics=[front]' --set 'vms.app.replica.nics={front: lan}'
+deletion='{at: 5s, snapshot: app}, {at: 9s, delete-snapshot: app}'
+gives pending-merge/app "$deletion" '' "${ledger[@]}" --set 'vms.app.snapshots={live-merge: false}'
+gives '' "$deletion" app.snapshots.merging "${ledger[@]}" --set 'vms.app.snapshots={live-merge: false}'
+volume=(--set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'clusters.prod.volumes={V: {lun: array/vms}}'
+    --set clusters.prod.version=2022 --set 'vms.db.disks=[{size: 16MiB, place: prod/V}]')
+gives still-down/db '{at: 9s, maintenance: {volume: prod/V}}' prod.quorum "${volume[@]}"
+
+# ---- limits on what had no chance to happen ----
+for limit in 'app.replica.age.max < 2min' 'app.replica.missed == 0' 'each(ap*.replica.sent < 1GiB)'; do
+    gives untested-limit/app '' "$limit" "${replica[@]}" --set vms.app.replica.every=5min
+    gives '' '' "$limit" "${replica[@]}"
+done
+gives '' '' 'app.replica.missed == 0, app.replica.cycles == 0' "${replica[@]}" --set vms.app.replica.every=5min
+gives untested-limit/app '' 'app.replica.lost-records == 0' "${replica[@]}"
+gives untested-limit/over "$planned" 'over.lost-records == 0' "${replica[@]}" --set 'vms.app.guest.ledgers=[]'
+gives untested-limit/app '{at: 5s, snapshot: app}' 'app.snapshots.merge-time < 9s' "${ledger[@]}"
+gives '' '{at: 5s, snapshot: app}' 'app.snapshots.merged == 0B' "${ledger[@]}"
+gives '' "$deletion" 'app.snapshots.merge-time < 9s' "${ledger[@]}"
+gives untested-limit/empty '{at: 5s, drain: hv3, as: empty}' 'empty.duration < 1min'
+move='{at: 9s, live-migrate: {vm: db, to: hv2}, as: move}'
+before='{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: before}'
+gives untested-limit/before "$before, $move" 'before.lost == 0'
+gives '' "$before, $move, {at: 8s, ping: {from: desk, to: db, every: 1s}}" 'before.lost == 0'
+gives idle-fault/blip '{at: 9s, fault: {link: lone/lan, down: true, for: 500ms}, as: blip}' prod.quorum --set 'vms.app={node: lone, memory: 1MiB, nics: [lan]}'
+
+# ---- a move that a rule undoes ----
+rule=(--set clusters.prod.version=proxmox --set 'clusters.prod.ha={rules: [{resources: db, nodes: {hv1: 2, hv2: 1}}]}')
+gives undone-move/db "$move" 'move.outcome == succeeded' "${rule[@]}"
+gives '' "$move" 'db.node == hv1' "${rule[@]}"
+gives early-end "$move" 'db.node == hv2' "${rule[@]}" --set 'end={when: move.end}'
 
 # ---- a known difference counts only near a limit ----
 proxmox=(--set clusters.prod.version=proxmox --set end.at=5min)
@@ -161,6 +196,12 @@ echo "{extends: world.yaml, timeline: [$crash], vary: {v: [2019, 2012]}, cluster
 expect_exit 0 "$orrery" run best.yaml
 has out '^best +2012'
 has out '2019 .* \(open\)'
+echo "{extends: world.yaml, timeline: [$move], vary: {v: [none, live]}, vms: {db: {migration: \$v}}, best: min db.away}" >best.yaml
+expect_exit 0 "$orrery" run best.yaml
+has out '^best +live'
+echo '{extends: world.yaml, vary: {v: [5min, 30s]}, best: min app.replica.sent}' >best.yaml
+expect_exit 0 "$orrery" run best.yaml "${replica[@]}" --set 'vms.app.replica.every=$v'
+has out '^best +30s'
 expect_exit 0 "$orrery" test it.yaml --shard 2/2
 has out 'shard 2/2 has nothing to run'
 echo '{extends: world.yaml, assumptions: {ram: {guess: memory, cases: [{of: bd}, {of: db, key: memroy, value: 1MiB}]}}}' >typo.yaml

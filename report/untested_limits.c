@@ -1,0 +1,227 @@
+/* report/untested_limits.c - the table of the occasions that quantities need. */
+#include "report/untested_limits.h"
+
+#include "base/min_max.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_replica.h"
+#include "language/action.h"
+#include "language/expression/expectation_reads.h"
+#include "language/item.h"
+#include "language/scenario_places.h"
+#include "language/scenario_vms.h"
+#include "report/report_private.h"
+
+#include <fnmatch.h>
+
+static bool is_zero(const struct run_result *result, struct scenario_part part,
+                    const char *property)
+{
+    const struct expression_value value = report_value(result, part, property);
+    return value.known && value.number == 0;
+}
+
+/* ---- occasions that no single property counts ---- */
+
+/* Returns whether a replica is on schedule. One that is not has other caveats. */
+static bool is_on_schedule(const struct run_result *result, struct scenario_part vm)
+{
+    const struct judge_replica *replica = judge_replica(result->judge, vm.index);
+    const struct judge_status status = judge_replica_status(replica, 0, result->simulated_ns);
+    return replica->failover == NULL && replica->legs[0].missed == 0 &&
+           status.state == REPLICA_STATE_REPLICATING;
+}
+
+/* Returns the guest of a VM, or of the VM that an order is about. */
+static const struct scenario_guest *guest_of(const struct run_result *result,
+                                             struct scenario_part part)
+{
+    const struct scenario *scenario = result->scenario;
+    const uint32_t vm =
+        part.kind == SCENARIO_VM ? part.index : item_target_vm(&scenario->timeline[part.index]);
+    return vm != SIM_NONE ? &scenario->vms[vm].guest : NULL;
+}
+
+static bool has_no_ledger(const struct run_result *result, struct scenario_part part)
+{
+    const struct scenario_guest *guest = guest_of(result, part);
+    return guest != NULL && guest->ledger_count == 0;
+}
+
+static bool has_no_disk_load(const struct run_result *result, struct scenario_part part)
+{
+    const struct scenario_guest *guest = guest_of(result, part);
+    return guest != NULL && guest->machine == SCENARIO_MODEL && guest->ledger_count == 0 &&
+           guest->io_count == 0;
+}
+
+static bool has_no_failover(const struct run_result *result, struct scenario_part vm)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (item_target_vm(&result->scenario->timeline[i]) == vm.index &&
+            report_value(result, (struct scenario_part){SCENARIO_ACTION, i}, "lost").known) {
+            return false;
+        }
+    }
+    return judge_replica(result->judge, vm.index)->failover == NULL;
+}
+
+static bool has_succeeded(const struct run_result *result, struct scenario_part order)
+{
+    const struct judge_item *facts = judge_item(result->judge, order.index);
+    return facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED;
+}
+
+/* Returns whether all traffic of this kind ended before the first order or fault. If some of it
+ * comes later, the early part is a baseline. */
+static bool has_ended_early(const struct run_result *result, struct scenario_part traffic)
+{
+    const struct scenario *scenario = result->scenario;
+    sim_time first_change = SIM_NEVER;
+    sim_time last_end = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *facts = judge_item(result->judge, i);
+        if (item->kind == scenario->timeline[traffic.index].kind) {
+            last_end = max_i64(last_end, facts->ended_at);
+        } else if (item_is_order(item) || item_role_of(item) == ITEM_BREAKS) {
+            first_change = min_i64(first_change, facts->started_at);
+        }
+    }
+    return first_change != SIM_NEVER && last_end < first_change;
+}
+
+/* ---- the table ---- */
+
+enum measure {
+    OF_HARM,  /* It is 0 without the occasion. */
+    OF_WORK,  /* It is 0 too, and a demand for exactly 0 denies the occasion (L3). */
+    OF_ORDER, /* It has any value, because an order takes time even without work. */
+    SO_FAR,   /* It has any value, and a longer measurement would have met the occasion. */
+};
+
+/* The occasion is lacking if the property `counter` is 0 and `applies` holds. Either may be NULL. */
+static const struct occasion {
+    const char *actions, *properties; /* Extended globs. `actions` is "" for other parts. */
+    enum measure measure;
+    const char *counter;
+    bool (*applies)(const struct run_result *result, struct scenario_part part);
+    const char *reason;
+} occasions[] = {
+    {"", "replica.@(age*|log*|missed)", SO_FAR, "replica.cycles", is_on_schedule,
+     "the run ended before the first cycle"},
+    {"", "replica.@(sent|errors)", SO_FAR, "replica.sent", is_on_schedule,
+     "the run ended before the first cycle"},
+    {"", "replica.extended.age*", SO_FAR, "replica.extended.cycles", is_on_schedule,
+     "the run ended before the first cycle to the third site"},
+    {"", "replica.first-copy.*", OF_WORK, "replica.first-copy.duration", NULL,
+     "the first copy was done before the run"},
+    {"?(fail-over)", "?(replica.)lost-records", OF_HARM, NULL, has_no_ledger,
+     "the guest has no ledger"},
+    {"", "replica.lost-records", OF_HARM, NULL, has_no_failover, "there was no failover"},
+    {"?(fail-over)", "?(replica.)lost?(-bytes)", OF_HARM, NULL, has_no_disk_load,
+     "the guest writes to no disk"},
+    {"", "ledger.@(missing|damaged)", OF_HARM, "ledger.records", NULL, "no record was confirmed"},
+    {"", "io.@(failed|longest-stall|latency.*)", OF_HARM, NULL, has_no_disk_load,
+     "the guest uses no disk"},
+    {"", "snapshots.@(merged|merge-time)", OF_WORK, "snapshots.merge-time", NULL,
+     "nothing was merged"},
+    {"", "@(exported|imported)", OF_WORK, NULL, NULL, "nothing was copied"},
+    {"", "stolen-time", OF_HARM, "processor-time", NULL, "the guest used no processor"},
+    {"", "longest-takeover", OF_WORK, "takeovers", NULL, "there was no takeover"},
+    {"", "@(repair.time|repaired)", OF_WORK, "repair.time", NULL, "there was no repair"},
+    {"", "@(drops|queue-max|busiest-second)", OF_HARM, "frames", NULL, "it carried no frame"},
+    {"@(drain|return)", "@(longest-pause|duration|failed)", OF_ORDER, "moved", has_succeeded,
+     "it had no VM to move"},
+    {"@(ping|request|video)", "@(lost*|failed|reconnects|longest-*|stall*|rtt.*|latency.*)", SO_FAR,
+     NULL, has_ended_early, "it ended before the first order or fault"},
+    {0},
+};
+
+/* Returns the occasion that this property of the part has lacked, or NULL (L1). */
+static const struct occasion *find_lack(const struct run_result *result, struct scenario_part part,
+                                        const struct property_row *property)
+{
+    const struct expression_value value = judge_value(result->judge, part, property);
+    if (!value.known || property->type != PROPERTY_QUANTITY) {
+        return NULL;
+    }
+
+    const char *action = part.kind == SCENARIO_ACTION
+                             ? action_of(&result->scenario->timeline[part.index])->word
+                             : "";
+    for (const struct occasion *each = occasions; each->reason != NULL; each++) {
+        if ((each->measure == SO_FAR || each->measure == OF_ORDER || value.number == 0) &&
+            fnmatch(each->actions, action, FNM_EXTMATCH) == 0 &&
+            fnmatch(each->properties, property->name, FNM_EXTMATCH) == 0 &&
+            (each->counter == NULL || is_zero(result, part, each->counter)) &&
+            (each->applies == NULL || each->applies(result, part))) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+/* ---- limits ---- */
+
+static bool share_pattern(const struct cover *first, const struct cover *second)
+{
+    return !first->is_named && !second->is_named && first->expectation == second->expectation &&
+           first->property == second->property;
+}
+
+/* Returns whether an expectation says that the occasion does not come (L3). */
+static bool is_denied(const struct covers *covers, const struct cover *limit,
+                      const struct occasion *occasion)
+{
+    for (uint32_t i = 0; i < covers->count && occasion->counter != NULL; i++) {
+        const struct cover *each = &covers->items[i];
+        if (each->is_at_limit && scenario_same_part(each->part, limit->part) &&
+            cover_is_about(each, occasion->counter)) {
+            return true;
+        }
+    }
+    return occasion->measure == OF_WORK && limit->is_at_limit;
+}
+
+const char *untested_limit_reason(const struct uncovered *run, const struct cover *cover)
+{
+    if (cover->expects || (cover > run->covers.items && share_pattern(cover - 1, cover))) {
+        return NULL;
+    }
+    const struct occasion *lack = find_lack(run->result, cover->part, cover->property);
+    if (lack == NULL || is_denied(&run->covers, cover, lack)) {
+        return NULL;
+    }
+
+    const struct cover *end = run->covers.items + run->covers.count;
+    for (const struct cover *next = cover + 1; next < end && share_pattern(cover, next); next++) {
+        if (find_lack(run->result, next->part, next->property) == NULL) { /* L2 */
+            return NULL;
+        }
+    }
+
+    struct judge_expectation judged;
+    judge_expectation(run->result->judge, cover->expectation, &judged);
+    return judged.held == TRUTH_TRUE ? lack->reason : NULL;
+}
+
+/* ---- figures ---- */
+
+struct figure_survey {
+    const struct run_result *result;
+    bool is_premature;
+};
+
+static void note_read(void *context, struct scenario_part part, const struct property_row *property)
+{
+    struct figure_survey *survey = context;
+    const struct occasion *lack = find_lack(survey->result, part, property);
+    survey->is_premature |= lack != NULL && lack->measure == SO_FAR;
+}
+
+bool untested_figure_is_premature(const struct run_result *result, const struct expression *figure)
+{
+    struct figure_survey survey = {.result = result};
+    expression_each_read(figure, note_read, &survey);
+    return survey.is_premature;
+}
