@@ -179,6 +179,10 @@ bool contradiction_span_of_action(const struct run_result *result, uint32_t item
     } else {
         item_words_add(&text, result->scenario, action);
     }
+    if (action->trigger == SCENARIO_CALL || action->trigger == SCENARIO_SEGMENT) {
+        report_add(&text, action->delay_ns > 0 ? ", after " : ", at ");
+        report_add_call(&text, result->scenario, item);
+    }
     set_text(out, &text);
     return true;
 }

@@ -41,6 +41,12 @@ static bool is_bookkeeping(const char *path)
     return false;
 }
 
+static bool is_module_cache(const char *path)
+{
+    return strstr(path, "/__pycache__") != NULL || fnmatch("*.pyc", path, 0) == 0 ||
+           strstr(path, "-compile-cache") != NULL;
+}
+
 /* A name such as "log" or "5" may stand in an error by chance. So the name alone counts only if it
  * has a letter and the file has been looked at. */
 static bool is_named(const struct judge_unsynced *file, const struct lost_files_clues *clues)
@@ -118,7 +124,8 @@ static struct lost_file weigh(const struct run_result *result, const struct judg
                               .is_named = is_named(file, clues),
                               .is_discarded = loses_name(file) || loses_data(file)};
 
-    const bool is_content = !is_bookkeeping(file->path);
+    const bool is_content =
+        !is_bookkeeping(file->path) && (clues->counts_caches || !is_module_cache(file->path));
     entry.is_found_damaged = file->seen.found == GUEST_FOUND_MISSING ||
                              (file->seen.size >= 0 && file->seen.size < file->size);
     const bool is_on_failed_vm = !clues->is_confined || clues->vm == file->vm;

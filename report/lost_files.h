@@ -2,7 +2,8 @@
  * matter to a failure, and words them.
  *
  *  L1. A file matters if the failed service names it in its error, or if a program reads it or asks
- *      for it after the boot, unless its name is that of a pid file, a lock or a text log.
+ *      for it after the boot, unless its name is that of a pid file, a lock, a text log or
+ *      a cache of compiled modules.
  *  L2. Where operations contradict each other, it must also have been unsynced when one of them was
  *      acknowledged.
  *  L3. Files whose paths differ only in numbers or hashes, and that lost the same, are one entry.
@@ -24,6 +25,7 @@ struct lost_files_clues {
     uint32_t vm;        /* The VM of the suspected service, or SIM_NONE. */
     bool is_confined;   /* That service is what failed, so the files of other VMs do not matter. */
     bool has_failed;    /* That service has died, is down or is not ready. */
+    bool counts_caches; /* Caches of compiled modules count as content. */
     const char *error;  /* The error of that service, or "". */
     const struct contradiction *contradiction;
 };

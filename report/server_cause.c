@@ -25,12 +25,13 @@
 
 /* Returns how much one service is to be suspected (C1). */
 static struct suspect examine(const struct run_result *result, uint32_t vm, uint32_t number,
-                              sim_time failed_at)
+                              sim_time failed_at, bool is_former)
 {
     const struct judge_service *service = &judge_inside(result->judge, vm)->services[number];
     const struct judge_happening *end = service_last_end(result->judge, vm, number, failed_at);
     const bool is_unready = service->state != AGENT_READY && service->state != AGENT_STATES &&
-                            service->state != AGENT_WAS_KILLED;
+                            service->state != AGENT_WAS_KILLED &&
+                            (is_former || service->ready_until <= failed_at);
     struct suspect suspect = {.vm = vm, .service = number, .end = end};
     if (end != NULL && end->status != 0 && end->at == failed_at) {
         suspect.suspicion = SUSPICION_DIED;
@@ -46,7 +47,7 @@ static struct suspect examine(const struct run_result *result, uint32_t vm, uint
     const sim_time from =
         is_unready ? service->ready_until : judge_servers_disturbances(result->judge).first;
     suspect.error = suspect.end != NULL
-                        ? service_error_before(suspect.end)
+                        ? (is_former ? service_error_by_words : service_error_before)(suspect.end)
                         : service_error_between(result->judge, vm, number, from, failed_at);
     if (suspect.suspicion == SUSPICION_NONE && suspect.error.gravity >= LOG_COMPLAINT) {
         suspect.suspicion = SUSPICION_WROTE_ERROR;
@@ -65,11 +66,12 @@ static bool is_more_suspect(const struct suspect *a, const struct suspect *b)
     return a->suspicion <= SUSPICION_ENDED_ONCE && a->error.at > b->error.at;
 }
 
-static void find_suspect(const struct run_result *result, sim_time failed_at, struct suspect *out)
+static void find_suspect(const struct run_result *result, sim_time failed_at, bool is_former,
+                         struct suspect *out)
 {
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
         for (uint32_t i = 0; i < result->scenario->vms[vm].guest.program_count; i++) {
-            const struct suspect each = examine(result, vm, i, failed_at);
+            const struct suspect each = examine(result, vm, i, failed_at, is_former);
             if (each.suspicion != SUSPICION_NONE && is_more_suspect(&each, out)) {
                 *out = each;
             }
@@ -133,10 +135,10 @@ static void choose_key(const struct run_result *result, struct server_cause *cau
                                   log_line_tells_of_damage(suspect->error.message);
     if (has_file && (cause->has_wrong_answers || !has_fatal_line)) {
         cause->blames_file = true;
-        set_key(result->scenario, "unsynced ", file->file->path, cause->key);
+        set_key(result->scenario, SERVER_CAUSE_OF_FILE, file->file->path, cause->key);
         const struct lost_file *tied = lost_files_tied(&cause->files);
         if (tied != NULL) {
-            set_key(result->scenario, "unsynced ", tied->file->path, cause->tied_key);
+            set_key(result->scenario, SERVER_CAUSE_OF_FILE, tied->file->path, cause->tied_key);
         }
     } else if (has_fatal_line || is_stuck_at_line) {
         set_key(result->scenario, "", suspect->error.message, cause->key);
@@ -153,13 +155,14 @@ void server_cause_of(const struct run_result *result, struct server_cause *out)
     server_cause_of_failure(&alone, lead.oracle, lead.at, out);
 }
 
-void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,
-                             struct server_cause *out)
+static void find_cause(const struct run_result *result, enum oracle oracle, sim_time at,
+                       bool is_former, struct server_cause *out)
 {
     struct contradiction contradiction;
     struct lost_files_clues clues = {.work_from = SIM_NEVER,
                                      .until = at,
                                      .vm = SIM_NONE,
+                                     .counts_caches = is_former,
                                      .error = "",
                                      .contradiction = &contradiction};
     *out = (struct server_cause){0};
@@ -178,9 +181,12 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
         }
     }
     out->has_wrong_answers = contradiction.count > 0;
+    if (out->has_wrong_answers && result->verdict == RUN_FAIL && !is_former) {
+        clues.until = MIN(clues.until, contradiction.until);
+    }
 
     if (result->verdict == RUN_FAIL) {
-        find_suspect(result, out->has_wrong_answers ? contradiction.until : clues.until,
+        find_suspect(result, out->has_wrong_answers ? contradiction.until : clues.until, is_former,
                      &out->suspect);
     }
     if (out->suspect.suspicion != SUSPICION_NONE) {
@@ -196,6 +202,18 @@ void server_cause_of_failure(const struct run_result *result, enum oracle oracle
     if (result->verdict == RUN_FAIL && (oracle == ORACLES || oracle == ORACLE_SERVICES)) {
         choose_key(result, out);
     }
+}
+
+void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,
+                             struct server_cause *out)
+{
+    find_cause(result, oracle, at, false, out);
+}
+
+void server_cause_as_formerly(const struct run_result *result, enum oracle oracle, sim_time at,
+                              struct server_cause *out)
+{
+    find_cause(result, oracle, oracle != ORACLES ? at : result->simulated_ns, true, out);
 }
 
 /* ---- sentences ---- */
@@ -399,6 +417,23 @@ static void tell_faults(const struct run_result *result, sim_time until,
     }
 }
 
+/* Tells the last lines of a suspect that has ended, unless its only line is quoted already. */
+static void tell_last_lines(const struct scenario *scenario, const struct suspect *suspect,
+                            void (*say)(void *, enum server_cause_topic, const char *),
+                            void *context)
+{
+    struct report_text text = {0};
+    if (suspect->end == NULL) {
+        return;
+    }
+    report_add(&text, "the output of %s ends with ",
+               scenario->vms[suspect->vm].guest.programs[suspect->service].name);
+    const uint32_t quoted = suspect->error.gravity >= LOG_COMPLAINT;
+    if (service_error_add_last_lines(&text, suspect->end) > quoted) {
+        say(context, CAUSE_OF_LAST_LINES, text.bytes);
+    }
+}
+
 void server_cause_tell(const struct run_result *result, const struct server_cause *cause,
                        void (*say)(void *context, enum server_cause_topic topic,
                                    const char *sentence),
@@ -446,6 +481,7 @@ void server_cause_tell(const struct run_result *result, const struct server_caus
                    report_plural(untold, "more file was", "more files were", figure));
         say(context, CAUSE_OF_OTHER_FILES, text.bytes);
     }
+    tell_last_lines(result->scenario, &cause->suspect, say, context);
 
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #define FINAL_NS     SIM_S
+#define LAST_LINES   3U
 #define QUOTED_BYTES 240U
 /* The agent splits long lines, and a piece of at least this length may be followed by the rest. */
 #define PIECE_BYTES_MIN 237U
@@ -83,8 +84,22 @@ static void read_message(const struct judge_happening **line, char out[LOG_LINE_
     }
 }
 
+/* Returns the gravity of a line that names a fatal signal, or has its level as in "F> " (S3). */
+static enum log_gravity gravity_of_crash(const char *text)
+{
+    static const char *const signs[] = {"Segmentation fault", "Bus error", "Illegal instruction",
+                                        "Floating point exception", " F> "};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+        if (strstr(text, signs[i]) != NULL) {
+            return LOG_FATAL;
+        }
+    }
+    return strstr(text, " E> ") != NULL ? LOG_ERROR : LOG_TRACE_FRAME;
+}
+
 /* Chooses among the lines from `line` on backwards (S2). */
-static struct service_error choose(const struct judge_happening *line, sim_time final_from)
+static struct service_error choose(const struct judge_happening *line, sim_time final_from,
+                                   bool knows_crashes)
 {
     struct service_error best = {.gravity = LOG_PLAIN};
     bool best_tells_of_damage = false;
@@ -92,7 +107,10 @@ static struct service_error choose(const struct judge_happening *line, sim_time 
     while (line != NULL && (line->at >= final_from || best.gravity == LOG_PLAIN)) {
         const sim_time at = line->at;
         read_message(&line, text);
-        const enum log_gravity gravity = log_line_gravity(text);
+        enum log_gravity gravity = log_line_gravity(text);
+        if (knows_crashes && gravity_of_crash(text) > gravity) {
+            gravity = gravity_of_crash(text);
+        }
         if (gravity < best.gravity || gravity < LOG_COMPLAINT) {
             continue;
         }
@@ -111,7 +129,29 @@ static struct service_error choose(const struct judge_happening *line, sim_time 
 
 struct service_error service_error_before(const struct judge_happening *end)
 {
-    return choose(line_from(end->before, end->vm, end->service), end->at - FINAL_NS);
+    return choose(line_from(end->before, end->vm, end->service), end->at - FINAL_NS, true);
+}
+
+struct service_error service_error_by_words(const struct judge_happening *end)
+{
+    return choose(line_from(end->before, end->vm, end->service), end->at - FINAL_NS, false);
+}
+
+uint32_t service_error_add_last_lines(struct report_text *text, const struct judge_happening *end)
+{
+    const struct judge_happening *lines[LAST_LINES];
+    uint32_t count = 0;
+    for (const struct judge_happening *each = end;
+         count < LAST_LINES && (each = line_from(each->before, end->vm, end->service)) != NULL;) {
+        lines[count] = each;
+        count += each->text[0] != '\0';
+    }
+
+    for (uint32_t i = count; i-- > 0;) {
+        service_error_add_quoted(text, lines[i]->text);
+        report_add(text, "%s", i > 0 ? ", " : "");
+    }
+    return count;
 }
 
 struct service_error service_error_between(const struct judge *judge, uint32_t vm, uint32_t service,
@@ -124,7 +164,7 @@ struct service_error service_error_between(const struct judge *judge, uint32_t v
             continue;
         }
         if (each->is_output && is_last_of_start) {
-            const struct service_error error = choose(each, SIM_NEVER);
+            const struct service_error error = choose(each, SIM_NEVER, false);
             if (error.gravity >= LOG_COMPLAINT && error.at >= from) {
                 return error;
             }

@@ -3,7 +3,8 @@
  *  S1. For an end of a service, only the output since its last start counts.
  *  S2. Among the lines of the last second before its end, the gravest wins; then one that tells of
  *      damage; then the latest. Without such a line, the latest earlier one is taken that is an
- *      error or tells of damage. */
+ *      error or tells of damage.
+ *  S3. Before an end, the name of a fatal signal counts as a fatal error. */
 #ifndef ORRERY_REPORT_SERVICE_ERROR_H
 #define ORRERY_REPORT_SERVICE_ERROR_H
 
@@ -23,6 +24,10 @@ const struct judge_happening *service_last_end(const struct judge *judge, uint32
                                                uint32_t service, sim_time until);
 /* Returns the error before this end of a service. */
 struct service_error service_error_before(const struct judge_happening *end);
+/* Does the same without S3. */
+struct service_error service_error_by_words(const struct judge_happening *end);
+/* Appends the last few lines before this end, each in quotation marks, and returns their number. */
+uint32_t service_error_add_last_lines(struct report_text *text, const struct judge_happening *end);
 /* Returns the service's latest error in this period, in which it may have started several times. */
 struct service_error service_error_between(const struct judge *judge, uint32_t vm, uint32_t service,
                                            sim_time from, sim_time until);

@@ -24,6 +24,7 @@
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
 #include "testbed/run/run_input.h"
+#include "testbed/run/shown_build.h"
 #include "testbed/run/state_cache.h"
 #include "testbed/world/world.h"
 #include "tools/debug/gdb_guest.h"
@@ -482,6 +483,12 @@ int cmd_debug(int argc, char **argv)
         const struct scenario_options scenario = {.set = d.scenario.set,
                                                   .set_count = d.scenario.set_count};
         if (run_input_open_cell(&input, d.file, d.cell, &scenario, stderr)) {
+            struct report_text build = {0};
+            shown_build_choose(&build, scenario.set_count == 0 ? input.recording : NULL,
+                               input.scenario);
+            if (build.length > 0) {
+                terminal_complain("%s", build.bytes);
+            }
             status = debug_run(&d, &input);
         }
     }

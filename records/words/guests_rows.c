@@ -32,8 +32,9 @@ const struct record_words guests_rows[] = {
     {"guest.listed", NULL, ROUTINE},
     {"guest.migration", NULL, STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"guest.operation", NULL,
-     STEPS({"type=3", STEP_SYMPTOM, "An operation of {part} on {text} gets no answer"},
-           {NULL, STEP_ROUTINE, NULL})},
+     STEPS(
+         {"type=3", STEP_SYMPTOM, "An operation of {part} on {text} fails, with an unknown effect"},
+         {NULL, STEP_ROUTINE, NULL})},
     {"guest.output", NULL, STEP(STEP_ROUTINE, "{part} prints \"{text}\"")},
     {"guest.preempted", NULL,
      STEP(STEP_MINOR, "In {part}, thread {thread} of {text} is preempted for {duration}")},

@@ -54,6 +54,12 @@ struct failure_parts failure_told(const struct failure *failure)
     return parts;
 }
 
+bool failure_has_only_candidate(const struct failure *failure)
+{
+    return !failure->is_loss_shown && strncmp(failure_told(failure).cause, SERVER_CAUSE_OF_FILE,
+                                              strlen(SERVER_CAUSE_OF_FILE)) == 0;
+}
+
 void failure_set_tested_cause(struct failure *failure, const char *cause)
 {
     failure->is_cause_cleared = strcmp(cause, failure_split(failure->signature).cause) != 0;
@@ -104,12 +110,22 @@ static void attribute(const struct run_result *result, enum verdict_kind kind, c
     struct server_cause cause;
     struct run_result alone = *result;
     alone.failed_by = verdict_kind_words[kind];
-    server_cause_of_failure(&alone, oracle, oracle != ORACLES ? failure->at : result->simulated_ns,
+    server_cause_of_failure(&alone, oracle,
+                            oracle != ORACLES || failure->at < result->simulated_ns
+                                ? failure->at
+                                : result->simulated_ns,
                             &cause);
     server_cause_tell(&alone, &cause, add_to_account, failure);
     discarded_files_of(result, &cause, &failure->discarded);
     failure_sign(failure, failure->signature, cause.key);
     snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
+
+    struct server_cause former;
+    server_cause_as_formerly(&alone, oracle, failure->at, &former);
+    failure->has_former_causes =
+        strcmp(former.key, cause.key) != 0 || strcmp(former.tied_key, cause.tied_key) != 0;
+    snprintf(failure->former_cause, sizeof failure->former_cause, "%s", former.key);
+    snprintf(failure->former_tied_cause, sizeof failure->former_tied_cause, "%s", former.tied_key);
 }
 
 static void set_message(struct failure *failure, const struct report_text *text)

@@ -28,6 +28,10 @@ struct failure {
     char general_signature[FAILURE_TEXT_BYTES];
     /* Another cause by which a baseline may know the failure (`tied_key` there), or empty. */
     char tied_cause[FAILURE_TEXT_BYTES];
+    /* The cause and the tied cause by the rules of older baselines, if those give others. */
+    bool has_former_causes;
+    char former_cause[FAILURE_TEXT_BYTES], former_tied_cause[FAILURE_TEXT_BYTES];
+    bool is_loss_shown; /* A run has shown that the failure needs the loss of its files. */
     /* Shrinking has shown that the failure does not need the cause in its signature. `tested_cause`
      * is then what is left, and may be empty. */
     bool is_cause_cleared;
@@ -71,6 +75,8 @@ struct failure_parts {
 struct failure_parts failure_split(const char *signature);
 /* Returns the parts as users are told them: with the tested cause in place of one that is cleared. */
 struct failure_parts failure_told(const struct failure *failure);
+/* Returns whether the told cause is a file that no run has shown to be the cause. */
+bool failure_has_only_candidate(const struct failure *failure);
 /* Notes the cause that shrinking has left. */
 void failure_set_tested_cause(struct failure *failure, const char *cause);
 /* Sets the signature from its parts. `cause` may be empty, and is cut to the room that is left. */

@@ -163,6 +163,16 @@ void test_baseline_recall_cause(struct test_baseline *baseline, const char *scen
     }
 }
 
+/* Returns whether an entry with a cause has one that older rules give the failure. */
+static bool has_former_cause(const json_t *findings, size_t index, const struct failure *failure)
+{
+    const char *cause = text_at(findings, index, "cause");
+    return failure->has_former_causes &&
+           (strcmp(cause, failure->former_cause) == 0 ||
+            has_cleared(findings, index, failure->former_cause) ||
+            (cause[0] != '\0' && strcmp(cause, failure->former_tied_cause) == 0));
+}
+
 bool test_baseline_knows(struct test_baseline *baseline, const char *scenario,
                          const struct failure *failure)
 {
@@ -175,7 +185,7 @@ bool test_baseline_knows(struct test_baseline *baseline, const char *scenario,
         const char *symptom = text_at(findings, i, "signature");
         if ((strcmp(symptom, parts.symptom) == 0 || failure_matches(failure, symptom)) &&
             (cause == NULL || strcmp(cause, parts.cause) == 0 ||
-             has_cleared(findings, i, parts.cause) ||
+             has_cleared(findings, i, parts.cause) || has_former_cause(findings, i, failure) ||
              (failure->is_cause_cleared && strcmp(cause, failure->tested_cause) == 0) ||
              (cause[0] != '\0' && strcmp(cause, failure->tied_cause) == 0)) &&
             stands_for(baseline, text_at(findings, i, "scenario"), scenario)) {

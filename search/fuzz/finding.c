@@ -188,6 +188,50 @@ const struct fuzz_finding *finding_named(const struct fuzz_subject *subject, con
     return finding;
 }
 
+void finding_add_plan(struct fuzz *fuzz, struct fuzz_finding *finding, uint64_t seed,
+                      uint64_t number)
+{
+    struct fuzz_failed_plan **link = &finding->plans;
+    while (*link != NULL &&
+           ((*link)->seed != seed ? (*link)->seed > seed : (*link)->number > number)) {
+        link = &(*link)->before;
+    }
+    struct fuzz_failed_plan *plan = arena_alloc(&fuzz->arena, sizeof *plan);
+    *plan = (struct fuzz_failed_plan){*link, seed, number};
+    *link = plan;
+}
+
+/* Returns the finding's signature, and its cause unless that is only a candidate. */
+static struct failure_parts established_parts(const struct fuzz_finding *finding)
+{
+    struct failure_parts parts = failure_told(&finding->verdict.failure);
+    if (failure_has_only_candidate(&finding->verdict.failure)) {
+        parts.cause[0] = '\0';
+    }
+    return parts;
+}
+
+const struct fuzz_finding *finding_twin(const struct fuzz_subject *subject,
+                                        const struct fuzz_finding *finding)
+{
+    /* One that others follow keeps its own place, above them. */
+    for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {
+        if (!finding->has_causes || finding_leader(subject, each) == finding) {
+            return NULL;
+        }
+    }
+
+    const struct failure_parts own = established_parts(finding);
+    for (const struct fuzz_finding *each = subject->findings; each != finding; each = each->next) {
+        const struct failure_parts parts = established_parts(each);
+        if (each->known == finding->known && finding_leader(subject, each) == NULL &&
+            strcmp(parts.symptom, own.symptom) == 0 && strcmp(parts.cause, own.cause) == 0) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
 void finding_add_precursor(struct fuzz *fuzz, struct fuzz_finding *finding, const char *signature,
                            uint64_t count)
 {
@@ -321,6 +365,9 @@ struct finding_news finding_record(struct fuzz *fuzz, struct fuzz_subject *subje
             finding->count++;
         }
         finding->last_plan = plan;
+        if (!is_counted && plan > 0 && finding->has_causes) {
+            finding_add_plan(fuzz, finding, subject->rules.seed, plan);
+        }
         if (!is_counted) {
             add_precursors(fuzz, subject, finding, trial, cursor);
         }
@@ -392,6 +439,10 @@ static void write_minimal(struct fuzz *fuzz, const struct fuzz_subject *subject,
     memcpy(finding->verdict.failure.signature, found.signature, sizeof found.signature);
     memcpy(finding->verdict.failure.general_signature, found.general_signature,
            sizeof found.general_signature);
+    finding->verdict.failure.has_former_causes = found.has_former_causes;
+    memcpy(finding->verdict.failure.former_cause, found.former_cause, sizeof found.former_cause);
+    memcpy(finding->verdict.failure.former_tied_cause, found.former_tied_cause,
+           sizeof found.former_tied_cause);
 
     finding->faults = finding->injected = sketch->injected;
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
@@ -513,6 +564,28 @@ void finding_conclude(struct fuzz *fuzz, const struct fuzz_subject *subject,
         /* Where an earlier campaign has shrunk the same plan, its recording and reports stay. */
         record_run(fuzz, subject, finding, &sketch, &finding->verdict);
     }
+    sketch_close(&sketch);
+}
+
+void finding_record_refusal(struct fuzz *fuzz, struct fuzz_subject *subject)
+{
+    struct fuzz_finding *finding = subject->findings;
+    while (finding != NULL && finding->known) {
+        finding = finding->next;
+    }
+    if (finding == NULL || !finding->has_causes || finding->verdict.simulated_ns == 0 ||
+        *fuzz->runner.signal != 0 || trial_is_overdue(&fuzz->runner)) {
+        return;
+    }
+
+    struct sketch sketch;
+    sketch_from_text(&sketch, finding->text != NULL ? finding->text : sketch_text(&subject->sketch),
+                     finding->injected);
+    if (finding->folder == NULL) {
+        finding->folder = make_folder(fuzz, subject, "refused", NULL);
+    }
+    (void)record_run(fuzz, subject, finding, &sketch, &finding->verdict);
+    finding->log = path_in(fuzz, finding, "guests.log");
     sketch_close(&sketch);
 }
 

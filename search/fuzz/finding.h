@@ -17,6 +17,13 @@ struct finding_news {
  * to plan.yaml in a new folder. */
 struct finding_news finding_record(struct fuzz *fuzz, struct fuzz_subject *subject, uint64_t plan,
                                    const struct trial *trial);
+void finding_add_plan(struct fuzz *fuzz, struct fuzz_finding *finding, uint64_t seed,
+                      uint64_t number);
+/* Returns the earlier finding from which only candidates for a cause tell this one apart, or NULL. */
+const struct fuzz_finding *finding_twin(const struct fuzz_subject *subject,
+                                        const struct fuzz_finding *finding);
+/* Writes the recording, the reports and the log of servers that fail without faults. The call blocks. */
+void finding_record_refusal(struct fuzz *fuzz, struct fuzz_subject *subject);
 /* Notes that the failure `signature` came before the finding's own in `count` more plans. */
 void finding_add_precursor(struct fuzz *fuzz, struct fuzz_finding *finding, const char *signature,
                            uint64_t count);

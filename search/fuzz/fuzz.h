@@ -41,6 +41,12 @@ struct fuzz_precursor {
     uint64_t count; /* The number of those plans. */
 };
 
+/* A plan that has failed in some way. */
+struct fuzz_failed_plan {
+    struct fuzz_failed_plan *before;
+    uint64_t seed, number;
+};
+
 /* One way in which a scenario fails. */
 struct fuzz_finding {
     struct fuzz_finding *next;
@@ -48,6 +54,7 @@ struct fuzz_finding {
     uint64_t plan;      /* The first plan that failed this way; 0 is the run without faults. */
     uint64_t seed;      /* The seed of that plan's campaign. */
     uint64_t last_plan; /* The last plan that is in `count`. */
+    struct fuzz_failed_plan *plans; /* Only among servers; the highest first. */
     struct fuzz_precursor *precursors;
     struct world_picks picks;
     uint64_t count;        /* The number of plans that failed this way. */
@@ -59,6 +66,7 @@ struct fuzz_finding {
     uint32_t injected;     /* The number of added items: the faults and the plan's ending. */
     const char *items;     /* The added items, one per line; NULL unless `minimal` is set. */
     const char *explain;   /* The command that explains the failure, or NULL. */
+    const char *log;       /* The output of the servers, if the finding has prevented the search. */
     const char *full_size; /* The result of --confirm for `file`, in words, or NULL. */
     struct survey rate;    /* Its neighbours, if any have run. */
     bool minimal;

@@ -77,6 +77,17 @@ static json_t *precursors_json(const struct fuzz_subject *subject,
     return array;
 }
 
+static json_t *failed_plans_json(const struct fuzz_finding *finding)
+{
+    json_t *array = json_array();
+    for (const struct fuzz_failed_plan *each = finding->plans; each != NULL; each = each->before) {
+        json_array_insert_new(array, 0,
+                              json_pack("{s:I, s:I}", "seed", (json_int_t)each->seed, "plan",
+                                        (json_int_t)each->number));
+    }
+    return array;
+}
+
 static json_t *finding_json(const struct fuzz_subject *subject, const struct fuzz_finding *finding)
 {
     const struct failure *failure = &finding->verdict.failure;
@@ -90,6 +101,13 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     set_text(object, "cause", finding->has_causes ? parts.cause : NULL);
     set_tested_cause(object, failure);
     set_text(object, "tied_cause", failure->tied_cause[0] != '\0' ? failure->tied_cause : NULL);
+    if (failure->has_former_causes) {
+        set_text(object, "former_cause", failure->former_cause);
+        set_text(object, "former_tied_cause", failure->former_tied_cause);
+    }
+    if (failure_has_only_candidate(failure)) {
+        json_object_set_new(object, "cause_is_candidate", json_true());
+    }
     set_text(object, "message", failure->message);
     set_text(object, "account", failure->account[0] != '\0' ? failure->account : NULL);
     if (failure->at != SIM_NEVER) {
@@ -99,6 +117,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     set_count(object, "seed", finding->seed);
     set_count(object, "plan", finding->plan);
     set_count(object, "count", finding->count);
+    set_container(object, "failed_plans", failed_plans_json(finding));
     set_container(object, "after", precursors_json(subject, finding));
     set_count(object, "faults", finding->faults);
     json_object_set_new(object, "minimal", json_boolean(finding->minimal));

@@ -128,7 +128,11 @@ static void add_finding(struct fuzz *fuzz, struct fuzz_finding *sum,
     merged.count = sum->count + other->count;
     merged.known = sum->known && other->known;
     merged.precursors = sum->precursors;
+    merged.plans = sum->plans;
     *sum = merged;
+    for (const struct fuzz_failed_plan *each = other->plans; each != NULL; each = each->before) {
+        finding_add_plan(fuzz, sum, each->seed, each->number);
+    }
     for (const struct fuzz_precursor *each = other->precursors; each != NULL; each = each->next) {
         finding_add_precursor(fuzz, sum, each->signature, each->count);
     }
@@ -156,6 +160,27 @@ static void read_precursors(struct reader *reader, const json_t *object,
         read_signature(reader, entry, &earlier);
         finding_add_precursor(reader->fuzz, finding, earlier.signature,
                               read_number(reader, entry, "count", COUNT_MAX));
+    }
+}
+
+/* Reads the plans of a finding, and what is known about its cause. Older results lack all of that. */
+static void read_details(struct reader *reader, const json_t *object, struct fuzz_finding *finding)
+{
+    struct failure *failure = &finding->verdict.failure;
+    failure->is_loss_shown = !json_is_true(json_object_get(object, "cause_is_candidate"));
+    failure->has_former_causes = has_key(object, "former_cause");
+    if (failure->has_former_causes) {
+        snprintf(failure->former_cause, sizeof failure->former_cause, "%s",
+                 read_text(reader, object, "former_cause"));
+        snprintf(failure->former_tied_cause, sizeof failure->former_tied_cause, "%s",
+                 read_text(reader, object, "former_tied_cause"));
+    }
+
+    const json_t *plans = json_object_get(object, "failed_plans");
+    for (size_t i = 0; i < json_array_size(plans); i++) {
+        const uint64_t seed = read_number(reader, json_array_get(plans, i), "seed", INT64_MAX);
+        finding_add_plan(reader->fuzz, finding, seed,
+                         read_number(reader, json_array_get(plans, i), "plan", COUNT_MAX));
     }
 }
 
@@ -192,6 +217,7 @@ static void merge_finding(struct reader *reader, struct fuzz_subject *subject, c
     finding.items = read_optional_text(reader, object, "items");
     finding.text = read_optional_text(reader, object, "scenario");
     read_precursors(reader, object, &finding);
+    read_details(reader, object, &finding);
     struct test_baseline *baseline = reader->fuzz->options.baseline;
     finding.known = baseline != NULL ? test_baseline_knows(baseline, subject->name, failure)
                                      : json_is_true(json_object_get(object, "known"));

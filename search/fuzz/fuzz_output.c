@@ -24,6 +24,7 @@
 /* The columns at which a subject's details and their wrapped lines begin. */
 #define DETAIL_INDENT       6
 #define CONTINUATION_INDENT 8
+#define PLANS_LISTED        50U
 
 static const char *plural_suffix(uint64_t count)
 {
@@ -165,9 +166,74 @@ static void print_follower(FILE *out, const struct fuzz_finding *finding)
     }
 }
 
+/* Prints the numbers of the finding's plans that have its seed, if there are several. */
+static void print_plans(FILE *out, const struct fuzz_finding *finding)
+{
+    uint64_t lowest[PLANS_LISTED];
+    uint64_t count = 0;
+    for (const struct fuzz_failed_plan *each = finding->plans; each != NULL; each = each->before) {
+        if (each->seed == finding->seed) {
+            lowest[count++ % PLANS_LISTED] = each->number;
+        }
+    }
+    if (count < 2) {
+        return;
+    }
+
+    fputs("        its plans are", out);
+    for (uint64_t i = 0; i < count && i < PLANS_LISTED; i++) {
+        fprintf(out, "%s %" PRIu64, i > 0 ? "," : "", lowest[(count - 1 - i) % PLANS_LISTED]);
+    }
+    fputs(count > PLANS_LISTED || count < finding->count ? " and others, which --json lists\n"
+                                                         : "\n",
+          out);
+}
+
+/* Prints the failures that no run has shown to be another bug than this finding's. */
+static void print_twins(FILE *out, const struct fuzz_subject *subject,
+                        const struct fuzz_finding *finding)
+{
+    for (const struct fuzz_finding *each = finding->next; each != NULL; each = each->next) {
+        const struct failure *failure = &each->verdict.failure;
+        if (finding_twin(subject, each) != finding) {
+            continue;
+        }
+        fprintf(out, "        likewise in %" PRIu64 " more plan%s", each->count,
+                plural_suffix(each->count));
+        if (failure_has_only_candidate(failure)) {
+            terminal_print(out, ", with the candidate %s", failure_told(failure).cause);
+        }
+        terminal_print(out, ": %s\n", each->repeat);
+        print_plans(out, each);
+    }
+}
+
+/* Prints the failure. A checkup's time "without faults" is, in a plan, that after its faults. */
+static void print_failure(FILE *out, const struct fuzz_finding *finding)
+{
+    static const char quiet[] = " without faults";
+    const char *message = finding->verdict.failure.message;
+    const char *at = finding->faults > 0 ? strstr(message, quiet) : NULL;
+    terminal_print(out, "      %s", finding->known ? "known: " : "");
+    if (at != NULL) {
+        terminal_print(out, "%.*s after the last fault", (int)(at - message), message);
+        message = at + strlen(quiet);
+    }
+    terminal_print(out, "%s\n", message);
+
+    print_lines(out, finding->verdict.failure.account);
+    if (failure_has_only_candidate(&finding->verdict.failure) && !finding->minimal) {
+        print_lines(out, "the file is only a candidate for the cause, which shrinking would test");
+    }
+}
+
 static void print_finding(FILE *out, const struct fuzz_subject *subject,
                           const struct fuzz_finding *finding)
 {
+    if (finding_twin(subject, finding) != NULL) {
+        return;
+    }
+
     /* A follower with a cause of its own is more than a consequence, and gets its whole account. */
     const struct fuzz_finding *leader = finding_leader(subject, finding);
     const struct failure_parts parts = failure_split(finding->verdict.failure.signature);
@@ -178,9 +244,7 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
         return;
     }
 
-    terminal_print(out, "      %s%s\n", finding->known ? "known: " : "",
-                   finding->verdict.failure.message);
-    print_lines(out, finding->verdict.failure.account);
+    print_failure(out, finding);
     if (finding->plan > 0) {
         fprintf(out, "        in %" PRIu64 " plan%s; plan %" PRIu64 " %s %u fault%s\n",
                 finding->count, plural_suffix(finding->count), finding->plan,
@@ -196,6 +260,7 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
         words_add_rate(&rate, &finding->rate);
         print_lines(out, rate.bytes);
     }
+    print_plans(out, finding);
     print_lines(out, fuzz_output_precursors(subject, finding).bytes);
     if (finding->full_size != NULL) {
         terminal_print(out, "        at full size: %s\n", finding->full_size);
@@ -205,6 +270,10 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
     if (finding->explain != NULL) {
         terminal_print(out, "        %s\n", finding->explain);
     }
+    if (finding->log != NULL) {
+        terminal_print(out, "        the output of the servers is in %s\n", finding->log);
+    }
+    print_twins(out, subject, finding);
 }
 
 /* Prints a remark. If a run of this search has made it, the line names that plan for `--plan`. */

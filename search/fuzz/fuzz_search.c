@@ -942,6 +942,7 @@ void fuzz_run(struct fuzz *fuzz, fuzz_subject_done *done)
             subjects_left++;
         } else {
             booted_close(&fuzz->runner);
+            finding_record_refusal(fuzz, subject);
             report_subject(fuzz, subject, done);
         }
     }
@@ -955,18 +956,31 @@ const char *fuzz_plan_text(struct fuzz *fuzz, uint64_t number)
     fuzz->runner.cpu_limit = fuzz->options.cpu_limit;
     struct search search = {
         .fuzz = fuzz, .subject = subject, .count = UINT64_MAX, .plan_to_print = number};
+    double boot_seconds = 0;
+    if (shares_booted_run(subject) && fuzz->options.cpu_limit <= 0) {
+        /* As a comment, the line does no harm where both outputs go to one file. */
+        fputs("# The servers first run without faults, and then the plans that this one depends "
+              "on.\n",
+              stderr);
+        boot_seconds = booted_boot(&fuzz->runner, &subject->sketch, SIM_NEVER);
+        x86_translator_learn_from_forks();
+    }
+
     struct trial_verdict fault_free = measure_window(&search);
     if (fault_free.simulated_ns == 0) {
         terminal_complain("%s does not run to its end: %s", subject->name,
                           fault_free.failure.message);
+        booted_close(&fuzz->runner);
         return NULL;
     }
     if (fuzz->options.mutates && !is_in_shard(&search, number)) {
         fprintf(stderr, "orrery: plan %" PRIu64 " belongs to another --shard or --resume\n",
                 number);
+        booted_close(&fuzz->runner);
         return NULL;
     }
-    fuzz->runner.cpu_limit = cpu_limit(fuzz, subject, trial_full_seconds(&fuzz->runner));
+    fuzz->runner.cpu_limit =
+        cpu_limit(fuzz, subject, boot_seconds + trial_full_seconds(&fuzz->runner));
     open_search(&search);
     run_plans(&search, UINT64_MAX);
     close_search(&search);

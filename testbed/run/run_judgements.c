@@ -106,7 +106,7 @@ static void say_expectation(struct world *world, const struct run_result *result
         }
     }
     const struct report_text answer = report_wrong_answer(result, expect);
-    say_cause_of_failure(world, result, ORACLES, result->simulated_ns);
+    say_cause_of_failure(world, result, ORACLES, at);
     say_account(world, answer.bytes, &account);
 }
 

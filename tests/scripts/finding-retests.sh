@@ -51,15 +51,19 @@ cp $finding before
 retest 4 '.state == "undecided" and .passed == 1' tests --neighbours 1 --record-fix
 expect_said 'use --neighbours '
 expect_exit 0 cmp before $finding
-retest 4 '.passes_needed == 0' findings/*/plan.yaml --neighbours 1
-sed 's/>= [0-9]*/>= 100000/' $finding >never.yaml
-retest 4 '.passed == 0' never.yaml --neighbours 1
+if is_long 'findings without a rate, or whose fault never starts'; then
+    retest 4 '.passes_needed == 0' findings/*/plan.yaml --neighbours 1
+    sed 's/>= [0-9]*/>= 100000/' $finding >never.yaml
+    retest 4 '.passed == 0' never.yaml --neighbours 1
+fi
 retest 0 '.state == "fixed" and .passed == .passes_needed' tests --record-fix --junit r.xml
 expect_exit 0 grep -q 'neighbours failed before, and 0 of' r.xml
 expect_exit 0 diff before <(sed -E 's/fixed-[a-z]*: [^,]*, //g' $finding)
 retest 0 '.state == "fix-recorded" and .neighbours == 0' tests
-sed -i '1i echo starting' root/server && build_images it.yaml
-retest 0 '.state == "fix-recorded" and .passed == 4' tests
+if is_long 'an edit after the recorded fix'; then
+    sed -i '1i echo starting' root/server && build_images it.yaml
+    retest 0 '.state == "fix-recorded" and .passed == 4' tests
+fi
 
 # ---- Wrong input ----
 

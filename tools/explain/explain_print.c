@@ -9,6 +9,7 @@
 #include "records/guest_records.h"
 #include "records/run_records.h"
 #include "testbed/run/rerun.h"
+#include "testbed/run/shown_build.h"
 #include "tools/explain/longest_wait.h"
 #include "viz/captions/caption.h"
 #include "viz/story/comparison.h"
@@ -314,6 +315,12 @@ void explain_print_story(FILE *out, struct explained *run)
         free(text);
     }
     put_servers(out, run);
+
+    struct report_text build = {0};
+    if (run->scenario != NULL) {
+        shown_build_describe(&build, run->recording, run->scenario);
+    }
+    put_paragraph(out, "", build.bytes);
 }
 
 /* ---- two runs -------------------------------------------------------------------------------- */

@@ -4,26 +4,12 @@
 #include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 #include "testbed/run/rerun.h"
+#include "testbed/run/shown_build.h"
 #include "tools/pack/pack_inputs.h"
 
 #include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
-
-/* Stores the text of a VM's boot record as the recorded digest of that VM's image. */
-static void note_boot(struct pack_recorded *recorded, struct arena *arena,
-                      const struct record *boot)
-{
-    const struct scenario *scenario = recorded->input.scenario;
-    const char *vm = recording_origin(recorded->input.recording, boot->origin);
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const struct scenario_image *image = scenario->vms[i].guest.image;
-        if (image != NULL && strcmp(scenario->vms[i].name, vm) == 0) {
-            recorded->image_digests[image - scenario->images] =
-                arena_print(arena, "%s", boot->text);
-        }
-    }
-}
 
 void pack_recorded_open(struct pack_recorded *recorded, struct arena *arena, const char *path)
 {
@@ -35,15 +21,8 @@ void pack_recorded_open(struct pack_recorded *recorded, struct arena *arena, con
         terminal_complain("warning: %s is not a readable recording, and is left out", path);
         return;
     }
-    struct recording *recording = recorded->input.recording;
-    uint32_t count = recorded->input.scenario->image_count;
-    uint32_t boots = recording_kind_find(recording, "guest.boots");
-    recorded->image_digests = (const char **)arena_alloc(arena, (count + 1) * sizeof(char *));
-    for (struct record record; count > 0 && recording_next(recording, &record);) {
-        if (record.kind == boots) {
-            note_boot(recorded, arena, &record);
-        }
-    }
+    recorded->image_digests =
+        shown_build_digests(arena, recorded->input.recording, recorded->input.scenario);
 }
 
 const char *pack_recorded_image(const struct pack_recorded *recorded, const char *name)

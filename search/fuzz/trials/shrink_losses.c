@@ -143,6 +143,7 @@ static void conclude_needed(const struct inquiry *inquiry)
                is_alone ? left->files[0].path : "one of these files",
                is_alone ? "that is" : "they are");
     conclude(inquiry, text.bytes);
+    inquiry->result->verdict.failure.is_loss_shown = true;
 }
 
 /* Returns whether a path can stand in a command and in YAML as it is. */
