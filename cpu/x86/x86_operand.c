@@ -90,9 +90,12 @@ bool x86_modify_rm(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uin
         return true;
     }
     bool user = cpu->cpl == 3;
+    /* A read across two pages may walk again, and replace a stale entry that the probe has relied on. */
     return x86_address(cpu, op, bytes, GUEST_WRITE) &&
            x86_probe(cpu, cpu->linear, bytes, GUEST_WRITE, user) &&
-           x86_read(cpu, cpu->linear, bytes, user, out);
+           x86_read(cpu, cpu->linear, bytes, user, out) &&
+           (cpu->linear % MMU_PAGE_BYTES + bytes <= MMU_PAGE_BYTES ||
+            x86_probe(cpu, cpu->linear, bytes, GUEST_WRITE, user));
 }
 
 void x86_put_modified(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint64_t value)
