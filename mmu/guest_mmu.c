@@ -3,6 +3,7 @@
 #include "mmu/guest_guard.h"
 #include "mmu/guest_tables.h"
 #include "mmu/guest_tlb.h"
+#include "mmu/nested_paging.h"
 #include "mmu/shadow_paging.h"
 #include "sim/pages/sparse_array.h"
 
@@ -163,8 +164,9 @@ static void join_siblings(struct guest_mmu *mmu, const struct guest_mmu *first)
         mmu->ranges = first->ranges;
         mmu->siblings = first->siblings;
     }
-    SIM_ASSERT(mmu->siblings->count < GUEST_MMU_SIBLINGS_MAX);
-    mmu->bit = 1u << mmu->siblings->count;
+    SIM_ASSERT(mmu->siblings->count <
+               GUEST_MMU_SIBLINGS_MAX * (mmu->host != NULL ? 1 + GUEST_MMU_NESTED_MAX : 1));
+    mmu->bit = mmu->host != NULL ? mmu->host->bit : 1u << mmu->siblings->count;
     mmu->siblings->all[mmu->siblings->count++] = mmu;
 }
 
@@ -176,6 +178,7 @@ struct guest_mmu *guest_mmu_new(const struct guest_mmu_options *options)
     mmu->second_level = vm_memory_tables(options->memory);
     mmu->frame_count = vm_memory_page_count(options->memory);
     SIM_ASSERT(mmu->frame_count < 1u << GUEST_FRAME_BITS);
+    mmu->host = options->host;
     join_siblings(mmu, options->first);
     guest_tlb_init(mmu, options->first != NULL ? guest_tlb_is_large(options->first->tlb.shape)
                                                : options->has_large_tlb);
@@ -197,7 +200,11 @@ struct guest_mmu *guest_mmu_new(const struct guest_mmu_options *options)
 void guest_mmu_free(struct guest_mmu *mmu)
 {
     struct guest_siblings *siblings = mmu->siblings;
-    SIM_ASSERT(siblings->all[siblings->count - 1] == mmu);
+    struct guest_mmu *last = siblings->all[siblings->count - 1];
+    SIM_ASSERT(last == mmu || last->host != NULL);
+    for (uint32_t i = 0; i < siblings->count; i++) {
+        siblings->all[i] = siblings->all[i] == mmu ? last : siblings->all[i];
+    }
     if (mmu->shadow != NULL) {
         shadow_paging_free(mmu);
     }
@@ -235,17 +242,16 @@ static bool load_pointers(struct guest_mmu *mmu, uint32_t cr3, uint64_t out[4])
     return true;
 }
 
-bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_registers *registers,
-                             sim_time *host_ns)
+bool guest_load_registers(struct guest_mmu *mmu, const struct guest_paging_registers *registers)
 {
-    const struct guest_paging_registers old = mmu->registers;
     bool paging = (registers->cr0 & CR0_PG) != 0;
     bool pae = (registers->cr4 & CR4_PAE) != 0;
     bool four = paging && pae && (registers->efer & GUEST_EFER_LMA) != 0;
     bool no_execute = pae && (registers->efer & GUEST_EFER_NXE) != 0;
     uint64_t pointers[4] = {0};
     if ((mmu->shadow != NULL && (four || no_execute)) ||
-        (paging && pae && !four && !load_pointers(mmu, (uint32_t)registers->cr3, pointers))) {
+        (paging && pae && !four && !mmu->has_nested_tables &&
+         !load_pointers(mmu, (uint32_t)registers->cr3, pointers))) {
         return false;
     }
     memcpy(mmu->pdpte, pointers, sizeof pointers);
@@ -259,6 +265,16 @@ bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_re
     mmu->reserved = guest_reserved_bits(mmu, pae);
     mmu->large_bit = pae || (registers->cr4 & CR4_PSE) != 0 ? ENTRY_LARGE : 0;
     mmu->global_bit = (registers->cr4 & CR4_PGE) != 0 ? ENTRY_GLOBAL : 0;
+    return true;
+}
+
+bool guest_mmu_set_registers(struct guest_mmu *mmu, const struct guest_paging_registers *registers,
+                             sim_time *host_ns)
+{
+    const struct guest_paging_registers old = mmu->registers;
+    if (!guest_load_registers(mmu, registers)) {
+        return false;
+    }
     bool all = ((old.cr0 ^ registers->cr0) & (CR0_PG | CR0_WP)) != 0 ||
                ((old.cr4 ^ registers->cr4) & CR4_OF_PAGING) != 0 ||
                ((old.efer ^ registers->efer) & (GUEST_EFER_LMA | GUEST_EFER_NXE)) != 0;
@@ -484,7 +500,19 @@ static inline enum guest_mmu_answer miss(struct guest_mmu *mmu, uint64_t linear,
                : miss_generally(mmu, linear, access, user, out);
 }
 
-/* The same beside a plain walk: whatever is remembered here, both must come to one answer. */
+static __attribute__((noinline)) enum guest_mmu_answer miss_nested(struct guest_mmu *mmu,
+                                                                   uint64_t linear,
+                                                                   enum guest_access access,
+                                                                   bool user,
+                                                                   struct guest_mmu_result *out)
+{
+    struct guest_leaf leaf;
+    enum guest_mmu_answer answer = nested_mmu_walk(mmu, linear, access, user, &leaf, out);
+    return answer == GUEST_MMU_READY ? reach(mmu, linear, access == GUEST_WRITE, user, &leaf, out)
+                                     : answer;
+}
+
+/* A miss beside a plain walk: whatever is remembered here, both must come to one answer. */
 static __attribute__((noinline)) enum guest_mmu_answer miss_compared(struct guest_mmu *mmu,
                                                                      uint64_t linear,
                                                                      enum guest_access access,
@@ -524,13 +552,16 @@ enum guest_mmu_answer guest_mmu_access(struct guest_mmu *mmu, uint64_t linear,
     }
 
     uint64_t misses = mmu->statistics.misses[access]++;
+    if (mmu->has_nested_tables) {
+        return miss_nested(mmu, linear, access, user, out);
+    }
     return SIM_UNLIKELY(misses % COMPARED_EACH == 0) ? miss_compared(mmu, linear, access, user, out)
                                                      : miss(mmu, linear, access, user, out);
 }
 
 void guest_mmu_observe(struct guest_mmu *mmu, guest_mmu_observer *observer, void *context)
 {
-    for (uint32_t i = 0; i < mmu->siblings->count; i++) {
+    for (uint32_t i = 0; i < mmu->siblings->count && mmu->siblings->all[i]->host == NULL; i++) {
         mmu->siblings->all[i]->observer = observer;
         mmu->siblings->all[i]->observer_context = context;
     }

@@ -116,6 +116,7 @@ struct guest_tlb {
 struct guest_mmu;
 
 #define GUEST_MMU_SIBLINGS_MAX 32u
+#define GUEST_MMU_NESTED_MAX   4u /* further ones for each of them (mmu/nested_paging.h) */
 
 enum guest_access { GUEST_READ, GUEST_WRITE, GUEST_EXECUTE };
 enum guest_paging { GUEST_PAGING_SECOND_LEVEL, GUEST_PAGING_SHADOW };
@@ -141,6 +142,7 @@ extern const struct guest_mmu_costs guest_mmu_costs_default;
 struct guest_mmu_options {
     struct vm_memory *memory; /* resident; borrowed */
     struct guest_mmu *first;  /* of the VM's first processor; NULL: this is it */
+    struct guest_mmu *host;   /* of the hypervisor, if this one is for nested guests */
     enum guest_paging paging;
     const struct guest_mmu_costs *costs; /* NULL: default */
     /* What the processor's pages can have: 4 MiB pages above 4 GiB, and bit 12 or 7 of a leaf for PAT. Elsewhere these bits are reserved. */
@@ -165,6 +167,7 @@ struct guest_tlb *guest_mmu_tlb(struct guest_mmu *mmu);
 SIM_CHECKED bool guest_mmu_set_registers(struct guest_mmu *mmu,
                                          const struct guest_paging_registers *registers,
                                          sim_time *host_ns);
+void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global);
 /* INVLPG. */
 void guest_mmu_invalidate(struct guest_mmu *mmu, uint64_t linear, sim_time *host_ns);
 
@@ -173,6 +176,8 @@ enum guest_mmu_answer {
     GUEST_MMU_ONCE, /* `host` is good for this one access, within the page; the next one comes here again */
     GUEST_MMU_DEVICE, /* no RAM lies at `gpa` */
     GUEST_MMU_FAULT,  /* #PF with `error_code`; CR2 is the address asked for */
+    /* Nested tables refuse `gpa` with `error_code`. With `table`, it is an entry of the nested guest's tables. */
+    GUEST_MMU_NESTED_FAULT,
 };
 struct guest_mmu_result {
     uint8_t *host;

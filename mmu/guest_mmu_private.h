@@ -6,6 +6,7 @@
  *     guest_tables.h   the guest's tables: formats, and the walk of a TLB miss
  *     guest_walk.c     the same once more, step by step, for whoever looks on; and the check of all that is cached
  *     shadow_paging.c  tables that the hypervisor keeps where the host has no second level
+ *     nested_paging.c  the walk of a guest that runs inside the guest
  *
  *  G1. `frames` knows of each guest-physical page whether its bytes can be reached without asking mmu/vm_memory.h again: FRAME_READ for good,
  *      FRAME_OPEN until the memory's epoch changes.
@@ -65,7 +66,8 @@ struct guest_proxy;
 /* The MMUs of one VM. */
 struct guest_siblings {
     uint32_t count;
-    struct guest_mmu *all[GUEST_MMU_SIBLINGS_MAX];
+    struct guest_mmu
+        *all[GUEST_MMU_SIBLINGS_MAX * (1 + GUEST_MMU_NESTED_MAX)]; /* nested ones last */
     uint32_t (*claims)[GUEST_CLAIMS]; /* by guest-physical page: a bit for each sibling */
     uint64_t guarded; /* a page, which may lie beyond `frames`; or GUEST_GUARD_NONE */
     bool *was_put;    /* by guest-physical page: guest_mmu_dma_put has stored to it */
@@ -118,7 +120,10 @@ struct guest_mmu {
     uint32_t shape;       /* of the second level, when `depths` was last right */
     uint32_t *writers[2]; /* for each list of `used`, by guest-physical page */
     struct guest_siblings *siblings;
-    uint32_t bit; /* its own among them */
+    uint32_t bit;                 /* its own among them, or that of `host` */
+    const struct guest_mmu *host; /* NULL unless it is for nested guests */
+    bool has_nested_tables;
+    uint64_t nested_tables;
     struct second_level *second_level;
     struct vm_memory *memory;
     uint64_t pdpte[4]; /* PAE: loaded with CR3 */
@@ -152,6 +157,10 @@ struct guest_mmu {
     uint8_t ones[MMU_PAGE_BYTES];    /* what tables outside of RAM read as */
     uint8_t ignored[MMU_PAGE_BYTES]; /* where stores to ROM go */
 };
+
+/* guest_mmu_set_registers without a flush. */
+SIM_CHECKED bool guest_load_registers(struct guest_mmu *mmu,
+                                      const struct guest_paging_registers *registers);
 
 /* ---- frames ------------------------------------------------------------------------------------------------------------------------- */
 

@@ -73,7 +73,6 @@ static inline __attribute__((always_inline)) struct guest_tlb_entry *guest_tlb_f
 
 /* Makes each store to a frame come by guest_mmu_access. With `entirely`, it needs a walk too. */
 void guest_tlb_withdraw(struct guest_mmu *mmu, uint32_t frame, bool entirely);
-void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global);
 /* Drops the page of `linear`, with all its parts if it is a large one. */
 void guest_tlb_invalidate(struct guest_mmu *mmu, uint64_t linear);
 

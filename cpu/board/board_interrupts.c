@@ -112,6 +112,15 @@ void board_reset_processor(struct board *board, uint32_t number)
     retime(board, number);
 }
 
+static void take_init(struct board *board, uint32_t number)
+{
+    if (number == 0) {
+        board_pull_reset(board); /* The first processor would run the firmware again. */
+    } else {
+        board_reset_processor(board, number);
+    }
+}
+
 /* Delivers a message to one processor. Returns whether the processor accepted it. */
 static bool deliver(struct board *board, uint32_t number, const struct apic_message *message)
 {
@@ -126,10 +135,10 @@ static bool deliver(struct board *board, uint32_t number, const struct apic_mess
         }
         return true;
     case APIC_INIT:
-        if (number == 0) {
-            board_pull_reset(board); /* The first processor would run the firmware again. */
+        if (x86_defers_init(board->processors[number].cpu)) {
+            board_wake(board, number);
         } else {
-            board_reset_processor(board, number);
+            take_init(board, number);
         }
         return true;
     case APIC_START_UP:
@@ -318,6 +327,12 @@ static void set_priority(void *context, uint8_t value)
     retime(board, board->turns.current);
 }
 
+static void take_deferred_init(void *context)
+{
+    struct board *board = context;
+    take_init(board, board->turns.current);
+}
+
 const struct x86_platform board_platform = {
     .cpuid = cpuid,
     .read_msr = read_msr,
@@ -327,6 +342,7 @@ const struct x86_platform board_platform = {
     .is_awaited = is_awaited,
     .priority = priority,
     .set_priority = set_priority,
+    .init = take_deferred_init,
 };
 
 /* ---- state ---- */

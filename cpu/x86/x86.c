@@ -3,6 +3,7 @@
 
 #include "cpu/x86/x86_blocks.h"
 #include "cpu/x86/x86_flags.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_translated.h"
 #include "sim/assert.h"
 
@@ -27,7 +28,8 @@ struct x86 *x86_new(const struct x86_options *options)
     cpu->features = cpu->model->features | (cpu->platform != NULL ? X86_HAS_APIC : 0);
     cpu->clock_hz = options->clock_hz;
     cpu->entropy = options->entropy;
-    cpu->memory = options->memory;
+    cpu->memory = cpu->own_memory = options->memory;
+    cpu->svm = (cpu->features & X86_HAS_SVM) != 0 ? svm_new() : NULL;
     cpu->tlb_shape = guest_mmu_tlb(cpu->memory)->shape;
     cpu->bus = options->bus;
     cpu->bus_context = options->bus_context;
@@ -42,6 +44,7 @@ void x86_free(struct x86 *cpu)
 {
     if (cpu != NULL) {
         x86_blocks_free(cpu->blocks);
+        svm_free(cpu->svm);
         free(cpu);
     }
 }
@@ -127,20 +130,20 @@ void x86_set_interrupt(struct x86 *cpu, bool raised)
 void x86_raise_nmi(struct x86 *cpu)
 {
     /* One that waits only for the processor's turn would be in its handler by now. */
-    cpu->second_nmi = cpu->nmi && !cpu->nmi_blocked;
+    cpu->second_nmi = cpu->nmi && !cpu->nmi_blocked && !cpu->holds_events;
     cpu->nmi = true;
     cpu->attention = true;
 }
 
 bool x86_is_idle(const struct x86 *cpu)
 {
-    return cpu->halted && !cpu->shutdown && !(cpu->nmi && !cpu->nmi_blocked) &&
-           !(cpu->interrupt && (cpu->eflags & X86_IF) != 0);
+    return cpu->halted && !cpu->shutdown && x86_due(cpu) == X86_DUE_NOTHING;
 }
 
 bool x86_can_wake(const struct x86 *cpu)
 {
-    return (cpu->nmi && !cpu->nmi_blocked) || (cpu->eflags & X86_IF) != 0;
+    return x86_due(cpu) != X86_DUE_NOTHING ||
+           (cpu->svm != NULL ? svm_hears_line(cpu) : (cpu->eflags & X86_IF) != 0);
 }
 
 /* ---- flags and mode ---------------------------------------------------------------------------------------------------------------- */
@@ -175,7 +178,7 @@ void x86_update_mode(struct x86 *cpu)
 {
     const struct x86_segment *s = cpu->segments;
     bool vm86 = (cpu->eflags & X86_VM) != 0, protected_mode = (cpu->cr0 & X86_CR0_PE) != 0;
-    uint32_t mode = 0;
+    uint32_t mode = (uint32_t)cpu->nested << X86_MODE_NESTED_SHIFT;
     mode |= (s[X86_CS].attributes & X86_SEGMENT_BIG) != 0 ? X86_MODE_CODE32 : 0;
     mode |= (s[X86_SS].attributes & X86_SEGMENT_BIG) != 0 ? X86_MODE_STACK32 : 0;
     mode |= protected_mode && !vm86 ? X86_MODE_PROTECTED : 0;

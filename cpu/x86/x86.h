@@ -64,6 +64,8 @@ struct x86_platform {
     /* CR8: the upper four bits of the local APIC's task priority. */
     uint8_t (*priority)(void *context);
     void (*set_priority)(void *context, uint8_t priority);
+    /* The processor takes the INIT that it has deferred. */
+    void (*init)(void *context);
 };
 
 /* Cycles of what is not plain execution; docs/concepts/models.md has the table and its sources. */
@@ -93,6 +95,8 @@ void x86_reset(struct x86 *cpu);
 /* As INIT does to a processor that is not the first: it keeps its MSRs and its x87, and is halted
  * until x86_start_up. Neither is called while it runs. */
 void x86_await_start_up(struct x86 *cpu);
+/* Announces an INIT. Returns true if SVM holds, intercepts or redirects it; the caller then does nothing. */
+bool x86_defers_init(struct x86 *cpu);
 /* It goes on in real mode, at this address of the first megabyte. */
 void x86_start_up(struct x86 *cpu, uint32_t address);
 /* After a triple fault: X86_SHUTDOWN. */
@@ -166,6 +170,7 @@ struct x86_registers {
     uint64_t cr2, cr3;
     uint64_t dr[8];
 };
+/* While a nested guest runs, they are those with which its hypervisor would go on. */
 void x86_get_registers(const struct x86 *cpu, struct x86_registers *out);
 /* Taken as they are, unchecked by privilege; reserved bits are forced. For loaders (the state in which a boot protocol hands over) and tests. */
 void x86_set_registers(struct x86 *cpu, const struct x86_registers *registers);
@@ -192,6 +197,10 @@ struct x86_missed {
     uint64_t eip, count;
 };
 struct x86_missed x86_missed(const struct x86 *cpu);
+
+/* Has a processor with SVM report the page of each nested write fault. No part of the saved state. */
+typedef void x86_nested_observer(void *context, uint64_t page);
+void x86_observe_nested_stores(struct x86 *cpu, x86_nested_observer *observer, void *context);
 
 /* What takes the processor from its guest, and for how long. */
 enum x86_exit {

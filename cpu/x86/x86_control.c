@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_descriptor.h"
 #include "cpu/x86/x86_system.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 static bool has_descriptors(const struct x86 *cpu)
@@ -159,12 +160,16 @@ static bool write_cr0(struct x86 *cpu, uint32_t value)
     value = (value & CR0_DEFINED) | X86_CR0_ET;
     bool paging_alone = (value & X86_CR0_PG) && !(value & X86_CR0_PE);
     bool write_through_alone = (value & X86_CR0_NW) && !(value & X86_CR0_CD);
-    /* SDM Vol. 3, "Initializing IA-32e Mode": it begins in compatibility mode, without a TSS of 16 bits. */
+    /* SDM Vol. 3, "Initializing IA-32e Mode": it begins in compatibility mode, without a TSS of 16 bits. KVM starts its guests with one. */
     bool begins_long = (value & ~cpu->cr0 & X86_CR0_PG) && (cpu->msr_efer & X86_EFER_LME);
     bool is_unfit = (cpu->segments[X86_CS].attributes & X86_SEGMENT_LONG) ||
-                    !(cpu->segments[X86_TR].attributes & X86_TYPE_32);
+                    (!(cpu->segments[X86_TR].attributes & X86_TYPE_32) && cpu->svm == NULL);
     if (paging_alone || write_through_alone || (begins_long && is_unfit)) {
         return x86_fault_code(cpu, X86_GP, 0);
+    }
+    bool is_selected = ((value ^ cpu->cr0) & ~(X86_CR0_TS | X86_CR0_MP)) != 0;
+    if (!svm_allows(cpu, SVM_WRITE_CR) || (is_selected && !svm_allows(cpu, SVM_SELECTIVE_CR0))) {
+        return false;
     }
     if ((value ^ cpu->cr0) & (X86_CR0_PE | X86_CR0_PG | X86_CR0_WP)) {
         return set_paging(cpu, value, cpu->cr3, cpu->cr4, cpu->msr_efer);
@@ -178,6 +183,9 @@ static bool write_cr4(struct x86 *cpu, uint32_t value)
 {
     if (value & ~cr4_defined(cpu)) {
         return x86_fault_code(cpu, X86_GP, 0);
+    }
+    if (!svm_allows(cpu, SVM_WRITE_CR + 4)) {
+        return false;
     }
     if ((value ^ cpu->cr4) & (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE)) {
         return set_paging(cpu, cpu->cr0, cpu->cr3, value, cpu->msr_efer);
@@ -194,8 +202,11 @@ static bool reaches_control(struct x86 *cpu, uint32_t number)
 
 bool x86_read_control(struct x86 *cpu, uint32_t number, uint64_t *out)
 {
-    if (!reaches_control(cpu, number)) {
+    if (!reaches_control(cpu, number) || !svm_allows(cpu, SVM_READ_CR + number)) {
         return false;
+    }
+    if (number == 8 && cpu->nested != 0 && svm_read_priority(cpu, out)) {
+        return true;
     }
     const uint64_t values[] = {cpu->cr0, 0, cpu->cr2, cpu->cr3, cpu->cr4, [8] = cpu->cr8};
     *out = number == 8 && cpu->platform != NULL ? cpu->platform->priority(cpu->bus_context)
@@ -213,6 +224,10 @@ bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value)
     if (value > most[number]) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
+    /* CR0 and CR4 have further checks, which come before their intercepts. */
+    if (number != 0 && number != 4 && !svm_allows(cpu, SVM_WRITE_CR + number)) {
+        return false;
+    }
     switch (number) {
     case 0:
         return write_cr0(cpu, (uint32_t)value);
@@ -224,6 +239,9 @@ bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value)
     case 4:
         return write_cr4(cpu, (uint32_t)value);
     default:
+        if (cpu->nested != 0 && svm_write_priority(cpu, (uint8_t)value)) {
+            return true;
+        }
         if (cpu->platform != NULL) {
             cpu->platform->set_priority(cpu->bus_context, (uint8_t)value);
         } else {
@@ -235,7 +253,8 @@ bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value)
 
 uint32_t x86_efer_bits(const struct x86 *cpu)
 {
-    return X86_EFER_SCE | (cpu->features & X86_HAS_64 ? X86_EFER_LME | X86_EFER_NXE : 0);
+    return X86_EFER_SCE | (cpu->features & X86_HAS_64 ? X86_EFER_LME | X86_EFER_NXE : 0) |
+           (cpu->svm != NULL ? X86_EFER_SVME : 0);
 }
 
 bool x86_write_efer(struct x86 *cpu, uint64_t value)
@@ -243,6 +262,7 @@ bool x86_write_efer(struct x86 *cpu, uint64_t value)
     uint64_t ignored = cpu->features & X86_HAS_64 ? X86_EFER_LMA : 0;
     uint64_t changed = (value ^ cpu->msr_efer) & ~ignored;
     if ((changed & ~(uint64_t)x86_efer_bits(cpu)) ||
+        ((value & X86_EFER_SVME) && svm_is_disabled(cpu)) ||
         ((changed & X86_EFER_LME) && (cpu->cr0 & X86_CR0_PG))) {
         return false;
     }
@@ -262,7 +282,7 @@ bool x86_lmsw(struct x86 *cpu, uint16_t value)
 
 bool x86_clts(struct x86 *cpu)
 {
-    if (!in_ring_0(cpu)) {
+    if (!in_ring_0(cpu) || !svm_allows(cpu, SVM_WRITE_CR)) {
         return false;
     }
     cpu->cr0 &= ~X86_CR0_TS;
@@ -272,7 +292,7 @@ bool x86_clts(struct x86 *cpu)
 
 bool x86_invlpg(struct x86 *cpu, uint64_t linear)
 {
-    if (!in_ring_0(cpu)) {
+    if (!in_ring_0(cpu) || !svm_allows(cpu, SVM_INVLPG)) {
         return false;
     }
     sim_time host_ns = 0;
@@ -290,7 +310,7 @@ bool x86_wbinvd(struct x86 *cpu)
 
 bool x86_halt(struct x86 *cpu)
 {
-    if (!in_ring_0(cpu)) {
+    if (!in_ring_0(cpu) || !svm_allows(cpu, SVM_HLT)) {
         return false;
     }
     cpu->halted = true;

@@ -1,5 +1,6 @@
 #include "cpu/x86/x86_system.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 #define DR6_WRITABLE 0x0000e00fu
@@ -35,7 +36,7 @@ static uint32_t met(const struct x86 *cpu, enum x86_break kind, uint64_t address
             hits |= 1u << i;
         }
     }
-    return hits;
+    return cpu->holds_events ? 0 : hits;
 }
 
 void x86_break_on(struct x86 *cpu, enum x86_break kind, uint64_t address, uint32_t bytes)
@@ -107,7 +108,7 @@ static bool find_register(struct x86 *cpu, uint32_t number, uint32_t *found)
 bool x86_read_debug(struct x86 *cpu, uint32_t number, uint64_t *out)
 {
     uint32_t found;
-    if (!find_register(cpu, number, &found)) {
+    if (!find_register(cpu, number, &found) || !svm_allows(cpu, SVM_READ_DR + number)) {
         return false;
     }
     *out = cpu->dr[found];
@@ -134,6 +135,9 @@ bool x86_write_debug(struct x86 *cpu, uint32_t number, uint64_t value)
     }
     if (found >= 6 && value > UINT32_MAX) {
         return x86_fault_code(cpu, X86_GP, 0);
+    }
+    if (!svm_allows(cpu, SVM_WRITE_DR + number)) {
+        return false;
     }
     x86_set_debug(cpu, found, value);
     return true;

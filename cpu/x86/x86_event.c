@@ -3,6 +3,7 @@
 #include "cpu/x86/x86_same_ring.h"
 #include "cpu/x86/x86_system.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 /* An interrupt or exception on its way to a handler. */
@@ -13,6 +14,7 @@ struct delivery {
     uint32_t code;
     uint32_t flags;    /* the image that is pushed */
     uint32_t external; /* EXT of faults on the way: the program did not ask for this event */
+    uint64_t injected; /* the event as a hypervisor gave it, or 0 */
 };
 
 static bool by_software(const struct delivery *delivery)
@@ -302,6 +304,19 @@ static void note(struct x86 *cpu, uint8_t vector, uint32_t code, uint64_t cr2)
         (struct x86_trail){vector, cpu->segments[X86_CS].selector, cpu->eip, code, cr2};
 }
 
+/* Returns EXT for the faults on an event's way. AMD's hardware leaves it clear for exceptions, as Linux's nested_exceptions_test expects. */
+static uint32_t external_bit(const struct x86 *cpu, enum x86_event event)
+{
+    return event == X86_EXTERNAL ||
+           (cpu->svm == NULL && (event == X86_EXCEPTION || event == X86_INT_1));
+}
+
+static void set_debug_status(struct x86 *cpu)
+{
+    cpu->dr[6] = (cpu->dr[6] & ~UINT64_C(15)) | cpu->fault.dr6;
+    cpu->dr[7] &= ~X86_DR7_GD;
+}
+
 static struct delivery take_fault(struct x86 *cpu)
 {
     const struct x86_fault *fault = &cpu->fault;
@@ -310,8 +325,7 @@ static struct delivery take_fault(struct x86 *cpu)
     if (fault->vector == X86_PAGE) {
         cpu->cr2 = fault->cr2;
     } else if (fault->vector == X86_DB) {
-        cpu->dr[6] = (cpu->dr[6] & ~UINT64_C(15)) | fault->dr6;
-        cpu->dr[7] &= ~X86_DR7_GD;
+        set_debug_status(cpu);
     }
     note(cpu, fault->vector, fault->has_code ? fault->code : 0,
          fault->vector == X86_PAGE ? fault->cr2 : 0);
@@ -321,7 +335,7 @@ static struct delivery take_fault(struct x86 *cpu)
         .has_code = fault->has_code,
         .code = fault->code,
         .flags = x86_flags(cpu) | (resume ? X86_RF : 0),
-        .external = 1,
+        .external = external_bit(cpu, X86_EXCEPTION),
     };
 }
 
@@ -335,13 +349,39 @@ static struct delivery begin(struct x86 *cpu, enum x86_event event, uint8_t vect
         cpu->nmi_blocked |= vector == X86_NMI;
     }
     struct delivery delivery = {.event = event, .vector = vector, .flags = x86_flags(cpu)};
-    delivery.external = !by_software(&delivery);
+    delivery.external = external_bit(cpu, delivery.event);
     return delivery;
 }
 
-void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector)
+/* Returns an event as SVM tells it to a hypervisor. */
+static uint64_t encode(const struct delivery *delivery)
 {
-    struct delivery delivery = begin(cpu, event, vector);
+    uint32_t type = delivery->event == X86_INT_N      ? SVM_EVENT_SOFTWARE
+                    : delivery->event != X86_EXTERNAL ? SVM_EVENT_EXCEPTION
+                    : delivery->vector == X86_NMI     ? SVM_EVENT_NMI
+                                                      : SVM_EVENT_INTERRUPT;
+    uint64_t code = delivery->has_code ? (uint64_t)delivery->code << 32 | SVM_EVENT_HAS_CODE : 0;
+    return delivery->injected != 0 ? delivery->injected
+                                   : code | SVM_EVENT_VALID | type | delivery->vector;
+}
+
+/* Returns whether cpu->fault is for the code that runs. Otherwise an exit has begun (APM Vol. 2, 15.12 "Exception Intercepts"). */
+static bool keeps_fault(struct x86 *cpu)
+{
+    const struct x86_fault *fault = &cpu->fault;
+    uint32_t code = SVM_EXCEPTION + (uint32_t)fault->vector;
+    if (fault->vector == X86_VMEXIT || !svm_intercepts(cpu, code)) {
+        return fault->vector != X86_VMEXIT;
+    }
+    if (fault->vector == X86_DB) {
+        set_debug_status(cpu);
+    }
+    return svm_begin_exit(
+        cpu, (struct svm_reason){.code = code, .info1 = fault->code, .info2 = fault->cr2});
+}
+
+static void deliver(struct x86 *cpu, struct delivery delivery)
+{
     cpu->halted = false;
     cpu->shadow = false;
     cpu->stepping = false;
@@ -354,8 +394,19 @@ void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector)
         if (delivery.event != X86_EXTERNAL && delivery.event != X86_EXCEPTION) {
             cpu->eip = cpu->eip_start;
         }
+        uint64_t unfinished = encode(&delivery);
+        if (!keeps_fault(cpu)) {
+            svm_finish_exit(cpu, unfinished);
+            return;
+        }
+
         enum outcome outcome = outcome_of(&delivery, cpu->fault.vector);
         delivery = take_fault(cpu);
+        if (outcome != SERVED_NEXT &&
+            svm_exits_for(cpu, outcome == DOUBLE ? SVM_EXCEPTION + X86_DF_FAULT : SVM_SHUTDOWN,
+                          unfinished)) {
+            return;
+        }
         if (outcome == SHUTDOWN) {
             cpu->shutdown = true;
             return;
@@ -367,6 +418,38 @@ void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector)
             note(cpu, X86_DF_FAULT, 0, 0);
         }
     }
+}
+
+void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector)
+{
+    if (event == X86_EXCEPTION && !keeps_fault(cpu)) {
+        svm_finish_exit(cpu, 0);
+    } else {
+        deliver(cpu, begin(cpu, event, vector));
+    }
+}
+
+/* APM Vol. 2, 15.20 "Event Injection": no intercept applies, no register but those of the delivery changes, and an NMI blocks no other. */
+void x86_inject(struct x86 *cpu, uint64_t event, uint64_t next_rip)
+{
+    uint32_t type = event & SVM_EVENT_TYPE;
+    uint8_t vector = type == SVM_EVENT_NMI ? X86_NMI : (uint8_t)event;
+    struct delivery delivery = {.event = type == SVM_EVENT_SOFTWARE    ? X86_INT_N
+                                         : type != SVM_EVENT_EXCEPTION ? X86_EXTERNAL
+                                         : vector == X86_BP || vector == X86_OF_TRAP
+                                             ? X86_INT_3_OR_INTO
+                                             : X86_EXCEPTION,
+                                .vector = vector,
+                                .has_code = (event & SVM_EVENT_HAS_CODE) != 0,
+                                .code = (uint32_t)(event >> 32),
+                                .flags = x86_flags(cpu),
+                                .injected = event};
+    delivery.external = external_bit(cpu, delivery.event);
+
+    if (by_software(&delivery)) {
+        cpu->eip = x86_in_64_bit_mode(cpu) ? next_rip : (uint32_t)next_rip;
+    }
+    deliver(cpu, delivery);
 }
 
 /* ---- IRET ---------------------------------------------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "cpu/x86/x86_functions.h"
 
 #include "cpu/little_endian.h"
+#include "cpu/x86/x86_svm.h"
 
 #define OPERAND_BYTES_MAX 512u /* FXSAVE */
 
@@ -19,6 +20,9 @@ bool x86_float_is_quiet(struct x86 *cpu)
     }
     if ((cpu->cr0 & X86_CR0_NE) != 0) {
         return x86_fault(cpu, X86_MF);
+    }
+    if (svm_intercepts(cpu, SVM_FERR_FREEZE)) {
+        return svm_begin_exit(cpu, (struct svm_reason){.code = SVM_FERR_FREEZE});
     }
     if (cpu->bus->float_error != NULL) {
         cpu->bus->float_error(cpu->bus_context);

@@ -36,7 +36,7 @@ x86_execute x86_pusha, x86_popa, x86_pushf_op, x86_popf_op, x86_enter, x86_leave
 /* After POPF and IRET: what waits for IF, and what single steps and alignment checks ask for, comes before the next instruction. */
 static inline void x86_flags_loaded(struct x86 *cpu)
 {
-    cpu->attention |= cpu->interrupt || cpu->nmi || cpu->shutdown ||
+    cpu->attention |= cpu->interrupt || cpu->nmi || cpu->shutdown || cpu->nested != 0 ||
                       (cpu->eflags & (X86_TF | X86_RF | X86_AC)) != 0;
 }
 

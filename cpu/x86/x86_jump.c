@@ -1,5 +1,6 @@
 /* cpu/x86/x86_jump.c - jumps, calls and returns, near and far, and interrupts by instruction. */
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
 
 /* SDM Vol. 2, JMP: with 16-bit operands the upper half is cleared; beyond the limit is #GP(0). */
@@ -129,6 +130,12 @@ bool x86_return_far_op(struct x86 *cpu, const struct x86_op *op)
 /* A fault on the way may have ended in a shutdown. */
 static bool interrupt(struct x86 *cpu, enum x86_event event, uint8_t vector)
 {
+    uint32_t intercept = event == X86_INT_N   ? SVM_INT_N
+                         : event == X86_INT_1 ? SVM_ICEBP
+                                              : SVM_EXCEPTION + (uint32_t)vector;
+    if (!svm_allows(cpu, intercept)) {
+        return false;
+    }
     x86_deliver(cpu, event, vector);
     cpu->attention |= cpu->shutdown;
     return true;
@@ -159,7 +166,7 @@ bool x86_int1(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_iret_op(struct x86 *cpu, const struct x86_op *op)
 {
-    bool done = x86_iret(cpu, x86_operand_bytes(op));
+    bool done = svm_allows(cpu, SVM_IRET) && x86_iret(cpu, x86_operand_bytes(op));
     x86_flags_loaded(cpu);
     return done;
 }

@@ -3,6 +3,7 @@
 
 #include "cpu/little_endian.h"
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_watch.h"
 #include "mmu/guest_guard.h"
 #include "sim/assert.h"
@@ -100,7 +101,10 @@ static inline bool translate(struct x86 *cpu, uint64_t linear, enum guest_access
             .vector = X86_PAGE, .has_code = true, .code = out->error_code, .cr2 = linear};
         return false;
     }
-    if (SIM_UNLIKELY(cpu->watch != NULL)) {
+    if (SIM_UNLIKELY(answer == GUEST_MMU_NESTED_FAULT)) {
+        return svm_nested_fault(cpu, out);
+    }
+    if (SIM_UNLIKELY(cpu->watch != NULL) && cpu->nested == 0) {
         keep_guard(cpu, linear, access == GUEST_WRITE, user);
     }
     if (answer == GUEST_MMU_DEVICE) {
@@ -315,6 +319,12 @@ static bool type_allows(uint32_t attributes, enum guest_access access)
     return !code || (attributes & X86_SEGMENT_READABLE) != 0;
 }
 
+/* A hypervisor may give any types to the segments of real and VM86 mode, which do not check them. */
+static bool is_nested_8086(const struct x86 *cpu)
+{
+    return cpu->nested != 0 && (cpu->mode & X86_MODE_PROTECTED) == 0;
+}
+
 /* SDM Vol. 3, "Limit Checking": an expand-down segment holds what lies above its limit. */
 static bool limit_allows(const struct x86_segment *segment, uint32_t offset, uint32_t bytes)
 {
@@ -353,10 +363,10 @@ bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment, uin
 {
     const struct x86_segment *s = &cpu->segments[segment];
     *linear = x86_linear(cpu, segment, offset);
-    bool allowed =
-        x86_in_64_bit_mode(cpu)
-            ? guest_is_canonical(*linear) && guest_is_canonical(*linear + bytes - 1)
-            : type_allows(s->attributes, access) && limit_allows(s, (uint32_t)offset, bytes);
+    bool allowed = x86_in_64_bit_mode(cpu)
+                       ? guest_is_canonical(*linear) && guest_is_canonical(*linear + bytes - 1)
+                       : (type_allows(s->attributes, access) || is_nested_8086(cpu)) &&
+                             limit_allows(s, (uint32_t)offset, bytes);
     if (!allowed) {
         return x86_fault_code(cpu, segment == X86_SS ? X86_SS_FAULT : X86_GP, 0);
     }
@@ -367,7 +377,7 @@ bool x86_segment_address(struct x86 *cpu, enum x86_segment_register segment, uin
     if (SIM_UNLIKELY((cpu->dr[7] & X86_DR7_ENABLED) != 0)) {
         x86_break_on(cpu, access == GUEST_WRITE ? X86_BREAK_WRITE : X86_BREAK_READ, *linear, bytes);
     }
-    if (SIM_UNLIKELY(cpu->watch != NULL) && cpu->watch->touches != NULL) {
+    if (SIM_UNLIKELY(cpu->watch != NULL) && cpu->watch->touches != NULL && cpu->nested == 0) {
         cpu->attention |= cpu->watch->touches(cpu->watch, *linear, bytes);
     }
     return true;

@@ -51,7 +51,8 @@
     {"amd/zen-64"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD),       {0x20080140, 0x02006140}, "AMD EPYC Processor"},                  \
     {"intel/haswell-v3"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL) | (V3),         {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},  \
     {"intel/icelake-v3"   SUFFIX, X86_INTEL, 0x606a6,  NEHALEM_64 | (OF_INTEL) | (V3) | (SHA), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Ice Lake)"}, \
-    {"amd/zen-v3"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA),       {0x20080140, 0x02006140}, "AMD EPYC Processor"}
+    {"amd/zen-v3"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA),       {0x20080140, 0x02006140}, "AMD EPYC Processor"},              \
+    {"amd/zen-svm"        SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA) | X86_HAS_SVM, {0x20080140, 0x02006140}, "AMD EPYC Processor"}
 /* clang-format on */
 
 static const struct x86_model models[] = {
@@ -107,25 +108,45 @@ const char *x86_feature_name(uint64_t features)
         uint64_t feature;
         const char *name;
     } names[] = {
-        {X86_HAS_64, "64-bit mode"},  {X86_HAS_AVX, "AVX"},
-        {X86_HAS_SHA, "SHA"},         {X86_HAS_FPU, "x87"},
-        {X86_HAS_VME, "VME"},         {X86_HAS_DE, "DE"},
-        {X86_HAS_PSE, "PSE"},         {X86_HAS_TSC, "TSC"},
-        {X86_HAS_MSR, "MSR"},         {X86_HAS_PAE, "PAE"},
-        {X86_HAS_MCE, "MCE"},         {X86_HAS_CX8, "CMPXCHG8B"},
-        {X86_HAS_SEP, "SYSENTER"},    {X86_HAS_MTRR, "MTRR"},
-        {X86_HAS_PGE, "PGE"},         {X86_HAS_MCA, "MCA"},
-        {X86_HAS_CMOV, "CMOV"},       {X86_HAS_PAT, "PAT"},
-        {X86_HAS_FXSR, "FXSAVE"},     {X86_HAS_PSE36, "PSE-36"},
-        {X86_HAS_POPCNT, "POPCNT"},   {X86_HAS_MOVBE, "MOVBE"},
-        {X86_HAS_MMX, "MMX"},         {X86_HAS_SSE, "SSE"},
-        {X86_HAS_SSE2, "SSE2"},       {X86_HAS_SSE3, "SSE3"},
-        {X86_HAS_SSSE3, "SSSE3"},     {X86_HAS_SSE41, "SSE4.1"},
-        {X86_HAS_SSE42, "SSE4.2"},    {X86_HAS_CLFLUSH, "CLFLUSH"},
-        {X86_HAS_CX16, "CMPXCHG16B"}, {X86_HAS_RDRAND, "RDRAND"},
-        {X86_HAS_AES, "AES-NI"},      {X86_HAS_XSAVE, "XSAVE"},
-        {X86_HAS_BMI, "BMI"},         {X86_HAS_PCLMUL, "PCLMULQDQ"},
-        {X86_HAS_AVX512, "AVX-512"},  {X86_HAS_HUGE_PAGES, "pages of 1 GiB"},
+        {X86_HAS_64, "64-bit mode"},
+        {X86_HAS_SVM, "SVM"},
+        {X86_HAS_AVX, "AVX"},
+        {X86_HAS_SHA, "SHA"},
+        {X86_HAS_FPU, "x87"},
+        {X86_HAS_VME, "VME"},
+        {X86_HAS_DE, "DE"},
+        {X86_HAS_PSE, "PSE"},
+        {X86_HAS_TSC, "TSC"},
+        {X86_HAS_MSR, "MSR"},
+        {X86_HAS_PAE, "PAE"},
+        {X86_HAS_MCE, "MCE"},
+        {X86_HAS_CX8, "CMPXCHG8B"},
+        {X86_HAS_SEP, "SYSENTER"},
+        {X86_HAS_MTRR, "MTRR"},
+        {X86_HAS_PGE, "PGE"},
+        {X86_HAS_MCA, "MCA"},
+        {X86_HAS_CMOV, "CMOV"},
+        {X86_HAS_PAT, "PAT"},
+        {X86_HAS_FXSR, "FXSAVE"},
+        {X86_HAS_PSE36, "PSE-36"},
+        {X86_HAS_POPCNT, "POPCNT"},
+        {X86_HAS_MOVBE, "MOVBE"},
+        {X86_HAS_MMX, "MMX"},
+        {X86_HAS_SSE, "SSE"},
+        {X86_HAS_SSE2, "SSE2"},
+        {X86_HAS_SSE3, "SSE3"},
+        {X86_HAS_SSSE3, "SSSE3"},
+        {X86_HAS_SSE41, "SSE4.1"},
+        {X86_HAS_SSE42, "SSE4.2"},
+        {X86_HAS_CLFLUSH, "CLFLUSH"},
+        {X86_HAS_CX16, "CMPXCHG16B"},
+        {X86_HAS_RDRAND, "RDRAND"},
+        {X86_HAS_AES, "AES-NI"},
+        {X86_HAS_XSAVE, "XSAVE"},
+        {X86_HAS_BMI, "BMI"},
+        {X86_HAS_PCLMUL, "PCLMULQDQ"},
+        {X86_HAS_AVX512, "AVX-512"},
+        {X86_HAS_HUGE_PAGES, "pages of 1 GiB"},
         {X86_HAS_X2APIC, "x2APIC"},
     };
 
@@ -181,7 +202,7 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model,
 {
     const char *maker = model->maker == X86_INTEL ? "GenuineIntel" : "AuthenticAMD";
     uint64_t elsewhere = X86_HAS_POPCNT | X86_HAS_MOVBE | X86_HAS_64 | X86_HAS_HUGE_PAGES |
-                         X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA;
+                         X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA | X86_HAS_SVM;
     uint32_t of_leaf_7 = (model->features & X86_HAS_BMI ? HAS_BMI1 | HAS_BMI2 : 0) |
                          (model->features & X86_HAS_AVX ? HAS_AVX2 : 0) |
                          (model->features & X86_HAS_SHA ? HAS_SHA : 0);
@@ -218,29 +239,41 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model,
     }
 }
 
-#define HAS_LAHF       (1u << 0)
-#define HAS_LZCNT      (1u << 5)
-#define HAS_SYSCALL    (1u << 11)
-#define HAS_NX         (1u << 20)
-#define HAS_HUGE_PAGES (1u << 26)
-#define HAS_RDTSCP     (1u << 27)
-#define HAS_LONG_MODE  (1u << 29)
-#define INTEL_LEVEL_2  0x01006040u /* 256 KiB in 8 ways, with lines of 64 bytes */
+#define HAS_LAHF          (1u << 0)
+#define HAS_SVM           (1u << 2)
+#define HAS_LZCNT         (1u << 5)
+#define HAS_SYSCALL       (1u << 11)
+#define HAS_NX            (1u << 20)
+#define HAS_HUGE_PAGES    (1u << 26)
+#define HAS_RDTSCP        (1u << 27)
+#define HAS_LONG_MODE     (1u << 29)
+#define INTEL_LEVEL_2     0x01006040u /* 256 KiB in 8 ways, with lines of 64 bytes */
+#define HAS_INVARIANT_TSC (1u << 8)
+
+#define SVM_LEAF  0x8000000au
+#define SVM_ASIDS 32768u
+/* Nested paging, the next RIP, flushes by ASID, and the pause filter with its threshold. */
+#define SVM_FEATURES (1u << 0 | 1u << 3 | 1u << 6 | 1u << 10 | 1u << 12)
 
 static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t leaf)
 {
     bool amd = model->maker == X86_AMD;
     bool has_64 = (model->features & X86_HAS_64) != 0;
+    bool has_svm = (model->features & X86_HAS_SVM) != 0;
     uint32_t shared = (uint32_t)model->features & ~(X86_HAS_SEP | X86_HAS_CLFLUSH | X86_HAS_SSE |
                                                     X86_HAS_SSE2 | X86_HAS_POPCNT | X86_HAS_MOVBE);
     size_t at = (leaf - 0x80000002) * 16;
     switch (leaf) {
     case 0x80000000:
-        return (struct x86_cpuid){.eax = has_64 ? 0x80000008 : amd ? 0x80000006 : 0x80000004};
+        return (struct x86_cpuid){.eax = has_svm  ? SVM_LEAF
+                                         : has_64 ? 0x80000008
+                                         : amd    ? 0x80000006
+                                                  : 0x80000004};
     case 0x80000001: /* AMD repeats what leaf 1 says */
         return (struct x86_cpuid){
             .eax = amd ? model->signature : 0,
-            .ecx = (has_64 ? HAS_LAHF : 0) | (model->features & X86_HAS_BMI ? HAS_LZCNT : 0),
+            .ecx = (has_64 ? HAS_LAHF : 0) | (model->features & X86_HAS_BMI ? HAS_LZCNT : 0) |
+                   (has_svm ? HAS_SVM : 0),
             .edx = (amd ? shared : 0) |
                    (has_64 ? HAS_SYSCALL | HAS_NX | HAS_RDTSCP | HAS_LONG_MODE : 0) |
                    (model->features & X86_HAS_HUGE_PAGES ? HAS_HUGE_PAGES : 0)};
@@ -250,9 +283,13 @@ static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t le
     case 0x80000006:
         return (struct x86_cpuid){.ecx = amd ? model->caches[1] : INTEL_LEVEL_2};
     case 0x80000007:
-        return (struct x86_cpuid){0};
+        return (struct x86_cpuid){.edx = has_svm ? HAS_INVARIANT_TSC : 0};
     case 0x80000008: /* bits of linear and of physical addresses */
         return (struct x86_cpuid){.eax = 48u << 8 | GUEST_ADDRESS_BITS};
+    case 0x80000009:
+        return (struct x86_cpuid){0};
+    case SVM_LEAF:
+        return (struct x86_cpuid){.eax = 1, .ebx = SVM_ASIDS, .edx = SVM_FEATURES};
     default:
         return (struct x86_cpuid){text_at(model->brand, at), text_at(model->brand, at + 4),
                                   text_at(model->brand, at + 8), text_at(model->brand, at + 12)};

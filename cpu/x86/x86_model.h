@@ -5,7 +5,7 @@
  *
  *  The table has the processors of the scenario language (language/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
  *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". Such a model has neither SSE nor 64-bit mode;
- *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3.
+ *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3. "amd/zen-svm" adds SVM to that.
  *  What is shown is what cpu/ executes. The local APIC is the board's.
  *
  * Spec: Intel SDM Vol. 2, CPUID; AMD's "CPUID Specification"; Intel AP-485 for signatures and cache descriptors. */
@@ -58,6 +58,8 @@
 #define X86_HAS_AVX    (UINT64_C(1) << 60) /* with AVX2, FMA and F16C */
 #define X86_HAS_BMI    (UINT64_C(1) << 48) /* BMI1, BMI2 and LZCNT */
 #define X86_HAS_SHA    (UINT64_C(1) << 35)
+/* AMD's virtualization, with nested paging and a time-stamp counter of constant rate. */
+#define X86_HAS_SVM (UINT64_C(1) << 36)
 /* No model has this. */
 #define X86_HAS_AVX512 (UINT64_C(1) << 61)
 

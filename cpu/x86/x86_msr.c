@@ -2,6 +2,7 @@
 
 #include "cpu/x86/x86_long_mode.h"
 #include "cpu/x86/x86_op.h"
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 /* Registers that software looks at on these processors. SDM Vol. 4; AMD's "BIOS and Kernel Developer's Guide". */
@@ -140,7 +141,7 @@ uint64_t x86_time_stamp(const struct x86 *cpu)
 static uint64_t read_time_stamp(const struct x86 *cpu)
 {
     uint64_t cycle = x86_cycles(cpu);
-    return cpu->tsc_offset +
+    return cpu->tsc_offset + (cpu->nested != 0 ? svm_time_offset(cpu) : 0) +
            (cpu->platform != NULL ? cpu->platform->stamp(cpu->bus_context, cycle) : cycle);
 }
 
@@ -161,6 +162,9 @@ static bool read_register(struct x86 *cpu, uint32_t number, uint64_t *value)
                                      : X86_MSR_UNKNOWN;
     if (is_intercepted(cpu, answer)) {
         return answer == X86_MSR_DONE;
+    }
+    if (cpu->svm != NULL && svm_read_msr(cpu, number, value) == X86_MSR_DONE) {
+        return true;
     }
     const uint64_t *control = find_feature_control(cpu, number);
     const uint64_t *sysenter = find_sysenter(cpu, number);
@@ -186,7 +190,7 @@ static bool read_register(struct x86 *cpu, uint32_t number, uint64_t *value)
 }
 
 /* Types 0, 1, 4, 5, 6, and 7 in the page-attribute table. */
-static bool is_pat(uint64_t value)
+bool x86_is_pat(uint64_t value)
 {
     for (uint32_t i = 0; i < 8; i++) {
         uint64_t type = value >> 8 * i & 0xff;
@@ -205,6 +209,10 @@ static bool write_register(struct x86 *cpu, uint32_t number, uint64_t value)
     if (is_intercepted(cpu, answer)) {
         return answer == X86_MSR_DONE;
     }
+    answer = cpu->svm != NULL ? svm_write_msr(cpu, number, value) : X86_MSR_UNKNOWN;
+    if (answer != X86_MSR_UNKNOWN) {
+        return answer == X86_MSR_DONE;
+    }
     uint64_t *control = find_feature_control(cpu, number);
     uint64_t *sysenter = find_sysenter(cpu, number);
     uint64_t *memory_type = find_memory_type(cpu, number);
@@ -218,7 +226,7 @@ static bool write_register(struct x86 *cpu, uint32_t number, uint64_t value)
     if (sysenter != NULL) {
         *sysenter = (uint32_t)value;
     } else if (memory_type != NULL) {
-        if (number == MSR_PAT && !is_pat(value)) {
+        if (number == MSR_PAT && !x86_is_pat(value)) {
             return false;
         }
         *memory_type = value;
@@ -279,7 +287,7 @@ bool x86_rdmsr(struct x86 *cpu)
 {
     uint64_t value;
     note_efer(cpu);
-    if (!has_registers(cpu)) {
+    if (!has_registers(cpu) || !svm_allows_msr(cpu, false)) {
         return false;
     }
     if (!read_register(cpu, X86_R32(X86_ECX), &value)) {
@@ -293,11 +301,11 @@ bool x86_wrmsr(struct x86 *cpu)
 {
     uint64_t value = X86_R32(X86_EAX) | (uint64_t)cpu->r[X86_EDX] << 32;
     note_efer(cpu);
-    return has_registers(cpu) &&
+    return has_registers(cpu) && svm_allows_msr(cpu, true) &&
            (write_register(cpu, X86_R32(X86_ECX), value) || x86_fault_code(cpu, X86_GP, 0));
 }
 
-bool x86_rdtsc(struct x86 *cpu)
+static bool return_time_stamp(struct x86 *cpu, enum svm_code intercept)
 {
     if (!(cpu->model->features & X86_HAS_TSC)) {
         return x86_fault(cpu, X86_UD);
@@ -305,14 +313,32 @@ bool x86_rdtsc(struct x86 *cpu)
     if (cpu->cpl != 0 && (cpu->cr4 & X86_CR4_TSD)) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
+    if (!svm_allows(cpu, (uint32_t)intercept)) {
+        return false;
+    }
     return_pair(cpu, read_time_stamp(cpu));
+    return true;
+}
+
+bool x86_rdtsc(struct x86 *cpu)
+{
+    return return_time_stamp(cpu, SVM_RDTSC);
+}
+
+bool x86_rdtsc_with_number(struct x86 *cpu)
+{
+    if (!return_time_stamp(cpu, SVM_RDTSCP)) {
+        return false;
+    }
+    cpu->r[X86_ECX] = (uint32_t)cpu->msr_long[X86_TSC_AUX];
     return true;
 }
 
 /* Performance counters are not modelled: every number is beyond the last one. */
 bool x86_rdpmc(struct x86 *cpu)
 {
-    return x86_fault_code(cpu, X86_GP, 0);
+    bool is_forbidden = cpu->cpl != 0 && !(cpu->cr4 & X86_CR4_PCE);
+    return (is_forbidden || svm_allows(cpu, SVM_RDPMC)) && x86_fault_code(cpu, X86_GP, 0);
 }
 
 void x86_cpuid(struct x86 *cpu)

@@ -258,6 +258,9 @@ static const struct x86_row *escaped_row(const struct reader *reader, uint32_t o
     if (row->execute != NULL || row->group != NULL) {
         return prefix != 0 && (opcode == 0x177 || opcode == 0x1c3) ? &no_row : row;
     }
+    if (opcode == 0x1aa && (reader->features & X86_HAS_SVM) != 0) {
+        return &x86_row_rsm;
+    }
     row = x86_vector_find(prefix, opcode, peek_modrm(reader) >> 3 & 7);
     return row != NULL ? row : &no_row;
 }
@@ -271,7 +274,7 @@ static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
         /* F3 90 is PAUSE and changes no register (Intel SDM Vol. 2, "PAUSE - Spin Loop Hint").
          * On Intel's processors, REX.B does not turn it into XCHG with R8. */
         prefixes->rex &= (uint8_t)~REX_B;
-        if ((reader->features & X86_HAS_APIC) != 0) {
+        if ((reader->features & (X86_HAS_APIC | X86_HAS_SVM)) != 0) {
             out->opcode = prefixes->repeat; /* no fast form takes it for a NOP */
             return &x86_row_pause;
         }
@@ -303,6 +306,9 @@ static const struct x86_row *row_in_group(const struct reader *reader,
                                           struct x86_instruction *i)
 {
     uint32_t digit = x86_digit(&i->op);
+    if (i->opcode == 0x101 && (i->modrm & ~7u) == 0xd8 && (reader->features & X86_HAS_SVM) != 0) {
+        return &x86_row_svm;
+    }
     if (i->opcode == 0x101 && (i->modrm == 0xc1 || i->modrm == 0xd9)) {
         return &x86_row_vmcall;
     }

@@ -1,5 +1,6 @@
 /* cpu/x86/x86_plain.c - what moves and converts data, and single flags. */
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
 
 /* ---- MOV ------------------------------------------------------------------------------------------------------------------------- */
@@ -225,7 +226,8 @@ bool x86_bound(struct x86 *cpu, const struct x86_op *op)
     }
     int64_t i = x86_signed(x86_get(cpu, x86_reg(op), bytes), bytes);
     int64_t low = x86_signed(lower, bytes), high = x86_signed(upper, bytes);
-    return i < low || i > high ? x86_fault(cpu, X86_BR) : true;
+    return i < low || i > high ? svm_allows(cpu, SVM_EXCEPTION + X86_BR) && x86_fault(cpu, X86_BR)
+                               : true;
 }
 
 /* CLFLUSH. Caches hold nothing that memory does not, but the address is checked as that of a load. */

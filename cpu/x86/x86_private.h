@@ -74,10 +74,11 @@
 #define X86_CR4_OSXMMEXCPT (1u << 10)
 #define X86_CR4_OSXSAVE    (1u << 18)
 
-#define X86_EFER_SCE (1u << 0)
-#define X86_EFER_LME (1u << 8)
-#define X86_EFER_LMA GUEST_EFER_LMA
-#define X86_EFER_NXE GUEST_EFER_NXE
+#define X86_EFER_SCE  (1u << 0)
+#define X86_EFER_LME  (1u << 8)
+#define X86_EFER_LMA  GUEST_EFER_LMA
+#define X86_EFER_NXE  GUEST_EFER_NXE
+#define X86_EFER_SVME (1u << 12)
 
 /* ---- DR6, DR7 ---- */
 #define X86_DR6_BD      (1u << 13) /* debug registers were touched */
@@ -119,6 +120,8 @@ enum x86_vector {
     X86_MF = 16,
     X86_AC_FAULT = 17,
     X86_XM = 19,
+    X86_SX = 30,
+    X86_VMEXIT = 255, /* no exception: x86_svm.h G2 */
 };
 struct x86_fault {
     uint8_t vector;
@@ -136,8 +139,9 @@ struct x86_fault {
 #define X86_MODE_USER      (1u << 4) /* CPL 3: the TLB's user half */
 #define X86_MODE_FLAT                                                                              \
     (1u << 5) /* CS, DS, ES and SS have base 0 and end at 4 GiB: no segment checks */
-#define X86_MODE_CS_ZERO (1u << 6) /* CS has base 0: linear address and offset are one */
-#define X86_MODE_64      (1u << 7) /* 64-bit mode; it has CODE32, STACK32, FLAT and CS_ZERO too */
+#define X86_MODE_CS_ZERO      (1u << 6) /* CS has base 0: linear address and offset are one */
+#define X86_MODE_64           (1u << 7) /* 64-bit mode; it has CODE32, STACK32, FLAT and CS_ZERO too */
+#define X86_MODE_NESTED_SHIFT 8u /* cpu->nested, because a block belongs to one TLB (x86_op.h O6) */
 
 #define X86_MTRR_VARIABLE 16u /* bases and masks */
 #define X86_MTRR_FIXED    11u
@@ -145,6 +149,7 @@ struct x86_fault {
 struct x86_blocks; /* x86_blocks.c */
 struct x86_block;  /* x86_op.h */
 struct x86_op;
+struct svm; /* svm/svm_private.h */
 
 /* What operations can name in cpu->r, behind the guest's registers. */
 enum {
@@ -220,6 +225,13 @@ struct x86 {
     bool translates;         /* translator/jit_run.h */
     bool is_stepped;         /* by the watch: a string instruction does one iteration */
 
+    /* SVM (x86_svm.h): */
+    uint8_t nested;    /* 0, or while a nested guest runs the number of its TLB, from 1 */
+    bool holds_events; /* GIF is clear */
+    bool began_in_shadow, began_resumed; /* `shadow` and RF before the present instruction */
+    uint8_t intercepts[18];              /* a bit for each enum svm_code */
+    struct svm *svm;                     /* NULL: the model has none */
+
     struct x86_segment segments[X86_SEGMENTS];
     struct x86_table_register gdt, idt;
     uint32_t cr0, cr4;
@@ -244,7 +256,7 @@ struct x86 {
     const struct x86_model *model;
     const struct x86_bus *bus;
     void *bus_context;
-    struct guest_mmu *memory;
+    struct guest_mmu *memory, *own_memory; /* The first may be a nested guest's. */
     struct x86_costs costs;
     uint64_t clock_hz;
     struct chance entropy;

@@ -14,6 +14,7 @@
 #include "cpu/x86/x86_translated.h"
 #include "cpu/x86/x86_watch.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 /* ---- leaving a block ---------------------------------------------------------------------------------------------------------------- */
@@ -266,8 +267,10 @@ static void run_carefully(struct x86 *cpu, uint32_t mode)
     struct x86_block *block;
     cpu->eip_start = cpu->eip;
     cpu->attention = true;
-    /* A SYSRET that has set TF in a block like any other is still owed its trap. */
-    bool is_owed = cpu->stepping && x86_in_long_mode(cpu);
+    /* A SYSRET that has set TF in a block like any other is still owed its trap, and so is a VMRUN. */
+    bool is_owed = cpu->stepping && (x86_in_long_mode(cpu) || cpu->holds_events);
+    cpu->began_in_shadow = cpu->shadow;
+    cpu->began_resumed = (cpu->eflags & X86_RF) != 0;
     bool goes_on = (!is_owed || x86_break_after(cpu)) && x86_break_before(cpu);
     cpu->shadow = cpu->stack_loaded = false;
     if (!goes_on || !choose_block(cpu, mode | X86_MODE_SINGLE, &block)) {
@@ -278,6 +281,7 @@ static void run_carefully(struct x86 *cpu, uint32_t mode)
     if (cpu->faulted) {
         deliver_fault(cpu);
     } else if (!x86_break_after(cpu)) {
+        cpu->began_in_shadow = cpu->began_resumed = false;
         cpu->eflags |= cpu->repeating ? X86_RF : 0;
         cpu->eip = cpu->eip_start;
         deliver_fault(cpu);
@@ -296,7 +300,7 @@ static SIM_INLINE void run_on(struct x86 *cpu, uint32_t mode)
     }
     if (cpu->shadow) {
         cpu->shadow = cpu->stack_loaded = false;
-        cpu->attention = true;
+        cpu->attention = cpu->began_in_shadow = true;
         mode |= X86_MODE_SINGLE;
     }
     struct x86_block *block = cpu->link == NULL ? recall_block(cpu, mode) : NULL;
@@ -333,7 +337,7 @@ static void follow_edition(struct x86 *cpu, struct x86_watch *watch)
 {
     cpu->watch_edition = watch->edition;
     x86_drop_blocks(cpu);
-    guest_mmu_intercept_stores(cpu->memory, is_guarded, watch);
+    guest_mmu_intercept_stores(cpu->own_memory, is_guarded, watch);
 }
 
 static uint64_t steps_of(const struct x86 *cpu)
@@ -393,10 +397,28 @@ static __attribute__((noinline)) void run_observed(struct x86 *cpu)
 
 /* ---- between instructions ------------------------------------------------------------------------------------------------------------------ */
 
+static void take_event(struct x86 *cpu, enum x86_due due)
+{
+    /* SDM Vol. 3, "Instruction-Breakpoint Exception Condition": a string instruction that goes on later does not meet its breakpoint again. */
+    cpu->eflags |= cpu->repeating && due != X86_DUE_NMI ? X86_RF : 0;
+    cpu->fetch = X86_FETCH_NONE;
+    if (cpu->svm != NULL && svm_takes(cpu, due)) {
+        return;
+    }
+
+    if (due == X86_DUE_NMI) {
+        cpu->nmi = cpu->second_nmi;
+        cpu->second_nmi = false;
+        x86_deliver(cpu, X86_EXTERNAL, X86_NMI);
+    } else {
+        x86_deliver(cpu, X86_EXTERNAL, cpu->bus->acknowledge(cpu->bus_context));
+    }
+}
+
 /* What comes before the next instruction, in the order of SDM Vol. 3, "Priority Among Simultaneous Exceptions and Interrupts". False: the run ends. */
 static bool attend(struct x86 *cpu, enum x86_stop *why)
 {
-    cpu->attention = false;
+    cpu->attention = cpu->began_in_shadow = cpu->began_resumed = false;
     if (cpu->limit < cpu->armed) {
         x86_arm(cpu);
     }
@@ -408,18 +430,9 @@ static bool attend(struct x86 *cpu, enum x86_stop *why)
         *why = cpu->asked ? X86_ASKED : X86_LIMIT;
         return false;
     }
-    if (!cpu->shadow && cpu->nmi && !cpu->nmi_blocked) {
-        cpu->nmi = cpu->second_nmi;
-        cpu->second_nmi = false;
-        cpu->fetch = X86_FETCH_NONE;
-        x86_deliver(cpu, X86_EXTERNAL, X86_NMI);
-        cpu->attention = true;
-    } else if (!cpu->shadow && cpu->interrupt && (cpu->eflags & X86_IF) != 0) {
-        uint8_t vector = cpu->bus->acknowledge(cpu->bus_context);
-        /* SDM Vol. 3, "Instruction-Breakpoint Exception Condition": a string instruction that goes on later does not meet its breakpoint again. */
-        cpu->eflags |= cpu->repeating ? X86_RF : 0;
-        cpu->fetch = X86_FETCH_NONE;
-        x86_deliver(cpu, X86_EXTERNAL, vector);
+    enum x86_due due = cpu->shadow ? X86_DUE_NOTHING : x86_due(cpu);
+    if (due != X86_DUE_NOTHING) {
+        take_event(cpu, due);
         cpu->attention = true;
     } else if (cpu->halted) {
         *why = X86_HALTED;
@@ -449,7 +462,7 @@ enum x86_stop x86_run(struct x86 *cpu, uint64_t until)
                 return X86_LIMIT;
             }
         }
-        if (SIM_UNLIKELY(cpu->watch != NULL || cpu->tap != NULL)) {
+        if (SIM_UNLIKELY(cpu->watch != NULL || cpu->tap != NULL) && cpu->nested == 0) {
             run_observed(cpu);
         } else if (x86_may_translate(cpu)) {
             run_translated(cpu);

@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_snapshot.h"
 
 #include "cpu/x86/x86_private.h"
+#include "cpu/x86/x86_svm.h"
 #include "mmu/guest_snapshot.h"
 
 /* The members of a processor that are copied as they are. */
@@ -27,7 +28,10 @@ void x86_snapshot_save(const struct x86 *cpu, struct state_writer *out)
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         state_put_bytes(out, (const char *)cpu + fields[i].offset, (uint32_t)fields[i].bytes);
     }
-    guest_snapshot_save_tlb(cpu->memory, out);
+    guest_snapshot_save_tlb(cpu->own_memory, out);
+    if (cpu->svm != NULL) {
+        svm_snapshot_save(cpu, out);
+    }
 }
 
 void x86_snapshot_load(struct x86 *cpu, struct state_reader *in)
@@ -36,5 +40,8 @@ void x86_snapshot_load(struct x86 *cpu, struct state_reader *in)
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         guest_snapshot_get(in, (char *)cpu + fields[i].offset, fields[i].bytes);
     }
-    guest_snapshot_load_tlb(cpu->memory, in);
+    guest_snapshot_load_tlb(cpu->own_memory, in);
+    if (cpu->svm != NULL) {
+        svm_snapshot_load(cpu, in);
+    }
 }

@@ -1,5 +1,6 @@
 /* cpu/x86/x86_stack.c - PUSH, POP and their relatives in all sizes of operand and stack. */
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
 
 bool x86_push_reg(struct x86 *cpu, const struct x86_op *op)
@@ -118,14 +119,16 @@ bool x86_pushf_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t value;
     bool wide = (op->form & X86_FORM_WIDE) != 0;
-    return x86_pushf(cpu, wide, &value) && x86_push(cpu, x86_operand_bytes(op), value);
+    return svm_allows(cpu, SVM_PUSHF) && x86_pushf(cpu, wide, &value) &&
+           x86_push(cpu, x86_operand_bytes(op), value);
 }
 
 bool x86_popf_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t bytes = x86_operand_bytes(op);
     uint64_t value;
-    if (!x86_pop(cpu, 0, bytes, &value) || !x86_popf(cpu, bytes >= 4, (uint32_t)value)) {
+    if (!svm_allows(cpu, SVM_POPF) || !x86_pop(cpu, 0, bytes, &value) ||
+        !x86_popf(cpu, bytes >= 4, (uint32_t)value)) {
         return false;
     }
     x86_release(cpu, bytes);

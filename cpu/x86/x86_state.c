@@ -1,6 +1,7 @@
 /* cpu/x86/x86_state.c - a processor's state as a whole: after a reset, for loaders and tests, and as saved bytes. */
 #include "cpu/x86/x86_system.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 #include "sim/planted.h"
 
@@ -8,10 +9,12 @@
 
 #define STATE_TAG UINT32_C(0x58383653) /* "X86S" */
 /* Version 2 is that of models with 64-bit mode. It adds the upper halves, and the registers that only they have.
- * Version 3 is that of models with XSAVE. It adds XCR0 and the upper halves of the YMM registers. */
+ * Version 3 is that of models with XSAVE. It adds XCR0 and the upper halves of the YMM registers.
+ * Version 4 is that of models with SVM. It adds the state of that, with the nested guest that runs. */
 #define VERSION_32  1u
 #define VERSION_64  2u
 #define VERSION_AVX 3u
+#define VERSION_SVM 4u
 
 #define EFLAGS_FIXED 2u /* bit 1 is always set */
 
@@ -67,6 +70,7 @@ void x86_reset(struct x86 *cpu)
     cpu->mxcsr = X86_MXCSR_RESET;
     reset_avx(cpu);
     cpu->cr8 = 0;
+    svm_reset(cpu);
     x86_set_registers(cpu, &registers);
 }
 
@@ -80,6 +84,7 @@ void x86_await_start_up(struct x86 *cpu)
     cpu->halted = true;
     cpu->breakpoints = 0;
 
+    svm_reset(cpu);
     x86_set_registers(cpu, &registers);
 }
 
@@ -113,6 +118,9 @@ void x86_get_registers(const struct x86 *cpu, struct x86_registers *out)
     memcpy(out->general, cpu->r, sizeof out->general);
     memcpy(out->segments, cpu->segments, sizeof out->segments);
     memcpy(out->dr, cpu->dr, sizeof out->dr);
+    if (cpu->nested != 0) {
+        svm_show_host(cpu, out);
+    }
 }
 
 /* The ring is SS's, whose descriptor always has it; CS may be conforming. */
@@ -127,6 +135,7 @@ static uint8_t ring_of(const struct x86_registers *registers)
 /* False: there cannot be such paging, or not on this host; paging is off then. */
 static bool set_registers(struct x86 *cpu, const struct x86_registers *registers)
 {
+    SIM_ASSERT(cpu->nested == 0);
     memcpy(cpu->r, registers->general, sizeof registers->general);
     memcpy(cpu->segments, registers->segments, sizeof cpu->segments);
     cpu->eip = cpu->eip_start = registers->eip;
@@ -388,9 +397,10 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
 {
     struct x86_registers registers;
     x86_get_registers(cpu, &registers);
-    uint32_t version = (cpu->features & X86_HAS_XSAVE) != 0 ? VERSION_AVX
-                       : (cpu->features & X86_HAS_64) != 0  ? VERSION_64
-                                                            : VERSION_32;
+    uint32_t version = cpu->svm != NULL                       ? VERSION_SVM
+                       : (cpu->features & X86_HAS_XSAVE) != 0 ? VERSION_AVX
+                       : (cpu->features & X86_HAS_64) != 0    ? VERSION_64
+                                                              : VERSION_32;
     size_t section = state_begin_section(writer, STATE_TAG, version);
     state_put_u32(writer, (uint32_t)cpu->features);
     state_put_u64(writer, SIM_PLANTED(cycles_go_back) ? x86_cycles(cpu) & ~UINT64_C(1023)
@@ -405,6 +415,9 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
     if (version >= VERSION_AVX) {
         save_avx(cpu, writer);
     }
+    if (version >= VERSION_SVM) {
+        svm_save(cpu, writer);
+    }
     state_end_section(writer, section);
 }
 
@@ -416,9 +429,10 @@ static bool has_version(struct state_reader reader, uint32_t version)
 bool x86_load(struct x86 *cpu, struct state_reader *reader)
 {
     struct x86_registers registers = {0};
-    uint32_t version = has_version(*reader, VERSION_AVX)  ? VERSION_AVX
-                       : has_version(*reader, VERSION_64) ? VERSION_64
-                                                          : VERSION_32;
+    uint32_t version = has_version(*reader, VERSION_SVM)   ? VERSION_SVM
+                       : has_version(*reader, VERSION_AVX) ? VERSION_AVX
+                       : has_version(*reader, VERSION_64)  ? VERSION_64
+                                                           : VERSION_32;
     struct state_reader section = state_get_section(reader, STATE_TAG, version);
     uint64_t features = state_get_u32(&section);
     uint64_t cycles = state_get_u64(&section);
@@ -429,13 +443,17 @@ bool x86_load(struct x86 *cpu, struct state_reader *reader)
     features |= version >= VERSION_64 ? load_64(cpu, &registers, &section) : 0;
     reset_avx(cpu);
     loaded = loaded && (version < VERSION_AVX || load_avx(cpu, &section));
-    loaded = loaded && state_reader_done(&section) && (features & ~cpu->features) == 0;
+    features |= version >= VERSION_SVM ? X86_HAS_SVM : 0;
+    loaded = loaded && state_reader_ok(&section) && (features & ~cpu->features) == 0;
+    if (loaded) {
+        svm_reset(cpu);
+        load_conditions(cpu, conditions);
+        loaded = set_registers(cpu, &registers) &&
+                 (version < VERSION_SVM || svm_load(cpu, &section)) && state_reader_done(&section);
+    }
     if (loaded) {
         x86_set_cycles(cpu, cycles);
-        load_conditions(cpu, conditions);
-        loaded = set_registers(cpu, &registers);
-    }
-    if (!loaded) {
+    } else {
         x86_reset(cpu);
     }
     return loaded;

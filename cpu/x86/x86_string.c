@@ -4,6 +4,7 @@
  *      on from there. So nothing depends on where a run is cut.
  *  S2. Iterations are done together within one page of each operand, upwards, while the budget covers them all and no store needs attention. */
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
 #include "cpu/x86/x86_watch.h"
 
@@ -324,12 +325,15 @@ bool x86_scas(struct x86 *cpu, const struct x86_op *op)
     return repeat(cpu, op, scas_once, scas_many, true);
 }
 
-/* Without an iteration INS and OUTS need their port all the same. */
-static bool port_allowed(struct x86 *cpu, const struct x86_op *op)
+/* Without an iteration INS and OUTS need their port all the same. An intercept, too, comes before the first iteration. */
+static bool port_allowed(struct x86 *cpu, const struct x86_op *op, uint32_t direction)
 {
+    uint16_t port = (uint16_t)cpu->r[X86_EDX];
     bool repeats = (op->form & (X86_FORM_REP | X86_FORM_REPNE)) != 0;
-    if (!repeats || x86_get(cpu, X86_ECX, x86_address_bytes(cpu, op)) != 0 ||
-        x86_port_allowed(cpu, (uint16_t)cpu->r[X86_EDX], x86_port_bytes(op))) {
+    bool iterates = !repeats || x86_get(cpu, X86_ECX, x86_address_bytes(cpu, op)) != 0;
+    if ((iterates && cpu->nested == 0) ||
+        (x86_port_allowed(cpu, port, x86_port_bytes(op)) &&
+         svm_allows_port(cpu, op, port, SVM_PORT_STRING | direction))) {
         return true;
     }
     charge(cpu, 1);
@@ -338,10 +342,10 @@ static bool port_allowed(struct x86 *cpu, const struct x86_op *op)
 
 bool x86_ins(struct x86 *cpu, const struct x86_op *op)
 {
-    return port_allowed(cpu, op) && repeat(cpu, op, ins_once, NULL, false);
+    return port_allowed(cpu, op, SVM_PORT_IN) && repeat(cpu, op, ins_once, NULL, false);
 }
 
 bool x86_outs(struct x86 *cpu, const struct x86_op *op)
 {
-    return port_allowed(cpu, op) && repeat(cpu, op, outs_once, NULL, false);
+    return port_allowed(cpu, op, SVM_PORT_OUT) && repeat(cpu, op, outs_once, NULL, false);
 }

@@ -39,6 +39,8 @@ enum x86_event {
 /* Goes through the IDT, or the table of real mode. A fault on the way becomes a double fault by the rules of SDM Vol. 3, "Interrupt 8"; one more is a
  * shutdown. So it always succeeds, as hardware does. cpu->eip is what the handler returns to. */
 void x86_deliver(struct x86 *cpu, enum x86_event event, uint8_t vector);
+/* The same for a legal event in SVM's encoding (x86_svm.h). The handler of a software interrupt returns to `next_rip`. */
+void x86_inject(struct x86 *cpu, uint64_t event, uint64_t next_rip);
 SIM_CHECKED bool x86_iret(struct x86 *cpu, uint32_t bytes);
 
 /* ---- tasks (x86_task.c) ---- */
@@ -83,7 +85,9 @@ SIM_CHECKED bool x86_load_table(struct x86 *cpu, bool interrupts,
 SIM_CHECKED bool x86_rdmsr(struct x86 *cpu);
 SIM_CHECKED bool x86_wrmsr(struct x86 *cpu);
 SIM_CHECKED bool x86_rdtsc(struct x86 *cpu);
+SIM_CHECKED bool x86_rdtsc_with_number(struct x86 *cpu); /* RDTSCP */
 SIM_CHECKED bool x86_rdpmc(struct x86 *cpu);
+bool x86_is_pat(uint64_t value);
 void x86_cpuid(struct x86 *cpu);
 
 /* ---- debug registers and single steps (x86_debug.c) ---- */

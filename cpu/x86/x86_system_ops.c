@@ -1,6 +1,7 @@
 /* cpu/x86/x86_system_ops.c - operands of what cpu/x86/x86_system.h carries out: ports, descriptor tables, control registers. */
 #include "cpu/x86/x86_channel.h"
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
 
 /* ---- ports ------------------------------------------------------------------------------------------------------------------------ */
@@ -22,7 +23,7 @@ void x86_port_write(struct x86 *cpu, uint16_t port, uint32_t bytes, uint32_t val
 static bool in(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 {
     uint32_t bytes = x86_port_bytes(op);
-    if (!x86_port_allowed(cpu, port, bytes)) {
+    if (!x86_port_allowed(cpu, port, bytes) || !svm_allows_port(cpu, op, port, SVM_PORT_IN)) {
         return false;
     }
     x86_put(cpu, X86_EAX, bytes, x86_port_read(cpu, port, bytes));
@@ -32,7 +33,7 @@ static bool in(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 static bool out(struct x86 *cpu, const struct x86_op *op, uint16_t port)
 {
     uint32_t bytes = x86_port_bytes(op);
-    if (!x86_port_allowed(cpu, port, bytes)) {
+    if (!x86_port_allowed(cpu, port, bytes) || !svm_allows_port(cpu, op, port, SVM_PORT_OUT)) {
         return false;
     }
     x86_port_write(cpu, port, bytes, (uint32_t)x86_get(cpu, X86_EAX, bytes));
@@ -69,12 +70,17 @@ bool x86_out_dx(struct x86 *cpu, const struct x86_op *op)
     }
 WITHOUT_OPERANDS(x86_cli_op, x86_cli)
 WITHOUT_OPERANDS(x86_clts_op, x86_clts)
-WITHOUT_OPERANDS(x86_invd, x86_wbinvd)
 WITHOUT_OPERANDS(x86_rdmsr_op, x86_rdmsr)
 WITHOUT_OPERANDS(x86_wrmsr_op, x86_wrmsr)
 WITHOUT_OPERANDS(x86_rdtsc_op, x86_rdtsc)
 WITHOUT_OPERANDS(x86_rdpmc_op, x86_rdpmc)
 WITHOUT_OPERANDS(x86_sysenter_op, x86_sysenter)
+
+/* The variant is 1 for WBINVD. */
+bool x86_invd(struct x86 *cpu, const struct x86_op *op)
+{
+    return x86_wbinvd(cpu) && svm_allows(cpu, x86_variant(op) != 0 ? SVM_WBINVD : SVM_INVD);
+}
 
 bool x86_sysexit_op(struct x86 *cpu, const struct x86_op *op)
 {
@@ -84,6 +90,9 @@ bool x86_sysexit_op(struct x86 *cpu, const struct x86_op *op)
 bool x86_cpuid_op(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
+    if (!svm_allows(cpu, SVM_CPUID)) {
+        return false;
+    }
     x86_cpuid(cpu);
     return true;
 }
@@ -109,7 +118,10 @@ bool x86_pause(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
     uint64_t now = x86_cycles(cpu);
-    if (now < cpu->limit && cpu->platform->is_awaited(cpu->bus_context)) {
+    if (!svm_allows_pause(cpu)) {
+        return false;
+    }
+    if (now < cpu->limit && cpu->platform != NULL && cpu->platform->is_awaited(cpu->bus_context)) {
         x86_charge(cpu, cpu->limit - now);
         cpu->attention = true;
     }
@@ -131,7 +143,8 @@ bool x86_vmcall(struct x86 *cpu, const struct x86_op *op)
               : (struct x86_hypercall){.control = pair(cpu, X86_EDX, X86_EAX),
                                        .input = pair(cpu, X86_EBX, X86_ECX),
                                        .output = pair(cpu, X86_EDI, X86_ESI)};
-    if ((cpu->cpl != 0 && !x86_is_channel_call(&call)) || (cpu->mode & X86_MODE_PROTECTED) == 0) {
+    if ((cpu->cpl != 0 && !x86_is_channel_call(&call)) || (cpu->mode & X86_MODE_PROTECTED) == 0 ||
+        cpu->nested != 0 || cpu->platform == NULL) {
         return x86_fault(cpu, X86_UD);
     }
     cpu->statistics.hypercalls++;
@@ -182,7 +195,7 @@ bool x86_mov_dr_r(struct x86 *cpu, const struct x86_op *op)
 bool x86_smsw(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t bytes = (op->form & X86_FORM_MEMORY) != 0 ? 2 : x86_operand_bytes(op);
-    return x86_put_rm(cpu, op, bytes, cpu->cr0);
+    return svm_allows(cpu, SVM_READ_CR) && x86_put_rm(cpu, op, bytes, cpu->cr0);
 }
 
 static bool is_supervisor(struct x86 *cpu)
@@ -193,7 +206,9 @@ static bool is_supervisor(struct x86 *cpu)
 bool x86_lmsw_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint64_t value;
-    return is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &value) && x86_lmsw(cpu, (uint16_t)value);
+    return is_supervisor(cpu) && svm_allows(cpu, SVM_WRITE_CR) &&
+           svm_allows(cpu, SVM_SELECTIVE_CR0) && x86_get_rm(cpu, op, 2, &value) &&
+           x86_lmsw(cpu, (uint16_t)value);
 }
 
 bool x86_invlpg_op(struct x86 *cpu, const struct x86_op *op)
@@ -216,7 +231,8 @@ static bool store_table(struct x86 *cpu, const struct x86_op *op, struct x86_tab
 static bool load_table(struct x86 *cpu, const struct x86_op *op, bool interrupts)
 {
     uint64_t limit, base;
-    if (!is_supervisor(cpu) || !x86_address(cpu, op, 2 + native_bytes(cpu), GUEST_READ) ||
+    if (!is_supervisor(cpu) || !svm_allows(cpu, interrupts ? SVM_LIDT : SVM_LGDT) ||
+        !x86_address(cpu, op, 2 + native_bytes(cpu), GUEST_READ) ||
         !x86_read(cpu, cpu->linear, 2, false, &limit) ||
         !x86_read(cpu, cpu->linear + 2, native_bytes(cpu), false, &base)) {
         return false;
@@ -232,12 +248,12 @@ static bool load_table(struct x86 *cpu, const struct x86_op *op, bool interrupts
 
 bool x86_sgdt(struct x86 *cpu, const struct x86_op *op)
 {
-    return store_table(cpu, op, cpu->gdt);
+    return svm_allows(cpu, SVM_SGDT) && store_table(cpu, op, cpu->gdt);
 }
 
 bool x86_sidt(struct x86 *cpu, const struct x86_op *op)
 {
-    return store_table(cpu, op, cpu->idt);
+    return svm_allows(cpu, SVM_SIDT) && store_table(cpu, op, cpu->idt);
 }
 
 bool x86_lgdt(struct x86 *cpu, const struct x86_op *op)
@@ -261,7 +277,8 @@ static bool store_selector(struct x86 *cpu, const struct x86_op *op,
                            enum x86_segment_register segment)
 {
     uint32_t bytes = (op->form & X86_FORM_MEMORY) != 0 ? 2 : x86_operand_bytes(op);
-    return is_protected(cpu) && x86_put_rm(cpu, op, bytes, cpu->segments[segment].selector);
+    return is_protected(cpu) && svm_allows(cpu, segment == X86_TR ? SVM_STR : SVM_SLDT) &&
+           x86_put_rm(cpu, op, bytes, cpu->segments[segment].selector);
 }
 
 bool x86_sldt(struct x86 *cpu, const struct x86_op *op)
@@ -277,15 +294,15 @@ bool x86_str(struct x86 *cpu, const struct x86_op *op)
 bool x86_lldt_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint64_t selector;
-    return is_protected(cpu) && is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &selector) &&
-           x86_lldt(cpu, (uint16_t)selector);
+    return is_protected(cpu) && is_supervisor(cpu) && svm_allows(cpu, SVM_LLDT) &&
+           x86_get_rm(cpu, op, 2, &selector) && x86_lldt(cpu, (uint16_t)selector);
 }
 
 bool x86_ltr_op(struct x86 *cpu, const struct x86_op *op)
 {
     uint64_t selector;
-    return is_protected(cpu) && is_supervisor(cpu) && x86_get_rm(cpu, op, 2, &selector) &&
-           x86_ltr(cpu, (uint16_t)selector);
+    return is_protected(cpu) && is_supervisor(cpu) && svm_allows(cpu, SVM_LTR) &&
+           x86_get_rm(cpu, op, 2, &selector) && x86_ltr(cpu, (uint16_t)selector);
 }
 
 static bool query(struct x86 *cpu, const struct x86_op *op, enum x86_query kind, bool *found,

@@ -1,6 +1,8 @@
 /* cpu/x86/x86_table.c - the instruction set. Opcode maps: SDM Vol. 2, appendix A. */
 #include "cpu/x86/x86_table.h"
 
+#include "cpu/x86/x86_svm.h"
+
 #define BYTE     X86_ROW_BYTE
 #define LOCK     X86_ROW_LOCK
 #define JUMP     X86_ROW_JUMP
@@ -295,7 +297,7 @@ static const struct x86_row rows_0f[256] = {
     [0x06] = ROW(x86_clts_op, X86_NOTHING, SYSTEM, 0, 5),
     [0x07] = FEATURE(x86_sysret, X86_NOTHING, SYSTEM, 0, 20, X86_HAS_64),
     [0x08] = ROW(x86_invd, X86_NOTHING, SYSTEM, 0, 250),
-    [0x09] = ROW(x86_invd, X86_NOTHING, SYSTEM, 0, 250),
+    [0x09] = ROW(x86_invd, X86_NOTHING, SYSTEM, 1, 250),
     /* Hints, and the long NOP. */
     [0x0d] = FEATURE(x86_nop, X86_MODRM, MEMORY, 0, 1, X86_HAS_64),
     EIGHT(0x18, ROW(x86_nop, X86_MODRM, 0, 0, 1)),
@@ -352,9 +354,11 @@ const struct x86_row x86_row_movbe[2] = {
     FEATURE(x86_movbe, X86_MODRM, MEMORY, 1, 1, X86_HAS_MOVBE),
 };
 const struct x86_row x86_row_popcnt = FEATURE(x86_popcnt, X86_MODRM, 0, 0, 3, X86_HAS_POPCNT);
-const struct x86_row x86_row_pause = FEATURE(x86_pause, X86_NOTHING, 0, 0, 40, X86_HAS_APIC);
+const struct x86_row x86_row_pause = ROW(x86_pause, X86_NOTHING, 0, 0, 40);
 const struct x86_row x86_row_fence = ROW(x86_nop, X86_MODRM, 0, 0, 4);
 const struct x86_row x86_row_vmcall = FEATURE(x86_vmcall, X86_MODRM, SYSTEM, 0, 1, X86_HAS_APIC);
+const struct x86_row x86_row_svm = ROW(x86_svm, X86_MODRM, SYSTEM, 0, 60);
+const struct x86_row x86_row_rsm = ROW(x86_rsm, X86_NOTHING, SYSTEM, 0, 1);
 
 const struct x86_row x86_row_movsxd = ROW(x86_movsxd, X86_MODRM, 0, 4, 1);
 const struct x86_row x86_row_swapgs = ROW(x86_swapgs, X86_MODRM, 0, 0, 6);

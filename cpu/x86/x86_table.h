@@ -63,6 +63,8 @@ extern const struct x86_row x86_row_movbe[2];
 extern const struct x86_row x86_row_popcnt;
 /* F3 90, where it is more than a NOP; 0F 01 C1 and D9 */
 extern const struct x86_row x86_row_pause, x86_row_vmcall;
+/* With SVM: 0F 01 D8 to DF, and 0F AA */
+extern const struct x86_row x86_row_svm, x86_row_rsm;
 /* 0F AE E8 to FF. Software for several processors uses them without asking for SSE2. */
 extern const struct x86_row x86_row_fence;
 /* 63, 0F 01 F8 and REX.W 0F C7 /1 in 64-bit mode */

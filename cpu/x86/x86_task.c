@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_descriptor.h"
 #include "cpu/x86/x86_system.h"
 
+#include "cpu/x86/x86_svm.h"
 #include "sim/assert.h"
 
 /* Where a task-state segment has what. SDM Vol. 3, "Task-State Segment (TSS)", "16-Bit Task-State Segment (TSS)". */
@@ -242,6 +243,18 @@ static bool push_code(struct x86 *cpu, const struct task *task, uint32_t code, u
     return true;
 }
 
+/* Begins an exit if task switches are intercepted (APM Vol. 2, 15.14.1 "Task Switch Intercept"). */
+static bool hypervisor_allows(struct x86 *cpu, uint16_t selector, enum x86_task_switch how,
+                              bool has_code, uint32_t code)
+{
+    uint64_t info = code | (uint64_t)(how == X86_TASK_RETURN) << 36 |
+                    (uint64_t)(how == X86_TASK_JUMP) << 38 | (uint64_t)has_code << 44 |
+                    (uint64_t)((cpu->eflags & X86_RF) != 0) << 48;
+    return !svm_intercepts(cpu, SVM_TASK_SWITCH) ||
+           svm_begin_exit(
+               cpu, (struct svm_reason){.code = SVM_TASK_SWITCH, .info1 = selector, .info2 = info});
+}
+
 bool x86_switch_task(struct x86 *cpu, uint16_t selector, enum x86_task_switch how, bool has_code,
                      uint32_t code)
 {
@@ -249,7 +262,8 @@ bool x86_switch_task(struct x86 *cpu, uint16_t selector, enum x86_task_switch ho
     uint32_t external = how == X86_TASK_EVENT;
     struct task task = {0};
     struct x86_descriptor old = {0};
-    if (!find_task(cpu, selector, how, &task) || !read_task(cpu, &task) ||
+    if (!find_task(cpu, selector, how, &task) ||
+        !hypervisor_allows(cpu, selector, how, has_code, code) || !read_task(cpu, &task) ||
         !(is_call(how) ||
           x86_descriptor_read(cpu, cpu->segments[X86_TR].selector, X86_TS, external, &old)) ||
         !can_switch(cpu, &task, &old, how)) {

@@ -25,6 +25,9 @@ const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scen
         (node->paging == SCENARIO_SHADOW || x86_model_64(host) == NULL)) {
         return "64-bit mode over EPT or NPT";
     }
+    if (!scenario_cpu_is_intel(node->cpu) && node->cpu >= SCENARIO_CPU_ZEN) {
+        host = x86_model_find(CPU_TABLE_SVM_MODEL);
+    }
     return x86_model_lacks(shown, x86_model_64(host) != NULL ? x86_model_64(host) : host);
 }
 

@@ -28,6 +28,7 @@ const struct schema_choice schema_pc_cpus[] = {
     {"intel/haswell-v3", 18, "x86-64-v3 with AVX2, AES-NI, PCLMULQDQ"},
     {"intel/icelake-v3", 19, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
     {"amd/zen-v3", 20, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
+    {"amd/zen-svm", 21, "the same, and SVM with nested paging for a hypervisor in the guest"},
     {0}};
 
 const struct schema_choice schema_pc_boards[] = {

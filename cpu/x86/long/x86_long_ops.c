@@ -260,12 +260,12 @@ CMOV(14)
 x86_handler *const x86_long_cmovs[8] = {cmov0, cmov2, cmov4, cmov6, cmov8, cmov10, cmov12, cmov14};
 
 /* STI without its interrupt shadow. With no interrupt pending, the shadow is visible only if the
- * run ends in it, and it is over after the block's next instruction. */
+ * run ends in it, and it is over after the block's next instruction. A nested guest's exit would show it. */
 X86_OP(x86_long_enable_interrupts)
 {
     bool is_last = op[1].start == x86_block_of(op)->bytes;
-    X86_UNLESS(cpu->cpl == 0 && !cpu->interrupt && !cpu->nmi && !cpu->attention && !is_last &&
-                   op[1].run != x86_op_call_string,
+    X86_UNLESS(cpu->cpl == 0 && cpu->nested == 0 && !cpu->interrupt && !cpu->nmi &&
+                   !cpu->attention && !is_last && op[1].run != x86_op_call_string,
                x86_op_miss);
     cpu->eflags |= X86_IF;
     X86_NEXT;

@@ -83,9 +83,5 @@ bool x86_swapgs(struct x86 *cpu, const struct x86_op *op)
 bool x86_rdtscp(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;
-    if (!x86_rdtsc(cpu)) {
-        return false;
-    }
-    cpu->r[X86_ECX] = (uint32_t)cpu->msr_long[X86_TSC_AUX];
-    return true;
+    return x86_rdtsc_with_number(cpu);
 }

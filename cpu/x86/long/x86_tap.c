@@ -13,7 +13,7 @@ bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
 {
     const struct x86_thread thread = {cpu->memory, cpu->r, eip, cpu->msr_long[X86_KERNEL_GS_BASE],
                                       &cpu->tap_orders};
-    if (cpu->cpl != 3 || !x86_in_64_bit_mode(cpu) || cpu->shadow) {
+    if (cpu->cpl != 3 || !x86_in_64_bit_mode(cpu) || cpu->shadow || cpu->nested != 0) {
         return false;
     }
     cpu->tap->sees(cpu->tap->context, event, &thread);

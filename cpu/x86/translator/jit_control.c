@@ -1,6 +1,13 @@
 /* cpu/x86/translator/jit_control.c - translates stack, jump and kernel-entry instructions. */
 #include "cpu/x86/translator/jit_builder.h"
 
+#include "cpu/x86/x86_svm.h"
+
+static bool has_svm(const struct jit_builder *b)
+{
+    return (b->cache->pages[b->page].features & X86_HAS_SVM) != 0;
+}
+
 /* ---- the stack ---- */
 
 static void move_rsp(struct jit_builder *b, int32_t by)
@@ -44,6 +51,12 @@ void jit_push(struct jit_builder *b, const struct jit_instruction *i)
 /* RF and VM, which PUSHF leaves out, are clear wherever translated code runs. */
 void jit_push_flags(struct jit_builder *b, const struct jit_instruction *i)
 {
+    if (has_svm(b)) {
+        jit_free_flags(b);
+        emit_test_byte(b->e, JIT_FIELD(cpu.intercepts[SVM_PUSHF / 8]), 1u << SVM_PUSHF % 8);
+        jit_exit_to_plain(b, i, HOST_IF_NE);
+    }
+
     struct host_operand top = jit_open_stack(b, i, X86_ESP, -8, JIT_WRITE);
     jit_settle_adjust_flag(b);
     emit_modrm(b->e, HOST_MOVZX8, 4, JIT_T1, host_direct(HOST_RAX));
@@ -162,7 +175,7 @@ void jit_swap_gs(struct jit_builder *b, const struct jit_instruction *i)
 }
 
 /* CLI and STI in ring 0. With no interrupt pending, the shadow of STI is invisible, because the
- * run does not end in it (W3). */
+ * run does not end in it (W3). A nested guest's exit would show it. */
 void jit_set_interrupts(struct jit_builder *b, const struct jit_instruction *i)
 {
     bool enables = i->row->execute == x86_sti_op;
@@ -170,6 +183,9 @@ void jit_set_interrupts(struct jit_builder *b, const struct jit_instruction *i)
     emit_modrm(b->e, HOST_MOVZX8, 4, JIT_T1, JIT_FIELD(cpu.cpl));
     if (enables) {
         emit_alu(b->e, HOST_OR, 1, JIT_T1, JIT_FIELD(cpu.interrupt));
+    }
+    if (enables && has_svm(b)) {
+        emit_alu(b->e, HOST_OR, 1, JIT_T1, JIT_FIELD(cpu.nested));
     }
     emit_alu(b->e, HOST_OR, 1, JIT_T1, JIT_FIELD(cpu.nmi));
     jit_exit_to_plain(b, i, HOST_IF_NE);

@@ -6,6 +6,7 @@
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
 #include "cpu/x86/x86_descriptor.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_vex.h"
 #include "sim/assert.h"
 
@@ -151,8 +152,8 @@ static bool is_system(const struct x86_instruction *i)
 static bool is_undisturbed(const struct x86 *cpu)
 {
     return cpu->limit >= cpu->armed && !cpu->shutdown && !cpu->asked && !cpu->halted && !cpu->nmi &&
-           !(cpu->interrupt && (cpu->eflags & X86_IF) != 0) && x86_may_translate(cpu) &&
-           (cpu->tap == NULL || cpu->cpl == cpu->tapped_cpl);
+           x86_due(cpu) == X86_DUE_NOTHING && x86_may_translate(cpu) &&
+           (cpu->tap == NULL || cpu->cpl == cpu->tapped_cpl || cpu->nested != 0);
 }
 
 /* Runs one plain function, as x86_run.c runs a block of one instruction. Returns false if

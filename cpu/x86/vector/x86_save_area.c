@@ -5,6 +5,7 @@
  * XSAVE marks every saved component as in use, which the architecture allows. */
 #include "cpu/little_endian.h"
 #include "cpu/x86/x86_functions.h"
+#include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_watch.h"
 
 enum {
@@ -136,7 +137,7 @@ bool x86_move_xcr(struct x86 *cpu, const struct x86_op *op)
 {
     bool sets = x86_variant(op) != 0;
     uint64_t value = cpu->r[X86_EDX] << 32 | X86_R32(X86_EAX);
-    if (!has_xsave(cpu)) {
+    if (!has_xsave(cpu) || (sets && !svm_allows(cpu, SVM_XSETBV))) {
         return false;
     }
     if (X86_R32(X86_ECX) != 0 || (sets && (cpu->cpl != 0 || !x86_is_xcr0(value)))) {
