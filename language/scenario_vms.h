@@ -180,6 +180,7 @@ struct scenario_guest {
     int file_system;     /* enum scenario_file_system */
     bool has_systemd;    /* The rules also set it if a service is a unit. */
     bool units_may_crash;
+    bool has_kvm;
     struct scenario_healthy healthy;
     /* The settings of a model guest. */
     struct scenario_content content;

@@ -260,6 +260,8 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         {"boot", "boots Debian's kernel", guest->boot.source != NULL},
         {"cpu", "needs a processor whose name ends in -64 or -v3",
          (x86_model_find(scenario_pc_cpu(guest))->features & X86_HAS_64) == 0},
+        {"cpu", "and `kvm` needs the processor " CPU_TABLE_SVM_MODEL,
+         guest->has_kvm && strcmp(scenario_pc_cpu(guest), CPU_TABLE_SVM_MODEL) != 0},
         {"board", "needs ACPI", guest->board == SCENARIO_LEGACY_BOARD},
         {"nic", "has virtio devices", guest->nic != SCENARIO_VIRTIO},
         {"disk-controller", "has virtio devices", guest->disk_controller != SCENARIO_ON_VIRTIO},
@@ -396,7 +398,9 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
     bool is_amd = vm->node != SIM_NONE && !scenario_cpu_is_intel(scenario->nodes[vm->node].cpu);
     guest->machine = SCENARIO_PC;
     if (yaml_tree_get(guest->source, "cpu") == NULL) {
-        guest->cpu = choice_of(schema_pc_cpus, is_amd ? "amd/zen-64" : "intel/nehalem-64");
+        guest->cpu = choice_of(schema_pc_cpus, guest->has_kvm ? CPU_TABLE_SVM_MODEL
+                                               : is_amd       ? "amd/zen-64"
+                                                              : "intel/nehalem-64");
     }
     if (yaml_tree_get(guest->source, "board") == NULL) {
         guest->board = SCENARIO_ACPI_BOARD;
@@ -472,8 +476,6 @@ static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm
     }
 }
 
-/* Resolves the guest's images and records in them what their kernel and root must provide. Then makes
- * the guest a PC and checks its settings. */
 /* Returns the name of a unit with the VM's `{name}` and `{number}` filled in. */
 static const char *fill_in_unit(struct arena *arena, const char *unit, const char *name)
 {
@@ -490,6 +492,8 @@ static const char *fill_in_unit(struct arena *arena, const char *unit, const cha
                : unit;
 }
 
+/* Resolves the guest's images and records in them what their kernel and root must provide. Then makes
+ * the guest a PC and checks its settings. */
 static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
                            struct diagnostics *diagnostics)
 {
@@ -527,8 +531,44 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
     check_names_and_folders(guest, diagnostics);
 }
 
+static void add_module(struct arena *arena, struct scenario_image *image, const char *name)
+{
+    struct scenario_word *modules = arena_alloc(arena, (image->module_count + 1) * sizeof *modules);
+    for (uint32_t i = 0; i < image->module_count; i++) {
+        modules[i] = image->modules[i];
+        if (modules[i].text != NULL && strcmp(modules[i].text, name) == 0) {
+            return;
+        }
+    }
+    modules[image->module_count++] = (struct scenario_word){.text = name};
+    image->modules = modules;
+}
+
+/* Gives images and nodes what the guests with `kvm` need. The defaults of all guests depend on that. */
+static void provide_for_kvm(struct scenario *scenario)
+{
+    bool is_needed = false;
+    for (const struct scenario_vm *vm = scenario->vms;
+         vm != NULL && vm < scenario->vms + scenario->vm_count; vm++) {
+        for (uint32_t i = 0; vm->guest.has_kvm && i < scenario->image_count; i++) {
+            if (vm->guest.image_name != NULL &&
+                strcmp(vm->guest.image_name, scenario->images[i].name) == 0) {
+                add_module(&scenario->arena, &scenario->images[i], "kvm_amd");
+                is_needed = true;
+            }
+        }
+    }
+
+    for (uint32_t i = 0; is_needed && i < scenario->node_count; i++) {
+        if (yaml_tree_get(scenario->nodes[i].source, "cpu") == NULL) {
+            scenario->nodes[i].cpu = SCENARIO_CPU_ZEN;
+        }
+    }
+}
+
 void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
+    provide_for_kvm(scenario);
     for (uint32_t i = 0; i < scenario->image_count; i++) {
         struct scenario_image *image = &scenario->images[i];
         /* A finding that does not say how it boots was found with full boots. */

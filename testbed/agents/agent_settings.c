@@ -487,6 +487,9 @@ static void print_files(const struct agent *agent, FILE *out)
               "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
               out);
     }
+    if (guest->has_kvm) {
+        fputs("modprobe kvm_amd\n", out);
+    }
     if (is_prepared(agent) && !guest->has_systemd) { /* A boot with systemd does this anyway. */
         fputs(". /.orrery/systemd\nunmount_file hosts\nunmount_file hostname\nhostname -F "
               "/etc/hostname\n",

@@ -14,6 +14,12 @@ build_images qemu.yaml
 expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
     guest.migration.outcome == succeeded, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
 
+# The same under KVM, whose log of dirty pages comes from the nested page tables.
+sed 's/-accel tcg[^ ]*/-accel kvm/; s/^      image: host$/&\n      kvm: true/' qemu.yaml >kvm.yaml
+build_images kvm.yaml
+expect_exit 0 "$orrery" run kvm.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2,
+    guest.migration.outcome == succeeded, guest.migration.rounds > 1]'
+
 is_long 'the other modes, and the known bugs in a second image' || exit 0
 build_images "$root/scenarios/software/qemu-order.yaml"
 expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
