@@ -114,7 +114,12 @@
          "program error, which no watchdog or disk fault explains.", .text = "unit")               \
     KIND(GUEST_OBSERVED, guest_observed, "guest.observed", FIELD(what, NUMBER),                    \
          "The run has seen something of a guest that may give a caveat.", .text = "name",          \
-         .detail = true)
+         .detail = true)                                                                           \
+    KIND(GUEST_RESOURCE_FAILS, guest_resource_fails, "guest.resource-fails",                       \
+         FIELD(resource, NUMBER),                                                                  \
+         "The guest of a QEMU has panicked, was reset, or was booted anew.", .text = "how")        \
+    KIND(GUEST_PAGES_HARVESTED, page_harvested, "page.harvested", FIELD(instance, NUMBER),         \
+         "A real hypervisor has begun a new round for a nested guest.", .detail = true)
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

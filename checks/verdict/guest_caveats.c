@@ -35,6 +35,9 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         report_add(clause, "%s could not load %s%s (see `modules` of its image)", vm,
                    seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name);
         return CAVEAT_MISSING_MODULE;
+    case GUEST_CRASHED_DOMAIN:
+        report_add(clause, "%s panicked or reset itself on %s (see `survives`)", seen->name, vm);
+        return CAVEAT_CRASHED_DOMAIN;
     case GUEST_ONLY_SERVES:
     case GUEST_OBSERVATIONS:
         break;

@@ -359,7 +359,8 @@ static bool is_known_vm(const struct scenario *scenario, const char *wanted)
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
     nearest_word_init(&nearest, wanted);
     nearest_word_offer(&nearest, "all");
-    bool known = strcmp(wanted, "all") == 0;
+    bool known =
+        strcmp(wanted, "all") == 0 || scenario_find(scenario, wanted).kind == SCENARIO_RESOURCE;
     for (uint32_t i = 0; i < scenario->vm_count && !known; i++) {
         nearest_word_offer(&nearest, scenario->vms[i].name);
         known = strcmp(wanted, scenario->vms[i].name) == 0;

@@ -29,7 +29,8 @@ static bool has_word(char **words, const char *word)
 __attribute__((constructor)) static void add_monitor(int count, char **arguments, char **variables)
 {
     static char program[PATH_BYTES];
-    if (count < 1 || !is_qemu(arguments[0]) || !has_word(arguments, "-name") ||
+    if (count < 1 || !is_qemu(arguments[0]) ||
+        !(has_word(arguments, "-name") || has_word(arguments, "--name")) ||
         has_word(arguments, MONITOR)) {
         return;
     }

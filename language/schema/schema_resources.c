@@ -24,8 +24,9 @@ static const struct schema_key resource_keys[] = {
      .min = SIM_MS,
      .max = 24 * HOURS,
      .derived = "it may be lost",
-     .meaning = "The oracle `survival` fails if it has no holder for this long without faults, "
-                "unless its last holder has died."},
+     .meaning =
+         "The oracle `survival` fails if it has no holder for this long without faults, "
+         "or if its guest panics, is reset or is booted anew; unless its last holder has died."},
 };
 
 const struct schema_map schema_resource = {

@@ -41,6 +41,7 @@ const struct record_words guests_rows[] = {
     {"guest.probe", NULL, ROUTINE},
     {"guest.refused", NULL, STEP(STEP_MINOR, "{part} wrote {text}")},
     {"guest.resource", NULL, STEP(STEP_MAJOR, "{part} {holds?holds|releases} {text}")},
+    {"guest.resource-fails", NULL, STEP(STEP_MAJOR, "A guest of {part} {text}")},
     {"guest.resource-refused", NULL, STEP(STEP_MAJOR, "{part} reports {text}")},
     {"guest.service", NULL,
      STEPS({"state=1", STEP_MAJOR, "The setup of {text} in {part} ends with status {status}"},

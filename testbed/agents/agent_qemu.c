@@ -9,6 +9,7 @@
 #include "guests/observer/observer.h"
 #include "language/scenario_resources.h"
 #include "records/reported_migration.h"
+#include "testbed/agents/nested_pages.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -21,6 +22,7 @@ struct agent_qemu {
     struct agent_domain *domain; /* NULL until it has told its name, and after its end. */
     json_int_t memory_bytes;
     bool runs;
+    bool has_state; /* It has run the guest, or waited for it. Otherwise it would boot it. */
 };
 
 /* A resource that has a `domain`, and its migration. */
@@ -28,6 +30,7 @@ struct agent_domain {
     const struct scenario_resource *resource;
     const struct agent_qemu *destination; /* May be NULL. */
     json_int_t port;                      /* On which the destination listens, or 0. */
+    bool has_run;
     struct observed_migration {
         const struct agent_qemu *source; /* NULL unless a migration is in progress. */
         enum reported_step step;
@@ -89,6 +92,18 @@ static void report(const struct agent_domain *domain, json_t *message)
     json_decref(message);
 }
 
+/* Returns whether no other guest runs on the QEMU's host, so that all nested faults there are its own. */
+static bool runs_alone(const struct agent_qemu *qemu)
+{
+    const struct agent_qemu *all = qemu->agent->qemus;
+    for (const struct agent_qemu *other = all; other < all + OBSERVER_QEMUS_MAX; other++) {
+        if (other != qemu && (other->runs || (other->agent != NULL && other->domain == NULL))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Begins a migration, unless no QEMU waits for it, as when a guest is saved to a file. */
 static void begin_migration(const struct agent_qemu *source)
 {
@@ -97,6 +112,10 @@ static void begin_migration(const struct agent_qemu *source)
         domain->move = (struct observed_migration){.source = source, .step = REPORTED_CONNECT};
         report(domain, json_pack("{sssI}", "to", domain->destination->agent->vm->name, "memory",
                                  source->memory_bytes));
+        if (runs_alone(source)) {
+            nested_pages_begin(source->agent, domain->resource->name,
+                               (uint64_t)source->memory_bytes);
+        }
     }
 }
 
@@ -130,6 +149,7 @@ static void end_round(struct agent_domain *domain, const json_t *ram)
 static void end_migration(struct agent_domain *domain, const char *outcome, const char *reason)
 {
     report(domain, json_pack("{ssss}", "outcome", outcome, "reason", reason));
+    nested_pages_end(domain->move.source->agent);
     domain->move.source = NULL;
 }
 
@@ -174,12 +194,14 @@ static void hear_source_figures(struct agent_domain *domain, const json_t *event
                                            : "QEMU was told to cancel it");
     } else if (is(status, "completed")) {
         end_round(domain, ram);
+        nested_pages_end_round(domain->move.source->agent, true);
         domain->move.is_sent = true;
     } else if (is_pre_copy && is(status, "pre-switchover")) {
         end_round(domain, ram);
         begin_step(domain, REPORTED_STOP_COPY);
     } else if (is_pre_copy && figure_of(data, "pass") > 1) {
         end_round(domain, ram);
+        nested_pages_end_round(domain->move.source->agent, false);
     }
 }
 
@@ -214,6 +236,18 @@ static void hear_destination_figures(struct agent_domain *domain, const json_t *
 
 /* ---- processes ---- */
 
+/* Reports that the guest has lost its state. `how` completes a sentence about it. */
+static void report_failure(const struct agent_qemu *qemu, const char *how, bool is_crash)
+{
+    struct agent *agent = qemu->agent;
+    if (qemu->domain->resource->survives_ns > 0) {
+        agents_say(agent->all, GUEST_RESOURCE_FAILS, agent->origin,
+                   (const int64_t[]){qemu->domain - agent->all->domains}, how);
+    } else if (is_crash) {
+        agent_observe(agent, GUEST_CRASHED_DOMAIN, qemu->domain->resource->name);
+    }
+}
+
 /* Reports a hold or its end. `service` is that of Q2, or NULL. */
 static void set_running(struct agent_qemu *qemu, bool runs, const json_t *service)
 {
@@ -222,7 +256,16 @@ static void set_running(struct agent_qemu *qemu, bool runs, const json_t *servic
     if (qemu->runs == runs) {
         return;
     }
+
+    if (!qemu->has_state && domain->has_run) {
+        report_failure(qemu, "was booted anew", false);
+    }
+    qemu->has_state = domain->has_run = true;
     qemu->runs = runs;
+    if (runs) {
+        nested_pages_end(agent);
+    }
+
     domain->move.has_resumed |= runs && qemu == domain->destination;
     for (const struct agent_qemu *other = agent->qemus;
          runs && other < agent->qemus + OBSERVER_QEMUS_MAX; other++) {
@@ -295,8 +338,16 @@ static void hear_event(struct agent_qemu *qemu, const json_t *line, const json_t
     }
     if (is_status) {
         hear_status(qemu, agent_text_of(data, "status"));
-    } else if (is(event, "STOP") || is(event, "RESUME")) {
-        set_running(qemu, is(event, "RESUME"), service);
+    } else if (is(event, "STOP") || is(event, "SUSPEND")) {
+        set_running(qemu, false, service);
+    } else if (is(event, "RESUME") || is(event, "WAKEUP")) {
+        set_running(qemu, true, service);
+    } else if (is(event, "GUEST_PANICKED") || is(event, "GUEST_CRASHLOADED")) {
+        report_failure(qemu, "panicked", true);
+    } else if (is(agent_text_of(data, "reason"), "guest-reset")) {
+        report_failure(qemu, "reset itself", true); /* With -no-reboot, the event is SHUTDOWN. */
+    } else if (is(event, "RESET") && qemu->has_state) {
+        report_failure(qemu, "was reset", false);
     }
 }
 
@@ -308,6 +359,7 @@ static void hear_answer(struct agent_qemu *qemu, const json_t *line, const json_
     if (is(id, "memory")) {
         qemu->memory_bytes = figure_of(answer, "base-memory") + figure_of(answer, "plugged-memory");
     } else if (is(id, "status") && is(agent_text_of(answer, "status"), "inmigrate")) {
+        qemu->has_state = true;
         domain->destination = qemu;
         domain->port = 0;
     } else if (is(id, "status")) {
@@ -352,6 +404,7 @@ void agent_hear_qemu(struct agent *agent, const json_t *message)
 
 void agent_forget_qemus(struct agent *agent)
 {
+    nested_pages_end(agent);
     for (uint32_t i = 0; agent->qemus != NULL && i < OBSERVER_QEMUS_MAX; i++) {
         forget(&agent->qemus[i]);
     }

@@ -5,6 +5,7 @@
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_units.h"
+#include "testbed/agents/nested_pages.h"
 #include "testbed/agents/profile_log.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
@@ -650,6 +651,7 @@ static void on_disk_asked(void *context, enum disk_op op)
 static void on_work(void *context, struct board_front *front, uint32_t processors, sim_time ns)
 {
     struct agent *agent = ((struct link_end *)context)->agent;
+    nested_pages_follow(agent, front);
     guest_files_end_slice(agent->files, front, processors);
     agent_worked(agent, front, processors, ns);
 }

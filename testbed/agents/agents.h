@@ -188,4 +188,7 @@ void agents_say_always(struct agents *agents, uint32_t origin, const char *messa
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
                     const int64_t *values, const char *text);
 
+/* Asks for the map of pages of the resource with this borrowed name, or of "all" (nested_pages.h). */
+void agents_record_pages(struct agents *agents, const char *name);
+
 #endif

@@ -76,6 +76,7 @@ struct agent {
     sim_time unsampled_ns, unsampled_boot_ns;
     sim_time deferred_slice_ns; /* The work in the slice whose sample is still to be taken, or 0. */
     struct agent_qemu *qemus;   /* By connection; NULL until the observer reports one. */
+    struct nested_pages *nested_pages; /* NULL unless a migration from here is being mapped. */
     /* The hashes of the names that agent_observe has recorded, and then zeros. */
     uint64_t observed[GUEST_OBSERVATIONS][AGENT_OBSERVATIONS_MAX];
     /* The counters for the limits of A2. */
@@ -100,6 +101,7 @@ struct agents {
     const struct agents_watcher *watcher; /* May be NULL. */
     struct memo_store *memo_store;        /* May be NULL. */
     struct profile_log *profile_log;      /* NULL until it has an event. */
+    const char *recorded_pages;           /* As agents_record_pages got it, or NULL. */
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
 };
 

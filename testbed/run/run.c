@@ -205,8 +205,12 @@ static void want_pages(struct run *run)
     }
     bool all = strcmp(wanted, "all") == 0;
     const struct vm_spec *spec = all ? NULL : vm_world_spec(&run->world->vms, wanted);
-    SIM_ASSERT(all || spec != NULL);
-    vm_world_record_pages(&run->world->vms, spec);
+    if (all || spec != NULL) {
+        vm_world_record_pages(&run->world->vms, spec);
+    }
+    if (spec == NULL && run->world->agents != NULL) {
+        agents_record_pages(run->world->agents, wanted);
+    }
 }
 
 /* The other end of a cable: its number, or SIM_NONE where the link goes to a switch. */

@@ -122,3 +122,25 @@ for end in source destination; do
     expect_exit 5 "$orrery" run stalls.yaml --cell breaks=$end
     expect_said 'inner stalled'
 done
+
+# A guest that loses its state has not survived either. Without `survives`, a crash is a caveat.
+cat >crashes.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline: [{when: each(a*.ready), exec: {vm: a1, run: . /qmp; event RESUME; $then}}]
+vary:
+  then:
+    panics: event GUEST_PANICKED
+    resets: event RESET '"reason":"guest-reset"'
+    boots: says null; . /qmp; event RESUME
+    sleeps: event SUSPEND
+    wakes: event SUSPEND; event WAKEUP
+END
+for row in 'panics inner panicked' 'resets inner reset itself' 'boots inner was booted anew' 'sleeps inner stopped'; do
+    expect_exit 5 "$orrery" run crashes.yaml --cell "then=${row%% *}"
+    expect_said "${row#* }"
+done
+expect_exit 0 "$orrery" run crashes.yaml --cell then=wakes
+sed -i 's/, survives: 500ms//' crashes.yaml
+expect_exit 0 "$orrery" run crashes.yaml --cell then=panics
+expect_said 'inner panicked or reset itself'

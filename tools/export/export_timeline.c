@@ -171,6 +171,7 @@ static const struct {
     {"page.dirtied", draw_page_dirtied},
     {"page.sent", draw_page_sent},
     {"page.arrived", draw_nothing},
+    {"page.harvested", draw_nothing},
     {"page.writer", draw_nothing},
     {"ping.sent", draw_nothing},
     {"ping.reply", draw_ping_reply},

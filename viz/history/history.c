@@ -333,9 +333,10 @@ void history_close(struct history *history)
         free(book->rooms[i]);
     }
     free(book->rooms);
-    struct history_map *const maps[] = {
-        &book->names,  &book->texts,  &book->actions,  &book->moves,   &book->faults, &book->stays,
-        &book->memory, &book->mounts, &book->replicas, &book->mirrors, &book->drives};
+    struct history_map *const maps[] = {&book->operations, &book->names,   &book->texts,
+                                        &book->actions,    &book->moves,   &book->faults,
+                                        &book->stays,      &book->memory,  &book->mounts,
+                                        &book->replicas,   &book->mirrors, &book->drives};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         history_map_free(maps[i]);
     }

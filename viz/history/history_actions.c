@@ -1,6 +1,7 @@
 /* What the timeline did: actions, and what clients felt. */
 #include "viz/history/history_book.h"
 
+#include "records/guest_records.h"
 #include "records/results.h"
 #include "records/run_records.h"
 #include "vm/vm_records.h"
@@ -182,6 +183,28 @@ static void take_request_lost(struct history_book *book, const struct record *re
     give_up(find_try(book, record, said->number));
 }
 
+/* Shows the operations of a workload as requests, once a resource is held. Each process has one open at a time. */
+static void take_operation(struct history_book *book, const struct record *record)
+{
+    enum { INVOKE, OK };
+    const struct guest_operation_fields *said = record_fields(record);
+    const uint64_t process = (uint64_t)record->origin << 32 | history_u32(said->process);
+    const struct history_probe *probe = probe_of(book, record->origin);
+    if (said->type == INVOKE && book->hold_count > 0) {
+        const uint32_t number = probe != NULL ? probe->try_count : 0;
+        history_map_set(book, &book->operations, process, number);
+        add_try(book, record, number, false);
+        return;
+    }
+
+    struct history_try *try = find_try(book, record, history_map_find(&book->operations, process));
+    if (try != NULL && said->type == OK) {
+        answer(try, record->time - try->at, record->time);
+    } else {
+        give_up(try);
+    }
+}
+
 void history_count_lost(struct history_book *book)
 {
     for (uint32_t i = 0; i < book->history.probe_count; i++) {
@@ -318,6 +341,7 @@ const struct history_reading history_action_readings[] = {{"part.real", take_rea
                                                           {"request.sent", take_request},
                                                           {"request.done", take_request_done},
                                                           {"request.lost", take_request_lost},
+                                                          {"guest.operation", take_operation},
                                                           {"video.low", take_video_low},
                                                           {"video.shown", take_video_shown},
                                                           {"video.stalled", take_stalled},

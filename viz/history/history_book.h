@@ -88,17 +88,18 @@ struct history_book {
     uint32_t settled_count;
     struct history_hold *holds; /* history_nested.c */
     uint32_t hold_count;
-    struct history_map names;    /* hash of a path: origin */
-    struct history_map texts;    /* hash of a text: its place in `text` */
-    struct history_map actions;  /* number */
-    struct history_map moves;    /* request */
-    struct history_map faults;   /* action's origin and kind */
-    struct history_map stays;    /* instance */
-    struct history_map mounts;   /* volume and machine */
-    struct history_map mirrors;  /* volume */
-    struct history_map drives;   /* of pools, by name */
-    struct history_map replicas; /* VM and cut */
-    struct history_map memory;   /* instance and figure: pages */
+    struct history_map names;      /* hash of a path: origin */
+    struct history_map texts;      /* hash of a text: its place in `text` */
+    struct history_map actions;    /* number */
+    struct history_map moves;      /* request */
+    struct history_map faults;     /* action's origin and kind */
+    struct history_map stays;      /* instance */
+    struct history_map mounts;     /* volume and machine */
+    struct history_map mirrors;    /* volume */
+    struct history_map drives;     /* of pools, by name */
+    struct history_map replicas;   /* VM and cut */
+    struct history_map operations; /* workload and process: its open try */
+    struct history_map memory;     /* instance and figure: pages */
     const char **text;
     uint32_t text_count;
     char *room; /* for more texts */

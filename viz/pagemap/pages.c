@@ -58,6 +58,7 @@ static void read_kinds(struct pages *pages)
         {"vm.harvested", PAGE_HARVEST},     {"vm.log", PAGE_LOG},
         {"vm.created", PAGE_CREATED},       {"vm.runs", PAGE_RUNS},
         {"vm.paused", PAGE_PAUSED},         {"vm.gone", PAGE_GONE},
+        {"page.harvested", PAGE_HARVEST},
     };
     struct recording *recording = pages->book->history.recording;
     pages->kind_count = recording_kind_count(recording);

@@ -189,6 +189,9 @@ void strip_draw_probe(const struct strip *strip, uint32_t number)
              probe->from == SIM_NONE ? "" : history->machines[probe->from].name,
              probe->from == SIM_NONE ? "" : " ", probe->is_ping ? "pings " : "asks ",
              probe->vm == SIM_NONE ? "" : history->vms[probe->vm].name);
+    if (probe->from == SIM_NONE && probe->vm == SIM_NONE && probe->action != SIM_NONE) {
+        snprintf(name, sizeof name, "%s", history->actions[probe->action].name);
+    }
     if (probe->vm != SIM_NONE && parts_width(strip->view, PARTS_SMALL, name) >
                                      strip->labels.width - parts_em(strip->view, 6)) {
         snprintf(name, sizeof name, "%s %s", history->vms[probe->vm].name,

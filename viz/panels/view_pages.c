@@ -550,8 +550,8 @@ void view_pages(struct display *display, const struct view *view, struct box box
              history->scale > 1 ? "scaled to " : "",
              report_size(pages_of(history, vm) * PAGE_BYTES, size));
     struct box inner = parts_panel(display, view, box, words);
-    if (history->vms[vm].is_nested) {
-        parts_nothing(display, view, inner, "Its hypervisor reports no map of pages.");
+    if (history->vms[vm].is_nested && (view->pages == NULL || !pages_known(view->pages, vm))) {
+        parts_nothing(display, view, inner, "Its map needs KVM, and a run with --record-pages.");
         return;
     }
     struct pages_view pages = {.count = 0};

@@ -6,7 +6,8 @@
  *      and does not run while a fault lasts or a machine is down. The destination of a migration
  *      may stay down, because the source has to go on without it.
  *  U3. If a host dies, or a fault kills the service of its hold, nothing is required until the next hold.
- *  U4. An interruption whose time is not up at the end leaves the oracle undecided. */
+ *  U4. An interruption whose time is not up at the end leaves the oracle undecided.
+ *  U5. A guest that panics, is reset or is booted anew has not survived, unless U3 holds. */
 #include "base/min_max.h"
 #include "checks/judge/holders.h"
 #include "checks/oracles/trackers/settling.h"
@@ -154,6 +155,18 @@ static void *find_holder(void *context, const struct record *record)
     return holder != NULL && !settling_of(oracle)->is_over ? holder : NULL;
 }
 
+static void take_failure(void *context, const struct record *record)
+{
+    const struct guest_resource_fails_fields *said = record_fields(record);
+    struct oracle_run *oracle = context;
+    const struct survivor *own = &state_of(oracle)->survivors[said->resource];
+    if (own->host != SIM_NONE && !own->has_lost_host && !settling_of(oracle)->is_over) {
+        oracle_check(oracle, record->time, false, "%s %s, although %s did not die",
+                     oracle->scenario->resources[said->resource].name, record->text,
+                     oracle_vm_name(oracle, own->host));
+    }
+}
+
 static void take_disturbance(void *context, const struct record *record)
 {
     check_deadlines(context, record->time);
@@ -217,6 +230,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STARTS], take_disturbance),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_disturbance),
     READS(run_record_kinds[RUN_MACHINE], take_disturbance),
+    READS(guest_record_kinds[GUEST_RESOURCE_FAILS], take_failure),
     READS(guest_record_kinds[GUEST_MIGRATION], take_migration),
     READS_INTO(migration_record_kinds[MIGRATION_STEP], find_survivor, take_step),
     READS_INTO(migration_record_kinds[MIGRATION_ENDED], find_survivor, take_end),

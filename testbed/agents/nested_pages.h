@@ -1,0 +1,20 @@
+/* testbed/agents/nested_pages.h - the map of pages of a guest that a real hypervisor migrates.
+ *
+ *  N1. The hypervisor has no part in it. A page is dirtied when the host's processor sees a nested write fault for it.
+ *  N2. Nobody tells when a page is sent. It counts as sent at the end of the round that was to send it.
+ *  N3. All its records are details, so the map changes no bit of a run. */
+#ifndef ORRERY_TESTBED_NESTED_PAGES_H
+#define ORRERY_TESTBED_NESTED_PAGES_H
+
+#include "testbed/agents/agents_private.h"
+#include "vm/pc/board_front.h"
+
+/* Begins the map of a migration that leaves this host, if the run records the resource's pages. */
+void nested_pages_begin(struct agent *host, const char *resource, uint64_t memory_bytes);
+/* Lets the host's processors report their faults. Call it after each slice. */
+void nested_pages_follow(struct agent *host, struct board_front *front);
+/* Ends a round. The last one also sends the pages that were dirtied in it. */
+void nested_pages_end_round(struct agent *host, bool is_last);
+void nested_pages_end(struct agent *host);
+
+#endif
