@@ -6,6 +6,8 @@
 #include "testbed/run/run.h"
 #include "testbed/run/run_input.h"
 #include "testbed/run/state_cache.h"
+#include "testbed/world/world.h"
+#include "tools/bench/bench_kvm.h"
 #include "tools/bench/bench_linux.h"
 #include "tools/bench/bench_parallel.h"
 #include "tools/bench/bench_plans.h"
@@ -32,6 +34,7 @@
 #define AMD64         "amd64"
 #define SERVERS       "servers"
 #define STACK         "stack-"
+#define KVM           "kvm"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -146,6 +149,14 @@ static const struct bench_row rows[] = {
     {STACK "ha-rss", "its peak memory until then", BENCH_MIB, 2048, NULL, 0},
     {STACK "ha-plan", "the mean of the first 12 plans of its search", BENCH_CPU_SECONDS, 20, NULL,
      12},
+    {STACK "kvm-up", "the template kvm, from its prepared disks until it is up", BENCH_CPU_SECONDS,
+     60, NULL, 0},
+    {STACK "kvm-rss", "its peak memory until then", BENCH_MIB, 3072, NULL, 0},
+    {STACK "kvm-plan", "the mean of the first 12 plans of its search", BENCH_CPU_SECONDS, 20, NULL,
+     12},
+    {KVM "-boot", "QEMU starts and boots Linux under KVM, beside a direct boot", BENCH_FACTOR, 4,
+     NULL, 0},
+    {KVM "-gzip", "gzip in that guest, beside gzip in its host", BENCH_FACTOR, 1.3, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -179,6 +190,7 @@ const char *bench_unit_name(enum bench_unit unit)
         [BENCH_CPU_MILLISECONDS] = "ms",
         [BENCH_MIB] = "MiB",
         [BENCH_BUSY_PERCENT] = "%",
+        [BENCH_FACTOR] = "times",
         [BENCH_OVERHEAD_MILLISECONDS] = "ms",
     };
     SIM_ASSERT(unit < sizeof names / sizeof names[0]);
@@ -199,7 +211,8 @@ double bench_ratio(enum bench_unit unit, double value, double reach)
 static double reach_here(const struct bench_row *row, double yardstick_s)
 {
     double slowdown = yardstick_s / BENCH_YARDSTICK_REFERENCE_S;
-    if (row->unit == BENCH_MIB || row->unit == BENCH_BUSY_PERCENT || slowdown <= 0) {
+    if (row->unit == BENCH_MIB || row->unit == BENCH_BUSY_PERCENT || row->unit == BENCH_FACTOR ||
+        slowdown <= 0) {
         return row->reach;
     }
     return is_speed(row->unit) ? row->reach / slowdown : row->reach * slowdown;
@@ -215,6 +228,7 @@ struct child_report {
         work_cpu_s; /* of the queue alone, of a guest's work, or of a stack's start or plan; 0 for others */
     uint64_t start_rss_bytes; /* of stack-*; 0 for others */
     double millions_a_second; /* of cpu-*; 0 for others */
+    double factor;            /* of kvm-*; 0 for others */
     int status;
     char why[256];
 };
@@ -255,21 +269,23 @@ static void scenario_path_of(const struct bench_row *row, const char *folder, ch
         const char *name = row->name + strlen(STACK);
         snprintf(out, PATH_MAX, "%s/templates/%.*s.yaml", folder, (int)strcspn(name, "-"), name);
     } else {
-        snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, row->name);
+        snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, is_among(row, KVM) ? KVM : row->name);
     }
 }
 
 /* Returns the cell of a row's scenario that is not weakened, or NULL if there is only one. */
 static const char *cell_of(const struct bench_row *row)
 {
-    return is_among(row, STACK "libvirt") ? "disk=exclusive" : NULL;
+    return is_among(row, STACK "libvirt") ? "disk=exclusive"
+           : is_among(row, STACK KVM)     ? "mode=pre-copy"
+                                          : NULL;
 }
 
 bool bench_possible(const struct bench_row *row, const char *folder)
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    return is_among(row, SERVERS) || is_among(row, STACK)
+    return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM)
                ? bench_plans_has_images(path, cell_of(row))
            : is_among(row, AMD64) ? bench_software_there(folder)
                                   : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
@@ -336,13 +352,17 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
         .until = SIM_NEVER,
         .version = options->version,
     };
-    if (is_among(row, STACK)) {
+    if (is_among(row, STACK) || is_among(row, KVM)) {
         state_cache_choose(STATE_CACHE_OFF);
     }
     struct run *run = run_new(&wanted, report->why, sizeof report->why);
     if (run != NULL) {
         bool is_san = strcmp(row->name, "san-read-4k") == 0;
         struct bench_san *san = is_san ? bench_san_new(run_world(run)) : NULL;
+        struct bench_kvm marks;
+        if (is_among(row, KVM)) {
+            bench_kvm_listen(&marks, run_world(run)->recorder);
+        }
         struct bench_stack_cost *samples = is_among(row, STACK) ? bench_stack_run(run) : NULL;
         enum run_state state = samples != NULL ? RUN_OVER : run_go(run, SIM_NEVER);
         SIM_ASSERT(state != RUN_GOES_ON);
@@ -361,6 +381,10 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
             report->start_rss_bytes = cost.peak_rss_bytes;
         }
         free(samples);
+        if (is_among(row, KVM)) {
+            report->factor = bench_kvm_factor(&marks, strcmp(row->name, KVM "-boot") == 0);
+            wrong = report->factor > 0 ? NULL : "the guest did not finish its work";
+        }
         if (wrong != NULL) {
             fail(report, STATUS_DEFECT, wrong);
         }
@@ -525,6 +549,8 @@ static double value_of(const struct bench_row *row, const struct measurement *me
                (measurement->report.work_cpu_s > 0 ? measurement->report.work_cpu_s : 1e-9);
     case BENCH_MILLIONS_A_SECOND:
         return measurement->report.millions_a_second;
+    case BENCH_FACTOR:
+        return measurement->report.factor;
     case BENCH_CPU_MILLISECONDS:
         return measurement->cpu_s * 1e3;
     case BENCH_MIB:

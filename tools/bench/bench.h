@@ -30,6 +30,7 @@ enum bench_unit {
     BENCH_MIB,
     BENCH_BUSY_PERCENT,
     BENCH_OVERHEAD_MILLISECONDS,
+    BENCH_FACTOR,
 };
 
 struct bench_row {

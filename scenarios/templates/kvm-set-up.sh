@@ -1,0 +1,107 @@
+#!/bin/sh
+# Sets up the client, on which it runs, and the two hosts of kvm.yaml.
+set -eu
+
+echo 'exporting the folder for locks'
+mkdir -m 777 /data/locks
+echo '/data/locks *(rw,sync,no_root_squash,no_subtree_check,fsid=0)' >>/etc/exports
+nfsconf --set nfsd vers3 n
+# All three have one image. Each unit that does not start saves time in every boot.
+unused='ssh rpcbind rpcbind.socket rpc-statd rpc-statd-notify nfs-blkmap systemd-logind libvirt-guests'
+# shellcheck disable=SC2086
+systemctl -q --no-reload mask $unused libvirtd libvirtd.socket libvirtd-ro.socket libvirtd-admin.socket
+
+echo "packing the guest: Debian's kernel, its drivers, BusyBox and Python"
+mkdir -p /tmp/root/dev /tmp/guest
+cp kvm-guest.py /.orrery/busybox /tmp/root/
+cd /tmp/root
+drivers='virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net'
+for driver in $drivers; do
+    cp "$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko")" .
+done
+# shellcheck disable=SC2046
+cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/os.py \
+    /usr/lib/python3.*/encodings/__init__.py /usr/lib/python3.*/encodings/aliases.py /usr/lib/python3.*/encodings/utf_8.py .
+cat >init <<END
+#!/busybox sh
+/busybox mount -t devtmpfs dev /dev
+for driver in $drivers; do /busybox insmod /\$driver.ko; done
+/busybox ifconfig eth0 10.0.1.200 netmask 255.255.255.0
+PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py
+END
+chmod +x init
+find . | ./busybox cpio -o -H newc >/tmp/guest/initrd
+
+cat >/tmp/guest/domain.xml <<END
+<domain type="kvm">
+  <name>guest</name>
+  <uuid>00000000-0000-4000-8000-000000000001</uuid>
+  <memory unit="MiB">128</memory>
+  <vcpu>1</vcpu>
+  <cpu mode="host-passthrough"/>
+  <os>
+    <type arch="x86_64" machine="pc">hvm</type>
+    <kernel>$(ls /boot/vmlinuz-*)</kernel>
+    <initrd>/srv/guest/initrd</initrd>
+    <cmdline>console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests ipv6.disable=1 init_on_alloc=0 audit=0 initcall_blacklist=trace_eval_init,tracer_init_tracefs</cmdline>
+  </os>
+  <features><acpi/></features>
+  <devices>
+    <disk type="block">
+      <driver name="qemu" type="raw" cache="CACHE"/>
+      <source dev="/dev/sda"/>
+      <target dev="vda" bus="virtio"/>
+    </disk>
+    <interface type="bridge">
+      <mac address="52:54:00:00:00:01"/>
+      <source bridge="br0"/>
+      <model type="virtio"/>
+      <rom enabled="no"/>
+    </interface>
+    <serial type="file"><source path="/run/guest.log"/></serial>
+    <controller type="usb" model="none"/>
+    <memballoon model="none"/>
+  </devices>
+</domain>
+END
+
+cat >/tmp/guest/bridge.sh <<'END'
+address=$(ip -o -4 address show eth0 | awk '{ print $4 }')
+ip link add br0 address "$(cat /sys/class/net/eth0/address)" type bridge mcast_snooping 0
+ip address flush eth0
+ip link set eth0 master br0
+ip address add "$address" dev br0
+ip link set br0 up
+END
+
+cat >/tmp/guest/bridge.service <<END
+[Unit]
+DefaultDependencies=no
+Before=sysinit.target network-online.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=sh -e /srv/guest/bridge.sh
+[Install]
+WantedBy=sysinit.target
+END
+
+for host in host1 host2; do
+    echo "configuring $host"
+    scp -qr /tmp/guest $host:/srv/
+    # shellcheck disable=SC2087
+    ssh $host sh -e <<END
+iscsiadm -m node -T iqn.2010-01.example.orrery:array -p array-san:3260 -o new
+iscsiadm -m node -o update -n node.startup -v automatic
+echo 'client:/ /var/lib/libvirt/images nfs4 x-systemd.mount-timeout=infinity,retry=10000' >>/etc/fstab
+echo 'vm.unprivileged_userfaultfd = 1' >/etc/sysctl.d/post-copy.conf
+echo 'LIBVIRTD_ARGS=' >/etc/default/libvirtd
+echo 'auth_tcp = "none"' >>/etc/libvirt/libvirtd.conf
+echo 'file_lockspace_dir = "/var/lib/libvirt/images"' >>/etc/libvirt/qemu-lockd.conf
+# This has libvirt probe QEMU now, and keep the result for all runs.
+virsh domcapabilities --virttype kvm >/dev/null
+printf '%s\n' 'lock_manager = "lockd"' 'remember_owner = 0' >>/etc/libvirt/qemu.conf
+systemctl -q --no-reload enable libvirtd-tcp.socket /srv/guest/bridge.service
+systemctl -q --no-reload mask $unused nfs-server
+END
+done

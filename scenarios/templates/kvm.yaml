@@ -1,0 +1,72 @@
+# yaml-language-server: $schema=orrery.schema.json
+# KVM migrates a Linux guest whose disk is on the SAN
+#
+# Two VMs play the hosts, with libvirt. Their guest runs kvm-guest.py, and stores what a client sends it.
+# kvm-set-up.sh configures all of them once. docs/guides/testing/kvm.md shows how to use your own settings.
+#     orrery image kvm.yaml && orrery run kvm.yaml --cell mode=pre-copy
+#     orrery fuzz kvm.yaml --cell mode=unsafe-cache
+name: KVM migrates a guest with $mode
+vary:                                   # Options of `virsh migrate`, the disk's cache, and the pages that a request dirties.
+  - {mode: pre-copy, options: "", cache: none, pages: 128}
+  - {mode: multifd, options: --parallel, cache: none, pages: 128}
+  - {mode: auto-converge, options: --auto-converge --auto-converge-initial 90, cache: none, pages: 1024}
+  - {mode: post-copy, options: --postcopy --postcopy-after-precopy, cache: none, pages: 1024}
+  - {mode: unsafe-cache, options: --unsafe, cache: unsafe, pages: 128}   # Weakened: QEMU ignores the guest's flushes.
+networks:
+  lan: {rate: 1Gbit/s, subnet: 10.0.1.0/24}
+  san: 1Gbit/s
+nodes:
+  node1..node3: {memory: 4GiB, nics: [lan, san], disks: [20GiB]}
+sans:
+  array:
+    portals: [san]
+    disks: [100GiB]
+    luns: {guest-disk: {size: 16MiB, vms: host*}}
+images:
+  host:
+    debian: [systemd-sysv, dbus, udev, openssh-server, libvirt-daemon-system, libvirt-clients, qemu-system-x86, open-iscsi,
+             nfs-kernel-server, iproute2, linux-image-cloud-amd64, tiny-initramfs, python3-minimal]
+    modules: [iscsi_tcp, bridge, tun, vhost_net, nfsv4, nfsd]
+    files: [{from: kvm-restart.sh, to: /kvm-restart.sh}]
+prepare: {from: client, script: kvm-set-up.sh, files: [kvm-guest.py]}
+resources:
+  guest: {domain: guest, survives: 2min}   # It never runs twice or crashes, and is lost only with its host.
+vms:
+  host1..host2:
+    node: node1..node2
+    memory: 512MiB
+    nics: [lan, san]
+    disks: [1GiB]
+    guest:
+      image: host
+      kvm: true
+      services:
+        libvirtd: {unit: libvirtd}
+        restart: {run: sh /kvm-restart.sh, env: {CACHE: $cache}, ready: exit 1, restart: on-failure}
+  client:                               # It also serves the locks of the two hosts.
+    node: node3
+    memory: 192MiB
+    nics: [lan]
+    disks: [1GiB]
+    guest: {image: host, systemd: true}
+timeline:
+  - when: each(host*.ready) and client.ready
+    as: writes
+    workload:
+      vm: client
+      open: nc 10.0.1.200 7000
+      add: add {value} $pages
+      list: list
+      every: 20ms
+      for: 4s
+      checkup-timeout: 5min
+  - when: writes.start
+    delay: 200ms
+    as: move
+    exec:
+      vm: host1
+      run: virsh -q "migrate-setmaxdowntime guest 20; migrate --live --p2p $options guest qemu+tcp://host2/system"
+      timeout: 2min
+end: {when: writes.end, at-most: 15min}
+expect: [writes.lost == 0]
+report: [guest.migration.outcome, guest.migration.downtime, guest.migration.total-time]

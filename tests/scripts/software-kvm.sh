@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# The template `kvm` migrates its guest in each mode, and only its weakened setting loses writes with a host.
+# software-qemu.sh has a small migration under KVM.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'an image with libvirt' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" || exit 1
+expect_exit 0 "$orrery" new kvm
+build_images kvm.yaml
+for mode in multifd auto-converge post-copy pre-copy; do
+    expect_exit 0 "$orrery" run kvm.yaml --cell mode=$mode --record move.orr --record-pages guest \
+        --set 'expect=[writes.lost == 0, guest.holder == host2, guest.migration.outcome == succeeded]'
+done
+expect_exit 0 "$orrery" export move.orr --what page.dirtied --jsonl -
+(($(wc -l <out) > 1000)) || fail "the map has only $(wc -l <out) dirty pages"
+
+cat >crash.yaml <<'END'
+extends: kvm.yaml
+timeline:
+  - {when: move.start, delay: 100ms, power: {machine: host1, do: crash}, as: cut}
+  - {when: cut.end, delay: 1s, power: {machine: host1, do: power-on}}
+END
+expect_exit 0 "$orrery" run crash.yaml --cell mode=pre-copy
+expect_exit 1 "$orrery" run crash.yaml --cell mode=unsafe-cache
+expect_said writes.lost
