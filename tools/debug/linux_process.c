@@ -257,18 +257,19 @@ bool linux_process_event(const struct linux_process *process, struct board *boar
     struct x86_registers r;
     x86_get_registers(board_processor_at(board, processor), &r);
     *out = (struct gdb_stop){.number = (uint32_t)r.general[X86_EDI]};
-    /* The function's arguments are the signal, its siginfo, and the task. */
+    uint64_t group = field_of(view, process->leader, TASK_GROUP);
+    bool is_exiting = (field_of(view, group, THREAD_GROUP_FLAGS) & SIGNAL_GROUP_EXIT) != 0;
+
+    /* The function's arguments are the signal, its siginfo, and the task. A process that is already
+     * exiting receives none. */
     if (event == LINUX_SEND_SIGNAL) {
         out->reason = GDB_SIGNAL;
         out->address = r.general[X86_ESI];
         out->thread = thread_of(view, r.general[X86_EDX]);
-        return out->thread != 0 && out->number - 1 < GDB_SIGNALS;
+        return out->thread != 0 && out->number - 1 < GDB_SIGNALS && !is_exiting;
     }
-    uint64_t group = field_of(view, process->leader, TASK_GROUP);
     out->reason = event == LINUX_EXEC ? GDB_REPLACED : GDB_EXITED;
     out->thread = thread_of(view, task_on(view, processor));
-    return out->thread != 0 &&
-           (event == LINUX_EXEC ||
-            (field_of(view, group, THREAD_GROUP_FLAGS) & SIGNAL_GROUP_EXIT) != 0 ||
-            (uint32_t)field_of(view, group, THREAD_GROUP_LIVE) == 1);
+    return out->thread != 0 && (event == LINUX_EXEC || is_exiting ||
+                                (uint32_t)field_of(view, group, THREAD_GROUP_LIVE) == 1);
 }
