@@ -552,7 +552,7 @@ void yaml_tree_put(struct yaml_node *mapping, const char *key, struct source_pla
 
 struct yaml_node *yaml_tree_remove(struct yaml_node *mapping, const char *key)
 {
-    if (mapping->kind != YAML_NODE_MAPPING) {
+    if (mapping == NULL || mapping->kind != YAML_NODE_MAPPING) {
         return NULL;
     }
     struct yaml_node *previous = NULL, *child = mapping->first_child;
