@@ -31,7 +31,8 @@
 #define PPP_HEADER_BYTES                                                                           \
     2u /* framing: ppp replaces the Ethernet header and adds nothing on the wire */
 
-enum ether_type { ETHER_IPV4 = 0x0800, ETHER_ARP = 0x0806 };
+/* RARP has the header of ARP. QEMU sends it to tell the switches where a migrated guest is. */
+enum ether_type { ETHER_IPV4 = 0x0800, ETHER_ARP = 0x0806, ETHER_RARP = 0x8035 };
 enum ip_protocol { IP_ICMP = 1, IP_TCP = 6, IP_UDP = 17 };
 
 struct mac {

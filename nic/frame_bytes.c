@@ -252,7 +252,7 @@ static uint32_t write_ethernet(const struct frame *frame, uint8_t *out)
 uint32_t frame_bytes_of_headers(const struct frame *frame, uint8_t *out)
 {
     uint32_t length = write_ethernet(frame, out);
-    if (frame->ether_type == ETHER_ARP) {
+    if (frame->ether_type != ETHER_IPV4) {
         return length + write_arp(&frame->arp, out + length);
     }
     uint8_t *ip = out + length;
@@ -264,7 +264,7 @@ uint32_t frame_bytes_of_headers(const struct frame *frame, uint8_t *out)
 uint32_t frame_bytes(const struct net *net, const struct frame *frame, uint8_t *out)
 {
     uint32_t length = write_ethernet(frame, out);
-    if (frame->ether_type == ETHER_ARP) {
+    if (frame->ether_type != ETHER_IPV4) {
         length += write_arp(&frame->arp, out + length);
     } else {
         length += write_ip(net, frame, out + length);
@@ -556,7 +556,7 @@ enum frame_parse_result frame_parse(struct net *net, const uint8_t *bytes, uint3
     const uint8_t *packet = bytes + ETH_HEADER_BYTES;
     uint32_t payload_at = 0, payload_end = 0;
     enum frame_parse_result result = FRAME_UNKNOWN_TYPE;
-    if (frame->ether_type == ETHER_ARP) {
+    if (frame->ether_type == ETHER_ARP || frame->ether_type == ETHER_RARP) {
         result = parse_arp(packet, length - ETH_HEADER_BYTES, frame);
     } else if (frame->ether_type == ETHER_IPV4) {
         result = parse_ip(packet, length - ETH_HEADER_BYTES, frame, &payload_at, &payload_end);

@@ -139,7 +139,7 @@ static struct layers find_layers(const uint8_t *bytes, uint32_t length)
     uint16_t type = get_be16(bytes + 12);
     const uint8_t *rest = bytes + ETH_HEADER_BYTES;
     uint32_t left = length - ETH_HEADER_BYTES;
-    if (type == ETHER_ARP && left >= ARP_BYTES) {
+    if ((type == ETHER_ARP || type == ETHER_RARP) && left >= ARP_BYTES) {
         add_layer(&layers, arp_fields, ARP_BYTES);
     }
     uint32_t header = type == ETHER_IPV4 && left >= IP_BYTES_MIN ? (rest[0] & 15u) * 4 : 0;

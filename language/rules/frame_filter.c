@@ -20,10 +20,10 @@
 static const char host_qualifiers[] = " host src dst net gateway ";
 static const char other_qualifiers[] = " port portrange proto protochain ";
 static const char unused_protocols[] =
-    " ip6 icmp6 rarp sctp igmp igrp pim vrrp carp ah esp atalk aarp decnet lat sca moprc mopdl iso"
+    " ip6 icmp6 sctp igmp igrp pim vrrp carp ah esp atalk aarp decnet lat sca moprc mopdl iso"
     " osi esis isis clnp stp ipx netbeui llc vlan mpls pppoed pppoes geneve vxlan ";
 static const char other_keywords[] =
-    " and or not ether link ppp slip fddi tr wlan ip arp tcp udp icmp mask less greater byte len"
+    " and or not ether link ppp slip fddi tr wlan ip arp rarp tcp udp icmp mask less greater byte len"
     " length broadcast multicast inbound outbound tcpflags icmptype icmpcode icmp6type icmp6code ";
 
 struct translation {

@@ -230,8 +230,10 @@ bool pcap_filter_can_match(const struct pcap_filter *filter)
     const struct frame_class classes[] = {{ip, {IP_ICMP, IP_ICMP}},
                                           {ip, {IP_TCP, IP_TCP}},
                                           {ip, {IP_UDP, IP_UDP}},
-                                          {ETHER_ARP, any_value}};
-    size_t count = (sizeof classes / sizeof classes[0]) - filter->ppp; /* PPP has no ARP */
+                                          {ETHER_ARP, any_value},
+                                          {ETHER_RARP, any_value}};
+    /* PPP has neither ARP nor RARP. */
+    size_t count = (sizeof classes / sizeof classes[0]) - (filter->ppp ? 2 : 0);
     struct range *before = calloc(filter->program.bf_len, sizeof *before);
     SIM_ASSERT(before != NULL);
     bool can = false;
@@ -282,7 +284,7 @@ static uint64_t checksum_mask(const struct frame *frame)
 
 bool pcap_filter_reads_payload(const struct pcap_filter *filter, const struct frame *frame)
 {
-    if (frame->ether_type == ETHER_ARP) {
+    if (frame->ether_type != ETHER_IPV4) {
         return false;
     }
     uint32_t l4_bytes = frame_header_bytes(frame) - ETH_HEADER_BYTES - IP_BYTES;
@@ -297,7 +299,7 @@ bool pcap_filter_matches(const struct pcap_filter *filter, const struct net *net
     uint8_t bytes[FRAME_BYTES_MAX];
     const uint8_t *packet = bytes;
     uint32_t length = frame_untagged_bytes(frame), captured;
-    if (frame->ether_type == ETHER_ARP || pcap_filter_reads_payload(filter, frame)) {
+    if (frame->ether_type != ETHER_IPV4 || pcap_filter_reads_payload(filter, frame)) {
         captured = frame_bytes(net, frame, bytes);
     } else {
         captured = frame_bytes_of_headers(frame, bytes);

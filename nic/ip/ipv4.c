@@ -392,7 +392,11 @@ void ip_receive(void *context, struct frame *frame)
         return;
     }
     if (SIM_UNLIKELY(frame->ether_type != ETHER_IPV4)) {
-        arp_receive(stack, interface, frame);
+        if (frame->ether_type == ETHER_ARP) {
+            arp_receive(stack, interface, frame);
+        } else {
+            net_free_frame(stack->net, frame);
+        }
         return;
     }
     if (SIM_UNLIKELY(frame->ip_destination.v != interface->options.address.v) &&

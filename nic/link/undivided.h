@@ -44,7 +44,7 @@ static inline bool frame_passes_trains(const struct frame *frame)
 }
 static inline bool frame_is_undivided(const struct frame *frame)
 {
-    return frame_passes_trains(frame) || frame->ether_type == ETHER_ARP;
+    return frame_passes_trains(frame) || frame->ether_type != ETHER_IPV4;
 }
 
 struct undivided *undivided_new(struct link *link);

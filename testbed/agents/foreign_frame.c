@@ -16,7 +16,6 @@ enum { V6_NEXT_AT = 6, V6_SOURCE_AT = 8, V6_DESTINATION_AT = 24, V6_BYTES = 40 }
 
 enum {
     TYPE_MIN = 0x600,
-    TYPE_RARP = 0x8035,
     TYPE_VLAN = 0x8100,
     TYPE_IPV6 = 0x86dd,
     TYPE_LACP = 0x8809,
@@ -85,7 +84,7 @@ const char *foreign_frame_name(const uint8_t *bytes, uint32_t length,
         return "IPv6";
     case TYPE_VLAN:
         return "VLAN";
-    case TYPE_RARP:
+    case ETHER_RARP:
         return "RARP";
     case TYPE_LACP:
         return "LACP";

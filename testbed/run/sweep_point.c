@@ -64,8 +64,8 @@ static const char *tcp_what(const struct frame *frame)
 
 static const char *frame_what(const struct frame *frame)
 {
-    if (frame->ether_type == ETHER_ARP) {
-        return "ARP";
+    if (frame->ether_type != ETHER_IPV4) {
+        return frame->ether_type == ETHER_ARP ? "ARP" : "RARP";
     }
     switch (frame->protocol) {
     case IP_TCP:

@@ -11,7 +11,7 @@ cd "$scratch" || exit 1
 expect_exit 0 "$orrery" new kvm
 build_images kvm.yaml
 for mode in multifd auto-converge post-copy pre-copy; do
-    expect_exit 0 "$orrery" run kvm.yaml --cell mode=$mode --record move.orr --record-pages guest \
+    expect_exit 0 "$orrery" run kvm.yaml --strict --cell mode=$mode --record move.orr --record-pages guest \
         --set 'expect=[writes.lost == 0, guest.holder == host2, guest.migration.outcome == succeeded]'
 done
 expect_exit 0 "$orrery" export move.orr --what page.dirtied --jsonl -

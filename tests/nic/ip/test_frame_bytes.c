@@ -80,7 +80,7 @@ static struct frame *make_frame(struct maker *maker, uint32_t length)
     frame->ether_type = ETHER_IPV4;
     uint64_t kind = draw(maker, 5);
     if (kind == 0) {
-        frame->ether_type = ETHER_ARP;
+        frame->ether_type = frame->source.v % 2 == 0 ? ETHER_ARP : ETHER_RARP;
         frame->protocol = 0;
         frame->arp = (struct arp_header){.operation = (uint16_t)(1 + draw(maker, 2)),
                                          .sender_mac = {draw(maker, UINT64_C(1) << 48)},
