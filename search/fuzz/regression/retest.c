@@ -1,7 +1,6 @@
 #include "search/fuzz/regression/retest.h"
 
 #include "base/terminal.h"
-#include "base/text_file.h"
 #include "cpu/x86/translator/translator.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/output_write.h"
@@ -21,6 +20,7 @@ struct retest {
     const struct test_finding_options *options;
     struct run_summary_options plan;
     const struct scenario *scenario;
+    const char *file_text; /* The file before the runs, or NULL. */
     struct sketch sketch;
     struct trial_runner runner;
     struct run_summary summary; /* That of the run which is the result. */
@@ -115,9 +115,7 @@ static void search_nearby(struct retest *t)
 static bool find_own_failure(const struct retest *t, struct failure *out)
 {
     const char *stated = t->scenario->finding.failure;
-    struct text_error error;
-    size_t length = 0;
-    char *text = text_file_bytes(t->scenario->file, YAML_TREE_BYTES_MAX, &length, &error);
+    const char *text = t->file_text;
     bool is_own = false;
     for (uint32_t i = t->summary.failure_count; i-- > 0 && !is_own;) {
         *out = run_summary_failure(&t->summary, i);
@@ -126,7 +124,6 @@ static bool find_own_failure(const struct retest *t, struct failure *out)
                                 : text != NULL && memmem(text, strcspn(text, "\n"), out->message,
                                                          strlen(out->message)) != NULL;
     }
-    free(text);
     return is_own || (stated == NULL && t->summary.failure_count > 0);
 }
 
@@ -158,14 +155,14 @@ static bool rate(struct retest *t)
         .failed = survey.failed,
     };
     return *t->runner.signal != 0 ||
-           rewrite_finding(t->scenario, &statement, plan_fails ? &anchors : NULL);
+           rewrite_finding(t->scenario, t->file_text, &statement, plan_fails ? &anchors : NULL);
 }
 
 static bool record_fix(struct retest *t)
 {
     report_add(&t->note, "; the fix is now recorded");
     return rewrite_finding(
-        t->scenario,
+        t->scenario, t->file_text,
         &(struct statement){.fixed_run = t->summary.hash, .fixed_passes = t->survey.passed}, NULL);
 }
 
@@ -246,7 +243,7 @@ int retest_finding(const struct test_finding_options *options,
         return run_summary_make(plan, out);
     }
 
-    t = (struct retest){options, *plan, scenario,
+    t = (struct retest){options, *plan, scenario, .file_text = rewrite_read(scenario),
                         .runner = {.parallel = options->parallel,
                                    .cpu_limit = options->cpu_limit,
                                    .signal = &stopped_by}};

@@ -117,15 +117,34 @@ static const char *new_text(struct yaml_patch *patch, const struct scenario *sce
     return text;
 }
 
-bool rewrite_finding(const struct scenario *scenario, const struct statement *statement,
-                     const struct anchors *anchors)
+char *rewrite_read(const struct scenario *scenario)
 {
-    struct arena arena = {0};
     struct text_error error;
     size_t length = 0;
-    char *old = text_file_bytes(scenario->file, YAML_TREE_BYTES_MAX, &length, &error);
+    char *text = text_file_is_pipe(scenario->file)
+                     ? NULL
+                     : text_file_bytes(scenario->file, YAML_TREE_BYTES_MAX, &length, &error);
+    if (text != NULL && strlen(text) != length) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+bool rewrite_finding(const struct scenario *scenario, const char *tested,
+                     const struct statement *statement, const struct anchors *anchors)
+{
+    char *old = rewrite_read(scenario);
+    if (old != NULL && (tested == NULL || strcmp(old, tested) != 0)) {
+        terminal_complain("%s: is not updated, because it has changed during the test",
+                          scenario->file);
+        free(old);
+        return false;
+    }
+
+    struct arena arena = {0};
     const char *text = NULL;
-    if (old != NULL && strlen(old) == length && !text_file_is_pipe(scenario->file)) {
+    if (old != NULL) {
         struct yaml_patch patch = yaml_patch_begin(&arena, old);
         text = new_text(&patch, scenario, statement, anchors);
     }

@@ -7,9 +7,13 @@
 #include "search/fuzz/regression/anchors.h"
 #include "search/fuzz/regression/statement.h"
 
+/* Returns the present text of the scenario's file, or NULL if it is no text file. Free it. */
+char *rewrite_read(const struct scenario *scenario);
+
 /* Writes the statement into the scenario's file. With `anchors` it also writes those and the present
- * digests, and makes paths below the current folder relative. Returns false after a message. */
-bool rewrite_finding(const struct scenario *scenario, const struct statement *statement,
-                     const struct anchors *anchors);
+ * digests, and makes paths below the current folder relative. `tested` is what rewrite_read gave before
+ * the runs; a file that has changed since is left alone. Returns false after a message. */
+bool rewrite_finding(const struct scenario *scenario, const char *tested,
+                     const struct statement *statement, const struct anchors *anchors);
 
 #endif

@@ -114,7 +114,8 @@ void statement_write(struct yaml_patch *patch, const struct statement *statement
 {
     struct arena *arena = patch->arena;
     const struct yaml_node *finding = yaml_tree_get(patch->root, "finding");
-    const bool has_rate = statement->judged > 0;
+    const bool has_rate = statement->judged > 0 ||
+                          (statement->run != NULL && yaml_tree_get(finding, "neighbours") != NULL);
     /* A new rate shows that the bug is back, and so ends a recorded fix. */
     const bool states_fix = statement->fixed_run != NULL ||
                             (has_rate && yaml_tree_get(finding, "fixed-neighbours") != NULL);
