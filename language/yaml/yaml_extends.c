@@ -53,6 +53,16 @@ static void append_all(struct yaml_node *list, struct yaml_node *more)
     }
 }
 
+/* Returns whether an entry of `mapping` removes its key (X2). A new import may lack a network that
+ * the user's corrections remove, and the word `null` must not bring that network back. */
+static bool is_removal(const struct yaml_node *mapping, const struct yaml_node *entry,
+                       bool is_present)
+{
+    const bool is_network = mapping->key != NULL && strcmp(mapping->key, "networks") == 0;
+    return yaml_tree_is_null(entry) && !entry->refused &&
+           (is_present || (is_network && entry->length > 0));
+}
+
 static void merge(struct extending *extending, struct yaml_node *base, struct yaml_node *over,
                   bool whole)
 {
@@ -66,7 +76,7 @@ static void merge(struct extending *extending, struct yaml_node *base, struct ya
                       strcmp(child->key, "accept") == 0);
         next = child->next;
         child->next = NULL;
-        if (present != NULL && yaml_tree_is_null(child) && !child->refused) {
+        if (is_removal(base, child, present != NULL)) {
             yaml_tree_remove(base, child->key);
         } else if (lists && appends) {
             append_all(present, child);

@@ -80,3 +80,7 @@ expect_exit 0 "$orrery" import compose.yaml -o shop.yaml
 caveats own.yaml
 expect_said "left-out/project the scenario leaves out a's \"sysctls\""
 lacks ports
+
+# Corrections may remove a network that a later import no longer has.
+printf '%s\n' 'extends: nfs.yaml' 'networks: {former: null}' >corrected.yaml
+expect_exit 0 "$orrery" check corrected.yaml
