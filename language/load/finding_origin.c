@@ -43,7 +43,8 @@ static const char *find_below(struct arena *arena, const char *folder, const cha
     return NULL;
 }
 
-static const char *find_project(struct scenario_tree *tree, const struct yaml_node *scenario)
+static const char *find_project(struct scenario_tree *tree, const struct yaml_node *scenario,
+                                struct diagnostics *diagnostics)
 {
     char folder[PATH_MAX];
     const char *own = yaml_extends_join(&tree->arena, tree->directory,
@@ -57,6 +58,11 @@ static const char *find_project(struct scenario_tree *tree, const struct yaml_no
 
     if (found == NULL && realpath(".", folder) != NULL) {
         found = find_below(&tree->arena, folder, scenario->text);
+        if (found != NULL) {
+            diagnostics_warning(diagnostics, scenario->place,
+                                "this scenario is not in the finding's folder or above it, so the "
+                                "finding tests the files of the current folder");
+        }
     }
     return found != NULL && realpath(found, folder) != NULL
                ? arena_print(&tree->arena, "%s", folder)
@@ -83,7 +89,7 @@ static void apply_scenario(struct scenario_tree *tree, const struct yaml_node *s
         return;
     }
 
-    const char *project = find_project(tree, scenario);
+    const char *project = find_project(tree, scenario, diagnostics);
     if (project != NULL) {
         set_directory(tree->root, scenario->place.source, project);
         return;
@@ -94,6 +100,14 @@ static void apply_scenario(struct scenario_tree *tree, const struct yaml_node *s
         "the finding's paths begin beside %s, which is not in its folder, above it or in the "
         "current one; move the finding into its project, or correct this name",
         diagnostics_quote(scenario->text, quoted));
+}
+
+/* Returns whether a text has the heading of a finding. The user may have put comments before it. */
+static bool has_heading(const char *text, size_t length)
+{
+    const size_t mark_bytes = sizeof "\xef\xbb\xbf" - 1;
+    const char *lead = memmem(text, length, FINDING_FAILURE_LEAD, strlen(FINDING_FAILURE_LEAD));
+    return lead != NULL && (lead <= text + mark_bytes || lead[-1] == '\n');
 }
 
 void finding_origin_apply(struct scenario_tree *tree, const char *text, size_t length,
@@ -109,9 +123,8 @@ void finding_origin_apply(struct scenario_tree *tree, const char *text, size_t l
         yaml_tree_remove(tree->root, "finding");
     }
 
-    const size_t lead = strlen(FINDING_FAILURE_LEAD);
-    if (finding == NULL && length > lead && memcmp(text, FINDING_FAILURE_LEAD, lead) == 0 &&
-        yaml_tree_get(tree->root, "images") != NULL) {
+    if (finding == NULL && yaml_tree_get(tree->root, "images") != NULL &&
+        has_heading(text, length)) {
         finding = arena_alloc(&tree->arena, sizeof *finding);
         *finding = (struct yaml_node){.kind = YAML_NODE_MAPPING, .place = tree->root->place};
         yaml_tree_put(tree->root, "finding", finding->place, finding);

@@ -42,6 +42,14 @@ retest 1 '.changed' tests
 retest 1 '.failing_neighbour > 0' renamed.yaml --artifacts failed
 expect_exit 1 "$orrery" run failed/renamed.yaml/neighbour.yaml
 
+if is_long 'a bug that an edit has moved to later operations'; then
+    # shellcheck disable=SC2016
+    echo 'touch /tmp/set; [ $(wc -l </tmp/set) -lt 15 ] || : >/tmp/set; exec sleep 1000' >root/server
+    build_images it.yaml
+    sed '/workload/s/for: 1s/for: 3s/; s/{call: {[^}]*}/{when: w.acknowledged >= 3/' renamed.yaml >later.yaml
+    retest 1 '.failing_neighbour > .passes_needed' later.yaml
+fi
+
 # ---- The second checkout has the fix. ----
 
 cd ../second && sed -i 's/>/>>/' root/server && build_images it.yaml
@@ -72,6 +80,8 @@ expect_said "is more than the finding's"
 rm it.yaml
 expect_exit 2 "$orrery" run $finding
 expect_said 'move the finding into its project'
+cd ../first && "$orrery" test --jobs 1 --neighbours 1 ../second/$finding >"$scratch/out" 2>&1
+expect_said "the tested files are those of $(pwd -P)"
 
 # ---- A finding of a release without the key runs, and one command brings it up to date. ----
 
@@ -79,7 +89,7 @@ mkdir -p "$scratch"/zoo/{root/bin,tests} && cd "$scratch/zoo" || exit 1
 cc -O1 -static -pthread -o root/bin/zoo "$root"/scenarios/software/zoo/*.c || skip 'the zoo cannot be built'
 sed "s|/PROJECT|$PWD|" "$root/tests/data/released/finding-1bd6f93c.yaml" | tee before >tests/old.yaml
 build_images tests/old.yaml
-sed 's/serve no-fsync/serve none/' before >mended.yaml
+sed -e '1i # A remark.' -e 's/serve no-fsync/serve none/' before >mended.yaml
 retest 0 '. == null' mended.yaml
 expect_said 'orrery test --rate'
 retest 1 '.state == "fails"' tests --rate --neighbours 1

@@ -267,3 +267,23 @@ bool neighbour_make(struct sketch *sketch, uint32_t number)
     exchange_roles(sketch, number - 1);
     return is_reseeded;
 }
+
+bool neighbour_make_later(struct sketch *sketch, uint32_t number)
+{
+    struct neighbour n = {.sketch = sketch};
+    int64_t step = STEP_MAX + 1;
+    for (uint32_t i = 0; i < number; i++) {
+        step += step / 2;
+    }
+
+    bool has_count = false;
+    for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
+        struct plan_trigger trigger = plan_item_trigger(item);
+        if (!stays(item) && !sketch_is_undo(item)) {
+            has_count |= awaited_count(&n, trigger.condition) > 0;
+            trigger.time = NULL;
+            move_start(&n, trigger, step);
+        }
+    }
+    return has_count;
+}

@@ -10,7 +10,8 @@
  *  N5. Servers with the same image and services take each other's places in turn, with their nodes,
  *      because another of them may have the role that the failure needs.
  *  N6. The sync of a settled start and the schedule of a test template stay as they are. A finding
- *      without a `reseed` or an anchored fault gets another `seed`. */
+ *      without a `reseed` or an anchored fault gets another `seed`.
+ *  N7. A *later* neighbour awaits more operations, for an edit that has moved the bug. It is in no rate. */
 #ifndef ORRERY_SEARCH_NEIGHBOURS_H
 #define ORRERY_SEARCH_NEIGHBOURS_H
 
@@ -19,5 +20,10 @@
 /* Turns the sketch of a finding into its neighbour with this number, which counts from 1. Returns
  * false if it has another `seed`, and so not the finding's start. That is the same for all numbers. */
 bool neighbour_make(struct sketch *sketch, uint32_t number);
+
+/* Turns it into its later neighbour with a number from 1 to NEIGHBOURS_LATER. Returns false if the
+ * finding awaits no count of operations, and so has none. */
+#define NEIGHBOURS_LATER 8U
+bool neighbour_make_later(struct sketch *sketch, uint32_t number);
 
 #endif

@@ -1,5 +1,6 @@
 #include "search/fuzz/regression/retest.h"
 
+#include "base/finding_files.h"
 #include "base/terminal.h"
 #include "cpu/x86/translator/translator.h"
 #include "search/campaign/command_status.h"
@@ -58,7 +59,11 @@ static bool show_neighbour(struct retest *t)
 {
     struct arena *arena = &t->sketch.arena;
     struct yaml_node *finding = sketch_save(&t->sketch);
-    (void)neighbour_make(&t->sketch, t->evidence.failing_neighbour);
+    if (t->survey.failing_later > 0) {
+        (void)neighbour_make_later(&t->sketch, t->survey.failing_later);
+    } else {
+        (void)neighbour_make(&t->sketch, t->evidence.failing_neighbour);
+    }
     const char *text = sketch_text(&t->sketch);
     const struct scenario *neighbour = sketch_load(&t->sketch, stderr);
     t->sketch.root = finding;
@@ -94,13 +99,14 @@ static void search_nearby(struct retest *t)
         .symptom = stated->failure,
         .runs_max =
             runs_allowed(t, may_decide && !trusts_fix ? SURVEY_TEST_RUNS : SURVEY_RATING_RUNS),
-        .passes = may_decide ? needed : UINT32_MAX};
+        .passes = may_decide ? needed : UINT32_MAX,
+        .tries_later = !trusts_fix};
     t->survey = survey_run(&t->runner, sketch_text(&t->sketch), goal);
 
-    evidence->runs = t->survey.runs;
+    evidence->runs = t->survey.runs + t->survey.failing_later;
     evidence->passed = t->survey.passed;
-    if (t->survey.failed > 0) {
-        evidence->failing_neighbour = t->survey.runs;
+    if (t->survey.failed > 0 || t->survey.failing_later > 0) {
+        evidence->failing_neighbour = evidence->runs;
     } else if (t->survey.passed < goal.passes) {
         evidence->state = FINDING_UNDECIDED;
     } else {
@@ -115,7 +121,7 @@ static void search_nearby(struct retest *t)
 static bool find_own_failure(const struct retest *t, struct failure *out)
 {
     const char *stated = t->scenario->finding.failure;
-    const char *text = t->file_text;
+    const char *text = t->file_text != NULL ? strstr(t->file_text, FINDING_FAILURE_LEAD) : NULL;
     bool is_own = false;
     for (uint32_t i = t->summary.failure_count; i-- > 0 && !is_own;) {
         *out = run_summary_failure(&t->summary, i);
@@ -178,12 +184,27 @@ static void copy_cut(char *out, size_t capacity, const struct report_text *text)
     *(char *)mempcpy(out, text->bytes, length) = '\0';
 }
 
+/* Names the folder whose files were tested, unless the finding lies in it or below it. */
+static void add_project(const struct retest *t, struct report_text *text)
+{
+    char file[PATH_MAX];
+    const char *project = t->scenario->finding.source->directory;
+    if (project == NULL || project[0] != '/' || realpath(t->scenario->file, file) == NULL) {
+        return;
+    }
+    const size_t length = strlen(project);
+    if (strncmp(file, project, length) != 0 || file[length] != '/') {
+        report_add(text, "; the tested files are those of %s", project);
+    }
+}
+
 static int write_result(struct retest *t, FILE *out)
 {
     struct run_summary *summary = &t->summary;
     struct report_text text = {0};
     words_add_evidence(&text, &t->evidence, &t->survey, summary->status != COMMAND_UNKNOWN);
     report_add(&text, "%s", t->note.bytes);
+    add_project(t, &text);
     copy_cut(t->evidence.sentence, sizeof t->evidence.sentence, &text);
 
     if (t->evidence.state == FINDING_UNDECIDED && summary->status == COMMAND_HELD) {

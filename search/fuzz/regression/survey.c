@@ -96,6 +96,31 @@ static bool count_neighbour(void *context, uint32_t index, const struct trial *t
     return needed == 0 || needed > s->goal.cost_factor * counts->runs;
 }
 
+static void make_later(void *context, uint32_t index, struct plan *plan)
+{
+    (void)plan;
+    (void)neighbour_make_later(&((struct surveyor *)context)->sketch, index + 1);
+}
+
+static bool judge_later(void *context, uint32_t index, const struct trial *trial)
+{
+    struct surveyor *s = context;
+    if (has_symptom(trial, s->goal.symptom)) {
+        s->counts.failing_later = index + 1;
+        return false;
+    }
+    return trouble_of(&s->sketch, trial) == NULL;
+}
+
+static bool has_later_neighbours(const char *text)
+{
+    struct sketch copy;
+    sketch_from_text(&copy, text, 0);
+    const bool has = neighbour_make_later(&copy, 1);
+    sketch_close(&copy);
+    return has;
+}
+
 /* Returns whether the neighbours differ from the sketch only in their injected items (booted.h, B1). */
 static bool may_share_start(struct sketch *sketch)
 {
@@ -128,6 +153,13 @@ struct survey survey_run(struct trial_runner *runner, const char *text, struct s
                                                   .edit = make_neighbour,
                                                   .done = count_neighbour,
                                                   .context = &s});
+    if (goal.tries_later && s.counts.passed == goal.passes && has_later_neighbours(text)) {
+        (void)trial_run(runner, &(struct trial_batch){.sketch = &s.sketch,
+                                                      .count = NEIGHBOURS_LATER,
+                                                      .edit = make_later,
+                                                      .done = judge_later,
+                                                      .context = &s});
+    }
     runner->recovery_ns = recovery_ns;
     s.counts.cpu_seconds = runner->cpu_seconds - cpu_before;
 

@@ -16,6 +16,7 @@
 struct survey {
     uint32_t runs, failed, passed;
     uint32_t other_failures;
+    uint32_t failing_later;           /* The number of a later neighbour that has failed, or 0. */
     char trouble[FAILURE_TEXT_BYTES]; /* Why a neighbour did not count, or "". */
     double cpu_seconds;
 };
@@ -27,6 +28,7 @@ struct survey_goal {
     uint32_t passes;
     /* Otherwise it ends once a fix would need at most this many times the neighbours so far. */
     uint32_t cost_factor;
+    bool tries_later; /* After those passes, later neighbours run for as long as they pass. */
 };
 
 /* Surveys the finding `text`. The runner has no booted run before or after. The call blocks. */
