@@ -22,7 +22,7 @@ struct profile_entry {
 };
 
 /* Returns the only service whose `ready` is being tried, or SIM_NONE if there is none, or if a
- * process outside the services may as well belong to another probe or to a command. */
+ * process outside the services may as well belong to another probe, a command or a unit. */
 static uint32_t only_probed_service(const struct agent *agent)
 {
     uint32_t found = SIM_NONE, count = 0;
@@ -32,7 +32,7 @@ static uint32_t only_probed_service(const struct agent *agent)
             count++;
         }
     }
-    return count == 1 && agent->jobs == NULL ? found : SIM_NONE;
+    return count == 1 && agent->jobs == NULL && agent->units == NULL ? found : SIM_NONE;
 }
 
 static struct profile_entry classify(const struct agent *agent, const struct running_thread *thread)
