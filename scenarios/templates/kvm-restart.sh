@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs after each boot of a host of kvm.yaml, and ends when the guest answers. It starts the guest if neither host has it.
+# Runs after each boot of a host of kvm.yaml. It starts the guest if neither host has it, and is ready when the guest answers.
 set -eu
 
 on() { # HOST COMMAND
@@ -19,3 +19,5 @@ until nc -w 2 10.0.1.200 7000 </dev/null 2>/dev/null; do
     esac
     sleep 2
 done
+touch /run/guest-answers
+exec sleep infinity

@@ -42,7 +42,7 @@ vms:
       kvm: true
       services:
         libvirtd: {unit: libvirtd}
-        restart: {run: sh /kvm-restart.sh, env: {CACHE: $cache}, ready: exit 1, restart: on-failure}
+        restart: {run: sh /kvm-restart.sh, env: {CACHE: $cache}, ready: test -e /run/guest-answers}
   client:                               # It also serves the locks of the two hosts.
     node: node3
     memory: 192MiB
