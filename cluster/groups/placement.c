@@ -297,9 +297,9 @@ uint32_t placement_choose(const struct placement *placement,
                           const struct placement_request *request)
 {
     const uint32_t best = best_candidate(placement, request);
-    const uint32_t present = request->may_stay && !RT_PLANTED(ha_flees_lost_storage)
-                                 ? 1U << placement->groups[request->group].member
-                                 : 0;
+    const uint32_t member = placement->groups[request->group].member;
+    const bool may_stay = request->may_stay && member != MEMBER_NONE;
+    const uint32_t present = may_stay && !RT_PLANTED(ha_flees_lost_storage) ? 1U << member : 0;
     const uint32_t cut_off = cut_off_members(placement, request->group) & ~present;
     if (best == MEMBER_NONE || best == request->favourite || (cut_off >> best & 1) == 0) {
         return best;

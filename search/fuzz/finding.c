@@ -222,7 +222,8 @@ const struct fuzz_finding *finding_twin(const struct fuzz_subject *subject,
     }
 
     const struct failure_parts own = established_parts(finding);
-    for (const struct fuzz_finding *each = subject->findings; each != finding; each = each->next) {
+    for (const struct fuzz_finding *each = subject->findings; each != NULL && each != finding;
+         each = each->next) {
         const struct failure_parts parts = established_parts(each);
         if (each->known == finding->known && finding_leader(subject, each) == NULL &&
             strcmp(parts.symptom, own.symptom) == 0 && strcmp(parts.cause, own.cause) == 0) {
