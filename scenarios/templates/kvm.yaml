@@ -8,10 +8,10 @@
 name: KVM migrates a guest with $mode
 vary:                                   # Options of `virsh migrate`, the disk's cache, and the pages that a request dirties.
   - {mode: pre-copy, options: "", cache: none, pages: 128}
+  - {mode: unsafe-cache, options: --unsafe, cache: unsafe, pages: 128}   # Weakened: QEMU ignores the guest's flushes.
   - {mode: multifd, options: --parallel, cache: none, pages: 128}
   - {mode: auto-converge, options: --auto-converge --auto-converge-initial 90, cache: none, pages: 1024}
   - {mode: post-copy, options: --postcopy --postcopy-after-precopy, cache: none, pages: 1024}
-  - {mode: unsafe-cache, options: --unsafe, cache: unsafe, pages: 128}   # Weakened: QEMU ignores the guest's flushes.
 networks:
   lan: {rate: 1Gbit/s, subnet: 10.0.1.0/24}
   san: 1Gbit/s

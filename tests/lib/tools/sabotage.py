@@ -191,7 +191,10 @@ def last_cell(texts: dict[pathlib.Path, str]) -> dict[pathlib.Path, yaml.Node]:
     values: dict[str, str] = {}
     for root in reversed(roots.values()):
         vary = get(root, "vary")
-        values |= {name.value: last_value(each) for name, each in (vary.value if vary else [])}
+        if isinstance(vary, yaml.SequenceNode):
+            values |= {name.value: each.value for name, each in vary.value[-1].value}
+        elif vary:
+            values |= {name.value: last_value(each) for name, each in vary.value}
         drop(root, "vary")
     for root in roots.values():
         fill_in(root, values)
