@@ -23,8 +23,9 @@ static const char unused_protocols[] =
     " ip6 icmp6 sctp igmp igrp pim vrrp carp ah esp atalk aarp decnet lat sca moprc mopdl iso"
     " osi esis isis clnp stp ipx netbeui llc vlan mpls pppoed pppoes geneve vxlan ";
 static const char other_keywords[] =
-    " and or not ether link ppp slip fddi tr wlan ip arp rarp tcp udp icmp mask less greater byte len"
-    " length broadcast multicast inbound outbound tcpflags icmptype icmpcode icmp6type icmp6code ";
+    " and or not ether link ppp slip fddi tr wlan ip arp rarp tcp udp icmp mask less greater byte"
+    " len length broadcast multicast inbound outbound tcpflags icmptype icmpcode icmp6type"
+    " icmp6code ";
 
 struct translation {
     const struct scenario *scenario;

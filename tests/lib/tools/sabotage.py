@@ -155,6 +155,9 @@ def stand_in(root: yaml.Node, folder: pathlib.Path, has_idle_servers: bool) -> N
         put(image, "folder", json.dumps(str(folder)))
     equalize(root)
     drop(root, "prepare")  # An empty image has neither SSH nor systemd.
+    for vm in members(get(root, "vms")):
+        if isinstance(guest := get(vm, "guest"), yaml.MappingNode):
+            drop(guest, "kvm")
     for service in services(root):
         if get(service, "unit") is not None:
             drop(service, "unit")
