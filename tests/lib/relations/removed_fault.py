@@ -52,6 +52,13 @@ def records_of(subject: Subject, timeline: list[Map], *options: str) -> tuple[Ma
                            not ('"machine.state"' in line and json.loads(line)["part"].partition("/")[0] in switches))
 
 
+def is_brief_cut(difference: Counter[str]) -> bool:
+    """Returns whether these records only cut and restore ways within a second, which by itself counts as meeting nothing."""
+    records = [json.loads(line) for line in difference]
+    times = [record["time_ns"] for record in records]
+    return all(record["record"] == "net.way_cut" for record in records) and 0 < max(times) - min(times) < 10**9
+
+
 def has_twin(item: Map, timeline: list[Map]) -> bool:
     """Returns whether another fault has the same effect at the same instant, and so can take this one's place."""
     effects = set(item["fault"]) - NO_EFFECTS
@@ -79,7 +86,8 @@ def check(subject: Subject) -> list[str]:
         nothing = {"machine": next(iter(world["nodes"])), "clock-offset": "0s"} | {key: value for key, value in item["fault"].items() if key == "for"}
         without = [each | {"fault": nothing} if each is item else each for each in timeline]
         has_caveat = bool({f"idle-fault/{item['as']}", f"unstarted-fault/{item['as']}"} & set(caveats_of(report)))
-        differs = records != records_of(subject, without)[1]
+        others = records_of(subject, without)[1]
+        differs = records != others and not is_brief_cut((records - others) + (others - records))
         if not differs and not has_caveat:
             differs = records_of(subject, timeline, "--record-frames")[1] != records_of(subject, without, "--record-frames")[1]
 
