@@ -47,7 +47,7 @@ for marks in edges guidance sometimes; do
     expect_exit 0 jq -e '.scenarios[0].findings[0].faults == 0' found.json
 done
 search+=(--cell marks=sometimes --no-shrink)
-"${search[@]}" --plan "$(jq '.scenarios[0].findings[0].plan' found.json)" >printed.yaml
+"${search[@]}" --plan "$(jq '.scenarios[0].findings[0].plan' found.json)" >printed.yaml 2>progress
 expect_exit 0 diff <(sed "/^#/d; s|$(pwd -P)/||" printed.yaml) <(grep -vE '^(#|finding:)' findings/*/plan.yaml)
 
 # ---- no result depends on the jobs, or on parked forks ----

@@ -65,7 +65,7 @@ expect_run 0 "$(work 'run: hang, checkup: full'), $stutter, {when: db.ready, wor
 echo "{extends: world.yaml, timeline: [$(work 'add: "add {value}", list: "if {server} db list|exit 1"')], end: {when: w.end}}" >standby.yaml
 expect_exit 0 "$orrery" fuzz standby.yaml --jobs 1 --runs 2 --faults network
 plan=$(sed -n 's/.*other, which answers no reads (see --plan \([0-9]*\))$/\1/p' out)
-"$orrery" fuzz standby.yaml --faults network --plan "$plan" >plan.yaml || fail "no plan is named: $(<out)"
+"$orrery" fuzz standby.yaml --faults network --plan "$plan" >plan.yaml 2>progress || fail "no plan is named: $(<out)"
 expect_exit 0 "$orrery" run plan.yaml
 expect_said 'answered no read'
 
