@@ -4,7 +4,8 @@
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 
-mapfile -t files < <(grep -rohE --include='*.md' --exclude=commands.md '\b(scenarios|tests)/[a-z0-9/-]+\.yaml' README.md docs | sort -u)
+# A file directly in tests/ belongs to the reader's own project.
+mapfile -t files < <(grep -rohE --include='*.md' --exclude=commands.md '\b(scenarios|tests/[a-z]+)/[a-z0-9/-]+\.yaml' README.md docs | sort -u)
 [[ ${#files[@]} -ge 20 ]] || fail "the manual names ${#files[@]} scenarios"
 for file in "${files[@]}"; do
     [[ -e $file ]] || fail "$file is named in the manual, but does not exist"

@@ -1,7 +1,11 @@
 #include "tools/bench/bench_kvm.h"
 
+#include "rt/record_list.h"
+
 #include <string.h>
 #include <time.h>
+
+#define MARK_LINE "mark" /* scenarios/bench/kvm.sh prints it. */
 
 static void note_mark(struct bench_kvm *marks)
 {
@@ -13,7 +17,7 @@ static void note_mark(struct bench_kvm *marks)
 
 static void hear_line(void *context, const struct record *record)
 {
-    if (strcmp(record->text, "mark") == 0) {
+    if (record_says(record, MARK_LINE)) {
         note_mark(context);
     }
 }
