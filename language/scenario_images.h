@@ -65,6 +65,10 @@ struct scenario_image {
     int kind;
     struct scenario_word *packages;
     uint32_t package_count;
+    int release; /* The number of Debian's release, or 0 for the default. */
+    struct scenario_repository *repositories;
+    struct scenario_download *debs;
+    uint32_t repository_count, deb_count;
     enum scenario_kernel kernel;
     struct scenario_word *modules;
     uint32_t module_count;

@@ -9,7 +9,9 @@
 #include "language/scenario_parts.h"
 
 struct scenario;
-struct scenario_word; /* scenario_images.h */
+struct scenario_word;       /* scenario_images.h */
+struct scenario_download;   /* scenario_downloads.h */
+struct scenario_repository; /* scenario_downloads.h */
 
 struct scenario_prepare {
     const struct yaml_node *source; /* NULL if the scenario has none. */
@@ -19,6 +21,10 @@ struct scenario_prepare {
     struct scenario_parts hosts;
     struct scenario_word *files, *arguments;
     uint32_t file_count, argument_count;
+    struct scenario_download *downloads;
+    struct scenario_repository *repositories;
+    struct scenario_word *packages, *skipped_tasks;
+    uint32_t download_count, repository_count, package_count, skipped_task_count;
     const struct yaml_node *groups, *vars; /* Each is a map, or NULL. */
     int64_t timeout_ns;
     /* Derived: all that the result depends on, except for the content of files and images. */
