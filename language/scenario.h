@@ -148,6 +148,8 @@ struct scenario {
     struct scenario_end end;
     struct scenario_expect *expect;
     uint32_t expect_count;
+    /* A search may change the guests (search/fuzz/plans). */
+    bool draws_hard_guests;
     bool is_strict; /* A caveat that is not accepted keeps the run from passing. */
     struct scenario_word
         *accept; /* The names of accepted caveats, as in checks/verdict/caveat.h. */

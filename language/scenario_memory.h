@@ -29,6 +29,7 @@ struct scenario_balloon {
     const struct yaml_node *source;
     int driver; /* enum balloon_driver */
     int64_t after_ns, rate_bps;
+    bool is_scattered;
 };
 
 extern const struct schema_map schema_dynamic_memory, schema_set_memory, schema_demand,

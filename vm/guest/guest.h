@@ -83,6 +83,8 @@ struct guest_spec {
     uint64_t zero_pages, compressible_pages;
     enum content_zero_at zero_at;
     bool exact_content; /* no such rounding */
+    /* Its balloon takes pages from all over its memory, and not from the end. */
+    bool has_scattered_balloon;
     const struct guest_load *writers;
     uint32_t writer_count;
     const struct guest_load *readers;
@@ -128,7 +130,7 @@ void guest_fill_memory(const struct guest_spec *spec, struct vm_memory *memory);
  * alternate in regions of 2 MiB, so that it has about the same mix at any size. */
 void guest_fill_mixed(const struct guest_spec *spec, struct vm_memory *memory, uint64_t first,
                       uint64_t end);
-/* The guest has only its first `pages`. Stores to other pages wrap round into these. */
+/* The guest has only so many pages. Stores to other pages wrap round into these. */
 void guest_set_usable(struct guest *guest, uint64_t pages);
 /* Begins: at boot, or after guest_load at the moment its machine first runs. */
 void guest_start(struct guest *guest);
