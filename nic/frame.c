@@ -160,7 +160,7 @@ uint8_t frame_tcp_header_bytes(const struct tcp_header *tcp)
 uint32_t frame_header_bytes(const struct frame *frame)
 {
     if (SIM_UNLIKELY(frame->ether_type != ETHER_IPV4)) {
-        return ETH_HEADER_BYTES + 28;
+        return ETH_HEADER_BYTES + (frame->ether_type == ETHER_OPAQUE ? 0 : 28);
     }
     if (SIM_UNLIKELY(frame->fragment_offset != 0)) {
         return ETH_HEADER_BYTES + 20;
@@ -174,6 +174,14 @@ uint32_t frame_header_bytes(const struct frame *frame)
     default:
         return ETH_HEADER_BYTES + 20;
     }
+}
+
+uint32_t frame_packet_bytes(const struct frame *frame)
+{
+    if (frame->ether_type == ETHER_OPAQUE) {
+        return (uint32_t)frame->payload_bytes - frame->opaque.tag_bytes;
+    }
+    return frame_header_bytes(frame) - ETH_HEADER_BYTES + frame->payload_bytes;
 }
 
 /* ---- digest --------------------------------------------------------------------------------- */
@@ -281,7 +289,8 @@ static inline uint64_t digest_of(const struct page_pool *pages, const struct fra
         (frame->destination.v | (uint64_t)frame->ether_type << 48) ^ UINT64_C(0xd6e8feb86659fd93),
         (frame->source.v | (uint64_t)frame->protocol << 48) ^ UINT64_C(0xc2b2ae3d27d4eb4f));
     if (SIM_UNLIKELY(frame->ether_type != ETHER_IPV4)) {
-        sum += mix_arp(&frame->arp);
+        sum += frame->ether_type == ETHER_OPAQUE ? mix_list(frame->opaque.type, 0, 0)
+                                                 : mix_arp(&frame->arp);
     } else {
         uint64_t fragment = (uint64_t)frame->ip_id | (uint64_t)frame->fragment_offset << 16 |
                             (uint64_t)frame->more_fragments << 32 |
@@ -370,6 +379,11 @@ uint64_t frame_flow_between(struct ip4 a, uint16_t port_a, struct ip4 b, uint16_
 
 uint64_t frame_flow(const struct frame *frame)
 {
+    if (frame->ether_type == ETHER_OPAQUE) { /* A MAC is as long as an address and a port. */
+        const uint64_t from = frame->source.v, to = frame->destination.v;
+        return frame_flow_between((struct ip4){(uint32_t)(from >> 16)}, (uint16_t)from,
+                                  (struct ip4){(uint32_t)(to >> 16)}, (uint16_t)to);
+    }
     if (frame->ether_type != ETHER_IPV4) {
         return frame_flow_between(frame->arp.sender_ip, 0, frame->arp.target_ip, 0);
     }

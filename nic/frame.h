@@ -13,7 +13,10 @@
  *  F5. The segments of a connection that has carried TCP_BULK_BYTES are bulk frames. The run hash
  *      takes their time, numbers and window in place of their digest, and their payload when it is
  *      written to the stream. That holds whether or not they travel in a train (nic/trains.h).
- *      Their digest only tells them apart on a link, and leaves the slices out. */
+ *      Their digest only tells them apart on a link, and leaves the slices out.
+ *  F6. An opaque frame is one of a PC guest that has no fields here, such as IPv6 or a frame with the
+ *      guest's own VLAN tag. All that follows its Ethernet header is payload, and its protocol is 0.
+ *      Links and switches carry it; stacks and routers ignore it. */
 #ifndef ORRERY_NIC_FRAME_H
 #define ORRERY_NIC_FRAME_H
 
@@ -31,8 +34,9 @@
 #define PPP_HEADER_BYTES                                                                           \
     2u /* framing: ppp replaces the Ethernet header and adds nothing on the wire */
 
-/* RARP has the header of ARP. QEMU sends it to tell the switches where a migrated guest is. */
-enum ether_type { ETHER_IPV4 = 0x0800, ETHER_ARP = 0x0806, ETHER_RARP = 0x8035 };
+/* RARP has the header of ARP. QEMU sends it to tell the switches where a migrated guest is.
+ * ETHER_OPAQUE marks an opaque frame (F6), and is not on the wire. */
+enum ether_type { ETHER_OPAQUE = 0, ETHER_IPV4 = 0x0800, ETHER_ARP = 0x0806, ETHER_RARP = 0x8035 };
 enum ip_protocol { IP_ICMP = 1, IP_TCP = 6, IP_UDP = 17 };
 
 struct mac {
@@ -91,6 +95,11 @@ struct arp_header {
     struct ip4 sender_ip, target_ip;
 };
 
+struct opaque_header {
+    uint16_t type;     /* The EtherType or length that follows the addresses on the wire. */
+    uint8_t tag_bytes; /* The size of the guest's outer VLAN tag, or 0. No MTU counts it. */
+};
+
 enum service_port {
     PORT_REPLICA = 80,
     PORT_SMB = 445,
@@ -121,7 +130,7 @@ struct frame {
     struct mac destination, source;
     uint32_t wire_bytes;
     uint16_t ether_type;
-    uint8_t protocol; /* enum ip_protocol; 0 for ARP */
+    uint8_t protocol; /* enum ip_protocol, or any other of a PC guest; 0 without IPv4 */
     uint8_t slice_count;
     bool corrupt; /* fails its checksum at the receiver: a fault touched it */
     bool more_fragments;
@@ -145,6 +154,7 @@ struct frame {
         struct udp_header udp;
         struct icmp_header icmp;
         struct arp_header arp;
+        struct opaque_header opaque;
     };
     struct slice slices[FRAME_SLICES_MAX];
 };
@@ -241,6 +251,8 @@ static inline void frame_set_tag(struct frame *frame, uint16_t tag)
 uint64_t frame_digest(const struct frame_pool *pool, const struct frame *frame);
 /* Bytes before the payload: Ethernet, IP, L4 with options. */
 uint32_t frame_header_bytes(const struct frame *frame);
+/* Returns the bytes of the frame that count against an MTU. */
+uint32_t frame_packet_bytes(const struct frame *frame);
 /* Length of a TCP header with these options, laid out as frame_bytes writes them: time stamps and SACK each begin with two
  * NOPs, but time stamps take the place of them behind SACK permitted; window scale begins with one (RFC 7323, appendix A).
  * At most 60, which three SACK blocks beside time stamps just fill. What tcp_header.header_bytes holds. */
@@ -248,9 +260,14 @@ uint8_t frame_tcp_header_bytes(const struct tcp_header *tcp);
 
 /* One number for both directions between two ends, in 63 bits: what records call flow. Ports are 0 where there are none. */
 uint64_t frame_flow_between(struct ip4 a, uint16_t port_a, struct ip4 b, uint16_t port_b);
-/* The same of a frame: TCP and UDP with ports, but for fragments that do not show them; ARP by its addresses. */
+/* The same of a frame: TCP and UDP with ports, but for fragments that do not show them; ARP by its addresses, and an
+ * opaque frame by its MACs. */
 uint64_t frame_flow(const struct frame *frame);
 
+static inline bool ip4_is_multicast(struct ip4 address)
+{
+    return address.v >> 28 == 0xe;
+}
 static inline bool mac_same(struct mac a, struct mac b)
 {
     return a.v == b.v;

@@ -8,6 +8,8 @@ enum {
     IP_BYTES = 20, /* without options, which we do not send */
     SEGMENT_SMALL_BYTES = 512,
     ARP_BYTES = 28,
+    TYPE_VLAN = 0x8100,
+    TYPE_SERVICE_VLAN = 0x88a8,
     IP_DONT_FRAGMENT = 0x4000,
     IP_MORE_FRAGMENTS = 0x2000,
     CHECKSUM_SPOILT = 0x0100, /* a right checksum with this bit turned is a wrong one */
@@ -21,6 +23,8 @@ enum tcp_option {
     TCP_OPTION_SACK_PERMITTED = 4,
     TCP_OPTION_SACK = 5,
     TCP_OPTION_TIMESTAMPS = 8,
+    TCP_OPTION_MD5 = 19,
+    TCP_OPTION_AUTHENTICATION = 29,
 };
 
 /* ---- checksums: RFC 1071 -------------------------------------------------------------------- */
@@ -223,15 +227,22 @@ static void write_ip_header(const struct frame *frame, uint8_t *ip, uint32_t tot
     put_be16(ip + 10, (uint16_t)~sum_fold(sum_bytes(ip, IP_BYTES)));
 }
 
+static uint32_t write_payload(const struct net *net, const struct frame *frame, uint8_t *out)
+{
+    uint32_t at = 0;
+    for (uint32_t i = 0; i < frame->slice_count; i++) {
+        const struct slice *slice = &frame->slices[i];
+        page_copy_out(net->pages, slice->page, slice->offset, slice->length, out + at);
+        at += slice->length;
+    }
+    return at;
+}
+
 static uint32_t write_ip(const struct net *net, const struct frame *frame, uint8_t *ip)
 {
     uint32_t l4_header_bytes = write_l4(frame, ip + IP_BYTES);
     uint32_t at = IP_BYTES + l4_header_bytes;
-    for (uint32_t i = 0; i < frame->slice_count; i++) {
-        const struct slice *slice = &frame->slices[i];
-        page_copy_out(net->pages, slice->page, slice->offset, slice->length, ip + at);
-        at += slice->length;
-    }
+    at += write_payload(net, frame, ip + at);
     write_ip_header(frame, ip, at);
     if (l4_header_bytes > 0) {
         write_l4_checksum(frame, ip, at - IP_BYTES);
@@ -245,13 +256,16 @@ static uint32_t write_ethernet(const struct frame *frame, uint8_t *out)
 {
     put_mac(out, frame->destination);
     put_mac(out + 6, frame->source);
-    put_be16(out + 12, frame->ether_type);
+    put_be16(out + 12, frame->ether_type == ETHER_OPAQUE ? frame->opaque.type : frame->ether_type);
     return ETH_HEADER_BYTES;
 }
 
 uint32_t frame_bytes_of_headers(const struct frame *frame, uint8_t *out)
 {
     uint32_t length = write_ethernet(frame, out);
+    if (frame->ether_type == ETHER_OPAQUE) {
+        return length;
+    }
     if (frame->ether_type != ETHER_IPV4) {
         return length + write_arp(&frame->arp, out + length);
     }
@@ -264,7 +278,9 @@ uint32_t frame_bytes_of_headers(const struct frame *frame, uint8_t *out)
 uint32_t frame_bytes(const struct net *net, const struct frame *frame, uint8_t *out)
 {
     uint32_t length = write_ethernet(frame, out);
-    if (frame->ether_type != ETHER_IPV4) {
+    if (frame->ether_type == ETHER_OPAQUE) {
+        length += write_payload(net, frame, out + length);
+    } else if (frame->ether_type != ETHER_IPV4) {
         length += write_arp(&frame->arp, out + length);
     } else {
         length += write_ip(net, frame, out + length);
@@ -367,6 +383,9 @@ static enum frame_parse_result parse_tcp_option(const uint8_t *option, uint32_t 
         tcp->ts_value = get_be32(option + 2);
         tcp->ts_echo = get_be32(option + 6);
         return FRAME_OK;
+    case TCP_OPTION_MD5:
+    case TCP_OPTION_AUTHENTICATION:
+        return FRAME_BAD_OPTION; /* Its receiver would discard the segment without it. */
     default:
         return FRAME_OK; /* RFC 9293, 3.1: an unknown option is ignored */
     }
@@ -489,8 +508,8 @@ static enum frame_parse_result parse_l4(const uint8_t *ip, uint32_t l4_bytes, st
         frame->icmp = (struct icmp_header){l4[0], l4[1], get_be16(l4 + 4), get_be16(l4 + 6), 0};
         *header_bytes = 8;
         break;
-    default:
-        return FRAME_UNKNOWN_TYPE;
+    default: /* The header of any other protocol is payload. */
+        return ip_header_bytes(ip) == IP_BYTES ? FRAME_OK : FRAME_BAD_OPTION;
     }
     if (result == FRAME_OK && !parse_l4_checksum(ip, l4_bytes, frame)) {
         result = FRAME_BAD_CHECKSUM;
@@ -540,6 +559,16 @@ static enum frame_parse_result parse_ip(const uint8_t *ip, uint32_t length, stru
     return result;
 }
 
+static void push_literals(struct net *net, struct frame *frame, const uint8_t *bytes,
+                          uint32_t length)
+{
+    for (uint32_t at = 0; at < length; at += PAGE_BYTES) {
+        uint32_t piece = length - at < PAGE_BYTES ? length - at : PAGE_BYTES;
+        struct page page = page_literal(net->pages, bytes + at, piece);
+        frame_push(net->frames, frame, (struct slice){page, 0, piece});
+    }
+}
+
 enum frame_parse_result frame_parse(struct net *net, const uint8_t *bytes, uint32_t length,
                                     struct frame *frame)
 {
@@ -567,13 +596,28 @@ enum frame_parse_result frame_parse(struct net *net, const uint8_t *bytes, uint3
         frame->fragment_offset = 0;
         return result;
     }
-    while (payload_at < payload_end) {
-        uint32_t left = payload_end - payload_at;
-        uint32_t piece = left < PAGE_BYTES ? left : PAGE_BYTES;
-        struct page page = page_literal(net->pages, packet + payload_at, piece);
-        frame_push(net->frames, frame, (struct slice){page, 0, piece});
-        payload_at += piece;
-    }
+    push_literals(net, frame, packet + payload_at, payload_end - payload_at);
     frame_seal(net->frames, frame);
     return FRAME_OK;
+}
+
+bool frame_wrap(struct net *net, const uint8_t *bytes, uint32_t length, struct frame *frame)
+{
+    SIM_ASSERT(frame->slice_count == 0);
+    if (length < ETH_HEADER_BYTES || length > FRAME_BYTES_MAX) {
+        return false;
+    }
+
+    const uint16_t type = get_be16(bytes + 12);
+    const bool has_tag = (type == TYPE_VLAN || type == TYPE_SERVICE_VLAN) &&
+                         length >= ETH_HEADER_BYTES + VLAN_TAG_BYTES;
+    frame->destination = get_mac(bytes);
+    frame->source = get_mac(bytes + 6);
+    frame->ether_type = ETHER_OPAQUE;
+    frame->protocol = 0;
+    frame->opaque = (struct opaque_header){type, has_tag ? VLAN_TAG_BYTES : 0};
+
+    push_literals(net, frame, bytes + ETH_HEADER_BYTES, length - ETH_HEADER_BYTES);
+    frame_seal(net->frames, frame);
+    return true;
 }

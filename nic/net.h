@@ -25,8 +25,9 @@ struct net {
         *syn_rules;              /* nic/tcp/tcp_fault.h; NULL: no connection is refused or hangs */
     struct trains *trains;       /* nic/trains.h; NULL: every segment is a frame */
     const struct routes *routes; /* nic/ip/routes.h, as all stacks know them; NULL: no routers */
-    const struct vlans *vlans;   /* nic/link/vlans.h; NULL: nobody is kept from anybody */
+    struct vlans *vlans;         /* nic/link/vlans.h; NULL: nobody is kept from anybody */
     bool train_wanted;           /* a connection has qualified for one, allowed or not */
+    bool has_ipv6;               /* A guest uses IPv6 (nic/frame_of_guest.h). */
     uint32_t record_base;        /* number of NET_FRAME_LOST in the recorder */
     /* See net_way_changed. May be NULL. */
     void (*way_watcher)(void *context, uint64_t address);

@@ -4,7 +4,7 @@
  * record's text gives the reason:
  *
  *     link     down, loss, burst, partition, black-hole, queue, crash
- *     NIC      ring, off, stopped, mtu, crash, hang, reset, unbound
+ *     NIC      ring, off, stopped, mtu, crash, hang, reset, unbound, checksum
  *     PC       loss, refused, unanswered, stopped
  *     switch   off, partition, loss, announcement
  *     router   route, mtu

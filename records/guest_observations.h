@@ -17,6 +17,8 @@ enum guest_observation {
     GUEST_MISSED_MODULE, /* The named module was asked for, and could not be loaded. */
     GUEST_ONLY_SERVES,   /* Each of the guest's running containers listens on a port. */
     GUEST_CRASHED_DOMAIN, /* The guest of the named resource, which has no `survives`, has panicked or reset itself. */
+    /* The guest has sent frames of the named protocol, which no router takes to the guests behind it. */
+    GUEST_UNROUTED_FRAMES,
     GUEST_OBSERVATIONS
 };
 

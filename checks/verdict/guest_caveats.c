@@ -31,6 +31,12 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
                    "the %s frames of %s were dropped, because Orrery's switches do not carry them",
                    seen->name, vm);
         return CAVEAT_DROPPED_FRAMES;
+    case GUEST_UNROUTED_FRAMES:
+        report_add(clause,
+                   "the %s frames of %s stayed on its own network, because Orrery's routers "
+                   "carry only unicast IPv4",
+                   seen->name, vm);
+        return CAVEAT_DROPPED_FRAMES;
     case GUEST_MISSED_MODULE:
         report_add(clause, "%s could not load %s%s (see `modules` of its image)", vm,
                    seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name);

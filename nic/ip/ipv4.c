@@ -402,6 +402,10 @@ void ip_receive(void *context, struct frame *frame)
     if (SIM_UNLIKELY(frame->ip_destination.v != interface->options.address.v) &&
         !ip_is_own(stack, frame->ip_destination) &&
         !ip_is_broadcast(interface, frame->ip_destination)) {
+        if (ip4_is_multicast(frame->ip_destination)) { /* The stack is in no group. */
+            net_free_frame(stack->net, frame);
+            return;
+        }
         net_lose_frame(stack->net, stack->origin,
                        arp_claimed(stack, interface->number, frame->ip_destination), "address",
                        frame);

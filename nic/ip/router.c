@@ -58,11 +58,6 @@ static struct link *next_link(const struct router *router, const struct frame *f
     return all->lines[line].from[route->ends[0] == router->subnet ? 0 : 1];
 }
 
-static uint32_t packet_bytes(const struct frame *frame)
-{
-    return frame_header_bytes(frame) - ETH_HEADER_BYTES + frame->payload_bytes;
-}
-
 /* Delivers a packet to the router itself, to its subnet or to the next line, or drops it (O2). */
 static void forward(void *context, struct frame *frame)
 {
@@ -80,7 +75,7 @@ static void forward(void *context, struct frame *frame)
         net_lose_frame(net, router->origin, 0, "route", frame);
         return;
     }
-    if (packet_bytes(frame) > (is_here ? interface->options.mtu : ROUTES_LINE_MTU)) {
+    if (frame_packet_bytes(frame) > (is_here ? interface->options.mtu : ROUTES_LINE_MTU)) {
         net_lose_frame(net, router->origin, 0, "mtu", frame);
         return;
     }
@@ -121,6 +116,8 @@ static void receive_from_switch(void *context, struct frame *frame)
         ip_receive(&router->stack->interfaces[0], frame);
     } else if (!is_own) {
         net_free_frame(router->all->net, frame);
+    } else if (frame->ether_type != ETHER_IPV4) {
+        net_lose_frame(router->all->net, router->origin, 0, "route", frame);
     } else if (!switch_faults_act(&router->faults) || passes_faults(router, frame)) {
         forward(router, frame);
     }
@@ -144,7 +141,7 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
     if (ip_is_on_link(interface, frame->ip_destination)) {
         uint32_t neighbour = arp_lookup(router->stack, 0, frame->ip_destination);
         if (from_switch || neighbour == SIM_NONE || !router->stack->arp.entries[neighbour].used ||
-            packet_bytes(frame) > interface->options.mtu) {
+            frame_packet_bytes(frame) > interface->options.mtu) {
             return false;
         }
         frame->destination = router->stack->arp.entries[neighbour].mac;
@@ -153,7 +150,7 @@ bool router_trace(struct frame_sink *sink, struct frame *frame)
     }
 
     struct link *link = next_link(router, frame, &next);
-    if (link == NULL || packet_bytes(frame) > ROUTES_LINE_MTU) {
+    if (link == NULL || frame_packet_bytes(frame) > ROUTES_LINE_MTU) {
         return false;
     }
     frame->destination = next->mac;

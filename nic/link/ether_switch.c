@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SWITCH_BUCKETS 4096u
+#define SWITCH_BUCKETS      4096u
+#define ASSIGNED_MAC_PREFIX 0x0200u /* The first two bytes of each MAC that Orrery gives out. */
 
 _Static_assert((SWITCH_BUCKETS & (SWITCH_BUCKETS - 1)) == 0, "buckets are chosen by masking");
 
@@ -329,6 +330,15 @@ static void switch_learn_oddly(struct ether_switch *ether_switch, uint32_t in, s
     }
 }
 
+/* Returns whether a known MAC is a virtual one that was last seen beyond a partition. It may be in use
+ * on both sides, and the sender's side of a real network would not have learned that port. */
+static bool switch_is_misled(const struct ether_switch *ether_switch, uint32_t in, struct mac mac)
+{
+    const struct switch_entry *entry = &ether_switch->entries[switch_find(ether_switch, mac)];
+    return entry->learned != 0 && mac.v >> 32 != ASSIGNED_MAC_PREFIX &&
+           switch_faults_block(&ether_switch->faults, in, entry->port);
+}
+
 static void switch_forward_oddly(struct ether_switch *ether_switch, uint32_t in,
                                  struct frame *frame)
 {
@@ -336,7 +346,7 @@ static void switch_forward_oddly(struct ether_switch *ether_switch, uint32_t in,
     if (!mac_is_group(frame->destination)) {
         out = ether_switch_lookup(ether_switch, frame->destination);
     }
-    if (out != SIM_NONE) {
+    if (out != SIM_NONE && !switch_is_misled(ether_switch, in, frame->destination)) {
         if (out == in) {
             net_free_frame(ether_switch->net, frame);
         } else {

@@ -201,9 +201,8 @@ static bool picks_in_burst(const struct link_faults *faults, struct link_fault_e
 
 static bool is_too_long(const struct link_fault_entry *entry, const struct frame *frame)
 {
-    return frame->ether_type == ETHER_IPV4 &&
-           frame_header_bytes(frame) - ETH_HEADER_BYTES + frame->payload_bytes >
-               entry->setting.values[0];
+    return (frame->ether_type == ETHER_IPV4 || frame->ether_type == ETHER_OPAQUE) &&
+           frame_packet_bytes(frame) > entry->setting.values[0];
 }
 
 static bool picks(const struct link_faults *faults, struct link_fault_entry *entry,

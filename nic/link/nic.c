@@ -172,6 +172,13 @@ static bool nic_drop_unbound(struct nic *nic, struct frame *frame, struct mac lo
     return true;
 }
 
+/* Returns whether the frame is too long for the NIC. The first test settles nearly all frames. */
+static inline bool exceeds_mtu(const struct nic *nic, const struct frame *frame)
+{
+    return frame->wire_bytes > nic->frame_bytes_max &&
+           (frame->ether_type != ETHER_OPAQUE || frame_packet_bytes(frame) > nic->mtu);
+}
+
 /* ---- receiving ------------------------------------------------------------------------------ */
 
 /* A frame that cannot go straight in: the machine does not run, or others wait in front. */
@@ -221,8 +228,12 @@ static void nic_receive(void *context, struct frame *frame)
     if (SIM_UNLIKELY(frame->vlan_tag != 0)) {
         frame_set_tag(frame, 0);
     }
-    if (SIM_UNLIKELY(frame->wire_bytes > nic->frame_bytes_max)) {
+    if (SIM_UNLIKELY(exceeds_mtu(nic, frame))) {
         net_lose_frame(nic->net, nic->origin, 0, "mtu", frame);
+        return;
+    }
+    if (SIM_UNLIKELY(frame->ether_type == ETHER_OPAQUE) && frame->corrupt) { /* by its FCS */
+        net_lose_frame(nic->net, nic->origin, frame->cause, "checksum", frame);
         return;
     }
     if (SIM_UNLIKELY(nic->unbound != 0) && nic_drop_unbound(nic, frame, frame->destination)) {
@@ -306,7 +317,7 @@ static void nic_send(void *context, struct frame *frame)
                        frame);
         return;
     }
-    if (SIM_UNLIKELY(frame->wire_bytes > nic->frame_bytes_max)) {
+    if (SIM_UNLIKELY(exceeds_mtu(nic, frame))) {
         net_lose_frame(nic->net, nic->origin, 0, "mtu", frame);
         return;
     }
@@ -317,6 +328,9 @@ static void nic_send(void *context, struct frame *frame)
         trains_touch_wire(nic->pace);
         egress_send(nic->egress, frame);
         return;
+    }
+    if (SIM_UNLIKELY(nic->net->vlans != NULL) && !mac_same(frame->source, nic->mac)) {
+        vlans_learn(nic->net->vlans, nic->mac, frame->source);
     }
     nic->out.receive(nic->out.context, frame);
 }

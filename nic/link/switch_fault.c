@@ -111,7 +111,8 @@ void switch_faults_set_announcements(struct switch_faults *faults,
 
 static bool is_announcement(const struct frame *frame)
 {
-    return frame->ether_type != ETHER_IPV4 && frame->arp.sender_ip.v == frame->arp.target_ip.v;
+    return (frame->ether_type == ETHER_ARP || frame->ether_type == ETHER_RARP) &&
+           frame->arp.sender_ip.v == frame->arp.target_ip.v;
 }
 
 bool switch_faults_receive(struct switch_faults *faults, struct frame *frame, uint32_t *repeats)

@@ -671,13 +671,11 @@ static bool on_frame(void *context, const struct frame *frame)
     return agent_is_migration_frame(((struct link_end *)context)->agent, frame);
 }
 
-static void on_foreign_frame(void *context, const uint8_t *bytes, uint32_t length)
+static void on_send(void *context, uint32_t nic, const struct frame *frame, const uint8_t *bytes,
+                    uint32_t length)
 {
-    char buffer[FOREIGN_FRAME_NAME_BYTES];
-    const char *protocol = foreign_frame_name(bytes, length, buffer);
-    if (protocol != NULL) {
-        agent_observe(((struct link_end *)context)->agent, GUEST_DROPPED_FRAMES, protocol);
-    }
+    const struct link_end *end = context;
+    foreign_frame_observe(end->agent, end->spec->nics[nic].network, frame, bytes, length);
 }
 
 static void on_disk_error(void *context)
@@ -742,7 +740,7 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
         end->channel.goes = on_gone;
         end->channel.disk_asked = on_disk_asked;
         end->channel.migrates = on_frame;
-        end->channel.drops = on_foreign_frame;
+        end->channel.sends = on_send;
         end->channel.preempts = preempts;
         end->channel.tap = &agent->tap;
         /* A packed image may claim any digest. */

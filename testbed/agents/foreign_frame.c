@@ -1,13 +1,16 @@
 #include "testbed/agents/foreign_frame.h"
 
+#include "language/scenario_networks.h"
 #include "nic/frame.h"
 #include "rt/wire_bytes.h"
+#include "testbed/agents/agents_private.h"
 
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 
+#define NAME_BYTES 24U
 #define HEAD_BYTES 128U /* All headers that are looked at lie within so many bytes. */
 
 /* Offsets and sizes in the headers of Ethernet, IPv4 and IPv6. */
@@ -55,19 +58,20 @@ static bool is_routine(uint16_t type, const uint8_t *packet)
            (type == ETHER_IPV4 && packet[V4_PROTOCOL_AT] == IPPROTO_IGMP);
 }
 
-static const char *ipv4_name(uint8_t protocol, char buffer[FOREIGN_FRAME_NAME_BYTES])
+static const char *ipv4_name(uint8_t protocol, char buffer[NAME_BYTES])
 {
     static const char *const names[UINT8_MAX + 1] = {
         [IPPROTO_IPIP] = "IPIP",   [IPPROTO_GRE] = "GRE",        [IPPROTO_ESP] = "ESP",
         [IPPROTO_AH] = "AH",       [PROTOCOL_OSPF] = "OSPF",     [PROTOCOL_VRRP] = "VRRP",
         [IPPROTO_SCTP] = "SCTP",   [IP_ICMP] = "irregular-ICMP", [IP_TCP] = "irregular-TCP",
         [IP_UDP] = "irregular-UDP"};
-    snprintf(buffer, FOREIGN_FRAME_NAME_BYTES, "IP-protocol-%u", protocol);
+    snprintf(buffer, NAME_BYTES, "IP-protocol-%u", protocol);
     return names[protocol] != NULL ? names[protocol] : buffer;
 }
 
-const char *foreign_frame_name(const uint8_t *bytes, uint32_t length,
-                               char buffer[FOREIGN_FRAME_NAME_BYTES])
+/* Returns a name such as "VLAN" or "IP-protocol-99", which may lie in `buffer`, or NULL for a
+ * routine frame. */
+static const char *name_of(const uint8_t *bytes, uint32_t length, char buffer[NAME_BYTES])
 {
     uint8_t head[HEAD_BYTES] = {0};
     memcpy(head, bytes, length < sizeof head ? length : sizeof head);
@@ -89,7 +93,50 @@ const char *foreign_frame_name(const uint8_t *bytes, uint32_t length,
     case TYPE_LACP:
         return "LACP";
     default:
-        snprintf(buffer, FOREIGN_FRAME_NAME_BYTES, "EtherType-%04x", type);
+        snprintf(buffer, NAME_BYTES, "EtherType-%04x", type);
         return buffer;
+    }
+}
+
+/* Returns whether a multicast router would forward the frame. 224.0.0.0/24 never leaves its link. */
+static bool is_routable_multicast(const struct frame *frame)
+{
+    return frame->ether_type == ETHER_IPV4 && ip4_is_multicast(frame->ip_destination) &&
+           frame->ip_destination.v > INADDR_MAX_LOCAL_GROUP && frame->ttl > 1;
+}
+
+/* Returns whether the network has a router, and some PC guest is not on it. */
+static bool has_guest_behind_router(const struct scenario *scenario, uint32_t network)
+{
+    if (scenario->line_count == 0 || scenario->networks[network].router == SIM_NONE) {
+        return false;
+    }
+    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+         vm++) {
+        bool is_behind = vm->guest.machine == SCENARIO_PC && vm->nics.count > 0;
+        for (uint32_t i = 0; i < vm->nics.count; i++) {
+            is_behind &= vm->nics.items[i] != network;
+        }
+        if (is_behind) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void foreign_frame_observe(struct agent *agent, uint32_t network, const struct frame *frame,
+                           const uint8_t *bytes, uint32_t length)
+{
+    const bool is_multicast = frame != NULL && is_routable_multicast(frame);
+    const bool is_unrouted = frame != NULL && (is_multicast || frame->ether_type == ETHER_OPAQUE) &&
+                             has_guest_behind_router(agent->all->scenario, network);
+    if (frame != NULL && !is_unrouted) {
+        return;
+    }
+
+    char buffer[NAME_BYTES];
+    const char *name = is_multicast ? "multicast" : name_of(bytes, length, buffer);
+    if (name != NULL) {
+        agent_observe(agent, is_unrouted ? GUEST_UNROUTED_FRAMES : GUEST_DROPPED_FRAMES, name);
     }
 }

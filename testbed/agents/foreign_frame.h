@@ -1,14 +1,16 @@
-/* testbed/agents/foreign_frame.h - names the protocol of a frame that frame_parse has refused. */
+/* testbed/agents/foreign_frame.h - observes the frames of a guest that a real network might take
+ * further than Orrery's does. */
 #ifndef ORRERY_TESTBED_FOREIGN_FRAME_H
 #define ORRERY_TESTBED_FOREIGN_FRAME_H
 
 #include "sim/types.h"
 
-#define FOREIGN_FRAME_NAME_BYTES 24U
+struct agent;
+struct frame;
 
-/* Returns a name such as "VLAN", "VRRP" or "IP-protocol-99", which may lie in `buffer`. Returns NULL
- * for the announcements that a host sends by itself and for whose answer no program waits. */
-const char *foreign_frame_name(const uint8_t *bytes, uint32_t length,
-                               char buffer[FOREIGN_FRAME_NAME_BYTES]);
+/* Looks at a frame that a guest sends on a network. `frame` is NULL if no switch carries the bytes.
+ * The announcements that a host sends by itself, and for whose answer no program waits, are ignored. */
+void foreign_frame_observe(struct agent *agent, uint32_t network, const struct frame *frame,
+                           const uint8_t *bytes, uint32_t length);
 
 #endif

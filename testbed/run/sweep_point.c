@@ -64,6 +64,9 @@ static const char *tcp_what(const struct frame *frame)
 
 static const char *frame_what(const struct frame *frame)
 {
+    if (frame->ether_type == ETHER_OPAQUE) {
+        return "Ethernet";
+    }
     if (frame->ether_type != ETHER_IPV4) {
         return frame->ether_type == ETHER_ARP ? "ARP" : "RARP";
     }
@@ -72,8 +75,10 @@ static const char *frame_what(const struct frame *frame)
         return tcp_what(frame);
     case IP_UDP:
         return "UDP";
-    default:
+    case IP_ICMP:
         return "ICMP";
+    default:
+        return "IP";
     }
 }
 

@@ -16,6 +16,28 @@ uint32_t world_machine_number(const struct world *world, struct scenario_part ma
            (machine.kind == SCENARIO_CONTROLLER ? scenario->client_count : 0);
 }
 
+/* Returns the number of the machine behind which its router and its switch have last seen an address,
+ * or SIM_NONE. This finds the addresses that guests add, such as virtual ones. */
+static uint32_t machine_seen_with(const struct world *world, struct ip4 address)
+{
+    const struct scenario *scenario = world->scenario;
+    const uint32_t subnet = routes_subnet_of(scenario->routes, address);
+    if (subnet == SIM_NONE) {
+        return SIM_NONE;
+    }
+
+    const struct mac mac = ip_stack_neighbour(routers_stack(world->routers, subnet), 0, address);
+    for (uint32_t i = 0; i < scenario->link_count && mac.v != 0; i++) {
+        const struct scenario_link *link = &scenario->links[i];
+        if (scenario->networks[link->network].router == subnet && link->member == 0 &&
+            ether_switch_lookup(world->networks[link->network].ether_switch, mac) ==
+                world->links[i].switch_port) {
+            return world_machine_number(world, link->machine);
+        }
+    }
+    return SIM_NONE;
+}
+
 /* Returns the number of the machine with this address, or SIM_NONE. A VM's address maps to the
  * node that it is on now. */
 static uint32_t machine_of(void *context, struct ip4 address)
@@ -35,7 +57,7 @@ static uint32_t machine_of(void *context, struct ip4 address)
             }
         }
     }
-    return SIM_NONE;
+    return machine_seen_with(world, address);
 }
 
 static uint32_t origin_of(struct world *world, const char *name, const char *suffix)

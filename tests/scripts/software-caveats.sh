@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What the run observes of a real Linux: damaged answers, dropped frames, missing modules, and starts of units.
+# What the run observes of a real Linux: damaged answers, missing modules, and starts of units.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/guest-caveats.sh
@@ -34,7 +34,7 @@ expect_exit 4 "$orrery" run answers.yaml --json run.json
 [[ $(jq '[.results[] | select(.kind == "workload" and (.reason | test("damaged answer")))] | length' run.json) == "$count" ]] ||
     fail "not each workload has a damaged answer: $(<out)"
 
-is_long 'the caveats of frames, modules and units' || exit 0
+is_long 'the caveats of modules and units' || exit 0
 cat >links.yaml <<'END'
 networks: {lan: {rate: 1Gbit/s, subnet: 10.9.0.0/24}}
 nodes: {node1: {memory: 1GiB, nics: [lan]}}
@@ -51,7 +51,6 @@ while IFS='|' read -r command caveats; do
     expect_guest_caveats "$caveats"
 done <<END
 $vlan; ifconfig none0; /sbin/modprobe ipip; /sbin/modprobe -qr loop|
-$vlan; ping -w 1 10.5.0.2; sleep 2; ping -w 1 fe80::2%eth0|dropped-frames/IPv6 dropped-frames/VLAN
 ip link add b type bond; /sbin/modprobe -q loop; modprobe fuse|missing-module/fuse missing-module/loop missing-module/rtnl-link-bond
 END
 

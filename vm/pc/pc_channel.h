@@ -41,8 +41,10 @@ struct pc_channel {
     void (*goes)(void *context, const struct guest_mmu *memory, bool has_stopped);
     /* Returns whether a frame that the guest sends belongs to a migration. May be NULL. */
     bool (*migrates)(void *context, const struct frame *frame);
-    /* Called for a frame of the guest that the network cannot carry. May be NULL. */
-    void (*drops)(void *context, const uint8_t *bytes, uint32_t length);
+    /* Called with the bytes of each frame that the guest sends. `frame` is NULL if the network
+     * does not carry them. May be NULL. */
+    void (*sends)(void *context, uint32_t nic, const struct frame *frame, const uint8_t *bytes,
+                  uint32_t length);
     /* Returns whether a fault preempts the guest's threads. May be NULL. */
     bool (*preempts)(void *context);
     /* Once `*tap` is set, all processors get that tap. May be NULL. */

@@ -1,6 +1,7 @@
 #include "vm/pc/pc_private.h"
 
 #include "nic/frame_bytes.h"
+#include "nic/frame_of_guest.h"
 #include "sim/assert.h"
 #include "vm/guest/virtual_disk.h"
 #include "vm/pc/pc_channel.h"
@@ -82,16 +83,14 @@ static void send_frames(struct pc *pc)
     for (size_t done = 0; done < pc->frames.length; done += 3 + bytes) {
         const uint8_t *at = pc->frames.bytes + done;
         bytes = (uint32_t)at[1] << 8 | at[2];
-        struct frame *frame = frame_new(net->frames);
-        if (frame_parse(net, at + 3, bytes, frame) == FRAME_OK) {
+        struct frame *frame = frame_of_guest(net, at + 3, bytes);
+        const struct pc_channel *channel = pc->with.spec->channel;
+        if (channel != NULL && channel->sends != NULL) {
+            channel->sends(channel->context, at[0], frame, at + 3, bytes);
+        }
+        if (frame != NULL) {
             frame->cause = sim_cause(net->sim);
             pass_through_tap(pc, (struct pc_frame){frame, at[0], false});
-        } else {
-            const struct pc_channel *channel = pc->with.spec->channel;
-            if (channel != NULL && channel->drops != NULL) {
-                channel->drops(channel->context, at + 3, bytes);
-            }
-            net_free_frame(net, frame);
         }
     }
     pc->frames.length = 0;

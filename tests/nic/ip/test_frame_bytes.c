@@ -1,6 +1,7 @@
 /* Frames as bytes and back (B1), and that no bit of them is for nothing. */
 #include "ip_world.h"
 #include "nic/frame_bytes.h"
+#include "nic/frame_of_guest.h"
 #include "sim/chance.h"
 
 #include <criterion/criterion.h>
@@ -329,6 +330,50 @@ Test(frame_bytes, packets_of_other_stacks)
                       memcmp(out + length - 2, "hi", 2) == 0,
                   "%s", rows[i].name);
         net_free_frame(&world->net, frame);
+    }
+    world_free(world);
+}
+
+Test(frame_bytes, any_bytes_of_a_guest_come_back)
+{
+    static const uint16_t types[] = {0, 46, ETHER_IPV4, ETHER_ARP, 0x8100, 0x86dd, 0x88a8, 0xffff};
+    static const uint32_t lengths[] = {
+        13, 14, 17, 60, 62, 1518, FRAME_BYTES_MAX, FRAME_BYTES_MAX + 1};
+    enum { LENGTHS = sizeof lengths / sizeof *lengths };
+    struct world *world = world_new(&(struct world_options){.hosts = 1, .mtu = 1500});
+    struct maker maker = {.world = world, .chance = chance_key(1, "test", "bytes")};
+    for (size_t i = 0; i < LENGTHS * sizeof types / sizeof *types; i++) {
+        const uint32_t length = lengths[i % LENGTHS];
+        uint8_t in[FRAME_BYTES_MAX + 1], out[FRAME_BYTES_MAX];
+        for (uint32_t k = 0; k < length; k++) {
+            in[k] = (uint8_t)draw16(&maker);
+        }
+        in[12] = (uint8_t)(types[i / LENGTHS] >> 8);
+        in[13] = (uint8_t)types[i / LENGTHS];
+
+        struct frame *frame = frame_of_guest(&world->net, in, length);
+        cr_assert_eq(frame != NULL, length >= ETH_HEADER_BYTES && length <= FRAME_BYTES_MAX);
+        if (frame != NULL) {
+            cr_expect_eq(frame_bytes(&world->net, frame, out), length < 60 ? 60 : length);
+            cr_expect_eq(memcmp(in, out, length), 0, "row %zu", i);
+            net_free_frame(&world->net, frame);
+        }
+    }
+    world_free(world);
+}
+
+Test(frame_bytes, routers_are_solicited_once_ipv6_is_in_use)
+{
+    enum { SOLICITATION = 133, ADVERTISEMENT = 134 };
+    static const uint8_t messages[] = {SOLICITATION, ADVERTISEMENT, SOLICITATION};
+    struct world *world = world_new(&(struct world_options){.hosts = 1, .mtu = 1500});
+    for (size_t i = 0; i < sizeof messages; i++) {
+        const uint8_t bytes[70] = {[12] = 0x86, 0xdd, 0x60, [20] = 58, [54] = messages[i]};
+        struct frame *frame = frame_of_guest(&world->net, bytes, sizeof bytes);
+        cr_assert_eq(frame != NULL, i > 0);
+        if (frame != NULL) {
+            net_free_frame(&world->net, frame);
+        }
     }
     world_free(world);
 }
