@@ -87,6 +87,9 @@ struct scenario_fault {
     struct scenario_part claims;      /* The machine whose address FAULT_CLAIMS claims. */
     /* The target of FAULT_KILL, FAULT_PAUSE and FAULT_CUT_OFF; NULL for all services of the VM. */
     const char *service;
+    /* Those from whom FAULT_CUT_OFF parts the service. Without any, it parts it from all. */
+    struct scenario_word *peers;
+    uint32_t peer_count;
     int64_t for_ns; /* QUANTITY_ABSENT: to the end of the run */
     enum scenario_direction direction;
     /* The fault acts only on the nth opportunity (arriving frame), counted from 1.

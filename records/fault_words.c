@@ -269,6 +269,8 @@ static void add_detail(const struct clause *clause, enum fault_kind kind)
         add_quantity(clause, " (every ", QUANTITY_TIME, fault->strobe_every_ns, ")");
     } else if (kind == FAULT_PREEMPT && fault->service != NULL) {
         report_add(clause->text, " (in the service %s)", fault->service);
+    } else if (kind == FAULT_CUT_OFF && fault->peers != NULL) {
+        report_add(clause->text, " from %s", fault->peers);
     } else if (kind == FAULT_DAMAGE && fault->damaged != NULL) {
         report_add(clause->text, " (matching '%s')", fault->damaged);
     } else if (kind == FAULT_TRUNCATE && fault->truncated != NULL) {

@@ -35,7 +35,7 @@ struct fault_facts {
     sim_time flap_down_ns, flap_up_ns, hold_ns, strobe_every_ns;
     int64_t burst_begin_ppb, burst_end_ppb, burst_loss_ppb, between_bursts_ppb;
     bool is_jitter_normal;
-    const char *claimed, *service, *damaged, *truncated;
+    const char *claimed, *service, *peers, *damaged, *truncated;
 };
 
 /* Returns the facts of a fault without a target and without any kind. */

@@ -19,6 +19,7 @@ enum guest_observation {
     GUEST_CRASHED_DOMAIN, /* The guest of the named resource, which has no `survives`, has panicked or reset itself. */
     /* The guest has sent frames of the named protocol, which no router takes to the guests behind it. */
     GUEST_UNROUTED_FRAMES,
+    GUEST_HAS_CLIENT, /* The named isolated container listens on no port. */
     GUEST_OBSERVATIONS
 };
 

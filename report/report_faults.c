@@ -7,6 +7,7 @@
 #include "language/guest_call_table.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
+#include "language/scenario_images.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_storage.h"
 #include "language/schema.h"
@@ -138,15 +139,26 @@ static void find_effects(const struct scenario *scenario, const struct scenario_
     facts->truncated = fault->truncate;
 }
 
+/* Lists the peers of a `cut-off` in `text`. Returns the list, or NULL if it is empty. */
+static const char *list_peers(const struct scenario_fault *fault, struct report_text *text)
+{
+    for (uint32_t i = 0; i < fault->peer_count; i++) {
+        const char *separator = i + 1 < fault->peer_count ? ", " : " and ";
+        report_add(text, "%s%s", i > 0 ? separator : "", fault->peers[i].text);
+    }
+    return fault->peer_count > 0 ? text->bytes : NULL;
+}
+
 /* ---- sentences ---- */
 
 void report_add_fault_in(struct report_text *text, const struct scenario *scenario, uint32_t item,
                          enum fault_tense tense)
 {
-    struct report_text names[2] = {0};
+    struct report_text names[2] = {0}, peers = {0};
     struct fault_facts facts = fault_facts_empty();
     find_target(scenario, &scenario->timeline[item], names, &facts);
     find_effects(scenario, &scenario->timeline[item].action.fault, &facts);
+    facts.peers = list_peers(&scenario->timeline[item].action.fault, &peers);
     const bool is_of_path = facts.others != NULL && facts.value[FAULT_PARTITION] == QUANTITY_ABSENT;
     if (text->length == 0 && !is_of_path) { /* The words begin with the target. */
         text->subject_length = names[0].subject_length;

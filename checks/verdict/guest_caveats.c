@@ -45,6 +45,7 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         report_add(clause, "%s panicked or reset itself on %s (see `survives`)", seen->name, vm);
         return CAVEAT_CRASHED_DOMAIN;
     case GUEST_ONLY_SERVES:
+    case GUEST_HAS_CLIENT:
     case GUEST_OBSERVATIONS:
         break;
     }

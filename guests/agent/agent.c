@@ -12,6 +12,7 @@
 #include "guests/agent/resume.h"
 #include "guests/agent/sdk_files.h"
 #include "guests/agent/services.h"
+#include "guests/agent/steps.h"
 
 #define SHUTDOWN_MS 10000
 
@@ -107,6 +108,8 @@ static void take_orders(void)
             service_hold(number, order.head.holds, now_ms());
         } else if (order.head.verb == AGENT_CANCEL || order.head.verb == AGENT_FEED) {
             cancel_or_feed(&order.head, order.texts);
+        } else if (order.head.verb == AGENT_CONFIGURE) {
+            step_run_command(text_behind(order.texts));
         } else if (order.head.verb == AGENT_RESEED) {
             resume_reseed(text_behind(order.texts));
         } else if (order.head.verb == AGENT_FAULTS) {

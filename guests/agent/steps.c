@@ -21,3 +21,16 @@ bool step_run(const char *step, const char *argument)
     }
     return pid > 0 && SYSTEM(SYS_WAIT4, pid, &status) == pid && status == 0;
 }
+
+void step_run_command(const char *command)
+{
+    long pid = SYSTEM(SYS_FORK);
+    if (pid == 0) {
+        SYSTEM(SYS_EXECVE, BUSYBOX, ((const char *[]){BUSYBOX, "sh", "-c", command, NULL}),
+               (char *[]){NULL});
+        exit_with(1);
+    }
+    if (pid > 0) {
+        SYSTEM(SYS_WAIT4, pid, NULL);
+    }
+}

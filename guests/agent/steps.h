@@ -8,5 +8,7 @@
 void step_become(const char *step, const char *argument, char *const *variables);
 /* Runs a step, and returns whether it has succeeded. `argument` may be NULL. */
 bool step_run(const char *step, const char *argument);
+/* Runs a command in the shell of the steps, and waits for it. */
+void step_run_command(const char *command);
 
 #endif

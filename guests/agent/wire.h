@@ -83,6 +83,9 @@ enum agent_verb {
     /* Mixes the second text into the kernel's random numbers. An older agent takes that text for a
      * command, which does nothing. */
     AGENT_RESEED,
+    /* Runs the second text in BusyBox's shell, and waits for it. An older agent runs it as a job of
+     * the user in the first text. */
+    AGENT_CONFIGURE,
 };
 
 /* A setting is a text that begins with one of these letters, and an empty text ends a list of

@@ -630,6 +630,42 @@ static void check_clock_and_disk(const struct scenario *scenario,
     }
 }
 
+/* Reports a peer of a `cut-off` that names neither another isolated container nor another VM. */
+static void check_peer(const struct scenario *scenario, const struct scenario_fault *fault,
+                       uint32_t own_vm, const char *peer, struct diagnostics *diagnostics)
+{
+    char quoted[DIAGNOSTICS_QUOTE_BYTES];
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        const uint32_t service = scenario_program_find(&vm->guest, peer);
+        const bool is_container =
+            service != SIM_NONE && vm->guest.programs[service].image_name != NULL;
+        if (i == own_vm ? is_container && strcmp(peer, fault->service) != 0
+                        : is_container || (strcmp(peer, vm->name) == 0 && vm->nics.count > 0)) {
+            return;
+        }
+    }
+    diagnostics_error(
+        diagnostics, loader_place(fault->source, "peers"),
+        "peers: %s is neither another service with an image of its own nor another VM with a NIC",
+        diagnostics_quote(peer, quoted));
+}
+
+static void check_peers(const struct scenario *scenario, const struct scenario_fault *fault,
+                        uint32_t own_vm, struct diagnostics *diagnostics)
+{
+    if (fault->peer_count == 0 && yaml_tree_get(fault->source, "peers") != NULL) {
+        diagnostics_error(
+            diagnostics, loader_place(fault->source, "peers"),
+            "peers: name at least one, or leave the key out to cut the service off from all");
+    }
+    for (uint32_t i = 0; i < fault->peer_count; i++) {
+        if (fault->peers[i].text != NULL) {
+            check_peer(scenario, fault, own_vm, fault->peers[i].text, diagnostics);
+        }
+    }
+}
+
 void image_rules_check_fault(const struct scenario *scenario, const struct scenario_fault *fault,
                              struct diagnostics *diagnostics)
 {
@@ -671,6 +707,8 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
             diagnostics_error(diagnostics, loader_place(fault->source, "cut-off"),
                               "cut-off: it needs a `service` with an image of its own; "
                               "`partition` cuts off a node");
+        } else if (cuts_off) {
+            check_peers(scenario, fault, part.index, diagnostics);
         }
     }
 }

@@ -1,6 +1,8 @@
 /* language/schema/schema_faults.c - rows of the schema: what can break, where and when. The kinds of faults are rows of fault_table.c. */
 #include "language/schema_maps.h"
 
+#include "language/scenario_images.h"
+
 static const struct schema_choice direction_choices[] = {
     {"both", SCENARIO_BOTH, "both directions"},
     {"to", SCENARIO_TO, "frames that the link's machine, or the line's first network, receives"},
@@ -73,6 +75,21 @@ static const struct schema_group fault_groups[] = {
      .stored = true,
      .offset = offsetof(struct scenario_fault, written)},
     {.what = "a kind of fault", .required = true}};
+static const struct schema_key peer_keys[] = {
+    {.name = "peer",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "The name of an isolated container, in any VM, or of another VM."},
+};
+static const struct schema_map peer_map = {
+    .name = "timeline.fault.peers",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(peer_keys),
+    .shorthand = "peer",
+    .meaning = "A container or VM on the other side of a `cut-off`.",
+};
+
 static const struct schema_key fault_keys[] = {
     {.name = "link",
      AT(scenario_fault, links),
@@ -224,6 +241,14 @@ static const struct schema_key fault_keys[] = {
      .after = "machine",
      .undrawn = UNDRAWN_SERVERS,
      .meaning = "The service of the VM that `kill`, `pause`, `cut-off` or `preempt` strikes."},
+    {.name = "peers",
+     LIST_AT(scenario_fault, peers, peer_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &peer_map,
+     .after = "cut-off",
+     .undrawn = UNDRAWN_SERVERS,
+     .meaning = "Makes `cut-off` a partition: only the packets between the `service` and these "
+                "containers or VMs are lost, and all others reach both sides."},
     {.name = "for",
      AT(scenario_fault, for_ns),
      .type = SCHEMA_QUANTITY,

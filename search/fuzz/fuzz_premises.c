@@ -20,7 +20,8 @@ uint32_t fault_groups_of(const struct catalog_row *row)
     if (catalog_has(row, CATALOG_IN_ANY_FAMILY)) {
         return 0;
     }
-    const bool is_partition = strstr(row->pattern, " partition: true") != NULL;
+    const bool is_partition =
+        strstr(row->pattern, " partition: true") != NULL || catalog_uses(row, 'c');
     return (1U << row->family) | ((uint32_t)is_partition << FAULT_GROUP_PARTITION);
 }
 

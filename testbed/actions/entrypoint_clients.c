@@ -140,16 +140,26 @@ bool entrypoint_clients_fill_vm(const struct entrypoint_clients *clients, uint32
     return services == 1 && (activity == IS_SILENT || activity == HAS_SENT);
 }
 
+static void say_if_client(const struct world *world, const struct container_probe *probe)
+{
+    const struct scenario_program *program =
+        &world->scenario->vms[probe->vm].guest.programs[probe->service];
+    if (program->image != NULL && (probe->activity == IS_SILENT || probe->activity == HAS_SENT)) {
+        agents_observe(world->agents, probe->vm, GUEST_HAS_CLIENT, program->name);
+    }
+}
+
 void entrypoint_clients_say_servers(const struct entrypoint_clients *clients)
 {
     for (uint32_t i = 0; i < clients->count;) {
         const uint32_t vm = clients->probes[i].vm;
         bool all_listen = true;
         for (; i < clients->count && clients->probes[i].vm == vm; i++) {
+            say_if_client(clients->item->timeline->world, &clients->probes[i]);
             all_listen &= clients->probes[i].had_finished || clients->probes[i].activity == LISTENS;
         }
         if (all_listen) {
-            agents_observe(clients->item->timeline->world->agents, vm, GUEST_ONLY_SERVES);
+            agents_observe(clients->item->timeline->world->agents, vm, GUEST_ONLY_SERVES, "");
         }
     }
 }

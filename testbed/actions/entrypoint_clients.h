@@ -28,7 +28,7 @@ void entrypoint_clients_ask_silent(struct entrypoint_clients *clients);
 bool entrypoint_clients_have_answered(const struct entrypoint_clients *clients);
 /* Returns whether the VM has one service, which listens on no port. */
 bool entrypoint_clients_fill_vm(const struct entrypoint_clients *clients, uint32_t vm);
-/* Records each VM whose running containers all listen. */
+/* Records each VM whose running containers all listen, and each isolated container that is a client. */
 void entrypoint_clients_say_servers(const struct entrypoint_clients *clients);
 /* E1, by the latest answers. */
 bool entrypoint_clients_are_late(const struct entrypoint_clients *clients);

@@ -2,6 +2,7 @@
 
 #include "cpu/x86/x86_channel.h"
 #include "sim/assert.h"
+#include "testbed/agents/container_partitions.h"
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_units.h"
@@ -74,9 +75,10 @@ void agent_observe(struct agent *agent, enum guest_observation what, const char 
                agent_clean(name, strlen(name), clean));
 }
 
-void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what)
+void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what,
+                    const char *name)
 {
-    agent_observe(agents->of_vm[vm], what, "");
+    agent_observe(agents->of_vm[vm], what, name);
 }
 
 void agents_conclude(const struct agents *agents)
@@ -214,6 +216,8 @@ static bool next_order(const struct agent *agent, struct agent_order *order, str
         const struct agent_service *own = &agent->services[service];
         *order =
             (struct agent_order){AGENT_HOLD, service, own->holds | (own->waits ? AGENT_DOWN : 0)};
+    } else if (container_partitions_are_due(agent)) {
+        *order = (struct agent_order){.verb = AGENT_CONFIGURE, .number = JOB_NUMBERS - 1};
     } else if (agent->has_new_seed) {
         *order = (struct agent_order){.verb = AGENT_RESEED, .number = JOB_NUMBERS - 1};
     } else if (agent->cancelled_count > 0) {
@@ -240,6 +244,8 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
         agent->has_new_faults = false;
     } else if (order->verb == AGENT_RESEED) {
         agent->has_new_seed = false;
+    } else if (order->verb == AGENT_CONFIGURE) {
+        container_partitions_note_taken(agent);
     } else if (order->verb == AGENT_HOLD) {
         agent->services[order->number].holds &= ~(uint32_t)AGENT_KILLED;
         agent->services[order->number].is_told = true;
@@ -343,6 +349,8 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
         fwrite(&agent->faults, sizeof agent->faults, 1, out);
     } else if (order.verb == AGENT_RESEED) {
         agent_print_seed(agent, out);
+    } else if (order.verb == AGENT_CONFIGURE) {
+        container_partitions_print(agent, out);
     } else if (order.verb == AGENT_FEED) {
         /* The agent of a guest that 0.5.0 has saved takes this for a user and a command. */
         fprintf(out, "%s%c%c", job->input, '\0', '\0');
@@ -615,6 +623,7 @@ static void on_boot(void *context)
     agent_end_migrations(agent, SIM_NONE);
     agent_forget_qemus(agent);
     agent_forget_processes(agent);
+    container_partitions_boot(agent);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
         uint32_t holds = agent->services[i].holds & ~(uint32_t)AGENT_KILLED;
         agent_log(agent, agent->origin, i, &agent->services[i].log, NULL, 0);

@@ -48,8 +48,9 @@ struct memo_store **agents_memo_store(struct agents *agents);
 void agents_free(struct agents *agents);
 /* Records the busiest program of each guest. Call it at the end of the run. */
 void agents_say_busiest(struct agents *agents);
-/* Records an observation that has no name. */
-void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what);
+/* Records an observation, whose name may be empty. */
+void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what,
+                    const char *name);
 /* Records the observations that are certain only at the end of the run. */
 void agents_conclude(const struct agents *agents);
 

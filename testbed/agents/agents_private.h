@@ -43,6 +43,7 @@ struct agent {
     bool rings, is_paused;
     uint32_t added; /* The number of services sent to the guest since it booted. */
     struct agent_service *services;
+    struct parted_pair *parted; /* The list of container_partitions.c. */
     /* For each milestone, one bit per service that has reached it in any boot. */
     uint32_t reached[SCENARIO_HAS_FINISHED + 1];
     struct agent_job *jobs; /* The waiting and running jobs, oldest first. */

@@ -8,6 +8,7 @@
 #include "records/power_state.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
+#include "testbed/agents/container_partitions.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/world/service_members.h"
 #include "vm/hypervisor/memory_records.h"
@@ -240,7 +241,7 @@ static void apply_holds(struct fault_machines *machines, uint32_t vm, const stru
             holds |= has(fault, FAULT_KILL) && a == begun ? AGENT_KILLED : 0;
             holds |= has(fault, FAULT_KILL) && fault->for_ns != QUANTITY_ABSENT ? AGENT_DOWN : 0;
             holds |= has(fault, FAULT_PAUSE) ? AGENT_PAUSED : 0;
-            holds |= has(fault, FAULT_CUT_OFF) ? AGENT_CUT_OFF : 0;
+            holds |= has(fault, FAULT_CUT_OFF) && fault->peer_count == 0 ? AGENT_CUT_OFF : 0;
         }
         agents_hold(machines->world->agents, vm, service, holds);
     }
@@ -492,6 +493,7 @@ void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64
         acting->event = sim_event_new(world->sim, world->action_origins[item], on_strobe, acting);
         on_strobe(acting);
     }
+    container_partitions_change(machines->world->agents, fault, true);
     apply(machines, acting);
     for (uint32_t i = 0; i < fault->machines.count && has(fault, FAULT_DAMAGE); i++) {
         agents_damage(machines->world->agents, fault->machines.items[i].index,
@@ -512,6 +514,7 @@ static void undo(struct fault_machines *machines, const struct acting *acting)
     if (acting->jumped) {
         step_all(machines, fault, -fault->value[FAULT_CLOCK_STROBE], acting->cause);
     }
+    container_partitions_change(machines->world->agents, fault, false);
     apply(machines, acting);
 }
 

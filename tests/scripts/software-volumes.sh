@@ -53,6 +53,7 @@ services:
     networks: {lan: {ipv4_address: 172.30.0.1}}
 networks: {lan: {ipam: {config: [{subnet: 172.30.0.0/24}]}}}
 END
+echo 'while sleep 0.5; do if ping -q -c 1 -W 1 server; then touch /sockets/met; fi; done' >conf/watch.sh
 cat >conf/reader.sh <<'END'
 say() { orrery-report "$(printf '{"antithesis_assert":{"assert_type":"always","message":"%s","hit":true,"condition":%s}}' "$1" "$2")"; }
 check() { if eval "$2"; then say "$1" true; else say "$1" false; fi; }
@@ -109,10 +110,34 @@ expect: [last.status == 0]
 END
 expect_exit 0 "$orrery" run power.yaml
 
+# A partition parts a container from its peers alone. It outlasts a reboot, and the end of another that parts the same.
+sed '/^end:/,$d; s,sleep. "1000",sh\, /conf/watch.sh,' power.yaml >parted.yaml
+cat >>parted.yaml <<'END'
+end: {when: last.end, at-most: 60s}
+timeline:
+  - {at: 0s, fault: {machine: shared, service: server, cut-off: true, peers: [reader], for: 14s}}
+  - {at: 2s, fault: {machine: shared, service: reader, cut-off: true, peers: [server, outside], for: 3s}}
+  - {at: 3s, as: far, exec: {vm: outside, run: 'ping -c 1 -W 1 server && ! ping -c 1 -W 1 reader'}}
+  - {at: 7s, as: both, exec: {vm: outside, run: 'ping -c 1 -W 1 server && ping -c 1 -W 1 reader'}}
+  - {at: 8s, as: near, exec: {vm: shared, run: 'sync && ! ls /volumes/*/met'}}
+  - {at: 9s, fault: {machine: shared, reboot: true, for: 100ms}}
+  - {at: 13s, as: booted, exec: {vm: shared, run: '! ls /volumes/*/met'}}
+  - {at: 18s, as: last, exec: {vm: shared, run: 'ls /volumes/*/met'}}
+expect: [far.status == 0, both.status == 0, near.status == 0, booted.status == 0, last.status == 0]
+END
+expect_exit 0 "$orrery" run parted.yaml
+expect_said 'service reader cut off from server and outside'
+for peers in nobody server shared ''; do
+    sed "s/peers: .reader/peers: [$peers/" parted.yaml >wrong.yaml
+    expect_exit 2 "$orrery" run wrong.yaml
+    expect_said ': peers: '
+done
+
 # A search strikes single containers, and neither the spared one nor its VM.
 expect_exit 0 "$orrery" fuzz it.yaml --runs 12 --jobs 1 --no-shrink --json search.json
 jq -e '[.. | .injected? // empty | .["service-cut-off"] + .["service-kill"] + .["service-pause"]] | add > 0' search.json >/dev/null ||
     fail 'the search strikes no container'
+jq -e '[.. | .injected? // empty | .["container-partition"]] | add > 0' search.json >/dev/null || fail 'the search parts no containers'
 
 # A job makes the mount point inside a read-only volume, and replaces a folder that is mounted. It has the
 # client's image, but gets none of its commands.

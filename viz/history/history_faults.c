@@ -27,8 +27,24 @@ static const char *key_of(const struct run_inputs *inputs, uint32_t item, const 
     return text != NULL ? text : "";
 }
 
-/* Fills in the direction and the filter, which only the recorded scenario has. */
-static void find_limits(struct history_book *book, uint32_t action, struct fault_facts *facts)
+/* Lists the peers of the item's `cut-off` in `text`. Returns the list, or NULL if it is empty. */
+static const char *list_peers(const struct run_inputs *inputs, uint32_t item,
+                              struct report_text *text)
+{
+    const char *peer = run_inputs_find(inputs, "timeline.%u.fault.peers.0", item);
+    for (uint32_t i = 0; peer != NULL; i++) {
+        const char *next = run_inputs_find(inputs, "timeline.%u.fault.peers.%u", item, i + 1);
+        const char *separator = next != NULL ? ", " : " and ";
+        report_add(text, "%s%s", i > 0 ? separator : "", peer);
+        peer = next;
+    }
+    return text->length > 0 ? text->bytes : NULL;
+}
+
+/* Fills in the direction and the filter, which only the recorded scenario has. `peers` keeps the
+ * text of that fact. */
+static void find_limits(struct history_book *book, uint32_t action, struct report_text *peers,
+                        struct fault_facts *facts)
 {
     const struct run_inputs *inputs = &book->inputs;
     run_inputs_read(&book->inputs, book->history.recording);
@@ -40,6 +56,7 @@ static void find_limits(struct history_book *book, uint32_t action, struct fault
     facts->frames = run_inputs_find(inputs, "timeline.%u.fault.frames", item);
     facts->over = run_inputs_find(inputs, "timeline.%u.fault.over", item);
     facts->service = run_inputs_find(inputs, "timeline.%u.fault.service", item);
+    facts->peers = list_peers(inputs, item, peers);
     facts->nth = history_u32(strtoll(key_of(inputs, item, "nth"), NULL, 10));
     facts->every_kth = history_u32(strtoll(key_of(inputs, item, "every-kth"), NULL, 10));
 }
@@ -49,7 +66,7 @@ static const char *words_of_record(struct history_book *book, const struct recor
 {
     const struct fault_starts_fields *said = record_fields(record);
     struct fault_facts facts = fault_facts_empty();
-    struct report_text target = {0}, words = {0};
+    struct report_text target = {0}, peers = {0}, words = {0};
     const uint32_t origin = history_origin(book, record->text, strlen(record->text));
     if (fault_target_text_has_groups(record->text)) {
         report_add(&target, "%.*s", (int)fault_target_text_first_group(record->text), record->text);
@@ -70,7 +87,7 @@ static const char *words_of_record(struct history_book *book, const struct recor
     if (said->kind >= 0 && said->kind < FAULT_KINDS) {
         facts.value[said->kind] = said->value;
     }
-    find_limits(book, history_action_of(book, record->origin), &facts);
+    find_limits(book, history_action_of(book, record->origin), &peers, &facts);
     fault_words_add(&words, &facts, FAULT_PRESENT);
     return history_text(book, words.bytes);
 }

@@ -476,6 +476,8 @@ const struct catalog_row catalog[] = {
      "fault: {link: \"*/$T\", delay: <100|200|300|400>ms, direction: to, for: $D}"},
     {"migrate-home", FAMILY_ADMIN, SCENARIO_VM, CATALOG_MOVES_VM, 0,
      "live-migrate: {vm: $T, to: $H}"},
+    {"container-partition", FAMILY_NETWORK, SCENARIO_NODE,
+     CATALOG_NEEDS_IMAGE | CATALOG_NEEDS_ISOLATED, 4, "fault: {$c, cut-off: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

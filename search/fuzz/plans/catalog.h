@@ -77,6 +77,7 @@ struct catalog_row {
      *     $J  the connection of the segment at which the item starts
      *     $Y  the keys of the command that the target offers as number `details`   $Z  those of its undo
      *     $F  nothing, or for a target with isolated containers the key that names one of them
+     *     $c  the keys that name an isolated container and its peers (server_containers.h)
      *     $A  the action of the target, an item of the timeline
      *     $G  a disk of the target, and a larger size; the same all through the pattern
      *     $U  some use of a NIC; the same all through the pattern

@@ -12,6 +12,7 @@
 #include "language/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/safe_values.h"
+#include "search/fuzz/plans/server_containers.h"
 #include "search/fuzz/plans/servers.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
@@ -468,6 +469,8 @@ static const char *expand_variable(struct writer *w, char letter)
         return offer_keys(w, letter == 'Z');
     case 'F':
         return container_key(w, target.index);
+    case 'c':
+        return server_containers_keys(&w->sketch->arena, scenario, details);
     case 'X':
         return all_servers(w);
     case 'Q':
@@ -663,8 +666,9 @@ const char *injection_text(const struct injection *injection, const struct scena
     if ((catalog_uses(&catalog[injection->row], 'A') && expand_variable(&w, 'A') == NULL) ||
         (catalog_uses(&catalog[injection->row], 'J') && expand_variable(&w, 'J') == NULL) ||
         (catalog_uses(&catalog[injection->row], 'Y') && expand_variable(&w, 'Y') == NULL) ||
+        (catalog_uses(&catalog[injection->row], 'c') && expand_variable(&w, 'c') == NULL) ||
         (catalog_has(&catalog[injection->row], CATALOG_NEEDS_ISOLATED) &&
-         *expand_variable(&w, 'F') == '\0') ||
+         catalog_uses(&catalog[injection->row], 'F') && *expand_variable(&w, 'F') == '\0') ||
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }

@@ -10,6 +10,7 @@
 #include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/budget.h"
 #include "search/fuzz/plans/drawn_keys.h"
+#include "search/fuzz/plans/server_containers.h"
 #include "search/fuzz/plans/server_effects.h"
 
 #include <string.h>
@@ -318,6 +319,7 @@ static bool try_text(struct planner *p, struct injection next, const char *text)
 
 void planner_try_injection(struct planner *p, struct injection next)
 {
+    next = server_containers_aim(p->scenario, &p->rules->servers, next);
     const bool is_allowed = next.start.at >= p->from && planner_rules_allow(p, &next);
     const char *text = is_allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL) {

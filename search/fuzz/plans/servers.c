@@ -243,20 +243,49 @@ uint32_t servers_weight(const struct catalog_row *row)
         const char *name;
         uint32_t weight;
     } weights[] = {
-        {"server-cut-off", 8},    {"partition", 3},       {"link-down", 4},
-        {"link-one-way", 2},      {"link-flap", 1},       {"link-delay", 3},
-        {"switch-crash", 1},      {"line-down", 4},       {"line-slow", 2},
-        {"site-cut-off", 4},      {"site-crash", 2},      {"loss", 2},
-        {"reorder", 1},           {"duplicate", 1},       {"node-crash", 7},
-        {"node-freeze", 2},       {"power-cut", 2},       {"vm-crash", 3},
-        {"vm-hang", 3},           {"vm-steal", 1},        {"vm-pause", 1},
-        {"service-kill", 6},      {"service-pause", 5},   {"stutter", 2},
-        {"disk-latency", 3},      {"disk-throttle", 1},   {"array-crash", 5},
-        {"array-hang", 1},        {"array-fail-over", 1}, {"controller-down", 1},
-        {"live-migrate", 2},      {"quick-migrate", 1},   {"shared-nothing", 1},
-        {"servers-power-cut", 8}, {"servers-kill", 3},    {"preempt", 3},
-        {"guest-clock", 5},       {"guest-drift", 1},     {"guest-disk-errors", 6},
-        {"guest-disk-full", 5},   {"burst", 5},           {"service-cut-off", 12},
+        {"server-cut-off", 8},
+        {"partition", 3},
+        {"link-down", 4},
+        {"link-one-way", 2},
+        {"link-flap", 1},
+        {"link-delay", 3},
+        {"switch-crash", 1},
+        {"line-down", 4},
+        {"line-slow", 2},
+        {"site-cut-off", 4},
+        {"site-crash", 2},
+        {"loss", 2},
+        {"reorder", 1},
+        {"duplicate", 1},
+        {"node-crash", 7},
+        {"node-freeze", 2},
+        {"power-cut", 2},
+        {"vm-crash", 3},
+        {"vm-hang", 3},
+        {"vm-steal", 1},
+        {"vm-pause", 1},
+        {"service-kill", 6},
+        {"service-pause", 5},
+        {"stutter", 2},
+        {"disk-latency", 3},
+        {"disk-throttle", 1},
+        {"array-crash", 5},
+        {"array-hang", 1},
+        {"array-fail-over", 1},
+        {"controller-down", 1},
+        {"live-migrate", 2},
+        {"quick-migrate", 1},
+        {"shared-nothing", 1},
+        {"servers-power-cut", 8},
+        {"servers-kill", 3},
+        {"preempt", 3},
+        {"guest-clock", 5},
+        {"guest-drift", 1},
+        {"guest-disk-errors", 6},
+        {"guest-disk-full", 5},
+        {"burst", 5},
+        {"service-cut-off", 12},
+        {"container-partition", 3},
     };
 
     for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
@@ -327,8 +356,8 @@ static bool lists_all_servers(const struct scenario *scenario)
     return false;
 }
 
-static bool may_strike_alone(const struct scenario *scenario, uint32_t vm,
-                             const struct scenario_program *program)
+bool servers_may_strike_alone(const struct scenario *scenario, uint32_t vm,
+                              const struct scenario_program *program)
 {
     return program->image != NULL && !program->is_spared &&
            !is_setup_job(scenario, vm, program->name);
@@ -339,10 +368,11 @@ const char *servers_container(const struct scenario *scenario, uint32_t vm, uint
     const struct scenario_guest *guest = &scenario->vms[vm].guest;
     uint32_t count = 0;
     for (uint32_t i = 0; i < guest->program_count; i++) {
-        count += may_strike_alone(scenario, vm, &guest->programs[i]);
+        count += servers_may_strike_alone(scenario, vm, &guest->programs[i]);
     }
     for (uint32_t i = 0, seen = 0; i < guest->program_count && count > 0; i++) {
-        if (may_strike_alone(scenario, vm, &guest->programs[i]) && seen++ == index % count) {
+        if (servers_may_strike_alone(scenario, vm, &guest->programs[i]) &&
+            seen++ == index % count) {
             return guest->programs[i].name;
         }
     }

@@ -66,9 +66,10 @@ struct servers_window {
     uint32_t ack_count;
     struct servers_member members[SERVERS_MEMBERS_MAX];
     uint32_t member_count;
+    uint32_t client_containers; /* A set of stations (server_containers.h). */
     struct server_leaders leaders;
     bool may_settle;     /* A server has a disk, and the run had no settled start. */
-    bool is_replicated;  /* The servers run on several nodes. */
+    bool is_replicated;  /* The servers run on several nodes, or in several containers. */
     bool has_initiators; /* A LUN or share is presented to guests. */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
@@ -109,6 +110,10 @@ bool servers_is_server(const struct scenario *scenario, uint32_t vm);
 /* Returns whether a server starts on the node. */
 bool servers_run_on(const struct scenario *scenario, uint32_t node);
 uint32_t servers_count_nodes(const struct scenario *scenario);
+struct scenario_program;
+/* Returns whether a service of the VM is an isolated container that faults may strike. */
+bool servers_may_strike_alone(const struct scenario *scenario, uint32_t vm,
+                              const struct scenario_program *program);
 /* Returns whether the VM's data store may be embedded in commands, rather than only in its
  * services. */
 bool servers_may_embed_store(const struct scenario *scenario, uint32_t vm);

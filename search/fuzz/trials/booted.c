@@ -8,6 +8,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
+#include "search/fuzz/plans/server_containers.h"
 #include "search/fuzz/plans/server_members.h"
 #include "search/fuzz/plans/server_templates.h"
 #include "search/fuzz/trials/settle.h"
@@ -273,6 +274,7 @@ struct servers_window booted_window(const struct run_result *result)
 
     window.is_replicated = servers_count_nodes(scenario) > 1;
     window.is_replicated &= window.tests.server_count != 1;
+    server_containers_measure(&window, result);
     window.has_initiators = scenario_has_guest_storage(scenario);
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;

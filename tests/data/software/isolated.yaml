@@ -7,5 +7,5 @@ vms:
     node: node1
     memory: 256MiB
     nics: [lan]
-    guest: {image: it, services: {listener: {image: it, command: [nc, -lk, "7"]}}}
+    guest: {image: it, services: {listener: {image: it, command: [nc, -lk, "7"]}, other: {image: it, command: [nc, -lk, "7"]}}}
 end: {at: 10s}
