@@ -145,7 +145,7 @@ static void tell_queue(const struct teller *teller, const char *name, const stru
             report_add_subject(&text, name);
             report_add(&text, " dequeued %s %s",
                        report_plural(extras[i]->count, "value", "values", figure),
-                       i == 0 ? "that nobody enqueued" : "more often than enqueued");
+                       i == 0 ? "that nobody enqueued before" : "more often than enqueued");
             add_values(&text, extras[i]);
             say_harm(teller, &text, 0);
         }
@@ -274,6 +274,7 @@ static void tell_transactions(const struct teller *teller, const char *name,
         [TXN_G1C] = "G1c",
         [TXN_G_SINGLE] = "G-single",
         [TXN_G2_ITEM] = "G2-item",
+        [TXN_G_NONADJACENT] = "G-nonadjacent",
     };
 
     struct report_text text = {0};

@@ -19,6 +19,7 @@ static const struct {
     {"TypeError: * object is not iterable", CLIENT_DAMAGED_ANSWER},
     {"TypeError: a list of numbers is needed*", CLIENT_DAMAGED_ANSWER},
     {"TypeError: transact has to give *", CLIENT_DAMAGED_ANSWER},
+    {"ValueError: the accounts have changed *", CLIENT_DAMAGED_ANSWER},
 
     {"*connection refused*", CLIENT_NOT_CONNECTED},
     {"*ConnectionRefused*", CLIENT_NOT_CONNECTED},

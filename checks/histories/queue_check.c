@@ -4,10 +4,11 @@
 
 /* What is known about one value. */
 struct tally {
-    int64_t value;     /* Must be first, for op_history_compare_values. */
-    uint32_t enqueued; /* The enqueues that may have succeeded. */
-    uint32_t dequeued; /* The dequeues that have succeeded. */
-    uint32_t removed;  /* Those and the ones with an unknown outcome that name the value. */
+    int64_t value;          /* Must be first, for op_history_compare_values. */
+    uint32_t enqueued;      /* The enqueues that may have succeeded. */
+    uint32_t dequeued;      /* The dequeues that have succeeded. */
+    uint32_t removed;       /* Those and the ones with an unknown outcome that name the value. */
+    uint32_t first_invoked; /* The event at which the first of those enqueues began. */
     bool is_of_checkup;
 };
 
@@ -47,6 +48,7 @@ static void count_enqueues(struct checker *c)
         const struct operation *each = &history->operations[i];
         if (each->is.f == OPERATION_ENQUEUE && each->is.type != OPERATION_FAIL) {
             struct tally *tally = tally_of(c, each);
+            tally->first_invoked = tally->enqueued == 0 ? each->invoked : tally->first_invoked;
             tally->enqueued++;
             tally->is_of_checkup = each->is_checkup;
         }
@@ -65,12 +67,14 @@ static void count_dequeue(const struct checker *c, uint32_t index)
     }
     out->dequeued++;
     out->list = tally->is_of_checkup ? out->list : HISTORY_NEVER;
-    if (++tally->dequeued > tally->enqueued) {
+    const bool is_invented = tally->enqueued == 0 || dequeue->completed < tally->first_invoked;
+    tally->dequeued += !is_invented;
+    if (is_invented || tally->dequeued > tally->enqueued) {
         if (out->invented.count + out->duplicated.count == 0) {
             out->first_extra = tally->value;
             out->extra_list = index;
         }
-        set_values_add(tally->enqueued > 0 ? &out->duplicated : &out->invented, tally->value);
+        set_values_add(is_invented ? &out->invented : &out->duplicated, tally->value);
     }
 }
 

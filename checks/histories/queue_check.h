@@ -5,7 +5,8 @@
  *      acknowledged enqueue found it empty, and no dequeue that began later found a value. What a
  *      checkup enqueues does not count for that, and cannot be lost.
  *  Q3. A dequeue with an unknown outcome may have removed the value that it names, or any one value
- *      if it names none. The number of lost values is the least that this leaves. */
+ *      if it names none. The number of lost values is the least that this leaves.
+ *  Q4. A value is also invented if its dequeue ended before any enqueue of it began. */
 #ifndef ORRERY_CHECKS_QUEUE_CHECK_H
 #define ORRERY_CHECKS_QUEUE_CHECK_H
 

@@ -261,6 +261,19 @@ static void add_time(struct checker *c)
     }
 }
 
+/* Names a cycle with several anti-dependencies. Snapshot isolation allows one in which two of them
+ * are adjacent. So in its graph, one of two such edges stands for a conflict between appends. */
+static enum txn_verdict name_anti_dependencies(const struct checker *c,
+                                               const struct cycles_edge *cycle, uint32_t count)
+{
+    for (uint32_t i = 0; i < count && !has_snapshots(c); i++) {
+        if (cycle[i].kind == TXN_RW && cycle[(i + 1) % count].kind == TXN_RW) {
+            return TXN_G2_ITEM;
+        }
+    }
+    return TXN_G_NONADJACENT;
+}
+
 /* Sets the verdict and the witness from a cycle. Intermediate appends to a list are left out,
  * because a transaction that precedes one append also precedes all later appends to that list. */
 static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, uint32_t length)
@@ -287,7 +300,7 @@ static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, u
         }
     }
     c->out->needs_real_time = kinds[TXN_REAL_TIME] > 0;
-    c->out->verdict = kinds[TXN_RW] > 1    ? TXN_G2_ITEM
+    c->out->verdict = kinds[TXN_RW] > 1    ? name_anti_dependencies(c, cycle, count)
                       : kinds[TXN_RW] == 1 ? TXN_G_SINGLE
                       : kinds[TXN_WR] > 0  ? TXN_G1C
                                            : TXN_G0;

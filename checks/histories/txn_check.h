@@ -40,6 +40,7 @@ enum txn_verdict {
     TXN_G1C,
     TXN_G_SINGLE,
     TXN_G2_ITEM,
+    TXN_G_NONADJACENT, /* Several TXN_RW, of which none follows another. */
 };
 
 /* The reason why a transaction A must come before a transaction B. */

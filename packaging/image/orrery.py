@@ -122,6 +122,7 @@ class _Counter(_Model):
 class _Bank(_Model):
     fs = ("transfer", "balances")
     richest = 0  # The checkup's transfer must not be refused for lack of money.
+    keys: list[int] | None = None  # Those of the first dict that had as many as there are accounts.
 
     def draw(self, changes: bool) -> Any:
         if not changes:
@@ -133,6 +134,11 @@ class _Bank(_Model):
         return unused and [self.richest, (self.richest + 1) % self.accounts, 1]
 
     def parse(self, found: Any) -> Any:
+        if isinstance(found, dict) and len(found) == self.accounts:
+            keys = sorted(map(int, found))
+            self.keys = self.keys or keys
+            if keys != self.keys:
+                raise ValueError(f"the accounts have changed from {self.keys} to {keys}")
         balances = _numbers([found[key] for key in sorted(found, key=int)] if isinstance(found, dict) else found)
         self.richest = balances.index(max(balances)) if balances else 0
         return balances

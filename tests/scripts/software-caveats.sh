@@ -14,6 +14,7 @@ import sys
 
 import orrery
 
+last_keys = iter([4, 9])
 orrery.run(lambda server: None, **{sys.argv[1]: lambda *_: None} | {sys.argv[2]: lambda *_: eval(sys.argv[3])})
 END
 cat >answers.yaml <<'END'
@@ -25,8 +26,9 @@ timeline:
 END
 after=db.ready count=0
 for answer in 'write read __name__' 'write read __name__[:0]' 'add list 7' 'enqueue dequeue [1]' 'increment count 1e999' \
-    'transfer balances [None]' 'transfer balances __name__' 'transact transact [[]]*9'; do
-    echo "  - {when: $after, as: w$((++count)), workload: {vm: db, servers: db, for: 200ms, checkup-timeout: 1s, python: '/client.py $answer'}}"
+    'transfer balances [None]' 'transfer balances __name__' 'transact transact [[]]*9' \
+    'transfer balances "dict.fromkeys([0,1,2,3,next(last_keys,4)],100)"'; do
+    echo "  - {when: $after, as: w$((++count)), workload: {vm: db, servers: db, for: 200ms, every: 20ms, checkup-timeout: 1s, python: '/client.py $answer'}}"
     after=w$count.end
 done >>answers.yaml
 build_images answers.yaml

@@ -30,6 +30,7 @@ done <<'END'
 1||enqueue:1 enqueue:2 dequeue:1:info dequeue:1 dequeue:null|w.lost == 0|(the value 2)
 1||enqueue:1 dequeue:1 dequeue:1|w.duplicated == 0|more often than enqueued
 1||enqueue:1:fail dequeue:1|w.invented == 0|that nobody enqueued
+1||dequeue:1 enqueue:1|w.invented == 0|that nobody enqueued before
 4||dequeue:null enqueue:1|w.lost == 0|was not drained
 4||enqueue:1 enqueue:2 dequeue:null dequeue:1|w.lost == 0|was not drained
 4||enqueue:1 dequeue:null:info dequeue:null|w.lost == 0|is known to be dequeued or lost

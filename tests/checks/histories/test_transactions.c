@@ -167,7 +167,7 @@ static void draw_trial(struct trial *t, uint64_t seed, bool reads_all)
 
 Test(transactions, the_verdict_is_that_of_all_executions)
 {
-    uint32_t verdicts[TXN_G2_ITEM + 1] = {0}, allowed[TXN_STRICT_SERIALIZABLE + 1] = {0};
+    uint32_t verdicts[TXN_G_NONADJACENT + 1] = {0}, allowed[TXN_STRICT_SERIALIZABLE + 1] = {0};
 
     for (uint32_t seed = 0; seed < 20000; seed++) {
         struct trial t = {0};
@@ -221,5 +221,24 @@ Test(transactions, one_write_skew_among_100000_has_a_witness_of_two)
     txn_check(&history, TXN_STRICT_SERIALIZABLE, &check);
     cr_assert(check.verdict == TXN_G2_ITEM && check.witness_count == 2);
     cr_assert(check.witness[0].operation == 60010 && check.witness[1].operation == 60011);
+    op_history_close(&history);
+}
+
+/* Two readers see two appends in opposite orders. */
+Test(transactions, a_long_fork_is_nonadjacent)
+{
+    const struct txn txns[] = {
+        {1, {0}, {1}, {0}}, {1, {1}, {1}, {0}}, {2, {0, 1}, {0}, {1, 0}}, {2, {0, 1}, {0}, {0, 1}}};
+    struct op_history history = {0};
+    struct txn_check check;
+    for (size_t i = 0; i < sizeof txns / sizeof *txns; i++) {
+        report(&history, &txns[i], 0, OPERATION_INVOKE);
+        report(&history, &txns[i], 0, OPERATION_OK);
+    }
+
+    for (enum txn_isolation level = TXN_SNAPSHOT_ISOLATION; level <= TXN_SERIALIZABLE; level++) {
+        txn_check(&history, level, &check);
+        cr_expect_eq(check.verdict, TXN_G_NONADJACENT, "level %d", level);
+    }
     op_history_close(&history);
 }
