@@ -45,7 +45,6 @@ struct fault_meeting fault_meeting_of(enum fault_kind kind)
     case FAULT_MEMORY_PRESSURE:
     case FAULT_SERVICE_CRASH:
     case FAULT_STUTTER:
-    case FAULT_DISK_FULL:
     case FAULT_WATCHDOG_FAILS:
         return (struct fault_meeting){COUNTS_MACHINES, "running machine"};
     case FAULT_TCP_RESET:
@@ -94,6 +93,9 @@ struct fault_meeting fault_meeting_of(enum fault_kind kind)
     case FAULT_PAUSE:
     case FAULT_CUT_OFF:
         return (struct fault_meeting){COUNTS_SERVICES, "process"};
+    case FAULT_DISK_FULL:
+        return (struct fault_meeting){COUNTS_CALLS_WITHOUT_ROOM, "call"};
+    case FAULT_WRITE_BACK:
     case FAULT_DAMAGE:
     case FAULT_TRUNCATE:
         return (struct fault_meeting){COUNTS_COMMAND, "file"};

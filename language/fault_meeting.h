@@ -20,6 +20,7 @@ enum fault_counter {
     COUNTS_FRAMES,
     COUNTS_DISK_REQUESTS,
     COUNTS_FAILED_ALLOCATIONS,
+    COUNTS_CALLS_WITHOUT_ROOM,
 };
 
 struct fault_meeting {

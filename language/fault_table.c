@@ -1,6 +1,7 @@
 #include "language/fault_table.h"
 
 #include "language/schema_maps.h"
+#include "records/guest_fault_words.h"
 #include "sim/assert.h"
 #include "sim/machine/machine.h"
 
@@ -76,6 +77,17 @@ static const struct schema_map bursts_map = {
     .source_marks = true,
     .meaning = "Loss in bursts: the two-state model of Gilbert and Elliott.",
 };
+
+static const struct schema_choice write_back_choices[] = {
+    {"journal", WRITE_BACK_JOURNAL,
+     "the file system's journal, so new files have names but no data"},
+    {"files", WRITE_BACK_FILES, "the journal, and the data of all `files`"},
+    {"some-files", WRITE_BACK_SOME_FILES, "the journal, and the data of some of them"},
+    {"some-pages", WRITE_BACK_SOME_PAGES, "the journal, and some of their dirty pages"},
+    {"some-sectors", WRITE_BACK_SOME_SECTORS,
+     "only their dirty pages, as far as the volatile cache of the node's disk, where a "
+     "power cut tears them"},
+    {0}};
 
 /* ---- the table ------------------------------------------------------------------------------------------------------ */
 
@@ -317,7 +329,7 @@ const struct fault_row fault_table[FAULT_KINDS] = {
         .type = SCHEMA_MARK,
         .undrawn = "Only targeted faults have it, at a call that a tracing run has found.",
         .meaning = "The `call` at which the item starts returns an error, and so do all that match "
-                   "it until the fault ends."),
+                   "it until the fault ends. A VM with an image can name `calls` instead."),
     ROW(FAULT_CALL_HANGS, FAULT_ON_MACHINE, LASTS | STRIKES | FAULT_OF_CALL, .name = "call-hangs",
         .type = SCHEMA_MARK,
         .undrawn = "Only targeted faults have it, at a call that a tracing run has found.",
@@ -381,6 +393,12 @@ const struct fault_row fault_table[FAULT_KINDS] = {
            .undrawn = UNDRAWN_SERVERS,
            .meaning = "One of the files below a VM's `/data` whose path matches this pattern loses "
                       "its end, from one byte to all."),
+    ROW_AT(offsetof(struct scenario_fault, write_back), FAULT_WRITE_BACK, FAULT_ON_MACHINE,
+           STRIKES | FAULT_OF_IMAGE, .name = "write-back", .type = SCHEMA_CHOICE,
+           .choices = write_back_choices, .undrawn = UNDRAWN_SERVERS,
+           .meaning =
+               "A VM writes this part of its unsynced changes to its first disk, which takes some "
+               "milliseconds. The thread of the item's `call` waits during `for`."),
 };
 
 const struct schema_key *fault_table_key(uint32_t index)

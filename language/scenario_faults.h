@@ -103,6 +103,10 @@ struct scenario_fault {
     int64_t every_kth; /* The fault acts on every k-th opportunity; QUANTITY_ABSENT means on all. */
     /* The probability of acting on an opportunity; QUANTITY_ABSENT means always. */
     int64_t probability_ppb;
+    /* The choices of records/guest_fault_words.h; 0 if the fault does not have the key. */
+    int error, calls, write_back;
+    int64_t times;     /* The most calls of a guest that fail; QUANTITY_ABSENT for no limit. */
+    const char *files; /* The pattern of FAULT_CALL_FAILS and FAULT_WRITE_BACK, or NULL. */
 };
 
 enum scenario_sweep_at {

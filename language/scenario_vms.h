@@ -178,6 +178,7 @@ struct scenario_guest {
     uint32_t ip4;        /* Derived from `address`, in host byte order; 0 without it. */
     uint32_t root_count; /* Derived: how many different images its isolated containers have. */
     int file_system;     /* enum scenario_file_system */
+    int64_t commit_ns;   /* The commit interval of ext4, or QUANTITY_ABSENT. */
     bool has_systemd;    /* The rules also set it if a service is a unit. */
     bool units_may_crash;
     bool has_kvm;

@@ -102,6 +102,8 @@ enum fault_kind {
     FAULT_TCP_STALL, /* all segments are lost */
     FAULT_CUT_OFF,   /* VM: all packets of an isolated container are lost */
     FAULT_TRUNCATE,  /* VM: a file loses its end, at once */
+    /* VM: Linux writes a part of what is not synced; an enum write_back (guest_fault_words.h) */
+    FAULT_WRITE_BACK,
     FAULT_KINDS
 };
 

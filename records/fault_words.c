@@ -1,4 +1,5 @@
 #include "records/fault_words.h"
+#include "records/guest_fault_words.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -146,6 +147,7 @@ static const struct words {
     [FAULT_DISK_FULL] = {{"had", "has", "have"}, NO_VALUE, " a full disk"},
     [FAULT_DAMAGE] = {{"had", "has", "have"}, NO_VALUE, " a file damaged"},
     [FAULT_TRUNCATE] = {{"had", "has", "have"}, NO_VALUE, " a file truncated"},
+    [FAULT_WRITE_BACK] = {{"wrote", "writes", "write"}, NO_VALUE, ""},
     [FAULT_WATCHDOG_FAILS] = {{"had", "has", "have"}, NO_VALUE, " a broken watchdog"},
     [FAULT_FENCE_DELAY] = {{"took ", "takes ", "take "}, QUANTITY_TIME, " longer to be fenced"},
     [FAULT_FENCE_FAILS] = {{"had", "has", "have"}, NO_VALUE, " a broken fence device"},
@@ -241,6 +243,10 @@ static void add_object(const struct clause *clause, enum fault_kind kind)
     const struct fault_facts *fault = clause->fault;
     if (kind == FAULT_BURSTS) {
         add_bursts(clause);
+    } else if (kind == FAULT_CALL_FAILS && fault->error != CALL_ERROR_UNSET) {
+        guest_fault_words_add_calls(clause->text, fault);
+    } else if (kind == FAULT_WRITE_BACK) {
+        guest_fault_words_add_write_back(clause->text, fault);
     } else if (kind == FAULT_CLAIMS && fault->claimed != NULL) {
         report_add(clause->text, " the address of %s", fault->claimed);
     } else if ((kind == FAULT_KILL || kind == FAULT_PAUSE || kind == FAULT_CUT_OFF) &&
@@ -420,7 +426,7 @@ bool fault_strikes_once(int64_t kind)
         FAULT_REBOOT,    FAULT_RESET,        FAULT_FORGET,          FAULT_CLOCK_STEP,
         FAULT_DAMAGE,    FAULT_TCP_RESET,    FAULT_TCP_BLIND_RESET, FAULT_TCP_HALF_OPEN,
         FAULT_FAIL_OVER, FAULT_TARGET_RESET, FAULT_MEMORY_ERROR,    FAULT_TCP_DROP,
-        FAULT_TRUNCATE};
+        FAULT_TRUNCATE,  FAULT_WRITE_BACK};
     for (size_t i = 0; i < sizeof instants / sizeof *instants; i++) {
         if (kind == (int64_t)instants[i]) {
             return true;

@@ -36,6 +36,9 @@ struct fault_facts {
     int64_t burst_begin_ppb, burst_end_ppb, burst_loss_ppb, between_bursts_ppb;
     bool is_jitter_normal;
     const char *claimed, *service, *peers, *damaged, *truncated;
+    /* The failing calls of a guest, as in guest_fault_words.h. `error` is 0 for node software. */
+    int error, calls;
+    const char *files;
 };
 
 /* Returns the facts of a fault without a target and without any kind. */

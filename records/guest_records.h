@@ -118,6 +118,10 @@
     KIND(GUEST_RESOURCE_FAILS, guest_resource_fails, "guest.resource-fails",                       \
          FIELD(resource, NUMBER),                                                                  \
          "The guest of a QEMU has panicked, was reset, or was booted anew.", .text = "how")        \
+    KIND(GUEST_CALL_FAILS, guest_call_fails, "guest.call-fails",                                   \
+         FIELD(call, NUMBER) FIELD(error, NUMBER) FIELD(written, BYTES),                           \
+         "A fault fails a system call, with Linux's numbers. A short write has the error 0.",      \
+         .text = "what")                                                                           \
     KIND(GUEST_PAGES_HARVESTED, page_harvested, "page.harvested", FIELD(instance, NUMBER),         \
          "A real hypervisor has begun a new round for a nested guest.", .detail = true)
 /* clang-format on */

@@ -91,6 +91,7 @@ bool reachability_depends_on(enum fault_kind kind)
     case FAULT_DISK_FULL:
     case FAULT_DAMAGE:
     case FAULT_TRUNCATE:
+    case FAULT_WRITE_BACK:
     case FAULT_PREEMPT:
     case FAULT_WATCHDOG_FAILS:
     case FAULT_FENCE_DELAY:

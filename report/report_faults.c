@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "language/fallible_calls.h"
 #include "language/fault_parts.h"
 #include "language/guest_call_table.h"
 #include "language/part_labels.h"
@@ -137,6 +138,9 @@ static void find_effects(const struct scenario *scenario, const struct scenario_
     facts->service = fault->service;
     facts->damaged = fault->damage;
     facts->truncated = fault->truncate;
+    facts->error = (int)fault_call_error(fault);
+    facts->calls = fault->calls;
+    facts->files = fault->files;
 }
 
 /* Lists the peers of a `cut-off` in `text`. Returns the list, or NULL if it is empty. */
@@ -260,6 +264,14 @@ void report_add_hits(struct report_text *text, const struct run_result *result, 
         if (address != 0) {
             report_add(text, ": two machines answered for %u.%u.%u.%u", address >> 24,
                        address >> 16 & 255, address >> 8 & 255, address & 255);
+        }
+        return;
+    }
+    if (fault_call_error(fault) != CALL_ERROR_UNSET) {
+        /* A full disk also fails calls by itself, which are no hits. */
+        if (fault->value[FAULT_DISK_FULL] == QUANTITY_ABSENT) {
+            report_add(text, ", which affected %s",
+                       hits > 0 ? report_plural(hits, "call", "calls", figure) : "no call");
         }
         return;
     }

@@ -1,6 +1,7 @@
 #include "checks/judge/judge.h"
 
 #include "checks/judge/judge_private.h"
+#include "language/fallible_calls.h"
 #include "language/part_names.h"
 #include "language/scenario_places.h"
 #include "language/yaml/name_range.h"
@@ -111,6 +112,7 @@ static void take_fault_start(void *context, const struct record *record)
     item->fault_last = record->id;
     if (said->kind >= 0 && said->kind < FAULT_KINDS &&
         (fault_table[said->kind].ways & FAULT_STRIKES) != 0 &&
+        fault_call_error(&judge->scenario->timeline[index].action.fault) == CALL_ERROR_UNSET &&
         (said->kind != FAULT_FREEZE || item->is_freezing)) {
         item->hits++;
     }

@@ -2,6 +2,7 @@
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_private.h"
 #include "cluster/migration/migration_wire.h"
+#include "language/fallible_calls.h"
 #include "language/scenario_networks.h"
 #include "language/scenario_sites.h"
 #include "language/scenario_timeline.h"
@@ -153,7 +154,8 @@ static void judge_take_hit(void *context, const struct record *record)
             continue;
         }
         judge->items[i].met++;
-        if (!fault_is(&judge->scenario->timeline[i].action.fault, FAULT_STRIKES)) {
+        const struct scenario_fault *fault = &judge->scenario->timeline[i].action.fault;
+        if (!fault_is(fault, FAULT_STRIKES) || fault_call_error(fault) != CALL_ERROR_UNSET) {
             judge->items[i].hits++;
             judge_changed(judge, (struct scenario_part){SCENARIO_ACTION, i});
         }
@@ -380,6 +382,7 @@ const struct reading judge_traffic_readings[] = {
     READS(disk_record_kinds[DISK_FAILED], judge_take_hit),
     READS(disk_record_kinds[DISK_LIED], judge_take_hit),
     READS(guest_record_kinds[GUEST_DISK_ERROR], judge_take_hit),
+    READS(guest_record_kinds[GUEST_CALL_FAILS], judge_take_hit),
     READS(guest_record_kinds[GUEST_PREEMPTED], judge_take_hit),
     READS(run_record_kinds[RUN_LUN], judge_take_hit),
     READS(net_record_kinds[NET_ARP_CLAIMED], judge_take_claim),

@@ -3,7 +3,6 @@
 
 #include "checks/judge/judge_gaps.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_services.h"
 #include "checks/judge/judge_wires.h"
 #include "checks/verdict/caveat.h"
 #include "language/fault_meeting.h"
@@ -78,8 +77,7 @@ bool fault_has_met(const struct run_evidence *run, uint32_t item)
         return seen->met > 0 && judge_result(run->judge, item).outcome == OUTCOME_SUCCEEDED;
     }
 
-    const struct judge_command *command = judge_command(run->judge, item);
-    return seen->met > 0 || (command != NULL && command->has_exited && command->exit.status == 0) ||
+    return seen->met > 0 ||
            (own->action.fault.target != SCENARIO_FAULT_MACHINE &&
             reachability_depends_on(first_kind(own)) && is_way_cut_at(run, seen->started_at));
 }

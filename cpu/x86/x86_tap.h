@@ -11,17 +11,28 @@
 
 #include "cpu/x86/x86.h"
 
-/* Each event is reported before a user-mode instruction executes. */
+/* Each event but the last is reported before a user-mode instruction executes. */
 enum x86_tap_event {
     X86_TAP_SYSCALL,
-    X86_TAP_RETURN, /* the first instruction after a return from the kernel */
-    X86_TAP_COUNTED /* the countdown has reached 0 */
+    X86_TAP_RETURN,  /* the first instruction after a return from the kernel */
+    X86_TAP_COUNTED, /* the countdown has reached 0 */
+    X86_TAP_TRAPPED  /* the kernel has called the function of a trap */
+};
+
+/* A trap is a detour without an interrupt. The tap sets it at a system call, and chooses at
+ * X86_TAP_TRAPPED what happens instead of the function. Any return to user mode removes it. */
+enum x86_trap {
+    X86_TRAP_NONE,
+    X86_TRAP_SET,
+    X86_TRAP_CALLS,  /* `substitute` is called with the arguments. */
+    X86_TRAP_RETURNS /* The function returns the first argument, to the address `substitute`. */
 };
 
 /* A detour injects an interrupt before the reported instruction. If the kernel then calls
  * `function` on `stack` before it returns to user mode, `substitute` is called instead. */
 struct x86_detour {
     uint8_t vector; /* The interrupt to inject, or 0 for no detour. */
+    uint8_t trap;   /* enum x86_trap */
     uint64_t stack, stack_bytes;
     uint64_t function, substitute, arguments[3];
 };

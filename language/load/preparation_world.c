@@ -22,7 +22,8 @@ static const struct key_path keys_of_runs[] = {
     {{"@(nodes|sans|file-servers)", "*", "disks", "", "@(lazy-cache|keeps)"}},
     {{"images", "*", "@(digest|resume)"}},
     {{"vms", "*", "@(starts-with-node|label)"}},
-    {{"vms", "*", "guest", "@(services|healthy|units-may-crash|console|reset|reboot-time)"}},
+    {{"vms", "*", "guest",
+      "@(services|healthy|units-may-crash|console|reset|reboot-time|commit-interval)"}},
 };
 
 /* The content of files and the digests of images stand for these keys. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/follow_on_errors.h"
+#include "language/fallible_calls.h"
 #include "language/loader.h"
 #include "language/rules/fault_targets.h"
 #include "language/rules/image_rules.h"
@@ -189,6 +190,8 @@ static void check_machine_kind(const struct scenario *scenario, const struct sce
             bool is_member = machine == SCENARIO_NODE &&
                              scenario->nodes[fault->machines.items[i].index].cluster != SIM_NONE;
             wanted = !is_member ? "a node of a cluster" : NULL;
+        } else if (kind == FAULT_CALL_FAILS && fault_call_error(fault) != CALL_ERROR_UNSET) {
+            return; /* image_rules.c checks the targets. */
         } else if (fault_kind_is(kind, FAULT_OF_CALL | FAULT_OF_STORE)) {
             wanted = machine == SCENARIO_VM || machine == SCENARIO_SAN
                          ? "a node, a client or a controller"
@@ -318,6 +321,8 @@ void fault_rules_apply(struct scenario *scenario, struct scenario_fault *fault,
     fault->value[FAULT_CLAIMS] = fault->claims.kind != SCENARIO_NO_PART ? 1 : QUANTITY_ABSENT;
     fault->value[FAULT_DAMAGE] = fault->damage != NULL ? 1 : QUANTITY_ABSENT;
     fault->value[FAULT_TRUNCATE] = fault->truncate != NULL ? 1 : QUANTITY_ABSENT;
+    fault->value[FAULT_WRITE_BACK] =
+        fault->write_back != WRITE_BACK_UNSET ? fault->write_back : QUANTITY_ABSENT;
     fault_targets_decide(scenario, fault, diagnostics);
     fault->link = fault->links.count > 0 ? fault->links.items[0] : (struct scenario_part){0};
     fault->machine =

@@ -3,6 +3,7 @@
 #include "cpu/boot/boot.h"
 #include "cpu/x86/x86_model.h"
 #include "language/cpu_table.h"
+#include "language/fallible_calls.h"
 #include "language/loader.h"
 #include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
@@ -267,6 +268,9 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         {"disk-controller", "has virtio devices", guest->disk_controller != SCENARIO_ON_VIRTIO},
         {"balloon-device", "has virtio devices", guest->balloon_device != SCENARIO_ON_VIRTIO},
         {"services", "has its services in a map, by their names", guest->service_count > 0},
+        {"commit-interval", "has one only for ext4, and in whole seconds",
+         guest->commit_ns != QUANTITY_ABSENT &&
+             (guest->file_system != SCENARIO_EXT4 || guest->commit_ns % SIM_S != 0)},
         {"file-system", "needs a first disk of 300MiB for XFS",
          guest->file_system == SCENARIO_XFS &&
              (vm->disk_count == 0 || (vm->disks[0].size_bytes != QUANTITY_ABSENT &&
@@ -617,7 +621,7 @@ static void check_clock_and_disk(const struct scenario *scenario,
         struct scenario_part part = fault->machines.items[i];
         bool has_image =
             part.kind == SCENARIO_VM && scenario->vms[part.index].guest.image_name != NULL;
-        if (fault_is(fault, FAULT_OF_IMAGE) &&
+        if ((fault_is(fault, FAULT_OF_IMAGE) || fault_call_error(fault) != CALL_ERROR_UNSET) &&
             (!has_image || scenario->vms[part.index].disk_count == 0)) {
             diagnostics_error(diagnostics, loader_place(fault->source, "machine"),
                               "'%s' is no VM with an image and a disk",
@@ -677,10 +681,11 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
 
     check_clock_and_disk(scenario, fault, diagnostics);
     fencing_rules_check_fault(scenario, fault, diagnostics);
-    if (fault->service != NULL && !of_services && !of_threads) {
-        diagnostics_error(
-            diagnostics, loader_place(fault->source, "service"),
-            "'service' makes sense only beside 'kill', 'pause', 'cut-off' or 'preempt'");
+    if (fault->service != NULL && !of_services && !of_threads &&
+        fault_call_error(fault) == CALL_ERROR_UNSET) {
+        diagnostics_error(diagnostics, loader_place(fault->source, "service"),
+                          "'service' makes sense only beside 'kill', 'pause', 'cut-off' or "
+                          "'preempt', or a VM's 'call-fails'");
     }
 
     for (uint32_t i = 0; i < fault->machines.count && fault_is(fault, FAULT_OF_GUEST); i++) {

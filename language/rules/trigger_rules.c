@@ -1,6 +1,7 @@
 /* language/rules/trigger_rules.c - rules for `nth`, `every-kth`, `probability` and `frames`, and for faults of calls. */
 #include "language/rules/trigger_rules.h"
 
+#include "language/fallible_calls.h"
 #include "language/guest_call_table.h"
 #include "language/loader.h"
 #include "language/rules/frame_filter.h"
@@ -165,7 +166,7 @@ void fault_trigger_check_call(const struct scenario_item *item, struct diagnosti
     enum fault_kind kind =
         fault->value[FAULT_CALL_FAILS] != QUANTITY_ABSENT ? FAULT_CALL_FAILS : FAULT_CALL_HANGS;
     const char *objection = fault_is(fault, FAULT_OF_CALL) ? call_objection(item, kind) : NULL;
-    if (objection != NULL) {
+    if (objection != NULL && fault_call_error(fault) == CALL_ERROR_UNSET) {
         const char *word = fault_table[kind].key->name;
         diagnostics_error(diagnostics, loader_place(fault->source, word), "'%s' %s", word,
                           objection);

@@ -2,6 +2,7 @@
 #include "language/schema_maps.h"
 
 #include "language/scenario_images.h"
+#include "records/guest_fault_words.h"
 
 static const struct schema_choice direction_choices[] = {
     {"both", SCENARIO_BOTH, "both directions"},
@@ -19,6 +20,20 @@ static const struct schema_choice end_choices[] = {
     {"from", SCENARIO_END_FROM, "the client"},
     {"to", SCENARIO_END_TO, "the server"},
     {"both", SCENARIO_END_BOTH, "both ends"},
+    {0}};
+static const struct schema_choice error_choices[] = {
+    {"EIO", CALL_ERROR_IO, "an I/O error"},
+    {"ENOSPC", CALL_ERROR_NO_SPACE, "no space, for calls that make a file longer or add a name"},
+    {"short-write", CALL_ERROR_SHORT_WRITE,
+     "the same, but one write to each file stores a part of its bytes"},
+    {0}};
+static const struct schema_choice calls_choices[] = {
+    {"write", CALLS_WRITE,
+     "`write`, `pwrite64`, their vectored forms, `fallocate` and `ftruncate`"},
+    {"sync", CALLS_SYNC, "`fsync` and `fdatasync`"},
+    {"create", CALLS_CREATE, "the forms of `open` and `mkdir`, if they make a new file or folder"},
+    {"rename", CALLS_RENAME, "the forms of `rename`"},
+    {"all", CALLS_ALL, "all of these"},
     {0}};
 static const struct schema_key connection_keys[] = {
     {.name = "from",
@@ -240,7 +255,42 @@ static const struct schema_key fault_keys[] = {
      .derived = "all of them",
      .after = "machine",
      .undrawn = UNDRAWN_SERVERS,
-     .meaning = "The service of the VM that `kill`, `pause`, `cut-off` or `preempt` strikes."},
+     .meaning = "The service of the VM that `kill`, `pause`, `cut-off`, `preempt` or `call-fails` "
+                "strikes."},
+    {.name = "calls",
+     AT(scenario_fault, calls),
+     .type = SCHEMA_CHOICE,
+     .choices = calls_choices,
+     .derived = "those that match the item's `call`",
+     .after = "call-fails",
+     .undrawn = UNDRAWN_SERVERS,
+     .meaning = "The system calls that fail in a VM."},
+    {.name = "error",
+     AT(scenario_fault, error),
+     .type = SCHEMA_CHOICE,
+     .choices = error_choices,
+     .derived = "EIO",
+     .after = "call-fails",
+     .undrawn = UNDRAWN_SERVERS,
+     .meaning = "How the system calls of a VM fail."},
+    {.name = "times",
+     AT(scenario_fault, times),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = INT64_C(1000000000),
+     .derived = "no limit",
+     .after = "call-fails",
+     .undrawn = UNDRAWN_SERVERS,
+     .meaning = "The most system calls that fail in each VM."},
+    {.name = "files",
+     AT(scenario_fault, files),
+     .type = SCHEMA_TEXT,
+     .derived = "all files",
+     .after = "machine",
+     .undrawn = UNDRAWN_SERVERS,
+     .meaning = "Confines a VM's `call-fails` or `write-back` to the paths that match this "
+                "pattern, such as `*.wal`."},
     {.name = "peers",
      LIST_AT(scenario_fault, peers, peer_count),
      .type = SCHEMA_MAP_LIST,

@@ -40,6 +40,8 @@ struct disk_content {
     uint32_t capacity;          /* of the ring, a power of two; 0: no cache */
     uint32_t live;
     uint64_t head, tail;
+    uint64_t torn_from, torn_until; /* The positions that disk_tearing.h has marked. */
+    bool spares_superblocks;
     struct page_index newest; /* by page: its place in the ring */
     /* While stale reads can happen: what each page was before it was written last. */
     struct extent_map *before;

@@ -7,6 +7,9 @@
 #include <string.h>
 
 #define ALL_SECTORS 0xffu
+/* An ext4 superblock is the third and fourth sector of its page. */
+#define SUPERBLOCK_SECTORS  0x0cU
+#define SUPERBLOCK_MAGIC_AT 1080U
 
 /* Puts some sectors of a page on the medium, and leaves the others as they are there. */
 static void land(struct disk_content *content, uint64_t page, struct page data, uint8_t sectors)
@@ -38,6 +41,16 @@ static uint8_t draw_sectors(uint8_t written, uint32_t atomic_bytes, uint64_t dra
         return draw >> 8 & 1 ? written : 0;
     }
     return written & (uint8_t)(draw >> 16);
+}
+
+/* Returns the kept sectors, with the other half of a superblock if they have one half. */
+static uint8_t complete_superblock(const struct disk_content *content,
+                                   const struct cached_page *version, uint8_t kept)
+{
+    uint8_t magic[2];
+    page_copy_out(content->pool, version->data, SUPERBLOCK_MAGIC_AT, sizeof magic, magic);
+    const bool has_half = magic[0] == 0x53 && magic[1] == 0xef && (kept & SUPERBLOCK_SECTORS) != 0;
+    return has_half ? (uint8_t)(kept | (version->sectors & SUPERBLOCK_SECTORS)) : kept;
 }
 
 /* V5. Each stretch of cleared pages is lost or kept as a whole. One whose space has gone to other
@@ -79,8 +92,13 @@ struct disk_loss_report disk_content_lose_power(struct disk_content *content, en
             continue;
         }
         uint8_t kept = loss == DISK_KEEPS_NONE || seen >= before_cut ? 0 : version->sectors;
-        if (loss == DISK_KEEPS_SUBSET) {
+        if (loss != DISK_KEEPS_ALL && at >= content->torn_from && at < content->torn_until) {
+            kept = version->sectors & (uint8_t)chance_at(chance, ordinal + seen);
+        } else if (loss == DISK_KEEPS_SUBSET) {
             kept = draw_sectors(version->sectors, atomic_bytes, chance_at(chance, ordinal + seen));
+        }
+        if (content->spares_superblocks && kept != 0 && kept != version->sectors) {
+            kept = complete_superblock(content, version, kept);
         }
         land(content, version->page, version->data, kept);
         report.kept += kept == version->sectors;

@@ -6,6 +6,7 @@
 #include "checks/judge/values.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/guest_fault_rules.h"
 #include "language/rules/trigger_rules.h"
 #include "language/schema_maps.h"
 #include "records/fault_words.h"
@@ -22,6 +23,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 {
     fault_rules_apply(scenario, &item->action.fault, diagnostics);
     fault_trigger_check_call(item, diagnostics);
+    guest_fault_rules_check(scenario, item, diagnostics);
 }
 
 /* ---- the run --------------------------------------------------------------------------------- */
@@ -73,7 +75,8 @@ static struct expression_value fault_value(const struct judge *judge, struct sce
 static const struct property_row rows[] = {
     {.name = "hits",
      IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
-     .meaning = "Frames affected; for a machine or switch, the number of times it was hit. Rate, "
+     .meaning = "Frames affected; for a machine or switch, the number of times it was hit; for a "
+                "VM's `call-fails`, the calls. Rate, "
                 "delay, jitter and table faults are counted when they end."},
     {0},
 };

@@ -1,12 +1,15 @@
 /* testbed/agents/agent_faults.c - injects faults into a guest's clock and disks, and tracks when
  * the disks have recovered.
  *
- * After an I/O error the file system may be read-only until the next boot. A full disk no longer
- * affects a service that starts after the fault has ended. A damaged file stays damaged. */
+ * After an I/O error the file system may be read-only until the next boot. A full disk or a
+ * failed call no longer affects a service that starts after it. A damaged file stays damaged. */
 #include "testbed/agents/agents_private.h"
 
+#include "language/scenario_layout.h"
+#include "records/run_records.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "testbed/agents/linux_volume.h"
 
 #include <inttypes.h>
 
@@ -36,11 +39,16 @@ static struct chance chance_of(const struct agent *agent, const char *site)
     return chance_key(sim_seed(recorder_sim(agent->all->recorder)), site, agent->vm->name);
 }
 
+static uint32_t all_services(const struct agent *agent)
+{
+    return (uint32_t)((UINT64_C(1) << agent->vm->guest.program_count) - 1);
+}
+
 /* Records the set of services that disk faults may still affect, if the set has changed. */
 static void record_disk_disruption(struct agent *agent)
 {
     if (agent->faults.is_full) {
-        agent->met_full_disk = (uint32_t)((UINT64_C(1) << agent->vm->guest.program_count) - 1);
+        agent->met_full_disk = all_services(agent);
     }
     agent->met_full_disk &= ~agent->reached[SCENARIO_HAS_FINISHED];
     uint32_t disrupted = agent->has_disk_error || agent->is_damaged || agent->truncations > 0
@@ -71,9 +79,33 @@ void agent_disk_failed(struct agent *agent, uint64_t cause)
     record_disk_disruption(agent);
 }
 
+/* Any service may depend on a program that belongs to none. */
+void agent_call_failed(struct agent *agent, uint32_t service)
+{
+    agent->met_full_disk |=
+        service < agent->vm->guest.program_count ? 1U << service : all_services(agent);
+    record_disk_disruption(agent);
+}
+
+bool agent_has_dirty_data(struct agent *agent, const struct guest_mmu *memory,
+                          const struct linux_inode *inode)
+{
+    const struct linux_kernel *kernel = agent_kernel(agent, memory);
+    const struct linux_inode_state state = linux_volume_inode(kernel, memory, *inode);
+    return state.is_dirty && !state.is_unlinked &&
+           linux_volume_is_on(kernel, memory, inode->volume,
+                              agent->vm->disks[0].bus == SCENARIO_SCSI ? "sda" : "vda");
+}
+
 bool agent_disk_refuses(struct agent *agent, enum disk_op op)
 {
     SIM_ASSERT(op <= DISK_FLUSH);
+    if (op == DISK_WRITE && agent->refuses_next_write) {
+        agent->refuses_next_write = false;
+        agent_disk_failed(agent, 0);
+        return true;
+    }
+
     uint64_t failing_ppb = agent->disk_faults.failing_ppb[op], number = agent->disk_requests++;
     bool refuses = failing_ppb > 0 && chance_hit(chance_of(agent, "guest.disk-error"), number,
                                                  failing_ppb, QUANTITY_WHOLE_PPB);
@@ -87,15 +119,26 @@ void agent_heal_disk(struct agent *agent, uint32_t service)
 {
     agent->met_full_disk &= service != SIM_NONE ? ~(1U << service) : 0;
     agent->has_disk_error &= service != SIM_NONE;
+    agent->refuses_next_write &= service != SIM_NONE;
     record_disk_disruption(agent);
 }
 
 /* ---- damage ---- */
 
+void agent_end_fault_command(const struct agent *agent, const struct agent_job *job)
+{
+    struct recorder *recorder = agent->all->recorder;
+    if (job->state == JOB_EXITED && job->status == 0) {
+        RECORD(recorder, recorder_kind_find(recorder, run_record_kinds[RUN_FAULT_MET].name),
+               job->origin, 0, "", 1);
+    }
+}
+
 static void on_damaged(struct agent_job *job)
 {
     struct agent *agent = job->context;
     agent->is_damaged |= job->status == 0;
+    agent_end_fault_command(agent, job);
     record_disk_disruption(agent);
 }
 

@@ -487,6 +487,10 @@ static void print_files(const struct agent *agent, FILE *out)
               "[ /sbin/modprobe -ef /bin/kmod ] || place rw /.orrery/first /sbin/modprobe\n",
               out);
     }
+    if (guest->commit_ns != QUANTITY_ABSENT && agent->vm->disk_count > 0) {
+        /* A failing disk must not end the boot here. */
+        fprintf(out, "mount -o remount,commit=%d $disk || :\n", (int)(guest->commit_ns / SIM_S));
+    }
     if (guest->has_kvm) {
         fputs("modprobe kvm_amd\n", out);
     }

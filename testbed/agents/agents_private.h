@@ -5,6 +5,7 @@
  *     agent_faults.c     its clock and its disks      agent_output.c       bytes become lines
  *     guest_calls.c      its calls and threads        linux_*.c            what its kernel knows of them
  *     guest_files.c      the changes of its files that are not synced
+ *     failing_calls.c    calls that a fault fails     write_back.c         what reaches its disk
  *     guest_units.c      starts against systemd       guest_modules.c      modules that it lacks
  *     agent_steering.c   its random numbers, and what it reports for a search
  *     agent_containers.c what a guest is told of its isolated containers */
@@ -60,8 +61,12 @@ struct agent {
     /* Whether a disk request has failed since the boot, and whether a file was ever damaged. */
     bool has_disk_error, is_damaged;
     uint32_t truncations; /* The number of files that are being truncated. */
-    /* One bit per service for which the disk has been full since it started. */
+    /* One bit per service that has had a full disk or a failed call since it started. */
     uint32_t met_full_disk;
+    uint64_t calls_without_room;
+    struct failing_calls *failing; /* NULL until a fault fails calls. */
+    bool refuses_next_write;
+    sim_time holds_until;    /* No held thread goes on before this time. */
     uint32_t disk_disrupted; /* The set of services affected by disk faults, as last recorded. */
     bool is_booting;
     uint32_t watchdog_aborts; /* How many of them systemd has announced, and not yet reported. */
@@ -120,12 +125,20 @@ void agent_close(struct agent *agent, const char *what);
 bool agent_disk_refuses(struct agent *agent, enum disk_op op);
 void agent_disk_asked(struct agent *agent, enum disk_op op);
 void agent_disk_failed(struct agent *agent, uint64_t cause);
+/* Records that a fault has met a file, if its command in the guest has succeeded. */
+void agent_end_fault_command(const struct agent *agent, const struct agent_job *job);
+/* Notes that a fault has failed a call of this service, or with SIM_NONE of another program. */
+void agent_call_failed(struct agent *agent, uint32_t service);
 /* Clears the effect of past disk faults on a service that starts. SIM_NONE means that the guest
  * boots, which clears it for all services. */
 void agent_heal_disk(struct agent *agent, uint32_t service);
 
 struct board_front;
 struct guest_mmu;
+struct linux_inode;
+/* Returns whether a file lies on the guest's first disk, and has a name and dirty pages. */
+bool agent_has_dirty_data(struct agent *agent, const struct guest_mmu *memory,
+                          const struct linux_inode *inode);
 /* Returns the layout of the guest's kernel, which is read on first use, or NULL if it cannot be. */
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
 /* Gives the guest's processors the tap, from their next slice on. */

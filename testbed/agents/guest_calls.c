@@ -2,6 +2,7 @@
 
 #include "language/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
+#include "testbed/agents/failing_calls.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_modules.h"
 #include "testbed/agents/guest_units.h"
@@ -35,6 +36,7 @@ struct agent_tap {
     struct held_thread {
         uint32_t id;
         uint64_t eip;
+        sim_time since;
     } held[HELD_MAX];
     uint32_t holds;
 
@@ -106,47 +108,76 @@ void agent_disk_asked(struct agent *agent, enum disk_op op)
     }
 }
 
-/* Returns whether the thread was already held at this call. If so, it is suspended again while
- * the agent still has orders, and is released otherwise (G3). */
-static bool comes_again(const struct agent *agent, const struct x86_thread *on)
+/* Returns the entry of the thread if it was already held at this call, or NULL. */
+static struct held_thread *find_held(struct agent_tap *tap, const struct x86_thread *on,
+                                     struct running_thread *thread)
 {
-    struct agent_tap *tap = agent->inside;
-    struct running_thread thread;
     for (struct held_thread *held = tap->held; held < tap->held + HELD_MAX; held++) {
-        if (held->eip != on->eip || !find_thread(tap, on, &thread) || thread.id != held->id) {
-            continue;
+        if (held->eip == on->eip && find_thread(tap, on, thread) && thread->id == held->id) {
+            return held;
         }
-        if (agent->has_orders && !agent->is_closed) {
-            linux_thread_suspend(&thread, HOLD_NS);
-        } else {
-            *held = (struct held_thread){0};
-        }
-        return true;
     }
-    return false;
+    return NULL;
 }
 
-/* Reports a system call to its listeners, and holds the thread if one of them asks for that. */
-static void see_call(const struct agent *agent, const struct x86_thread *on)
+static struct guest_call describe(const struct agent *agent, const struct running_thread *thread,
+                                  uint32_t number)
+{
+    const struct scenario_guest *guest = &agent->vm->guest;
+    uint32_t service = linux_thread_service(thread);
+    struct guest_call call = {
+        .name = GUEST_CALL_NAME(number),
+        .service = service < guest->program_count ? guest->programs[service].name : ""};
+    linux_thread_describe(thread, &guest_call_table[number], &call);
+    return call;
+}
+
+/* Suspends a held thread again while the agent still has orders, and otherwise lets it make its
+ * call (G3). */
+static void see_held_call(struct agent *agent, const struct running_thread *thread,
+                          struct held_thread *held, uint32_t number)
+{
+    if ((agent->has_orders && !agent->is_closed) || now_of(agent) <= agent->holds_until) {
+        linux_thread_suspend(thread, HOLD_NS);
+        return;
+    }
+
+    if (failing_calls_want(agent, GUEST_CALL_NAME(number), held->since)) {
+        const struct guest_call call = describe(agent, thread, number);
+        failing_calls_set_trap(agent, thread, &call, held->since);
+    }
+    *held = (struct held_thread){0};
+}
+
+/* Reports a system call to its listeners, and holds the thread if one of them asks for that.
+ * Otherwise a fault may fail the call. */
+static void see_call(struct agent *agent, const struct x86_thread *on)
 {
     struct agent_tap *tap = agent->inside;
     struct running_thread thread;
     uint32_t number = (uint32_t)on->general[X86_EAX];
-    if (number >= GUEST_DISK_WRITE || guest_call_table[number].word == NULL ||
-        comes_again(agent, on) ||
-        listener_of(tap->listeners, GUEST_CALL_NAME(number), now_of(agent)) == NULL ||
+    if (number >= GUEST_DISK_WRITE || guest_call_table[number].word == NULL) {
+        return;
+    }
+    struct held_thread *held = find_held(tap, on, &thread);
+    if (held != NULL) {
+        see_held_call(agent, &thread, held, number);
+        return;
+    }
+
+    const sim_time now = now_of(agent);
+    const bool may_fail = failing_calls_want(agent, GUEST_CALL_NAME(number), now);
+    if ((!may_fail && listener_of(tap->listeners, GUEST_CALL_NAME(number), now) == NULL) ||
         !find_thread(tap, on, &thread)) {
         return;
     }
-    const struct scenario_guest *guest = &agent->vm->guest;
-    uint32_t service = linux_thread_service(&thread);
-    struct guest_call call = {
-        .name = GUEST_CALL_NAME(number),
-        .service = service < guest->program_count ? guest->programs[service].name : ""};
-    linux_thread_describe(&thread, &guest_call_table[number], &call);
-    if (tell(agent, &call)) {
-        tap->held[tap->holds++ % HELD_MAX] = (struct held_thread){thread.id, on->eip};
+
+    const struct guest_call call = describe(agent, &thread, number);
+    if (tell(agent, &call) || (may_fail && failing_calls_are_rapid(agent))) {
+        tap->held[tap->holds++ % HELD_MAX] = (struct held_thread){thread.id, on->eip, now};
         linux_thread_suspend(&thread, HOLD_NS);
+    } else if (may_fail) {
+        failing_calls_set_trap(agent, &thread, &call, now);
     }
 }
 
@@ -264,6 +295,10 @@ static void track_files(struct agent *agent, enum x86_tap_event event, const str
 static void on_event(void *context, enum x86_tap_event event, const struct x86_thread *on)
 {
     struct agent *agent = context;
+    if (event == X86_TAP_TRAPPED) {
+        failing_calls_see_trap(agent, on);
+        return;
+    }
     if (event == X86_TAP_SYSCALL) {
         guest_units_see_call(agent->units, on);
         guest_modules_see_call(agent, on);

@@ -1,6 +1,7 @@
 #include "testbed/agents/guest_files.h"
 
 #include "testbed/agents/agents_private.h"
+#include "testbed/agents/linux_change.h"
 #include "testbed/agents/unsynced_files.h"
 #include "vm/pc/board_front.h"
 
@@ -19,6 +20,7 @@
 #define LINUX_O_CREAT   0100U
 #define LINUX_O_TRUNC   01000U
 #define LINUX_RWF_SYNCS 6U /* RWF_DSYNC and RWF_SYNC */
+#define LINUX_PWRITE64  18
 #define LINUX_PWRITEV2  328
 
 enum role {
@@ -279,12 +281,23 @@ static void note_changes(struct guest_files *files, const struct open_call *call
     }
 }
 
+/* Returns whether a call has ended with ENOSPC, or is a `write` or `pwrite64` that was short. */
+static bool has_found_no_room(const struct open_call *call, const uint64_t *general)
+{
+    return (int64_t)general[X86_EAX] == -LINUX_ENOSPC ||
+           (call->role <= WRITES && call->is.number <= LINUX_PWRITE64 &&
+            general[X86_EAX] < general[X86_EDX]);
+}
+
 static void end_call(struct guest_files *files, struct open_call *call,
                      const struct running_thread *thread)
 {
     const int64_t result = (int64_t)thread->on->general[X86_EAX];
     call->is.ended = ++files->events;
     files->looker = call->is.program;
+    files->agent->calls_without_room +=
+        files->agent->faults.is_full && has_found_no_room(call, thread->on->general);
+
     if (call->role == OPENS && result >= 0) {
         end_open(files, call, thread, (uint32_t)result);
     } else if ((call->role == OPENS || call->role == ASKS) && !call->lacks_path &&
@@ -354,7 +367,8 @@ static bool begin_on_descriptor(struct guest_files *files, const struct running_
     }
     if (call->role == WRITES &&
         (call->file.is_synchronous || (call->flags & LINUX_RWF_SYNCS) != 0)) {
-        return false;
+        call->role = IGNORED; /* It leaves nothing unsynced, but may find no room. */
+        return files->agent->faults.is_full;
     }
     if (call->role < SYNCS && unsynced_files_find(unsynced, call->file.inode) == NULL &&
         !linux_volume_inode(unsynced->kernel, unsynced->memory, call->file.inode).is_unlinked) {
@@ -529,6 +543,11 @@ void guest_files_end_slice(struct guest_files *files, struct board_front *front,
 
 /* ---- power cuts ---- */
 
+const struct unsynced_files *guest_files_unsynced(const struct guest_files *files)
+{
+    return files != NULL && files->unsynced.memory != NULL ? &files->unsynced : NULL;
+}
+
 /* Notes the changes of a file. A write that is under way has changed it only if it is dirty. */
 static void note_losses(struct guest_files *files, const struct unsynced_file *tracked)
 {
@@ -537,8 +556,8 @@ static void note_losses(struct guest_files *files, const struct unsynced_file *t
     const struct unsynced_files *unsynced = &files->unsynced;
     for (const struct open_call *call = files->calls; call < files->calls + files->call_count;
          call++) {
-        if (call->role <= RESIZES && call->file.inode.address == file.inode.address &&
-            file.data.ended == 0 &&
+        if ((call->role == WRITES || call->role == RESIZES) &&
+            call->file.inode.address == file.inode.address && file.data.ended == 0 &&
             linux_volume_inode(unsynced->kernel, unsynced->memory, file.inode).is_dirty) {
             unsynced_files_write(&file, &call->is);
         }

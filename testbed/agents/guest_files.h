@@ -18,6 +18,7 @@
 struct agent;
 struct board_front;
 struct guest_files;
+struct unsynced_files;
 
 /* Begins to follow a guest that boots, if it has a disk. Records what it lost with its memory. */
 void guest_files_boot(struct agent *agent);
@@ -27,8 +28,10 @@ bool guest_files_want(const struct guest_files *files, enum x86_tap_event event,
 void guest_files_see(struct guest_files *files, enum x86_tap_event event,
                      const struct running_thread *thread);
 
-/* In the next two functions, `files` may be NULL. */
+/* In the next three functions, `files` may be NULL. */
 
+/* Returns the files that may not be on the disks, or NULL if the guest has no memory now. */
+const struct unsynced_files *guest_files_unsynced(const struct guest_files *files);
 /* Notes which instance runs the guest, and ends the calls that returned with the slice's last
  * instruction, since the tap does not report those. */
 void guest_files_end_slice(struct guest_files *files, struct board_front *front,

@@ -22,6 +22,15 @@ static const char *const symbol_names[LINUX_SYMBOLS] = {
     [LINUX_SLEEP] = "usleep_range_state",
     [LINUX_BTF] = "__start_BTF",
     [LINUX_BTF_END] = "__stop_BTF",
+    [LINUX_WRITE] = "vfs_write",
+    [LINUX_WRITE_VECTOR] = "vfs_writev",
+    [LINUX_ALLOCATE] = "vfs_fallocate",
+    [LINUX_TRUNCATE] = "do_truncate",
+    [LINUX_SYNC] = "__x64_sys_fsync",
+    [LINUX_SYNC_DATA] = "__x64_sys_fdatasync",
+    [LINUX_MAY_CREATE] = "security_inode_create",
+    [LINUX_MAY_MAKE_FOLDER] = "security_inode_mkdir",
+    [LINUX_MAY_RENAME] = "security_inode_rename",
 };
 
 static const char *const field_paths[LINUX_FIELDS] = {
@@ -86,6 +95,17 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [MOUNT_VOLUME] = "mount.mnt.mnt_sb",
     [MOUNT_CHILDREN] = "mount.mnt_mounts",
     [MOUNT_SIBLINGS] = "mount.mnt_child",
+    [INODE_SECTORS] = "inode.i_blocks",
+    [INODE_ENTRIES] = "inode.i_dentry",
+    [INODE_PAGES] = "inode.i_data.i_pages.xa_head",
+    [INODE_METHODS] = "inode.i_op",
+    [METHODS_CREATE] = "inode_operations.create",
+    [DENTRY_INODE] = "dentry.d_inode",
+    [DENTRY_ALIAS] = "dentry.d_u.d_alias",
+    [VOLUME_NAME] = "super_block.s_id",
+    [XARRAY_SHIFT] = "xa_node.shift",
+    [XARRAY_SLOTS] = "xa_node.slots",
+    [XARRAY_MARKS] = "xa_node.marks",
     [EXT4_JOURNAL] = "ext4_sb_info.s_journal",
     [JOURNAL_RUNNING] = "journal_s.j_running_transaction",
     [JOURNAL_NEXT] = "journal_s.j_transaction_sequence",
@@ -282,7 +302,7 @@ const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kerne
 {
     *out = (struct linux_kernel){0};
     find_symbols(memory, out);
-    for (uint32_t i = 0; i < LINUX_SYMBOLS; i++) {
+    for (uint32_t i = 0; i < LINUX_REQUIRED_SYMBOLS; i++) {
         if (out->symbols[i] == 0) {
             return symbol_names[i];
         }

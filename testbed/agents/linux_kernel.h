@@ -27,6 +27,17 @@ enum linux_symbol {
     LINUX_SLEEP,
     LINUX_BTF,
     LINUX_BTF_END,
+    /* The functions of linux_change.h, whose addresses are 0 if the kernel lacks them. */
+    LINUX_REQUIRED_SYMBOLS,
+    LINUX_WRITE = LINUX_REQUIRED_SYMBOLS,
+    LINUX_WRITE_VECTOR,
+    LINUX_ALLOCATE,
+    LINUX_TRUNCATE,
+    LINUX_SYNC,
+    LINUX_SYNC_DATA,
+    LINUX_MAY_CREATE,
+    LINUX_MAY_MAKE_FOLDER,
+    LINUX_MAY_RENAME,
     LINUX_SYMBOLS
 };
 
@@ -92,6 +103,17 @@ enum linux_field {
     MOUNT_VOLUME,
     MOUNT_CHILDREN,
     MOUNT_SIBLINGS,
+    INODE_SECTORS,
+    INODE_ENTRIES,
+    INODE_PAGES,
+    INODE_METHODS,
+    METHODS_CREATE,
+    DENTRY_INODE,
+    DENTRY_ALIAS,
+    VOLUME_NAME,
+    XARRAY_SHIFT,
+    XARRAY_SLOTS,
+    XARRAY_MARKS,
     /* The offsets from here on are SIM_NONE if the kernel lacks them, as when ext4 is a module. */
     LINUX_REQUIRED_FIELDS,
     EXT4_JOURNAL = LINUX_REQUIRED_FIELDS,

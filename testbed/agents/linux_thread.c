@@ -14,7 +14,6 @@
 #define LINUX_O_DSYNC        010000U
 #define LINUX_SB_SYNCHRONOUS 16U
 #define LINUX_FMODE_CREATED  0x100000U
-#define OVERLAY_MAGIC        0x794c7630U
 #define LINUX_CREAT_OR_TRUNC 01100U
 #define PF_FORKNOEXEC        0x40U
 #define TIF_NEED_RESCHED     3U
@@ -215,7 +214,8 @@ bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
     if (type != MODE_FILE) {
         return out->is_folder;
     }
-    if (field_of(thread, field_of(thread, inode, INODE_VOLUME), VOLUME_MAGIC) == OVERLAY_MAGIC) {
+    if (field_of(thread, field_of(thread, inode, INODE_VOLUME), VOLUME_MAGIC) ==
+        LINUX_OVERLAY_MAGIC) {
         inode = field_of(thread, field_of(thread, file, FILE_PRIVATE), FILE_INODE);
     }
     out->inode = (struct linux_inode){inode, field_of(thread, inode, INODE_NUMBER),

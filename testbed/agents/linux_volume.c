@@ -1,9 +1,16 @@
 #include "testbed/agents/linux_volume.h"
 
+#include <string.h>
+#include <sys/param.h>
+
 /* Constants of Linux 6.1, which BTF does not have. */
 #define EXT4_MAGIC 0xef53U
 /* The flag of a file's page cache that says that some page has PAGECACHE_TAG_DIRTY. */
-#define HAS_DIRTY_PAGE (UINT32_C(1) << 27)
+#define HAS_DIRTY_PAGE    (UINT32_C(1) << 27)
+#define NAME_BYTES        257U /* A slash, the longest name and a terminator. */
+#define XARRAY_NODE_TAG   2U
+#define XARRAY_SLOT_COUNT 64U
+#define XARRAY_STEPS_MAX  64U /* This bounds the walk through arbitrary memory. */
 
 struct linux_inode_state linux_volume_inode(const struct linux_kernel *kernel,
                                             const struct guest_mmu *memory,
@@ -43,4 +50,81 @@ struct linux_journal linux_volume_journal(const struct linux_kernel *kernel,
         .open = is_running ? next - 1 : next,
         .newest = next - 1,
         .committed = (uint32_t)linux_kernel_word(memory, journal + fields[JOURNAL_COMMITTED])};
+}
+
+bool linux_volume_is_on(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                        uint64_t volume, const char *device)
+{
+    char name[8] = "";
+    (void)guest_peek(memory, volume + kernel->fields[VOLUME_NAME], name, sizeof name - 1);
+    return strcmp(name, device) == 0;
+}
+
+const char *linux_volume_path(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                              struct linux_inode inode, char *buffer, size_t capacity)
+{
+    const uint32_t *fields = kernel->fields;
+    uint64_t entry =
+        linux_kernel_word(memory, inode.address + fields[INODE_ENTRIES]) - fields[DENTRY_ALIAS];
+    char *path = buffer + capacity - 1;
+    *path = '\0';
+
+    for (uint64_t parent;
+         (parent = linux_kernel_word(memory, entry + fields[DENTRY_PARENT])) != entry;
+         entry = parent) {
+        char name[NAME_BYTES] = "/";
+        (void)guest_peek(memory, linux_kernel_word(memory, entry + fields[DENTRY_NAME]), name + 1,
+                         sizeof name - 2);
+        const size_t length = strlen(name);
+        if (length > (size_t)(path - buffer)) {
+            break;
+        }
+        path = memcpy(path - length, name, length);
+    }
+    return path;
+}
+
+/* Returns the first dirty page of a page cache at or after `index`, or UINT64_MAX. A node of the
+ * XArray has a mark for each slot below which a page is dirty. */
+static uint64_t next_dirty_page(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                                uint64_t root, uint64_t index)
+{
+    const uint32_t *fields = kernel->fields;
+    uint64_t entry = root;
+    for (uint32_t step = 0; step < XARRAY_STEPS_MAX; step++) {
+        if (entry % 4 != XARRAY_NODE_TAG) {
+            return entry != root || index == 0 ? index : UINT64_MAX;
+        }
+
+        const uint64_t node = entry - XARRAY_NODE_TAG;
+        const uint64_t shift = linux_kernel_word(memory, node + fields[XARRAY_SHIFT]) % 64;
+        const uint64_t marks = linux_kernel_word(memory, node + fields[XARRAY_MARKS]);
+        uint64_t slot = index >> shift;
+        if (entry == root && slot >= XARRAY_SLOT_COUNT) {
+            break;
+        }
+
+        const uint64_t ahead = marks >> (slot % XARRAY_SLOT_COUNT);
+        slot = ahead != 0 ? slot + (uint64_t)__builtin_ctzll(ahead)
+                          : roundup(slot + 1, XARRAY_SLOT_COUNT);
+        index = MAX(index, slot << shift);
+        entry = ahead == 0
+                    ? root
+                    : linux_kernel_word(memory, node + fields[XARRAY_SLOTS] +
+                                                    (sizeof entry * (slot % XARRAY_SLOT_COUNT)));
+    }
+    return UINT64_MAX;
+}
+
+uint32_t linux_volume_dirty_pages(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                                  struct linux_inode inode, uint64_t *out, uint32_t capacity)
+{
+    const uint64_t root = linux_kernel_word(memory, inode.address + kernel->fields[INODE_PAGES]);
+    uint32_t count = 0;
+    for (uint64_t index = 0;
+         count < capacity && (index = next_dirty_page(kernel, memory, root, index)) != UINT64_MAX;
+         index++) {
+        out[count++] = index;
+    }
+    return count;
 }

@@ -9,6 +9,8 @@
 
 #include "testbed/agents/linux_kernel.h"
 
+#define LINUX_OVERLAY_MAGIC 0x794c7630U
+
 /* The number and the volume tell whether the kernel has put the address to another use. */
 struct linux_inode {
     uint64_t address, number, volume;
@@ -22,6 +24,15 @@ struct linux_inode_state {
 struct linux_inode_state linux_volume_inode(const struct linux_kernel *kernel,
                                             const struct guest_mmu *memory,
                                             struct linux_inode inode);
+/* Returns the inode's path from the root of its volume, which lies within `buffer`. */
+const char *linux_volume_path(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                              struct linux_inode inode, char *buffer, size_t capacity);
+/* Writes the indices of the first dirty pages of an inode that `is_dirty`, and returns their number. */
+uint32_t linux_volume_dirty_pages(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                                  struct linux_inode inode, uint64_t *out, uint32_t capacity);
+/* Returns whether the volume lies on this device, such as "vda". */
+bool linux_volume_is_on(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                        uint64_t volume, const char *device);
 
 /* The transactions of ext4's journal. They have rising numbers, and each change of a name is part
  * of one. No block of a transaction is written while it is open. */

@@ -1,15 +1,19 @@
 #include "testbed/run/fault_machines.h"
 
+#include "language/fallible_calls.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_images.h"
 #include "language/scenario_machines.h"
+#include "language/scenario_storage.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "records/power_state.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
 #include "testbed/agents/container_partitions.h"
+#include "testbed/agents/failing_calls.h"
 #include "testbed/agents/guest_calls.h"
+#include "testbed/agents/write_back.h"
 #include "testbed/world/service_members.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/vm_records.h"
@@ -275,6 +279,21 @@ static void apply_disk_faults(struct fault_machines *machines, struct scenario_p
     agents_set_disk_faults(machines->world->agents, vm.index, faults);
 }
 
+/* Starts the faults of a guest's calls and files. */
+static void strike_files(struct world *world, const struct acting *acting, uint32_t vm)
+{
+    const struct scenario_item *item = &world->scenario->timeline[acting->item];
+    const struct scenario_fault *fault = &item->action.fault;
+    if (fault_call_error(fault) != CALL_ERROR_UNSET) {
+        failing_calls_begin(world->agents, vm, item, acting->cause);
+    }
+    if (has(fault, FAULT_WRITE_BACK)) {
+        const struct scenario_part on = world->scenario->vms[vm].disks[0].on;
+        write_back_start(world->agents, vm, world->action_origins[acting->item], fault,
+                         on.kind == SCENARIO_DISK ? world->disks[on.index].disk : NULL);
+    }
+}
+
 /* ---- memory ---- */
 
 static void apply_memory(struct fault_machines *machines, struct scenario_part part, uint64_t cause)
@@ -469,7 +488,8 @@ void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64
 {
     const struct scenario_fault *fault = fault_of(machines, item);
     if (!fault_is(fault, FAULT_OF_TIME | FAULT_OF_MEMORY | FAULT_OF_SERVICE | FAULT_OF_GUEST |
-                             FAULT_OF_IMAGE)) {
+                             FAULT_OF_IMAGE) &&
+        fault_call_error(fault) == CALL_ERROR_UNSET) {
         return;
     }
     struct acting *acting = calloc(1, sizeof *acting);
@@ -495,6 +515,9 @@ void fault_machines_begin(struct fault_machines *machines, uint32_t item, uint64
     }
     container_partitions_change(machines->world->agents, fault, true);
     apply(machines, acting);
+    for (uint32_t i = 0; i < fault->machines.count; i++) {
+        strike_files(machines->world, acting, fault->machines.items[i].index);
+    }
     for (uint32_t i = 0; i < fault->machines.count && has(fault, FAULT_DAMAGE); i++) {
         agents_damage(machines->world->agents, fault->machines.items[i].index,
                       machines->world->action_origins[item], fault->damage);
@@ -510,6 +533,10 @@ static void undo(struct fault_machines *machines, const struct acting *acting)
     const struct scenario_fault *fault = fault_of(machines, acting->item);
     if (has(fault, FAULT_CLOCK_OFFSET)) {
         step_all(machines, fault, -fault->value[FAULT_CLOCK_OFFSET], acting->cause);
+    }
+    for (uint32_t i = 0; i < fault->machines.count && fault_call_error(fault) != CALL_ERROR_UNSET;
+         i++) {
+        failing_calls_end(machines->world->agents, fault->machines.items[i].index, acting->cause);
     }
     if (acting->jumped) {
         step_all(machines, fault, -fault->value[FAULT_CLOCK_STROBE], acting->cause);

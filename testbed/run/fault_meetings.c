@@ -9,6 +9,7 @@
 #include "language/scenario_sites.h"
 #include "language/scenario_vms.h"
 #include "sim/machine/failed_allocations.h"
+#include "testbed/agents/failing_calls.h"
 #include "testbed/run/fault_private.h"
 #include "testbed/run/timeline_item.h"
 
@@ -133,6 +134,12 @@ static struct census take_census(const struct active *active, bool is_end)
             break;
         case COUNTS_DISK_REQUESTS:
             add_disk_requests(&census, driver->world, fault);
+            break;
+        case COUNTS_CALLS_WITHOUT_ROOM:
+            for (uint32_t i = 0; i < fault->machines.count; i++) {
+                census.handled += failing_calls_without_room(driver->world->agents,
+                                                             fault->machines.items[i].index);
+            }
             break;
         case COUNTS_FAILED_ALLOCATIONS:
             census.handled += count_failed_allocations(driver->world, fault);

@@ -1,6 +1,7 @@
 #include "testbed/run/timeline_calls.h"
 
 #include "checks/judge/judge_templates.h"
+#include "language/fallible_calls.h"
 #include "language/rules/fault_rules.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/run/fault_meetings.h"
@@ -24,9 +25,11 @@ struct timeline_calls {
     bool from_start, winds_down;
 };
 
+/* The failing calls of a guest do not count: testbed/agents/failing_calls.h injects those. */
 static bool is_fault(const struct scenario_item *item, uint32_t ways)
 {
-    return item->kind == SCENARIO_FAULT && fault_is(&item->action.fault, ways);
+    return item->kind == SCENARIO_FAULT && fault_is(&item->action.fault, ways) &&
+           fault_call_error(&item->action.fault) == CALL_ERROR_UNSET;
 }
 
 /* Fires the item at once if it is a fault of the call, and otherwise schedules it (L1). */

@@ -5,9 +5,11 @@
 #include "language/disk_files.h"
 #include "language/images/image_reader.h"
 #include "language/rules/storage_rules.h"
+#include "language/scenario_images.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_storage.h"
 #include "language/used_data.h"
+#include "san/disk/disk_tearing.h"
 #include "sim/assert.h"
 #include "testbed/world/disk_witness.h"
 #include "testbed/world/world_costs.h"
@@ -261,6 +263,9 @@ static void add_disk(struct world *world, uint32_t index)
     world->disks[index].index = index;
     world->disks[index].disk = disk_new(world->recorder, world->pages, m->machine,
                                         world_origin_of(world, disk->name), &options);
+    if (scenario_boots_images(world->scenario)) {
+        disk_spare_superblocks(world->disks[index].disk);
+    }
     if (disk->machine.kind == SCENARIO_NODE) {
         rt_disks_add(m->side,
                      &(struct rt_disk_place){.name = disk->name, .disk = world->disks[index].disk});

@@ -39,7 +39,7 @@ call: {machine: bd, name: fsnyc, service: a}, fault: {machine: db, kill: true}|f
 call: {machine: db, name: disk-flush, object: /a}, fault: {machine: db, kill: true}|has no 'object'
 call: {machine: db, name: write, object: a}, fault: {machine: db, kill: true}|a path that begins with
 call: {machine: db, name: write, service: d}, fault: {machine: db, kill: true}|has no service
-call: {machine: db, name: write}, fault: {machine: db, call-fails: true}|needs a call of node software
+call: {machine: db, name: write}, fault: {machine: db, call-hangs: true}|needs a call of node software
 at: 1s, fault: {machine: node1, preempt: 1ms}|is no VM with an image
 END
 

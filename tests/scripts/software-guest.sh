@@ -70,6 +70,7 @@ build_images it.yaml
 expect_exit 0 "$orrery" run it.yaml --verbose
 expect_said 'flipped a bit'
 expect_said 'from 3888 to'
+! tr -s ' \n' ' ' <out | grep -q 'affected no file' || fail 'a fault that has changed a file counts as idle'
 [[ $(grep -cE 'sometimes +met +(first|second|third)' out) == 3 ]] || fail "assertions are missing: $(<out)"
 
 is_long 'the same on SCSI, and on XFS, which needs a second download' || exit 0

@@ -14,10 +14,12 @@
 void front_put_orders(const struct x86_tap_orders *orders, uint64_t numbers[ORDER_NUMBERS])
 {
     const struct x86_detour *detour = &orders->detour;
+    const uint64_t kind = (uint64_t)detour->trap << 8 | detour->vector;
     const uint64_t all[ORDER_NUMBERS] = {
-        orders->countdown,    orders->counted,     detour->vector,     detour->stack,
-        detour->stack_bytes,  detour->function,    detour->substitute, detour->arguments[0],
-        detour->arguments[1], detour->arguments[2]};
+        orders->countdown,   orders->counted,      kind,
+        detour->stack,       detour->stack_bytes,  detour->function,
+        detour->substitute,  detour->arguments[0], detour->arguments[1],
+        detour->arguments[2]};
     _Static_assert(sizeof *orders == sizeof all, "each member of the orders is a number");
     memcpy(numbers, all, sizeof all);
 }
@@ -26,7 +28,9 @@ struct x86_tap_orders front_get_orders(const uint64_t numbers[ORDER_NUMBERS])
 {
     const uint64_t *n = numbers;
     return (struct x86_tap_orders){
-        n[0], n[1], {(uint8_t)n[2], n[3], n[4], n[5], n[6], {n[7], n[8], n[9]}}};
+        n[0],
+        n[1],
+        {(uint8_t)n[2], (uint8_t)(n[2] >> 8), n[3], n[4], n[5], n[6], {n[7], n[8], n[9]}}};
 }
 
 void front_put_rope(const struct board_front *front, const struct rope *rope,

@@ -82,8 +82,10 @@ static enum effect worst_effect(const struct scenario *scenario, const struct sc
     case FAULT_SERVICE_CRASH:
         return EFFECT_LOSES_MEMORY;
     case FAULT_CALL_FAILS:
-        return is_network_call((enum call_name)item->call.name) ? EFFECT_DELAYS
-                                                                : EFFECT_FAILS_REQUESTS;
+        return fault->machine.kind != SCENARIO_VM &&
+                       is_network_call((enum call_name)item->call.name)
+                   ? EFFECT_DELAYS
+                   : EFFECT_FAILS_REQUESTS;
     case FAULT_CLAIMS:
     case FAULT_CLOCK_DRIFT:
     case FAULT_READ_ERRORS:

@@ -18,6 +18,7 @@ bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
     }
     cpu->tap->sees(cpu->tap->context, event, &thread);
     if (cpu->tap_orders.detour.vector == 0) {
+        cpu->attention |= cpu->tap_orders.detour.trap != X86_TRAP_NONE;
         return false;
     }
     cpu->eip = eip;
@@ -27,17 +28,41 @@ bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
     return true;
 }
 
-/* Redirects the processor to the substitute once it reaches the detour's function. Arguments
- * follow the System V ABI. */
+/* Arguments follow the System V ABI. */
+static void call_substitute(struct x86 *cpu, const struct x86_detour *detour)
+{
+    cpu->eip = detour->substitute;
+    cpu->r[X86_EDI] = detour->arguments[0];
+    cpu->r[X86_ESI] = detour->arguments[1];
+    cpu->r[X86_EDX] = detour->arguments[2];
+    cpu->link = NULL;
+}
+
+/* Reports that the kernel has reached a trap, and carries out the tap's choice. */
+static void handle_trap(struct x86 *cpu, const struct x86_detour *detour)
+{
+    const struct x86_thread thread = {cpu->memory, cpu->r, cpu->eip, 0, &cpu->tap_orders};
+    cpu->tap->sees(cpu->tap->context, X86_TAP_TRAPPED, &thread);
+
+    if (detour->trap == X86_TRAP_CALLS) {
+        call_substitute(cpu, detour);
+    } else if (detour->trap == X86_TRAP_RETURNS) {
+        cpu->eip = detour->substitute;
+        cpu->r[X86_EAX] = detour->arguments[0];
+        cpu->r[X86_ESP] += sizeof(uint64_t);
+        cpu->link = NULL;
+    }
+}
+
+/* Redirects the processor once it reaches the detour's function. A trap ends there, unless the tap
+ * moves it to another function. */
 static enum x86_tap_pace follow_detour(struct x86 *cpu, struct x86_detour *detour)
 {
     if (cpu->eip == detour->function && cpu->r[X86_ESP] - detour->stack < detour->stack_bytes) {
-        cpu->eip = detour->substitute;
-        cpu->r[X86_EDI] = detour->arguments[0];
-        cpu->r[X86_ESI] = detour->arguments[1];
-        cpu->r[X86_EDX] = detour->arguments[2];
-        cpu->link = NULL;
+        (detour->trap == X86_TRAP_SET ? handle_trap : call_substitute)(cpu, detour);
         detour->vector = 0;
+        const bool has_moved = detour->trap == X86_TRAP_SET && detour->function != cpu->eip;
+        detour->trap = has_moved ? X86_TRAP_SET : X86_TRAP_NONE;
     }
     return X86_TAP_STEPS;
 }
@@ -50,9 +75,12 @@ enum x86_tap_pace x86_tap_look(struct x86 *cpu)
     cpu->tapped_cpl = cpu->cpl;
     cpu->tapped_eip = cpu->eip;
     if (cpu->cpl != 3) {
-        return orders->detour.vector != 0 ? follow_detour(cpu, &orders->detour) : X86_TAP_RUNS;
+        return orders->detour.vector != 0 || orders->detour.trap != X86_TRAP_NONE
+                   ? follow_detour(cpu, &orders->detour)
+                   : X86_TAP_RUNS;
     }
     orders->detour.vector = 0;
+    orders->detour.trap = X86_TRAP_NONE;
     if ((returns || (orders->countdown > 0 && has_moved && --orders->countdown == 0)) &&
         x86_tap_interrupts(cpu, returns ? X86_TAP_RETURN : X86_TAP_COUNTED, cpu->eip)) {
         return X86_TAP_INTERRUPTED;

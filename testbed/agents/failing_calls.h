@@ -1,0 +1,39 @@
+/* testbed/agents/failing_calls.h - fails the system calls by which a guest changes or syncs files.
+ *
+ * A call that a fault selects enters the kernel as usual, with a trap (cpu/x86/x86_tap.h) at the
+ * function that would make the change. That function then returns the error, or gets fewer bytes.
+ *
+ *  C1. Only calls for a file system on a disk fail, and none for the agent's files.
+ *  C2. ENOSPC needs a call that makes a file longer than its preallocated space, or adds a name.
+ *  C3. A call that fails has changed nothing, and a short write has stored what it reports.
+ *  C4. A sync of dirty pages on the first disk fails because the disk refuses a write. So the
+ *      kernel itself decides what becomes of those pages.
+ *  C5. A held call belongs to the time at which it was first made. */
+#ifndef ORRERY_TESTBED_FAILING_CALLS_H
+#define ORRERY_TESTBED_FAILING_CALLS_H
+
+#include "testbed/agents/linux_thread.h"
+
+struct agent;
+struct scenario_item;
+
+/* Start and end the `call-fails` of a borrowed item. `cause` is the id of the fault's record. */
+void failing_calls_begin(struct agents *agents, uint32_t vm, const struct scenario_item *item,
+                         uint64_t cause);
+void failing_calls_end(struct agents *agents, uint32_t vm, uint64_t cause);
+
+/* Returns whether a fault may fail a call with this name that was made at `at`. */
+bool failing_calls_want(const struct agent *agent, int name, sim_time at);
+/* Returns whether calls fail in such quick succession that the next should be held first. A program
+ * that retries without a pause would otherwise fill the recording. */
+bool failing_calls_are_rapid(const struct agent *agent);
+/* Sets the trap for a call that the thread is about to make, if a fault selects it. */
+void failing_calls_set_trap(struct agent *agent, const struct running_thread *thread,
+                            const struct guest_call *call, sim_time at);
+/* Handles X86_TAP_TRAPPED. */
+void failing_calls_see_trap(struct agent *agent, const struct x86_thread *on);
+
+/* Returns how many calls of the VM have found no room while a `disk-full` lasted. */
+uint64_t failing_calls_without_room(const struct agents *agents, uint32_t vm);
+
+#endif

@@ -1,0 +1,42 @@
+/* testbed/agents/linux_change.h - stops a Linux thread where the kernel is about to change or sync a
+ * file, and makes that fail.
+ *
+ * The kernel has then looked up the path, so ENOENT and EEXIST keep their precedence. Guest memory
+ * is only read, and its content may be arbitrary. */
+#ifndef ORRERY_TESTBED_LINUX_CHANGE_H
+#define ORRERY_TESTBED_LINUX_CHANGE_H
+
+#include "language/fallible_calls.h"
+#include "testbed/agents/linux_thread.h"
+
+enum { LINUX_EIO = 5, LINUX_ENOSPC = 28 };
+
+struct linux_change {
+    const struct linux_kernel *kernel;
+    const struct x86_thread *on;
+    enum file_operation operation;
+    bool reaches_disk, needs_space;
+    /* What a short write would store, or 0 if the call cannot be short. */
+    uint64_t short_bytes;
+    uint64_t short_buffers; /* The whole buffers of a vector that make up those bytes. */
+};
+
+/* Describes the descriptor of the call that the thread is about to make. Returns false unless it is
+ * a file or folder on a disk. */
+bool linux_change_file(const struct running_thread *thread, struct linux_file *out);
+/* Sets the trap for that call, with `tag` as its first argument. It does nothing in a kernel that
+ * lacks the function. */
+void linux_change_set_trap(const struct running_thread *thread, enum file_operation operation,
+                           uint64_t tag);
+
+/* At X86_TAP_TRAPPED, moves a trap that precedes the change to the next function. Returns whether it did. */
+bool linux_change_move_trap(const struct linux_kernel *kernel, const struct x86_thread *on);
+/* Otherwise describes the change. `inode` is that of the call's descriptor. */
+struct linux_change linux_change_at_trap(const struct linux_kernel *kernel,
+                                         const struct x86_thread *on, enum file_operation operation,
+                                         struct linux_inode inode);
+void linux_change_refuse(const struct linux_change *change, int64_t error);
+/* Lets a write store only its `short_bytes`. */
+void linux_change_shorten(const struct linux_change *change);
+
+#endif
