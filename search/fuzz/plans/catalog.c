@@ -410,7 +410,8 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, flush-errors: 100%, for: <1us|2ms>}; fault: {machine: $H, crash: true, "
      "for: 1ms}"},
     {"disk-full-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
-     "fault: {machine: $T, disk-full: true, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
+     "fault: {machine: $T, disk-full: true, call-fails: true, calls: all, error: "
+     "<ENOSPC|short-write>, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
     {"guest-clock", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, clock-<offset|offset|strobe>: <|-><300ms|3s|20s>, for: $D}"},
     {"guest-drift", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 1,
@@ -420,7 +421,8 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, <read|write|write|write|flush>-errors: <30|100|100>%, for: $D}; fault: "
      "{machine: $T, reboot: true, for: 1ms}"},
     {"guest-disk-full", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
-     "fault: {machine: $T, disk-full: true, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
+     "fault: {machine: $T, disk-full: true, call-fails: true, calls: all, error: "
+     "<ENOSPC|short-write>, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
     {"file-damage", FAMILY_CORRUPTION, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, <damage|truncate>: '*', for: 200ms};! "
      "fault: {machine: $T, $B: true, for: 1ms}"},
@@ -478,6 +480,36 @@ const struct catalog_row catalog[] = {
      "live-migrate: {vm: $T, to: $H}"},
     {"container-partition", FAMILY_NETWORK, SCENARIO_NODE,
      CATALOG_NEEDS_IMAGE | CATALOG_NEEDS_ISOLATED, 4, "fault: {$c, cut-off: true, for: $D}"},
+    /* The rows of server_file_faults.h. A failed sync is an error of the disk, which a boot heals. */
+    {"guest-write-fails", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
+     "fault: {machine: $T$F, call-fails: true, calls: write, error: <EIO|EIO, times: "
+     "1|short-write, times: 2>, for: $D};~ fault: {machine: $T$F, $B: true, for: 1ms}"},
+    {"guest-sync-fails", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 2,
+     "fault: {machine: $T, call-fails: true, calls: sync, error: EIO, times: 1, for: $D};~ fault: "
+     "{machine: $T, reboot: true, for: 1ms}"},
+    {"write-back-power-cut", FAMILY_MACHINE, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN,
+     4,
+     "fault: {machine: $T, write-back: <journal|journal|some-files|some-pages|some-sectors>, for: "
+     "30ms};! fault: {machine: $H, crash: true, for: $D}"},
+    {"io-error-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {machine: $T, call-fails: true, error: EIO<|, times: 1|, times: 1>, for: $D};~ fault: "
+     "{machine: $T, $B: true, for: 1ms}"},
+    {"no-space-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {machine: $T, call-fails: true, error: <ENOSPC, times: 1|short-write|short-write, "
+     "times: 1|short-write, times: 2>, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
+    {"sync-fails-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {machine: $T, call-fails: true, error: EIO, times: 1, for: $D};! fault: {machine: $T, "
+     "reboot: true, for: 1ms}"},
+    {"write-back-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, write-back: <journal|some-files|some-pages|some-sectors>, for: 30ms};! "
+     "fault: {machine: $H, crash: true, for: $D}"},
+    {"torn-write-at-sync", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
+     "fault: {machine: $T, write-back: some-sectors, for: 30ms};! fault: {machine: $H, crash: "
+     "true, for: $D}"},
+    {"write-back-at-sync", FAMILY_CORRUPTION, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN,
+     0,
+     "fault: {machine: $T, write-back: <journal|some-files|some-pages>, for: 30ms};! fault: "
+     "{machine: $H, crash: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];

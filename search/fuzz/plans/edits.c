@@ -4,6 +4,7 @@
 #include "base/min_max.h"
 #include "language/test_template.h"
 #include "language/yaml/name_range.h"
+#include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/inputs.h"
 #include "sim/assert.h"
 
@@ -127,6 +128,21 @@ static void add_shifts(struct edits *edits, struct yaml_node *first)
     }
 }
 
+/* Adds edits that cut the power without a write-back, or fail a single call. */
+static void add_milder_faults(struct edits *edits, struct yaml_node *item)
+{
+    struct yaml_node *fault = yaml_tree_get(item, "fault");
+    const struct yaml_node *times = yaml_tree_get(fault, "times");
+    if (yaml_tree_get(fault, "write-back") != NULL && sketch_is_undo(item->next) &&
+        yaml_tree_get(item->next, "fault") != NULL) {
+        add_edit(edits, (struct edit){.kind = EDIT_SKIP, .node = item});
+    }
+    if (yaml_tree_get(fault, "error") != NULL && yaml_tree_get(fault, "disk-full") == NULL &&
+        (times == NULL || strcmp(times->text, "1") != 0)) {
+        add_edit(edits, (struct edit){.kind = EDIT_ONCE, .node = fault});
+    }
+}
+
 /* Adds the group's edits for one injected item. */
 static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edit_group group)
 {
@@ -146,6 +162,8 @@ static void add_item_edits(struct edits *edits, struct yaml_node *item, enum edi
         }
         add_time_edits(edits, yaml_tree_get(item, "delay"));
         add_time_edits(edits, duration);
+    } else if (group == EDITS_MILDER) {
+        add_milder_faults(edits, item);
     } else if (group == EDITS_SHORTER) {
         sim_time time = parse_time(duration);
         sim_time limit = max_i64(SIM_MS, time / SHORTENING_FACTOR);
@@ -386,6 +404,13 @@ static void set_tied(struct sketch *sketch, const struct edit *edit)
     edit->node->text = edit->text;
 }
 
+static void skip_first_step(struct sketch *sketch, struct yaml_node *item)
+{
+    const char *next = yaml_flow_text(&sketch->arena, yaml_tree_get(item->next, "fault"));
+    yaml_tree_put(item, "fault", (struct source_place){0}, sketch_parse(sketch, next));
+    sketch_remove(sketch, item->next);
+}
+
 void edit_apply(struct sketch *sketch, const struct edit *edit)
 {
     if (edit->changes_world) {
@@ -407,6 +432,12 @@ void edit_apply(struct sketch *sketch, const struct edit *edit)
         break;
     case EDIT_RENAME:
         rename_below(sketch->root, edit->node->key, edit->text);
+        break;
+    case EDIT_ONCE:
+        yaml_tree_put(edit->node, "times", (struct source_place){0}, sketch_parse(sketch, "1"));
+        break;
+    case EDIT_SKIP:
+        skip_first_step(sketch, edit->node);
         break;
     case EDIT_SHIFT:
         for (const struct yaml_node *item = edit->node; item != NULL; item = item->next) {

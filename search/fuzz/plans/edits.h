@@ -8,7 +8,16 @@
 #include "search/fuzz/plans/sketch.h"
 
 struct edit {
-    enum { EDIT_REMOVE, EDIT_SET, EDIT_SET_TIED, EDIT_RENAME, EDIT_SHIFT } kind;
+    /* EDIT_ONCE lets a fault fail one call. EDIT_SKIP replaces an item's fault by its next step. */
+    enum {
+        EDIT_REMOVE,
+        EDIT_SET,
+        EDIT_SET_TIED,
+        EDIT_RENAME,
+        EDIT_SHIFT,
+        EDIT_ONCE,
+        EDIT_SKIP
+    } kind;
     struct yaml_node *node;
     /* The node's new text. EDIT_SET_TIED also writes it to the equal values of other injected
      * items. EDIT_RENAME writes it to every key and value that equals the node's key. */
@@ -27,6 +36,7 @@ enum edit_group {
     EDITS_WORLD,    /* Remove anything, even if redundancy is lost. */
     EDITS_COMMANDS, /* Remove commands from the schedule of a test template. */
     EDITS_SHORTER,  /* Shorten the duration of an injected item. */
+    EDITS_MILDER,   /* Make the faults of a server's files simpler. */
 };
 
 struct edits {

@@ -5,6 +5,7 @@
 #include "base/min_max.h"
 #include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "search/fuzz/plans/server_file_faults.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -41,9 +42,10 @@ static const char *draw_row_name(struct planner *p, enum guest_fault_kind kind,
 static void try_fault_kind(struct planner *p, const struct injection_point *point,
                            enum guest_fault_kind kind)
 {
-    struct injection next = {.row = catalog_named(draw_row_name(p, kind, point->effect)),
-                             .target = point->machine,
-                             .start.at = point->at};
+    const char *row = planner_draw_file_fault(p, point, kind);
+    row = row != NULL ? row : draw_row_name(p, kind, point->effect);
+    struct injection next = {
+        .row = catalog_named(row), .target = point->machine, .start.at = point->at};
     struct arena *arena = &p->sketch->arena;
     next.start.call = arena_print(
         arena, "call: {machine: \"%s\", name: %s%s, from: %s}%s",

@@ -11,7 +11,7 @@
 #include "language/scenario_storage.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
-#include "language/yaml/yaml_flow.h"
+#include "search/fuzz/plans/server_disks.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -52,24 +52,6 @@ static struct yaml_node *first_child_at(const struct yaml_node *map, const char 
 {
     const struct yaml_node *value = yaml_tree_get(map, key);
     return value != NULL ? value->first_child : NULL;
-}
-
-/* Gives a volatile write cache to each disk of the node that is specified by its size alone
- * (V8). */
-static void make_caches_volatile(struct sketch *sketch, struct yaml_node *node)
-{
-    const char *disks = "";
-    for (const struct yaml_node *disk = first_child_at(node, "disks"); disk != NULL;
-         disk = disk->next) {
-        disks = arena_print(&sketch->arena,
-                            disk->kind == YAML_NODE_SCALAR
-                                ? "%s{size: %s, lazy-cache: true, keeps: subset}, "
-                                : "%s%s, ",
-                            disks, yaml_flow_text(&sketch->arena, disk));
-    }
-    if (disks[0] != '\0' && yaml_tree_get(node, "disks")->kind == YAML_NODE_SEQUENCE) {
-        put_yaml(sketch, node, "disks", arena_print(&sketch->arena, "[%s]", disks));
-    }
 }
 
 /* Writes the digest of each image, and whether it resumes, into the sketch (V5). */
@@ -157,10 +139,7 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
          vm = vm->next) {
         limit_starts(sketch, yaml_tree_get(vm, "guest"));
     }
-    for (struct yaml_node *node = first_child_at(sketch->root, "nodes"); node != NULL;
-         node = node->next) {
-        make_caches_volatile(sketch, node);
-    }
+    server_disks_prepare(sketch);
     /* Otherwise a finding would be named after its file. */
     if (yaml_tree_get(sketch->root, "name") == NULL) {
         put_yaml(sketch, sketch->root, "name", "''");
@@ -286,6 +265,9 @@ uint32_t servers_weight(const struct catalog_row *row)
         {"burst", 5},
         {"service-cut-off", 12},
         {"container-partition", 3},
+        {"guest-write-fails", 5},
+        {"guest-sync-fails", 2},
+        {"write-back-power-cut", 7},
     };
 
     for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {

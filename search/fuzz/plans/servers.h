@@ -14,8 +14,8 @@
  *  V6. The faults of a plan begin at its fork and stay close together, because even idle servers
  *      are expensive to simulate.
  *  V7. Each workload ends with a full checkup, unless the scenario says otherwise.
- *  V8. A node's disk that is specified by its size alone may lose any subset of its unflushed
- *      writes.
+ *  V8. A node's disk that says nothing about its cache may lose any subset of its unflushed
+ *      writes, and ext4 commits as often as Linux does by default.
  *  V9. A plan has a fresh or a settled start. In a settled one, all servers run `sync` at `begin`,
  *      and the faults come after that. The item counts as part of the scenario, and not as injected.
  * V10. Each service has a `start-limit`, unless the scenario says otherwise.

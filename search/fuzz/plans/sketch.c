@@ -173,7 +173,7 @@ static void remove_below(struct yaml_node *parent, const struct yaml_node *node)
 void sketch_remove(struct sketch *sketch, const struct yaml_node *node)
 {
     for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
-        if (item != node) {
+        if (item != node || sketch_is_undo(item)) {
             continue;
         }
         sketch->injected--;

@@ -182,6 +182,7 @@ static void shrink_with_servers(struct shrinker *s, const struct servers_window 
     do {
         park_before_faults(s, window);
     } while (s->sketch->injected > 1 && shrink_pass(s, EDITS_FAULTS));
+    shrink_pass(s, EDITS_MILDER);
     uint64_t runs_max = s->runs_max;
     s->runs_max = MIN(runs_max, s->runner->runs + ROUNDING_RUNS);
     shrink_pass(s, EDITS_TIMES);
@@ -205,6 +206,7 @@ static void shrink_with_template(struct shrinker *s, const struct servers_window
         s->sketch->root = as_found;
     }
     shrink_to_fixpoint(s, (enum edit_group[]){EDITS_FAULTS}, 1);
+    shrink_pass(s, EDITS_MILDER);
     uint64_t runs_max = s->runs_max;
     s->runs_max = MIN(runs_max, s->runner->runs + COMMAND_RUNS);
     shrink_to_fixpoint(s, (enum edit_group[]){EDITS_COMMANDS}, 1);

@@ -1,0 +1,17 @@
+/* search/fuzz/plans/server_file_faults.h - draws the faults of a server's files: calls that fail,
+ * and power cuts that keep a part of what is not synced.
+ *
+ * Each is one row of the catalog with the VM as its target, and includes the restart that heals it.
+ * The rows `guest-write-fails`, `guest-sync-fails`, `guest-disk-full` and `write-back-power-cut` can
+ * start at any time. */
+#ifndef ORRERY_SEARCH_SERVER_FILE_FAULTS_H
+#define ORRERY_SEARCH_SERVER_FILE_FAULTS_H
+
+#include "search/fuzz/plans/planner.h"
+
+/* Returns the name of such a row for a fault of this kind at the point, or NULL if the fault is to be
+ * one of the disk or the machine. */
+const char *planner_draw_file_fault(struct planner *p, const struct injection_point *point,
+                                    enum guest_fault_kind kind);
+
+#endif
