@@ -189,6 +189,8 @@ struct scenario_workload {
     bool allows_overdraft;
     enum scenario_servers_checkup checkup;
     int64_t checkup_ns;
+    const char *outlasts; /* A pattern for the names of items, or NULL. */
+    int64_t recovers_ns;  /* QUANTITY_ABSENT if the servers may need a restart. */
 };
 
 /* A command of a test template, and when it is due. */

@@ -209,6 +209,20 @@ static const struct schema_key workload_keys[] = {
      .max = YEAR,
      .required = true,
      .meaning = "For how long operations begin. A client of your own is killed then."},
+    {COMMAND(outlasts,
+             "The name of other items, with `*` as a wildcard, or `none`. Operations go on "
+             "beyond `for` until those have ended, more slowly while nothing changes."),
+     .derived = "none; `orrery fuzz` names the faults of its plan"},
+    {.name = "recovers-within",
+     AT(scenario_workload, recovers_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_S,
+     .max = 24 * HOURS,
+     .derived = "the servers may need a restart",
+     .meaning =
+         "The checkup fails if all changes have failed for longer than this after the end of "
+         "a full disk. A plan waits that long before it restarts the server."},
     {.name = "every",
      AT(scenario_workload, every_ns),
      .type = SCHEMA_QUANTITY,
@@ -326,11 +340,36 @@ static void check_members(const struct scenario *scenario, const struct scenario
     }
 }
 
+/* Reports an `outlasts` that names no item, and a `recovers-within` that nothing would judge. A pattern
+ * may match nothing, because a plan adds its items later. */
+static void check_aftermath(const struct scenario *scenario,
+                            const struct scenario_workload *workload,
+                            struct diagnostics *diagnostics)
+{
+    const char *name = workload->outlasts;
+    bool is_known = name == NULL || strcmp(name, "none") == 0 || strpbrk(name, "*?[") != NULL;
+    for (uint32_t i = 0; i < scenario->item_count && !is_known; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        is_known = scenario_workload_of(item) == NULL && item->given != NULL &&
+                   strcmp(item->given, name) == 0;
+    }
+    if (!is_known) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "outlasts"),
+                          "outlasts: expected 'none', or the name of an item that is no workload");
+    }
+
+    if (workload->recovers_ns != QUANTITY_ABSENT && workload->checkup == SCENARIO_CHECKS_NOTHING) {
+        diagnostics_error(diagnostics, loader_place(workload->source, "recovers-within"),
+                          "recovers-within: the checkup judges it, and 'checkup' is 'none'");
+    }
+}
+
 /* Reports the keys that a test template does not take, and sets its defaults. */
 static void check_template(const struct scenario *scenario, struct scenario_workload *workload,
                            struct diagnostics *diagnostics)
 {
-    static const char *const keys[] = {"list", "read", "open", "members"};
+    static const char *const keys[] = {"list",    "read",     "open",
+                                       "members", "outlasts", "recovers-within"};
     bool has_container = false;
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (yaml_tree_get(workload->source, keys[i]) != NULL) {
@@ -409,6 +448,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
     check_sessions(workload, diagnostics);
     check_members(scenario, workload, diagnostics);
+    check_aftermath(scenario, workload, diagnostics);
     if (workload->template != NULL) {
         check_template(scenario, workload, diagnostics);
     } else if (yaml_tree_get(workload->source, "vm") == NULL) {

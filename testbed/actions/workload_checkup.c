@@ -2,6 +2,7 @@
 
 #include "base/min_max.h"
 #include "checks/judge/judge_members.h"
+#include "checks/judge/judge_recovery.h"
 #include "checks/judge/judge_servers.h"
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_expect.h"
@@ -412,12 +413,34 @@ static bool has_skip_reason(const struct workload_checkup *c, struct report_text
     return judge_servers_have_skip_reason(c->judge, why);
 }
 
+/* Returns whether the servers have missed their `recovers-within` (U12), and says so in `what`. */
+static bool has_missed_recovery(const struct workload_checkup *c, struct report_text *what)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    const char *since =
+        c->as->recovers_ns != QUANTITY_ABSENT
+            ? judge_missed_recovery(c->judge, c->item->number, c->as->recovers_ns).since
+            : NULL;
+    if (since != NULL) {
+        report_add(what, "no server accepted a change of %s within %s after %s",
+                   timeline_scenario_item(c->item)->name, report_time(c->as->recovers_ns, figure),
+                   since);
+    }
+    return since != NULL;
+}
+
 /* Determines and records the checkup's outcome. */
 static void conclude(struct workload_checkup *c)
 {
     struct report_text text = {0}, skip_reason = {0};
     char figure[REPORT_FIGURE_BYTES];
     struct lists lists = compare_lists(c);
+    if (has_missed_recovery(c, &text)) {
+        say(c, GUEST_CHECKUP_FAILED, has_skip_reason(c, &skip_reason) ? lists.best : lists.worst,
+            &text);
+        return;
+    }
+
     bool fails = falls_short(c, &text);
     enum guest_checkup outcome = GUEST_CHECKUP_PARTIAL;
     if ((fails || lists.differ) && has_skip_reason(c, &skip_reason)) {

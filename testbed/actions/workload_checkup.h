@@ -27,7 +27,9 @@
  *  U9. Servers that a fault has split may each have all old values. So if all else holds within half of
  *      its time, a full checkup lists them again, until all or none have the value that it has added.
  * U10. A server that accepts a write is no standby, so a full checkup waits all its time for a read of it.
- * U11. A read that succeeds after its timeout shows that the member answers, so its list is judged too. */
+ * U11. A read that succeeds after its timeout shows that the member answers, so its list is judged too.
+ * U12. With `recovers-within`, it fails after a missed recovery (judge_recovery.h), even if a restart has
+ *      cured the servers since. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

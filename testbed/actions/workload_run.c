@@ -4,6 +4,7 @@
 #include "checks/judge/judge_workloads.h"
 #include "language/scenario_images.h"
 #include "testbed/actions/workload_checkup.h"
+#include "testbed/actions/workload_continuation.h"
 #include "testbed/actions/workload_sessions.h"
 #include "testbed/agents/numbers.h"
 
@@ -16,6 +17,8 @@
 
 #define REST_NS_MIN (10 * SIM_MS) /* D3 */
 #define REST_NS_MAX (500 * SIM_MS)
+#define RUN_FORS_MAX                                                                               \
+    10 /* With its continuation, a `run` lasts at most so many times its `for` (D4). */
 
 /* A client of the workload, which runs one command at a time. */
 struct client {
@@ -42,6 +45,10 @@ struct workload {
     struct workload_checkup *checkup;
     struct workload_sessions *sessions;
     bool is_in_checkup, collects;
+    /* The state of D4. */
+    bool may_continue, is_continuing;
+    bool is_resting;       /* Python's client has been told to stop for a while. */
+    sim_time continued_at; /* When the latest operation of the continuation was due. */
     enum order_outcome outcome;
     char failure[RECORD_TEXT_MAX + 1]; /* Why the workload cannot continue, or an empty string. */
 };
@@ -139,7 +146,9 @@ static void on_ended(struct agent_job *job)
     struct client *client = (struct client *)job;
     bool succeeded = job->state == JOB_EXITED && job->status == 0;
     if (client->is_own) {
-        if (job->state == JOB_EXITED && !w->is_in_checkup) {
+        const bool has_only_stopped = w->is_resting && succeeded;
+        w->may_continue &= has_only_stopped;
+        if (job->state == JOB_EXITED && !w->is_in_checkup && !has_only_stopped) {
             numbers_say_exit(w->world->agents, job, 1);
         }
     } else if (succeeded &&
@@ -254,12 +263,16 @@ static void begin_operation(struct workload *w, struct client *client, uint64_t 
     enum operation_f f = w->as->add != NULL                   ? OPERATION_ADD
                          : chance_hit(chance, 2 * turn, 1, 2) ? OPERATION_WRITE
                                                               : OPERATION_READ;
+    if (f == OPERATION_WRITE && w->is_continuing && continuation_needs_read(w->item)) {
+        f = OPERATION_READ;
+    }
     if (f == OPERATION_WRITE && w->as->cas != NULL && w->latest != 0 && turn % 3 != 0) {
         f = OPERATION_CAS;
     }
     const uint64_t drawn = f == OPERATION_ADD ? turn : chance_at(chance, (2 * turn) + 1);
+    const bool is_back_to_back = w->as->every_ns == 0 && !w->is_continuing;
     const char *server =
-        name_of(w, &w->as->servers, w->as->every_ns == 0 ? next_own_server(w, client) : drawn);
+        name_of(w, &w->as->servers, is_back_to_back ? next_own_server(w, client) : drawn);
     if (workload_sessions_admit(w->sessions, server)) {
         invoke(w, client, f, server, w->as->timeout_ns);
     }
@@ -275,7 +288,7 @@ static void begin_due(struct workload *w)
     if (client < w->clients + w->as->clients) {
         begin_operation(w, client, w->operations);
     }
-    w->next_at += ++w->operations < w->burst_end ? w->burst_every_ns : w->as->every_ns;
+    w->operations++;
 }
 
 /* Begins an operation on each client that is neither busy nor resting (D3). */
@@ -290,14 +303,21 @@ static void begin_back_to_back(struct workload *w)
     w->next_at = goes_on ? now_of(w) + REST_NS_MIN : SIM_NEVER;
 }
 
-/* Starts the user's own client, the `run` command, and collects the operations that it reports. */
-static void start_own(struct workload *w)
+/* Lets the user's own client, the `run` command, work for this long. */
+static void run_own(struct workload *w, sim_time duration)
 {
     const char *servers = "";
     for (uint32_t i = 0; i < w->as->servers.count; i++) {
         servers = arena_print(&w->world->arena, "%s%s%s", servers, i > 0 ? " " : "",
                               name_of(w, &w->as->servers, i));
     }
+    w->clients->is_own = true;
+    run(w, w->clients, w->as->run, (const char *[]){"{servers}", servers, NULL}, duration);
+}
+
+/* Starts that client, and collects the operations that it reports. */
+static void start_own(struct workload *w)
+{
     w->collects = agents_collect(w->world->agents, w->as->vm, w->origin);
     if (!w->collects) {
         w->outcome = OUTCOME_REFUSED;
@@ -305,9 +325,62 @@ static void start_own(struct workload *w)
                  REASON(IN_USE, "refused: the VM runs the client of another workload"));
         return;
     }
-    w->clients->is_own = true;
     w->next_at = SIM_NEVER;
-    run(w, w->clients, w->as->run, (const char *[]){"{servers}", servers, NULL}, w->as->for_ns);
+    run_own(w, w->as->for_ns);
+}
+
+/* ---- the continuation (D4) ---- */
+
+/* Returns whether operations still begin although `for` is over. A no is final. */
+static bool continues(struct workload *w)
+{
+    w->may_continue = w->may_continue && w->failure[0] == '\0' && continuation_goes_on(w->item);
+    w->is_continuing = w->may_continue;
+    return w->may_continue;
+}
+
+/* Returns whether the user's client, whose time is over, runs on at its own pace. */
+static bool keeps_own_pace(struct workload *w)
+{
+    if (w->as->python == NULL) {
+        w->may_continue &= now_of(w) < w->item->fired_at + (RUN_FORS_MAX * w->as->for_ns);
+        return continues(w);
+    }
+    return !w->is_resting && continuation_has_cause(w->item) && continues(w) &&
+           continuation_gap(w->item) <= w->as->every_ns;
+}
+
+/* Begins what the continuation has due. Returns when to look again, or SIM_NEVER if it is over or
+ * waits for a command. */
+static sim_time carry_on(struct workload *w, bool is_idle)
+{
+    const bool has_to_decide =
+        is_idle || w->is_continuing || (w->may_continue && continuation_has_cause(w->item));
+    if (w->clients->is_own || !has_to_decide || !continues(w)) {
+        return SIM_NEVER;
+    }
+    if (w->as->python != NULL && !w->is_resting) {
+        w->is_resting = w->clients->is_own = true;
+        run(w, w->clients, WORKLOAD_PYTHON_STOP, NULL, 2 * w->as->timeout_ns);
+        return SIM_NEVER;
+    }
+
+    /* A stop waits for operations that hang, so each start of Python's client is for all servers. */
+    const int64_t batch = w->as->python != NULL ? max_i64(w->as->servers.count, 1) : 1;
+    const sim_time gap = continuation_gap(w->item);
+    const sim_time due = max_i64(w->until, w->continued_at + (batch * gap));
+    if (now_of(w) < due) { /* The gap grows meanwhile, so rounding saves many small steps. */
+        return min_i64((due + SIM_MS - 1) / SIM_MS * SIM_MS, now_of(w) + gap);
+    }
+
+    w->continued_at = now_of(w);
+    w->is_resting = false;
+    if (w->as->python != NULL) {
+        run_own(w, batch * continuation_least_gap(w->item));
+    } else {
+        begin_due(w);
+    }
+    return now_of(w) + gap;
 }
 
 /* ---- scheduling ---- */
@@ -326,7 +399,7 @@ static sim_time look_at_clients(struct workload *w)
     sim_time next = SIM_NEVER;
     for (struct client *client = w->clients; client < w->clients + w->as->clients; client++) {
         if (client->is_own && now_of(w) >= client->deadline && !w->is_in_checkup &&
-            workload_checkup_needs_client(w->checkup)) {
+            (keeps_own_pace(w) || workload_checkup_needs_client(w->checkup))) {
             client->deadline = now_of(w) + OVERTIME_NS;
         }
         if (client->is_busy && (now_of(w) >= client->deadline || w->failure[0] != '\0')) {
@@ -424,9 +497,12 @@ void workload_go_on(struct timeline_item *item)
         begin_back_to_back(w);
     } else if (now_of(w) >= w->next_at && w->failure[0] == '\0') {
         begin_due(w);
+        w->next_at += w->operations < w->burst_end ? w->burst_every_ns : w->as->every_ns;
     }
     w->next_at = w->next_at < w->until && w->failure[0] == '\0' ? w->next_at : SIM_NEVER;
-    sim_time next = min_i64(look_at_clients(w), w->next_at);
+    sim_time next =
+        w->next_at != SIM_NEVER ? w->next_at : carry_on(w, look_at_clients(w) == SIM_NEVER);
+    next = min_i64(look_at_clients(w), next);
     next = next != SIM_NEVER ? next : conclude(w);
     if (next != SIM_NEVER) {
         sim_event_arm(w->world->sim, item->event, next);
@@ -448,6 +524,7 @@ void workload_start(struct timeline_item *item)
         .clients = arena_alloc(&world->arena, (size_t)as->clients * sizeof *w->clients),
         .next_at = sim_now(world->sim),
         .until = sim_now(world->sim) + as->for_ns,
+        .may_continue = as->outlasts != NULL,
     };
     for (int64_t i = 0; i < as->clients; i++) {
         w->clients[i].event.process = i;

@@ -8,7 +8,9 @@
  *  D2. No two adds or writes of a run have the same value.
  *  D3. With `every: 0s`, operations run back to back. Each client then keeps to its share of the
  *      servers, so that one which hangs does not hold up all clients. A client rests after a
- *      failure, twice as long after each further one. Python's client does the same by itself. */
+ *      failure, twice as long after each further one. Python's client does the same by itself.
+ *  D4. With `outlasts`, a continuation may follow `for` (workload_continuation.h). Python's client is then
+ *      stopped and started to slow it down. A `run` keeps its pace, so its continuation is limited. */
 #ifndef ORRERY_TESTBED_WORKLOAD_RUN_H
 #define ORRERY_TESTBED_WORKLOAD_RUN_H
 

@@ -121,6 +121,10 @@ tr -s ' \n' ' ' <"$scratch/out" >flat && mv flat "$scratch/out"
 expect_said "after 'OSError: connection 'a/b' lost"
 expect_said "after 'no answer within the timeout'"
 
+# The client outlasts a long fault, at a fraction of its pace.
+sed 's/checkup: full/&, outlasts: slow/; s/^end:/  - {at: 1s, as: slow, fault: {machine: db, clock-drift: 1ppm, for: 30s}}\n&/' python.yaml >long.yaml
+expect_exit 0 "$orrery" run long.yaml --set 'expect=[w.operations > 40 and w.operations < 120 and w.lost == 1 and w.invented == 0]'
+
 # The only list of `slow` is empty, and comes when the checkup has gone on to `db`.
 cat >client.py <<'END'
 import time
