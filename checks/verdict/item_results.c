@@ -127,7 +127,9 @@ bool run_results_missed_trigger(const struct scenario *scenario, const struct ju
     const struct scenario_item *own = &scenario->timeline[item];
     const bool is_awaited = own->trigger == SCENARIO_CALL || own->trigger == SCENARIO_SEGMENT ||
                             (own->trigger == SCENARIO_OUTPUT && item_role_of(own) == ITEM_BREAKS);
-    return is_awaited && own->repetition == 1 && judge_action_start(judge, item) == SIM_NEVER;
+    const bool is_optional = own->kind == SCENARIO_FAULT && own->outcome == STATED_ANY;
+    return is_awaited && !is_optional && own->repetition == 1 &&
+           judge_action_start(judge, item) == SIM_NEVER;
 }
 
 /* What of the timeline has started. */

@@ -301,7 +301,9 @@ static void check_rollback(const struct scenario *scenario, const struct scenari
 
 static void check_outcome(const struct scenario_item *item, struct diagnostics *diagnostics)
 {
-    if (item->outcome != STATED_NOTHING && !item_is_order(item)) {
+    const bool is_optional_fault = item->outcome == STATED_ANY && item->kind == SCENARIO_FAULT &&
+                                   item->trigger == SCENARIO_CALL;
+    if (item->outcome != STATED_NOTHING && !item_is_order(item) && !is_optional_fault) {
         diagnostics_error(diagnostics, loader_place(item->source, "outcome"),
                           "only an order has an 'outcome', and '%s' is not an order",
                           action_of(item)->word);

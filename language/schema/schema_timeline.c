@@ -125,9 +125,11 @@ static const struct schema_key last_keys[] = {
      .choices = outcomes,
      .derived = "none is required",
      .undrawn = "It belongs to the verdict.",
-     .meaning = "How an order ends if nothing hinders it, which the oracle `orders` then requires. "
-                "Only the items after the last one with this key can hinder it, such as the "
-                "faults of `orrery fuzz`."},
+     .meaning =
+         "How an order ends if nothing hinders it, which the oracle `orders` then requires. "
+         "Only the items after the last one with this key can hinder it, such as the "
+         "faults of `orrery fuzz`. A fault at a `call` may have `any`: it is then only a caveat "
+         "if the call never comes."},
     {.name = "sweep", .type = SCHEMA_TEXT, .next = true},
 };
 

@@ -24,6 +24,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+/* Marks the options of a series among servers. Earlier releases gave its numbers to other plans. */
+#define SERVER_PLANS_EDITION " plans=2"
+
 static const char *copy_text(struct fuzz *fuzz, const char *text)
 {
     return arena_copy(&fuzz->arena, text, strlen(text));
@@ -57,6 +60,9 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
     const char *text =
         arena_print(&fuzz->arena, "faults=%x max-faults=%u max-down=%" PRId64 " recovery=%" PRId64,
                     rules->families, rules->faults_max, rules->down_max, rules->recovery_ns);
+    if (plan_kind(rules)->tests_guests) {
+        text = arena_print(&fuzz->arena, "%s" SERVER_PLANS_EDITION, text);
+    }
     for (uint32_t i = 0; i < options->load.set_count; i++) {
         text = arena_print(&fuzz->arena, "%s %s", text, options->load.set[i]);
     }
@@ -237,6 +243,7 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
                           subject->name, outdated);
     }
 
+    bool has_other_edition = false;
     for (const struct fuzz_series *each = earlier->tried; each != NULL; each = each->next) {
         uint64_t last = each->count > 0 ? fuzz_series_plan(each, each->count - 1) : each->after;
         if (in_place && !each->merged && each->shard == subject->tried->shard &&
@@ -245,7 +252,14 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
         }
         if (each->seed == subject->tried->seed) {
             subject->tried->after = MAX(subject->tried->after, last);
+            has_other_edition |= strstr(each->options, SERVER_PLANS_EDITION) == NULL;
         }
+    }
+    if (has_other_edition && plan_kind(&subject->rules)->tests_guests) {
+        terminal_complain(
+            "%s: an earlier release ran the first plans, which covered no pairs of faults; "
+            "this search goes on after plan %" PRIu64 ", and another --seed begins anew",
+            subject->name, subject->tried->after);
     }
 
     archive_close(&subject->archive);

@@ -54,13 +54,11 @@ void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
                             const struct trial *trial)
 {
     struct verdict_list caveats = caveats_of(trial);
-    const char *workload = trial->verdict.restarted_workload;
+    const char *workload = trial->verdict.restart.workload;
     if (workload[0] != '\0') {
         struct report_text clause = {0};
-        report_add(&clause,
-                   "after a full disk had room again, the changes of %s failed until the server "
-                   "was restarted",
-                   workload);
+        report_add(&clause, "after %s, the changes of %s failed until the server was restarted",
+                   trial->verdict.restart.since, workload);
         caveat_add(&caveats, CAVEAT_NEEDS_RESTART, workload, clause.bytes);
     }
 

@@ -26,6 +26,7 @@ const char *const fuzz_json_kinds[FEATURE_KINDS] = {
     [FEATURE_FAILURE] = "single_failures",
     [FEATURE_SKIP_REASON] = "excuses",
     [FEATURE_UNJUDGED] = "unjudged",
+    [FEATURE_PAIR] = "pairs",
 };
 
 static void set_count(json_t *object, const char *key, uint64_t count)

@@ -287,7 +287,7 @@ static void print_remark(const struct feature *remark)
     putchar('\n');
 }
 
-/* Prints how many kinds of injection points were tried, the remarks on workloads, and the
+/* Prints how many kinds of injection points and pairs were tried, the remarks on workloads, and the
  * expectations and guest assertions that were never reached. */
 static void print_coverage(const struct coverage *coverage)
 {
@@ -296,6 +296,12 @@ static void print_coverage(const struct coverage *coverage)
         printf("      tried %u of the %u kind%s of points that it knows\n", points.reached,
                points.known, plural_suffix(points.known));
     }
+    const struct coverage_tally pairs = coverage_tally(coverage, FEATURE_PAIR);
+    if (pairs.known > 0) {
+        printf("      covered %u of %u pair%s of an event and a fault\n", pairs.reached,
+               pairs.known, plural_suffix(pairs.known));
+    }
+
     for (uint32_t i = 0; i < coverage->count; i++) {
         const struct feature *each = &coverage->features[i];
         if (each->kind == FEATURE_UNREACHED) {

@@ -449,6 +449,8 @@ static const struct section server_sections[] = {
     {"Kinds of calls that met a fault",
      "The writes, syncs and messages of the servers, and how many plans aimed a fault at each.",
      FEATURE_INJECTION_POINT, ':', .has_total = true},
+    {"Pairs of an event and a fault", "For each event, how many plans added each fault to it.",
+     FEATURE_PAIR, ':', .has_total = true},
     {0},
 };
 static const struct section common_sections[] = {

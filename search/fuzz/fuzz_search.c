@@ -9,6 +9,7 @@
 #include "search/fuzz/finding.h"
 #include "search/fuzz/fuzz_caveats.h"
 #include "search/fuzz/fuzz_evidence.h"
+#include "search/fuzz/fuzz_pairs.h"
 #include "search/fuzz/fuzz_profile.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/plans/inputs.h"
@@ -36,6 +37,10 @@
 #define ARCHIVE_GENERATION_MIN 8U
 #define ARCHIVE_GENERATION_MAX 256U
 #define ARCHIVE_GROWTH_DIVISOR 32
+/* After a finding among servers, batches are this short, or this part of the plans so far. Each batch
+ * learns from the earlier ones which plans to leave out. */
+#define LEARNING_BATCH_MIN     8U
+#define LEARNING_BATCH_DIVISOR 4
 /* A plan is taken to hang if it needs this many times the CPU time of the runs without faults. */
 #define HANG_FACTOR             50
 #define HANG_FACTOR_WITH_RANGES 500
@@ -318,11 +323,12 @@ static void record_coverage(struct search *search, const struct draft *draft,
     bool can_be_parent = search->fuzz->options.mutates && !subject->rules.keeps_archive &&
                          trial->plan.count > 0 && draft->step != DRAFT_TARGETED_FAULT &&
                          !trial->plan.starts_settled && !draft->cuts_early &&
-                         failures_by_faults(subject, trial).length == 0;
+                         draft->pairs == NULL && failures_by_faults(subject, trial).length == 0;
     if (trial->plan.has_targeted_fault && !trial->verdict.missed_call) {
         point_feature(subject, &draft->point)->plans++;
     }
-    for (size_t i = 0; i < trial->point_count; i++) {
+    fuzz_pairs_record(&subject->coverage, schedule_pairs(search->schedule), draft, trial);
+    for (size_t i = 0; i < trial->point_count && !draft->studies_event; i++) {
         struct injection_point point;
         memcpy(&point, trial->points + (i * sizeof point), sizeof point);
         point_feature(subject, &point);
@@ -351,7 +357,7 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     for (uint32_t i = 0; i < subject->coverage.count; i++) {
         const struct feature *feature = &subject->coverage.features[i];
         if (feature->plans > 0 || feature->kind == FEATURE_INJECTION_POINT ||
-            feature->kind == FEATURE_MARK) {
+            feature->kind == FEATURE_MARK || feature->kind == FEATURE_PAIR) {
             coverage_feature(&fuzz->coverage, feature->kind, feature->name)->plans +=
                 feature->plans;
         }
@@ -472,7 +478,10 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
         schedule_add_takeover(search->schedule, draft, trial->verdict.takeover,
                               failures.length == 0);
     }
-    if (draft->traces_calls && failures.length == 0) {
+    if (draft->studies_event) {
+        server_pairs_add_study(schedule_pairs(search->schedule), draft, trial->verdict.study);
+    }
+    if (draft->traces_calls && (failures.length == 0 || draft->studies_event)) {
         schedule_add_points(search->schedule, draft, trial->points, trial->point_count);
     }
 
@@ -709,6 +718,9 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
 {
     uint32_t consumed = 0;
     uint32_t size = 0;
+    const uint64_t size_max = search->repeats.signatures != NULL
+                                  ? MAX(LEARNING_BATCH_MIN, search->next / LEARNING_BATCH_DIVISOR)
+                                  : UINT64_MAX;
     const sim_time first_fork = MIN(inputs_first_fork(&search->subject->rules.servers),
                                     first_given_fork(&search->fuzz->options));
 
@@ -717,7 +729,8 @@ static uint32_t run_batch(struct search *search, const struct draft *const *draf
         bool in_shard = is_in_shard(search, draft->number);
         bool starts_generation =
             in_shard && search->fuzz->options.mutates && search->next == search->generation_end;
-        if (draft->number == search->plan_to_print || (starts_generation && size > 0)) {
+        if (draft->number == search->plan_to_print || (starts_generation && size > 0) ||
+            size == size_max) {
             break;
         }
 

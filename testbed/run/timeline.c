@@ -71,6 +71,21 @@ static bool is_swept(const struct timeline *timeline, uint32_t item)
 }
 
 /* Everything has fired, and what ends by itself has ended: the last stretch begins. */
+/* Returns whether the item is a fault whose call need not come, or waits for such a fault. */
+static bool may_never_start(const struct timeline *timeline, uint32_t index)
+{
+    const struct scenario_item *own = &timeline->world->scenario->timeline[index];
+    if (timeline->items[index].fired || timeline_is_pending(&timeline->items[index])) {
+        return false;
+    }
+    if (own->trigger == SCENARIO_WHEN && own->when->reference_count == 1) {
+        const struct scenario_part awaited = own->when->references[0].part;
+        return awaited.kind == SCENARIO_ACTION && awaited.index < index &&
+               may_never_start(timeline, awaited.index);
+    }
+    return own->kind == SCENARIO_FAULT && own->outcome == STATED_ANY;
+}
+
 static void look_for_end(void *context)
 {
     struct timeline *timeline = context;
@@ -81,7 +96,8 @@ static void look_for_end(void *context)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct timeline_item *item = &timeline->items[i];
         const char *how = NULL;
-        if (item->called_off || (!item->fired && is_swept(timeline, i))) {
+        if (item->called_off || (!item->fired && is_swept(timeline, i)) ||
+            may_never_start(timeline, i)) {
             continue; /* a point that never comes keeps nobody waiting */
         }
         if (!item->fired && scenario->timeline[i].trigger != SCENARIO_TRIGGER_UNSET) {

@@ -38,6 +38,18 @@ bool bench_plans_has_images(const char *scenario, const char *cell)
     return has_all;
 }
 
+/* Ends each workload at its `for`, so that fixed plans stay the same work from release to release. */
+static void remove_continuations(const struct sketch *sketch)
+{
+    const struct yaml_node *timeline = yaml_tree_get(sketch->root, "timeline");
+    for (const struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
+         item != NULL; item = item->next) {
+        if (yaml_tree_get(item, "workload") != NULL) {
+            yaml_tree_remove(yaml_tree_get(item, "workload"), "outlasts");
+        }
+    }
+}
+
 /* Reads the plans in `path` into `out`. Returns their number, or 0 if the file is invalid. */
 static uint32_t read_plans(struct arena *arena, const char *path, const struct draft **out)
 {
@@ -87,6 +99,9 @@ static const char *search(struct fuzz *fuzz)
         return "there is no temporary folder for its findings";
     }
     fuzz->options.artifacts = arena_copy(&fuzz->arena, folder, strlen(folder));
+    if (fuzz->options.given_drafts != NULL) {
+        remove_continuations(&fuzz->subjects->sketch);
+    }
     fuzz_run(fuzz, NULL);
     (void)nftw(folder, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
     const struct fuzz_subject *subject = fuzz->subjects;

@@ -190,7 +190,7 @@ static void add_item(struct oracle_run *oracle, uint32_t index)
 {
     struct state *state = oracle->state;
     const struct scenario_item *item = &oracle->scenario->timeline[index];
-    if (item->outcome != STATED_NOTHING) {
+    if (item->outcome != STATED_NOTHING && item_is_order(item)) {
         *state = (struct state){.first_addition = index + 1, .started_at = state->started_at};
     } else if (!item->of_drain && !item->of_checkup) {
         const struct action *action = action_of(item);

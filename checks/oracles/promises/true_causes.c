@@ -306,7 +306,8 @@ static void *open_state(struct oracle_run *oracle)
         state->has_external_files |= scenario->volumes[i]->image != NULL;
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        state->states_outcomes |= scenario->timeline[i].outcome != STATED_NOTHING;
+        state->states_outcomes |= scenario->timeline[i].outcome != STATED_NOTHING &&
+                                  scenario->timeline[i].kind != SCENARIO_FAULT;
     }
     return state;
 }

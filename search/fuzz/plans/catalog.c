@@ -535,6 +535,11 @@ bool catalog_has_steps(const struct catalog_row *row)
     return strchr(row->pattern, ';') != NULL;
 }
 
+bool catalog_restarts_later(const struct catalog_row *row)
+{
+    return strstr(row->pattern, ";~") != NULL;
+}
+
 uint32_t catalog_refusal(uint64_t port)
 {
     static const struct {

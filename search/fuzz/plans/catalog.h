@@ -99,6 +99,8 @@ static inline bool catalog_has(const struct catalog_row *row, uint32_t traits)
 bool catalog_uses(const struct catalog_row *row, char variable);
 /* Returns whether the row's pattern expands to more than one timeline item. */
 bool catalog_has_steps(const struct catalog_row *row);
+/* Returns whether the row restarts a server after letting it work on, by a step after `;~`. */
+bool catalog_restarts_later(const struct catalog_row *row);
 
 /* Returns the index of the row with this name, which must exist. */
 uint32_t catalog_named(const char *name);

@@ -35,6 +35,7 @@ enum feature_kind {
     FEATURE_FAILURE,     /* A single failure that a checkup has tried. */
     FEATURE_SKIP_REASON, /* A skip reason that a checkup or an oracle has used. */
     FEATURE_UNJUDGED,    /* A reason why a plan had no full checkup, or no verdict. */
+    FEATURE_PAIR,        /* A pair of an event and a fault (server_pairs.h). */
     FEATURE_KINDS
 };
 

@@ -97,6 +97,7 @@ enum server_shape {
     SHAPE_STALE_FOLLOWER, /* The leader fails just before a follower returns from a partition. */
     SHAPE_SUCCESSOR_FAILS,
     SHAPE_SLOW_DISK, /* All lose power while the leader's disk is slow. */
+    SHAPE_COMMAND,   /* The leader runs an offered command. */
 };
 
 enum draft_step {
@@ -126,11 +127,14 @@ struct draft {
         rival; /* Unless this is 0, the shape takes this rival for the leader; the first is 1. */
     uint32_t successor; /* The VM that has taken over in the run of the parent. */
     sim_time outage_ns; /* So long an outage outlasts the leader's lease; 0 if that is unknown. */
-    bool watches_takeover; /* The run shows what the others do while the leader is away. */
-    bool only_preempts;    /* The step preempts threads instead of adding random faults. */
-    bool cuts_early;       /* The step cuts the power before the window instead (servers.h, V11). */
-    bool parts_servers;    /* The random faults begin with a partition between servers. */
-    bool fails_storage;    /* They begin with an outage between a guest and its LUN. */
+    uint32_t command;   /* That of SHAPE_COMMAND, as servers_command counts. */
+    bool studies_event; /* The run measures its fault or command (server_pairs.h, Q2). */
+    const struct pair_plan *pairs; /* The step adds these instead of random faults; or NULL. */
+    bool watches_takeover;         /* The run shows what the others do while the leader is away. */
+    bool only_preempts;            /* The step preempts threads instead of adding random faults. */
+    bool cuts_early;    /* The step cuts the power before the window instead (servers.h, V11). */
+    bool parts_servers; /* The random faults begin with a partition between servers. */
+    bool fails_storage; /* They begin with an outage between a guest and its LUN. */
     /* Only for a draft without a parent: the servers sync their disks when the window begins
      * (servers.h, V9), and the plan's run measures the window that follows. */
     bool starts_settled, measures_window;
@@ -158,7 +162,8 @@ static inline bool draft_starts_settled(const struct draft *draft)
 /* Returns whether later plans depend on the run of this one, so that every shard needs it. */
 static inline bool draft_informs_schedule(const struct draft *draft)
 {
-    return draft->traces_calls || draft->measures_window || draft->watches_takeover;
+    return draft->traces_calls || draft->measures_window || draft->watches_takeover ||
+           draft->studies_event;
 }
 
 #endif

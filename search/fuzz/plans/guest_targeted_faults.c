@@ -38,9 +38,9 @@ static const char *draw_row_name(struct planner *p, enum guest_fault_kind kind,
     }
 }
 
-/* Tries to add a fault of this kind at the injection point. */
-static void try_fault_kind(struct planner *p, const struct injection_point *point,
-                           enum guest_fault_kind kind)
+/* Draws a fault of this kind at the injection point. */
+static struct injection draw_call_fault(struct planner *p, const struct injection_point *point,
+                                        enum guest_fault_kind kind)
 {
     const char *row = planner_draw_file_fault(p, point, kind);
     row = row != NULL ? row : draw_row_name(p, kind, point->effect);
@@ -61,6 +61,24 @@ static void try_fault_kind(struct planner *p, const struct injection_point *poin
     } else if (kind != GUEST_FAULT_ERROR && starts_output && !one_in(p, 3)) {
         next.start.delay = CALL_DELAY_NS_MIN << draw(p, CALL_DELAY_COUNT);
     }
+    return next;
+}
+
+static void try_fault_kind(struct planner *p, const struct injection_point *point,
+                           enum guest_fault_kind kind)
+{
+    planner_try_injection(p, draw_call_fault(p, point, kind));
+}
+
+void planner_try_optional_call_fault(struct planner *p, const struct injection_point *point,
+                                     enum guest_fault_kind kind, sim_time duration)
+{
+    struct injection next = draw_call_fault(p, point, kind);
+    next.start.call = arena_print(&p->sketch->arena, "%s, outcome: any", next.start.call);
+    if (kind != GUEST_FAULT_PAUSE) {
+        next.duration = duration;
+    }
+    next.step_delay = catalog_restarts_later(&catalog[next.row]) ? duration : 0;
     planner_try_injection(p, next);
 }
 

@@ -112,6 +112,8 @@ static void perform_step(struct planner *p, const struct draft *draft)
         planner_add_actions(p);
     } else if (draft->shape != SHAPE_NONE) {
         planner_add_shape(p, draft);
+    } else if (draft->pairs != NULL) {
+        planner_add_pairs(p, draft);
     } else if (draft->only_preempts) {
         planner_add_preemption(p);
     } else if (draft->cuts_early) {

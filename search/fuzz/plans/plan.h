@@ -42,6 +42,7 @@
 #include "search/fuzz/plans/worlds.h"
 
 #define PLAN_FAULTS_MAX 64U
+#define PLAN_PAIRS_MAX  4U
 #define PLAN_SEED_MAX   999999U
 
 struct plan_rules {
@@ -74,6 +75,9 @@ struct plan {
     uint32_t count;
     struct injection injections[PLAN_FAULTS_MAX]; /* In the order in which they were drawn. */
     uint32_t input_items; /* The number of injected items that are inputs (inputs.h). */
+    /* For each of the draft's pairs, the index of its fault; 0 if the rules have refused it. */
+    uint32_t pair_faults[PLAN_PAIRS_MAX];
+    bool has_shape; /* The world has allowed the faults of the draft's shape. */
 };
 
 /* A plan to mutate, and the moment at which its run did something rare (P6). */

@@ -38,7 +38,7 @@ sim_time planner_healed_at(const struct planner *p)
     sim_time waiting = 0;
     for (const struct injection *each = all; each < all + p->plan.count; each++) {
         if (each->start.move == 0) {
-            healed = max_i64(healed, each->start.at + injection_duration(each));
+            healed = max_i64(healed, each->start.at + injection_duration(each) + each->step_delay);
             continue;
         }
         sim_time counted = 0;
@@ -122,6 +122,12 @@ static bool is_within_budget(const struct planner *p, const struct injection *ne
         }
     }
     return budget_allows(p->scenario, &down, p->rules->down_max);
+}
+
+bool planner_may_take_down(const struct planner *p, uint32_t node, sim_time at)
+{
+    return is_within_budget(
+        p, &(struct injection){.row = catalog_named("node-crash"), .target = node, .start.at = at});
 }
 
 static bool fails_guest(const struct injection *injection)
@@ -320,6 +326,10 @@ static bool try_text(struct planner *p, struct injection next, const char *text)
 void planner_try_injection(struct planner *p, struct injection next)
 {
     next = server_containers_aim(p->scenario, &p->rules->servers, next);
+    if (catalog_restarts_later(&catalog[next.row])) {
+        next.step_delay = max_i64(next.step_delay, servers_restart_delay(p->scenario, 0));
+    }
+
     const bool is_allowed = next.start.at >= p->from && planner_rules_allow(p, &next);
     const char *text = is_allowed ? injection_text(&next, p->scenario, p->sketch) : NULL;
     if (text == NULL) {

@@ -94,6 +94,8 @@ const char *planner_part_name(struct planner *p, struct scenario_part part);
 bool planner_allows_row(const struct planner *p, const struct catalog_row *row);
 /* Returns whether the rules and the plan's other faults allow `next`, at whatever time. */
 bool planner_rules_allow(const struct planner *p, const struct injection *next);
+/* Returns whether the budget lets the node go down at this time. */
+bool planner_may_take_down(const struct planner *p, uint32_t node, sim_time at);
 /* Adds the injection to the plan if the rules, the budget and the loader accept it. Callers
  * detect success by `p->plan.count`. */
 void planner_try_injection(struct planner *p, struct injection next);
@@ -143,8 +145,17 @@ bool planner_add_one_of(struct planner *p, uint32_t (*row_of)(uint64_t), uint64_
 /* ---- server_shape_faults.c ---- */
 /* Returns the VM that leads at `p->from` in the run without faults, or SIM_NONE. */
 uint32_t planner_leader(const struct planner *p);
+/* Returns the VM that the draft takes for the leader: that one, a rival, or a random server. Returns
+ * SIM_NONE if there is no server. */
+uint32_t planner_choose_leader(struct planner *p, const struct draft *draft);
+/* Returns a random server outside the node `except`, preferably one with a replica; or SIM_NONE. */
+uint32_t planner_draw_replica(struct planner *p, uint32_t except);
 /* Adds the faults of the draft's shape, or random faults if the world does not allow those. */
 void planner_add_shape(struct planner *p, const struct draft *draft);
+
+/* ---- server_pair_faults.c ---- */
+/* Adds the faults of the draft's pairs, or random faults if the world allows none of those. */
+void planner_add_pairs(struct planner *p, const struct draft *draft);
 
 /* ---- server_partitions.c ---- */
 /* Adds a partition between servers, and often a follow-up fault. Returns whether it added anything. */
@@ -154,6 +165,9 @@ bool planner_add_partition(struct planner *p, const struct draft *draft);
 /* In a third of the calls for a scenario with `offers`, adds one of these commands, and mostly faults
  * that follow it. Returns whether it added anything. */
 bool planner_maybe_begin_with_offer(struct planner *p);
+/* Tries to add the command with this number of servers_command, if possible in `vm`. Returns whether
+ * it did. */
+bool planner_add_command(struct planner *p, uint32_t number, uint32_t vm, sim_time at);
 /* Sometimes adds offered commands near the plan's faults, and always if it has none. */
 void planner_maybe_add_offers(struct planner *p);
 /* Returns whether `next` would be the plan's second command with an undo. Two such commands together
@@ -191,6 +205,9 @@ void planner_maybe_add_follow_up(struct planner *p, const struct draft *draft);
 /* ---- guest_targeted_faults.c ---- */
 /* Adds the draft's targeted fault at a call or a segment of a server. */
 void planner_add_guest_call_fault(struct planner *p, const struct draft *draft);
+/* Tries to add a fault of this kind and duration at a call that may not come. */
+void planner_try_optional_call_fault(struct planner *p, const struct injection_point *point,
+                                     enum guest_fault_kind kind, sim_time duration);
 /* Adds a fault that preempts the threads of all servers at random. */
 void planner_add_preemption(struct planner *p);
 /* Adds a short power cut of one or several servers with a disk, at `p->from` (servers.h, V11). */

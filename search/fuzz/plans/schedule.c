@@ -656,6 +656,11 @@ void schedule_add_takeover(struct schedule *schedule, const struct draft *draft,
     server_rounds_add_takeover(schedule->servers, draft, takeover, has_passed);
 }
 
+struct server_pairs *schedule_pairs(const struct schedule *schedule)
+{
+    return schedule->servers != NULL ? server_rounds_pairs(schedule->servers) : NULL;
+}
+
 uint64_t schedule_add_server_round(struct schedule *s, uint64_t left)
 {
     if (s->servers == NULL) {

@@ -45,6 +45,8 @@ void schedule_set_settled_window(struct schedule *schedule, const struct servers
 /* Receives the result of a draft with `watches_takeover`. */
 void schedule_add_takeover(struct schedule *schedule, const struct draft *draft,
                            struct server_takeover takeover, bool has_passed);
+/* Returns the pairs of the present epoch, or NULL if the world has no servers. */
+struct server_pairs *schedule_pairs(const struct schedule *schedule);
 void schedule_free(struct schedule *schedule);
 
 /* ---- the functions of world_kind.h ---- */

@@ -7,6 +7,9 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 
+/* A node or an array takes orders again this long after its fault. */
+#define RETURN_NS (10 * SIM_S)
+
 struct span {
     sim_time from, until;
 };
@@ -166,6 +169,55 @@ static bool fault_has_effect(const struct question *q, const struct scenario_fau
     }
 }
 
+/* Returns whether the item may keep the VM's node from carrying out an order for it. */
+static bool may_block_orders(const struct question *q, const struct scenario_item *item,
+                             uint32_t vm)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    const struct scenario_part node = {SCENARIO_NODE, q->scenario->vms[vm].node};
+    if (item->kind != SCENARIO_FAULT) {
+        return scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm;
+    }
+
+    const bool has_machines = fault->target == SCENARIO_FAULT_MACHINE;
+    if (has_machines && fault->machines.items[0].kind == SCENARIO_VM) {
+        return false;
+    }
+    const bool stops =
+        has_kind(item, FAULT_CRASH) || has_kind(item, FAULT_REBOOT) || has_kind(item, FAULT_FREEZE);
+    return q->scenario->san_count > 0 ||
+           (stops && (!has_machines || q->vms_move || fault_has_part(&fault->machines, node)));
+}
+
+/* Works like span_of, but takes a fault that waits for a condition as the next step of the item before it. */
+static struct span span_of_step(const struct question *q, uint32_t index)
+{
+    const struct scenario_item *item = &q->scenario->timeline[index];
+    const sim_time previous_end =
+        index > q->first ? span_of(q->scenario, index - 1).until : SIM_NEVER;
+    if (item->trigger != SCENARIO_WHEN || item->kind != SCENARIO_FAULT ||
+        item->action.fault.for_ns == QUANTITY_ABSENT || previous_end == SIM_NEVER) {
+        return span_of(q->scenario, index);
+    }
+    const sim_time from = previous_end + item->delay_ns;
+    return (struct span){from, from + item->action.fault.for_ns};
+}
+
+/* Returns whether the order that undoes a crash or a pause of a VM will be carried out (F5). */
+static bool can_be_undone(const struct question *q)
+{
+    const struct scenario_part machine = q->scenario->timeline[q->item].action.power.machine;
+    const struct span own = span_of(q->scenario, q->item);
+    for (uint32_t i = q->first; i < q->scenario->item_count && machine.kind == SCENARIO_VM; i++) {
+        const struct span other = span_of_step(q, i);
+        if (other.from - SIM_S <= own.until && own.from - RETURN_NS <= other.until &&
+            may_block_orders(q, &q->scenario->timeline[i], machine.index)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool item_has_effect(struct question *q, sim_time window_end)
 {
     const struct scenario_item *item = &q->scenario->timeline[q->item];
@@ -180,7 +232,7 @@ static bool item_has_effect(struct question *q, sim_time window_end)
     case SCENARIO_FAULT:
         return fault_has_effect(q, &item->action.fault);
     case SCENARIO_POWER:
-        return affects_machine(q, item->action.power.machine);
+        return affects_machine(q, item->action.power.machine) && can_be_undone(q);
     case SCENARIO_BURST:
         return q->span.from < window_end;
     default:

@@ -6,7 +6,9 @@
  *      a network carries no traffic between machines;
  *  F2. its target is off for as long as the fault lasts, or its services are killed for that long;
  *  F3. it cuts the power or kills, and its target is already off or killed;
- *  F4. it is a burst after the last operation.
+ *  F4. it is a burst after the last operation;
+ *  F5. it is the order that starts or resumes a VM again, and the VM's node or storage may then be away.
+ *      Nothing repeats such an order, so the fault before it would never heal.
  *
  * Where VMs can change their nodes, nothing is concluded from a VM's node. */
 #ifndef ORRERY_SEARCH_SERVER_EFFECTS_H

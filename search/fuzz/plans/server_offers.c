@@ -7,6 +7,8 @@
 /* A command starts up to this long before a fault, so that the fault can interrupt it. */
 #define LEAD_NS_MAX  (SIM_S / 2)
 #define COMMANDS_MAX 2U
+/* In a study or a pair, an undo comes this long after its command. */
+#define UNDO_DELAY_NS (2 * SIM_S)
 
 static const struct scenario_offer *offer_of(const struct planner *p,
                                              const struct injection *injection)
@@ -81,6 +83,21 @@ static bool add_command(struct planner *p, sim_time at)
     next.start.at = at;
     next.duration = planner_draw_duration(p);
     planner_try_injection(p, next);
+    return p->plan.count > before;
+}
+
+bool planner_add_command(struct planner *p, uint32_t number, uint32_t vm, sim_time at)
+{
+    const uint32_t before = p->plan.count;
+    const struct server_command command = servers_command(p->scenario, number, vm);
+    if (command.offer != NULL) {
+        const char *row = command.offer->undo != NULL ? "command-and-undo" : "command";
+        planner_try_injection(p, (struct injection){.row = catalog_named(row),
+                                                    .target = command.vm,
+                                                    .details = command.index,
+                                                    .start.at = at,
+                                                    .duration = UNDO_DELAY_NS});
+    }
     return p->plan.count > before;
 }
 

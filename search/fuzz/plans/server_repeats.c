@@ -6,8 +6,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define WHOLE     1024U /* The share of a kind that keeps all its plans. */
-#define SHARE_MIN (WHOLE / 16)
+#define WHOLE         1024U /* The share of a kind that keeps all its plans. */
+#define SHARE_MIN     (WHOLE / 16)
+#define REPEAT_WEIGHT 2U /* K1 */
 
 struct fault_kind_key {
     bool is_settled;
@@ -64,6 +65,8 @@ static struct fault_kind_key key_of(const struct draft *draft, const struct plan
         key.point = recorder_name_hash(draft->point.kind) + (uint64_t)draft->point.guest_call;
     } else if (catalog_uses(&catalog[injection->row], 'Y')) {
         key.point = 1 + (uint64_t)injection->details;
+    } else if (catalog_uses(&catalog[injection->row], 'Q')) {
+        key.point = 1;
     }
     return key;
 }
@@ -107,7 +110,8 @@ static uint64_t lowest_share(const struct server_repeats *repeats, const struct 
     return lowest;
 }
 
-static void count(struct server_repeats *repeats, struct fault_kind_key key, bool is_repeat)
+/* Counts so many failures against the kind, or with 0 a pass for it. */
+static void count(struct server_repeats *repeats, struct fault_kind_key key, uint32_t failures)
 {
     struct repeat_tally *tally = find_tally(repeats, key);
     if (tally == NULL) {
@@ -115,34 +119,44 @@ static void count(struct server_repeats *repeats, struct fault_kind_key key, boo
         *tally = (struct repeat_tally){.next = repeats->tallies, .key = key};
         repeats->tallies = tally;
     }
-    *(is_repeat ? &tally->repeats : &tally->passes) += 1;
+    tally->repeats += failures;
+    tally->passes += failures == 0;
     if (key.point != 0) {
-        count(repeats, wider(key), is_repeat);
+        count(repeats, wider(key), failures);
     }
 }
 
 /* Remembers the signature, and returns whether it is new. */
-static bool add_signature(struct server_repeats *repeats, const char *text)
+static bool add_signature(struct server_repeats *repeats, const char *text, size_t length)
 {
     struct repeat_signature **link = &repeats->signatures;
-    while (*link != NULL && strcmp((*link)->text, text) != 0) {
+    while (*link != NULL &&
+           (strlen((*link)->text) != length || strncmp((*link)->text, text, length) != 0)) {
         link = &(*link)->next;
     }
     if (*link != NULL) {
         return false;
     }
     *link = arena_alloc(&repeats->arena, sizeof **link);
-    (*link)->text = arena_copy(&repeats->arena, text, strlen(text));
+    (*link)->text = arena_copy(&repeats->arena, text, length);
     return true;
 }
 
 void server_repeats_note(struct server_repeats *repeats, const struct draft *draft,
-                         const struct plan *plan, const char *signature)
+                         const struct plan *plan, const char *signatures)
 {
-    const bool has_failed = signature[0] != '\0';
-    if (has_failed && add_signature(repeats, signature)) {
+    const bool has_failed = signatures[0] != '\0';
+    bool has_new = false;
+    for (const char *line = signatures; *line != '\0'; line += strspn(line, "\n")) {
+        const size_t length = strcspn(line, "\n");
+        has_new |= add_signature(repeats, line, length);
+        line += length;
+    }
+    if (has_new && (plan->count > 1 || plan->has_targeted_fault)) {
         return;
     }
+
+    const uint32_t failures = has_new ? 1 : REPEAT_WEIGHT;
     const uint64_t lowest = lowest_share(repeats, draft, plan);
     bool counts[PLAN_FAULTS_MAX];
     for (uint32_t i = 0; i < plan->count; i++) {
@@ -150,7 +164,7 @@ void server_repeats_note(struct server_repeats *repeats, const struct draft *dra
     }
     for (uint32_t i = 0; i < plan->count; i++) {
         if (counts[i]) {
-            count(repeats, key_of(draft, plan, i), has_failed);
+            count(repeats, key_of(draft, plan, i), has_failed ? failures : 0);
         }
     }
     repeats->has_repeats |= has_failed;

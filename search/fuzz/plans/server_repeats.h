@@ -1,11 +1,12 @@
 /* search/fuzz/plans/server_repeats.h - leaves out plans that would probably repeat a finding.
  *
  * Each fault of a plan has a kind: the plan's start, fresh or settled, and what the fault does, such
- * as cutting the power. A targeted fault also has a narrower kind, with its kind of point.
+ * as cutting the power. A targeted fault also has a narrower kind, with its kind of point. So
+ * has a fault of several servers at once.
  *
- *  K1. A plan that passes counts for all its kinds. One that fails with a signature that was seen
- *      before counts against the kinds that are most suspect so far. A new signature counts for
- *      neither.
+ *  K1. A plan that passes counts for all its kinds. One that fails only with signatures that were seen
+ *      before counts twice against the kinds that are most suspect so far. One with a new signature
+ *      counts once if it has a single fault at no particular call, and otherwise for neither.
  *  K2. A kind keeps a share of its plans that falls with the square of its share of passes. A narrow
  *      kind begins with the share of its wider kind. A plan gets the lowest share of its kinds, but
  *      at least 1/16, because the same faults may also show another cause.
@@ -24,9 +25,9 @@ struct server_repeats {
     bool has_repeats; /* Until this is set, no plan is left out. */
 };
 
-/* Notes the result of a plan (K1). `signature` stands for all its failures, and is "" if it has none. */
+/* Notes the result of a plan (K1). `signatures` has a line for each of its failures. */
 void server_repeats_note(struct server_repeats *repeats, const struct draft *draft,
-                         const struct plan *plan, const char *signature);
+                         const struct plan *plan, const char *signatures);
 /* Returns whether to leave the plan out (K2). */
 bool server_repeats_leave_out(const struct server_repeats *repeats, uint64_t seed,
                               const struct draft *draft, const struct plan *plan);

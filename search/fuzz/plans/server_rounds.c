@@ -53,6 +53,8 @@ struct server_rounds {
     struct point_kind *kinds;
     struct segment_targets *segments;
     struct server_shapes shapes;
+    struct server_pairs *pairs;
+    uint32_t pair_turn;     /* The number of plans so far whose places pairs could have taken. */
     uint32_t opening_count; /* The plans of R7, which do not make rounds grow. */
     bool has_traced;
     /* The windows and this round's worlds, by `starts_settled`. A window is NULL until it is known. */
@@ -120,12 +122,28 @@ void server_rounds_add_takeover(struct server_rounds *rounds, const struct draft
     server_shapes_learn(&rounds->shapes, draft, takeover, has_passed);
 }
 
+struct server_pairs *server_rounds_pairs(const struct server_rounds *rounds)
+{
+    return rounds->pairs;
+}
+
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point)
 {
     const struct servers_window *window = rounds->windows[draft_starts_settled(tracing_run)];
     if (window == NULL || point->at < window->begin) {
         return;
+    }
+    if (tracing_run->studies_event) {
+        for (enum guest_fault_kind fault = 0; fault < GUEST_FAULT_KINDS; fault++) {
+            server_pairs_add_call(rounds->pairs, tracing_run, point, fault,
+                                  priorities[point->effect][fault]);
+        }
+        return;
+    }
+
+    if (tracing_run->parent == NULL) {
+        server_pairs_add_routine(rounds->pairs, point);
     }
     segment_targets_add_point(rounds->segments, tracing_run, point);
     if (point_is_segment(point)) {
@@ -312,6 +330,22 @@ static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_
     }
 }
 
+/* Gives pairs to some of the round's random plans and partitions (R9). */
+static void add_pairs(struct server_rounds *r)
+{
+    const uint32_t successor = r->shapes.parent != NULL ? r->shapes.successor : SIM_NONE;
+    for (struct draft *each = r->drafts; each < r->drafts + r->count; each++) {
+        const bool is_plain = each->step == DRAFT_FAULTS && each->shape == SHAPE_NONE &&
+                              !each->traces_calls && !each->only_preempts && !each->cuts_early &&
+                              !each->fails_storage;
+        if (is_plain && r->pair_turn++ % 3 < (server_pairs_has_untried(r->pairs) ? 2 : 1)) {
+            each->pairs =
+                server_pairs_choose(r->pairs, server_shapes_outage(&r->shapes), successor);
+            each->rival = r->shapes.rival;
+        }
+    }
+}
+
 /* Returns whether the rules allow a fault that discards what a server has not synced. */
 static bool may_lose_unsynced_data(const struct plan_rules *rules)
 {
@@ -396,6 +430,7 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
         /* They fork in the first half of the window, so that the workload goes on meanwhile. */
         add_outages(r, ((r->count + last_count) / 2) + 1, (struct draft){.parts_servers = true}, 2);
     }
+    add_pairs(r);
 
     for (uint32_t i = 0; i < last_count; i++) {
         r->drafts[r->count++] = last[i];
@@ -413,6 +448,7 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
     rounds->rules = rules;
     rounds->windows[false] = &rules->servers;
     rounds->segments = segment_targets_new(arena, rules->seed);
+    rounds->pairs = server_pairs_new(arena, rules);
     rounds->has_ranges = worlds->range_count > 0;
     rounds->shapes = (struct server_shapes){.rules = rules, .has_ranges = rounds->has_ranges};
     return rounds;

@@ -9,7 +9,7 @@
  *  R3. The first tracing run has no faults. A few plans of later rounds are traced too, and
  *      one targeted fault in four goes to a kind of point that only these plans have seen, which
  *      belongs to a recovery.
- *  R4. If the servers run on several nodes, at least a third of each round parts their network.
+ *  R4. If the servers run on several nodes, at least a third of each round parts their network, before R9.
  *  R5. The first round has fresh starts, and ends with a run without faults that measures and traces
  *      the settled start (servers.h, V9). After that, half of the random plans have each start, and a
  *      targeted fault has that of the run which found its point.
@@ -18,11 +18,13 @@
  *  R7. The stages of server_shapes.h and then the first tracing run come before all these rounds, so the
  *      first round already has targeted faults. The second cuts the power of all servers again, with a
  *      settled start, since a bug of the first start may have hidden another.
- *  R8. In one plan of each round, all servers lose power while the leader's disk is slow. */
+ *  R8. In one plan of each round, all servers lose power while the leader's disk is slow.
+ *  R9. Plans of pairs (server_pairs.h) take the places of two in three random plans and partitions, and
+ *      of one in three once each pair has been chosen. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 
-#include "search/fuzz/plans/plan.h"
+#include "search/fuzz/plans/server_pairs.h"
 
 struct server_rounds;
 
@@ -39,6 +41,8 @@ void server_rounds_set_settled_window(struct server_rounds *rounds,
 /* Records the result of a draft with `watches_takeover`. */
 void server_rounds_add_takeover(struct server_rounds *rounds, const struct draft *draft,
                                 struct server_takeover takeover, bool has_passed);
+/* Returns the pairs that the rounds cover. */
+struct server_pairs *server_rounds_pairs(const struct server_rounds *rounds);
 /* Records one injection point that the tracing run has found. */
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point);

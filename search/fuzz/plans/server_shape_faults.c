@@ -2,13 +2,12 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
+#include "checks/judge/judge_recovery.h"
 #include "language/scenario_vms.h"
 
 #include <sys/param.h>
 
 #define POWER_CUT_NS SIM_S
-/* If the lease is unknown, an outage at least outlasts the default timeout of a workload. */
-#define DEFAULT_OUTAGE_NS (5 * SIM_S)
 /* Faults of disks are measured in thirds of the remaining window, which are at most this long. */
 #define THIRD_NS_MAX (5 * SIM_S)
 
@@ -36,8 +35,7 @@ static uint32_t replica_rank(const struct planner *p, uint32_t vm)
     return (answers ? 1U : 0U) + (servers_keeps_data(p->scenario, vm) ? 1U : 0U);
 }
 
-/* Returns a random server of the highest rank outside the node `except`, or SIM_NONE. */
-static uint32_t draw_replica(struct planner *p, uint32_t except)
+uint32_t planner_draw_replica(struct planner *p, uint32_t except)
 {
     uint32_t chosen = SIM_NONE, best = 0, seen = 0;
     for (uint32_t vm = 0; vm < p->scenario->vm_count; vm++) {
@@ -118,8 +116,9 @@ static bool cut_power_of_slow_disk(struct planner *p, uint32_t vm)
 static bool fill_disk(struct planner *p, uint32_t vm)
 {
     const sim_time time = third_of_rest(p);
+    const sim_time delay = max_i64(time, servers_restart_delay(p->scenario, RECOVERY_GRACE_NS));
     return strike(p, "guest-disk-full", vm,
-                  (struct injection){.start.at = p->from, .duration = time, .step_delay = time});
+                  (struct injection){.start.at = p->from, .duration = time, .step_delay = delay});
 }
 
 /* Cuts a follower off, and stops the leader just before that follower is back. On two nodes, the
@@ -127,7 +126,8 @@ static bool fill_disk(struct planner *p, uint32_t vm)
 static bool leave_stale_follower(struct planner *p, uint32_t leader, struct injection outage)
 {
     const bool is_pair = servers_count_nodes(p->scenario) == 2;
-    const uint32_t parted = is_pair ? leader : draw_replica(p, p->scenario->vms[leader].node);
+    const uint32_t parted =
+        is_pair ? leader : planner_draw_replica(p, p->scenario->vms[leader].node);
     if (!strike(p, "server-isolated", parted, outage)) {
         return false;
     }
@@ -159,7 +159,7 @@ static bool add_faults(struct planner *p, const struct draft *draft, uint32_t le
 {
     const struct injection outage = {.start.at = p->from,
                                      .duration = draft->outage_ns > 0 ? draft->outage_ns
-                                                                      : DEFAULT_OUTAGE_NS};
+                                                                      : SERVERS_DEFAULT_OUTAGE_NS};
     switch (draft->shape) {
     case SHAPE_LEADER_CUT_OFF:
         return take_away(p, "server-isolated", leader, outage);
@@ -175,20 +175,34 @@ static bool add_faults(struct planner *p, const struct draft *draft, uint32_t le
         return fill_disk(p, server_with_data(p, leader));
     case SHAPE_STALE_FOLLOWER:
         return leave_stale_follower(p, leader, outage);
+    case SHAPE_COMMAND:
+        return planner_add_command(p, draft->command, leader, p->from);
     default:
         return strike_successor(p, draft->successor, outage);
     }
 }
 
+static uint32_t known_leader(const struct planner *p, const struct draft *draft)
+{
+    return draft->rival > 0 ? p->rules->servers.leaders.rivals[draft->rival - 1]
+                            : planner_leader(p);
+}
+
+uint32_t planner_choose_leader(struct planner *p, const struct draft *draft)
+{
+    const uint32_t known = known_leader(p, draft);
+    return is_server(p, known) ? known : planner_draw_replica(p, SIM_NONE);
+}
+
 void planner_add_shape(struct planner *p, const struct draft *draft)
 {
-    const uint32_t known =
-        draft->rival > 0 ? p->rules->servers.leaders.rivals[draft->rival - 1] : planner_leader(p);
-    const uint32_t leader = is_server(p, known) ? known : draw_replica(p, SIM_NONE);
+    const uint32_t known = known_leader(p, draft);
+    const uint32_t leader = planner_choose_leader(p, draft);
     if (leader == SIM_NONE || !add_faults(p, draft, leader)) {
         planner_add_random_faults(p, draft);
         return;
     }
+    p->plan.has_shape = true;
     p->plan.parts_leader |= draft->shape == SHAPE_LEADER_CUT_OFF && known != SIM_NONE &&
                             p->rules->servers.leaders.evidence != LEADER_GUESSED;
     p->plan.strikes_successor = draft->shape == SHAPE_SUCCESSOR_FAILS;

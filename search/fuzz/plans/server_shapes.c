@@ -64,6 +64,11 @@ static void add(struct stage *stage, enum catalog_family family, struct draft dr
     if (plan_rules_allow(stage->shapes->rules, family)) {
         SIM_ASSERT(stage->count < SHAPES_STAGE_MAX);
         draft.parent = stage->world;
+        draft.studies_event =
+            (draft.shape == SHAPE_LEADER_KILLED || draft.shape == SHAPE_COMMAND) &&
+            stage->shapes->rules->faults_max > 1;
+        draft.traces_calls =
+            draft.studies_event && plan_rules_allow(stage->shapes->rules, FAMILY_CALLS);
         stage->drafts[stage->count++] = draft;
     }
 }
@@ -175,12 +180,24 @@ static void add_successor_fault(struct stage *stage)
     stage->count = server_shapes_follow(stage->shapes, stage->drafts);
 }
 
+static void add_commands(struct stage *stage)
+{
+    for (uint32_t i = 0; i < stage->shapes->rules->servers.command_count; i++) {
+        add(stage, FAMILY_ADMIN,
+            (struct draft){.step = DRAFT_FAULTS,
+                           .from = stage->from,
+                           .shape = SHAPE_COMMAND,
+                           .rival = stage->rival,
+                           .command = i});
+    }
+}
+
 uint32_t server_shapes_next(struct server_shapes *shapes, const struct draft *world,
                             struct draft out[SHAPES_STAGE_MAX])
 {
-    static void (*const stages[])(struct stage *) = {add_first_shapes, add_rival_partitions,
-                                                     add_long_partition, add_outages,
-                                                     add_successor_fault};
+    static void (*const stages[])(struct stage *) = {add_first_shapes,    add_rival_partitions,
+                                                     add_long_partition,  add_outages,
+                                                     add_successor_fault, add_commands};
     const struct servers_window *window = &shapes->rules->servers;
     const uint64_t slots = servers_fork_slots(window);
     const uint64_t slot =

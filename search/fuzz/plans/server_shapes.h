@@ -8,7 +8,9 @@
  *      next stages try the rivals of a guessed leader, and a longer partition. Later outages outlast
  *      the lease. If none was seen, a pause is as long as the longer partition.
  *  H3. A plan that has passed with a change of the leader is a parent of further plans. These repeat it,
- *      and then strike the successor. The last stage has one of them, and so has each later round.
+ *      and then strike the successor. One stage has such a plan, and so has each later round.
+ *  H4. The last stage runs each offered command alone. These plans and the kill of the leader are the
+ *      studies of server_pairs.h.
  *
  * server_shape_faults.c turns a shape into faults. */
 #ifndef ORRERY_SEARCH_SERVER_SHAPES_H

@@ -3,6 +3,7 @@
 #include "language/expression/expression.h"
 #include "language/files/image_store.h"
 #include "language/files/prepared_store.h"
+#include "language/item.h"
 #include "language/rules/fault_rules.h"
 #include "language/scenario_end.h"
 #include "language/scenario_expect.h"
@@ -104,6 +105,33 @@ static void add_full_checkups(struct sketch *sketch)
     }
 }
 
+/* Returns whether the timeline has a fault that does not act from the start. */
+static bool has_later_fault(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item_role_of(item) == ITEM_BREAKS &&
+            (item->trigger != SCENARIO_AT || item->at_ns > 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Lets each workload outlast the faults of plans (V12). `recovers-within` needs that in any case. */
+static void add_continuations(struct sketch *sketch, const struct scenario *scenario)
+{
+    for (struct yaml_node *item = first_child_at(sketch->root, "timeline"); item != NULL;
+         item = item->next) {
+        struct yaml_node *workload = yaml_tree_get(item, "workload");
+        if (workload != NULL && yaml_tree_get(workload, "outlasts") == NULL &&
+            yaml_tree_get(workload, "template") == NULL &&
+            (!has_later_fault(scenario) || yaml_tree_get(workload, "recovers-within") != NULL)) {
+            put_yaml(sketch, workload, "outlasts", "'fuzz[0-9]*'");
+        }
+    }
+}
+
 /* Gives a start limit to each service of the guest that has none (V10). */
 static void limit_starts(struct sketch *sketch, const struct yaml_node *guest)
 {
@@ -135,6 +163,7 @@ void servers_prepare(struct sketch *sketch, const struct scenario *scenario)
     pin_prepared_disks(sketch, scenario);
     start_vms_with_nodes(sketch);
     add_full_checkups(sketch);
+    add_continuations(sketch, scenario);
     for (const struct yaml_node *vm = first_child_at(sketch->root, "vms"); vm != NULL;
          vm = vm->next) {
         limit_starts(sketch, yaml_tree_get(vm, "guest"));
@@ -213,6 +242,25 @@ void servers_set_end(struct sketch *sketch, const struct scenario_end *written, 
 }
 
 /* ---- faults ---- */
+
+sim_time servers_restart_delay(const struct scenario *scenario, sim_time limit_ns)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        if (workload == NULL || workload->template != NULL) {
+            continue;
+        }
+
+        /* A change has to begin after the limit, and may fail only by its timeout. */
+        const sim_time limit =
+            workload->recovers_ns != QUANTITY_ABSENT ? workload->recovers_ns : limit_ns;
+        if (limit > 0) {
+            longest = MAX(longest, limit + MAX(workload->every_ns, SIM_S) + workload->timeout_ns);
+        }
+    }
+    return longest;
+}
 
 uint32_t servers_weight(const struct catalog_row *row)
 {
@@ -501,6 +549,54 @@ const struct scenario_offer *servers_offer(const struct scenario *scenario, uint
         index -= program->offer_count;
     }
     return &program->offers[index];
+}
+
+/* Returns the offer number `nth` of the VM's service with this name. */
+static struct server_command command_in(const struct scenario *scenario, uint32_t vm,
+                                        const char *service, uint32_t nth)
+{
+    uint32_t index = nth;
+    for (uint32_t i = 0; vm < scenario->vm_count && i < scenario->vms[vm].guest.program_count;
+         i++) {
+        const struct scenario_program *program = &scenario->vms[vm].guest.programs[i];
+        if (strcmp(program->name, service) == 0 && nth < program->offer_count) {
+            return (struct server_command){&program->offers[nth], vm, index};
+        }
+        index += program->offer_count;
+    }
+    return (struct server_command){0};
+}
+
+/* Returns how many of the service's offers a VM before `vm` has too. */
+static uint32_t count_earlier_offers(const struct scenario *scenario, uint32_t vm,
+                                     const struct scenario_program *program)
+{
+    uint32_t count = 0;
+    for (uint32_t other = 0; other < vm; other++) {
+        while (count < program->offer_count &&
+               command_in(scenario, other, program->name, count).offer != NULL) {
+            count++;
+        }
+    }
+    return count;
+}
+
+struct server_command servers_command(const struct scenario *scenario, uint32_t number,
+                                      uint32_t preferred)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        for (uint32_t i = 0; i < scenario->vms[vm].guest.program_count; i++) {
+            const struct scenario_program *program = &scenario->vms[vm].guest.programs[i];
+            const uint32_t nth = count_earlier_offers(scenario, vm, program) + number;
+            if (nth < program->offer_count) {
+                const struct server_command own =
+                    command_in(scenario, preferred, program->name, nth);
+                return own.offer != NULL ? own : command_in(scenario, vm, program->name, nth);
+            }
+            number = nth - program->offer_count;
+        }
+    }
+    return (struct server_command){0};
 }
 
 sim_time servers_undo_timeout(const struct scenario_offer *offer)

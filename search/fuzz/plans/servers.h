@@ -20,7 +20,9 @@
  *      and the faults come after that. The item counts as part of the scenario, and not as injected.
  * V10. Each service has a `start-limit`, unless the scenario says otherwise.
  * V11. If the timeline pauses before `begin`, the kernel meanwhile writes what the first start has not
- *      synced. Some plans therefore cut the power early in that pause, and run from time 0. */
+ *      synced. Some plans therefore cut the power early in that pause, and run from time 0.
+ * V12. Each workload outlasts the plan's faults, unless the scenario says otherwise. It does not if the
+ *      timeline has later faults of its own, which may rely on the workload's end. */
 #ifndef ORRERY_SEARCH_SERVERS_H
 #define ORRERY_SEARCH_SERVERS_H
 
@@ -34,6 +36,9 @@
 #define SERVERS_OBSTACLE_BYTES  160U
 #define SERVERS_SYNC_ITEM       "fuzz-sync" /* The name of the item of V9. */
 #define SERVERS_EARLY_OUTAGE_NS SIM_S       /* The length of the power cut of V11. */
+#define SERVERS_COMMANDS_MAX    8U /* So many different offered commands are events of pairs. */
+/* If the lease is unknown, an outage at least outlasts the default timeout of a workload. */
+#define SERVERS_DEFAULT_OUTAGE_NS (5 * SIM_S)
 /* With fewer nodes, a minority of the servers is a single one. */
 #define SERVERS_MINORITY_NODES_MIN 5U
 
@@ -68,6 +73,10 @@ struct servers_window {
     uint32_t member_count;
     uint32_t client_containers; /* A set of stations (server_containers.h). */
     struct server_leaders leaders;
+    uint32_t fault_kinds;           /* The result of server_fault_kinds_of. */
+    bool has_followers, has_copies; /* Servers run on several nodes, and several have disks. */
+    uint32_t command_count,
+        undone_commands; /* The second has a bit for each command with an undo. */
     bool may_settle;     /* A server has a disk, and the run had no settled start. */
     bool is_replicated;  /* The servers run on several nodes, or in several containers. */
     bool has_initiators; /* A LUN or share is presented to guests. */
@@ -81,7 +90,8 @@ uint64_t servers_fork_slots(const struct servers_window *window);
 sim_time servers_fork_time(const struct servers_window *window, uint64_t slot);
 
 /* Edits the scenario's sketch: VMs start with their nodes (V4), images get digests (V5),
- * workloads get full checkups (V7), disks get volatile caches (V8), and services get limits (V10). */
+ * workloads get full checkups and continuations (V7, V12), disks get volatile caches (V8), and services
+ * get limits (V10). */
 void servers_prepare(struct sketch *sketch, const struct scenario *scenario);
 /* Gives the scenario's sketch, which has no injected items, a settled start (V9). Returns the item. */
 const struct yaml_node *servers_add_sync(struct sketch *sketch, const struct scenario *scenario,
@@ -93,6 +103,10 @@ bool servers_need_recovery(const struct scenario *scenario);
  * that last `overtime` beyond the window (V2). */
 void servers_set_end(struct sketch *sketch, const struct scenario_end *written, sim_time window_end,
                      sim_time overtime, sim_time recovery_ns, sim_time checkup_ns);
+
+/* Returns how long a restart has to wait so that each workload shows whether the servers recover
+ * without it. `limit_ns` stands for a missing `recovers-within`; with 0, such a workload does not count. */
+sim_time servers_restart_delay(const struct scenario *scenario, sim_time limit_ns);
 
 /* Returns the weight that replaces the row's own weight in a world with servers (V3). */
 uint32_t servers_weight(const struct catalog_row *row);
@@ -128,6 +142,15 @@ uint32_t servers_offer_count(const struct scenario *scenario, uint32_t vm);
 /* Returns the VM's offer with this index, modulo their number, or NULL if it has none. */
 const struct scenario_offer *servers_offer(const struct scenario *scenario, uint32_t vm,
                                            uint32_t index);
+
+struct server_command {
+    const struct scenario_offer *offer; /* NULL if there is no such command. */
+    uint32_t vm, index;                 /* The arguments of servers_offer. */
+};
+/* Returns the scenario's command with this number, in the VM `preferred` if that has it. Services of
+ * the same name count once. */
+struct server_command servers_command(const struct scenario *scenario, uint32_t number,
+                                      uint32_t preferred);
 /* Returns for how long the offer's `undo` is repeated. */
 sim_time servers_undo_timeout(const struct scenario_offer *offer);
 

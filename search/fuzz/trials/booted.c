@@ -221,6 +221,19 @@ static void find_early_pause(struct servers_window *window, const struct run_res
     }
 }
 
+/* Notes which events and members the pairs of this world can have. */
+static void list_events(struct servers_window *window, const struct scenario *scenario)
+{
+    window->fault_kinds = server_fault_kinds_of(scenario);
+    window->has_followers = window->is_replicated && servers_count_nodes(scenario) > 1;
+    window->has_copies = servers_count_with_data(scenario) > 1;
+    for (uint32_t i = 0; i < SERVERS_COMMANDS_MAX; i++) {
+        const struct scenario_offer *offer = servers_command(scenario, i, SIM_NONE).offer;
+        window->command_count += offer != NULL;
+        window->undone_commands |= (uint32_t)(offer != NULL && offer->undo != NULL) << i;
+    }
+}
+
 /* Without operations, the window begins when the guests are ready, the resources are held, and the
  * first item has stopped waiting. */
 struct servers_window booted_window(const struct run_result *result)
@@ -276,6 +289,7 @@ struct servers_window booted_window(const struct run_result *result)
     window.is_replicated &= window.tests.server_count != 1;
     server_containers_measure(&window, result);
     window.has_initiators = scenario_has_guest_storage(scenario);
+    list_events(&window, scenario);
     window.run_end = result->simulated_ns;
     window.checkup_ns = longest_checkup(scenario) + RESTART_NS;
     find_obstacle(result, window.obstacle, sizeof window.obstacle);

@@ -262,6 +262,7 @@ static void run_order(struct fork *self, struct order *order, const char *text)
     sketch_from_text(&sketch, text, order->injected);
     order->draft.parent = &root;
     order->draft.branch = NULL;
+    order->draft.pairs = NULL;
     self->child.batch = &batch;
     self->child.shared = &shared;
     self->child.written = &order->plan;

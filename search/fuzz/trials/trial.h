@@ -24,6 +24,8 @@
 #include "search/campaign/run_summary.h"
 #include "search/campaign/wall_clock.h"
 #include "search/fuzz/plans/coverage.h"
+#include "search/fuzz/plans/server_pairs.h"
+#include "search/fuzz/trials/curing_restart.h"
 #include "search/fuzz/trials/ending.h"
 
 #include <signal.h>
@@ -38,7 +40,9 @@ struct trial_verdict {
     struct failure failure;
     /* Why something that the run asks for was not judged, even if it has failed too; or "". */
     char doubt[VERDICT_REASON_BYTES];
-    char restarted_workload[NAME_BYTES_MAX + 1]; /* The answer of curing_restart_find. */
+    struct curing_restart restart;
+    struct event_study study; /* Set only by a draft with `studies_event`. */
+    uint64_t started_items;   /* A bit for each of the first injected items that has started. */
     sim_time simulated_ns;
     /* The time from the last start or end of an injected item to the run's end. */
     sim_time undisturbed_ns;

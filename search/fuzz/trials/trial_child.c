@@ -22,7 +22,7 @@
 #include "records/run_records.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/trials/booted.h"
-#include "search/fuzz/trials/curing_restart.h"
+#include "search/fuzz/trials/event_watch.h"
 #include "search/fuzz/trials/leader_watch.h"
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/signal_watch.h"
@@ -200,11 +200,12 @@ static bool has_filled_storage(const struct run_result *result, uint32_t index)
     return false;
 }
 
-/* Sets the verdict's `healed` and `undisturbed_ns` from how and when the injected items ended. */
+/* Sets the verdict's `healed`, `undisturbed_ns` and `started_items` from what the injected items did. */
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,
                            sim_time recovery_ns, struct trial_verdict *verdict)
 {
     sim_time last = 0;
+    uint64_t bit = 1;
     verdict->healed = sketch->injected == 0 || !reboots_late(result, recovery_ns);
     for (const struct yaml_node *node = sketch_injected(sketch); node != NULL; node = node->next) {
         uint32_t index = timeline_index(result, node);
@@ -212,6 +213,10 @@ static void judge_injected(const struct run_result *result, const struct sketch 
         sim_time at = item->ended_at != SIM_NEVER ? item->ended_at : item->started_at;
         if (at != SIM_NEVER) {
             last = max_i64(last, at);
+        }
+        if (!sketch_is_undo(node)) {
+            verdict->started_items |= at != SIM_NEVER ? bit : 0;
+            bit <<= 1;
         }
         if (yaml_tree_get(node, "fault") != NULL && ends_late(result, index, recovery_ns)) {
             verdict->healed = false;
@@ -308,8 +313,11 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         verdict.takeover = leader_watch_takeover(variant->leader_watch, result,
                                                  &child->batch->plans->rules->servers.leaders,
                                                  variant->plan.absence);
-        snprintf(verdict.restarted_workload, sizeof verdict.restarted_workload, "%s",
-                 curing_restart_find(result->scenario, result->judge));
+        verdict.restart = curing_restart_find(result->scenario, result->judge);
+        if (variant->draft->studies_event && variant->plan.has_shape) {
+            const uint32_t item = timeline_index(result, sketch_injected(child->batch->sketch));
+            verdict.study = event_watch_study(result, item, &variant->plan.injections[0]);
+        }
     }
 
     for (uint32_t i = 0; i < ORACLES; i++) {

@@ -54,6 +54,9 @@ Test(servers, generated_names_share_a_pattern)
 #define FAULT(at, keys, time) "{at: " at ", fault: {" keys ", for: " time "}}"
 #define OFF                   FAULT("2s", "machine: [node1, node2], crash: true", "3s") ", "
 #define KILLED                FAULT("2s", "machine: db1, kill: true", "3s") ", "
+#define CRASHED(vm)                                                                                \
+    "{at: 1s, power: {machine: " vm ", do: crash}, as: c}, "                                       \
+    "{when: c.end, delay: 2s, power: {machine: " vm ", do: power-on}}, "
 
 Test(servers, faults_without_an_effect_are_recognized)
 {
@@ -69,6 +72,8 @@ Test(servers, faults_without_an_effect_are_recognized)
         {false, FAULT("3s", "link: node1/lan, down: true", "1s") ", " OFF},
         {false, OFF FAULT("3s", "machine: db2, clock-offset: 3s", "1s")},
         {false, OFF "{at: 3s, power: {machine: db1, do: crash}}"},
+        {false, CRASHED("db1") OFF},
+        {true, CRASHED("db3") OFF},
         {false, KILLED FAULT("3s", "machine: db1, pause: true", "1s")},
         {false, KILLED FAULT("3s", "machine: db1, kill: true", "9s")},
         {true, KILLED FAULT("3s", "machine: node1, crash: true", "1s")},
@@ -261,10 +266,11 @@ static void note(struct server_repeats *repeats, struct plan plan, const char *s
 Test(servers, only_the_kind_that_repeats_a_finding_becomes_rare)
 {
     struct server_repeats repeats = {0};
-    note(&repeats, plan_of(false, "node-crash", NULL), "one cause");
-    note(&repeats, plan_of(false, "node-crash", NULL), "another cause");
+    note(&repeats, plan_of(false, "node-crash", "stutter"), "one cause\n");
+    note(&repeats, plan_of(false, "node-crash", "stutter"), "one cause\nanother cause\n");
     cr_expect_eq(kept(&repeats, plan_of(false, "node-crash", NULL)), 1000);
-    note(&repeats, plan_of(false, "node-crash", NULL), "one cause");
+    note(&repeats, plan_of(false, "node-crash", NULL), "another cause\n");
+    cr_expect_lt(kept(&repeats, plan_of(false, "node-crash", NULL)), 150);
     for (uint32_t i = 0; i < 9; i++) {
         note(&repeats, plan_of(false, "vm-crash", "guest-clock"), "one cause");
     }

@@ -1,0 +1,56 @@
+#include "search/fuzz/plans/server_fault_kinds.h"
+
+#include "language/scenario_vms.h"
+#include "search/fuzz/plans/injection.h"
+#include "search/fuzz/plans/servers.h"
+
+const struct server_fault_kind server_fault_kinds[] = {
+    [SERVER_FAULT_KILL] = {"kill", "service-kill", "servers-kill",
+                           KIND_STOPS_SERVICES | KIND_NEEDS_SERVICES, 3, 4},
+    {"power cut", "node-crash", "servers-power-cut",
+     KIND_STOPS_SERVICES | KIND_STOPS_GUEST | KIND_HARMS_DATA, 3, 4},
+    {"partition", "server-isolated", NULL, KIND_IS_SILENCE | KIND_NEEDS_PEERS, 4, 3},
+    {"cut-off container", "service-cut-off", NULL, KIND_IS_SILENCE, 3, 2},
+    {"pause", "service-pause", NULL, KIND_IS_SILENCE | KIND_NEEDS_SERVICES, 2, 2},
+    {"full disk", "guest-disk-full", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 3, 2},
+    {"disk errors", "guest-disk-errors", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
+    {"slow disk", "disk-latency", NULL, KIND_NEEDS_DISK, 2, 1},
+    {"wrong clock", "guest-clock", NULL, 0, 2, 1},
+};
+
+const uint32_t server_fault_kind_count = sizeof server_fault_kinds / sizeof *server_fault_kinds;
+_Static_assert(sizeof server_fault_kinds / sizeof *server_fault_kinds <= 32, "a bit for each kind");
+
+bool server_fault_kind_fits(const struct server_fault_kind *kind, const struct scenario *scenario,
+                            uint32_t vm)
+{
+    const struct scenario_vm *own = &scenario->vms[vm];
+    const struct catalog_row *row = &catalog[catalog_named(kind->row)];
+    if (!servers_is_server(scenario, vm) || own->node == SIM_NONE ||
+        !injection_fits(scenario, row)) {
+        return false;
+    }
+
+    const bool strikes_whole_vm = !catalog_uses(row, 'F') && (kind->traits & KIND_NEEDS_PEERS) == 0;
+    if (strikes_whole_vm &&
+        servers_holds_spared(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
+        return false;
+    }
+
+    const bool has_disk = servers_keeps_data(scenario, vm) &&
+                          (row->target != SCENARIO_DISK || own->disks[0].on.kind == SCENARIO_DISK);
+    const uint32_t unmet = (own->guest.program_count > 0 ? 0U : KIND_NEEDS_SERVICES) |
+                           (has_disk ? 0U : KIND_NEEDS_DISK);
+    return (kind->traits & unmet) == 0;
+}
+
+uint32_t server_fault_kinds_of(const struct scenario *scenario)
+{
+    uint32_t kinds = 0;
+    for (uint32_t i = 0; i < server_fault_kind_count; i++) {
+        for (uint32_t vm = 0; vm < scenario->vm_count && (kinds >> i & 1U) == 0; vm++) {
+            kinds |= (uint32_t)server_fault_kind_fits(&server_fault_kinds[i], scenario, vm) << i;
+        }
+    }
+    return kinds;
+}
