@@ -6,6 +6,7 @@
 #include "checks/judge/judge_workloads.h"
 #include "language/item.h"
 #include "language/scenario_images.h"
+#include "records/guest_fault_words.h"
 
 static bool has_kind(const struct scenario_item *item, enum fault_kind kind)
 {
@@ -15,7 +16,14 @@ static bool has_kind(const struct scenario_item *item, enum fault_kind kind)
 /* Returns the `since` of a fault after which recovery is judged, and NULL for any other item. */
 static const char *end_clause(const struct scenario_item *item)
 {
-    return has_kind(item, FAULT_DISK_FULL) ? "a full disk had room again" : NULL;
+    if (has_kind(item, FAULT_DISK_FULL)) {
+        return "a full disk had room again";
+    }
+    const int error =
+        has_kind(item, FAULT_CALL_FAILS) ? item->action.fault.error : CALL_ERROR_UNSET;
+    return error == CALL_ERROR_NO_SPACE || error == CALL_ERROR_SHORT_WRITE
+               ? "calls had stopped failing for lack of space"
+               : NULL;
 }
 
 /* Returns whether the item may be the reason why an operation fails. */

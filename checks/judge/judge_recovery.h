@@ -4,7 +4,7 @@
  *     a change succeeds ── the fault ──┬── changes fail ── the limit ── a change fails ──┬── a restart
  *                                      └──────────────── the quiet period ───────────────┘
  *
- * Only faults that leave the file system intact count, such as a full disk. The quiet period lasts until
+ * Only a lack of space counts, since it is right to stop after an I/O error. The quiet period lasts until
  * the next fault or command. Nothing is concluded unless a change has succeeded since the previous one. */
 #ifndef ORRERY_CHECKS_JUDGE_RECOVERY_H
 #define ORRERY_CHECKS_JUDGE_RECOVERY_H

@@ -14,6 +14,10 @@ const struct server_fault_kind server_fault_kinds[] = {
     {"pause", "service-pause", NULL, KIND_IS_SILENCE | KIND_NEEDS_SERVICES, 2, 2},
     {"full disk", "guest-disk-full", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 3, 2},
     {"disk errors", "guest-disk-errors", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
+    {"failing write", "guest-write-fails", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 3, 2},
+    {"failing sync", "guest-sync-fails", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
+    {"power cut after a write-back", "write-back-power-cut", NULL,
+     KIND_STOPS_SERVICES | KIND_STOPS_GUEST | KIND_HARMS_DATA | KIND_NEEDS_DISK, 0, 3},
     {"slow disk", "disk-latency", NULL, KIND_NEEDS_DISK, 2, 1},
     {"wrong clock", "guest-clock", NULL, 0, 2, 1},
 };

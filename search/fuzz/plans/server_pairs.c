@@ -74,7 +74,7 @@ static bool is_allowed(const struct plan_rules *rules, uint32_t index)
 static bool can_overlap(const struct server_pair *pair)
 {
     if (has_trait(pair->event, KIND_STOPS_GUEST)) {
-        return takes_node_down(pair->fault) && pair->fault != pair->event;
+        return takes_node_down(pair->fault) && !has_trait(pair->fault, KIND_STOPS_GUEST);
     }
     return pair->fault != pair->event && !(has_trait(pair->event, KIND_STOPS_SERVICES) &&
                                            has_trait(pair->fault, KIND_NEEDS_SERVICES));
