@@ -36,8 +36,8 @@ write 'echo >/tmp/r' "write: 'echo {value} >/tmp/r', read: cat /tmp/r, outlasts:
 expect_exit 1 "$orrery" run it.yaml --set 'expect=[w.linearizable]'
 
 # ---- after one failed write, this store refuses all others until it starts again ----
-stuck="add: '[ ! -e /tmp/stuck ] && echo {value} >v{value} || { : >/tmp/stuck; echo no; }', list: cat v*"
-write 'rm -f /tmp/stuck' "$stuck"
+stuck="add: '[ ! -e /run/stuck ] && echo {value} 2>/dev/null >v{value} || { : >/run/stuck; echo no; }', list: cat v*"
+write 'rm -f /run/stuck' "$stuck"
 expect_exit 0 "${search[@]}" --faults disk --runs 1
 expect_said 'until the server was restarted'
 expect_exit 5 "${search[@]}" --faults disk --runs 1 --set "$key.recovers-within=3s"
