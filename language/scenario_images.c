@@ -129,5 +129,6 @@ uint32_t scenario_image_stored_files(const struct scenario_image *image)
 
 bool scenario_image_has_modules(const struct scenario_image *image)
 {
-    return image->module_count > 0 || image->kernel != SCENARIO_CLOUD_KERNEL;
+    return image->module_count > 0 || image->kernel != SCENARIO_CLOUD_KERNEL ||
+           image->is_as_installed;
 }

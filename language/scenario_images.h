@@ -77,6 +77,7 @@ struct scenario_image {
     uint32_t file_count;
     const char *digest; /* The image's digest when the scenario was written, or NULL. */
     bool resumes;
+    bool is_as_installed;
     bool needs_xfs, has_containers; /* Derived: true if it holds for any guest with this image. */
     bool needs_veth; /* Derived: it is used by a guest that has isolated containers. */
     /* The folders of the image's parts, if a caller has chosen them; otherwise NULL. */

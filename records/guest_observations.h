@@ -20,6 +20,10 @@ enum guest_observation {
     /* The guest has sent frames of the named protocol, which no router takes to the guests behind it. */
     GUEST_UNROUTED_FRAMES,
     GUEST_HAS_CLIENT, /* The named isolated container listens on no port. */
+    GUEST_MET_OVERLAY, /* An overlay was put to the named use, which needs a plain file system. */
+    /* The guest's preparation has had GUEST_MISSED_MODULE or GUEST_MET_OVERLAY. */
+    GUEST_PREPARED_WITHOUT_MODULE,
+    GUEST_PREPARED_ON_OVERLAY,
     GUEST_OBSERVATIONS
 };
 

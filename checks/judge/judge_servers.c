@@ -97,6 +97,37 @@ static bool is_missed(const struct scenario_program *program, const struct judge
            (program->ready != NULL || service->ends == 0 || service->status != 0);
 }
 
+const char *judge_servers_why_left_down(const struct judge *judge, uint32_t vm, uint32_t service)
+{
+    /* The only probe of a service that has not started is an inquiry (guests/agent/services.h). */
+    const struct scenario_guest *guest = &judge_scenario(judge)->vms[vm].guest;
+    const struct judge_inside *inside = judge_inside(judge, vm);
+    const struct judge_service *own = &inside->services[service];
+    return guest->image->is_as_installed && guest->programs[service].unit != NULL &&
+                   own->state != AGENT_STARTED && own->probe_status != 0 &&
+                   own->probed_at > inside->boots_at
+               ? own->probe
+               : NULL;
+}
+
+/* Returns whether systemd leaves the unit of some service down, and names it in `why`. */
+static bool has_unit_left_down(const struct judge *judge, struct report_text *why)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        for (uint32_t k = 0; k < vm->guest.program_count; k++) {
+            const char *reason = judge_servers_why_left_down(judge, i, k);
+            if (reason != NULL) {
+                report_add(why, "systemd does not start the service %s of %s: %.100s",
+                           vm->guest.programs[k].name, vm->name, reason);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Returns whether some service has not been ready since `since` or earlier, and names it in
  * `why`. */
 static bool has_unready_service(const struct judge *judge, sim_time since, struct report_text *why)
@@ -125,7 +156,7 @@ bool judge_servers_are_unready(const struct judge *judge, struct report_text *wh
             return true;
         }
     }
-    return has_unready_service(judge, SIM_NEVER, why);
+    return has_unit_left_down(judge, why) || has_unready_service(judge, SIM_NEVER, why);
 }
 
 bool judge_servers_have_skip_reason(const struct judge *judge, struct report_text *why)
@@ -145,6 +176,14 @@ bool judge_servers_have_skip_reason(const struct judge *judge, struct report_tex
 bool judge_servers_stayed_down(const struct judge *judge, sim_time now, struct report_text *why)
 {
     struct report_text skip_reason = {0};
+    if (judge_servers_are_hindered(judge, &skip_reason) ||
+        judge_servers_have_skip_reason(judge, &skip_reason)) {
+        return false;
+    }
+    if (has_unit_left_down(judge, why)) {
+        return true;
+    }
+
     for (uint32_t i = 0; i < judge_scenario(judge)->item_count; i++) {
         const struct scenario_workload *workload =
             scenario_workload_of(&judge_scenario(judge)->timeline[i]);
@@ -153,7 +192,5 @@ bool judge_servers_stayed_down(const struct judge *judge, sim_time now, struct r
         }
     }
     return judge_servers_disturbances(judge).last <= now - SCENARIO_CHECKUP_NS &&
-           !judge_servers_are_hindered(judge, &skip_reason) &&
-           !judge_servers_have_skip_reason(judge, &skip_reason) &&
            has_unready_service(judge, now - SCENARIO_CHECKUP_NS, why);
 }

@@ -3,12 +3,15 @@
 #include "checks/judge/judge_observations.h"
 #include "checks/judge/judge_services.h"
 #include "checks/verdict/caveat.h"
+#include "language/scenario_images.h"
 #include "language/scenario_vms.h"
 
-/* Appends the clause for an observation in `vm`, and returns its kind, or CAVEAT_KINDS if it is no caveat. */
+/* Appends the clause for an observation in a VM, and returns its kind, or CAVEAT_KINDS if it is no caveat. */
 static enum caveat_kind describe(struct report_text *clause, const struct judge_observation *seen,
-                                 const char *vm)
+                                 const struct scenario_vm *own)
 {
+    const char *vm = own->name;
+    const bool is_as_installed = own->guest.image != NULL && own->guest.image->is_as_installed;
     switch (seen->what) {
     case GUEST_STARTED_DISABLED_UNIT:
         report_add(clause, "Orrery started the unit %s of %s after a reboot, and it is not enabled",
@@ -38,9 +41,20 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
                    seen->name, vm);
         return CAVEAT_DROPPED_FRAMES;
     case GUEST_MISSED_MODULE:
-        report_add(clause, "%s could not load %s%s (see `modules` of its image)", vm,
-                   seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name);
+    case GUEST_PREPARED_WITHOUT_MODULE:
+        report_add(clause, "%s could not load %s%s%s (see %s of its image)", vm,
+                   seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name,
+                   seen->what == GUEST_MISSED_MODULE ? "" : " in its preparation",
+                   is_as_installed ? "`kernel`" : "`modules` and `as-installed`");
         return CAVEAT_MISSING_MODULE;
+    case GUEST_MET_OVERLAY:
+    case GUEST_PREPARED_ON_OVERLAY:
+        report_add(clause,
+                   "%s needed a plain file system for its %s%s, but has an overlay there (see "
+                   "%s`writable`)",
+                   vm, seen->name, seen->what == GUEST_MET_OVERLAY ? "" : " in its preparation",
+                   is_as_installed ? "" : "`as-installed` and ");
+        return CAVEAT_OVERLAY_ROOT;
     case GUEST_CRASHED_DOMAIN:
         report_add(clause, "%s panicked or reset itself on %s (see `survives`)", seen->name, vm);
         return CAVEAT_CRASHED_DOMAIN;
@@ -74,7 +88,7 @@ void guest_caveats_gather(struct verdict_list *list, const struct run_evidence *
     for (const struct judge_observation *seen = judge_observations(run->judge); seen != NULL;
          seen = seen->next) {
         struct report_text clause = {0};
-        const enum caveat_kind kind = describe(&clause, seen, run->scenario->vms[seen->vm].name);
+        const enum caveat_kind kind = describe(&clause, seen, &run->scenario->vms[seen->vm]);
         if (kind != CAVEAT_KINDS) {
             caveat_add(list, kind, seen->name, clause.bytes);
         }

@@ -29,6 +29,7 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
     const struct scenario_vm *own = &run->scenario->vms[vm];
     const struct judge_inside *inside = judge_inside(run->judge, vm);
     const struct judge_service *service = &inside->services[number];
+    const char *left_down = judge_servers_why_left_down(run->judge, vm, number);
     struct verdict_result result = {
         .kind = VERDICT_SERVICE, .state = VERDICT_NOT_JUDGED, .is_required = true};
     struct report_text name = {0};
@@ -38,6 +39,8 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
     if (inside->digest[0] == '\0') {
         report_add(&reason, "its VM was never on");
         result.is_required = own->running;
+    } else if (!service->was_ready && left_down != NULL) {
+        report_add(&reason, "%s", left_down);
     } else if (!service->was_ready) {
         add_why_unready(&reason, inside, service);
         result.is_required = !own->guest.programs[number].is_ready_optional || service->ends > 0 ||

@@ -180,7 +180,9 @@ static void list_image(struct builder *builder, const struct scenario_image *ima
 {
     char size[REPORT_FIGURE_BYTES];
     terminal_print(stdout, "%s: digest %s, %s\n", image->name, boot->digest,
-                   report_size(boot->read_only[0].length + boot->read_only[1].length, size));
+                   report_size(boot->read_only[0].length + boot->read_only[1].length +
+                                   boot->read_only[2].length,
+                               size));
     if (image->digest != NULL && strcmp(image->digest, boot->digest) != 0) {
         terminal_print(stdout, "  It has changed: the scenario says %s.\n", image->digest);
     }

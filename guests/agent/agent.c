@@ -5,7 +5,8 @@
  *     agent                  does the same when the boot is complete
  *     agent execute WORD...  executes a program; after `preload` it leaves a spare (spares.h)
  *     entrypoint [WORD...]   runs the program of the image
- *     orrery-unit EVENT N    is the hook of a unit; a guest with units has systemd as process 1 (units.h)
+ *     orrery-unit WORD...    is the hook of a unit; a guest with units has systemd as process 1 (units.h)
+ *     no-modules -q -- NAME  is the modprobe of a kernel without modules, and reports the request
  *     orrery-report JSON...  says each argument on the channel, or else each line of its input */
 #include "guests/agent/boot.h"
 #include "guests/agent/faults.h"
@@ -245,8 +246,11 @@ _Noreturn void agent_main(long *stack)
     if (text_is(arguments[0], "entrypoint") || text_is(arguments[0], "/.orrery/bin/entrypoint")) {
         process_init(arguments + stack[0] + 1);
         process_run_entrypoint(arguments + 1);
-    } else if (text_is(arguments[0], UNITS_HOOK) && stack[0] == 3) {
+    } else if (text_is(arguments[0], UNITS_HOOK) && stack[0] == 4) {
         unit_run_hook(arguments + 1, arguments + stack[0] + 1);
+    } else if (text_is(arguments[0], BOOT_NO_MODULES) && stack[0] == 4) {
+        channel_send(CHANNEL_NO_MODULE, 0, arguments[3], text_length(arguments[3]));
+        exit_with(1);
     } else if (!text_is(arguments[0], PROCESS_AGENT)) {
         report(arguments + 1);
     } else if (stack[0] > 2) {

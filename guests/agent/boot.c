@@ -23,6 +23,7 @@ static struct {
     char *network;        /* Lines for network_configure. */
     const char *isolated; /* For each service, 'y' if it is an isolated container. */
     bool has_systemd, has_other_devices, has_container, has_own_files;
+    bool is_as_installed, has_root_disk;
 } vm;
 
 static void say(const char *text)
@@ -82,6 +83,8 @@ static void read_settings(void)
     vm.hosts = take(&rest, "hosts='", '\'');
     vm.network = take(&rest, "set_up_network() {\n:\n", '}');
     vm.isolated = take(&rest, "isolated=", '\n');
+    vm.is_as_installed = *take(&rest, "as_installed=", '\n') != '\0';
+    vm.has_root_disk = vm.is_as_installed && *disk != '\0';
     vm.has_systemd = *take(&rest, "has_systemd=", '\n') != '\0';
     vm.has_container = *take(&rest, "has_container=", '\n') != '\0';
     vm.has_own_files = *take(&rest, "add_own_files() {\n:\n", '}') != '\0';
@@ -165,23 +168,43 @@ static bool is_blank(bool is_xfs)
                : bytes[0] == 0 && bytes[1] == 0 && ext4_magic != 0xef53;
 }
 
-/* Names and sizes that nobody syncs stay in memory for as long as data do, so that a power cut shows
- * a missing fsync. */
-static bool mount_disk(void)
+static bool mount_disk(const char *target, const char *ext4_options)
 {
     bool is_xfs = text_is(vm.file_system, "xfs");
     if (vm.device[0] == '\0') {
-        return mount("memory", DISK, "tmpfs", 0, NULL);
+        return mount("memory", target, "tmpfs", 0, NULL);
     }
     return status_of(vm.device).mode != 0 && (!is_blank(is_xfs) || step_run("format_disk", NULL)) &&
-           mount(vm.device, DISK, vm.file_system, 0, is_xfs ? NULL : "noinit_itable,commit=30");
+           mount(vm.device, target, vm.file_system, 0, is_xfs ? NULL : ext4_options);
 }
 
 /* ---- the root ---- */
 
-static bool mount_root(void)
+/* Mounts the disk itself as the root, with one of its folders as DISK. /usr stays a layer over the
+ * image, because a copy would cost each guest hundreds of megabytes of the simulator's memory. */
+static bool mount_plain_root(void)
 {
-    if (!mount_disk()) {
+    if (!mount_disk("/new", "noinit_itable,errors=remount-ro")) {
+        return false;
+    }
+    if (make_folder("/new/.orrery") && mount("/new/.orrery", DISK, NULL, MS_BIND, NULL) &&
+        ((status_of(KEPT).mode & STICKY) != 0 || step_run("install_root", NULL)) &&
+        (SYSTEM(SYS_ACCESS, KEPT "/root/usr") == -ENOENT ||
+         mount("overlay", "/new/usr", "overlay", 0,
+               "lowerdir=/.orrery/added/root/usr:/.orrery/image/root/usr,upperdir=" KEPT
+               "/root/usr,workdir=" KEPT "/work,redirect_dir=on"))) {
+        return true;
+    }
+    SYSTEM(SYS_UMOUNT, DISK);
+    SYSTEM(SYS_UMOUNT, "/new");
+    return false;
+}
+
+/* Mounts an overlay whose changes lie on the disk. Names and sizes that nobody syncs stay in memory
+ * for as long as data do, so that a power cut shows a missing fsync. */
+static bool mount_layered_root(void)
+{
+    if (!mount_disk(DISK, "noinit_itable,commit=30")) {
         return false;
     }
     if (make_folder(KEPT) && make_folder(KEPT "/root") && make_folder(KEPT "/work") &&
@@ -225,15 +248,34 @@ static void enter_root(void)
             SYSTEM(SYS_CHROOT, ".") == 0 && SYSTEM(SYS_CHDIR, "/") == 0);
 }
 
-/* A container has /data, /tmp and /run in its root, as any other folder. */
+/* A container has /data, /tmp and /run in its root, as any other folder. A root disk has the
+ * first two. */
 static void add_folders(void)
 {
     require((status_of(KEPT).mode & STICKY) != 0 || step_run("fill_disk", NULL));
-    require(vm.has_container || (mount(DISK, "/data", NULL, MS_BIND, NULL) &&
-                                 mount("/.orrery/tmp", "/tmp", NULL, MS_BIND, NULL) &&
-                                 mount("/.orrery/run", "/run", NULL, MS_BIND, NULL)));
+    require(vm.has_container || vm.has_root_disk ||
+            (mount(DISK, "/data", NULL, MS_BIND, NULL) &&
+             mount("/.orrery/tmp", "/tmp", NULL, MS_BIND, NULL)));
+    require(vm.has_container || mount("/.orrery/run", "/run", NULL, MS_BIND, NULL));
     require((!vm.has_own_files && status_of("/.orrery/image/volumes").bytes == 0) ||
             step_run("add_files", NULL));
+}
+
+/* Tells the run what the guest's preparation has lacked, and lets a kernel without modules tell what
+ * it asks for. */
+static void report_what_is_missing(void)
+{
+    static char notes[4 * CHANNEL_PAGE_BYTES];
+    const long fd = SYSTEM(SYS_OPEN, AGENT_NOTES, O_RDONLY);
+    const long length = SYSTEM(SYS_READ, fd, notes, sizeof notes);
+    SYSTEM(SYS_CLOSE, fd);
+    if (length > 0) {
+        channel_send(CHANNEL_NOTES, 0, notes, (size_t)length);
+    }
+
+    if (status_of("/lib/modules").mode == 0) {
+        write_file("/proc/sys/kernel/modprobe", BOOT_NO_MODULES, "");
+    }
 }
 
 static char **with_host_name(char **inherited)
@@ -255,7 +297,7 @@ char **boot_complete(char **inherited)
     write_file("/etc/hostname", vm.name, "\n");
     require(SYSTEM(SYS_SETHOSTNAME, vm.name, text_length(vm.name)) == 0);
     require(!vm.has_other_devices || step_run("add_devices", NULL));
-    while (!mount_root()) {
+    while (!(vm.has_root_disk ? mount_plain_root() : mount_layered_root())) {
         SYSTEM(SYS_POLL, NULL, 0, RETRY_MS);
     }
     remove_folder("/.orrery/e2fs");
@@ -270,11 +312,12 @@ char **boot_complete(char **inherited)
             SYSTEM(SYS_POLL, NULL, 0, RETRY_MS);
         }
     }
+    report_what_is_missing();
     char **variables = with_host_name(inherited);
     if (status_of("/.orrery/image/environment").mode != 0) {
         step_become("start_format_1", NULL, variables);
     }
-    require(!vm.has_systemd || units_boot());
+    require(!vm.has_systemd || units_boot(vm.is_as_installed));
     SYSTEM(SYS_CHDIR, "/data");
     return variables;
 }

@@ -6,6 +6,8 @@
 #ifndef ORRERY_GUESTS_AGENT_BOOT_H
 #define ORRERY_GUESTS_AGENT_BOOT_H
 
+#define BOOT_NO_MODULES "/.orrery/no-modules"
+
 /* Waits until the guest runs in a VM, and completes the boot, or else powers off. Returns the
  * variables that all commands get, which are `inherited` and the host's name. */
 char **boot_complete(char **inherited);

@@ -7,6 +7,8 @@
 #define PROBE_MS_MIN   100
 #define PROBE_MS_MAX   1000
 #define PROBE_LASTS_MS 10000
+#define INQUIRY_MS_MIN 1000
+#define HOOK_EXIT_MS   20 /* The time that the hook of a unit gets to exit, after its news. */
 
 struct service {
     const char *user, *setup, *run, *ready; /* `run` is NULL if the slot holds no service. */
@@ -15,7 +17,8 @@ struct service {
     const char *hook; /* The hook that runs or is due, or NULL if all of this start have run. */
     bool is_set_up, is_ready;
     bool has_passed_hooks; /* All its hooks have once succeeded, so a failure may come of that. */
-    bool is_unit, has_finished;
+    bool is_unit, is_watched, has_finished;
+    bool is_inquiring; /* `probe` is an inquiry. */
     /* Of a unit. It is ASKED from the agent's command until its news of a start. */
     enum { STOPPED, ASKED, ACTIVATING, ACTIVE } unit_state;
     bool was_paused; /* Since its last start. */
@@ -24,6 +27,7 @@ struct service {
     int64_t started_at, start_at, restart_ms;
     /* When the next probe starts or the running probe times out, and the pause between probes. */
     int64_t probe_at, probe_ms;
+    int64_t inquiry_at, inquiry_ms; /* The same for inquiries. */
     char texts[AGENT_ORDER_BYTES];
 };
 static struct service services[AGENT_SERVICES_MAX];
@@ -43,8 +47,8 @@ static int64_t least(int64_t a, int64_t b)
 /* Returns whether the service has started, so that its hooks and its check can run. */
 static bool is_up(const struct service *service)
 {
-    return service->is_unit ? service->unit_state == ACTIVE
-                            : service->main != NULL && service->is_set_up;
+    return service->is_set_up &&
+           (service->is_unit ? service->unit_state == ACTIVE : service->main != NULL);
 }
 
 /* Returns the value of `checks` for the service's hooks and its check. */
@@ -77,6 +81,8 @@ void service_add(uint32_t number, const char *texts)
         finish(number);
     }
     service->is_unit = setting_find(service->settings, AGENT_UNIT) != NULL;
+    service->is_watched = service->is_unit && units_are_watched();
+    service->inquiry_at = SERVICES_NEVER;
     unit_add(number, setting_find(service->settings, AGENT_UNIT));
     service->is_set_up = service->setup[0] == '\0';
     service->has_passed_hooks = setting_find(service->settings, AGENT_HAS_PASSED_HOOKS) != NULL;
@@ -110,11 +116,28 @@ static void note_start(uint32_t number, int64_t now)
     service->probe_at = now + PROBE_MS_MIN;
 }
 
+/* Leaves the next start of a watched unit to systemd. */
+static void leave_to_systemd(struct service *service, bool expects_start, int64_t now)
+{
+    service->holds &= ~(uint32_t)AGENT_KILLED;
+    service->start_at = SERVICES_NEVER;
+    service->inquiry_ms = INQUIRY_MS_MIN;
+    service->inquiry_at = expects_start ? now + INQUIRY_MS_MIN : SERVICES_NEVER;
+}
+
 /* Starts the service's setup command or, once that has succeeded, its main command. */
 static void start(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
     service->is_set_up = service->is_set_up || has_setup_mark(service);
+    if (service->is_watched && service->is_set_up) {
+        leave_to_systemd(service, true, now);
+        if (service->unit_state != STOPPED) { /* A unit of the early boot waits for no setup. */
+            note_start(number, now);
+        }
+        return;
+    }
+
     struct process process = {.user = service->user,
                               .command = service->is_set_up ? service->run : service->setup,
                               .settings = service->settings};
@@ -137,7 +160,7 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
 {
     struct service *service = &services[number];
     bool was_killed = (service->holds & AGENT_KILLED) != 0;
-    service->unit_state = STOPPED;
+    service->unit_state = service->is_set_up ? STOPPED : service->unit_state;
     service->is_ready = false;
     control_group_set(number, "cgroup.kill", "1");
     if (!service->is_set_up && !was_killed) {
@@ -160,6 +183,10 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
         service->restart_ms = RESTART_MS_MIN;
     }
     const bool stays_stopped = service->is_unit && status == 0 && !was_killed;
+    if (service->is_watched && service->is_set_up) {
+        leave_to_systemd(service, !stays_stopped, now);
+        return;
+    }
     service->start_at = stays_stopped ? SERVICES_NEVER : now + service->restart_ms;
     service->restart_ms = least(2 * service->restart_ms, RESTART_MS_MAX);
 }
@@ -168,7 +195,7 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
 
 static bool may_run_unit(const struct service *service)
 {
-    return service->is_set_up && !service->has_finished &&
+    return service->is_set_up && (!service->has_finished || service->is_watched) &&
            (service->holds & (AGENT_DOWN | AGENT_KILLED)) == 0;
 }
 
@@ -192,6 +219,23 @@ static void kill_unit(uint32_t number, int64_t now)
     }
 }
 
+/* Kills the processes of a watched unit. One without any, such as a firewall, stays as it is. */
+static void kill_watched_unit(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    const bool has_processes = unit_has_processes(number);
+    unit_allow(number, false);
+    unit_group_set(number, "cgroup.kill", "1");
+
+    for (struct unit_news news; units_hear(&news);) { /* These precede the kill. */
+        service_hear_unit(news, now);
+    }
+    if (has_processes && service->unit_state != STOPPED) {
+        hear_end(number, 128 + SIGKILL, now);
+    }
+    service->holds &= ~(uint32_t)AGENT_KILLED;
+}
+
 void service_hold(uint32_t number, uint32_t holds, int64_t now)
 {
     struct service *service = &services[number];
@@ -204,8 +248,10 @@ void service_hold(uint32_t number, uint32_t holds, int64_t now)
         control_group_set(number, "cgroup.kill", "1");
     }
     control_group_set(number, "cgroup.freeze", (holds & AGENT_PAUSED) != 0 ? "1" : "0");
-    if (service->is_unit && (holds & AGENT_KILLED) != 0) {
+    if (service->is_unit && (holds & AGENT_KILLED) != 0 && !service->is_watched) {
         kill_unit(number, now);
+    } else if (service->is_watched && (holds & AGENT_KILLED) != 0 && service->is_set_up) {
+        kill_watched_unit(number, now);
     }
     if (service->is_unit) {
         apply_pause_to_unit(number);
@@ -215,7 +261,16 @@ void service_hold(uint32_t number, uint32_t holds, int64_t now)
 void service_hear_unit(struct unit_news news, int64_t now)
 {
     struct service *service = &services[news.number];
-    if (news.event == UNIT_STARTS && (service->holds & AGENT_KILLED) != 0) {
+    if (service->is_watched && service->has_finished) {
+        return;
+    }
+
+    if (service->is_watched && !service->is_set_up) {
+        service->unit_state = news.event == UNIT_STARTS      ? ACTIVATING
+                              : news.event == UNIT_IS_ACTIVE ? ACTIVE
+                                                             : STOPPED;
+    } else if (news.event == UNIT_STARTS && !service->is_watched &&
+               (service->holds & AGENT_KILLED) != 0) {
         unit_group_set(news.number, "cgroup.kill", "1"); /* It began just before the kill. */
     } else if (news.event == UNIT_STARTS) {
         note_start(news.number, now);
@@ -225,6 +280,9 @@ void service_hear_unit(struct unit_news news, int64_t now)
         apply_pause_to_unit(news.number);
     } else if (service->unit_state >= ACTIVATING && news.event == UNIT_IS_ACTIVE) {
         service->unit_state = ACTIVE;
+        if (service->is_watched && service->probe_at < now + HOOK_EXIT_MS) {
+            service->probe_at = now + HOOK_EXIT_MS;
+        }
     } else if (service->unit_state >= ACTIVATING) {
         service->holds |= news.event == UNIT_TIMES_OUT && service->was_paused ? AGENT_KILLED : 0;
         hear_end(news.number, news.status, now);
@@ -280,6 +338,36 @@ static void hear_hook(uint32_t number, uint32_t status, int64_t now)
     service->probe_at = now;
 }
 
+/* Starts an inquiry if one is due. Returns the time at which to call again. */
+static int64_t inquire(uint32_t number, int64_t now)
+{
+    struct service *service = &services[number];
+    if (service->unit_state != STOPPED || service->probe != NULL || service->has_finished ||
+        (service->holds & (AGENT_DOWN | AGENT_PAUSED)) != 0) {
+        return SERVICES_NEVER;
+    }
+
+    if (now >= service->inquiry_at) {
+        struct process process = {
+            .user = "", .command = unit_inquiry_command(number), .settings = "", .checks = 1};
+        service->probe = child_start(CHANNEL_PROBE, number, &process);
+        service->is_inquiring = service->probe != NULL;
+        service->inquiry_ms = least(2 * service->inquiry_ms, RESTART_MS_MAX);
+        service->inquiry_at = now + service->inquiry_ms;
+    }
+    return service->inquiry_at;
+}
+
+static void hear_inquiry(uint32_t number, uint32_t status)
+{
+    struct service *service = &services[number];
+    service->is_inquiring = false;
+    if (status == UNIT_STAYS_DOWN && service->unit_state == STOPPED) {
+        service->inquiry_at = SERVICES_NEVER;
+        tell(number, AGENT_NOT_READY, status);
+    }
+}
+
 void service_hear(enum channel_call output, uint32_t number, uint32_t status, int64_t now)
 {
     struct service *service = &services[number];
@@ -289,7 +377,9 @@ void service_hear(enum channel_call output, uint32_t number, uint32_t status, in
         return;
     }
     service->probe = NULL;
-    if (is_up(service) && service->hook != NULL) {
+    if (service->is_inquiring) {
+        hear_inquiry(number, status);
+    } else if (is_up(service) && service->hook != NULL) {
         hear_hook(number, status, now);
     } else if (is_up(service)) {
         service->is_ready = status == 0;
@@ -318,7 +408,7 @@ static void start_hook(uint32_t number)
 static int64_t probe(uint32_t number, int64_t now)
 {
     struct service *service = &services[number];
-    if (!is_up(service) || service->is_ready) {
+    if (!is_up(service) || service->is_ready || service->is_inquiring) {
         return SERVICES_NEVER;
     }
     if (now < service->probe_at) {
@@ -361,6 +451,7 @@ int64_t services_go_on(int64_t now)
             unit_allow(i, may_run_unit(&services[i]));
         }
         next = least(next, probe(i, now));
+        next = least(next, inquire(i, now));
     }
     return next;
 }

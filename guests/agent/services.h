@@ -5,7 +5,10 @@
  *                          └──────────────┘
  *
  * For a unit, `run` is a command that asks systemd for it, and the unit's news tell when it starts and
- * ends. After a success it stays stopped, unless systemd or a user starts it again. */
+ * ends. After a success it stays stopped, unless systemd or a user starts it again.
+ *
+ * A watched unit (units.h U4) has no such command. While it is down, an *inquiry* takes the place of
+ * `ready`, and asks systemd whether a start is still to come. */
 #ifndef ORRERY_GUESTS_AGENT_SERVICES_H
 #define ORRERY_GUESTS_AGENT_SERVICES_H
 

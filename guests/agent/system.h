@@ -33,6 +33,7 @@ enum system_call {
     SYS_WAIT4 = 61,
     SYS_KILL = 62,
     SYS_FCNTL = 72,
+    SYS_FLOCK = 73,
     SYS_GETCWD = 79,
     SYS_CHDIR = 80,
     SYS_MKDIR = 83,

@@ -10,7 +10,9 @@
 #define DATE_BYTES    16U  /* As in "Jan  1 00:00:00 ". */
 #define LINES_AT_ONCE 256U /* So a flood of lines does not hold up the agent's orders. */
 #define JOURNAL_MS    20   /* The time that the journal gets for the last lines of a unit. */
+#define HOLD_OF_BOOT  AGENT_SERVICES_MAX
 
+enum { LOCK_SH = 1, LOCK_EX = 2, LOCK_UN = 8 };
 enum { AF_UNIX = 1, SOCK_DGRAM = 2, SIGNAL_POWER_OFF = 38 /* SIGRTMIN+4 of glibc */ };
 
 /* The journal forwards its lines to this socket. */
@@ -20,6 +22,7 @@ static const struct {
 } address = {AF_UNIX, "/run/systemd/journal/syslog"};
 
 static long journal = -1;
+static bool are_watched;
 static const char *names[AGENT_SERVICES_MAX];
 
 static uint32_t leading_number(const char *text)
@@ -31,22 +34,61 @@ static uint32_t leading_number(const char *text)
     return number;
 }
 
+/* ---- holds (U4) ---- */
+
+static const char *hold_path(uint32_t number, char path[PATH_BYTES])
+{
+    text_number(text_copy(path, "/.orrery/held-"), number);
+    return path;
+}
+
+/* Makes and locks the file for which the unit orrery-hold@NUMBER waits, or removes it. */
+static void set_hold(uint32_t number, bool is_held)
+{
+    static long locks[HOLD_OF_BOOT + 1];
+    char path[PATH_BYTES];
+    if (is_held && locks[number] == 0) {
+        locks[number] = SYSTEM(SYS_OPEN, hold_path(number, path), O_CREAT | O_CLOEXEC, 0600);
+        SYSTEM(SYS_FLOCK, locks[number], LOCK_EX);
+    } else if (!is_held && locks[number] != 0) {
+        SYSTEM(SYS_UNLINK, hold_path(number, path));
+        SYSTEM(SYS_FLOCK, locks[number], LOCK_UN);
+        SYSTEM(SYS_CLOSE, locks[number]);
+        locks[number] = 0;
+    }
+}
+
+static void await_hold(uint32_t number)
+{
+    char path[PATH_BYTES];
+    SYSTEM(SYS_FLOCK, SYSTEM(SYS_OPEN, hold_path(number, path), O_RDONLY), LOCK_SH);
+}
+
 /* ---- systemd ---- */
 
-bool units_boot(void)
+bool units_boot(bool only_watches)
 {
     if (!step_run("systemd_prepare", NULL)) {
         return false;
     }
+    are_watched = only_watches;
+    set_hold(HOLD_OF_BOOT, are_watched);
+
     journal = SYSTEM(SYS_SOCKET, AF_UNIX, SOCK_DGRAM | O_NONBLOCK | O_CLOEXEC);
     const long child =
         SYSTEM(SYS_BIND, journal, &address, sizeof address) == 0 ? SYSTEM(SYS_FORK) : -1;
     if (child > 0) {
         SYSTEM(SYS_EXECVE, SYSTEMD,
-               ((const char *[]){SYSTEMD, "--unit=basic.target", "--show-status=error", NULL}),
+               ((const char *[]){SYSTEMD, "--show-status=error",
+                                 are_watched ? NULL : "--unit=basic.target", NULL}),
                ((char *[]){NULL}));
     }
     return child == 0 && SYSTEM(SYS_SETSID) > 0 && step_run("systemd_await", NULL);
+}
+
+bool units_are_watched(void)
+{
+    return are_watched;
 }
 
 int units_socket(void)
@@ -56,7 +98,9 @@ int units_socket(void)
 
 void units_start_rest(void)
 {
-    if (SYSTEM(SYS_FORK) == 0) {
+    if (are_watched) {
+        set_hold(HOLD_OF_BOOT, false);
+    } else if (SYSTEM(SYS_FORK) == 0) {
         SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &(uint64_t){0}, NULL, sizeof(uint64_t));
         step_become("systemd_start_rest", NULL, (char *[]){NULL});
         exit_with(1);
@@ -138,28 +182,54 @@ void unit_allow(uint32_t number, bool may_start)
 {
     static bool is_allowed[AGENT_SERVICES_MAX];
     char path[PATH_BYTES];
-    if (is_allowed[number] != may_start) {
+    if (are_watched) {
+        set_hold(number, !may_start);
+    } else if (is_allowed[number] != may_start) {
         is_allowed[number] = may_start;
         text_number(text_copy(path, "/.orrery/allowed-"), number);
         SYSTEM(may_start ? SYS_MKDIR : SYS_RMDIR, path, 0755);
     }
 }
 
-const char *unit_start_command(uint32_t number, bool anew)
+/* Returns a command that calls a function of packaging/image/systemd.sh for the unit. */
+static const char *command_for(uint32_t number, const char *call)
 {
     static char command[PATH_BYTES + AGENT_UNIT_BYTES];
-    char *end = text_copy(command, ". /.orrery/systemd && start_unit ");
-    end = text_copy(end, anew ? "restart '" : "start '");
-    text_copy(text_copy(end, names[number]), ".service'");
+    char *end = text_copy(text_copy(command, ". /.orrery/systemd && "), call);
+    text_copy(text_copy(text_copy(end, " '"), names[number]), ".service'");
     return command;
 }
 
-void unit_group_set(uint32_t number, const char *file, const char *value)
+const char *unit_start_command(uint32_t number, bool anew)
+{
+    return command_for(number, anew ? "start_unit restart" : "start_unit start");
+}
+
+const char *unit_inquiry_command(uint32_t number)
+{
+    return command_for(number, "explain_unit");
+}
+
+static long open_in_group(uint32_t number, const char *file, int flags)
 {
     char path[PATH_BYTES];
     char *end = text_number(text_copy(path, "/sys/fs/cgroup" SLICE_PREFIX), number);
     text_copy(text_copy(end, ".slice/"), file);
-    const long fd = SYSTEM(SYS_OPEN, path, O_WRONLY);
+    return SYSTEM(SYS_OPEN, path, flags);
+}
+
+bool unit_has_processes(uint32_t number)
+{
+    char events[PATH_BYTES] = "";
+    const long fd = open_in_group(number, "cgroup.events", O_RDONLY);
+    SYSTEM(SYS_READ, fd, events, sizeof events - 1);
+    SYSTEM(SYS_CLOSE, fd);
+    return text_begins(events, "populated 1");
+}
+
+void unit_group_set(uint32_t number, const char *file, const char *value)
+{
+    const long fd = open_in_group(number, file, O_WRONLY);
     SYSTEM(SYS_WRITE, fd, value, text_length(value));
     SYSTEM(SYS_CLOSE, fd);
 }
@@ -189,15 +259,34 @@ static uint32_t failure_status(const char *text)
     return leading_number(text) != 0 ? leading_number(text) : 1;
 }
 
+/* Returns whether $EXIT_STATUS names the signal of a program error. With `ExecStart=-`, systemd counts
+ * even that as a success. */
+static bool is_crash(const char *status)
+{
+    const char *name = "ILL\0TRAP\0ABRT\0BUS\0FPE\0SEGV\0SYS\0";
+    while (*name != '\0' && !text_is(name, status)) {
+        name = text_behind(name);
+    }
+    return *name != '\0';
+}
+
 void unit_run_hook(char **arguments, char **environment)
 {
     struct unit_news news = {(uint8_t)arguments[0][0], (uint8_t)leading_number(arguments[1]), 0};
-    if (news.event == UNIT_ENDS) {
+    if (text_is(arguments[0], "waits")) {
+        await_hold(news.number);
+        return;
+    }
+
+    if (news.event == UNIT_STARTS) {
+        channel_send(CHANNEL_UNIT_NAME, news.number, arguments[2], text_length(arguments[2]));
+    } else if (news.event == UNIT_ENDS) {
         const char *result = value_of(environment, "SERVICE_RESULT=");
         const bool is_timeout = text_is(result, "timeout");
         /* After a time limit, the signal is systemd's own, and no crash. */
         const char *status = is_timeout ? "" : value_of(environment, "EXIT_STATUS=");
-        news.status = text_is(result, "success") ? 0 : (uint8_t)failure_status(status);
+        news.status =
+            text_is(result, "success") && !is_crash(status) ? 0 : (uint8_t)failure_status(status);
         news.event = is_timeout || text_is(result, "watchdog") ? UNIT_TIMES_OUT : UNIT_ENDS;
         SYSTEM(SYS_POLL, NULL, 0, JOURNAL_MS);
     }

@@ -9,6 +9,9 @@
  *  U2. Its processes are in a slice of their own, which is killed, frozen and traced as a whole.
  *  U3. systemd runs UNITS_HOOK when it starts, has become active and has ended. The hook and the
  *      journal write to one socket, so the agent hears of a start before its output.
+ *  U4. With `as-installed`, units are only *watched*. systemd boots to default.target by itself, and
+ *      basic.target waits until the agent has its orders. The agent asks for no unit. A start that
+ *      it does not allow is delayed instead of skipped, except before basic.target.
  *
  * Spec: systemd.service(5), and $SERVICE_RESULT in systemd.exec(5). */
 #ifndef ORRERY_GUESTS_AGENT_UNITS_H
@@ -16,19 +19,21 @@
 
 #include "guests/agent/system.h"
 
-#define UNITS_HOOK "/.orrery/bin/orrery-unit"
+#define UNITS_HOOK      "/.orrery/bin/orrery-unit"
+#define UNIT_STAYS_DOWN 3U
 
 /* The first letters of the hook's argument. UNIT_TIMES_OUT is an end by a time limit or watchdog. */
 enum unit_event { UNIT_STARTS = 's', UNIT_IS_ACTIVE = 'a', UNIT_ENDS = 'e', UNIT_TIMES_OUT = 't' };
 
 struct unit_news {
     uint8_t event, number;
-    uint8_t status; /* Of an end: as a shell reports it, or 0 if systemd counts it as a success. */
+    uint8_t status; /* Of an end: as a shell reports it, or 0 for a success that is no crash. */
 };
 
 /* Hands process 1 to systemd, and returns in a child when that has reached basic.target. Returns false
  * on failure. */
-bool units_boot(void);
+bool units_boot(bool only_watches);
+bool units_are_watched(void);
 /* Returns the socket to poll, or -1 in a guest without systemd. */
 int units_socket(void);
 /* Lets systemd start all enabled units. */
@@ -43,10 +48,14 @@ void unit_allow(uint32_t number, bool may_start);
 /* Returns the command that starts the unit, which is valid until the next call. With `anew`, a unit
  * that counts as active is stopped first. */
 const char *unit_start_command(uint32_t number, bool anew);
+/* Returns the command that ends with UNIT_STAYS_DOWN and prints the reason, if systemd is not going to
+ * start a stopped unit. It is valid until the next call of either function. */
+const char *unit_inquiry_command(uint32_t number);
+bool unit_has_processes(uint32_t number);
 /* Writes to a file of the control group of the unit's slice. */
 void unit_group_set(uint32_t number, const char *file, const char *value);
 
-/* Implements UNITS_HOOK, whose arguments are an event and the number. */
+/* Implements UNITS_HOOK, whose arguments are an event or "waits", the number and the unit's name. */
 void unit_run_hook(char **arguments, char **environment);
 
 #endif

@@ -30,6 +30,8 @@
 #define AGENT_ORDER_BYTES  131072U /* The maximum size of an order. */
 #define AGENT_UNIT_BYTES   200U    /* The longest name of a unit. */
 #define AGENT_SDK_FOLDER   "/.orrery/sdk"
+/* The file in which a preparation leaves its observations (testbed/agents/prepared_notes.h). */
+#define AGENT_NOTES "/.orrery/disk/.orrery/observed"
 
 enum channel_call {
     CHANNEL_SAY,    /* Sends one JSON object. */
@@ -47,6 +49,9 @@ enum channel_call {
     CHANNEL_ERRORS,  /* Sends standard error of the job `number`. */
     CHANNEL_ENDED,   /* Reports that the job `number` has ended, as a struct agent_news. */
     CHANNEL_EDGE, /* Any program reports an edge of its code, whose number stands for the length. */
+    CHANNEL_UNIT_NAME, /* Sends systemd's own name of the unit of the service `number`. */
+    CHANNEL_NO_MODULE, /* Sends what a kernel without modules has asked modprobe for. */
+    CHANNEL_NOTES,     /* Sends the content of AGENT_NOTES. */
     CHANNEL_CALLS,
     CHANNEL_RESUME = 0xff /* The PC itself answers this call; see vm/pc/saved_boot.h. */
 };
@@ -55,7 +60,7 @@ enum agent_state {
     AGENT_SETS_UP,
     AGENT_SETUP_FAILED,
     AGENT_STARTED,
-    AGENT_NOT_READY, /* `ready` has failed once more */
+    AGENT_NOT_READY, /* `ready` has failed once more, or systemd leaves a stopped unit down. */
     AGENT_READY,
     AGENT_ENDED,
     AGENT_WAS_KILLED, /* The service was killed by AGENT_KILLED, or by the guest's shutdown. */

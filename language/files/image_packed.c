@@ -234,6 +234,9 @@ static const char *difference(struct arena *arena, const struct scenario *scenar
     const struct boot_file paths = kernel->of[PART_MODULES];
     const bool is_cloud =
         paths.length == 0 || behind(paths, "-cloud-", strlen("-cloud-")).bytes != NULL;
+    if ((kernel->of[PART_DISK].length > 0) != image->is_as_installed) {
+        return image->is_as_installed ? "without `as-installed`" : "with `as-installed`";
+    }
     if ((paths.length > 0) != scenario_image_has_modules(image) ||
         is_cloud != (image->kernel == SCENARIO_CLOUD_KERNEL)) {
         return "with another `kernel` or other `modules`";

@@ -134,11 +134,15 @@ static struct image_part kernel_part(struct arena *arena, const struct scenario_
              arena_print(arena, "linux-1-%s", kernel)); /* kernel.sh knows this name. */
 
     struct image_part part =
-        new_part(arena, "modules", 2 + image->module_count + image->needs_veth);
+        new_part(arena, "modules", 3 + image->module_count + image->needs_veth);
     const char **source = &part.arguments[ARGUMENT_SOURCES];
     uint64_t sum = 0;
     *source++ = kernel;
     *source++ = file_system;
+    if (image->is_as_installed) {
+        *source = "--all";
+        sum += mix_text(0, *source++);
+    }
     for (uint32_t i = 0; i < image->module_count; i++) {
         *source++ = image->modules[i].text;
         sum += mix_text(0, image->modules[i].text);
@@ -452,6 +456,7 @@ bool image_store_boot(const struct scenario *scenario, const struct scenario_ima
         for (uint32_t i = IMAGE_ROOT; i < IMAGE_PARTS && files[i] != NULL; i++) {
             out->read_only[i - IMAGE_ROOT] = files[i]->of[PART_DISK];
         }
+        out->read_only[files[IMAGE_FILES] != NULL ? 2 : 1] = files[IMAGE_KERNEL]->of[PART_DISK];
         for (uint32_t i = 0; i < IMAGE_PARTS && files[i] != NULL; i++) {
             const char *name = basename(folders[i]);
             out->parts = content_hash_chain(out->parts, name, strlen(name));

@@ -17,7 +17,8 @@
  *  I3. Only packaging/image/build.sh and prepared_store.h write parts. A run may add a name, and downloads nothing.
  *
  * A kernel with loadable modules lists them in its file `modules`. It is made from a further part,
- * which holds Debian's whole kernel package and which no run needs.
+ * which holds Debian's whole kernel package and which no run needs. For `as-installed` it also has a `disk`
+ * with all modules.
  *
  * Likewise, Debian's packages are installed on a part with the base system (packaging/image/packages.sh).
  *

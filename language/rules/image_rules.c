@@ -25,7 +25,7 @@
 #define CLOCK_HZ           INT64_C(2000000000)
 #define KERNEL_HZ          250
 #define READ_AHEAD_BYTES   512U
-#define IMAGE_DISKS        2U /* The root and the files. */
+#define IMAGE_DISKS        2U /* The root and the files. `as-installed` adds the modules. */
 
 /* ---- images ---- */
 
@@ -192,6 +192,30 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
     }
 }
 
+void image_rules_add_package(struct arena *arena, struct scenario_image *image, const char *name)
+{
+    struct scenario_word *all = arena_alloc(arena, (image->package_count + 1) * sizeof *all);
+    for (uint32_t i = 0; i < image->package_count; i++) {
+        const char *text = image->packages[i].text;
+        if (text != NULL && strcspn(text, "=/") == strlen(name) &&
+            strncmp(text, name, strlen(name)) == 0) {
+            return;
+        }
+        all[i] = image->packages[i];
+    }
+    all[image->package_count++].text = name;
+    image->packages = all;
+}
+
+/* Adds the packages with which an installed Debian starts units, finds devices and loads modules. */
+static void add_system_packages(struct arena *arena, struct scenario_image *image)
+{
+    static const char *const names[] = {"systemd", "systemd-sysv", "dbus", "udev", "kmod"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        image_rules_add_package(arena, image, names[i]);
+    }
+}
+
 /* ---- guests ---- */
 
 void image_rules_check_command(const struct yaml_node *source, const char *key,
@@ -284,16 +308,17 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
         }
     }
 
+    const uint32_t disks_max =
+        BOARD_DISKS_MAX - IMAGE_DISKS - (guest->image != NULL && guest->image->is_as_installed);
     uint32_t on_ide = 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         on_ide += vm->disks[i].bus != SCENARIO_SCSI;
     }
-    if (on_ide + guest->root_count > BOARD_DISKS_MAX - IMAGE_DISKS) {
-        diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
-                          "a guest with an image has at most %u disks without `bus: scsi`%s",
-                          BOARD_DISKS_MAX - IMAGE_DISKS,
-                          guest->root_count > 0 ? ", and each image of its services takes one"
-                                                : "");
+    if (on_ide + guest->root_count > disks_max) {
+        diagnostics_error(
+            diagnostics, loader_place(vm->source, "disks"),
+            "a guest with an image has at most %u disks without `bus: scsi`%s", disks_max,
+            guest->root_count > 0 ? ", and each image of its services takes one" : "");
     } else if (vm->disk_count > 0 && vm->disks[0].size_bytes != QUANTITY_ABSENT &&
                vm->disks[0].size_bytes < DATA_BYTES_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "disks"),
@@ -305,9 +330,10 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
                           "a guest with an image needs at least 96MiB");
     } else if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MODULES_MEMORY_MIN &&
                guest->image != NULL && scenario_image_has_modules(guest->image)) {
-        diagnostics_error(
-            diagnostics, loader_place(vm->source, "memory"),
-            "a guest whose image has `modules` or the generic kernel needs at least 128MiB");
+        diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
+                          "a guest whose image has %s needs at least 128MiB",
+                          guest->image->is_as_installed ? "`as-installed`"
+                                                        : "`modules` or the generic kernel");
     }
 }
 
@@ -417,6 +443,10 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
         guest->boot.cmdline =
             arena_print(&scenario->arena, "%s roots=%u", guest->boot.cmdline, guest->root_count);
     }
+    if (guest->image != NULL && guest->image->is_as_installed) {
+        guest->boot.cmdline =
+            arena_print(&scenario->arena, "%s all_modules=1", guest->boot.cmdline);
+    }
     if (resumes_boots(vm)) {
         guest->boot.cmdline = arena_print(&scenario->arena, "%s%s", guest->boot.cmdline,
                                           read_ahead_argument(&scenario->arena, vm));
@@ -517,10 +547,19 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
         }
     }
 
-    if (guest->has_systemd && (guest->root_count > 0 || scenario_guest_has_container(guest))) {
+    const bool is_as_installed = image != NULL && image->is_as_installed;
+    guest->has_systemd |= is_as_installed && image->kind == SCENARIO_DEBIAN && vm->disk_count > 0 &&
+                          yaml_tree_get(guest->source, "systemd") == NULL;
+    if (is_as_installed && guest->reset == SCENARIO_RESET_UNSPECIFIED) {
+        guest->reset = SCENARIO_RESET_REBOOTS;
+    }
+
+    if ((guest->has_systemd || is_as_installed) &&
+        (guest->root_count > 0 || scenario_guest_has_container(guest))) {
         diagnostics_error(diagnostics, loader_place(guest->source, "services"),
-                          "services: a guest with systemd has no containers, so each service needs "
-                          "'run' or 'unit', and no 'image'");
+                          "services: a guest with %s has no containers, so each service needs "
+                          "'run' or 'unit', and no 'image'",
+                          is_as_installed ? "`as-installed`" : "systemd");
     }
     image_rules_check_command(guest->healthy.source, "run", diagnostics);
 
@@ -578,6 +617,9 @@ void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostic
         /* A finding that does not say how it boots was found with full boots. */
         image->resumes |= yaml_tree_get(image->source, "resume") == NULL && image->digest == NULL;
         check_image(image, diagnostics);
+        if (image->is_as_installed && image->kind == SCENARIO_DEBIAN) {
+            add_system_packages(&scenario->arena, image);
+        }
         if (i > 0 && strcmp(image->name, image[-1].name) == 0) {
             diagnostics_error(diagnostics, loader_place(scenario->source, "images"),
                               "two images are called '%s'", image->name);

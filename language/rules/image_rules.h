@@ -18,4 +18,8 @@ void image_rules_check_command(const struct yaml_node *source, const char *key,
 void image_rules_check_fault(const struct scenario *scenario, const struct scenario_fault *fault,
                              struct diagnostics *diagnostics);
 
+struct scenario_image;
+/* Appends a package to the image's `debian`, unless that names it already. */
+void image_rules_add_package(struct arena *arena, struct scenario_image *image, const char *name);
+
 #endif

@@ -1,6 +1,7 @@
 #include "language/rules/prepare_rules.h"
 
 #include "language/loader.h"
+#include "language/rules/image_rules.h"
 #include "language/scenario_images.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
@@ -55,21 +56,6 @@ static const char *host_mistake(const struct scenario *scenario, uint32_t index)
                                  : NULL;
 }
 
-static void add_package(struct arena *arena, struct scenario_image *image, const char *name)
-{
-    struct scenario_word *all = arena_alloc(arena, (image->package_count + 1) * sizeof *all);
-    for (uint32_t i = 0; i < image->package_count; i++) {
-        const char *text = image->packages[i].text;
-        if (text != NULL && strcspn(text, "=/") == strlen(name) &&
-            strncmp(text, name, strlen(name)) == 0) {
-            return;
-        }
-        all[i] = image->packages[i];
-    }
-    all[image->package_count++].text = name;
-    image->packages = all;
-}
-
 static void add_packages(struct scenario *scenario, uint32_t vm)
 {
     const struct scenario_guest *guest = &scenario->vms[vm].guest;
@@ -90,8 +76,9 @@ static void add_packages(struct scenario *scenario, uint32_t vm)
     for (size_t i = 0; i < sizeof packages / sizeof *packages; i++) {
         if (packages[i].is_needed && guest->image != NULL &&
             guest->image->kind == SCENARIO_DEBIAN) {
-            add_package(&scenario->arena, &scenario->images[guest->image - scenario->images],
-                        packages[i].name);
+            image_rules_add_package(&scenario->arena,
+                                    &scenario->images[guest->image - scenario->images],
+                                    packages[i].name);
         }
     }
 }

@@ -166,6 +166,14 @@ static const struct schema_key image_keys[] = {
      .map = &module_map,
      .meaning =
          "Kernel modules that `modprobe` and the kernel can load. Their dependencies are added."},
+    {.name = "as-installed",
+     AT(scenario_image, is_as_installed),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .meaning =
+         "Its guests behave as installed hosts: systemd alone starts and restarts units, every "
+         "module of the kernel loads on demand, and the first disk is the root "
+         "(docs/guides/testing/installed.md)."},
     {.name = "files",
      LIST_AT(scenario_image, files, file_count),
      .type = SCHEMA_MAP_LIST,

@@ -262,7 +262,7 @@ static const struct schema_key guest_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = 3600 * SIM_S,
-     .derived = "30s; a search writes Linux's default of 5s into its plans",
+     .derived = "30s; Linux's default of 5s with `as-installed`, and in the plans of a search",
      .after = "image",
      .undrawn = UNDRAWN_GUEST,
      .meaning =
@@ -273,7 +273,8 @@ static const struct schema_key guest_keys[] = {
      .default_text = "false",
      .after = "image",
      .undrawn = UNDRAWN_GUEST,
-     .meaning = "It boots systemd even if none of its services is a `unit`."},
+     .meaning = "It boots systemd even if none of its services is a `unit`. With a disk, that is "
+                "the default for a `debian` image with `as-installed`."},
     {.name = "kvm",
      AT(scenario_guest, has_kvm),
      .type = SCHEMA_FLAG,
@@ -396,7 +397,8 @@ static const struct schema_key guest_keys[] = {
      AT(scenario_guest, reset),
      .type = SCHEMA_CHOICE,
      .choices = schema_pc_resets,
-     .derived = "`reboot` beside `reboot-time`, `watchdog` or `fence-agent`, and otherwise `stop`",
+     .derived = "`reboot` beside `reboot-time`, `watchdog` or `fence-agent` or with "
+                "`as-installed`, and otherwise `stop`",
      .after = "machine",
      .undrawn = UNDRAWN_GUEST,
      .meaning = "What follows when the guest resets its machine, as after a panic."},

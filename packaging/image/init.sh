@@ -5,6 +5,7 @@
 # part (guests/agent/boot.h). testbed/agents/agent_settings.c writes the settings.
 #
 # The root has three layers: the image, what that lacks, and on the VM's disk what programs write.
+# With `as-installed`, the disk itself is the root, and only /usr has these layers.
 # Paths of the image are touched only from within, so that none of its links leads astray.
 set -e
 export PATH=/.orrery/bin
@@ -118,12 +119,27 @@ add_missing() { # EMPTY-FOLDER BYTES-TO-READ-AHEAD
     umount -l "$1"
 }
 
+# Replaces the modules of the boot by all modules, and makes the device nodes whose use loads one.
+mount_modules() { # DEVICE
+    local node numbers
+    mount_image "$1" all-modules
+    rm -r /.orrery/lib/modules/*
+    mount -t tmpfs memory /.orrery/lib/modules
+    mount_overlay /.orrery/all-modules /.orrery/lib/modules /.orrery/lib/modules
+    grep -h '^[^#]' /.orrery/lib/modules/*/modules.devname | while read -r _ node numbers; do
+        mkdir -p "$(dirname "/dev/$node")"
+        set -- "${numbers#?}"
+        [ -e "/dev/$node" ] || mknod -m 600 "/dev/$node" "${numbers%%[0-9]*}" "${1%:*}" "${1#*:}"
+    done
+}
+
 prepare_image() {
-    # The last disks are the image's root, its files if it has any, and the roots of isolated containers.
+    # The last disks are the image's root, its files if it has any, and the roots of isolated containers or all modules.
     set -- /dev/vd?
-    shift $(($# - 1 - ${has_files:-0} - ${roots:-0}))
+    shift $(($# - 1 - ${has_files:-0} - ${roots:-0} - ${all_modules:-0}))
     mount_image "$1" image
     [ -z "${has_files:-}" ] || mount_image "$2" files
+    [ -z "${all_modules:-}" ] || { shift $(($# - 1)) && mount_modules "$1"; }
     mv /init /.orrery/init
     { read -r _ && read -r _ free_kib _; } </proc/meminfo
     add_missing /new $((free_kib * 1024 / 3)) >/.orrery/mounts
@@ -131,6 +147,7 @@ prepare_image() {
     [ -L "$1" ] || [ ! -d "$1" ] || [ -z "$(ls -A "$1")" ] || mount_overlay "$1" /.orrery/tmp /.orrery/tmp
     chmod 1777 /.orrery/tmp /.orrery/run
     ln -s /.orrery/agent /.orrery/bin/orrery-report
+    ln -s /.orrery/agent /.orrery/no-modules
     if [ -e /.orrery/image/settings ]; then
         ln -s /.orrery/agent /.orrery/bin/entrypoint
     elif [ -e /.orrery/image/entrypoint ]; then # an archive of format 1
@@ -163,7 +180,7 @@ boot() {
     stty -F /dev/ttyS1 raw -echo
     # shellcheck disable=SC3045
     ulimit -n 65536 && ulimit -u unlimited && ulimit -i 65536
-    unset HOME TERM has_files roots read_ahead OLDPWD PWD SHLVL
+    unset HOME TERM has_files roots all_modules read_ahead OLDPWD PWD SHLVL
     PATH=$usual_path exec /.orrery/agent boot </dev/null
 }
 
@@ -189,6 +206,35 @@ format_disk() {
     else
         run_tool mke2fs -qF -t ext4 -b 4096 -E lazy_itable_init,lazy_journal_init,nodiscard "/dev/$data_disk"
     fi
+}
+
+# Copies all of the image but /usr to the disk at /new. It replaces what an interrupted attempt has left.
+copy_image() { # FOLDER
+    local path
+    for path in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+        if [ "$path" = "$1/usr" ] && [ -d /.orrery/image/root/usr ] && [ ! -L "$path" ]; then
+            mkdir -p /new/usr $kept/root/usr $kept/work || return
+        elif [ "$path" != "$1/.orrery" ] && { [ -e "$path" ] || [ -L "$path" ]; }; then
+            rm -rf "/new/${path##*/}" && cp -a "$path" /new/ || return
+        fi
+    done
+}
+
+# Makes a new disk the root of an installed system. The sticky bit says that this is done.
+install_root() {
+    local layers=/.orrery/layers
+    mkdir -p $layers $kept
+    mount -t overlay -o lowerdir=/.orrery/added/root:/.orrery/image/root overlay $layers
+    trap 'umount /.orrery/layers' EXIT
+    if ! copy_image $layers 2>/.orrery/errors; then
+        head -n 1 /.orrery/errors
+        grep -q 'No space left' /.orrery/errors
+        echo "the first disk is too small for what the image has outside /usr"
+        poweroff -f
+    fi
+    sync
+    chmod 1777 $kept
+    sync
 }
 
 # ---- steps within the root ----
@@ -355,7 +401,7 @@ complete_image)
     complete_image
     [ -z "${read_ahead:-}" ] || read_programs "$2" >&3 2>&3 || :
     ;;
-add_devices | format_disk | fill_disk | add_files | start_format_1)
+add_devices | format_disk | install_root | fill_disk | add_files | start_format_1)
     . /.orrery/settings
     "$1"
     ;;

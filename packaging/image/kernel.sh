@@ -98,12 +98,22 @@ module_paths() { # cloud|generic RELEASE MODULE...
     done | sed -n 's,^insmod .*/\(lib/modules/[^ ]*\.ko\).*,\1,p' | sort -u
 }
 
-# Makes a kernel whose initrd keeps modules in /.orrery/lib/modules (see modules.sh).
-build_modules() { # cloud|generic ext4|xfs MODULE...
+# Fills $tree with all modules of a kernel and their indexes.
+tree_of_modules() { # ARCHIVE
+    tar -xf "$1" -C "$tree" --no-same-owner --strip-components=2 lib/modules && strip_modules "$tree"
+}
+
+# Makes a kernel whose initrd keeps modules in /.orrery/lib/modules (see modules.sh). With --all, a disk has all the others too.
+build_modules() { # cloud|generic ext4|xfs [--all] MODULE...
     local tools=$work/initrd/.orrery whole release
     whole=$(realpath -e "$cache/names/linux-1-$1") && touch "$whole" && mkdir "$work"/{linux,initrd} || exit 1
     tar -xf "$whole/files.tar" -C "$work/linux" --no-same-owner --exclude='lib/modules/*/kernel' && mv "$work/linux/$2" "$tools" || exit 1
     release=$(ls "$work/linux/lib/modules")
+    if [[ ${3:-} == --all ]]; then
+        need mke2fs e2fsprogs
+        as_root build_disk "$whole/files.tar" || exit 1
+        set -- "$1" "$2" "${@:4}"
+    fi
     module_paths "$1" "$release" "${@:2}" ext4 virtio_pci virtio_blk overlay virtio_net virtio_balloon button evdev sd_mod virtio_scsi \
         >"$out/modules" || exit 1
     tar -xf "$whole/files.tar" -C "$tools" --no-same-owner --files-from="$out/modules" && mkdir "$tools/modules" &&

@@ -1,18 +1,42 @@
 # shellcheck shell=dash disable=SC2154
 # The steps of init.sh for a guest with systemd (guests/agent/units.h).
 
-add_unit() { # NUMBER NAME
-    mkdir -p "/run/systemd/system/$2.service.d"
-    cat >"/run/systemd/system/$2.service.d/zz-orrery.conf" <<END
+# Prints the lines that make a unit wait for as long as the agent holds a number.
+print_wait() { # NUMBER
+    printf '%s\n' '[Unit]' "Wants=orrery-hold@$1.service" "After=orrery-hold@$1.service"
+}
+
+# Adds the units for which others wait, and lets the boot wait until the agent has its orders.
+add_holds() { # NUMBER-OF-THE-BOOT
+    cat >/run/systemd/system/orrery-hold@.service <<END
 [Unit]
-ConditionPathExists=/.orrery/allowed-$1
+DefaultDependencies=no
+ConditionPathExists=/.orrery/held-%i
 StartLimitIntervalSec=0
+[Service]
+Type=oneshot
+Slice=system.slice
+ExecStart=/.orrery/bin/orrery-unit waits %i %N
+END
+    mkdir /run/systemd/system/basic.target.d
+    print_wait "$1" >/run/systemd/system/basic.target.d/orrery.conf
+}
+
+add_unit() { # NUMBER NAME
+    local file="/run/systemd/system/$2.service.d/zz-orrery.conf"
+    mkdir -p "${file%/*}"
+    if [ -n "$as_installed" ]; then
+        print_wait "$1"
+    else
+        printf '%s\n' '[Unit]' "ConditionPathExists=/.orrery/allowed-$1" StartLimitIntervalSec=0
+    fi >"$file"
+    cat >>"$file" <<END
 [Service]
 Slice=service$1.slice
 SyslogIdentifier=$2
-ExecCondition=+/.orrery/bin/orrery-unit starts $1
-ExecStartPost=+/.orrery/bin/orrery-unit active $1
-ExecStopPost=+/.orrery/bin/orrery-unit ends $1
+ExecCondition=+/.orrery/bin/orrery-unit starts $1 %N
+ExecStartPost=+/.orrery/bin/orrery-unit active $1 %N
+ExecStopPost=+/.orrery/bin/orrery-unit ends $1 %N
 END
 }
 
@@ -28,6 +52,40 @@ start_unit() { # start|restart UNIT
         done
     fi
     exec systemctl "$@"
+}
+
+# For a unit that does not run: succeeds if systemd may still start it. Otherwise prints why not, and ends with status 3.
+# shellcheck disable=SC2086
+explain_unit() { # UNIT
+    facts=$(systemctl show -p LoadState,ActiveState,Job,Result,Restart,UnitFileState,TriggeredBy,ConditionResult,ConditionTimestamp "$1") || return
+    while read -r fact; do
+        export "${fact?}"
+    done <<END
+$facts
+END
+    case $Job$ActiveState in [0-9]* | *ing) return 0 ;; esac
+    [ -z "$TriggeredBy" ] || ! systemctl -q is-active $TriggeredBy || return 0
+
+    case $LoadState:$ActiveState:$ConditionResult:$ConditionTimestamp in
+    not-found:*) echo "there is no such unit" ;;
+    loaded:active:*) echo "the unit counts as active, although its processes were killed" ;;
+    loaded:failed:*)
+        case $Result:$Restart in
+        start-limit-hit:* | *:always | *:on-failure) echo "the unit has failed, and its start limit or RestartPreventExitStatus= keeps it down" ;;
+        *) echo "the unit has failed, and has Restart=$Restart" ;;
+        esac
+        ;;
+    loaded:*:no:?*) echo "a condition of the unit is not met" ;;
+    loaded:*:yes:*) echo "the unit has stopped, and has Restart=$Restart" ;;
+    loaded:*)
+        case $UnitFileState in
+        enabled*) echo "the unit is enabled, but a dependency or a condition has kept it from starting" ;;
+        *) echo "the unit is not enabled" ;;
+        esac
+        ;;
+    *) echo "the unit cannot be loaded ($LoadState)" ;;
+    esac
+    return 3
 }
 
 # Makes a mounted file of /etc an ordinary one, which set-up scripts can replace. Their changes last for as
@@ -71,6 +129,7 @@ systemd_prepare() {
 
 systemd_await() {
     until [ -S /run/systemd/private ]; do usleep 20000; done
+    [ -z "$as_installed" ] || PATH=$usual_path exec systemctl start sysinit.target sockets.target
     PATH=$usual_path systemctl start basic.target
 }
 

@@ -156,6 +156,12 @@ static void change_file(struct agents *agents, uint32_t vm, uint32_t origin, con
         "exec >&2; PATH=/.orrery/bin\n"
         "[ -d /data/.orrery ] && top=/data || top=/.orrery/disk\n"
         "all=$(find $top -type f -size +0 -path \"$pattern\" | sort)\n"
+        /* On a root disk, the files that are still those of the image are left out. */
+        "[ ! -e /.orrery/all-modules ] || all=$(find / -xdev -type f -size +0 -path \"$pattern\" | "
+        "sort |\n"
+        "while read -r own; do set -- \"/.orrery/image/root$own\"\n"
+        "[ -e \"$1\" ] && [ ! \"$own\" -nt \"$1\" ] && [ ! \"$own\" -ot \"$1\" ] || echo \"$own\"; "
+        "done)\n"
         "[ -n \"$all\" ] || { echo 'no file matches'; exit 1; }\n"
         "file=$(echo \"$all\" | sed -n $((draw % $(echo \"$all\" | wc -l) + 1))p)\n";
     struct agent *agent = agents->of_vm[vm];

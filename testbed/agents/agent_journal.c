@@ -17,18 +17,6 @@ static char *behind(char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
 
-static bool is_service(const struct scenario_guest *guest, const char *unit)
-{
-    for (uint32_t i = 0; i < guest->program_count; i++) {
-        const struct scenario_program *program = &guest->programs[i];
-        if (program->unit != NULL && (size_t)scenario_unit_length(program) == strlen(unit) &&
-            strncmp(program->unit, unit, strlen(unit)) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Records the end of a main process. `code` is as in "killed, status=6/ABRT". */
 static void hear_exit(struct agent *agent, const char *unit, char *code)
 {
@@ -65,7 +53,7 @@ void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)
     char *code = behind(end, ".service: Main process exited, code=");
     const bool announces_abort = behind(end, ".service: Watchdog timeout") != NULL;
     *end = '\0';
-    if (is_service(&agent->vm->guest, unit)) {
+    if (guest_units_include(agent->units, unit)) {
         return;
     }
     agent->watchdog_aborts += announces_abort;

@@ -4,6 +4,7 @@
 
 #include "base/utf8.h"
 #include "testbed/agents/guest_modules.h"
+#include "testbed/agents/guest_overlay.h"
 
 #include <string.h>
 
@@ -87,6 +88,7 @@ void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct age
     const char *end = bytes + length;
     while (agent->lines <= AGENTS_LINES_MAX && agent_next_line(line, &bytes, end, text)) {
         guest_modules_hear_line(agent, text);
+        guest_overlay_hear_line(agent, text);
         if (line->writer != NULL) {
             char named[2 * sizeof text];
             snprintf(named, sizeof named, "%.*s: %s", RECORD_TEXT_MAX / 2, line->writer, text);

@@ -542,7 +542,11 @@ static void print_files(const struct agent *agent, FILE *out)
 /* Prints whether the guest boots systemd, and the shell function that writes its drop-ins. */
 static void print_units(const struct scenario_guest *guest, FILE *out)
 {
+    fprintf(out, "as_installed=%s\n", guest->image->is_as_installed ? "y" : "");
     fprintf(out, "has_systemd=%s\nadd_units() {\n:\n", guest->has_systemd ? "y" : "");
+    if (guest->image->is_as_installed) {
+        fprintf(out, "add_holds %u\n", AGENT_SERVICES_MAX);
+    }
     for (uint32_t i = 0; i < guest->program_count; i++) {
         const struct scenario_program *program = &guest->programs[i];
         if (program->unit != NULL) {

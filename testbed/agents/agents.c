@@ -5,8 +5,10 @@
 #include "testbed/agents/container_partitions.h"
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
+#include "testbed/agents/guest_modules.h"
 #include "testbed/agents/guest_units.h"
 #include "testbed/agents/nested_pages.h"
+#include "testbed/agents/prepared_notes.h"
 #include "testbed/agents/profile_log.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
@@ -73,6 +75,7 @@ void agent_observe(struct agent *agent, enum guest_observation what, const char 
     recorder_want(agent->all->recorder, agent->all->record_base + GUEST_OBSERVED);
     agents_say(agent->all, GUEST_OBSERVED, agent->origin, (const int64_t[]){what},
                agent_clean(name, strlen(name), clean));
+    prepared_notes_add(agent, what, clean);
 }
 
 void agents_observe(struct agents *agents, uint32_t vm, enum guest_observation what,
@@ -256,6 +259,7 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
         job->input = NULL;
     } else {
         job->state = JOB_RUNS;
+        agent->notes = NULL;
     }
 }
 
@@ -355,7 +359,8 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
         /* The agent of a guest that 0.5.0 has saved takes this for a user and a command. */
         fprintf(out, "%s%c%c", job->input, '\0', '\0');
     } else if (order.verb == AGENT_RUN || order.verb == AGENT_OPEN) {
-        fprintf(out, "%s%c%s%c", job->user != NULL ? job->user : "", '\0', job->command, '\0');
+        fprintf(out, "%s%c%s%s%c", job->user != NULL ? job->user : "", '\0',
+                agent->notes != NULL ? agent->notes : "", job->command, '\0');
         fwrite((const char[]){job->is_repeated ? AGENT_IS_REPEATED : '\0', '\0', '\0'}, 1, 3, out);
     }
     size_t length = (size_t)ftell(out);
@@ -410,9 +415,12 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
         service->is_unhealthy = false;
     }
 
-    /* The first probe follows the last hook. */
-    if (news->state ==
-        (agent->vm->guest.programs[number].hook_count > 0 ? AGENT_NOT_READY : AGENT_STARTED)) {
+    /* The first probe follows the last hook. One without a start is an inquiry about a unit. */
+    const bool is_inquiry = news->state == AGENT_NOT_READY && !service->is_probed &&
+                            agent->vm->guest.image->is_as_installed;
+    if (!is_inquiry &&
+        news->state ==
+            (agent->vm->guest.programs[number].hook_count > 0 ? AGENT_NOT_READY : AGENT_STARTED)) {
         note_milestone(agent, number, SCENARIO_HAS_STARTED);
     } else if (news->state == AGENT_READY || news->state == AGENT_DONE) {
         note_milestone(agent, number,
@@ -432,7 +440,8 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
     if (guest_state_is_end(news->state)) {
         agent_end_migrations(agent, number);
     }
-    service->is_probed = news->state == AGENT_STARTED || news->state == AGENT_NOT_READY;
+    service->is_probed =
+        news->state == AGENT_STARTED || (news->state == AGENT_NOT_READY && !is_inquiry);
     service->probed_before = news->state == AGENT_NOT_READY ? digest : 0;
     service->probed[0] = '\0';
 }
@@ -505,9 +514,11 @@ static void hear_booted(struct agent *agent, size_t length)
 static bool hear(struct agent *agent, enum channel_call what, uint32_t number, size_t length)
 {
     const char *bytes = agent->all->buffer;
+    char name[RECORD_TEXT_MAX + 1];
     struct agent_news news = {0};
     bool is_news = what == CHANNEL_SERVICE || what == CHANNEL_ENDED;
-    bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE;
+    bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE ||
+                      what == CHANNEL_UNIT_NAME;
     if (what == CHANNEL_LOG && number == CHANNEL_OF_GUEST) {
         agent_hear_journal(agent, bytes, length);
         return true;
@@ -527,6 +538,12 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
         agent_log(agent, agent->origin, number, &agent->services[number].log, bytes, length);
     } else if (what == CHANNEL_PROBE) {
         hear_probe(&agent->services[number], bytes, length);
+    } else if (what == CHANNEL_UNIT_NAME) {
+        guest_units_hear_name(agent->units, number, agent_clean(bytes, length, name));
+    } else if (what == CHANNEL_NO_MODULE) {
+        guest_modules_hear_request(agent, agent_clean(bytes, length, name));
+    } else if (what == CHANNEL_NOTES) {
+        prepared_notes_hear(agent, bytes, length);
     } else {
         hear_job(agent, what, number, length, &news);
     }

@@ -85,6 +85,7 @@ struct agent {
     struct nested_pages *nested_pages; /* NULL unless a migration from here is being mapped. */
     /* The hashes of the names that agent_observe has recorded, and then zeros. */
     uint64_t observed[GUEST_OBSERVATIONS][AGENT_OBSERVATIONS_MAX];
+    const char *notes; /* The commands of prepared_notes.h that have not yet run, or NULL. */
     /* The counters for the limits of A2. */
     uint64_t lines, messages, bytes, refusals;
     bool is_closed;

@@ -5,6 +5,7 @@
 #include "testbed/agents/failing_calls.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_modules.h"
+#include "testbed/agents/guest_overlay.h"
 #include "testbed/agents/guest_units.h"
 #include "testbed/agents/linux_thread.h"
 #include "vm/hypervisor/vm_instance.h"
@@ -302,6 +303,7 @@ static void on_event(void *context, enum x86_tap_event event, const struct x86_t
     if (event == X86_TAP_SYSCALL) {
         guest_units_see_call(agent->units, on);
         guest_modules_see_call(agent, on);
+        guest_overlay_see_call(agent, on);
     }
     if (agent->is_booting) {
         memset(agent->inside->held, 0, sizeof agent->inside->held);

@@ -52,6 +52,22 @@ static const char *module_of(const char *words, size_t length)
                : module;
 }
 
+/* Records a module as missing, unless an installed host lacks it too. */
+static void note_missing(struct agent *agent, const char *module)
+{
+    const struct scenario_image *image = agent->vm->guest.image;
+    if (image == NULL || !image->is_as_installed || image->kernel != SCENARIO_GENERIC_KERNEL) {
+        agent_observe(agent, GUEST_MISSED_MODULE, module);
+    }
+}
+
+void guest_modules_hear_request(struct agent *agent, const char *alias)
+{
+    if (fnmatch(NEEDED_ALIASES, alias, FNM_EXTMATCH) == 0) {
+        note_missing(agent, alias);
+    }
+}
+
 void guest_modules_see_call(struct agent *agent, const struct x86_thread *on)
 {
     if (on->general[X86_EAX] != LINUX_EXIT_GROUP || (uint8_t)on->general[X86_EDI] == 0) {
@@ -71,7 +87,7 @@ void guest_modules_see_call(struct agent *agent, const struct x86_thread *on)
     if (strcmp(linux_thread_name(&thread, name), MODPROBE) == 0) {
         const char *module = module_of(words, linux_thread_arguments(&thread, words));
         if (module != NULL) {
-            agent_observe(agent, GUEST_MISSED_MODULE, module);
+            note_missing(agent, module);
         }
     }
 }
@@ -97,7 +113,7 @@ void guest_modules_hear_line(struct agent *agent, const char *line)
             const char *rest = before != NULL ? strstr(line, before) + strlen(before) : "";
             char module[RECORD_TEXT_MAX + 1];
             snprintf(module, sizeof module, "%.*s", (int)strcspn(rest, " '"), rest);
-            agent_observe(agent, GUEST_MISSED_MODULE, module);
+            note_missing(agent, module);
         }
     }
 }

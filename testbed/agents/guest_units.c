@@ -23,17 +23,17 @@ enum {
 };
 
 struct unit {
-    char name[AGENT_UNIT_BYTES + 1]; /* Without ".service"; empty if the service is no unit. */
+    char name[AGENT_UNIT_BYTES + 1];     /* Without ".service"; empty if the service is no unit. */
+    char own_name[AGENT_UNIT_BYTES + 1]; /* What systemd calls it, since `name` may be an alias. */
     bool is_enabled, has_started, has_died, is_restart_scheduled;
-    bool is_in_journal; /* systemd calls it by this name, which is therefore no alias. */
-    uint32_t starts;    /* Since `interval_at`. */
+    uint32_t starts; /* Since `interval_at`. */
     sim_time interval_at;
 };
 
 struct guest_units {
     struct agent *agent;
     /* How far systemd has got with loading what multi-user.target wants. */
-    enum { FIRST_BOOT, BEFORE_TARGET, LOADS_TARGET, HAS_LOADED_TARGET, HAS_REACHED_TARGET } stage;
+    enum { NOT_FOLLOWED, BEFORE_TARGET, LOADS_TARGET, HAS_LOADED_TARGET, HAS_REACHED_TARGET } stage;
     uint64_t buffer; /* The address to which systemd's last call has read, or 0. */
     uint32_t count;
     struct unit items[AGENT_SERVICES_MAX];
@@ -44,11 +44,28 @@ static bool matches(const char *pattern, const char *text)
     return fnmatch(pattern, text, FNM_EXTMATCH) == 0;
 }
 
-/* Returns whether `text` is the unit's name, followed by what the pattern `rest` matches. */
-static bool names(const struct unit *unit, const char *text, const char *rest)
+/* Returns whether `text` is a unit's name, followed by what the pattern `rest` matches. */
+static bool names(const char *name, const char *text, const char *rest)
 {
-    const size_t length = strlen(unit->name);
-    return length > 0 && strncmp(text, unit->name, length) == 0 && matches(rest, text + length);
+    const size_t length = strlen(name);
+    return length > 0 && strncmp(text, name, length) == 0 && matches(rest, text + length);
+}
+
+void guest_units_hear_name(struct guest_units *units, uint32_t service, const char *name)
+{
+    if (units != NULL) {
+        snprintf(units->items[service].own_name, sizeof units->items->own_name, "%s", name);
+    }
+}
+
+bool guest_units_include(const struct guest_units *units, const char *name)
+{
+    for (uint32_t i = 0; units != NULL && i < units->count; i++) {
+        if (names(units->items[i].own_name, name, "")) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- enabled units (N2) ---- */
@@ -56,7 +73,7 @@ static bool names(const struct unit *unit, const char *text, const char *rest)
 static void note_wanted(struct guest_units *units, const char *name)
 {
     for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
-        unit->is_enabled |= names(unit, name, ".@(service|socket|timer|path)");
+        unit->is_enabled |= names(unit->name, name, ".@(service|socket|timer|path)");
     }
 }
 
@@ -87,7 +104,7 @@ static void see_link(struct guest_units *units, const struct x86_thread *on)
 
 void guest_units_see_call(struct guest_units *units, const struct x86_thread *on)
 {
-    if (units == NULL || units->stage == FIRST_BOOT || units->stage == HAS_REACHED_TARGET) {
+    if (units == NULL || units->stage == NOT_FOLLOWED || units->stage == HAS_REACHED_TARGET) {
         return;
     }
     const uint64_t call = on->general[X86_EAX];
@@ -138,18 +155,9 @@ void guest_units_hear_systemd(struct guest_units *units, const char *message)
         units->stage = HAS_REACHED_TARGET;
     }
 
-    const bool schedules = matches("*.service: Scheduled restart job*", message);
     for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
-        if (names(unit, message, ".service: *")) {
-            unit->is_in_journal = true;
-            unit->is_restart_scheduled |= schedules;
-            return;
-        }
-    }
-
-    /* The message may be about a unit that the scenario knows by an alias. */
-    for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
-        unit->is_restart_scheduled |= schedules && unit->has_died && !unit->is_in_journal;
+        unit->is_restart_scheduled |=
+            names(unit->own_name, message, ".service: Scheduled restart job*");
     }
 }
 
@@ -174,7 +182,8 @@ static void note_start(struct agent *agent, struct unit *unit)
 void guest_units_hear_service(struct guest_units *units, uint32_t service,
                               const struct agent_news *news)
 {
-    if (units == NULL || units->items[service].name[0] == '\0') {
+    if (units == NULL || units->items[service].name[0] == '\0' ||
+        units->agent->vm->guest.image->is_as_installed) {
         return;
     }
     struct unit *unit = &units->items[service];
@@ -204,14 +213,16 @@ void guest_units_boot(struct agent *agent)
     }
 
     struct guest_units *units = agent->units;
-    *units = (struct guest_units){.agent = agent,
-                                  .stage = is_first ? FIRST_BOOT : BEFORE_TARGET,
-                                  .count = guest->program_count};
+    *units = (struct guest_units){
+        .agent = agent,
+        .stage = is_first || guest->image->is_as_installed ? NOT_FOLLOWED : BEFORE_TARGET,
+        .count = guest->program_count};
     for (uint32_t i = 0; i < guest->program_count; i++) {
         const struct scenario_program *program = &guest->programs[i];
         if (program->unit != NULL) {
             snprintf(units->items[i].name, sizeof units->items[i].name, "%.*s",
                      scenario_unit_length(program), program->unit);
+            memcpy(units->items[i].own_name, units->items[i].name, sizeof units->items[i].name);
         }
     }
 }

@@ -11,6 +11,8 @@
 
 #include "guests/agent/wire.h"
 
+#include <stdbool.h>
+
 struct agent;
 struct guest_units;
 struct x86_thread;
@@ -20,6 +22,10 @@ void guest_units_boot(struct agent *agent);
 
 /* In the other functions, `units` may be NULL. */
 
+/* Takes systemd's own name of a service's unit. These names are without ".service". */
+void guest_units_hear_name(struct guest_units *units, uint32_t service, const char *name);
+/* Returns whether systemd has this name for the unit of a service. */
+bool guest_units_include(const struct guest_units *units, const char *name);
 void guest_units_see_call(struct guest_units *units, const struct x86_thread *on);
 /* Takes a message that systemd itself has written to the journal. */
 void guest_units_hear_systemd(struct guest_units *units, const char *message);

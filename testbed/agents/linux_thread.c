@@ -261,12 +261,27 @@ static uint64_t mount_around(const struct running_thread *t, uint64_t mount, con
     return mount;
 }
 
+static uint64_t root_of(const struct running_thread *t)
+{
+    return mount_of(t, field_of(t, t->task, TASK_FOLDERS) + t->kernel->fields[FOLDERS_ROOT]);
+}
+
+static bool is_overlay(const struct running_thread *t, uint64_t mount)
+{
+    return field_of(t, field_of(t, mount, MOUNT_VOLUME), VOLUME_MAGIC) == LINUX_OVERLAY_MAGIC;
+}
+
+bool linux_thread_is_on_overlay(const struct running_thread *thread, const char *path)
+{
+    return is_overlay(thread, mount_around(thread, root_of(thread), path));
+}
+
 uint64_t linux_thread_volume(const struct running_thread *thread, const char *path)
 {
-    const uint64_t root = mount_of(thread, field_of(thread, thread->task, TASK_FOLDERS) +
-                                               thread->kernel->fields[FOLDERS_ROOT]);
+    const uint64_t root = root_of(thread);
     uint64_t mount = mount_around(thread, root, path);
-    if (mount == root) {
+    if (mount == root ||
+        (is_overlay(thread, mount) && mount == mount_around(thread, root, "/usr"))) {
         mount = mount_around(thread, root, ROOT_CHANGES);
     }
     const uint64_t volume = field_of(thread, mount, MOUNT_VOLUME);

@@ -67,6 +67,8 @@ bool linux_thread_mapped_file(const struct running_thread *thread, uint64_t addr
                               char out[GUEST_OBJECT_BYTES]);
 /* Returns the volume that stores the changes of an absolute path, or 0 if that is on no disk. */
 uint64_t linux_thread_volume(const struct running_thread *thread, const char *path);
+/* Returns whether an absolute path lies on an overlay. It follows no links. */
+bool linux_thread_is_on_overlay(const struct running_thread *thread, const char *path);
 
 /* Preempts the thread before its next instruction, for about `for_ns`. The program can notice
  * this only by reading the clock. */

@@ -14,6 +14,7 @@ images:
     files:
       - {to: /etc/systemd/system/job.service, text: "[Service]\nType=oneshot\nExecStart=sh -c 'echo done >>/data/job; sync'\n"}
       - {to: /etc/systemd/system/bad.service, text: "[Service]\nExecStart=sh -c 'echo no-licence; exit 3'\n"}
+      - {to: /etc/systemd/system/lenient.service, text: "[Service]\nExecStart=-sleep 1000\n"}
       - {to: /etc/systemd/system/skip.service, text: "[Unit]\nConditionPathExists=/none\n[Service]\nExecStart=true\n"}
       - {to: /etc/systemd/system/tick@.service, text: "[Service]\nType=forking\nExecStart=sh -c 'echo tick-%i; sleep 1000 &'\n"}
 vms: {db: {node: node1, stop-action: shut-down, starts-with-node: true, memory: 192MiB, disks: [1GiB], guest: {image: it, console: db.log}}}
@@ -75,6 +76,17 @@ with_services 'redis: {unit: redis-server}'
 echo 'timeline: [{when: db.ready, exec: {vm: db, run: systemctl kill -s SYS redis-server}}]' >>it.yaml
 expect_exit 5 "$orrery" run it.yaml
 expect_said SIGSYS
+
+# ---- a crash that systemd calls a success, and one of a unit that the scenario knows by an alias ----
+while read -r status unit keys; do
+    with_services "it: {unit: $unit, $keys}"
+    echo "timeline: [{when: db.ready, exec: {vm: db, run: systemctl kill -s SYS $unit}}]" >>it.yaml
+    expect_exit "$status" "$orrery" run it.yaml
+    expect_said SIGSYS
+done <<'END'
+5 lenient
+0 redis may-crash: true
+END
 
 # ---- units that are no services: only a crash fails the run ----
 while IFS='|' read -r status keys command said; do

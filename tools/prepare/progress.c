@@ -3,6 +3,7 @@
 #include "base/terminal.h"
 #include "checks/judge/judge.h"
 #include "language/scenario_vms.h"
+#include "records/guest_observations.h"
 #include "records/guest_records.h"
 #include "testbed/run/guest_log.h"
 #include "vm/pc/pc_records.h"
@@ -134,6 +135,20 @@ static void on_line(void *context, const struct record *record)
     }
 }
 
+/* Warns of a difference from an installed host, after which a step may go on as if all were well. */
+static void on_observation(void *context, const struct record *record)
+{
+    const struct progress *progress = context;
+    const struct guest_observed_fields *seen = record_fields(record);
+    if (seen->what == GUEST_MISSED_MODULE || seen->what == GUEST_MET_OVERLAY) {
+        terminal_print(stderr, "  warning: %s lacks %s %s; see `as-installed` and `%s`\n",
+                       scenario_part_name(progress->request->scenario, writer_of(progress, record)),
+                       seen->what == GUEST_MET_OVERLAY ? "a plain file system for its"
+                                                       : "the kernel module",
+                       record->text, seen->what == GUEST_MET_OVERLAY ? "writable" : "kernel");
+    }
+}
+
 static void on_exit_status(void *context, const struct record *record)
 {
     struct progress *progress = context;
@@ -173,6 +188,7 @@ struct progress *progress_open(struct arena *arena, struct run *run,
     } heard[] = {
         {&guest_record_kinds[GUEST_OUTPUT], on_line},
         {&pc_record_kinds[PC_LINE], on_line},
+        {&guest_record_kinds[GUEST_OBSERVED], on_observation},
         {&guest_record_kinds[GUEST_EXIT], on_exit_status},
         {&pc_record_kinds[PC_STOPPED], on_stopped},
         {&guest_record_kinds[GUEST_BOOTS], on_other_end_or_boot},

@@ -5,6 +5,6 @@
 expect_guest_caveats() { # NAMES
     local found
     found=$(jq -r '[.results[] | select(.kind == "caveat") | .name |
-        select(test("^(excused-loss|[a-z]+-(answers?|member|check|unit|frames|module|checkup))(/|$)"))] | sort | join(" ")' run.json)
+        select(test("^(excused-loss|overlay-root|[a-z]+-(answers?|member|check|unit|frames|module|checkup))(/|$)"))] | sort | join(" ")' run.json)
     [[ $found == "$1" ]] || fail "the caveats are '$found' instead of '$1'"
 }
