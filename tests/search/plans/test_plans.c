@@ -55,6 +55,12 @@ static bool loads_in(const struct scenario *world, uint32_t row)
         }
         struct sketch sketch;
         sketch_from_scenario(&sketch, world);
+        if (catalog[row].weight == 0 && catalog[row].family == FAMILY_CALLS &&
+            catalog[row].target == SCENARIO_VM) {
+            injection.start.call =
+                arena_print(&sketch.arena, "call: {machine: %s, name: write}",
+                            scenario_part_name(world, injection_target(&injection, world)));
+        }
         if (catalog_uses(&catalog[row], 'J')) {
             injection.start.connection =
                 arena_print(&sketch.arena, "{from: node1, to: %s, port: 80}",

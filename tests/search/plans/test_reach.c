@@ -323,6 +323,12 @@ Test(reach, a_volume_that_stress_settings_shrink_holds_empty_vhdx_files)
                               60); /* 60 MiB is the smallest volume on which the scenario runs. */
 }
 
+static bool has_main_families(const uint32_t counts[FAMILIES])
+{
+    return counts[FAMILY_NETWORK] > 0 && counts[FAMILY_MACHINE] > 0 && counts[FAMILY_ARRAY] > 0 &&
+           counts[FAMILY_DISK] > 0;
+}
+
 Test(reach, forming_clusters_and_stress_settings)
 {
     static const char *const wanted[] = {
@@ -333,7 +339,9 @@ Test(reach, forming_clusters_and_stress_settings)
     struct plan_rules rules = {.faults_max = 8, .down_max = INT64_MAX, .window_ns = 30 * SIM_S};
     uint32_t found[COUNT(wanted)] = {0}, early[FAMILIES] = {0}, stressed = 0;
 
-    for (uint32_t number = 1; number <= 240; number++) {
+    /* Early faults are rare, so they may need more plans. */
+    for (uint32_t number = 1; number <= 240 || (number <= 1200 && !has_main_families(early));
+         number++) {
         struct sketch sketch;
         rules.families = FAMILIES_DEFAULT & ~(number % 4 == 0 ? 1U << FAMILY_SETTINGS : 0);
         sketch_from_text(&sketch, world_text, 0);
@@ -349,7 +357,7 @@ Test(reach, forming_clusters_and_stress_settings)
         }
 
         bool has_expectations = strstr(text, "expect") != NULL;
-        stressed += !has_expectations;
+        stressed += !has_expectations && number <= 240;
         cr_expect(strstr(text, "model: nvme") != NULL, "the scenario's own setting is gone");
         cr_expect(has_expectations ? strstr(text, "lazy-cache") == NULL : number % 4 != 0, "%s",
                   text);
@@ -360,8 +368,7 @@ Test(reach, forming_clusters_and_stress_settings)
         cr_expect_gt(found[i], 0, "%s", wanted[i]);
     }
     cr_expect(stressed > 95 && stressed < 145, "%u of 180", stressed);
-    cr_expect(early[FAMILY_NETWORK] > 0 && early[FAMILY_MACHINE] > 0 && early[FAMILY_ARRAY] > 0 &&
-              early[FAMILY_DISK] > 0);
+    cr_expect(has_main_families(early));
 }
 
 /* Returns how many of 100 plans of the family have `wanted` in their timeline. */
