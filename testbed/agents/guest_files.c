@@ -284,6 +284,9 @@ static void note_changes(struct guest_files *files, const struct open_call *call
 /* Returns whether a call has ended with ENOSPC, or is a `write` or `pwrite64` that was short. */
 static bool has_found_no_room(const struct open_call *call, const uint64_t *general)
 {
+    if (call->is.service == SIM_NONE && strcmp(call->is.program, "agent") == 0) {
+        return false; /* It fills an XFS until that fails. */
+    }
     return (int64_t)general[X86_EAX] == -LINUX_ENOSPC ||
            (call->role <= WRITES && call->is.number <= LINUX_PWRITE64 &&
             general[X86_EAX] < general[X86_EDX]);

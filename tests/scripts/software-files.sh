@@ -72,8 +72,11 @@ for translator in on off; do
     ORRERY_TRANSLATOR=$translator expect_exit 0 "$orrery" run calls.yaml --record $translator.orr --json calls.json
 done
 cmp -s on.orr off.orr || fail 'the translator changes the run'
-idle=$(grep -oE 'idle-fault/[a-z0-9]+' calls.json | sort -u | xargs)
-[[ $idle == 'idle-fault/roomy idle-fault/unmet' ]] || fail "the idle faults are: $idle"
+check_idle_faults() {
+    idle=$(grep -oE 'idle-fault/[a-z0-9]+' calls.json | sort -u | xargs)
+    [[ $idle == 'idle-fault/roomy idle-fault/unmet' ]] || fail "the idle faults are: $idle"
+}
+check_idle_faults
 
 # ---- what a power cut keeps of two new files, and of four overwritten pages far into an old one ----
 
@@ -82,7 +85,7 @@ head -c 400000 /dev/zero >old && echo 1 >log && sync && echo 22 >>log
 echo 1 >new.a && echo 1 >"new' b"
 for page in 1 2 70 90; do yes | dd of=old bs=4096 seek=$page count=1 iflag=fullblock conv=notrunc status=none; done
 END
-keeps() { # KEYS CONDITION OPTION...
+keeps() { # KEYS CONDITION
     cat >cut.yaml <<END
 extends: world.yaml
 timeline:
@@ -95,16 +98,16 @@ timeline:
   - {at: 5s, exec: {vm: db, run: tr -d '12\\n' <log | wc -c}, as: zeros}
 expect: [$2]
 END
-    expect_exit 0 "$orrery" run cut.yaml "${@:3}"
+    expect_exit 0 "$orrery" run cut.yaml
     ! grep -q idle-fault out || fail "$1 has met nothing"
 }
-check_cuts() { # OPTION...
-    keeps 'clock-offset: 1ms' 'names.value == 0, sectors.value == 0' "$@"
-    keeps 'write-back: journal' 'names.value == 2, whole.value == 0, sectors.value == 0' "$@"
-    keeps 'write-back: files, files: "*/new*"' 'whole.value == 2, sectors.value == 0' "$@"
-    keeps 'write-back: some-files, files: "*/new*"' 'names.value == 2, whole.value == 1' "$@"
-    keeps 'write-back: some-pages, files: /data/old' 'sectors.value == 8 or sectors.value == 16 or sectors.value == 24' "$@"
-    keeps 'write-back: some-sectors' 'sectors.value > 0, sectors.value < 32, whole.value == 0' "$@"
+check_cuts() {
+    keeps 'clock-offset: 1ms' 'names.value == 0, sectors.value == 0'
+    keeps 'write-back: journal' 'names.value == 2, whole.value == 0, sectors.value == 0'
+    keeps 'write-back: files, files: "*/new*"' 'whole.value == 2, sectors.value == 0'
+    keeps 'write-back: some-files, files: "*/new*"' 'names.value == 2, whole.value == 1'
+    keeps 'write-back: some-pages, files: /data/old' 'sectors.value == 8 or sectors.value == 16 or sectors.value == 24'
+    keeps 'write-back: some-sectors' 'sectors.value > 0, sectors.value < 32, whole.value == 0'
 }
 build_images world.yaml
 check_cuts
@@ -153,5 +156,6 @@ is_long 'XFS, and two processors' || exit 0
 expect_exit 0 "$orrery" run calls.yaml --set vms.db.vcpus=2
 sed -i 's/image: toy/&, file-system: xfs/' world.yaml
 build_images world.yaml
-expect_exit 0 "$orrery" run calls.yaml
+expect_exit 0 "$orrery" run calls.yaml --json calls.json
+check_idle_faults
 check_cuts
