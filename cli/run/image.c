@@ -7,6 +7,7 @@
 #include "cli/base/shipped_scenario.h"
 #include "cli/run/image_script.h"
 #include "language/files/cache_space.h"
+#include "language/files/download_store.h"
 #include "language/files/host_links.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_store.h"
@@ -16,6 +17,7 @@
 #include "language/scenario_load.h"
 #include "language/scenario_vms.h"
 #include "sim/assert.h"
+#include "tools/prepare/playbook_check.h"
 #include "tools/prepare/prepare.h"
 
 #include <errno.h>
@@ -42,7 +44,7 @@ struct builder {
 };
 
 static const struct argp_option options[] = {
-    {"update", OPTION_UPDATE, NULL, 0, "fetch the kernel and the packages again", 0},
+    {"update", OPTION_UPDATE, NULL, 0, "fetch the kernel, packages and downloads again", 0},
     {"versions", OPTION_VERSIONS, NULL, 0, "list every package, and not only those that FILE names",
      0},
     {"verbose", OPTION_VERBOSE, NULL, 0,
@@ -248,7 +250,16 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
     struct image_part parts[IMAGE_PARTS];
     struct boot_options boot;
     char why[WHY_BYTES];
-    bool good = image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why);
+    struct download_parts sources;
+    bool good =
+        image_store_parts(&builder->arena, scenario, image, parts, why, sizeof why) &&
+        download_store_of_image(&builder->arena, scenario, image, &sources, why, sizeof why);
+    for (uint32_t i = 0; good && i < sources.count; i++) {
+        if (!provide_part(builder, &sources.all[i].part, sources.all[i].words)) {
+            return false;
+        }
+    }
+
     /* The reverse order lets a part that needs no download fail first. */
     for (uint32_t i = IMAGE_PARTS; good && i-- > 0;) {
         if (!provide_part(builder, &parts[i],
@@ -270,25 +281,65 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
 
 /* ---- prepared disks ---- */
 
+/* Builds the disk with the inputs, and gives it to the controlling guest of the preparation. Prints a message
+ * and returns false on failure. */
+static bool provide_inputs(struct builder *builder, const struct scenario *scenario,
+                           struct scenario *preparation)
+{
+    const uint32_t vm = scenario->prepare.from;
+    const char **folders =
+        (const char **)arena_alloc(&builder->arena, IMAGE_PARTS * sizeof *folders);
+    struct image_part parts[IMAGE_PARTS];
+    char why[WHY_BYTES];
+    if (!prepare_controller_parts(&builder->arena, scenario, preparation, parts, why, sizeof why) ||
+        !image_store_locate(&builder->arena, scenario, scenario->vms[vm].guest.image, folders, why,
+                            sizeof why)) {
+        terminal_complain("%s", why);
+        return false;
+    }
+    if (!provide_part(builder, &parts[IMAGE_FILES], "a disk with the inputs")) {
+        return false;
+    }
+
+    folders[IMAGE_FILES] =
+        realpath(parts[IMAGE_FILES].link, arena_alloc(&builder->arena, PATH_MAX));
+    if (folders[IMAGE_FILES] == NULL) {
+        terminal_complain("%s: %s", parts[IMAGE_FILES].link, strerror(errno));
+        return false;
+    }
+    preparation->images[preparation->vms[vm].guest.image - preparation->images].folders = folders;
+    return true;
+}
+
+/* Provides what a preparation can fetch. Its packages need the images, and all else can fail before those are
+ * built. Prints a message and returns false on failure. */
+static bool provide_downloads(struct builder *builder, const struct scenario *scenario,
+                              bool has_images)
+{
+    struct download_parts parts;
+    char why[WHY_BYTES];
+    bool good = download_store_of_preparation(&builder->arena, scenario, &parts, why, sizeof why);
+    if (!good) {
+        terminal_complain("%s", why);
+    }
+    for (uint32_t i = 0; good && i < parts.count; i++) {
+        good = (parts.all[i].image != NULL && !has_images) ||
+               provide_part(builder, &parts.all[i].part, parts.all[i].words);
+    }
+    return good;
+}
+
 /* Runs the scenario's preparation. Prints a message and returns false on failure. */
 static bool prepare(struct builder *builder, const struct scenario *scenario, const char *link)
 {
-    struct image_part parts[IMAGE_PARTS];
-    char why[WHY_BYTES];
     builder->has_built = true;
     terminal_print(stderr, "running the preparation of %s ...\n", scenario->file);
     struct scenario *preparation = prepare_scenario(&builder->arena, scenario);
     if (preparation == NULL) {
         return false;
     }
-    bool good = image_store_parts(&builder->arena, preparation,
-                                  preparation->vms[scenario->prepare.from].guest.image, parts, why,
-                                  sizeof why);
-    if (!good) {
-        terminal_complain("%s", why);
-    }
-    good =
-        good && provide_part(builder, &parts[IMAGE_FILES], "a disk with the inputs") &&
+    const bool good =
+        provide_inputs(builder, scenario, preparation) &&
         prepare_run(&builder->arena, &(struct prepare_request){.scenario = scenario,
                                                                .preparation = preparation,
                                                                .link = link,
@@ -316,6 +367,10 @@ static bool provide_disks(struct builder *builder, const struct scenario *scenar
 {
     char why[WHY_BYTES], size[REPORT_FIGURE_BYTES];
     struct prepared_disks disks;
+    if (scenario->prepare.packed == NULL && !provide_downloads(builder, scenario, true)) {
+        return false;
+    }
+
     const char *link = scenario->prepare.packed == NULL
                            ? prepared_store_link(&builder->arena, scenario, why, sizeof why)
                            : NULL;
@@ -346,20 +401,36 @@ static bool provide_disks(struct builder *builder, const struct scenario *scenar
     return true;
 }
 
-/* Returns whether the inputs of a preparation exist, and otherwise says so before any long build. */
+/* Returns whether the inputs of a preparation exist and are sound, and otherwise says so before any long build. */
 static bool has_inputs(struct builder *builder, const struct scenario *scenario)
 {
     char why[WHY_BYTES];
     struct prepare_inputs inputs;
-    const bool has = scenario->prepare.source == NULL || scenario->prepare.packed != NULL ||
-                     prepare_inputs_find(&builder->arena, scenario, &inputs, why, sizeof why);
-    if (!has) {
-        terminal_complain("%s: %s", scenario->file, why);
+    if (scenario->prepare.source == NULL || scenario->prepare.packed != NULL) {
+        return true;
     }
-    return has;
+    if (!prepare_inputs_find(&builder->arena, scenario, &inputs, why, sizeof why)) {
+        terminal_complain("%s: %s", scenario->file, why);
+        return false;
+    }
+
+    const bool needs_check =
+        scenario->prepare.playbook != NULL &&
+        is_new(builder, arena_print(&builder->arena, "%s %s", scenario->file, inputs.program));
+    return (!needs_check || playbook_check(&builder->arena, scenario, &inputs)) &&
+           provide_downloads(builder, scenario, false);
 }
 
 /* ---- the cache ---- */
+
+static void spare_downloads(struct builder *builder, const struct download_parts *parts)
+{
+    for (uint32_t i = 0; i < parts->count; i++) {
+        char folder[PATH_MAX];
+        (void)is_new(builder,
+                     realpath(parts->all[i].part.link, folder) != NULL ? basename(folder) : "");
+    }
+}
 
 /* Protects an image's parts from pruning. A finding needs both the parts that it was found with
  * and the parts that it would run with now. Prints a message and returns false if neither can be
@@ -378,6 +449,12 @@ static bool spare_image(struct builder *builder, const struct scenario *scenario
         (void)is_new(builder, now[i] != NULL ? basename(now[i]) : "");
         (void)is_new(builder, then[i] != NULL ? basename(then[i]) : "");
     }
+
+    struct download_parts sources;
+    if (is_built &&
+        download_store_of_image(&builder->arena, scenario, image, &sources, why, sizeof why)) {
+        spare_downloads(builder, &sources);
+    }
     return true;
 }
 
@@ -394,6 +471,11 @@ static bool spare_disks(struct builder *builder, const struct scenario *scenario
     }
     (void)is_new(builder, is_prepared ? basename(now.folder) : "");
     (void)is_new(builder, then != NULL ? basename(then) : "");
+
+    struct download_parts downloads;
+    if (download_store_of_preparation(&builder->arena, scenario, &downloads, why, sizeof why)) {
+        spare_downloads(builder, &downloads);
+    }
     return true;
 }
 

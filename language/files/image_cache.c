@@ -14,9 +14,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define HEX_4       "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
-#define HEX_16      HEX_4 HEX_4 HEX_4 HEX_4
-#define NAMES       "@(kernel|linux|modules|base|debian|oci|folder|files|prepared)-[0-9]*"
+#define HEX_4  "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
+#define HEX_16 HEX_4 HEX_4 HEX_4 HEX_4
+#define NAMES                                                                                      \
+    "@(kernel|linux|modules|base|debian|oci|folder|files|inputs|prepared|download|repository|"     \
+    "packages)-[0-9]*"
 #define ABANDONED_S 86400
 
 static const char **paths_in(struct arena *arena, const char *folder, const char *pattern)

@@ -2,6 +2,7 @@
 
 #include "base/program.h"
 #include "base/shell_word.h"
+#include "language/files/download_store.h"
 #include "language/files/image_content.h"
 #include "language/files/image_packed.h"
 #include "language/files/image_scripts.h"
@@ -11,6 +12,7 @@
 #include <fts.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <sha2.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -189,6 +191,95 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
     return true;
 }
 
+static uint32_t count_words(const char *const *words)
+{
+    uint32_t count = 0;
+    while (words[count] != NULL) {
+        count++;
+    }
+    return count;
+}
+
+bool image_store_fetched_part(struct arena *arena, const char *kind, const char *const *words,
+                              const char *file, struct image_part *out)
+{
+    char sum[SHA256_DIGEST_STRING_LENGTH];
+    if (file != NULL && SHA256File(file, sum) == NULL) {
+        return false;
+    }
+
+    const char *text = "";
+    *out = new_part(arena, kind, count_words(words));
+    for (uint32_t i = 0; words[i] != NULL; i++) {
+        out->arguments[ARGUMENT_SOURCES + i] = words[i];
+        text = arena_print(arena, "%s%s\n", text, words[i] == file ? sum : words[i]);
+    }
+    out->main_file = PART_VERSIONS;
+    out->is_fetched = true;
+    set_name(arena, out,
+             arena_print(arena, "%s-%u-%.32s", kind, FORMAT,
+                         SHA256Data((const uint8_t *)text, strlen(text), sum)));
+    return true;
+}
+
+/* Makes the image's stored files the first sources of a part, and returns their number. */
+static uint32_t add_stored_files(const struct scenario_image *image, struct image_part *part)
+{
+    uint32_t stored = 0;
+    for (uint32_t i = 0; i < image->file_count; i++) {
+        if (image->files[i].from != NULL) {
+            part->arguments[ARGUMENT_SOURCES + stored++] = image->files[i].from;
+        }
+    }
+    return stored;
+}
+
+bool image_store_inputs_part(struct arena *arena, const struct scenario *scenario,
+                             const struct scenario_image *image, const char *const *inputs,
+                             size_t root_length, struct image_part *out, char *why, size_t capacity)
+{
+    *out = new_part(arena, "inputs", image->file_count + count_words(inputs));
+    uint32_t count = add_stored_files(image, out);
+    const char *tag = arena_print(arena, "%u", count);
+    for (; *inputs != NULL; inputs++) {
+        out->arguments[ARGUMENT_SOURCES + count++] = *inputs;
+        tag = arena_print(arena, "%s\n%s", tag, *inputs + root_length);
+    }
+    out->arguments[ARGUMENT_TAG] = tag;
+
+    if (!name_files(arena, scenario, out, why, capacity)) {
+        return false;
+    }
+    name_part(arena, out, FORMAT, mix_text(mix_text(0, out->name), tag));
+    return true;
+}
+
+/* Describes the root of an image of Debian's packages. Fails like image_store_parts. */
+static bool debian_part(struct arena *arena, const struct scenario *scenario,
+                        const struct scenario_image *image, struct image_part *out, char *why,
+                        size_t capacity)
+{
+    struct download_parts sources;
+    if (!download_store_of_image(arena, scenario, image, &sources, why, capacity)) {
+        return false;
+    }
+
+    struct scenario_word *words =
+        arena_alloc(arena, (image->package_count + sources.count + 1) * sizeof *words);
+    uint32_t count = 0;
+    for (; count < image->package_count; count++) {
+        words[count] = image->packages[count];
+    }
+    if (image->release == SCENARIO_TRIXIE) {
+        words[count++].text = DOWNLOAD_STORE_TRIXIE;
+    }
+    for (uint32_t i = 0; i < sources.count; i++) {
+        words[count++].text = sources.all[i].option;
+    }
+    *out = packages_part(arena, "debian", words, count);
+    return true;
+}
+
 bool image_store_parts(struct arena *arena, const struct scenario *scenario,
                        const struct scenario_image *image, struct image_part parts[IMAGE_PARTS],
                        char *why, size_t capacity)
@@ -205,19 +296,13 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
     parts[IMAGE_KERNEL].main_file = PART_VMLINUX;
 
     parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);
-    uint32_t stored = 0;
-    for (uint32_t i = 0; i < image->file_count; i++) {
-        if (image->files[i].from != NULL) {
-            parts[IMAGE_FILES].arguments[ARGUMENT_SOURCES + stored++] = image->files[i].from;
-        }
-    }
-    if (stored > 0 && !name_files(arena, scenario, &parts[IMAGE_FILES], why, capacity)) {
+    if (add_stored_files(image, &parts[IMAGE_FILES]) > 0 &&
+        !name_files(arena, scenario, &parts[IMAGE_FILES], why, capacity)) {
         return false;
     }
 
     if (image->kind == SCENARIO_DEBIAN) {
-        parts[IMAGE_ROOT] = packages_part(arena, "debian", image->packages, image->package_count);
-        return true;
+        return debian_part(arena, scenario, image, &parts[IMAGE_ROOT], why, capacity);
     }
     bool is_oci = image->kind == SCENARIO_OCI;
     parts[IMAGE_ROOT] = new_part(arena, is_oci ? "oci" : "folder", 1);

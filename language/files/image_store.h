@@ -55,6 +55,18 @@ SIM_CHECKED bool image_store_parts(struct arena *arena, const struct scenario *s
                                    const struct scenario_image *image,
                                    struct image_part parts[IMAGE_PARTS], char *why,
                                    size_t capacity);
+/* Describes a fetched part that is named by `words`, which are also its arguments and end with NULL.
+ * The word `file`, unless it is NULL, is a path that counts by its content. Returns false and sets errno
+ * if that cannot be read. */
+SIM_CHECKED bool image_store_fetched_part(struct arena *arena, const char *kind,
+                                          const char *const *words, const char *file,
+                                          struct image_part *out);
+/* Describes a part with the image's files, and one more folder with `inputs`. Those are absolute paths, end
+ * with NULL, and lose their first `root_length` bytes there. Fails like image_store_parts. */
+SIM_CHECKED bool image_store_inputs_part(struct arena *arena, const struct scenario *scenario,
+                                         const struct scenario_image *image,
+                                         const char *const *inputs, size_t root_length,
+                                         struct image_part *out, char *why, size_t capacity);
 /* Finds the folders of the parts that a run boots, with NULL for a part that the image lacks.
  * Returns false and a message in `why`, like image_store_boot. */
 SIM_CHECKED bool image_store_locate(struct arena *arena, const struct scenario *scenario,

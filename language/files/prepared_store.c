@@ -2,6 +2,7 @@
 
 #include "base/host_folder.h"
 #include "language/files/blake2b.h"
+#include "language/files/download_store.h"
 #include "language/files/image_cache.h"
 #include "language/files/image_content.h"
 #include "language/files/prepare_inputs.h"
@@ -48,6 +49,14 @@ const char *prepared_store_link(struct arena *arena, const struct scenario *scen
             return NULL;
         }
         tag = arena_print(arena, "%s\n%s", tag, boot.digest);
+    }
+
+    struct download_parts downloads;
+    if (!download_store_open(arena, scenario, &downloads, why, capacity)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < downloads.count; i++) {
+        tag = arena_print(arena, "%s\n%s", tag, downloads.all[i].digest);
     }
 
     const char *sum = image_content_sum(

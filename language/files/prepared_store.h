@@ -6,7 +6,7 @@
  *     "orrery prepared disks 1\n" │ name │ 0 │ length, 8 bytes, big-endian │ sparse_file.h │ name │ ...
  *
  *  D1. The part's name in CACHE/names is a digest of all inputs: scenario_prepare.description, the
- *      digests of the hosts' images, and the files of prepare_inputs.h.
+ *      digests of the hosts' images and of the downloads, and the files of prepare_inputs.h.
  *  D2. A part appears whole or not at all, and gets its name afterwards. */
 #ifndef ORRERY_LANGUAGE_PREPARED_STORE_H
 #define ORRERY_LANGUAGE_PREPARED_STORE_H

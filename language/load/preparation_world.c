@@ -1,7 +1,7 @@
 #include "language/load/preparation_world.h"
 
 #include "language/load/resolved.h"
-#include "language/scenario_images.h"
+#include "language/scenario_downloads.h"
 #include "language/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
 
@@ -26,11 +26,12 @@ static const struct key_path keys_of_runs[] = {
       "@(services|healthy|units-may-crash|console|reset|reboot-time|commit-interval)"}},
 };
 
-/* The content of files and the digests of images stand for these keys. */
+/* The content of files and the digests of images and downloads stand for these keys. */
 static const struct key_path keys_of_sources[] = {
     {{"images", "*", "!(files)"}},
     {{"images", "*", "files", "", "from"}},
     {{"prepare", "@(script|playbook|inventory|files|digest)"}},
+    {{"prepare", "@(downloads|repositories)"}},
     {{"clusters", "*", "volumes", "*", "image"}},
     {{"vms", "*", "from"}},
     {{"vms", "*", "guest", "@(boot|trace)"}},
@@ -93,12 +94,7 @@ const char *preparation_description(struct arena *arena, const struct scenario *
         remove_keys(root, keys_of_sources[i].patterns);
     }
     for (uint32_t i = 0; i < scenario->image_count; i++) {
-        bool is_used = false;
-        for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-            is_used |= scenario->vms[vm].guest.image == &scenario->images[i] &&
-                       scenario_prepares_vm(scenario, vm);
-        }
-        if (!is_used) {
+        if (!scenario_prepares_image(scenario, &scenario->images[i])) {
             yaml_tree_remove(yaml_tree_get(root, "images"), scenario->images[i].name);
         }
     }

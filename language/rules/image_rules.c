@@ -5,6 +5,7 @@
 #include "language/cpu_table.h"
 #include "language/fallible_calls.h"
 #include "language/loader.h"
+#include "language/rules/download_rules.h"
 #include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
 #include "language/scenario_layout.h"
@@ -20,6 +21,8 @@
 #define DATA_BYTES_MIN     (16 * MIB)
 #define XFS_BYTES_MIN      (300 * MIB)
 #define TEXT_BYTES_MAX     131072U /* The limit on the total `text` of an image's files. */
+/* The scripts that a preparation adds in this folder have a limit of the same size. */
+#define PREPARATION_FILES  "/run/orrery-prepare/*"
 #define HOSTNAME_BYTES_MAX 64U
 #define ALIAS_BYTES_MAX    253U
 #define CLOCK_HZ           INT64_C(2000000000)
@@ -47,21 +50,6 @@ static void check_guest_path(const char *path, struct source_place place,
             diagnostics_error(diagnostics, place, "%s belongs to the guest's system", mounted[i]);
         }
     }
-}
-
-/* Returns whether `text` is a package name with an optional version or release, and therefore not an option
- * or pattern of apt. */
-static bool is_package(const char *text)
-{
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyz0123456789+-.";
-    size_t length = strspn(text, letters);
-    const char *rest = text + length;
-    if (*rest == '=' && rest[1] != '\0') {
-        rest += 1 + strspn(rest + 1, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                                     "0123456789+-.:~");
-    }
-    return length >= 2 && strchr("+-.", text[0]) == NULL &&
-           (*rest == '\0' || strcmp(text + length, "/bookworm-backports") == 0);
 }
 
 /* Returns whether `text` is given, and is too long or does not match the glob `pattern`. */
@@ -147,7 +135,6 @@ static void check_modules(const struct scenario_image *image, struct diagnostics
 
 static void check_image(const struct scenario_image *image, struct diagnostics *diagnostics)
 {
-    char quoted[DIAGNOSTICS_QUOTE_BYTES];
     const struct yaml_node *packages = yaml_tree_get(image->source, "debian");
     if (image->source == NULL) {
         diagnostics_error(diagnostics, (struct source_place){0},
@@ -157,27 +144,17 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
         diagnostics_error(diagnostics, packages->place, "debian: name at least one package");
     }
 
-    for (uint32_t i = 0; i < image->package_count; i++) {
-        const struct scenario_word *package = &image->packages[i];
-        if (package->text == NULL || !is_package(package->text)) {
-            diagnostics_error(diagnostics,
-                              package->source != NULL ? package->source->place
-                                                      : loader_place(image->source, "debian"),
-                              "%s is no name of a Debian package%s",
-                              diagnostics_quote(package->text != NULL ? package->text : "", quoted),
-                              is_unlike(package->text, "!([a-z0-9]*/*)")
-                                  ? "; a backport is written NAME/bookworm-backports"
-                                  : "");
-        }
-    }
-
+    download_rules_check_image(image, diagnostics);
     check_modules(image, diagnostics);
 
-    size_t text_bytes = 0, entry_bytes = 0;
+    size_t text_bytes = 0, preparation_bytes = 0, entry_bytes = 0;
     for (uint32_t i = 0; i < image->file_count; i++) {
         check_file(image, &image->files[i], diagnostics);
         entry_bytes += check_entries(&image->files[i], diagnostics);
-        text_bytes += image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+        const bool is_added =
+            image->files[i].to != NULL && fnmatch(PREPARATION_FILES, image->files[i].to, 0) == 0;
+        *(is_added ? &preparation_bytes : &text_bytes) +=
+            image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
         const char *program = scenario_file_program(&image->files[i]);
         text_bytes += program != NULL ? boot_program(program).length : 0;
     }
@@ -186,7 +163,7 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
                           "files: their entries take more than %u bytes; list fewer",
                           SCENARIO_ENTRIES_BYTES_MAX);
     }
-    if (text_bytes > TEXT_BYTES_MAX) {
+    if (text_bytes > TEXT_BYTES_MAX || preparation_bytes > TEXT_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(image->source, "files"),
                           "files: their texts have more than %u bytes; use 'from'", TEXT_BYTES_MAX);
     }

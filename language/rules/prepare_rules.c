@@ -1,8 +1,9 @@
 #include "language/rules/prepare_rules.h"
 
 #include "language/loader.h"
+#include "language/rules/download_rules.h"
 #include "language/rules/image_rules.h"
-#include "language/scenario_images.h"
+#include "language/scenario_downloads.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "language/yaml/name_range.h"
@@ -60,18 +61,24 @@ static void add_packages(struct scenario *scenario, uint32_t vm)
 {
     const struct scenario_guest *guest = &scenario->vms[vm].guest;
     const bool has_playbook = scenario->prepare.playbook != NULL;
+    const bool fetches = scenario_has_downloads(scenario);
+    const bool is_trixie = guest->image != NULL && guest->image->release == SCENARIO_TRIXIE;
     const struct {
         const char *name;
         bool is_needed;
     } packages[] = {
         {"openssh-server", true},
         {"ansible-core", has_playbook && vm == scenario->prepare.from},
-        {"apt", has_playbook},
+        {"apt", has_playbook || fetches},
         {"python3-apt", has_playbook},
         {"iproute2", has_playbook},
         {"sudo", has_playbook},
         {"dbus", has_playbook && guest->has_systemd},
         {"systemd-sysv", has_playbook && guest->has_systemd},
+        {"python3", !has_playbook && fetches},
+        {"ca-certificates", has_playbook ? is_trixie : fetches},
+        {"python3-debian", has_playbook && is_trixie},
+        {"gpgv", (has_playbook || fetches) && is_trixie},
     };
     for (size_t i = 0; i < sizeof packages / sizeof *packages; i++) {
         if (packages[i].is_needed && guest->image != NULL &&
@@ -209,6 +216,9 @@ void prepare_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
     if (prepare->vars != NULL) {
         check_vars(prepare, diagnostics);
     }
+    download_rules_check_prepare(scenario, diagnostics);
+    check_words(prepare->source, "skip", prepare->skipped_tasks, prepare->skipped_task_count,
+                diagnostics);
     check_words(prepare->source, "files", prepare->files, prepare->file_count, diagnostics);
     check_words(prepare->source, "arguments", prepare->arguments, prepare->argument_count,
                 diagnostics);

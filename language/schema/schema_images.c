@@ -1,6 +1,7 @@
 /* language/schema/schema_images.c - rows of the schema: images, and the services of their guests. */
-#include "language/scenario_images.h"
+#include "language/scenario_downloads.h"
 #include "language/scenario_vms.h"
+#include "language/schema/schema_downloads.h"
 #include "language/schema_maps.h"
 
 static const struct schema_key package_keys[] = {
@@ -8,14 +9,14 @@ static const struct schema_key package_keys[] = {
      AT(scenario_word, text),
      .type = SCHEMA_TEXT,
      .required = true,
-     .meaning = "Its name, `NAME=VERSION` or `NAME/bookworm-backports`."},
+     .meaning = "Its name, `NAME=VERSION` or `NAME/RELEASE-backports`."},
 };
 static const struct schema_map package_map = {
     .name = "images.NAME.debian",
     .bytes = sizeof(struct scenario_word),
     KEYS(package_keys),
     .shorthand = "package",
-    .meaning = "A package of Debian 12.",
+    .meaning = "A package of Debian, or of the image's `repositories`.",
 };
 
 static const struct schema_key module_keys[] = {
@@ -32,6 +33,11 @@ static const struct schema_map module_map = {
     .shorthand = "module",
     .meaning = "A module of the image's kernel.",
 };
+
+static const struct schema_choice releases[] = {
+    {"bookworm", SCENARIO_BOOKWORM, "Debian 12, with Ansible 2.14"},
+    {"trixie", SCENARIO_TRIXIE, "Debian 13, with Ansible 2.19"},
+    {0}};
 
 static const struct schema_choice kernels[] = {
     {"cloud", SCENARIO_CLOUD_KERNEL, "`linux-image-cloud-amd64`, which boots faster"},
@@ -130,6 +136,27 @@ static const struct schema_key image_keys[] = {
      .group = 1,
      .group_value = SCENARIO_DEBIAN,
      .meaning = "Packages that are installed on Debian's essential ones."},
+    {.name = "release",
+     AT(scenario_image, release),
+     .type = SCHEMA_CHOICE,
+     .choices = releases,
+     .after = "debian",
+     .derived = "bookworm",
+     .meaning =
+         "The release of Debian that the packages come from. It does not change the kernel."},
+    {.name = "repositories",
+     LIST_AT(scenario_image, repositories, repository_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_repository,
+     .after = "debian",
+     .meaning = "Further apt repositories that the packages may come from. A preparation reaches "
+                "them too."},
+    {.name = "debs",
+     LIST_AT(scenario_image, debs, deb_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_deb,
+     .after = "debian",
+     .meaning = "Package files that are installed with their dependencies."},
     {.name = "oci",
      AT(scenario_image, oci),
      .type = SCHEMA_PATH,

@@ -1,5 +1,6 @@
 /* language/schema/schema_prepare.c - rows of the schema: the preparation of guests. */
 #include "language/scenario_images.h"
+#include "language/schema/schema_downloads.h"
 #include "language/schema_maps.h"
 
 static const struct schema_key file_keys[] = {
@@ -30,6 +31,37 @@ static const struct schema_map argument_map = {
     KEYS(argument_keys),
     .shorthand = "word",
     .meaning = "An argument of the script, or of `ansible-playbook`.",
+};
+
+static const struct schema_key package_keys[] = {
+    {.name = "package",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "Its name, or `NAME=VERSION`."},
+};
+static const struct schema_map package_map = {
+    .name = "prepare.packages",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(package_keys),
+    .shorthand = "package",
+    .meaning =
+        "A package of Debian or of a listed repository, with what it depends on and recommends.",
+};
+
+static const struct schema_key skip_keys[] = {
+    {.name = "task",
+     AT(scenario_word, text),
+     .type = SCHEMA_TEXT,
+     .required = true,
+     .meaning = "Its name, or `ROLE : NAME`. A `*` stands for any text."},
+};
+static const struct schema_map skip_map = {
+    .name = "prepare.skip",
+    .bytes = sizeof(struct scenario_word),
+    KEYS(skip_keys),
+    .shorthand = "task",
+    .meaning = "A task, handler or block that is skipped, as if its `when` were false.",
 };
 
 static const struct schema_group prepare_groups[] = {
@@ -95,6 +127,27 @@ static const struct schema_key prepare_keys[] = {
      .type = SCHEMA_MAP_LIST,
      .map = &file_map,
      .meaning = "Inputs besides those that Orrery finds beside the script or playbook."},
+    {.name = "downloads",
+     LIST_AT(scenario_prepare, downloads, download_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_download,
+     .meaning = "The files that the steps fetch."},
+    {.name = "repositories",
+     LIST_AT(scenario_prepare, repositories, repository_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_repository,
+     .meaning = "The apt repositories that the steps add, besides those of the images."},
+    {.name = "packages",
+     LIST_AT(scenario_prepare, packages, package_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &package_map,
+     .meaning = "The packages that the steps install, and that the images lack."},
+    {.name = "skip",
+     LIST_AT(scenario_prepare, skipped_tasks, skipped_task_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &skip_map,
+     .after = "playbook",
+     .meaning = "The names of tasks that do not run."},
     {.name = "timeout",
      AT(scenario_prepare, timeout_ns),
      .type = SCHEMA_QUANTITY,

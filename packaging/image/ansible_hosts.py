@@ -6,6 +6,7 @@ prepare.sh enables it last, so it overrides what the inventory, group_vars and h
 import os
 from typing import Any
 
+import orrery_ansible_tasks  # noqa: F401
 from ansible import constants
 from ansible.inventory.host import Host
 from ansible.plugins.vars import BaseVarsPlugin

@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh, kernel.sh
-# and packages.sh, and with a function that prints catalog.py. language/files/image_store.h describes the cache.
+# Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh, kernel.sh,
+# packages.sh and downloads.sh, and with a function that prints catalog.py. language/files/image_store.h describes the cache.
 #
 # usage: build ID CACHE NAME TAG kernel [xfs] [veth] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
-#        build ID CACHE NAME TAG debian PACKAGE... | oci ARCHIVE | folder FOLDER | files PATH...
+#        build ID CACHE NAME TAG debian WORD... | oci ARCHIVE | folder FOLDER | files PATH... | inputs PATH...
+#        build ID CACHE NAME TAG download ... | repository ... | packages ...
 #        clean ID ...
 #
 # The six letters of ID name the temporary folders of a build. `clean` removes those, however the build has ended
@@ -55,6 +56,21 @@ tree_of_files() { # PATH...
     for path in "$@"; do
         copy_plainly "$path" "$tree/$((number++))" || exit 1
     done
+}
+
+# The first line of $tag has the number of the image's own files. The other paths are the inputs of a playbook, which share
+# a folder, and have their names in the further lines. The guest gets their small texts later (late_inputs.py).
+tree_of_inputs() { # PATH...
+    local lines folder path
+    mapfile -t lines <<<"$tag"
+    folder=$tree/${lines[0]}
+    tree_of_files "${@:1:lines[0]}"
+    shift "${lines[0]}"
+    for path in "${lines[@]:1}"; do
+        mkdir -p "$(dirname "$folder/$path")" && copy_plainly "$1" "$folder/$path" && shift || exit 1
+    done
+    (cd "$folder" && find . -name ansible_collections -prune -o -type f -links 1 -size -128k ! -name '*.py' \
+        \( -name '*.yml' -o -name '*.yaml' -o -name '*.j2' -o -path '*/templates/*' -o -path '*/files/*' \) -exec truncate -s 0 {} +)
 }
 
 # Lists the assertions of /opt/antithesis/catalog beside the root, and tells a container's SDK for Python where they are.
@@ -151,8 +167,9 @@ if [[ $task == clean ]]; then
     exit
 fi
 { mkdir -p "$cache"/{names,parts} && mkdir -m 700 "$work" && mkdir "$out"; } || fail "cannot write to $cache"
-if [[ $source == @(kernel|linux|debian) ]]; then
-    [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch Debian's packages"
+if [[ $source == @(kernel|linux|debian|packages|repository|download) ]]; then
+    [[ $source == @(repository|download) ]] || need_network "Debian's packages"
+    [[ $source != download && $* != *--deb=* ]] || chmod 700 "$out"
     # apt and mmdebstrap write there as other users, who may not be able to reach the cache.
     mkdir -m 1777 "$temporary" || fail "cannot write to ${temporary%/*}"
     export TMPDIR=$temporary
@@ -165,7 +182,7 @@ elif [[ $source != modules ]]; then
     fi
 fi
 
-if [[ $source == @(kernel|linux|modules) ]]; then
+if [[ $source == @(kernel|linux|modules|packages|repository|download) ]]; then
     "build_$source" "$@"
 else
     need mke2fs e2fsprogs
@@ -173,4 +190,5 @@ else
     as_root build_disk "$@" || exit 1
 fi
 [[ $content == "$name" || $content == *-"$(content_of "$@")" ]] || fail "$* changed during the build; build it again"
+[[ $source != inputs ]] || tag=
 store_part "$out" "$source $*${tag:+ $tag}" "$content" "$name"

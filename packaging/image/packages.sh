@@ -56,18 +56,48 @@ give_up() { # MESSAGE
     fail "$1"
 }
 
+# Sorts the words of a part into $release, the names of parts in $repositories and $debs, and $packages.
+read_package_words() { # WORD...
+    local word
+    release=bookworm repositories=() debs=() packages=()
+    for word; do
+        case $word in
+        --release=*) release=${word#*=} ;;
+        --repository=*) repositories+=("${word#*=}") ;;
+        --deb=*) debs+=("${word#*=}") ;;
+        *) packages+=("$word") ;;
+        esac
+    done
+}
+
+set_up_apt() {
+    mkdir -p "$work"/apt/{none,state,lists/partial,cache/archives/partial} && : >"$work/apt/status" || exit 1
+    mapfile -t apt_options < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
+    apt_options+=('Acquire::Retries "3";')
+}
+
+update_lists() {
+    ask_apt update --error-on=any >"$work/log" 2>&1 || give_up "apt could not fetch the lists of packages"
+    tar -cf "$work/lists.tar" -C "$work/apt/lists" --owner=0 --group=0 --numeric-owner --exclude=./{partial,auxfiles,lock} . || exit 1
+}
+
+# Turns the sources of Debian 12 into those of $release. A third party's source for Debian 12 may lack that, and is left out.
+sources_of_release() {
+    local others
+    others=$(apt_sources | awk '$4 !~ /^Debian/ { printf " %s ", $1 }')
+    awk -v others="$others" -v release="$release" '!index(others, " " $2 " ") { sub(/^bookworm/, release, $(NF - 1)); print }'
+}
+
 # Fetches the lists of packages once, so that all later steps see the same state of the mirror.
 fetch_lists() { # PACKAGE...
     local sources
     step "fetching the lists of packages"
-    mkdir -p "$work"/apt/{none,state,lists/partial,cache/archives/partial} && : >"$work/apt/status" || exit 1
+    set_up_apt
     sources=$(debian_sources) || exit 1
-    [[ $* != */bookworm-backports* ]] || sources+=$'\n'$(backports_source "$sources")
+    [[ $* != */"$release"-backports* ]] || sources+=$'\n'$(backports_source "$sources")
+    [[ $release == bookworm ]] || sources=$(sources_of_release <<<"$sources")
     echo "$sources" >"$work/apt/sources.list"
-    mapfile -t apt_options < <(apt-config dump | grep -iE '^Acquire::https?::(Proxy|CaInfo)')
-    apt_options+=('Acquire::Retries "3";')
-    ask_apt update --error-on=any >"$work/log" 2>&1 || give_up "apt could not fetch the lists of packages"
-    tar -cf "$work/lists.tar" -C "$work/apt/lists" --owner=0 --group=0 --numeric-owner --exclude=./{partial,auxfiles,lock} . || exit 1
+    update_lists
 }
 
 # Runs mmdebstrap with the fetched lists. Its hooks name files relative to $work, whose path may have any characters.
@@ -75,7 +105,7 @@ bootstrap() { # ARCHIVE OPTION...
     local sources
     mapfile -t sources <"$work/apt/sources.list"
     (cd "$work" && mmdebstrap --verbose --architectures=amd64 "${apt_options[@]/#/--aptopt=}" --skip=update \
-        --setup-hook='tar-in lists.tar /var/lib/apt/lists' "${@:2}" bookworm "$1" "${sources[@]}") 2>&1 </dev/null | tee "$work/log" | show_packages
+        --setup-hook='tar-in lists.tar /var/lib/apt/lists' "${@:2}" "$release" "$1" "${sources[@]}") 2>&1 </dev/null | tee "$work/log" | show_packages
 }
 
 # ---- the base system ----
@@ -110,7 +140,7 @@ take_base() { # NAME
 provide_base() {
     local versions base lock
     versions=$(ask_apt --simulate install '?essential' 2>"$work/log" | awk '$1 == "Inst" { print $2, $3 }' | sort)
-    [[ -n $versions ]] || give_up "apt does not find the essential packages of Debian 12"
+    [[ -n $versions ]] || give_up "apt does not find the essential packages of Debian $release"
     base=base-$base_format-$({ echo "$versions" && mmdebstrap --version; } | sha256sum | cut -c 1-32)
     exec {lock}<"$cache/names"
     flock -n -E 9 "$lock" 2>/dev/null
@@ -130,25 +160,44 @@ provide_base() {
 
 # The image has no apt. A hook runs the host's, with the settings of mmdebstrap, and that runs dpkg within the image.
 install_packages() { # PACKAGE...
-    provide_base
     step "installing $*"
     # shellcheck disable=SC2016
     ORRERY_PACKAGES=$* bootstrap debian.tar --variant=custom --setup-hook='tar-in base.tar /' --setup-hook='mkdir -p "$1/dev"' \
-        --customize-hook='set -f && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --yes -o Dpkg::Use-Pty=false \
-            -o DPkg::Chroot-Directory="$1" -o Dir::Bin::dpkg=env -o DPkg::Options::=--unset=TMPDIR -o DPkg::Options::=dpkg \
-            -o DPkg::Install::Recursive::force=true install -- $ORRERY_PACKAGES'
+        --customize-hook='copy-in debs /tmp' \
+        --customize-hook='root=$1 && set -- "$root"/tmp/debs/* && { [ -e "$1" ] || shift; } &&
+            set -f && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --yes -o Dpkg::Use-Pty=false \
+            -o DPkg::Chroot-Directory="$root" -o Dir::Bin::dpkg=env -o DPkg::Options::=--unset=TMPDIR -o DPkg::Options::=dpkg \
+            -o DPkg::Install::Recursive::force=true install -- $ORRERY_PACKAGES "$@" && rm -r "$root/tmp/debs"'
 }
 
-# Writes $work/debian.tar.
-fetch_debian() { # PACKAGE...
-    local apt_options
+copy_debs() {
+    local each
+    mkdir "$work/debs" || exit 1
+    for each in "${debs[@]}"; do
+        print_entry "$each" >"$work/debs/$each.deb" || exit 1
+        dpkg-deb --info "$work/debs/$each.deb" >/dev/null 2>&1 || fail "$(awk '{ print $2 }' "$cache/names/$each/source") is no Debian package"
+    done
+}
+
+# Writes $work/debian.tar. The base system is shared, so it is made before apt knows further repositories.
+fetch_debian() { # WORD...
+    local apt_options release repositories debs packages
     need mmdebstrap mmdebstrap
+    read_package_words "$@"
+    set -- "${packages[@]}"
+    # Debian 13's systemd does not depend on this, and without it ignores modules-load.d.
+    [[ $release == bookworm || " $*" != *' systemd'* ]] || set -- "$@" libkmod2
+    copy_debs
     fetch_lists "$@"
+    provide_base
+    add_repositories
+
     install_packages "$@" && return
     # apt takes a backport's dependencies from there too, but not a newer version of a package that the backport breaks.
-    if [[ $* == */bookworm-backports* ]] && grep -q 'unmet dependencies' "$work/log"; then
+    if [[ $* == */"$release"-backports* ]] && grep -q 'unmet dependencies' "$work/log"; then
         step "the backports conflict with other packages; trying again with the backport of every package that has one"
-        apt_options+=('APT::Default-Release "bookworm-backports";')
+        apt_options+=("APT::Default-Release \"$release-backports\";")
+        ((${#repositories[@]} > 0)) || provide_base
         install_packages "$@" && return
     fi
     give_up "mmdebstrap could not install $*"

@@ -7,6 +7,8 @@
 set -e
 own=/run/orrery-prepare key=/root/.ssh/orrery key_port=2221
 python_hook=/usr/lib/python3/dist-packages/orrery-prepare.pth
+name_server='nameserver 127.79.82.1' bundle=/etc/ssl/certs/ca-certificates.crt
+authority=/usr/local/share/ca-certificates/orrery-prepare.crt
 export HOME=/root USER=root LOGNAME=root
 . $own/settings
 exec 2>&1
@@ -31,7 +33,7 @@ apt_get() { # ARGUMENT...
         *:-*) ;;
         :install | :update | :*upgrade | :*clean | :autoremove) verb=$1 ;;
         install:*)
-            dpkg-query -Wf '${Package}\n${Package}=${Version}\n${Provides}\n' | tr ', ' '\n' | grep -Fqx -- "${1%/bookworm*}" ||
+            dpkg-query -Wf '${Package}\n${Package}=${Version}\n${Provides}\n' | tr ', ' '\n' | grep -Fqx -- "${1%/*}" ||
                 fail "E: Unable to locate package $1"
             ;;
         *) fail "E: '$1' needs the package apt in the image" ;;
@@ -40,22 +42,70 @@ apt_get() { # ARGUMENT...
     done
 }
 
+# Puts the script on standard input before apt and apt-get in the search path.
+replace_apt() {
+    cat >$own/apt
+    chmod 755 $own/apt
+    for name in apt apt-get; do
+        [ -e /usr/local/bin/$name ] || ln -s $own/apt /usr/local/bin/$name
+    done
+}
+
 provide_apt() {
     if [ -x /usr/bin/apt-get ]; then
-        mkdir -p /etc/apt/apt.conf.d /etc/apt/preferences.d /etc/apt/sources.list.d /etc/apt/trusted.gpg.d
+        mkdir -p /etc/apt/apt.conf.d /etc/apt/preferences.d /etc/apt/sources.list.d /etc/apt/trusted.gpg.d /etc/apt/keyrings
         touch /etc/apt/sources.list
     elif [ -x /usr/bin/dpkg-query ]; then
-        printf '#!/bin/sh\nexec /.orrery/busybox sh %s apt_get "$@"\n' $own/steps >$own/apt
-        chmod 755 $own/apt
-        for name in apt apt-get; do
-            [ -e /usr/local/bin/$name ] || ln -s $own/apt /usr/local/bin/$name
-        done
+        printf '#!/bin/sh\nexec /.orrery/busybox sh %s apt_get "$@"\n' $own/steps | replace_apt
     fi
+}
+
+# Lets apt read the repositories of the stand-in, and learn of `prepare.packages` when a command names them.
+# A repository may have been signed after the guest's date, or long before it.
+lead_apt_to_stand_in() {
+    printf '%s;\n' 'Acquire::Check-Date false' 'Acquire::By-Hash no' 'Acquire::PDiffs false' 'Acquire::Languages none' \
+        'Acquire::Retries 0' 'Acquire::IndexTargets::deb-src::Sources::DefaultEnabled false' >/etc/apt/apt.conf.d/99orrery-prepare
+    ln -sf /usr/share/keyrings/debian-archive-keyring.gpg /etc/apt/trusted.gpg.d/orrery-prepare.gpg
+    if [ -x /usr/bin/sqv ] && [ -x /usr/bin/gpgv ]; then # Debian 13's sqv refuses any signature from the future.
+        echo 'APT::Key::GPGVCommand gpgv;' >>/etc/apt/apt.conf.d/99orrery-prepare
+    fi
+    replace_apt <<END
+#!/bin/sh
+case " \$* " in
+*' install '*.deb*) /usr/bin/python3 -S $own/offer_packages.py '*' ;;
+*' install '*) /usr/bin/python3 -S $own/offer_packages.py "\$@" ;;
+esac
+exec "/usr/bin/\${0##*/}" "\$@"
+END
+}
+
+# Starts stand_in.py, and makes the host ask it for names and trust its certificates.
+start_stand_in() {
+    [ -e $own/stand_in.py ] && [ ! -s $own/authority ] || return 0
+    /usr/bin/python3 -S $own/stand_in.py >$own/authority || { echo "this host gets no downloads, which need Python 3.8" && return; }
+    grep -qx "$name_server" /etc/resolv.conf || printf '%s\n' "$name_server" 'options use-vc' >>/etc/resolv.conf || :
+    if [ ! -e $authority ]; then
+        mkdir -p ${authority%/*} ${bundle%/*}
+        tee $authority <$own/authority >>$bundle
+    fi
+    [ ! -x /usr/bin/apt-get ] || lead_apt_to_stand_in
+}
+
+remove_stand_in() {
+    [ -s $own/authority ] || return 0
+    ! grep -qx "$name_server" /etc/resolv.conf || sed -i "/^$name_server\$/d; /^options use-vc\$/d" "$(realpath /etc/resolv.conf)" || :
+    # A certificate is known by its second line, which has its serial number.
+    line=$(grep -Fnx -m 1 -- "$(sed -n 2p $own/authority)" $bundle | cut -d : -f 1)
+    [ -z "$line" ] || sed -i "$((line - 1)),/^-----END/d" $bundle
+    [ -s $bundle ] || rm -f $bundle
+    [ ! -L ${bundle%/*}/orrery-prepare.pem ] || /usr/bin/find ${bundle%/*} -lname '*orrery-prepare.*' -delete
+    rm -rf $authority /etc/apt/*.d/*orrery-prepare* /var/lib/orrery-prepare /var/lib/apt/lists/packages.orrery.invalid_*
 }
 
 serve() {
     [ -x /usr/sbin/sshd ] || fail "the image has no /usr/sbin/sshd"
     provide_apt
+    start_stand_in
     if [ "$kind" = playbook ] && [ -d ${python_hook%/*} ]; then
         mkdir -p $own/code
         chmod 1777 $own/code
@@ -84,6 +134,7 @@ flush_disks() {
 
 shut_down() {
     rm -f $python_hook
+    remove_stand_in
     for name in apt apt-get; do
         [ "$(readlink /usr/local/bin/$name)" != $own/apt ] || rm /usr/local/bin/$name
     done
@@ -157,17 +208,24 @@ run_playbook() {
         plugins=$(sed -n 's/\r//; s/[[:space:]][[:space:]]*;.*//; s/^vars_plugins_enabled *[=:] *//p' "$configuration")
     fi
     # Ansible finds the plugin of ansible_hosts.py on Python's path. Cached facts would be those of the real hosts.
-    export PYTHONPATH=$own/python${PYTHONPATH:+:$PYTHONPATH} ANSIBLE_COLLECTIONS_SCAN_SYS_PATH=1 ORRERY_HOSTS="$hosts" \
+    export PYTHONPATH=$own:$own/python${PYTHONPATH:+:$PYTHONPATH} ANSIBLE_COLLECTIONS_SCAN_SYS_PATH=1 ORRERY_HOSTS="$hosts" \
         ANSIBLE_VARS_ENABLED="${plugins:-host_group_vars},orrery.prepare.hosts" ANSIBLE_RUN_VARS_PLUGINS=demand \
         ANSIBLE_CACHE_PLUGIN=memory ANSIBLE_ASK_PASS=0 ANSIBLE_BECOME_ASK_PASS=0
     export LC_ALL=C.UTF-8 PYTHONUNBUFFERED=1 ANSIBLE_STDOUT_CALLBACK=default ANSIBLE_CALLBACK_RESULT_FORMAT=yaml ANSIBLE_NOCOWS=1 \
         ANSIBLE_DISPLAY_OK_HOSTS=1 ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=1 ANSIBLE_PIPELINING=1 ANSIBLE_SSH_TRANSFER_METHOD=piped \
         ANSIBLE_SSH_ARGS='-o BatchMode=yes' ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_TIMEOUT=60 ANSIBLE_LOCAL_TEMP=$own/ansible \
         ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ANSIBLE_REMOTE_USER=root
-    launch ansible-playbook ${inventory:+-i "$inventory"} -i $own/groups -e @$own/vars.yml "$program"
+    # A warning of Ansible 2.19 quotes its task, and would so make the guest read the whole file early.
+    export ANSIBLE_DEPRECATION_WARNINGS=0
+    if [ -d $own/given ]; then set -- /usr/bin/python3 $own/late_inputs.py; else set -- ansible-playbook; fi
+    launch "$@" ${inventory:+-i "$inventory"} -i $own/groups -e @$own/vars.yml "$program"
 }
 
 control() {
+    if [ -d $own/given ]; then # late_inputs.py writes to the inputs.
+        mkdir $own/inputs $own/written $own/work
+        mount -t overlay -o lowerdir=$own/given,upperdir=$own/written,workdir=$own/work overlay $own/inputs
+    fi
     [ -f "$program" ] || fail "${program##*/} is no file"
     reach_hosts
     cd "${program%/*}"

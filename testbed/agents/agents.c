@@ -2,6 +2,7 @@
 
 #include "cpu/x86/x86_channel.h"
 #include "sim/assert.h"
+#include "testbed/agents/agent_questions.h"
 #include "testbed/agents/container_partitions.h"
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
@@ -373,6 +374,34 @@ static int64_t give_order(const struct link_end *end, const struct pc_call *call
     return result;
 }
 
+void agents_set_answerer(struct agents *agents, const struct agents_answerer *answerer)
+{
+    agents->answerer = answerer;
+}
+
+/* Answers a question of agent_questions.h. Downloads may be large, so its bytes do not count for A2. */
+static int64_t give_answer(struct agent *agent, const struct pc_call *call)
+{
+    struct agents *all = agent->all;
+    const uint32_t length = call->what >> 8;
+    if (length > AGENT_QUESTION_BYTES_MAX || length > call->length) {
+        return CHANNEL_REFUSED;
+    }
+    if (!pc_call_read(call, all->buffer, length)) {
+        return CHANNEL_ABSENT;
+    }
+    all->buffer[length] = '\0';
+
+    const struct boot_file given = all->answerer->answer(
+        all->answerer->context, (uint32_t)(agent->vm - all->scenario->vms), all->buffer);
+    if (given.bytes == NULL) {
+        return CHANNEL_REFUSED;
+    }
+    const int64_t result = answer(agent, call, (const char *)given.bytes, given.length);
+    agent->bytes -= given.length;
+    return result;
+}
+
 /* ---- calls by which the guest reports ---- */
 
 /* Keeps the last nonempty line of the output of a readiness probe. */
@@ -610,6 +639,9 @@ static int64_t on_call(void *context, const struct pc_call *call)
     }
     if (agent->is_closed) {
         return CHANNEL_REFUSED;
+    }
+    if (what == AGENT_QUESTION && agent->all->answerer != NULL) {
+        return give_answer(agent, call);
     }
     if (what >= CHANNEL_CALLS || (what != CHANNEL_SAY && agent->vm->guest.image == NULL)) {
         agent_refuse(agent, "a call that the channel does not have");

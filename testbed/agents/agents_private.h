@@ -106,9 +106,10 @@ struct agents {
     int64_t migration_count;
     struct agent_domain *domains;         /* By resource; NULL until the observer reports a QEMU. */
     const struct agents_watcher *watcher; /* May be NULL. */
-    struct memo_store *memo_store;        /* May be NULL. */
-    struct profile_log *profile_log;      /* NULL until it has an event. */
-    const char *recorded_pages;           /* As agents_record_pages got it, or NULL. */
+    const struct agents_answerer *answerer; /* May be NULL. */
+    struct memo_store *memo_store;          /* May be NULL. */
+    struct profile_log *profile_log;        /* NULL until it has an event. */
+    const char *recorded_pages;             /* As agents_record_pages got it, or NULL. */
     char *buffer; /* Scratch space for one call: CHANNEL_BYTES_MAX bytes and a NUL. */
 };
 

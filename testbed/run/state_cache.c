@@ -18,7 +18,7 @@
 #define INSTRUCTIONS_PER_SECOND 1e8
 
 static enum state_cache_mode chosen;
-static uint64_t spared_instructions;
+static uint64_t spared_instructions, stored_bytes;
 
 /* The cache as one run uses it. */
 struct run_cache {
@@ -46,6 +46,19 @@ static uint32_t stage_of(void *context)
     return cache->stage == START_IS_OVER ? MEMO_STARTED : cache->stage;
 }
 
+static void put_state(struct content_hash key, const struct boot_file *pieces, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        stored_bytes += pieces[i].length;
+    }
+    derived_store_put_state(key, pieces, count);
+}
+
+uint64_t state_cache_stored_bytes(void)
+{
+    return stored_bytes;
+}
+
 void state_cache_use(struct run *run, enum state_cache_role role)
 {
     static const enum memo_keeping keeps[] = {[STATE_CACHE_ORDINARY] = MEMO_KEEPS_STARTS,
@@ -62,7 +75,7 @@ void state_cache_use(struct run *run, enum state_cache_role role)
     struct run_cache *cache = arena_alloc(&world->arena, sizeof *cache);
     *cache = (struct run_cache){.store = {.get = derived_store_get_state,
                                           .release = sealed_store_release,
-                                          .put = derived_store_put_state,
+                                          .put = put_state,
                                           .stage = stage_of,
                                           .context = cache,
                                           .keeps = keeps[role],

@@ -38,6 +38,8 @@ void state_cache_discard(struct run *run);
 /* Returns an estimate of the CPU time that the cache has spared this process, and its parents before
  * it was forked. */
 double state_cache_spared_seconds(void);
+/* Returns how many bytes of states this process has offered to the cache. */
+uint64_t state_cache_stored_bytes(void);
 /* Prints the line of STATE_CACHE_VERBOSE. run_finish calls it. */
 void state_cache_report(struct run *run);
 

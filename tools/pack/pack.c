@@ -131,7 +131,8 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
                       const struct scenario_image *image, struct yaml_node *node,
                       const char *folders[IMAGE_PARTS])
 {
-    static const char *const sources[] = {"debian", "oci", "tag", "folder"};
+    static const char *const sources[] = {"debian",  "oci",          "tag", "folder",
+                                          "release", "repositories", "debs"};
     struct arena *arena = packer->arena;
     char why[WHY_BYTES];
     bool is_current = image_store_locate(arena, scenario, image, folders, why, sizeof why) &&
@@ -170,8 +171,9 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
 static const char *add_prepared(struct packer *packer, const struct scenario *scenario,
                                 struct yaml_node *node)
 {
-    static const char *const sources[] = {"script", "playbook",  "inventory", "groups",
-                                          "vars",   "arguments", "files"};
+    static const char *const sources[] = {"script",       "playbook",  "inventory", "groups",
+                                          "vars",         "arguments", "files",     "downloads",
+                                          "repositories", "packages",  "skip"};
     struct prepared_disks disks;
     char why[WHY_BYTES];
     const char *digest = scenario->prepare.digest;

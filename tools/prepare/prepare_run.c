@@ -7,6 +7,7 @@
 #include "language/scenario_shares.h"
 #include "language/scenario_vms.h"
 #include "testbed/world/world_volumes.h"
+#include "tools/prepare/answers.h"
 #include "tools/prepare/progress.h"
 
 #include <errno.h>
@@ -101,6 +102,22 @@ static bool store(struct arena *arena, const struct prepare_request *request,
     return true;
 }
 
+/* Runs the preparation, says how it has ended, and returns whether it has succeeded. */
+static bool run_to_end(const struct progress *progress, const struct answers *answers,
+                       struct checkpoints *checkpoints)
+{
+    struct run *run = checkpoints->run;
+    sim_time until = SLICE_NS;
+    while (run_go(run, until) == RUN_GOES_ON && !progress_is_over(progress)) {
+        until += checkpoints->is_due ? 0 : SLICE_NS;
+        checkpoints_tend(checkpoints, progress_has_failed_step(progress));
+    }
+
+    const bool has_succeeded = progress_conclude(progress);
+    answers_conclude(answers, has_succeeded, progress_lacks_package(progress));
+    return has_succeeded;
+}
+
 bool prepare_run(struct arena *arena, const struct prepare_request *request)
 {
     char why[WHY_BYTES];
@@ -113,17 +130,24 @@ bool prepare_run(struct arena *arena, const struct prepare_request *request)
         terminal_complain("%s", why);
         return false;
     }
-    const struct progress *progress = progress_open(arena, run, request);
-    sim_time until = SLICE_NS;
-    while (run_go(run, until) == RUN_GOES_ON && !progress_is_over(progress)) {
-        until += SLICE_NS;
-    }
-    bool good = progress_conclude(progress) && take_disks(&saved, run_world(run));
+
+    struct checkpoints checkpoints;
+    checkpoints_init(&checkpoints, run);
+    struct answers *answers = answers_open(arena, request->scenario, &checkpoints);
+    bool good = answers != NULL &&
+                run_to_end(progress_open(arena, &checkpoints, request), answers, &checkpoints) &&
+                take_disks(&saved, run_world(run));
+    checkpoints_close(&checkpoints, !good);
+
     if (!run_finish(run, why, sizeof why)) {
         terminal_complain("%s", why);
         good = false;
     }
     run_free(run);
+    if (answers != NULL) {
+        answers_close(answers);
+    }
+
     good = good && store(arena, request, &saved);
     for (size_t i = 0; i < saved.count; i++) {
         free((void *)saved.entries[i].content.bytes);

@@ -5,7 +5,7 @@
 #include "language/files/image_scripts.h"
 #include "language/files/prepare_inputs.h"
 #include "language/load/preparation_world.h"
-#include "language/scenario_images.h"
+#include "language/scenario_downloads.h"
 #include "language/scenario_load.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -63,6 +63,13 @@ static const char *host_names(const struct writer *writer, const struct yaml_nod
 }
 
 /* ---- the files of the guests ---- */
+
+/* Returns whether the playbook is run by packaging/image/late_inputs.py, which needs Debian's Ansible. */
+static bool has_late_inputs(const struct scenario *scenario)
+{
+    return scenario->prepare.playbook != NULL &&
+           scenario->vms[scenario->prepare.from].guest.image->kind == SCENARIO_DEBIAN;
+}
 
 static const char *path_in_guest(const struct writer *writer, const char *path)
 {
@@ -176,7 +183,20 @@ static void add_files(const struct writer *writer, struct yaml_node *images)
         add_file(writer, image, FOLDER "steps", "text", prepare_sh);
         add_file(writer, image, FOLDER "settings", "text", settings_text(writer));
         add_file(writer, image, FOLDER "orrery_compile_once.py", "text", compile_once_py);
+        if (prepare->playbook != NULL || scenario_has_downloads(writer->scenario)) {
+            add_file(writer, image, FOLDER "orrery_questions.py", "text", questions_py);
+            add_file(writer, image, FOLDER "orrery_certificates.py", "text", certificates_py);
+            add_file(writer, image, FOLDER "stand_in.py", "text", stand_in_py);
+            add_file(writer, image, FOLDER "offer_packages.py", "text", offer_packages_py);
+        }
     }
+
+    if (has_late_inputs(writer->scenario)) {
+        add_file(writer, controller, FOLDER "late_inputs.py", "text", late_inputs_py);
+        /* prepare_controller_parts puts a folder with all inputs in the place of this file. */
+        add_file(writer, controller, FOLDER "given", "from", writer->inputs.program);
+    }
+    add_file(writer, controller, FOLDER "orrery_ansible_tasks.py", "text", ansible_tasks_py);
     add_file(writer, controller, PLUGIN, "text", ansible_hosts_py);
     add_file(writer, controller, FOLDER "groups", "text", groups_text(writer));
     add_file(writer, controller, FOLDER "vars.yml", "text",
@@ -184,7 +204,9 @@ static void add_files(const struct writer *writer, struct yaml_node *images)
     fputs("  its inputs are", stderr);
     for (uint32_t i = writer->inputs.count; i-- > 0;) {
         const char *path = writer->inputs.paths[i];
-        add_file(writer, controller, path_in_guest(writer, path), "from", path);
+        if (!has_late_inputs(writer->scenario)) {
+            add_file(writer, controller, path_in_guest(writer, path), "from", path);
+        }
         terminal_print(stderr, " %s%s", path + writer->inputs.root_length, i > 0 ? "," : "");
     }
     fputc('\n', stderr);
@@ -239,4 +261,20 @@ struct scenario *prepare_scenario(struct arena *arena, const struct scenario *sc
             scenario_exec_of(&preparation->timeline[PREPARE_SHUTDOWN_ITEM])->vms;
     }
     return preparation;
+}
+
+bool prepare_controller_parts(struct arena *arena, const struct scenario *scenario,
+                              const struct scenario *preparation,
+                              struct image_part parts[IMAGE_PARTS], char *why, size_t capacity)
+{
+    const uint32_t vm = scenario->prepare.from;
+    struct prepare_inputs inputs;
+    if (!image_store_parts(arena, preparation, preparation->vms[vm].guest.image, parts, why,
+                           capacity)) {
+        return false;
+    }
+    return !has_late_inputs(scenario) ||
+           (prepare_inputs_find(arena, scenario, &inputs, why, capacity) &&
+            image_store_inputs_part(arena, scenario, scenario->vms[vm].guest.image, inputs.paths,
+                                    inputs.root_length, &parts[IMAGE_FILES], why, capacity));
 }

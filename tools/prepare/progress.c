@@ -12,8 +12,13 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define LINE_BYTES (RECORD_TEXT_MAX + 1)
-#define LAST_LINES 8U
+#define LINE_BYTES      (RECORD_TEXT_MAX + 1)
+#define LAST_LINES      8U
+#define PLAYS_BYTES_MAX 2048U
+
+static const char package_hint[] =
+    "The guests have only the packages of their image and of `prepare.packages`. Add this one to "
+    "either; the latter keeps the work that is done.";
 
 /* What a failure's output says about its cause. An earlier row has precedence. */
 static const struct hint {
@@ -22,8 +27,8 @@ static const struct hint {
     {"*no available installation candidate for *=*",
      "The guests have only the version that their image has. Ask for that one, or for none."},
     {"*@(No package matching|Unable to locate package|no installation candidate|no available "
-     "installation candidate)*",
-     "The guests have only the packages of their image. Add this one to the image's `debian`."},
+     "installation candidate|Dependency is not satisfiable)*",
+     package_hint},
     {"*does not answer SSH*", "Each host needs sshd, and a network to the controlling guest."},
     {"*UNREACHABLE!*", "Each host of a play needs a VM with a disk, and with its name or "
                        "`address`, whose sshd admits "
@@ -31,8 +36,10 @@ static const struct hint {
     {"*port 22: @(No route|Connection timed out)*",
      "Only the `hosts` run, which are by default the VMs with an image and a disk."},
     {"*@(failure in name resolution|failure resolving|Could not resolve|bad address)*",
-     "The guests reach nothing outside the scenario. Put what the step fetches into the image's "
-     "`debian` or `files`, and skip the step."},
+     "The guests reach nothing outside the scenario. Add what the step fetches to `prepare`, as "
+     "`downloads: [URL]`."},
+    {"*couldn't resolve module*deb822_repository*",
+     "It needs a newer Ansible. Give the image of the controlling guest `release: trixie`."},
     {"*couldn't resolve module*",
      "Debian's package `ansible` has the usual collections. Add it to the image of the controlling "
      "guest, or put the collection into `collections` beside the playbook."},
@@ -60,11 +67,16 @@ struct host {
 
 struct progress {
     const struct prepare_request *request;
+    struct arena *arena;
     struct run *run;
+    struct checkpoints *checkpoints;
     struct host *hosts; /* One for each VM. */
     char step[LINE_BYTES], previous_line[LINE_BYTES];
     /* Ansible goes on with the other hosts, so the last failed task need not be the last one. */
     char failed_task[LINE_BYTES];
+    char play[LINE_BYTES];
+    const char *plays_without_hosts; /* Each follows a space. */
+    char failed_host[LINE_BYTES]; /* As in "[db1]", until the host runs another task; else empty. */
     bool has_step_failed, has_exited;
     const struct hint *hint, *failed_task_hint;
     int64_t status;
@@ -91,6 +103,27 @@ static void begin_step(struct progress *progress, const char *name)
     snprintf(progress->step, LINE_BYTES, "%s", name);
     progress->has_step_failed = false;
     progress->hint = NULL;
+    checkpoints_begin_step(progress->checkpoints);
+}
+
+/* Notes the plays without hosts, and the first host that a failure has taken out of the play. */
+static void follow_plays(struct progress *progress, const char *line)
+{
+    const char *host = strchrnul(line, '[');
+    const int length = (int)strcspn(host, " ]");
+    if (matches("PLAY \\[*", line)) {
+        snprintf(progress->play, LINE_BYTES, "%s", host);
+    } else if (matches("skipping: no hosts matched", line) &&
+               strlen(progress->plays_without_hosts) < PLAYS_BYTES_MAX) {
+        progress->plays_without_hosts =
+            arena_print(progress->arena, "%s %s", progress->plays_without_hosts, progress->play);
+    } else if (matches("@(fatal|failed): *", line) && progress->failed_host[0] == '\0') {
+        snprintf(progress->failed_host, LINE_BYTES, "%.*s]", length, host);
+    } else if (matches("...ignoring", line) ||
+               (!progress->has_step_failed && matches("@(ok|changed): *", line) &&
+                strstr(line, progress->failed_host) != NULL)) {
+        progress->failed_host[0] = '\0';
+    }
 }
 
 static void hear_program(struct progress *progress, const struct record *record)
@@ -106,6 +139,10 @@ static void hear_program(struct progress *progress, const struct record *record)
     } else if (is_playbook && matches("@(fatal: *|failed: *|...ignoring)", line)) {
         progress->has_step_failed = line[0] == 'f';
     }
+    if (is_playbook) {
+        follow_plays(progress, line);
+    }
+
     /* A long line arrives in pieces. */
     snprintf(joined, sizeof joined, "%s%s", progress->previous_line, line);
     for (const struct hint *hint = hints; hint < hints + (sizeof hints / sizeof *hints); hint++) {
@@ -179,7 +216,7 @@ static void on_other_end_or_boot(void *context, const struct record *record)
     note_power(context, record, false);
 }
 
-struct progress *progress_open(struct arena *arena, struct run *run,
+struct progress *progress_open(struct arena *arena, struct checkpoints *checkpoints,
                                const struct prepare_request *request)
 {
     const struct {
@@ -196,11 +233,14 @@ struct progress *progress_open(struct arena *arena, struct run *run,
         {&pc_record_kinds[PC_STATE], on_other_end_or_boot},
     };
 
-    struct world *world = run_world(run);
+    struct world *world = run_world(checkpoints->run);
     struct progress *progress = arena_alloc(arena, sizeof *progress);
     *progress = (struct progress){
         .request = request,
-        .run = run,
+        .arena = arena,
+        .run = checkpoints->run,
+        .checkpoints = checkpoints,
+        .plays_without_hosts = "",
         .hosts = arena_alloc(arena, world->scenario->vm_count * sizeof *progress->hosts)};
 
     for (size_t i = 0; i < sizeof heard / sizeof *heard; i++) {
@@ -270,10 +310,35 @@ static void print_last_lines(const struct progress *progress)
     }
 }
 
+bool progress_has_failed_step(const struct progress *progress)
+{
+    return progress->failed_host[0] != '\0';
+}
+
+static bool has_failed_earlier(const struct progress *progress)
+{
+    return progress->has_exited && !progress->has_step_failed && progress->failed_task[0] != '\0';
+}
+
+static const struct hint *hint_of(const struct progress *progress)
+{
+    return has_failed_earlier(progress) ? progress->failed_task_hint : progress->hint;
+}
+
+bool progress_lacks_package(const struct progress *progress)
+{
+    const struct hint *hint = hint_of(progress);
+    return progress->status != 0 && hint != NULL && hint->text == package_hint;
+}
+
 bool progress_conclude(const struct progress *progress)
 {
     char text[LINE_BYTES];
     const char *what = failure(progress, text), *host = running_host(progress);
+    if (progress->plays_without_hosts[0] != '\0') {
+        terminal_complain("warning: these plays had no hosts, and did not run:%s",
+                          progress->plays_without_hosts);
+    }
     if (what == NULL && host == NULL) {
         return true;
     }
@@ -283,10 +348,8 @@ bool progress_conclude(const struct progress *progress)
                           host);
         return false;
     }
-    const bool is_earlier =
-        progress->has_exited && !progress->has_step_failed && progress->failed_task[0] != '\0';
-    const char *step = is_earlier ? progress->failed_task : progress->step;
-    const struct hint *hint = is_earlier ? progress->failed_task_hint : progress->hint;
+    const char *step = has_failed_earlier(progress) ? progress->failed_task : progress->step;
+    const struct hint *hint = hint_of(progress);
     terminal_complain("the preparation %s. Nothing was kept.",
                       what != NULL ? what : "reached its `timeout`");
     if (step[0] != '\0') {

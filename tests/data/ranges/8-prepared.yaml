@@ -1,6 +1,6 @@
 # A guest whose prepared disk comes from a pack. ranges.sh writes that disk.
 nodes: {node1: {memory: 1GiB, disks: [4GiB]}}
-images: {plain: {folder: root}}
+images: {plain: {folder: root}, unused: {debian: [sudo], release: trixie}}
 vms: {db: {node: node1, memory: 96MiB, disks: [16MiB], guest: {image: plain}}}
 prepare: {from: db, packed: prepared, timeout: 1min}
 end: {at: 1s}

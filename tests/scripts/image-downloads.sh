@@ -1,0 +1,85 @@
+#!/usr/bin/env bash
+# `orrery image` refuses wrong downloads, repositories and playbooks before it builds or boots anything.
+# shellcheck source=tests/lib/tools/script-test.sh disable=SC2016
+. "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/vendor-server.sh
+. tests/lib/tools/vendor-server.sh
+[[ -n $orrery ]] || skip 'there is no program'
+cd "$scratch" || exit 1
+export ORRERY_IMAGES=$scratch/cache ORRERY_OFFLINE=1
+
+scenario() { # KEYS-OF-PREPARE [IMAGE]
+    cat >it.yaml <<END
+networks: {lan: 1Gbit/s}
+nodes: {node1: {memory: 4GiB, nics: [lan], disks: [20GiB]}}
+images: {it: {${2:-debian: [sudo]}}}
+vms: {db: {node: node1, memory: 384MiB, nics: [lan], disks: [1GiB], guest: {image: it}}}
+prepare: {from: db, playbook: site.yml, $1}
+end: {at: 1s}
+END
+}
+
+# ---- the keys ----
+echo '[]' >site.yml
+while IFS='|' read -r keys image said; do
+    scenario "$keys" "$image"
+    expect_exit 2 "$orrery" check it.yaml
+    expect_said "$said"
+done <<'END'
+downloads: ["ftp://example.org/a"]||expected a URL
+downloads: ["https://me@example.org/a"]||without a user
+downloads: [~]||url
+downloads: [{url: "https://example.org/a", sha256: abc}]||64 hexadecimal digits
+repositories: [{url: "https://example.org", suite: a main}]||expected one word
+repositories: [{url: "https://example.org", suite: ./, components: [main]}]||has none
+repositories: [{url: "https://example.org", suite: a, key: a.asc}]||a local file is a `key-file`
+repositories: [~]||url
+packages: [--purge]||is no name of a Debian package
+packages: [sudo]|folder: .|no host has an image with `debian`
+skip: [~]||skip
+|debian: [sudo/bookworm-backports], release: trixie|NAME/trixie-backports
+|debian: [sudo], debs: ["https://example.org/a.deb"]|a URL is written
+END
+
+# ---- the playbook; one that passes gets as far as Debian's packages ----
+scenario 'groups: {replica: db}'
+mkdir -p roles/{new,needy}/{tasks,meta} library && touch library/ours.py
+printf '%s\n' '- ping:' '- ansible.builtin.deb822_repository: {name: a}' >roles/new/tasks/main.yml
+echo 'dependencies: [{role: absent}]' >roles/needy/meta/main.yml
+while IFS='|' read -r outcome play said; do
+    echo "- {$play}" >site.yml
+    expect_exit 2 "$orrery" image it.yaml
+    expect_said "$said"
+    [[ $(grep -q ORRERY_OFFLINE out && echo passes || echo stops) == "$outcome" ]] || fail "the check of $play never $outcome"
+done <<'END'
+stops|hosts: [all|site.yml:1:15: this is no YAML
+stops|hosts: all, roles: [new]|roles/new/tasks/main.yml:2:3: 'ansible.builtin.deb822_repository' needs a newer Ansible
+stops|hosts: all, roles: [needy]|'absent' is no role
+stops|import_playbook: gone.yml|'gone.yml' is no file
+stops|hosts: all, tasks: [{block: [{sysctl: a=b}]}]|'sysctl' is no module of ansible-core
+stops|hosts: all, tasks: [{ping: , wen: a}]|'wen' is no keyword
+passes|hosts: all, tasks: [{include_role: {name: new}}]|warning: roles/new
+passes|hosts: replicas, tasks: [{ours: , with_items: !unsafe a}, {import_tasks: "{{ a }}"}]|'replicas' is not among the `groups`
+END
+
+# ---- what is fetched; the image is no folder, so each command ends there at the latest ----
+start_vendor
+echo '[]' >site.yml
+expect_fetch() { # KEYS-OF-PREPARE MESSAGE NUMBER-OF-PARTS
+    scenario "$1" 'folder: site.yml'
+    ORRERY_OFFLINE=0 expect_exit 2 "$orrery" image it.yaml
+    expect_said "$2"
+    (($(find cache -name source -o -name 'building.*' | wc -l) == $3)) || fail "$1 leaves $(find cache -type f)"
+}
+repository="url: '$vendor/apt', suite: stable"
+expect_fetch "downloads: ['$vendor/none']" "cannot fetch $vendor/none" 0
+expect_fetch "downloads: [{url: '$vendor/tool.tar.gz', sha256: '$(sum_of tool)'}]" "its sha256 is $(sum_of www/tool.tar.gz)" 0
+expect_fetch "repositories: [{$repository, key: '$vendor/stranger.asc'}]" 'has no valid signature by its key' 0
+expect_fetch "repositories: [{$repository, key-file: www/key.asc, components: [other]}]" 'cannot be fetched' 0
+cp -r www/apt www/changed && echo 'Package: other' | gzip >www/changed/dists/stable/main/binary-amd64/Packages.gz
+expect_fetch "repositories: [{$repository, key-file: www/key.asc, mirror: '$vendor/changed'}]" 'with a wrong checksum' 0
+
+sound="repositories: [{$repository, key: '$vendor/key.asc'}], downloads: [{url: '$vendor/tool.tar.gz', sha256: '$(sum_of www/tool.tar.gz)'}]"
+expect_fetch "$sound" 'is no folder' 2
+rm -r www/*
+expect_fetch "$sound" 'is no folder' 2

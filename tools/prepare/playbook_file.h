@@ -1,0 +1,45 @@
+/* tools/prepare/playbook_file.h - reads the YAML of Ansible, and knows the keys of its tasks.
+ *
+ * Unlike language/yaml/yaml_tree.h it takes all that libyaml takes, as Ansible does. */
+#ifndef ORRERY_TOOLS_PREPARE_PLAYBOOK_FILE_H
+#define ORRERY_TOOLS_PREPARE_PLAYBOOK_FILE_H
+
+#include "base/arena.h"
+
+/* The keys of a play that hold its tasks, as a list for playbook_word_is_in. */
+#define PLAYBOOK_TASK_LISTS "pre_tasks tasks post_tasks"
+
+struct playbook_node {
+    /* An alias, and a value with a tag, are opaque. */
+    enum { PLAYBOOK_TEXT, PLAYBOOK_LIST, PLAYBOOK_MAP, PLAYBOOK_OPAQUE } kind;
+    const char *key, *text; /* Either is empty if there is none. */
+    size_t line, column,
+        last_line; /* They count from 0. The last line is that of its last text or bracket. */
+    struct playbook_node *first_child, *next;
+};
+
+struct playbook_file {
+    const struct playbook_node *root; /* NULL if the text is empty, wrong or too deep. */
+    bool has_aliases;
+    const char *error; /* "LINE:COLUMN: problem", or NULL. */
+};
+
+struct playbook_file playbook_file_parse(struct arena *arena, const char *text);
+/* These take NULL for a node, and return NULL if there is no such value, or no list with an item. */
+const struct playbook_node *playbook_get(const struct playbook_node *map, const char *key);
+const struct playbook_node *playbook_first_item(const struct playbook_node *list);
+
+enum playbook_key {
+    PLAYBOOK_KEYWORD,    /* Such as `name` or `when`. */
+    PLAYBOOK_MODULE,     /* An ordinary module of ansible-core 2.14. */
+    PLAYBOOK_NEW_MODULE, /* One that 2.19 has, and 2.14 lacks. */
+    PLAYBOOK_STRUCTURE,  /* It brings other tasks, steers the play, or hides which module runs. */
+    PLAYBOOK_UNKNOWN,
+};
+enum playbook_key playbook_key_kind(const char *key);
+/* Returns the key without "ansible.builtin." or "ansible.legacy.". */
+const char *playbook_short_key(const char *key);
+/* `list` has spaces between its words. */
+bool playbook_word_is_in(const char *word, const char *list);
+
+#endif

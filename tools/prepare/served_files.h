@@ -1,0 +1,27 @@
+/* tools/prepare/served_files.h - finds the fetched file for a URL that a guest asks for, and says what the
+ * scenario has to list if there is none. URLs are compared without their schemes, default ports, escapes
+ * and repeated slashes. Results are allocated in `arena`. */
+#ifndef ORRERY_TOOLS_PREPARE_SERVED_FILES_H
+#define ORRERY_TOOLS_PREPARE_SERVED_FILES_H
+
+#include "language/files/download_store.h"
+
+struct served_file;
+
+/* Returns a list of the entries that have a URL. */
+const struct served_file *served_files_list(struct arena *arena,
+                                            const struct download_entry *entries);
+/* Returns the content, whose bytes are NULL if there is no such file. */
+struct boot_file served_files_find(struct arena *arena, const struct served_file *files,
+                                   const char *url);
+/* Returns the line that `prepare` lacks for a URL that was not found. Returns NULL if apt only tries the
+ * URL, and can do without it. */
+const char *served_files_missing_line(struct arena *arena, const struct served_file *files,
+                                      const char *url, bool is_for_apt);
+/* Returns the ports of a host with spaces around them, or NULL if it has no file. */
+const char *served_files_ports(struct arena *arena, const struct served_file *files,
+                               const char *host);
+/* Returns likewise "HOST:PORT" for each host that is an address or localhost. */
+const char *served_files_endpoints(struct arena *arena, const struct served_file *files);
+
+#endif
