@@ -119,7 +119,7 @@ static bool has_unit_left_down(const struct judge *judge, struct report_text *wh
         for (uint32_t k = 0; k < vm->guest.program_count; k++) {
             const char *reason = judge_servers_why_left_down(judge, i, k);
             if (reason != NULL) {
-                report_add(why, "systemd does not start the service %s of %s: %.100s",
+                report_add(why, "systemd did not start the service %s of %s (%.100s)",
                            vm->guest.programs[k].name, vm->name, reason);
                 return true;
             }
