@@ -9,10 +9,13 @@ from typing import Any
 
 import yaml
 
+ROOT = Path(__file__).resolve().parents[2]
+TEMPLATES = ROOT / "scenarios/templates"
 MIB = 1 << 20
 QEMU_LIMIT = "128MiB/s"
 UNITS = {
-    "MiB": MIB, "GiB": 1024 * MIB, "MiB/s": 8 * MIB, "bit/s": 1, "Mbit/s": 1e6, "Gbit/s": 1e9, "/s": 1, "s": 1, "%": 0.01,
+    "MiB": MIB, "GiB": 1024 * MIB, "MiB/s": 8 * MIB, "bit/s": 1, "Mbit/s": 1e6, "Gbit/s": 1e9, "/s": 1, "s": 1, "ms": 1e-3,
+    "%": 0.01,
 }
 
 
@@ -43,6 +46,7 @@ class Case:
     streams: int  # the number of competing TCP streams
     channels: int  # the number of multifd channels; 0 turns multifd off
     loss: Loss | None
+    scenario: dict[str, Any]  # the cell, with its variables resolved
 
 
 def number(text: str) -> float:
@@ -101,6 +105,7 @@ def cases_of(orrery: Path, file: Path, wanted: list[str]) -> list[Case]:
                 "rounds": metrics["move.rounds"],
                 "sent": metrics["move.bytes-sent"] / MIB,
                 "downtime": metrics["move.downtime_ns"] / 1e6,
+                "lost": sum(metrics[f"{moves[0]['vm']}.{name}_ns"] for name in ("downtime", "stolen-time")) / 1e6,
             },
             guests=[guest_of(scenario["vms"][move["vm"]]) for move in moves],
             link_bps=number(scenario["networks"]["lan"]["rate"]),
@@ -108,5 +113,6 @@ def cases_of(orrery: Path, file: Path, wanted: list[str]) -> list[Case]:
             streams=row.get("streams", 0),
             channels=row.get("channels", 0),
             loss=loss_of(scenario["timeline"]),
+            scenario=scenario,
         ))
     return cases

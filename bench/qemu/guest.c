@@ -3,7 +3,8 @@
  * Arguments: from= and data= (MiB that are not zero), start= and hot= (MiB that it rewrites),
  * touch= (pages a second), sequential= (0 or 1). Prints "ticks N" ten times a second.
  *
- * It writes at each tick that it sees. A throttled processor misses ticks, and so writes less. */
+ * It writes at each tick that it sees. A throttled processor misses ticks, and so writes less.
+ * With rests=1 a tick begins only when the writes of the last are done, so no wait is made up for. */
 #include "guests/guest.h"
 
 #define TICKS_A_SECOND 1000u
@@ -61,12 +62,16 @@ void guest_main(void)
     uint32_t pages = guest_argument("hot", 1) * (MIB / GUEST_PAGE_BYTES);
     uint32_t touch = guest_argument("touch", 0);
     bool sequential = guest_argument("sequential", 0) != 0;
+    bool rests = guest_argument("rests", 0) != 0;
     start_paging();
     fill(from, from + guest_argument("data", 0));
     guest_timer(TICKS_A_SECOND);
     uint32_t written = 0, chance = 1, due = 0;
     for (uint32_t tick = 1;; tick++) {
-        guest_sleep(tick);
+        if (rests) {
+            guest_timer(TICKS_A_SECOND);
+        }
+        guest_sleep(rests ? guest_ticks() + 1 : tick);
         for (due += touch; due >= TICKS_A_SECOND; due -= TICKS_A_SECOND) {
             uint32_t page = (sequential ? written : guest_scatter(&chance)) % pages;
             store(start + page * GUEST_PAGE_BYTES, ++written);

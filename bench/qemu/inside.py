@@ -11,11 +11,10 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from case import MIB, Case, Failed, ask, cases_of
-from validate import FOLDER, ROOT, is_inside
+from case import MIB, TEMPLATES, Case, Failed, ask, cases_of
+from validate import ON_THIS_MACHINE
 
 SMALL = ["100Mbit", "300Mbit", "loss-0.1", "loss-1", "multifd-2", "multifd-8"]
-TEMPLATES = ROOT / "scenarios/templates"
 
 
 def scenario_of(case: Case, image: Path) -> dict[str, Any]:
@@ -63,12 +62,12 @@ def main() -> None:
     if unknown := set(options.cases) - set(SMALL):
         parser.error(f"no such small case: {', '.join(sorted(unknown))}")
     print(f"{'':14}{'rounds':>16}{'sent, MiB':>18}\n{'case':14}{'QEMU':>8}{'model':>8}{'QEMU':>10}{'model':>8}")
-    for file in sorted(FOLDER.glob("*.yaml")):
+    for file in sorted(ON_THIS_MACHINE.folder.glob("*.yaml")):
         for case in cases_of(options.orrery, file, options.cases):
             rounds, sent = measure(options.orrery, case, options.guest.resolve())
             model = case.simulated
             print(f"{case.name:14}{rounds:8}{model['rounds']:8}{sent:10.0f}{model['sent']:8.0f}"
-                  f"{'' if is_inside('sent', model['sent'], sent) else ' miss'}", flush=True)
+                  f"{'' if ON_THIS_MACHINE.is_inside('sent', model['sent'], sent) else ' miss'}", flush=True)
 
 
 if __name__ == "__main__":

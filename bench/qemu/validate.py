@@ -9,16 +9,15 @@ import argparse
 import csv
 import statistics
 import sys
+from dataclasses import dataclass
 from pathlib import Path
 
+import kvm
 import rig
-from case import Case, Failed, cases_of
+from case import ROOT, Case, Failed, cases_of
 
-ROOT = Path(__file__).resolve().parents[2]
-FOLDER = ROOT / "scenarios/validation/qemu"
-KEPT = FOLDER / "measured.csv"
+KEPT = "measured.csv"
 COLUMNS = ["case", "figure", "unit", "predicted", "measured", "inside"]
-UNITS = {"time": "s", "sent": "MiB", "downtime": "ms"}
 
 Rows = dict[tuple[str, str], dict[str, str]]
 
@@ -27,54 +26,67 @@ def rounded(value: float) -> str:
     return f"{float(f'{value:.3g}'):g}"
 
 
-def is_inside(figure: str, simulated: float, measured: float) -> bool:
-    if figure == "downtime":
+@dataclass(frozen=True)
+class Comparison:
+    """A folder of cases, with its figures and their units."""
+
+    folder: Path
+    units: dict[str, str]
+    tolerance: float  # for times and bytes; all other figures may differ by a factor of two
+
+    def is_inside(self, figure: str, simulated: float, measured: float) -> bool:
+        if figure in ("time", "sent"):
+            return abs(simulated - measured) <= measured * self.tolerance
         return measured / 2 <= simulated <= measured * 2
-    return abs(simulated - measured) <= measured / 10
 
 
-def read_rows(cases: list[Case]) -> Rows:
+ON_THIS_MACHINE = Comparison(ROOT / "scenarios/validation/qemu", {"time": "s", "sent": "MiB", "downtime": "ms"}, 0.10)
+UNDER_KVM = Comparison(ROOT / "scenarios/validation/kvm", {"time": "s", "sent": "MiB", "lost": "ms"}, 0.15)
+
+
+def read_rows(comparison: Comparison, cases: list[Case]) -> Rows:
     """Reads measured.csv, and adds rows for new cases with today's figures as the prediction."""
-    with KEPT.open(newline="") as file:
+    with (comparison.folder / KEPT).open(newline="") as file:
         rows = {(row["case"], row["figure"]): row for row in csv.DictReader(file)}
     for case in cases:
-        for figure, unit in UNITS.items():
+        for figure, unit in comparison.units.items():
             new = [case.name, figure, unit, rounded(case.simulated[figure]), "", ""]
             rows.setdefault((case.name, figure), dict(zip(COLUMNS, new)))
     return rows
 
 
-def write_rows(rows: Rows) -> None:
-    with KEPT.with_suffix(".new").open("w", newline="") as file:
+def write_rows(comparison: Comparison, rows: Rows) -> None:
+    kept = comparison.folder / KEPT
+    with kept.with_suffix(".new").open("w", newline="") as file:
         writer = csv.DictWriter(file, COLUMNS, lineterminator="\n")
         writer.writeheader()
         writer.writerows(rows.values())
-    KEPT.with_suffix(".new").replace(KEPT)
+    kept.with_suffix(".new").replace(kept)
 
 
-def judge(case: Case, rows: Rows) -> tuple[str, list[str]]:
+def judge(comparison: Comparison, case: Case, rows: Rows) -> tuple[str, list[str]]:
     """Compares a case with its measurements, and updates the column `inside` of its rows.
 
     Returns a line of the table, and the figures that have left their tolerance.
     """
     line, lost = f"{case.name:<14}", []
-    for figure in UNITS:
+    for figure in comparison.units:
         row, simulated = rows[case.name, figure], case.simulated[figure]
         if not row["measured"]:
             line += f"{'none':>10}{rounded(simulated):>8}     "
             continue
         measured = statistics.median(map(float, row["measured"].split()))
-        inside = is_inside(figure, simulated, measured)
+        inside = comparison.is_inside(figure, simulated, measured)
         lost += [f"{case.name}: {figure}"] if row["inside"] == "yes" and not inside else []
         row["inside"] = "yes" if inside else "no"
         line += f"{rounded(measured):>10}{rounded(simulated):>8}{'' if inside else ' miss':<5}"
     return line.rstrip(), lost
 
 
-def summary(cases: list[Case], rows: Rows) -> str:
-    judged = [rows[case.name, figure] for case in cases for figure in UNITS if rows[case.name, figure]["measured"]]
+def summary(comparison: Comparison, cases: list[Case], rows: Rows) -> str:
+    judged = [rows[case.name, figure] for case in cases for figure in comparison.units if rows[case.name, figure]["measured"]]
     predicted = sum(
-        is_inside(row["figure"], float(row["predicted"]), statistics.median(map(float, row["measured"].split())))
+        comparison.is_inside(row["figure"], float(row["predicted"]), statistics.median(map(float, row["measured"].split())))
         for row in judged
     )
     today = sum(row["inside"] == "yes" for row in judged)
@@ -87,6 +99,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--orrery", type=Path, default="orrery", metavar="PATH")
     parser.add_argument("--guest", type=Path, metavar="IMAGE", help="measure with this build of guest.c; "
                         "without it, Orrery is compared with the figures that are kept")
+    parser.add_argument("--kvm", action="store_true", help="take the cases of scenarios/validation/kvm, "
+                        "for which QEMU runs under KVM inside Orrery")
     parser.add_argument("--runs", type=int, default=3, metavar="N", help="measurements of each case (3)")
     parser.add_argument("--keep", action="store_true", help="write the results into measured.csv")
     options = parser.parse_args()
@@ -97,25 +111,29 @@ def parse() -> argparse.Namespace:
 
 def main() -> int:
     options = parse()
-    if options.guest:
+    comparison = UNDER_KVM if options.kvm else ON_THIS_MACHINE
+    if options.guest and not options.kvm:
         rig.enter_namespaces()
-    cases = [case for file in sorted(FOLDER.glob("*.yaml")) for case in cases_of(options.orrery, file, options.cases)]
+    cases = [case for file in sorted(comparison.folder.glob("*.yaml")) for case in cases_of(options.orrery, file, options.cases)]
     if unknown := set(options.cases) - {case.name for case in cases}:
         raise Failed(f"no such case: {', '.join(sorted(unknown))}")
-    rows, all_lost = read_rows(cases), []
-    print((" " * 14 + "".join(f"{f'{figure}, {unit}':>18}     " for figure, unit in UNITS.items())).rstrip())
-    print((f"{'case':<14}" + f"{'QEMU':>10}{'Orrery':>8}     " * len(UNITS)).rstrip())
+    rows, all_lost = read_rows(comparison, cases), []
+    print((" " * 14 + "".join(f"{f'{figure}, {unit}':>18}     " for figure, unit in comparison.units.items())).rstrip())
+    print((f"{'case':<14}" + f"{'QEMU':>10}{'Orrery':>8}     " * len(comparison.units)).rstrip())
     for case in cases:
         if options.guest:
-            runs = [rig.measure(case, options.guest.resolve()) for _ in range(options.runs)]
-            for figure in UNITS:
+            if options.kvm:
+                runs = [kvm.measure(options.orrery, case, options.guest.resolve())]  # It repeats exactly.
+            else:
+                runs = [rig.measure(case, options.guest.resolve()) for _ in range(options.runs)]
+            for figure in comparison.units:
                 rows[case.name, figure]["measured"] = " ".join(rounded(run[figure]) for run in runs)
-        line, lost = judge(case, rows)
+        line, lost = judge(comparison, case, rows)
         print(line, flush=True)
         all_lost += lost
         if options.keep:
-            write_rows(rows)
-    print(summary(cases, rows))
+            write_rows(comparison, rows)
+    print(summary(comparison, cases, rows))
     for figure in all_lost:
         print(f"no longer inside: {figure}", file=sys.stderr)
     return 1 if all_lost else 0
