@@ -2,7 +2,9 @@
 
 import json
 import re
+import statistics
 import tempfile
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -44,3 +46,32 @@ def scenario_of(case: Case, image: Path) -> dict[str, Any]:
     scenario["timeline"][0]["delay"] = scenario["end"]["then"] = UNDISTURBED
     scenario["expect"] = ["guest.migration.outcome == succeeded"]
     return scenario
+
+
+def lost_ns(output: list[dict[str, Any]], start_ns: int, end_ns: int) -> float:
+    """Returns how far the guest fell behind the pace that it had before `start_ns`."""
+    marks = [(record["time_ns"], int(found[1])) for record in output if (found := re.fullmatch(r"ticks (\d+00)", record["line"]))]
+    before = [mark for mark in marks if mark[0] < start_ns]
+    after = [mark for mark in marks if mark[0] > end_ns]
+    if len(before) < 2 or not after:
+        raise Failed("the guest did not report its ticks before and after the migration")
+
+    tick_ns = statistics.median((b[0] - a[0]) / (b[1] - a[1]) for a, b in pairwise(before))
+    (first_ns, first_ticks), (last_ns, last_ticks) = before[-1], after[0]
+    return float(last_ns - first_ns - (last_ticks - first_ticks) * tick_ns)
+
+
+def measure(orrery: Path, case: Case, image: Path) -> dict[str, float]:
+    """Returns the seconds that QEMU took, the MiB that it sent, and the milliseconds that its guest lost."""
+    with tempfile.TemporaryDirectory() as folder:
+        file, recording = Path(folder) / "case.yaml", Path(folder) / "case.orr"
+        file.write_text(json.dumps(scenario_of(case, image)))
+        ask(orrery, "image", file)
+        metrics = json.loads(ask(orrery, "run", file, "--json=-", "--record", recording))["metrics"]
+        output = ask(orrery, "export", recording, "--jsonl=-", "--what=guest.output")
+
+    return {
+        "time": metrics["guest.migration.total-time_ns"] / 1e9,
+        "sent": metrics["guest.migration.bytes-sent_bytes"] / MIB,
+        "lost": lost_ns([json.loads(line) for line in output.splitlines()], metrics["move.start_ns"], metrics["move.end_ns"]) / 1e6,
+    }

@@ -24,7 +24,9 @@ validation-qemu: $(ORRERY) $B/qemu-guest    ## measure a real QEMU beside the mo
 	@bench/qemu/validate.py --orrery $B/orrery --guest $B/qemu-guest $(if $(RUNS),--runs $(RUNS)) $(if $(KEEP),--keep) $(CASES)
 validation-qemu-inside: $(ORRERY) $B/qemu-guest ## run its small cases with QEMU inside Orrery (CASES='100Mbit ...')
 	@bench/qemu/inside.py --orrery $B/orrery --guest $B/qemu-guest $(CASES)
+validation-qemu-kvm: $(ORRERY) $B/qemu-guest ## measure post-copy with QEMU under KVM inside Orrery (CASES='light ...'; KEEP=1)
+	@bench/qemu/validate.py --kvm --orrery $B/orrery --guest $B/qemu-guest $(if $(KEEP),--keep) $(CASES)
 $B/qemu-guest: bench/qemu/guest.c $(GUEST_PARTS) guests/guest.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
-.PHONY: bench bench-peers bench-growth timings measure-timings validation-qemu validation-qemu-inside
+.PHONY: bench bench-peers bench-growth timings measure-timings validation-qemu validation-qemu-inside validation-qemu-kvm

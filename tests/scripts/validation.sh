@@ -18,6 +18,7 @@ done
 "$orrery" run scenarios/validation/clark-2005-quake.yaml --set vms.quake.memory=9GiB --set nodes.node1..node2.memory=16GiB --until 20s >"$scratch/out" 2>&1
 expect_said 'covers RAM of a VM: 9.00 GiB'
 expect_exit 0 "$PYTHON" -B bench/qemu/validate.py --orrery "$orrery"
+expect_exit 0 "$PYTHON" -B bench/qemu/validate.py --orrery "$orrery" --kvm
 for cell in alone:100Mbit loss:loss-1 outage:outage-10s traffic:one-stream; do
     expect_exit 0 "$orrery" run "scenarios/validation/qemu/${cell%:*}.yaml" --cell "case=${cell#*:}"
     expect_said 'model   migrations like this were compared'
