@@ -13,6 +13,8 @@ struct balancer {
     struct rt_vm_memory *vms;
     struct share *shares;
     uint32_t count, capacity;
+    balancer_reclaiming *reclaiming;
+    void *context;
 };
 
 /* a - b, but at least 0. */
@@ -106,7 +108,7 @@ static bool give(const struct balancer *balancer, enum share_level level)
 }
 
 /* Runs one round, and returns the time until the next. */
-static rt_time balance(struct balancer *balancer)
+RT_BLOCKS static rt_time balance(struct balancer *balancer)
 {
     struct rt_host_memory host;
     list_vms(balancer);
@@ -115,6 +117,10 @@ static rt_time balance(struct balancer *balancer)
     take(balancer);
     bool served = give(balancer, SHARE_NEED) && give(balancer, SHARE_WISH);
     rt_memory_offer(balancer->rt, RT_PLANTED(buffers_not_offered) ? 0 : offer);
+
+    if (host.wanted > 0) {
+        balancer->reclaiming(balancer->context);
+    }
     return served && host.wanted == 0 ? ROUND_NS : URGENT_ROUND_NS;
 }
 
@@ -129,7 +135,7 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
     }
 }
 
-struct balancer *balancer_start(struct rt *rt)
+struct balancer *balancer_start(struct rt *rt, balancer_reclaiming *reclaiming, void *context)
 {
     struct balancer *balancer = rt_alloc(rt, sizeof *balancer);
     if (balancer == NULL || !spawn_detached(rt, "memory-balancer", run, balancer)) {
@@ -137,6 +143,8 @@ struct balancer *balancer_start(struct rt *rt)
         return NULL;
     }
     balancer->rt = rt;
+    balancer->reclaiming = reclaiming;
+    balancer->context = context;
     rt_memory_offer(rt, 0);
     return balancer;
 }

@@ -14,7 +14,10 @@
 
 struct balancer;
 
+/* Is called after each round in which VMs wait for memory. It may block briefly. */
+typedef void balancer_reclaiming(void *context);
+
 /* Starts the balancer, which runs until the node stops. Returns NULL if out of memory. */
-struct balancer *balancer_start(struct rt *rt);
+struct balancer *balancer_start(struct rt *rt, balancer_reclaiming *reclaiming, void *context);
 
 #endif

@@ -190,6 +190,9 @@ enum rt_error migration_source_await(struct migration_source *m, enum migration_
     struct rt *rt = m->service->rt;
     struct migration_message message;
     enum rt_error err = migration_receive(rt, m->stream, &message, m->give_up_at);
+    while (err == RT_OK && type == MIGRATION_RESERVED && message.type == MIGRATION_ROUND_OK) {
+        err = migration_receive(rt, m->stream, &message, m->give_up_at); /* It is freeing memory. */
+    }
     if (err != RT_OK) {
         migration_source_why(m, REASON(UNREACHABLE, "no answer from the target: "),
                              migration_source_reason(m, err));

@@ -5,6 +5,7 @@
 #include "cluster/migration/live_migration.h"
 #include "cluster/migration/migration_arbiter.h"
 #include "cluster/migration/migration_journal.h"
+#include "cluster/migration/migration_keep_alive.h"
 #include "cluster/migration/migration_packer.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/migration/migration_service.h"
@@ -153,6 +154,7 @@ struct migration_incoming {
     bool is_filled;       /* its saved memory and state are in `vm`, which takes them only once */
     uint32_t bad_reads;
     struct migration_timeouts timeouts; /* as the source has them */
+    struct migration_keep_alive keep_alive;
     uint64_t entries_received;
     uint64_t pages, pages_present; /* of the VM; those that have arrived at least once */
     uint64_t *present;

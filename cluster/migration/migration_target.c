@@ -171,6 +171,7 @@ RT_BLOCKS static void refuse(struct rt *rt, struct rt_stream *stream, uint64_t i
 
 /* Builds the entry's VM. */
 RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming *incoming,
+                                        struct rt_stream *stream,
                                         const struct migration_configure *configure,
                                         const char **why)
 {
@@ -184,6 +185,8 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
     if (incoming->by_disk && incoming->group == NULL) { /* its source would restore it (Q2) */
         vms_refuse(&incoming->operation, VMS_POWER_OFF, QUICK_MIGRATION_HANDS_OVER);
     }
+
+    incoming->keep_alive.stream = stream;
     enum rt_error err = vms_receive(incoming->record, configure->config, configure->config_length,
                                     &incoming->vm, why);
     if (err != RT_OK) {
@@ -209,6 +212,7 @@ RT_BLOCKS static enum rt_error build_vm(struct rt *rt, struct migration_incoming
  * time, in which others ask for the same place. */
 RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
                                                     struct migration_service *service,
+                                                    struct rt_stream *stream,
                                                     const struct migration_configure *configure,
                                                     const struct migration_message *message,
                                                     const char **why, char *words)
@@ -227,6 +231,7 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
         .operation = {.kind = VMS_ARRIVAL, .doing = MIGRATION_DOING, .patience_ns = TURN_NS},
         .by_disk = (message->argument & MIGRATION_BY_DISK) != 0,
         .timeouts = migration_get_timeouts(message, service->settings.stall_limit_ns),
+        .keep_alive = {.silent_since = rt_now(rt)},
         .group = cluster_handover_group(service, configure->vm),
     };
     memcpy(incoming->entry.vm, configure->vm, sizeof configure->vm);
@@ -236,10 +241,12 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
                         layout_find(service->settings.storage, configure->vm) != NULL) ||
                        reaches_disks(rt, incoming);
     *why = is_in_reach ? words : no_disks;
-    if (!is_in_reach ||
-        (incoming->group != NULL &&
-         !service->arbiter->expect(incoming->group, message->id, words)) ||
-        build_vm(rt, incoming, configure, why) != RT_OK) {
+    const bool is_built = is_in_reach &&
+                          (incoming->group == NULL ||
+                           service->arbiter->expect(incoming->group, message->id, words)) &&
+                          build_vm(rt, incoming, stream, configure, why) == RT_OK;
+    migration_keep_alive_stop(rt, &incoming->keep_alive);
+    if (!is_built) {
         drop_entry(rt, incoming);
         return NULL;
     }
@@ -327,7 +334,8 @@ void migration_target_serve(struct rt *rt, struct migration_service *service,
         migration_incoming_find(service, id) == NULL) {
         bool by_disk = (message->argument & MIGRATION_BY_DISK) != 0;
         try_again = busy(service, &configure, by_disk, &why);
-        incoming = try_again ? NULL : reserve(rt, service, &configure, message, &why, words);
+        incoming =
+            try_again ? NULL : reserve(rt, service, stream, &configure, message, &why, words);
     }
     rt_free(rt, content);
     if (incoming == NULL) {

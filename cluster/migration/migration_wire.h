@@ -36,6 +36,8 @@
  * Version 8 adds MIGRATION_STAYS_PAUSED to the argument of PREPARE.
  * Version 9 adds the messages from POST_COPY on (cluster/migration/postcopy.h).
  *
+ * A target that needs long to free memory sends ROUND_OK before RESERVED, to show that it is there.
+ *
  *  W1. A message is used only after its CRC was right, content included.
  *  W2. Lengths are checked against what the type allows before memory is taken. */
 #ifndef ORRERY_CLUSTER_MIGRATION_WIRE_H

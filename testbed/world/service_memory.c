@@ -2,6 +2,7 @@
 #include "testbed/world/service_memory.h"
 
 #include "cluster/memory/balancer.h"
+#include "cluster/migration/migration_keep_alive.h"
 #include "language/scenario_replica.h"
 #include "language/scenario_vms.h"
 #include "testbed/world/node_services.h"
@@ -15,11 +16,19 @@ static const void *settings_of(struct world *world, struct scenario_part machine
     return machine.kind == SCENARIO_NODE && scenario_tracks_memory(world->scenario) ? world : NULL;
 }
 
+RT_BLOCKS static void on_reclaiming(void *context)
+{
+    const struct world_machine *machine = context;
+    if (machine->migration != NULL) {
+        migration_keep_alive_send(machine->migration);
+    }
+}
+
 static void *start(struct world_machine *machine, const void *settings)
 {
     (void)settings;
     memory_record_host(&machine->vm_host);
-    return balancer_start(machine->rt);
+    return balancer_start(machine->rt, on_reclaiming, machine);
 }
 
 const struct node_service node_service_memory = {
@@ -87,6 +96,8 @@ void world_fill_memory(struct world *world)
             world_set_memory_limits(&own->limits, &vm->dynamic);
         }
         world->vm_specs[i].memory = own;
+        world->vm_specs[i].guest.has_scattered_balloon =
+            own->dynamic && vm->guest.balloon.is_scattered;
     }
 }
 
