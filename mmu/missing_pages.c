@@ -9,17 +9,52 @@ static struct gpa gpa_of(uint64_t index)
     return (struct gpa){index << MMU_PAGE_SHIFT};
 }
 
-bool missing_pages_drop(struct vm_memory *memory, uint64_t index)
+static uint64_t *leaves_of(struct vm_memory *memory, uint64_t word)
 {
-    SIM_ASSERT(vm_memory_has_pager(memory));
-    return second_level_set_present(vm_memory_tables(memory), gpa_of(index), false);
+    return second_level_small_leaf(vm_memory_tables(memory), gpa_of(word * WORD_BITS));
 }
 
-void missing_pages_supply(struct vm_memory *memory, uint64_t index, struct page page)
+bool missing_pages_drop(struct vm_memory *memory, uint64_t word, uint64_t bits)
 {
-    const bool has_table = second_level_set_present(vm_memory_tables(memory), gpa_of(index), true);
-    SIM_ASSERT(has_table); /* X1 */
-    vm_memory_put(memory, index, page);
+    SIM_ASSERT(vm_memory_has_pager(memory));
+    if (!second_level_split(vm_memory_tables(memory), gpa_of(word * WORD_BITS))) {
+        return false;
+    }
+    for (uint64_t *leaves = leaves_of(memory, word); bits != 0; bits &= bits - 1) {
+        leaves[__builtin_ctzll(bits)] &= ~SECOND_LEVEL_RIGHTS;
+    }
+    return true;
+}
+
+void missing_pages_supply(struct vm_memory *memory, uint64_t word, uint64_t bits,
+                          const struct page *pages)
+{
+    struct page_pool *pool = vm_memory_pages(memory);
+    uint64_t *leaves = leaves_of(memory, word);
+    const bool is_plain = vm_memory_word_is_plain(memory, word);
+    SIM_ASSERT(leaves != NULL); /* X1 */
+
+    const struct page *next = pages;
+    for (uint64_t left = bits; left != 0; left &= left - 1) {
+        const uint64_t bit = (uint64_t)__builtin_ctzll(left);
+        leaves[bit] |= SECOND_LEVEL_RIGHTS;
+        if (!is_plain) {
+            vm_memory_put(memory, (word * WORD_BITS) + bit, page_ref(pool, *next++));
+        }
+    }
+    if (is_plain) {
+        vm_memory_put_word(memory, word, bits, pages);
+    }
+}
+
+uint64_t missing_pages_among(struct vm_memory *memory, uint64_t word, uint64_t bits)
+{
+    const uint64_t *leaves = leaves_of(memory, word);
+    uint64_t missing = 0;
+    for (; leaves != NULL && bits != 0; bits &= bits - 1) {
+        missing |= (leaves[__builtin_ctzll(bits)] & SECOND_LEVEL_RIGHTS) == 0 ? bits & -bits : 0;
+    }
+    return missing;
 }
 
 bool missing_pages_faults(struct vm_memory *memory, uint64_t index)

@@ -11,10 +11,8 @@
 
 struct guest_mmu;
 
-/* Gives all rights to the leaf of a mapped page, or takes them away. A large leaf is split first.
- * Returns false if there is no memory for that. */
-SIM_CHECKED bool second_level_set_present(struct second_level *tables, struct gpa gpa,
-                                          bool present);
+/* Returns the 4 KiB leaf of a mapped page, present or not, or NULL if it has a large one. */
+uint64_t *second_level_small_leaf(const struct second_level *tables, struct gpa gpa);
 
 /* Handles an access to a missing page, and returns once the page is present. For a mere look at the
  * page (vm_memory_peek_bytes) it may return at once. */
@@ -23,10 +21,14 @@ typedef void vm_memory_pager(void *context, uint64_t index);
 void vm_memory_set_pager(struct vm_memory *memory, vm_memory_pager *pager, void *context);
 bool vm_memory_has_pager(const struct vm_memory *memory);
 
-/* Makes a page missing. Returns false if the host has no frame for a page table. */
-SIM_CHECKED bool missing_pages_drop(struct vm_memory *memory, uint64_t index);
-/* Makes a missing page present, and takes over the reference. */
-void missing_pages_supply(struct vm_memory *memory, uint64_t index, struct page page);
+/* Makes the pages missing that a word of a bitmap names. Returns false if the host has no frame for a
+ * page table. */
+SIM_CHECKED bool missing_pages_drop(struct vm_memory *memory, uint64_t word, uint64_t bits);
+/* Makes missing pages present, and takes references of its own. */
+void missing_pages_supply(struct vm_memory *memory, uint64_t word, uint64_t bits,
+                          const struct page *pages);
+/* Returns those of the bits whose pages are missing. */
+uint64_t missing_pages_among(struct vm_memory *memory, uint64_t word, uint64_t bits);
 /* Translates a read of the page, and returns whether that faults. */
 bool missing_pages_faults(struct vm_memory *memory, uint64_t index);
 /* Restores the 2 MiB leaves, once no page is missing. */

@@ -1,5 +1,4 @@
 #include "mmu/second_level.h"
-
 #include "mmu/missing_pages.h"
 
 #include <string.h>
@@ -273,17 +272,15 @@ void second_level_merge(struct second_level *tables, struct gpa gpa)
     forget(tables, gpa);
 }
 
-bool second_level_set_present(struct second_level *tables, struct gpa gpa, bool present)
+uint64_t *second_level_small_leaf(const struct second_level *tables, struct gpa gpa)
 {
     uint64_t *leaf = second_level_cached_leaf(tables, gpa);
-    if (leaf == NULL) {
-        if (!second_level_split(tables, gpa)) {
-            return false;
-        }
-        leaf = &table_of(tables, *find_pde(tables, gpa))[index_at(gpa, LEVEL_PTE)];
+    if (leaf != NULL) {
+        return leaf;
     }
-    *leaf = present ? *leaf | SECOND_LEVEL_RIGHTS : *leaf & ~SECOND_LEVEL_RIGHTS;
-    return true;
+    const uint64_t pde = *find_pde(tables, gpa);
+    return (pde & SECOND_LEVEL_LARGE) == 0 ? &table_of(tables, pde)[index_at(gpa, LEVEL_PTE)]
+                                           : NULL;
 }
 
 /* ---- translation ------------------------------------------------------------------------------------------------------ */

@@ -16,7 +16,8 @@ struct rt_paging_table {
     const char *(*obstacle)(struct rt *, struct rt_vm *);
     void (*state_pages)(struct rt *, struct rt_vm *, uint64_t *);
     enum rt_error (*drop)(struct rt *, struct rt_vm *, uint64_t, uint64_t);
-    enum rt_error (*supply)(struct rt *, struct rt_vm *, uint64_t, struct rt_page);
+    enum rt_error (*supply)(struct rt *, struct rt_vm *, uint64_t, uint64_t,
+                            const struct rt_page *);
     enum rt_error (*fault_next)(struct rt *, struct rt_vm *, rt_time, uint64_t *);
     void (*abandon)(struct rt *, struct rt_vm *);
 };
@@ -40,11 +41,13 @@ RT_CHECKED static inline enum rt_error rt_vm_pages_drop(struct rt *rt, struct rt
 {
     return rt->paging->drop(rt, vm, word, bits);
 }
-/* Gives a missing page its content, and takes a reference of its own. NOT_FOUND, IN_USE (P2). */
-RT_CHECKED static inline enum rt_error rt_vm_page_supply(struct rt *rt, struct rt_vm *vm,
-                                                         uint64_t index, struct rt_page page)
+/* Gives missing pages their content, and takes references of its own. `pages` has an entry for each
+ * bit that is set. NOT_FOUND, IN_USE (P2). */
+RT_CHECKED static inline enum rt_error rt_vm_pages_supply(struct rt *rt, struct rt_vm *vm,
+                                                          uint64_t word, uint64_t bits,
+                                                          const struct rt_page *pages)
 {
-    return rt->paging->supply(rt, vm, index, page);
+    return rt->paging->supply(rt, vm, word, bits, pages);
 }
 /* Waits until the guest is stalled, and returns the page that it needs. NOT_FOUND (the VM is gone or
  * lacks no page), TIMED_OUT, CANCELLED. */

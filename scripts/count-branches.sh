@@ -19,6 +19,7 @@ scenarios/bench/company-drain.yaml --scale 32
 scenarios/bench/san-read-4k.yaml
 scenarios/bench/cluster-failover.yaml
 scenarios/bench/migrate-busy-1g.yaml
+scenarios/bench/post-copy-busy-1g.yaml
 scenarios/bench/twenty-at-once.yaml
 scenarios/bench/tcp-1g.yaml
 scenarios/bench/tcp-1g-ppp.yaml

@@ -106,24 +106,37 @@ static void set_interrupted(struct postcopy_target *target, bool is_interrupted)
 static enum rt_error supply(struct postcopy_target *target, const struct migration_batch *batch)
 {
     const struct rt_page *next = batch->pages;
+    struct rt_page pages[POSTCOPY_WORD_BITS];
+    uint32_t count = 0;
+    uint64_t bits = 0;
     for (uint32_t i = 0; i < batch->count; i++) {
         const uint64_t index = batch->entries[i] >> 1;
+        const uint64_t word = index / POSTCOPY_WORD_BITS;
         const uint64_t bit = UINT64_C(1) << index % POSTCOPY_WORD_BITS;
         const struct rt_page page = (batch->entries[i] & 1) != 0 ? (struct rt_page){0} : *next++;
         if (index >= target->pages) {
             return RT_INVALID;
         }
-        if ((target->missing[index / POSTCOPY_WORD_BITS] & bit) == 0) {
+        if ((target->missing[word] & bit) != 0) {
+            pages[count++] = page;
+            bits |= bit;
+        } else {
             next -= RT_PLANTED(post_copy_shifts_pages) && next > batch->pages;
-            continue;
         }
 
-        const enum rt_error err = rt_vm_page_supply(target->service->rt, target->vm, index, page);
+        /* Rising pages of one word are supplied together. */
+        const uint64_t following = i + 1 < batch->count ? batch->entries[i + 1] >> 1 : 0;
+        if (count == 0 || (following > index && following / POSTCOPY_WORD_BITS == word)) {
+            continue;
+        }
+        const enum rt_error err =
+            rt_vm_pages_supply(target->service->rt, target->vm, word, bits, pages);
         if (err != RT_OK) {
             return err;
         }
-        target->missing[index / POSTCOPY_WORD_BITS] &= ~bit;
-        target->missing_pages--;
+        target->missing[word] &= ~bits;
+        target->missing_pages -= count;
+        bits = count = 0;
     }
     return RT_OK;
 }

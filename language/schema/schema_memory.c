@@ -148,6 +148,13 @@ static const struct schema_key balloon_keys[] = {
      .default_text = "512MiB/s",
      .safe = "4MiB/s",
      .meaning = "How fast the guest gives memory up."},
+    {.name = "scattered",
+     AT(scenario_balloon, is_scattered),
+     .type = SCHEMA_FLAG,
+     .derived = "false",
+     .undrawn = "Only `hard-guests` draws it.",
+     .meaning = "The balloon takes short runs of pages from all over the memory, and so leaves "
+                "holes. Otherwise it takes the end."},
 };
 
 const struct schema_map schema_balloon = {

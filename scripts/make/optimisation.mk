@@ -15,6 +15,7 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
                $(patsubst %,cluster/volumes/csv_%.c,access channel file wire) san/share/share_wire.c vm/runtime/rt_vms.c \
                cluster/storage/file_map.c vm/hypervisor/vm_world.c san/vhdx/vhdx_table.c \
+               cluster/migration/postcopy_source.c cluster/migration/postcopy_target.c vm/hypervisor/demand_paging.c vm/runtime/rt_paging.c \
                $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire supervisor transport raft/raft raft/raft_leader raft/raft_log) \
                $(patsubst %,testbed/%.c,calls/call_census calls/call_tap world/disk_witness world/world_luns) \
                $(patsubst %,cluster/migration/migration_%.c,filling rounds sender) cluster/replica/site_filter.c \

@@ -36,7 +36,7 @@ struct guest {
     const struct guest_spec *spec;
     struct machine *machine;
     struct vm_memory *memory;
-    uint64_t usable_pages;
+    struct usable_pages usable;
     struct tcp_layer *tcp;
     bool started, loaded;
     bool posts;  /* its stores, in the running event */
@@ -124,10 +124,10 @@ void guest_fill_mixed(const struct guest_spec *spec, struct vm_memory *memory, u
 void guest_set_usable(struct guest *guest, uint64_t pages)
 {
     SIM_ASSERT(pages > 0);
-    if (pages != guest->usable_pages) {
+    if (pages != guest->usable.count) {
         vm_memory_settle(guest->memory);
     }
-    guest->usable_pages = pages;
+    guest->usable = usable_pages_of(guest->spec, pages);
 }
 
 /* ---- memory traffic ------------------------------------------------------------------------------ */
@@ -138,9 +138,7 @@ static inline void store(struct guest *guest, uint64_t index, enum page_class pa
     uint64_t number = (uint64_t)guest->spec->number << NUMBER_SHIFT | guest->counter;
     guest->counter++;
     guest->stores++;
-    if (SIM_UNLIKELY(index >= guest->usable_pages)) {
-        index %= guest->usable_pages;
-    }
+    index = usable_pages_wrap(&guest->usable, index);
     if (guest->posts) {
         vm_memory_post(guest->memory, index, page_pattern(page_class, number));
     } else {
@@ -360,7 +358,7 @@ static void pay_debt(void *context)
     struct guest *guest = context;
     wake(guest);
     if (guest->debt.count > 0) {
-        guest_debt_pay(&guest->debt, &guest->touches[0], guest->memory, guest->usable_pages);
+        guest_debt_pay(&guest->debt, &guest->touches[0], guest->memory, &guest->usable);
     }
 }
 
@@ -383,15 +381,14 @@ static uint64_t next_page(const struct guest *guest, uint32_t source)
 {
     if (source == guest->touch_count) {
         struct guest_replay_cursor cursor = *guest->replay.first;
-        return guest_replay_next(&cursor) % guest->usable_pages;
+        return usable_pages_wrap(&guest->usable, guest_replay_next(&cursor));
     }
-    const struct guest_touch *touch = &guest->touches[source];
-    const uint64_t page = guest_touch_index(touch, guest_touch_choice(touch, touch->done));
-    return source < guest->spec->writer_count ? page % guest->usable_pages : page;
+    const uint64_t page = guest_touch_peek(&guest->touches[source]);
+    return source < guest->spec->writer_count ? usable_pages_wrap(&guest->usable, page) : page;
 }
 
-/* Makes the next touch of a source, which goes to `page`. */
-static void touch_once(struct guest *guest, uint32_t source, uint64_t page)
+/* Makes the next touch of a source. */
+static void touch_once(struct guest *guest, uint32_t source)
 {
     if (source == guest->touch_count) {
         guest->writer = guest->spec->writer_count + 1;
@@ -400,7 +397,7 @@ static void touch_once(struct guest *guest, uint32_t source, uint64_t page)
     }
 
     struct guest_touch *touch = &guest->touches[source];
-    guest_touch_skip(touch);
+    const uint64_t page = guest_touch_next(touch);
     guest_touch_count_draws(touch, 1);
     if (source < guest->spec->writer_count) {
         guest->writer = source + 1;
@@ -409,24 +406,25 @@ static void touch_once(struct guest *guest, uint32_t source, uint64_t page)
         (void)vm_memory_load(guest->memory, page);
         guest->loads++;
     }
+    if (touch->ahead == 0 && touch->load->order == GUEST_UNIFORM) {
+        guest_touch_draw_ahead(touch, guest->memory);
+    }
 }
 
-/* Runs the tick in which `due` lies, up to the first touch of a missing page, and arms the timer. */
-static void run_tick_until_fault(struct guest *guest, sim_time due)
+/* As run, but stalls the guest and returns false at the first touch of a missing page. */
+static bool run_until_fault(struct guest *guest, sim_time until)
 {
-    const sim_time until = due - (due % GUEST_TICK_NS) + GUEST_TICK_NS;
     sim_time before;
-    guest->posts = false;
     for (uint32_t source = first_source(guest, &before); due_of(guest, source) < until;
          source = first_source(guest, &before)) {
         const uint64_t page = next_page(guest, source);
         if (missing_pages_faults(guest->memory, page)) {
             guest->stall(guest->stall_context, page);
-            break;
+            return false;
         }
-        touch_once(guest, source, page);
+        touch_once(guest, source);
     }
-    arm(guest);
+    return true;
 }
 
 /* ---- events ----------------------------------------------------------------------------------- */
@@ -437,10 +435,16 @@ static void run_ticks(struct guest *guest, sim_time due, bool only)
     struct sim *sim = machine_sim(guest->machine);
     sim_time clock_offset = machine_now(guest->machine) - sim_now(sim);
     bool goes_on = !only && machine_drift(guest->machine) == 0;
-    guest->posts = guest->spec->reader_count == 0 && vm_memory_can_post(guest->memory);
+    guest->posts =
+        guest->stall == NULL && guest->spec->reader_count == 0 && vm_memory_can_post(guest->memory);
     do {
         /* Periods end at multiples of a tick: none does among these touches. */
-        run(guest, due - due % GUEST_TICK_NS + GUEST_TICK_NS);
+        const sim_time until = due - (due % GUEST_TICK_NS) + GUEST_TICK_NS;
+        if (guest->stall == NULL) {
+            run(guest, until);
+        } else if (!run_until_fault(guest, until)) {
+            return;
+        }
         due = next_due(guest);
     } while (due < guest->cpu.end && goes_on && sim_run_on(sim, ahead(guest) + due - clock_offset));
 }
@@ -460,10 +464,9 @@ static void on_due(void *context)
     if (late >= GUEST_TICK_NS) {
         guest->late_ns += late; /* U1: what it could not do while it stood still comes later */
     }
-    if (due < guest->cpu.end && guest->stall != NULL) {
-        run_tick_until_fault(guest, due);
-    } else if (due < guest->cpu.end) {
-        bool coasts = guest->cpu.end == SIM_NEVER && late == 0 && may_coast(guest);
+    if (due < guest->cpu.end) {
+        bool coasts =
+            guest->stall == NULL && guest->cpu.end == SIM_NEVER && late == 0 && may_coast(guest);
         run_ticks(guest, due, coasts);
         if (coasts) {
             coast(guest);
@@ -605,7 +608,7 @@ struct guest *guest_new(const struct guest_spec *spec, struct machine *machine,
     guest->spec = spec;
     guest->machine = machine;
     guest->memory = memory;
-    guest->usable_pages = spec->page_count;
+    guest->usable = usable_pages_of(spec, spec->page_count);
     guest->tcp = tcp;
     guest->simple =
         spec->writer_count <= 1 && spec->reader_count == 0 && spec->replay.trace == NULL;

@@ -32,16 +32,16 @@ static void pay_last_stores(const struct guest_debt *debt, const struct guest_to
 }
 
 void guest_debt_pay(struct guest_debt *debt, const struct guest_touch *writer,
-                    struct vm_memory *memory, uint64_t usable_pages)
+                    struct vm_memory *memory, const struct usable_pages *usable)
 {
     uint64_t pages = writer->load->page_count;
-    if (debt->count > pages / 4 && guest_touch_index(writer, pages - 1) < usable_pages) {
+    if (debt->count > pages / 4 && guest_touch_index(writer, pages - 1) < usable->in_place) {
         pay_last_stores(debt, writer, memory);
     } else {
         for (uint64_t nth = 0; nth < debt->count; nth++) {
             uint64_t page = guest_touch_choice(writer, debt->first_touch + nth);
             uint64_t index = guest_touch_index(writer, page);
-            pay_one(debt, writer, memory, index < usable_pages ? index : index % usable_pages, nth);
+            pay_one(debt, writer, memory, usable_pages_wrap(usable, index), nth);
         }
     }
     debt->count = 0;

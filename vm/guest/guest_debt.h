@@ -8,6 +8,7 @@
 #define ORRERY_VM_GUEST_DEBT_H
 
 #include "vm/guest/guest_touch.h"
+#include "vm/guest/usable_pages.h"
 
 struct guest_debt {
     uint64_t count;
@@ -24,9 +25,8 @@ static inline void guest_debt_add(struct guest_debt *debt, struct guest_debt mor
     SIM_ASSERT(more.first_touch == debt->first_touch + debt->count);
     debt->count += more.count;
 }
-/* Performs the deferred stores, and may skip those that a later store overwrites. Pages from
- * `usable_pages` on wrap around to the start of memory. */
+/* Performs the deferred stores, and may skip those that a later store overwrites. */
 void guest_debt_pay(struct guest_debt *debt, const struct guest_touch *writer,
-                    struct vm_memory *memory, uint64_t usable_pages);
+                    struct vm_memory *memory, const struct usable_pages *usable);
 
 #endif

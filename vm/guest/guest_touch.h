@@ -81,16 +81,22 @@ static inline void guest_touch_skip(struct guest_touch *touch)
         touch->due++;
     }
 }
-/* The page of the touch that is due; goes on to the next. */
-static inline uint64_t guest_touch_next(struct guest_touch *touch)
+/* Returns the page of the next touch, without making it. */
+static inline uint64_t guest_touch_peek(const struct guest_touch *touch)
 {
     uint64_t choice = touch->ahead > 0 ? touch->drawn[GUEST_TOUCH_AHEAD - touch->ahead]
                       : touch->load->order == GUEST_SEQUENTIAL
                           ? touch->position
                           : guest_touch_choice(touch, touch->done);
     SIM_ASSERT(choice < touch->load->page_count);
-    guest_touch_skip(touch);
     return guest_touch_index(touch, choice);
+}
+/* The page of the touch that is due; goes on to the next. */
+static inline uint64_t guest_touch_next(struct guest_touch *touch)
+{
+    const uint64_t page = guest_touch_peek(touch);
+    guest_touch_skip(touch);
+    return page;
 }
 /* Of a load without phases, whose next touch is due before `until`: skips each tick whose first touch
  * is. Returns how many ticks that were, and when the last of them began. */

@@ -149,15 +149,26 @@ void balloon_info(const struct balloon *balloon, struct rt_vm_memory *out)
     };
 }
 
+static bool has_holes(const struct balloon *balloon)
+{
+    return balloon->spec->pc != NULL || balloon->spec->guest.has_scattered_balloon;
+}
+
+static bool holds(const struct balloon *balloon, uint64_t page)
+{
+    return balloon->spec->pc != NULL ? balloon_pc_holds(balloon, page)
+                                     : balloon_model_holds(balloon, page);
+}
+
 uint64_t balloon_next_present(const struct balloon *balloon, uint64_t page)
 {
     if (balloon->driver == RT_BALLOON_STATIC) {
         return page;
     }
-    if (balloon->spec->pc == NULL) {
+    if (!has_holes(balloon)) {
         return page < balloon->usable ? page : balloon->spec->guest.page_count;
     }
-    while (balloon_pc_holds(balloon, page)) {
+    while (holds(balloon, page)) {
         page++;
     }
     return page;
@@ -168,11 +179,11 @@ uint64_t balloon_next_absent(const struct balloon *balloon, uint64_t page)
     if (balloon->driver == RT_BALLOON_STATIC) {
         return UINT64_MAX;
     }
-    if (balloon->spec->pc == NULL) {
+    if (!has_holes(balloon)) {
         return larger(page, balloon->usable);
     }
     const uint64_t pages = vm_memory_page_count(vm_instance_memory(balloon->instance));
-    while (page < pages && !balloon_pc_holds(balloon, page)) {
+    while (page < pages && !holds(balloon, page)) {
         page++;
     }
     return page;

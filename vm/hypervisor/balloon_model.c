@@ -1,10 +1,11 @@
 /* vm/hypervisor/balloon_model.c - the demand and the balloon driver of a model guest.
  *
- * The guest has the pages from 0 to `usable`. It needs its startup memory until its driver runs.
+ * The guest has the pages of vm/guest/usable_pages.h. It needs its startup memory until its driver runs.
  * The driver takes new memory at once, and gives memory up at a limited rate. */
 #include "vm/hypervisor/balloon_private.h"
 
 #include "sim/planted.h"
+#include "vm/guest/usable_pages.h"
 
 #define STEP_NS (100 * SIM_MS)
 
@@ -13,23 +14,42 @@ static sim_time sooner(sim_time a, sim_time b)
     return a < b ? a : b;
 }
 
-void balloon_model_boot(struct balloon *balloon)
+/* Fills the pages that a guest gains between two sizes, or clears those that it gives up. */
+static void change_pages(const struct balloon *balloon, uint64_t from, uint64_t to)
 {
     struct vm_memory *memory = vm_instance_memory(balloon->instance);
-    guest_fill_mixed(&balloon->spec->guest, memory, 0, balloon->usable);
+    const struct usable_pages usable = usable_pages_of(&balloon->spec->guest, to);
+    const uint64_t end = to > from ? to : from;
+    for (uint64_t at = to > from ? from : to, count = 0; at < end; at += count) {
+        const uint64_t first = usable_pages_nth(&usable, at);
+        count = usable_pages_in_row(&usable, at, end);
+        if (to > from) {
+            guest_fill_mixed(&balloon->spec->guest, memory, first, first + count);
+        } else if (!SIM_PLANTED(ballooned_pages_kept)) {
+            vm_memory_clear(memory, first, count);
+        }
+    }
+}
+
+bool balloon_model_holds(const struct balloon *balloon, uint64_t page)
+{
+    const struct usable_pages usable = usable_pages_of(&balloon->spec->guest, balloon->usable);
+    return page < balloon->spec->guest.page_count && !usable_pages_has(&usable, page);
+}
+
+void balloon_model_boot(struct balloon *balloon)
+{
+    change_pages(balloon, 0, balloon->usable);
     guest_set_usable(vm_instance_guest(balloon->instance), balloon->usable);
 }
 
-/* Sets the number of pages that the guest can use, filling the pages that it gains and clearing
- * those that it gives up. */
+/* Sets the number of pages that the guest can use. */
 static void resize(struct balloon *balloon, uint64_t usable)
 {
-    struct vm_memory *memory = vm_instance_memory(balloon->instance);
-    if (usable > balloon->usable) {
-        guest_fill_mixed(&balloon->spec->guest, memory, balloon->usable, usable);
-    } else if (!SIM_PLANTED(ballooned_pages_kept)) {
-        vm_memory_clear(memory, usable, balloon->usable - usable);
-    }
+    /* Even a step of no pages wakes the guest, so that its next store keeps its place in the order
+     * of events if the next step comes at the same instant. */
+    vm_memory_settle(vm_instance_memory(balloon->instance));
+    change_pages(balloon, balloon->usable, usable);
     guest_set_usable(vm_instance_guest(balloon->instance), usable);
     balloon_resized(balloon, usable);
 }

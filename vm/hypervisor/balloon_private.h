@@ -39,6 +39,7 @@ void balloon_resized(struct balloon *balloon, uint64_t usable);
 sim_time balloon_model_turn(struct balloon *balloon);
 sim_time balloon_pc_turn(struct balloon *balloon);
 void balloon_model_boot(struct balloon *balloon);
+bool balloon_model_holds(const struct balloon *balloon, uint64_t page);
 bool balloon_pc_holds(const struct balloon *balloon, uint64_t page);
 
 #endif

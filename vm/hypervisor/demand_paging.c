@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#define WORD_BITS 64U
 /* The least time between two records of progress. */
 #define PROGRESS_NS (20 * SIM_MS)
 /* A wait of this length has records of its own, and counts as an outage. */
@@ -172,31 +173,68 @@ void demand_paging_close(struct vm_instance *instance)
 
 /* ---- pages ---- */
 
-enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t index)
+static uint64_t lowest_page(uint64_t word, uint64_t bits)
+{
+    return (word * WORD_BITS) + (uint64_t)__builtin_ctzll(bits);
+}
+
+static bool are_in_memory(const struct vm_instance *instance, uint64_t word, uint64_t bits)
+{
+    const uint64_t pages = instance->spec->guest.page_count;
+    return word < pages / WORD_BITS ||
+           (word == pages / WORD_BITS && bits >> pages % WORD_BITS == 0);
+}
+
+static bool is_any_cached(const struct vm_instance *instance, uint64_t word, uint64_t bits)
+{
+    for (; instance->pc != NULL && bits != 0; bits &= bits - 1) {
+        if (missing_pages_is_cached(board_memory(pc_board(instance->pc)),
+                                    lowest_page(word, bits))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_expected(struct demand_paging *paging, struct vm_memory *origin, uint64_t word,
+                          uint64_t bits)
+{
+    struct page_pool *pool = vm_memory_pages(origin);
+    struct page pages[WORD_BITS];
+    const bool is_plain = vm_memory_word_is_plain(origin, word);
+    if (is_plain) {
+        (void)vm_memory_peek_word(origin, word, bits, pages);
+    }
+    for (uint32_t i = 0; bits != 0; bits &= bits - 1, i++) {
+        const uint64_t index = lowest_page(word, bits);
+        paging->expected[index] =
+            page_ref(pool, is_plain ? pages[i] : vm_memory_peek(origin, index));
+    }
+}
+
+enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t word, uint64_t bits)
 {
     const struct vm_instance *origin = vm_world_instance(instance->host->world, instance->from);
+    if (bits == 0) {
+        return VM_OK;
+    }
     if (instance->state != VM_LOADED) {
         return VM_WRONG_STATE;
     }
-    if (index >= instance->spec->guest.page_count ||
-        (instance->pc != NULL &&
-         missing_pages_is_cached(board_memory(pc_board(instance->pc)), index))) {
+    if (!are_in_memory(instance, word, bits) || is_any_cached(instance, word, bits)) {
         return VM_BAD_STATE;
-    }
-    if (missing_pages_faults(instance->memory, index)) {
-        return VM_OK;
     }
 
     if (instance->paging == NULL) {
         open_paging(instance, origin != NULL);
     }
-    if (!missing_pages_drop(instance->memory, index)) {
+    bits &= ~missing_pages_among(instance->memory, word, bits);
+    if (!missing_pages_drop(instance->memory, word, bits)) {
         return VM_NO_MEMORY;
     }
-    instance->paging->missing_pages++;
+    instance->paging->missing_pages += (uint64_t)__builtin_popcountll(bits);
     if (origin != NULL) {
-        instance->paging->expected[index] =
-            page_ref(vm_memory_pages(origin->memory), vm_memory_peek(origin->memory, index));
+        note_expected(instance->paging, origin->memory, word, bits);
     }
     return VM_OK;
 }
@@ -213,33 +251,39 @@ static void compare_with_origin(struct demand_paging *paging, struct page_pool *
     paging->expected[index] = page_zero();
 }
 
-bool demand_paging_supply(struct vm_instance *instance, uint64_t index, struct page page)
+bool demand_paging_supply(struct vm_instance *instance, uint64_t word, uint64_t bits,
+                          const struct page *pages)
 {
     struct demand_paging *paging = instance->paging;
     struct page_pool *pool = vm_memory_pages(instance->memory);
-    if (paging == NULL || index >= instance->spec->guest.page_count ||
-        !missing_pages_faults(instance->memory, index)) {
+    if (paging == NULL || bits == 0 || !are_in_memory(instance, word, bits) ||
+        missing_pages_among(instance->memory, word, bits) != bits) {
         return false;
     }
+    missing_pages_supply(instance->memory, word, bits, pages);
 
-    if (paging->expected != NULL) {
-        compare_with_origin(paging, pool, index, page);
-    }
-    if (instance->pages.writers != NULL) {
-        page_states_arrived(&instance->pages, index, page_is_zero(pool, page));
-    }
-    missing_pages_supply(instance->memory, index, page_ref(pool, page));
-    paging->missing_pages--;
-    if (index == paging->awaited) {
-        end_wait(instance);
+    const sim_time now = sim_now(sim_of(instance));
+    for (; bits != 0; bits &= bits - 1, pages++) {
+        const uint64_t index = lowest_page(word, bits);
+        if (paging->expected != NULL) {
+            compare_with_origin(paging, pool, index, *pages);
+        }
+        if (instance->pages.writers != NULL) {
+            page_states_arrived(&instance->pages, index, page_is_zero(pool, *pages));
+        }
+        paging->missing_pages--;
+        if (index == paging->awaited) {
+            end_wait(instance);
+        }
+        if (now - paging->recorded_at >= PROGRESS_NS && instance->started &&
+            paging->missing_pages > 0) {
+            record_progress(instance, false);
+        }
     }
 
     if (paging->missing_pages == 0) {
         missing_pages_merge(instance->memory);
         demand_paging_close(instance);
-    } else if (instance->started &&
-               sim_now(sim_of(instance)) - paging->recorded_at >= PROGRESS_NS) {
-        record_progress(instance, false);
     }
     return true;
 }

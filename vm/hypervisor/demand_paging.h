@@ -10,13 +10,14 @@
 
 #define DEMAND_PAGING_NO_PAGE UINT64_MAX
 
-/* Makes a page of a LOADED instance missing. VM_BAD_STATE means that there is no such page, or that
- * it was read with the state. */
-SIM_CHECKED enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t index);
-/* Fills a missing page, and lets a guest go on that waits for it. Takes a reference of its own.
- * Returns false if the page is not missing. */
-SIM_CHECKED bool demand_paging_supply(struct vm_instance *instance, uint64_t index,
-                                      struct page page);
+/* Makes pages of a LOADED instance missing, which a word of a bitmap names. VM_BAD_STATE means that
+ * there is no such page, or that it was read with the state. */
+SIM_CHECKED enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t word,
+                                             uint64_t bits);
+/* Fills missing pages, and lets a guest go on that waits for one. Takes references of its own.
+ * Returns false, and changes nothing, unless all of them are missing. */
+SIM_CHECKED bool demand_paging_supply(struct vm_instance *instance, uint64_t word, uint64_t bits,
+                                      const struct page *pages);
 /* Returns the page for which the guest waits, or DEMAND_PAGING_NO_PAGE. */
 uint64_t demand_paging_awaited(const struct vm_instance *instance);
 /* Sets the function that is called whenever the guest begins to wait. Pages must be missing. */

@@ -34,22 +34,25 @@ static void state_pages(struct rt *rt, struct rt_vm *vm, uint64_t *bitmap)
 static enum rt_error drop(struct rt *rt, struct rt_vm *vm, uint64_t word, uint64_t bits)
 {
     struct vm_instance *instance = instance_of(rt, vm);
-    enum vm_error error = instance != NULL ? VM_OK : VM_UNKNOWN;
     rt_side_charge(rt_side_page_costs(rt_side_of(rt))->page);
-    for (; bits != 0 && error == VM_OK; bits &= bits - 1) {
-        error = demand_paging_drop(instance, (word * WORD_BITS) + (uint64_t)__builtin_ctzll(bits));
-    }
-    return rt_vms_error(error);
+    return rt_vms_error(instance != NULL ? demand_paging_drop(instance, word, bits) : VM_UNKNOWN);
 }
 
-static enum rt_error supply(struct rt *rt, struct rt_vm *vm, uint64_t index, struct rt_page page)
+static enum rt_error supply(struct rt *rt, struct rt_vm *vm, uint64_t word, uint64_t bits,
+                            const struct rt_page *pages)
 {
     struct vm_instance *instance = instance_of(rt, vm);
-    rt_side_charge(rt_side_page_costs(rt_side_of(rt))->page);
+    const int count = instance != NULL ? __builtin_popcountll(bits) : 1;
+    rt_side_charge(count * rt_side_page_costs(rt_side_of(rt))->page);
     if (instance == NULL) {
         return RT_NOT_FOUND;
     }
-    return demand_paging_supply(instance, index, rt_pages_of(page)) ? RT_OK : RT_IN_USE;
+
+    struct page own[WORD_BITS];
+    for (int i = 0; i < count; i++) {
+        own[i] = rt_pages_of(pages[i]);
+    }
+    return demand_paging_supply(instance, word, bits, own) ? RT_OK : RT_IN_USE;
 }
 
 static void on_fault(void *rt)
