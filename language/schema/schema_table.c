@@ -615,6 +615,13 @@ static const struct schema_key scenario_keys[] = {
      .map = &schema_finding,
      .undrawn = UNDRAWN_HARNESS,
      .meaning = "Marks a finding of `orrery fuzz`, and says how it failed."},
+    {.name = "hard-guests",
+     AT(scenario, draws_hard_guests),
+     .type = SCHEMA_FLAG,
+     .derived = "false",
+     .undrawn = UNDRAWN_HARNESS,
+     .meaning = "Lets `orrery fuzz` change model guests so that they never converge, nearly fill a "
+                "host, or have holes in their memory."},
     {.name = "extends",
      .type = SCHEMA_STEP,
      .derived = "none",

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: one replicated VM meets every feature, with large requests that cross block boundaries.
 name: every feature between two clusters
+hard-guests: true
 ranges:
   target: [east/Two, store/flat]
   format: [vhd, part]

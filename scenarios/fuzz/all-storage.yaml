@@ -1,5 +1,6 @@
 # For `orrery fuzz`: one cluster with every kind of storage, and a VM whose disks lie on two kinds and move to a third.
 name: a cluster has all kinds of storage
+hard-guests: true
 ranges:
   first: [office/fibre, office/mirror, filer/smb, filer/nfs]
   second: [office/iscsi, office/mirror, filer/smb, filer/nfs]

@@ -1,5 +1,6 @@
 # Lone hosts shut down while VMs arrive and leave. The slow link makes each hand-over long enough for an order to meet it.
 name: hosts shut down during migrations
+hard-guests: true
 networks: {lan: {rate: 20Mbit/s, delay: 20ms}}
 nodes:
   node1..node2: {memory: 16MiB, nics: [lan], disks: [{size: 1GiB, model: flash}]}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two VMs share a parent on a small volume, and write while that is backed up.
 name: differencing disks are backed up and restored
+hard-guests: true
 ranges:
   redirects: [true, false]
   kind: [software, hardware]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a tree of snapshots branches, and is cut back.
 name: snapshots are deleted with and without their descendants
+hard-guests: true
 ranges:
   format: [vhd, vhdx]
 nodes:

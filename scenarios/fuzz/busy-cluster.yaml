@@ -1,5 +1,6 @@
 # For `orrery fuzz`: administrators get in each other's way, so changes of the database compete.
 name: a busy cluster
+hard-guests: true
 ranges:
   count: 3..4
   delay: [20ms, 5us]

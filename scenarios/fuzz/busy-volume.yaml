@@ -1,6 +1,7 @@
 # For `orrery fuzz`: a VM rewrites and reads a few blocks with a deep queue, so that a write that
 # lands late is noticed. Its node is not the coordinator, and is redirected for a while.
 name: a busy VM on shared storage
+hard-guests: true
 ranges:
   place: [office/Volume1, array/plain]
   timeout: [1s, 4s]

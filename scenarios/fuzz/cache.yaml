@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the writes and flushes of two loads overtake each other on their way to a volatile cache.
 name: one host and an array that may lose its cache
+hard-guests: true
 ranges:
   keeps: [none, subset]
   model: [sas-7200, flash]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: Ceph under Proxmox VE, with the timers of both shortened. A host stays off until its OSDs are out.
 name: a Proxmox VE cluster on Ceph
+hard-guests: true
 ranges:
   count: [4, 3, 5]
   least: [2, 1]

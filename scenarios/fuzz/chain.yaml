@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM outside of any cluster, with two disks, is replicated over two hops, moves and fails over.
 name: extended replication with lazy caches
+hard-guests: true
 ranges:
   format: [part, vhd]
   keeps: [subset, prefix]

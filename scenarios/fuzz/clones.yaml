@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a running VM is exported, and imported on another node.
 name: export and import
+hard-guests: true
 ranges:
   format: [part, vhd]
 networks: {lan: 100Mbit/s}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: disks that are added, removed and moved between the shared volumes of a cluster.
 name: three nodes move disks between two volumes
+hard-guests: true
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 sans:
   array:

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: membership, failover and migration, without storage.
 name: a cluster of 2 to 16 nodes
+hard-guests: true
 ranges:
   count: [4, 2, 3, 5, 6, 9, 16]
   witness: [share, none]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: one VM with every feature, beside a replicated one, on a converged network.
 name: dynamic memory, new disks, snapshots and storage moves together
+hard-guests: true
 ranges:
   place: [office/Volume1, array/own]
   pages: [4KiB, 2MiB]

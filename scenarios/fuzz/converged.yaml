@@ -1,5 +1,6 @@
 # For `orrery fuzz`: one team of NICs carries the cluster, iSCSI, migrations and clients.
 name: a cluster on a converged network
+hard-guests: true
 ranges:
   balance: [connections, ports, addresses, failover]
   switch: [priorities, weights, fifo]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster and a host keep replicas of each other's VMs, on LUNs and with test copies.
 name: replication in both directions
+hard-guests: true
 ranges:
   first: {network: {by: network}, media: {by: media, takes: 5s}, backup: {by: backup, differs: 20%}}
   place: [shop/Data, array/own]

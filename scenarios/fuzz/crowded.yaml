@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the buffers of guests fill a host, and have to make room for demand and for other VMs.
 name: a crowded host with dynamic memory
+hard-guests: true
 ranges:
   driver: [works, refuses]
   priority: [50, 0, 100]

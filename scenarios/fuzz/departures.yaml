@@ -1,5 +1,6 @@
 # For `orrery fuzz`: coordinators leave in each orderly way, their volumes take time to move, and repairs copy whole slabs.
 name: coordinators leave in order
+hard-guests: true
 ranges:
   copies: [2, 3]
   mount: [0s, 300ms, 2s]

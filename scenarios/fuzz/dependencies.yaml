@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs that need each other and may run only on some nodes, through a restart of their cluster.
 name: VMs start and stop in their order
+hard-guests: true
 ranges:
   quorum: [static, dynamic]
 networks: {lan: {rate: 100Mbit/s, delay: 1ms}, spare: 100Mbit/s}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a node loses its path to the array, so all that its VM writes goes through the coordinator.
 name: redirected I/O to an array that may lose its cache
+hard-guests: true
 ranges:
   format: [part, vhd]
   keeps: [none, subset]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a NIC damages data behind its checksums, and only the digests of iSCSI notice.
 name: digests protect a disk that moves again and again
+hard-guests: true
 ranges:
   direction: [from, to]
   burst: [4KiB, 64KiB]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the office is lost. The VM fails over twice, and the administrator then decides.
 name: unplanned failovers of a replica
+hard-guests: true
 ranges:
   decision: [cancel, complete]
   format: [part, vhd]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: disks that are added, removed and moved, on nodes outside of a cluster.
 name: two nodes with disks of their own, and an array
+hard-guests: true
 networks: {lan: 10Mbit/s, storage: 1Gbit/s}
 sans:
   array:

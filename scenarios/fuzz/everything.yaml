@@ -1,5 +1,6 @@
 # For `orrery fuzz`: all services at once, for bugs that lie between them.
 name: a cluster with a disk witness, a shared volume, a LUN of one VM, and a replica
+hard-guests: true
 networks: {lan: 1Gbit/s, storage1: 1Gbit/s, storage2: 1Gbit/s, line: 1Mbit/s}
 sans:
   array:

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a guest keeps failing and a node is lost, so that faults meet restarts, retries and preemption.
 name: a cluster restarts, moves and preempts its VMs
+hard-guests: true
 ranges:
   memory: [4MiB, 16MiB]
   isolation: [0s, 3s]

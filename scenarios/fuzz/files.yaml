@@ -1,5 +1,6 @@
 # For `orrery fuzz`: files come and go on a small volume, and the array has a volatile cache.
 name: file operations on a shared volume
+hard-guests: true
 ranges:
   count: 1..2
   model: [sas-7200, flash]

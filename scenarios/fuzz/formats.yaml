@@ -1,6 +1,7 @@
 # For `orrery fuzz`: a large disk that is nearly empty. Its guest writes across the borders of blocks and of pages of
 # tables, and beyond what 32 bits can count.
 name: a large dynamic disk grows, and its host reboots
+hard-guests: true
 ranges:
   format: [vhdx, vhd, fixed-vhdx, fixed-vhd]
   size: [17GiB, 300GiB]

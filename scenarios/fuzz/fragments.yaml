@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two files grow in turns, and so need extent trees. Others then reuse their blocks.
 name: a small, fragmented volume
+hard-guests: true
 ranges:
   count: 2..3
   model: [sas-7200, flash]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a thin LUN fills up and gets more space. Large writes meet small TCP buffers.
 name: tiny limits
+hard-guests: true
 ranges:
   space: 1MiB..2MiB
   format: [vhd, part]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster gains two nodes, balances its VMs, and retires its first node.
 name: a cluster is rebuilt while it runs
+hard-guests: true
 ranges:
   quorum: [dynamic, static, dynamic-nodes]
   witness: [array/vote, share, none]

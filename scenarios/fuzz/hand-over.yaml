@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two hosts without a cluster hand a VM and its LUN to each other.
 name: live and quick migrations with a LUN
+hard-guests: true
 ranges:
   format: [part, vhd]
   delay: [1ms, 5us]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: all that one host does to a VM by itself.
 name: a host saves, restores, pauses and restarts its VM
+hard-guests: true
 ranges:
   stop: [save, shut-down]
   format: [part, vhd]

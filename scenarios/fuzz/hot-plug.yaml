@@ -1,5 +1,6 @@
 # For `orrery fuzz`: each change of a disk meets writes that no flush has covered, and no reboot follows it.
 name: a disk in use grows, is removed, comes back and moves
+hard-guests: true
 ranges:
   format: [vhd, vhdx]
 nodes:

@@ -1,6 +1,7 @@
 # For `orrery fuzz`: disks with data on an array from a data sheet, a replica that begins in step,
 # processors of two generations, and a VM that is off.
 name: a small company, as its inventory describes it
+hard-guests: true
 ranges:
   format: [fixed-vhd, vhd, vhdx]
   latency: 200us..5ms

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a node keeps snapshots on its own disk, and so depends on its flushes.
 name: snapshots on a local disk
+hard-guests: true
 ranges:
   model: [sas-7200, flash]
   lazy: [true, false]

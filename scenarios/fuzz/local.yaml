@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a guest that flushes, on a local disk with a volatile cache.
 name: a VM on a local disk
+hard-guests: true
 ranges:
   model: [sas-7200, sas-15k, flash]
   keeps: [subset, none, prefix]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: hosts without a cluster save their VM when they shut down, and hand it on.
 name: lone hosts that save their VMs, with LUNs, storage migrations, a resize and a replica
+hard-guests: true
 ranges:
   format: [vhdx, part, fixed-vhd]
   stop: [save, shut-down]

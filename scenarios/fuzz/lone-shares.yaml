@@ -1,5 +1,6 @@
 # For `orrery fuzz`: no cluster fences these hosts, and the target of a migration writes to their share.
 name: lone hosts move a VM to a share
+hard-guests: true
 ranges:
   share:
     smb: {size: 256MiB}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the database changes so often that its log is compacted into a snapshot.
 name: a cluster with a long log
+hard-guests: true
 ranges:
   count: [3, 2]
   witness: [none, array/quorum]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a node stays away until the cluster has waited long enough, and is patched twice afterwards.
 name: a cluster gives up waiting, and does things a second time
+hard-guests: true
 ranges:
   vms: [wait, migrate]
 networks: {lan: 100Mbit/s}

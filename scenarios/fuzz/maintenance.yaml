@@ -1,5 +1,6 @@
 # For `orrery fuzz`: orders about the hosts of a cluster, and the rules by which it places VMs.
 name: hosts are drained, rebooted and paused
+hard-guests: true
 ranges:
   count: 3..4
   memory: [16MiB, 6MiB]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: dynamic memory on hosts that are nearly full.
 name: three nodes with dynamic memory
+hard-guests: true
 networks: {lan: 1Gbit/s}
 nodes:
   node1..node3: {memory: 32MiB, nics: [lan]}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: rounds that end early, long time-outs, bursts of writes and huge pages.
 name: live migrations by QEMU's rule
+hard-guests: true
 networks: {lan: 1Gbit/s, migration: 100Mbit/s}
 nodes:
   node1..node3: {memory: 256MiB, nics: [lan, migration], tcp: {send-buffer: 256KiB}}

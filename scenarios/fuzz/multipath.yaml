@@ -1,6 +1,7 @@
 # For `orrery fuzz`: a cluster that fences sooner than its paths time out, on a distant array whose
 # standby controller takes over once.
 name: a cluster with several paths to its array
+hard-guests: true
 ranges:
   place: [array/plain, office/Volume1, array/own]
   delay: [10ms, 5us]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two VMs on one LUN go from host to host together, and one is asked to start where the LUN is not.
 name: VMs that share a LUN with one owner
+hard-guests: true
 ranges:
   format: [part, vhd]
 networks: {lan: {rate: 1Gbit/s, delay: 1ms}, san: 1Gbit/s}

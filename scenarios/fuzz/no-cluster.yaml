@@ -1,5 +1,6 @@
 # For `orrery fuzz`: hosts without a cluster are emptied with their disks, and start their VMs themselves.
 name: standalone hosts with snapshots, growing disks and a replica
+hard-guests: true
 ranges:
   version: [2019, 2012-r2, 2025]
   format: [vhdx, fixed-vhdx]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM takes its LUN along whenever it fails over, and always comes back to its first node.
 name: a VM of a cluster has a LUN to itself
+hard-guests: true
 ranges:
   count: [3, 2]
   isolation: [0s, 5s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two nodes with a file-share or disk witness, a volume, a one-owner LUN, and rolling reboots.
 name: a pair of nodes is patched
+hard-guests: true
 ranges:
   witness: [files, array/vote]
   quorum: [dynamic, static]

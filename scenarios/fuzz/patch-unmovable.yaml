@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a patch meets VMs that cannot move, each for another reason.
 name: a patch night with unmovable VMs
+hard-guests: true
 ranges:
   unmovable: [shut-down, block]
 networks: {lan: {rate: 100Mbit/s, delay: 1ms}}

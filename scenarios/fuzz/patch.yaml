@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster patches its nodes in turn, and starts VMs that depend on each other.
 name: a patch night
+hard-guests: true
 ranges:
   count: [3, 4, 2]
   quorum: [static, dynamic]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a PC that mostly sleeps between the interrupts of its timer.
 name: live migrations of a PC guest
+hard-guests: true
 ranges:
   cpu: [intel/broadwell, intel/core2, amd/zen]
   clock: [50MHz, 1MHz]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a pool on two equal networks rebuilds a dead drive, gets new ones, and has a node in maintenance.
 name: a pool changes its drives
+hard-guests: true
 ranges:
   copies: [2, 3]
   model: [nvme, sas-7200]

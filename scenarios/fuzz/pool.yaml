@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs on mirrors, whose slabs and regions are small enough for requests to span them.
 name: a cluster mirrors its volumes
+hard-guests: true
 ranges:
   count: 3..4
   copies: [2, 3]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster drains a node by post-copy. Its VMs have dynamic memory, and disks on a shared volume.
 name: post-copy in a cluster
+hard-guests: true
 networks: {lan: 1Gbit/s, storage: 1Gbit/s, migration: 30Mbit/s}
 policy: {post-copy-after: 100ms, recovery-limit: 30s}
 sans:

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: lone hosts whose migrations switch to post-copy, with dynamic memory and a disk that moves.
 name: post-copy between lone hosts
+hard-guests: true
 ranges:
   after: [1ms, 600ms]
   sender: {plain: {}, streams: {streams: 2}, packed: {compress: 2}}

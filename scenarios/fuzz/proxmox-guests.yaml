@@ -1,5 +1,6 @@
 # For `orrery fuzz`: containers, bulk migration, overcommit, a backup job and nodes that boot slowly.
 name: a Proxmox VE cluster with containers and guests without HA
+hard-guests: true
 ranges:
   policy: [migrate, conditional]
   boot: [5s, 30s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: two nodes of Proxmox VE with a QDevice and an NFS share, and a VM without HA.
 name: a pair of Proxmox VE nodes
+hard-guests: true
 ranges:
   isolation: [5s, 55s]
   lock: [20s, 2min]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a QDevice with several votes, which lets a single node carry on.
 name: an odd number of Proxmox VE nodes with a QDevice
+hard-guests: true
 ranges:
   count: [3, 5]
   policy: [failover, migrate]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: replication jobs of Proxmox VE in both directions, with HA's timers shortened.
 name: a Proxmox VE cluster with replicated local storage
+hard-guests: true
 ranges:
   policy: [migrate, conditional, failover]
   priority: [1, 2]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the rules and shutdown policies of Proxmox VE, with its timers shortened.
 name: a Proxmox VE cluster with affinity rules
+hard-guests: true
 ranges:
   policy: [migrate, conditional, freeze, failover]
   count: [4, 3, 5]

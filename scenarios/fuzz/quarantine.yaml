@@ -1,5 +1,6 @@
 # For `orrery fuzz`: three crashes put a node into quarantine, so that faults and orders meet a node that runs but is kept out.
 name: a node is in quarantine
+hard-guests: true
 networks: {lan: 1Gbit/s}
 nodes:
   node1..node4: {memory: 16MiB, nics: [lan], disks: [{size: 128MiB, model: nvme}]}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: at any moment the array's cache has writes that only a node could repeat.
 name: guests that seldom flush, on a LUN and on a volume with direct and redirected I/O
+hard-guests: true
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 sans:
   array:

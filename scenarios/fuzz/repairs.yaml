@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a small mirror misses writes, gets a new drive and another coordinator, so that faults meet its repairs.
 name: a mirror is repaired twice
+hard-guests: true
 ranges:
   copies: [2, 3]
   model: [nvme, flash]

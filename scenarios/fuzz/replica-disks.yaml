@@ -1,5 +1,6 @@
 # For `orrery fuzz`: replication meets snapshots, disk changes and storage moves.
 name: the disks of a replicated VM change
+hard-guests: true
 ranges:
   format: [part, vhd]
 networks: {lan: 100Mbit/s}

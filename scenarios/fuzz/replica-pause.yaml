@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the log gets writes of less than a page, and has to keep them through a pause.
 name: replication is paused and resumed
+hard-guests: true
 ranges:
   size: [1KiB, 6KiB]
 networks: {line: {rate: 100Mbit/s, delay: 1ms}}

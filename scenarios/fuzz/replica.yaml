@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a slow line, so that faults often meet a replication cycle.
 name: a VM is replicated to a branch office
+hard-guests: true
 ranges:
   rate: 256kbit/s..2Mbit/s
   format: [part, vhd]

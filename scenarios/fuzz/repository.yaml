@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs write and move between the backups of a chain, from which one is restored.
 name: incremental backups go to a repository
+hard-guests: true
 ranges:
   redirects: [true, false]
   depth: [1, 4]

@@ -1,6 +1,7 @@
 # For `orrery fuzz`: a guest fails again and again, but each time in a new period, so it never uses its restarts up.
 # Another does, and moves.
 name: the periods of restarts begin anew
+hard-guests: true
 ranges:
   restarts: [1, 2]
 networks: {lan: {rate: 100Mbit/s, delay: 1ms}}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM goes back to a snapshot, a backup and an export.
 name: restores, reverts and imports of a replicated VM beside a neighbour that must lose nothing
+hard-guests: true
 ranges:
   version: [none, 2012, 2025]
   format: [vhdx, vhd, fixed-vhdx]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: one VM owns its LUN, and another has a dynamic VHD on a shared one.
 name: VMs on an array with two paths
+hard-guests: true
 ranges:
   controllers: [2, 1]
   paths: [least-queue, round-robin, failover-only]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: orders meet a VM that is saved or off.
 name: a VM is changed while it is saved or off, and then goes on
+hard-guests: true
 ranges:
   format: [vhdx, vhd, part]
   version: [none, 2008-r2, 2022]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a file server backs up a share, and uses the space of a failed backup again.
 name: VMs on a share are backed up and restored
+hard-guests: true
 ranges:
   protocol: [nfs, smb]
   controllers: [2, 1]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM on a share changes hands three times. It has no cluster, even where its hosts have one.
 name: hosts hand a VM on a share around
+hard-guests: true
 ranges:
   share:
     smb: {size: 256MiB}

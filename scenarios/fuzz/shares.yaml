@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs on the shares of a file server, one of which moves between its two protocols.
 name: a cluster keeps its VMs on shares
+hard-guests: true
 ranges:
   count: 2..4
   controllers: [1, 2]

@@ -1,6 +1,7 @@
 # For `orrery fuzz`: two hosts on a cable share a SAS shelf and a file server. The file sets few keys, so
 # that the search can draw the others.
 name: two hosts share a shelf of disks
+hard-guests: true
 networks:
   wire: {rate: 1Gbit/s, kind: cable}
   sas: {rate: 1Gbit/s, kind: sas}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM with disks of its own goes from host to host, fails over, and comes home.
 name: a replicated VM never rests
+hard-guests: true
 ranges:
   format: [vhdx, part, fixed-vhd]
   linger: [0s, 2s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster across two sites, with a witness and a replica at a third.
 name: a stretched cluster runs its VMs
+hard-guests: true
 ranges:
   delay: 100us..20ms
   transit: [true, false]

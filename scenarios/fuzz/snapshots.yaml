@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs of a cluster take, apply and merge snapshots, on a volume or on a LUN.
 name: snapshots in a cluster
+hard-guests: true
 ranges:
   model: [sas-7200, flash]
   format: [vhd, part]

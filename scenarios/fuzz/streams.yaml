@@ -1,6 +1,7 @@
 # For `orrery fuzz`. The guest writes each page only now and then, so a page that is lost or overtaken stays wrong.
 # A long switch-over leaves a stream that was given up the time to deliver its pages.
 name: live migrations over several streams
+hard-guests: true
 ranges:
   migration:
     - {transport: smb, streams: 4, switch-over: 5s}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a pool at two sites. The file sets few keys, so that the search can draw the others.
 name: a pool has copies at two sites
+hard-guests: true
 ranges:
   role: [cluster, cluster-and-client]
 sites: {east: [node1, node2], west: [node3, node4]}

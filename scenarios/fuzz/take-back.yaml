@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a replica is paused, damaged and failed over to, and then the first site takes the VM back.
 name: a failover is regretted
+hard-guests: true
 ranges:
   format: [part, vhdx]
 thresholds: {recovery-point: 20s}

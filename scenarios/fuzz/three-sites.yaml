@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM with growing VHDX files is replicated over two hops, fails over and comes back.
 name: three sites, VHDX, resize, snapshots, backup and a planned round trip
+hard-guests: true
 ranges:
   version: [none, 2012-r2, 2022]
   format: [vhdx, fixed-vhdx, vhd]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster waits for silent nodes and guests, by clocks that differ as much as it allows.
 name: the timers of a cluster run on unequal clocks
+hard-guests: true
 ranges:
   isolation: [20s, 0s]
 networks: {lan: {rate: 100Mbit/s, delay: 1ms}}

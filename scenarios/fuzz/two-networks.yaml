@@ -1,5 +1,6 @@
 # For `orrery fuzz`: an SMB share and redirected I/O, each spread over two equal networks.
 name: storage on two equal networks
+hard-guests: true
 ranges:
   continuous: [true, false]
   takeover: [3s, 15s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: the disk witness has the deciding vote, and a copy of the database.
 name: two nodes and a disk witness
+hard-guests: true
 ranges:
   quorum: [static, disk-only, dynamic]
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs that are saved with their host or for a backup, or paused by a full disk.
 name: a branch host is rebooted and fails over to its replica, while a cluster is backed up
+hard-guests: true
 ranges:
   version: [2016, 2022, 2025]
   own: [0s, 3s, 6s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: VMs that are saved, follow their volume, and start with their host.
 name: a stretched cluster preempts a VM, is shut down, and evicts a node
+hard-guests: true
 ranges:
   version: [2008-r2, 2012, 2012-r2, 2016, 2019, 2022, 2025]
   isolation: [0s, 4s]

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster under each version. The longest waits are cut to what faults outlast.
 name: a cluster of any version is backed up, and a node is rebooted
+hard-guests: true
 ranges:
   version: [2008-r2, 2012, 2012-r2, 2016, 2019, 2022, 2025]
   count: 3..4

@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a cluster whose VMs have their disks on a shared volume.
 name: a cluster shares a volume
+hard-guests: true
 ranges:
   count: 3..4
   model: [sas-7200, flash]

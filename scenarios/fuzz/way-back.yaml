@@ -1,5 +1,6 @@
 # For `orrery fuzz`: a VM fails over to a recovery point, and is replicated back to where it came from.
 name: recovery points, an unplanned failover and the way home
+hard-guests: true
 ranges:
   format: [part, vhd]
   point: [3, 2, 1]

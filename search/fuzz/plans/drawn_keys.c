@@ -107,9 +107,8 @@ static bool has_neighbours(struct key_writer *w, const struct schema_map *map,
     return key->after == NULL || value_of(map, node, key->after) != NULL;
 }
 
-/* Turns the short form of a map into the long one. */
-static void expand_short_form(struct sketch *sketch, const struct schema_map *map,
-                              struct yaml_node *node)
+void drawn_keys_expand_short_form(struct sketch *sketch, const struct schema_map *map,
+                                  struct yaml_node *node)
 {
     if (node->kind != YAML_NODE_MAPPING) {
         struct yaml_node *value = new_map(sketch);
@@ -149,7 +148,7 @@ static void write_key(struct key_writer *w, struct drawn_key *drawn, struct yaml
             return;
         }
     }
-    expand_short_form(w->sketch, drawn->map, node);
+    drawn_keys_expand_short_form(w->sketch, drawn->map, node);
     for (struct yaml_node *each = first, *next = NULL; each != NULL; each = next) {
         next = each->next;
         each->next = NULL;
@@ -176,7 +175,7 @@ static void write_into_value(struct key_writer *w, const struct schema_map *map,
         value = new_map(w->sketch);
         write_below(w, key->map, value);
         if (value->child_count > 0) {
-            expand_short_form(w->sketch, map, node);
+            drawn_keys_expand_short_form(w->sketch, map, node);
             yaml_tree_put(node, key->name, (struct source_place){0}, value);
         }
     }

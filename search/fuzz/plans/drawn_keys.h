@@ -36,5 +36,8 @@ bool drawn_keys_write(struct sketch *sketch, struct drawn_keys keys);
  * drawn. The loader may reject the result. */
 const char *drawn_keys_of_items(struct sketch *sketch, const struct scenario *world,
                                 const char *text, uint32_t seed);
+/* Turns the short form of a map into the long one. */
+void drawn_keys_expand_short_form(struct sketch *sketch, const struct schema_map *map,
+                                  struct yaml_node *node);
 
 #endif

@@ -4,6 +4,7 @@
 #include "language/scenario_load.h"
 #include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/drawn_keys.h"
+#include "search/fuzz/plans/hard_guests.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
 
@@ -62,6 +63,7 @@ void settings_draw(struct sketch *sketch, uint32_t seed)
     yaml_tree_remove(sketch->root, "expect");
     sketch_open_outcomes(sketch);
     added_parts_draw(sketch, seed, overcommits);
+    hard_guests_draw(sketch, seed);
     struct scenario *world = sketch_load_tree(sketch);
     SIM_ASSERT(world != NULL);
     write_usable(sketch, drawn_keys_choose(sketch, world, seed), added_parts_volume_bytes(world));

@@ -4,7 +4,7 @@
  *  H1. The settings are determined by the plan's seed, so a mutated plan has the same settings
  *      as its parent.
  *  H2. No key that the scenario sets is changed, except the rate and span of requests, and the
- *      memory of tiny VMs.
+ *      memory of tiny VMs. A scenario can allow more (hard_guests.h).
  *  H3. A plan with stress settings drops the scenario's expectations, which were written for
  *      different equipment. */
 #ifndef ORRERY_SEARCH_SETTINGS_H
