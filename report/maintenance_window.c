@@ -7,6 +7,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_mirrors.h"
 #include "checks/judge/judge_patch.h"
+#include "checks/judge/judge_postcopy.h"
 #include "checks/judge/judge_proxmox.h"
 #include "checks/judge/judge_trust.h"
 #include "language/item.h"
@@ -464,6 +465,24 @@ static void add_risks(struct maintenance_window *window, const struct history *h
     placement_risks_each(window->result->scenario, history, cluster, add_placement_risk, &survey);
 }
 
+static void add_post_copy_risks(struct maintenance_window *window, const struct history *history)
+{
+    const struct scenario *scenario = window->result->scenario;
+    for (const struct judge_postcopy *each = judge_postcopies(window->result->judge); each != NULL;
+         each = each->next) {
+        const struct scenario_node *target = &scenario->nodes[each->to];
+        const struct risk_survey survey = {.window = window,
+                                           .cluster = target->cluster != SIM_NONE
+                                                          ? scenario->clusters[target->cluster].name
+                                                          : target->name,
+                                           .end = history->end};
+        struct report_text text = {0};
+        report_add(&text, "%s is in post-copy, and is lost with either host",
+                   scenario->vms[each->vm].label.shown);
+        (void)add_risk(&survey, each->began, each->ended, text.bytes);
+    }
+}
+
 /* ---- the whole ---- */
 
 bool window_open(struct maintenance_window *window, const struct run_result *result,
@@ -494,6 +513,9 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
         if (patch_touches(history, cluster) || patch_night_of(history).until == 0) {
             add_risks(window, history, cluster);
         }
+    }
+    if (history != NULL) {
+        add_post_copy_risks(window, history);
     }
     return true;
 }

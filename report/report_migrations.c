@@ -35,7 +35,8 @@ static void add_round(struct report_table *table, const struct judge_round *roun
     report_cell(table, "%s", report_size(round->bytes, figure));
     report_cell(table, "%s", report_time(round->took, figure));
     report_cell(table, "%llu", (unsigned long long)round->dirtied);
-    report_cell(table, "%s", downtime != REPORTED_UNKNOWN ? report_time(downtime, figure) : "-");
+    const bool is_predicted = downtime != REPORTED_UNKNOWN && downtime != SIM_NEVER;
+    report_cell(table, "%s", is_predicted ? report_time(downtime, figure) : "-");
     report_row(table, NULL);
 }
 

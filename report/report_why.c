@@ -304,7 +304,7 @@ static void add_surprise(const struct why_facts *facts, struct report_text *text
     }
     const struct judge_round *final = &facts->m->rounds[facts->m->round_count - 1];
     sim_time predicted = facts->last->pause_if_stopped;
-    if (final->took > predicted + predicted / 2 + 20 * SIM_MS) {
+    if (final->took - predicted > predicted / 2 + 20 * SIM_MS) {
         why_begin(text, "The");
         report_add(text, " policy predicted %s for the last pages, and they took %s. ",
                    report_time(predicted, said), report_time(final->took, took));

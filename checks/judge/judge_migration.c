@@ -80,6 +80,19 @@ static void *find_migration(void *context, const struct record *record)
     return &judge->items[request - 1].migration;
 }
 
+/* Returns the result of a migration whose VM has arrived without all pages, if no node reports one. */
+static struct result unfinished_post_copy(const struct judge *judge,
+                                          const struct judge_migration *m)
+{
+    if (judge->nodes[m->from_node] == JUDGE_POWERED_DOWN) {
+        return SOURCE_LOST;
+    }
+    return result_of(OUTCOME_FAILED,
+                     judge->nodes[m->to_node] == JUDGE_POWERED_DOWN
+                         ? REASON(NODE_LOST, "the target lost power")
+                         : REASON(NODE_LOST, "one of its two hosts no longer answered"));
+}
+
 void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struct result result)
 {
     struct judge_migration *m = &judge->items[item].migration;
@@ -88,7 +101,7 @@ void judge_end_migration(struct judge *judge, uint32_t item, sim_time now, struc
     if (postcopy != NULL && postcopy->missing_pages == 0) {
         result = result_of(OUTCOME_SUCCEEDED, "completed");
     } else if (postcopy != NULL && result.outcome == OUTCOME_SUCCEEDED) {
-        result = SOURCE_LOST;
+        result = unfinished_post_copy(judge, m);
     }
 
     list_move(judge, item);

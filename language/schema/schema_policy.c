@@ -154,7 +154,8 @@ static const struct schema_key policy_keys[] = {
      .max = 1000000 * MBIT,
      .derived = "no cap",
      .safe = "200Mbit/s",
-     .meaning = "Bandwidth cap for the whole migration, including stop-and-copy."},
+     .meaning = "Bandwidth cap for the whole migration, including stop-and-copy. Pages for which a "
+                "guest waits in post-copy are exempt."},
     {.name = "when-not-converging",
      AT(scenario_policy, remedy),
      .type = SCHEMA_CHOICE,

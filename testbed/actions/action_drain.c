@@ -3,6 +3,7 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_owners.h"
+#include "checks/judge/judge_postcopy.h"
 #include "checks/judge/judge_volumes.h"
 #include "checks/judge/values.h"
 #include "language/rules/layout_rules.h"
@@ -379,6 +380,19 @@ static void ask_host(struct timeline_item *item)
     }
 }
 
+/* Returns whether a VM that has left the host still fetches pages from it. */
+static bool serves_post_copy(const struct judge *judge, uint32_t host)
+{
+    for (const struct judge_postcopy *each = judge_postcopies(judge); each != NULL;
+         each = each->next) {
+        if (each->from == host && each->ended == SIM_NEVER && each->item != SIM_NONE &&
+            !judge_migration(judge, each->item)->ended) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Starts further orders, and ends the item once all its orders and migrations have ended. */
 static void go_on(struct timeline_item *item)
 {
@@ -398,6 +412,10 @@ static void go_on(struct timeline_item *item)
 
     bool returns = timeline_scenario_item(item)->kind == SCENARIO_RETURN;
     if (!returns && tally.failure == NULL) {
+        if (serves_post_copy(item->timeline->judge,
+                             timeline_scenario_item(item)->action.drain.node)) {
+            return;
+        }
         ask_host(item);
     }
 

@@ -29,3 +29,17 @@ expect: [move.outcome == refused]
 END
 expect_words 2 'Hyper-V has no post-copy' "$scratch/move.yaml" --set nodes.a.version=2022
 expect_words 0 'faults on huge pages' "$scratch/move.yaml" --set vms.web.dirty-page-size=2MiB
+
+# The report blames the host that has failed.
+for host in source target; do
+    expect_words 0 "the $host lost power (in post-copy" "$data/lost.yaml" --cell fault=$host \
+        --set policy.recovery-limit=0s --set end.at=6min --set 'expect=[move.outcome == failed]'
+done
+
+# A round that ends before any bandwidth is known predicts no downtime.
+expect_exit 0 "$orrery" run "$scratch/move.yaml" --set policy.like=qemu --set 'expect=[move.outcome == succeeded]'
+grep -qE '^ +1 .* -$' "$scratch/out" || fail "a prediction: $(<"$scratch/out")"
+
+# The page of a maintenance window counts post-copy among its risks.
+expect_exit 0 "$orrery" run "$data/drain-waits.yaml" --set 'clusters={lab: {nodes: node*}}' --html "$scratch/page.html"
+grep -q 'web is in post-copy, and is lost with either host' "$scratch/page.html" || fail 'the page lacks the risk'

@@ -359,7 +359,9 @@ static void take_round(void *context, const struct record *record)
     const struct migration_round_fields *fields = record_fields(record);
     struct migration *migration = migration_of(context, record);
     if (migration != NULL) {
-        migration->predicted_ns = fields->pause_if_stopped;
+        /* A round that ends before any bandwidth is known predicts nothing. */
+        migration->predicted_ns =
+            fields->pause_if_stopped != SIM_NEVER ? fields->pause_if_stopped : 0;
     }
 }
 

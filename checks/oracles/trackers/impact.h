@@ -33,7 +33,9 @@
  *  T8. A user's own service affects a VM from the service's first call that changes an instance,
  *      until another instance runs.
  *  T9. Where a node's round trips are long, each timeout is a disruption of the node's links
- *      (settling.h C1). A VM that such a timeout has paused is affected until it runs again. */
+ *      (settling.h C1). A VM that such a timeout has paused is affected until it runs again.
+ * T10. A VM in post-copy also depends on its source, and on the way there. A disruption of these that
+ *      is otherwise tolerable justifies its loss only after a `recovery-limit`. */
 #ifndef ORRERY_CHECKS_IMPACT_H
 #define ORRERY_CHECKS_IMPACT_H
 

@@ -1,7 +1,7 @@
 /* checks/oracles/trackers/impact_private.h - the state that the files of the impact tracker share.
  *
  * impact_records.c receives the records, and passes faults to impact_faults.c and orders to
- * impact_orders.c. All three count disruptions through impact_parts.c. The rules T1 to T9 are in
+ * impact_orders.c. All three count disruptions through impact_parts.c. The rules T1 to T10 are in
  * impact.h. */
 #ifndef ORRERY_CHECKS_IMPACT_PRIVATE_H
 #define ORRERY_CHECKS_IMPACT_PRIVATE_H
@@ -37,6 +37,9 @@ struct vm_impact {
     uint32_t node;         /* The node on which the VM ran last. */
     uint64_t series;       /* The disruption series to which the VM is exposed (T4). */
     sim_time exposed_at;
+    /* The node before `node`, and when the VM left it (T10). */
+    uint32_t left_node;
+    sim_time left_at;
     bool is_paused_by_latency; /* The VM is paused because of long round trips (T9). */
     /* The instance that a user's own service has changed (T8), or 0. */
     int64_t user_changed_instance;

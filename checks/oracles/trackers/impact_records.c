@@ -13,6 +13,7 @@
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "language/item.h"
+#include "language/rules/policy_rules.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_layout.h"
 #include "language/scenario_storage.h"
@@ -158,6 +159,8 @@ static void take_vm_runs(void *context, const struct record *record)
     }
     if (instance->node != vm->node) {
         vm->carried_over_at = min_i64(impact_last_affected(oracle, instance->vm), record->time);
+        vm->left_node = vm->node;
+        vm->left_at = record->time;
         vm->node = instance->node;
     }
 }
@@ -184,6 +187,47 @@ static void affect_vm(struct oracle_run *oracle, uint32_t vm, sim_time now, bool
         state->vms[vm].direct.count++;
     }
     state->vms[vm].direct.changed_at = now;
+}
+
+static bool is_past_limit(const struct scenario_policy *policy, sim_time lasted_ns)
+{
+    return policy->recovery_limit_ns > 0 && lasted_ns >= policy->recovery_limit_ns;
+}
+
+/* Returns whether a policy that may have moved the VM would have given up its post-copy by now. */
+static bool may_have_given_up(const struct oracle_run *oracle, uint32_t index, sim_time now)
+{
+    const struct scenario *scenario = oracle->scenario;
+    const struct vm_impact *vm = &tracker_state(oracle)->vms[index];
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->kind == SCENARIO_MIGRATE && item->action.migrate.vm == index &&
+            is_past_limit(&item->action.migrate.policy, now - vm->left_at)) {
+            return true;
+        }
+    }
+    return is_past_limit(policy_rules_of_node(scenario, vm->left_node), now - vm->left_at);
+}
+
+/* Affects a VM that is lost in post-copy, if the source or the way there accounts for that (T10). */
+static void take_missing_pages(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct vm_missing_pages_fields *fields = record_fields(record);
+    const uint32_t index = oracle_index(oracle, record->origin, SCENARIO_VM);
+    if (fields->lost == 0 || index == SIM_NONE || settling_of(oracle)->is_over) {
+        return;
+    }
+
+    const struct impact_state *state = oracle->state;
+    const struct vm_impact *vm = &state->vms[index];
+    if (impact_last_between(oracle, vm->node, vm->left_node) >= record->time - IMPACT_GRACE_NS &&
+        (severity_justifies_harm(&state->severity, oracle->scenario,
+                                 scenario_vm_on(oracle->scenario, index, vm->node),
+                                 HARM_TO_MEMORY) ||
+         may_have_given_up(oracle, index, record->time))) {
+        affect_vm(oracle, index, record->time, false);
+    }
 }
 
 /* Records that the VM has found its storage full, which affects it permanently (T5). */
@@ -367,6 +411,7 @@ static const struct reading readings[] = {
     READS(shares_record_kinds[SHARE_VM_PAUSED], take_forced_pause),
     READS(vm_record_kinds[VM_HANDLED], take_vm_handled),
     READS(vm_record_kinds[VM_RUNS], take_vm_runs),
+    READS(vm_record_kinds[VM_MISSING_PAGES], take_missing_pages),
     READS(vm_record_kinds[VM_GONE], take_vm_gone),
     READS(io_record_kinds[IO_REFUSED], take_io_refused),
     READS(csv_record_kinds[CSV_RECORD_MOUNTED], take_mounted),

@@ -5,6 +5,7 @@ vary:
     source-returns: {machine: node1, crash: true, for: 1s}
     target: {machine: node2, crash: true}
     link: {link: node2/migration, down: true}
+    link-returns: {link: node2/migration, down: true, for: 45s}
 policy: {rounds: 1, when-not-converging: post-copy, recovery-limit: 30s}
 networks: {lan: 1Gbit/s, migration: 100Mbit/s}
 nodes:
