@@ -98,3 +98,15 @@ cp vms.csv vms.before
 ln -s vms.csv linked-imported.yaml
 expect_exit 2 "$orrery" import vms.csv -o linked.yaml --force
 cmp -s vms.csv vms.before || fail "the inventory was replaced through a link"
+
+# A corrected list hides a change only if it differs from the import in what has changed.
+import_disk() { # SIZE
+    printf '%s\n' 'Name,Host,Memory GB,Disk GB' "a,h1,2,$1" >disks.csv
+    expect_exit 0 "$orrery" import disks.csv -o disks.yaml
+}
+import_disk 10
+echo "vms: {a: {disks: [{size: 20GiB, used: 1GiB, $(grep -o -m 1 'place: [^}]*' disks-imported.yaml)}]}}" >>disks.yaml
+import_disk 20
+! grep -q 'hides a change' out || fail "a correction hides the size that it has itself"
+import_disk 30
+expect_said 'hides a change of vms.a.disks'

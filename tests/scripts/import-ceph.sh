@@ -38,6 +38,31 @@ edited 0 pools.json 's/"size": 3, "min_size": 2/"size": 2, "min_size": 1/'
 has 'mirror: 2, min-size: 1'
 edited 0 pools.json 's/"replicated"/"erasure"/'
 has 'its type is rbd'
+edited 0 pools.json 's/"replicated"/3/'
+has 'its type is rbd'
+echo '[]' >empty.json
+import 0 empty.json
+: >empty.json
+import 2 empty.json
+expect_said 'empty.json:1: it is empty'
+
+# The disks share the pool's data: 30 GiB in three copies are a quarter of five disks of 8 GiB.
+edited 0 pools.json 's/18253611008000/32212254720/'
+has 'used: 2GiB' 'region: 64KiB'
+echo '[{"id": "storage/pve01/fast", "type": "storage", "storage": "fast", "maxdisk": 1e12, "disk": 21474836480}]' >resources.json
+import 0 resources.json
+has 'used: 4GiB'
+
+# The questions fail if the loss of one host blocks the pool.
+printf 'vm: 101\n' | install -D /dev/stdin pve/ha/resources.cfg
+edited 0 pools.json 's/"size": 3/"size": 2/'
+expect_exit 1 "$orrery" run site-host-dies.yaml
+expect_said 'pve/fast.health == offline'
+expect_exit 1 "$orrery" run site-patch-night.yaml --set 'timeline.0.patch={cluster: pve, nodes: [pve02], reboot: 20s}'
+expect_said 'pve/fast.health == offline'
+
+edited 0 osds.json '/osd.7"/s/"type": "osd",//'
+has pve02/disk4
 edited 0 osds.json 's/sortbitwise/noout/; /osd.7"/s/"up"/"down"/'
 has 'noout: always' 'osd.7 is down'
 

@@ -67,6 +67,7 @@ for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no repl
 done
 expect_exit 0 "$orrery" run site-drain.yaml
 expect_exit 0 "$orrery" validate site.yaml --only setup.steps
+grep -A1 '^  witness:$' site-imported.yaml | grep -qF 'nics: [vmbr0]' || fail "the QDevice is not on just one network"
 # Proxmox VE waits two minutes for the locks of a dead node.
 expect_exit 0 "$orrery" run site-host-dies.yaml --set 'expect=[web.restarts == 1, web.away > 2min]'
 

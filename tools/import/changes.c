@@ -78,6 +78,44 @@ uint32_t changes_print(struct arena *arena, const struct yaml_node *before,
 
 /* ---- corrections ---- */
 
+/* Returns whether a correction differs from the new import in something that the import has changed.
+ * Lists of equal length are compared item by item, and mappings key by key. */
+static bool hides_change(struct arena *arena, const struct yaml_node *correction,
+                         const struct yaml_node *before, const struct yaml_node *after)
+{
+    if (is_same(arena, before, after) || is_same(arena, correction, after)) {
+        return false;
+    }
+    if (correction == NULL || before == NULL || after == NULL || after->first_child == NULL ||
+        before->kind != after->kind || correction->kind != after->kind) {
+        return true;
+    }
+
+    bool hides = false;
+    if (is_map(after)) {
+        const struct yaml_node *const imports[] = {before, after};
+        for (size_t i = 0; i < 2; i++) {
+            for (const struct yaml_node *at = imports[i]->first_child; at != NULL; at = at->next) {
+                hides |=
+                    hides_change(arena, yaml_tree_get(correction, at->key),
+                                 yaml_tree_get(before, at->key), yaml_tree_get(after, at->key));
+            }
+        }
+        return hides;
+    }
+
+    correction = correction->first_child;
+    before = before->first_child;
+    after = after->first_child;
+    while (correction != NULL && before != NULL && after != NULL) {
+        hides |= hides_change(arena, correction, before, after);
+        correction = correction->next;
+        before = before->next;
+        after = after->next;
+    }
+    return hides || correction != NULL || before != NULL || after != NULL;
+}
+
 /* Reviews the correction of one key. `before` and `after` are the imported values, or NULL. */
 static void review_key(struct changes_review *review, const char *path,
                        const struct yaml_node *correction, const struct yaml_node *before,
@@ -107,7 +145,7 @@ static void review_key(struct changes_review *review, const char *path,
         diagnostics_warning(review->diagnostics, correction->key_place,
                             "this correction is no longer needed: the inventory now agrees on %s",
                             path);
-    } else {
+    } else if (hides_change(arena, correction, before, after)) {
         diagnostics_warning(review->diagnostics, correction->key_place,
                             "this correction hides a change of %s: %s -> %s", path,
                             text_of(arena, before), text_of(arena, after));

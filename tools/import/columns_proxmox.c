@@ -43,7 +43,8 @@ static const struct column_rule disk[] = {
     MARKED(TOPIC_STORAGE_SETTINGS, "mbps*;bps*;iops*", "0", "a disk has no limits here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "cache", "none;directsync;writethrough", "the host caches no writes here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "rerror;werror", "", "`disk-timeout` and `when-full` decide here"),
-    MARKED(TOPIC_STORAGE_SETTINGS, "backup;replicate", "True", "all disks are copied here"),
+    MARKED(TOPIC_STORAGE_SETTINGS, "backup", "True", "all disks are copied here"),
+    MARKED(TOPIC_FAILOVER, "replicate", "True", "all disks are replicated here, while a real failover would lack this one"),
     NO_BEARING("acl;aio;detect_zeroes;discard;format;iothread;model;mountoptions;mp;queues;quota;ro;serial;ssd;wwn",
                "They change neither where the disk lies nor how large it is"),
     {0},
@@ -122,6 +123,7 @@ static const struct column_rule listed_node[] = {
 
 static const struct column_rule listed_storage[] = {
     READ("storage;plugintype;shared;content;maxdisk", "A share and its `size`; storage.cfg goes first"),
+    READ("disk", "On Ceph, the `used` of its disks"),
     MARKED(TOPIC_PLACEMENT, "status", "available", "all nodes reach the storage here"),
     NO_BEARING("node", "storage.cfg says which nodes have it; without that, the places of disks are a guess"),
     {0},

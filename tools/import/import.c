@@ -93,7 +93,8 @@ static char *decode(struct inventory *inventory, const struct import_file *file)
 static bool is_json(const char *text)
 {
     text += strspn(text, " \t\n");
-    return text[0] == '{' || (text[0] == '[' && text[1 + strspn(text + 1, " \t\n")] == '{');
+    return text[0] == '{' ||
+           (text[0] == '[' && strspn(text + 1 + strspn(text + 1, " \t\n"), "{]") > 0);
 }
 
 static bool begins_with(const struct import_file *file, const char signature[4])

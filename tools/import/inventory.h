@@ -126,6 +126,7 @@ struct inventory_cluster {
     bool is_proxmox;
     struct inventory_list rules, backups;
     enum inventory_witness witness;
+    struct inventory_list witness_networks; /* Empty if they are unknown. */
     int64_t heartbeat_ms, heartbeat_threshold;
     int64_t isolation_s; /* Negative if unknown. */
     const char *quorum;  /* The quorum mode, as the scenario language spells it. */
@@ -209,6 +210,8 @@ struct inventory_vm {
     bool clustered, off, compatible, is_dynamic;
     enum inventory_answer ha; /* What the column HA of a spreadsheet says. */
     bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
+    bool
+        is_local_ha; /* It is one in the real cluster, but cannot fail over with its local disks. */
     bool is_container;
     int64_t used_memory_bytes; /* What it takes from a host of Proxmox VE; 0 if unknown. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;

@@ -7,7 +7,9 @@
 #include "base/min_max.h"
 #include "base/quantity.h"
 
-#define OSD_BYTES_MAX (63 * INVENTORY_TIB)
+#define OSD_BYTES_MAX  (63 * INVENTORY_TIB)
+#define REGION_KIB_MIN 64
+#define REGIONS_MAX    (INT64_C(1) << 28) /* A scenario's mirror can have so many regions. */
 
 /* ---- sizes ---- */
 
@@ -98,6 +100,19 @@ static const char *network_of(const struct inventory *inventory)
     return ((const struct inventory_network *)networks.items[0])->part.key;
 }
 
+/* Returns the smallest `region` that the cluster's volumes can have, with room to enlarge them. An
+ * OSD that returns gets only the changed parts of its objects. */
+static int64_t region_kib(const struct inventory_cluster *cluster)
+{
+    int64_t kib = REGION_KIB_MIN;
+    INVENTORY_EACH(volume, volume, cluster->volumes) {
+        while (2 * volume->size_bytes / (kib << 10) > REGIONS_MAX) {
+            kib *= 2;
+        }
+    }
+    return kib;
+}
+
 void inventory_print_ceph(FILE *out, const struct inventory *inventory,
                           const struct inventory_cluster *cluster)
 {
@@ -116,6 +131,7 @@ void inventory_print_ceph(FILE *out, const struct inventory *inventory,
     if (ceph->down_out_s > 0) {
         (void)fprintf(out, "      retire-after: %" PRId64 "s\n", ceph->down_out_s);
     }
+    (void)fprintf(out, "      region: %" PRId64 "KiB\n", region_kib(cluster));
 
     (void)fputs("      disks:\n", out);
     INVENTORY_EACH(host, host, cluster->hosts) {

@@ -451,6 +451,7 @@ static void complete_networks(struct inventory *inventory)
     }
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         resolve_carriers(inventory, &cluster->migration_networks);
+        resolve_carriers(inventory, &cluster->witness_networks);
     }
 }
 

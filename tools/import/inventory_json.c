@@ -383,10 +383,12 @@ static void read_document(const struct entry *entry)
     const char *format = json_string_value(value_of(entry, "format"));
     const json_t *warning;
     if (format == NULL || strcmp(format, FORMAT) != 0) {
-        inventory_fail(inventory,
-                       "%s: this JSON was not written by Export-OrreryInventory.ps1; of Get-VM, "
-                       "Orrery reads what Export-Csv writes",
-                       entry->file);
+        inventory_fail(
+            inventory,
+            "%s: this JSON was not written by Export-OrreryInventory.ps1, and is no list of "
+            "Proxmox VE's resources or of Ceph's OSDs, pools or settings; of Get-VM, "
+            "Orrery reads what Export-Csv writes",
+            entry->file);
     } else if (number_of(entry, "version") < 1 || number_of(entry, "version") > VERSION) {
         complain(entry, "version", "is not 1 or 2, which this Orrery reads");
     }

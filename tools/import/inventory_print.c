@@ -518,7 +518,12 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
     INVENTORY_EACH(cluster, cluster, *clusters) {
         if (cluster->witness == INVENTORY_WITNESS_SHARE) {
             fprintf(out, "%s  %s:\n", heading, cluster->share_key);
-            print_networks_with(out, inventory, "    nics", NULL, true);
+            if (cluster->witness_networks.count > 0) {
+                const struct inventory_network *network = cluster->witness_networks.items[0];
+                fprintf(out, "    nics: [%s]\n", network->part.key);
+            } else {
+                print_networks_with(out, inventory, "    nics", NULL, true);
+            }
             heading = "";
         }
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/min_max.h"
 #include "tools/import/proxmox_ceph.h"
 
 #define VM_DISKS_MAX    256u
@@ -65,12 +66,29 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
             }
         }
 
-        if (disk->used_bytes == 0) {
+        disk->used_bytes =
+            disk->used_bytes < disk->size_bytes ? disk->used_bytes : disk->size_bytes;
+        disk->used_bytes -= disk->used_bytes % INVENTORY_MIB;
+    }
+}
+
+/* Notes the disks of a VM whose data is unknown. Those on Ceph get their share of the pool's data,
+ * which decides how long a recovery takes. */
+static void guess_data(struct inventory *inventory, struct inventory_vm *vm)
+{
+    INVENTORY_EACH(disk, disk, vm->disks) {
+        const struct inventory_volume *volume = disk->volume;
+        if (disk->used_bytes == 0 && volume != NULL && volume->ceph.used_bytes > 0) {
+            /* Whole percents keep the figure from changing with each import. */
+            const int64_t percent =
+                min_i64((volume->ceph.used_bytes / (volume->stored_bytes / 100)) + 1, 100);
+            disk->used_bytes = disk->size_bytes * percent / 100;
+            inventory_note(inventory, &vm->part, TOPIC_DISK_USE,
+                           "the disks on a pool of Ceph are equally full");
+        } else if (disk->used_bytes == 0) {
             inventory_note(inventory, &vm->part, TOPIC_DISK_USE,
                            "a disk without `used` holds no data");
         }
-        disk->used_bytes =
-            disk->used_bytes < disk->size_bytes ? disk->used_bytes : disk->size_bytes;
         disk->used_bytes -= disk->used_bytes % INVENTORY_MIB;
     }
 }
@@ -357,6 +375,9 @@ void inventory_complete_storage(struct inventory *inventory)
         place_disks(inventory, vm);
     }
     json_decref(owners);
+    INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
+        guess_data(inventory, vm);
+    }
     INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
         complete_volume(inventory, volume);
     }

@@ -327,7 +327,7 @@ static void read_storages(struct proxmox *pve)
             continue;
         }
         const char *name = proxmox_json_text(entry, "storage");
-        const struct inventory_storage *storage = proxmox_storage(pve, name);
+        struct inventory_storage *storage = proxmox_storage(pve, name);
         const int64_t bytes = proxmox_json_number(pve, entry, "maxdisk");
         if (storage == NULL) {
             storage = add_storage(pve, name, proxmox_json_text(entry, "plugintype"),
@@ -340,6 +340,7 @@ static void read_storages(struct proxmox *pve)
         }
         if (storage->volume != NULL && bytes > storage->volume->size_bytes) {
             storage->volume->size_bytes = bytes;
+            storage->listed = entry;
         }
     }
 }
@@ -361,6 +362,20 @@ static void add_links(struct proxmox *pve, const char *const links[LINKS_MAX])
                 pve, links[i], arena_print(&pve->inventory->arena, "corosync%u", i));
             link->role = strcmp(link->role, "none") == 0 ? "cluster" : link->role;
         }
+    }
+}
+
+/* Puts the QDevice on the network of its one address. */
+static void connect_qdevice(struct proxmox *pve)
+{
+    const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
+    const char *address = NULL;
+    INVENTORY_EACH(section, section, sections) {
+        address = strcmp(section->type, "net") == 0 ? proxmox_text_get(section, "host") : address;
+    }
+    if (pve->cluster->witness == INVENTORY_WITNESS_SHARE) {
+        inventory_append(pve->inventory, &pve->cluster->witness_networks,
+                         proxmox_route_to(pve, address, "qdevice"));
     }
 }
 
@@ -483,6 +498,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     read_storages(&pve);
     add_storage_network(&pve);
     read_datacenter(&pve);
+    connect_qdevice(&pve);
     proxmox_read_guests(&pve);
     proxmox_read_replication(&pve);
     if (!pve.knows_nodes) {

@@ -20,6 +20,7 @@
 #define DOWN_OUT_S_MAX   31536000
 #define NUMBER_MAX       1e15
 #define WEIGHT_MAX       1e3
+#define ERASURE_TYPE     3 /* `ceph osd pool ls detail` prints the type of a pool as a number. */
 
 struct reader {
     struct proxmox *pve;
@@ -43,6 +44,9 @@ static enum proxmox_ceph_kind kind_of(const json_t *json)
     if (json_object_get(json_object_get(json, "root"), "children") != NULL ||
         (json_object_get(json, "nodes") != NULL && json_object_get(json, "stray") != NULL)) {
         return PROXMOX_CEPH_OSDS;
+    }
+    if (json_is_array(json) && first == NULL) {
+        return PROXMOX_CEPH_DATABASE; /* Only this output can be empty. */
     }
     if (json_object_get(first, "pool_name") != NULL) {
         return PROXMOX_CEPH_POOLS;
@@ -79,7 +83,7 @@ static double number_in(const struct reader *reader, const char *place, const js
     char *end = NULL;
     const double number = text != NULL ? strtod(text, &end) : json_number_value(value);
     const bool is_number = text != NULL ? end != text && *end == '\0' : json_is_number(value);
-    if (value != NULL && !(is_number && number >= 0 && number <= most)) {
+    if (value != NULL && !json_is_null(value) && !(is_number && number >= 0 && number <= most)) {
         inventory_fail(reader->inventory, "%s: %s has to be a number from 0 to %g", place, key,
                        most);
         return 0;
@@ -336,7 +340,8 @@ static void read_osds(const struct reader *reader)
                     ? json_object_get(index, arena_print(&inventory->arena, "%" JSON_INTEGER_FORMAT,
                                                          json_integer_value(child)))
                     : child;
-            if (has_text(entry, "type", "osd")) {
+            if (has_text(entry, "type", "osd") ||
+                fnmatch("osd.[0-9]*", proxmox_json_text(entry, "name"), 0) == 0) {
                 read_osd(reader, entry, buckets.items[i]);
             } else if (json_is_object(child)) {
                 inventory_append(inventory, &buckets, child);
@@ -458,8 +463,12 @@ static bool read_storage(const struct reader *reader, const struct inventory_sto
     const char *name = pool_of(reader, storage);
     const json_t *entry = name != NULL ? read_pool(reader, name, &pool) : NULL;
     if (pool.size < 2 || pool.size > min_i64(COPIES_MAX, count_osd_hosts(reader)) ||
-        has_text(entry, "type", "erasure")) {
+        has_text(entry, "type", "erasure") ||
+        json_integer_value(json_object_get(entry, "type")) == ERASURE_TYPE) {
         return false;
+    }
+    if (pool.used_bytes == 0) {
+        pool.used_bytes = proxmox_json_number(reader->pve, storage->listed, "disk");
     }
 
     remove_type_note(volume);

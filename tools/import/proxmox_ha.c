@@ -73,6 +73,7 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
     if (guest->ha_state != NULL && guest->has_local_disk && guest->vm->replica_host == NULL) {
         inventory_note(inventory, &guest->vm->part, TOPIC_LOCAL_HA,
                        "that it is an HA resource; it has a local disk, and no replication job");
+        guest->vm->is_local_ha = true;
         guest->ha_state = NULL;
     }
     guest->vm->is_ignored = guest->ha_state == NULL;

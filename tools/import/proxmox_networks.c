@@ -79,6 +79,9 @@ struct reading {
     struct inventory *inventory;
     struct inventory_list interfaces, subnets;
     struct inventory_interface *current;
+    /* The last address and the netmask of the current stanza, or NULL. Either may come first. */
+    struct inventory_subnet *address;
+    const char *netmask;
 };
 
 static bool matches(const char *word, const char *pattern)
@@ -110,16 +113,26 @@ static struct inventory_interface *find_or_add(struct inventory *inventory,
     return found;
 }
 
-/* Applies "255.255.255.0" or "24" to the last address. */
-static void read_netmask(const struct reading *reading, const char *value)
+/* Applies "255.255.255.0" or "24" to an address. */
+static void apply_netmask(struct inventory_subnet *address, const char *value)
 {
-    struct inventory_subnet *last = reading->subnets.items[reading->subnets.count - 1];
     struct in_addr mask;
     const uint32_t bits = inet_pton(AF_INET, value, &mask) == 1
                               ? (uint32_t)__builtin_popcount(mask.s_addr)
                               : (uint32_t)strtoul(value, NULL, 10);
     if (bits > 0 && bits <= ADDRESS_BITS) {
-        last->prefix = bits <= IPV4_BITS ? ADDRESS_BITS - IPV4_BITS + bits : bits;
+        address->prefix = bits <= IPV4_BITS ? ADDRESS_BITS - IPV4_BITS + bits : bits;
+    }
+}
+
+/* Reads the mode of a bond of Open vSwitch. */
+static void read_ovs_options(struct inventory_interface *bond, struct inventory_list options)
+{
+    for (uint32_t i = 0; i < options.count; i++) {
+        if (matches(options.items[i], "bond_mode=*")) {
+            bond->bond_mode = strchr(options.items[i], '=') + 1;
+            bond->hashes_ports = matches(bond->bond_mode, "balance-tcp");
+        }
     }
 }
 
@@ -137,8 +150,9 @@ static const char *read_option(struct reading *reading, const char *key,
         }
         subnet->interface = own;
         inventory_append(inventory, &reading->subnets, subnet);
-    } else if (matches(key, "netmask") && reading->subnets.count > 0) {
-        read_netmask(reading, value);
+        reading->address = subnet;
+    } else if (matches(key, "netmask")) {
+        reading->netmask = value;
     } else if (matches(key, "@(bridge|ovs)[-_]ports")) {
         own->is_bridge = true;
         own->ports = matches(value, "none") ? (struct inventory_list){0} : values;
@@ -147,11 +161,18 @@ static const char *read_option(struct reading *reading, const char *key,
         own->ports = values;
     } else if (matches(key, "bond[-_]mode")) {
         own->bond_mode = value;
+    } else if (matches(key, "ovs_options")) {
+        read_ovs_options(own, values);
     } else if (matches(key, "vlan[-_]raw[-_]device")) {
         own->lower = value;
     } else if (matches(key, "?(ovs_)mtu")) {
         own->mtu = strtol(value, NULL, 10);
         return own->mtu > 0 ? NULL : "mtu needs a whole number";
+    }
+
+    if (reading->address != NULL && reading->netmask != NULL) {
+        apply_netmask(reading->address, reading->netmask);
+        reading->netmask = NULL;
     }
     own->hashes_ports |= matches(key, "bond?xmit?hash?policy") && strstr(value, "3+4") != NULL;
     own->has_gateway |= matches(key, "gateway");
@@ -168,6 +189,8 @@ static const char *read_line(struct reading *reading, struct inventory_list word
             return "iface needs the name of an interface";
         }
         reading->current = find_or_add(reading->inventory, &reading->interfaces, words.items[1]);
+        reading->address = NULL;
+        reading->netmask = NULL;
         return reading->interfaces.count > INTERFACES_MAX ? "there are too many interfaces" : NULL;
     }
     if (matches(key, "@(auto|allow-*|source*|no-*|rename)")) {
@@ -273,6 +296,23 @@ static void describe_bond(struct inventory *inventory, const struct inventory_in
                    "all NICs of its bond lead to one switch");
 }
 
+/* Returns whether a NIC or bond looks like a part of a full mesh: it sends on all its ports, or
+ * another interface has the same address. */
+static bool is_in_mesh(const struct proxmox *pve, const struct inventory_interface *root)
+{
+    bool is_mesh = root->bond_mode != NULL && matches(root->bond_mode, "@(broadcast|3)");
+    INVENTORY_EACH(subnet, own, pve->subnets) {
+        if (own->interface != root) {
+            continue;
+        }
+        INVENTORY_EACH(subnet, other, pve->subnets) {
+            is_mesh |= other->interface != NULL && other->interface != root &&
+                       memcmp(own->bytes, other->bytes, sizeof own->bytes) == 0;
+        }
+    }
+    return is_mesh;
+}
+
 /* Returns the network of an interface. A new one is named after its first bridge, or else `use`. */
 static struct inventory_network *network_of(struct proxmox *pve,
                                             struct inventory_interface *interface, const char *use)
@@ -293,6 +333,10 @@ static struct inventory_network *network_of(struct proxmox *pve,
     if (mtu > USUAL_MTU) {
         inventory_set(inventory, &root->network->part, "mtu",
                       arena_print(&inventory->arena, "%ldB", mtu < JUMBO_MTU ? mtu : JUMBO_MTU));
+    }
+    if (is_in_mesh(pve, root)) {
+        inventory_note(inventory, &root->network->part, TOPIC_NETWORK_SETTINGS,
+                       "that it is a full mesh; it has a switch here");
     }
     if (root->is_bond && root->ports.count > 1) {
         describe_bond(inventory, root);
@@ -358,6 +402,14 @@ struct inventory_network *proxmox_network_to(struct proxmox *pve, const char *ad
         inventory_append(inventory, &pve->subnets, subnet);
     }
     return network;
+}
+
+struct inventory_network *proxmox_route_to(struct proxmox *pve, const char *address,
+                                           const char *use)
+{
+    struct inventory_subnet unknown;
+    struct inventory_network *network = find_network(pve, address, use, &unknown);
+    return network != NULL ? network : pve->lan;
 }
 
 struct inventory_network *proxmox_network_of_bridge(struct proxmox *pve, const char *bridge)

@@ -8,6 +8,7 @@
 
 struct inventory_storage {
     const struct inventory_section *section; /* NULL unless storage.cfg has it. */
+    const json_t *listed;                    /* Its entry in the JSON, if it is shared; or NULL. */
     const char *type;
     const char *name;
     bool is_shared, has_images, is_disabled;
@@ -70,6 +71,9 @@ void proxmox_read_interfaces(struct proxmox *pve, const char *first_link);
  * `use`. If the files do not tell, it is a network of its own, with a note. */
 struct inventory_network *proxmox_network_to(struct proxmox *pve, const char *address,
                                              const char *use);
+/* Works likewise, but returns the LAN unless a known subnet has the address. */
+struct inventory_network *proxmox_route_to(struct proxmox *pve, const char *address,
+                                           const char *use);
 /* Returns the network of a guest's bridge. */
 struct inventory_network *proxmox_network_of_bridge(struct proxmox *pve, const char *bridge);
 

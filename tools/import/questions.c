@@ -7,6 +7,7 @@
 
 #include "base/min_max.h"
 #include "sim/assert.h"
+#include "tools/import/proxmox_ceph.h"
 
 /* The most hosts in one question, because the number of drains times the number of VMs is
  * limited. */
@@ -19,6 +20,8 @@
 #define SWITCH_OFF_S   80
 #define SWITCH_TURN_S  110
 
+#define REDUNDANT_MONITORS 3U
+
 struct subject {
     const struct inventory *inventory;
     struct inventory_list hosts;
@@ -26,7 +29,7 @@ struct subject {
 
 static bool is_kept_running(const struct inventory_vm *vm)
 {
-    return vm->clustered && !vm->is_ignored && !vm->off &&
+    return vm->clustered && (!vm->is_ignored || vm->is_local_ha) && !vm->off &&
            (vm->priority == NULL || strcmp(vm->priority, "no-auto-start") != 0);
 }
 
@@ -45,10 +48,16 @@ static enum work work_of(const struct inventory_host *host)
     return work;
 }
 
+/* Returns the memory that a host's VMs would take from the others. */
+static int64_t load_of(const struct inventory_host *host)
+{
+    return host->runs_proxmox ? host->running_bytes : host->busy_bytes;
+}
+
 static bool is_fuller(const struct inventory_host *host, const struct inventory_host *other)
 {
     return work_of(host) != work_of(other) ? work_of(host) > work_of(other)
-                                           : host->busy_bytes > other->busy_bytes;
+                                           : load_of(host) > load_of(other);
 }
 
 /* Returns, for up to HOSTS_MAX clusters, the host whose VMs need the most memory. Hosts with a
@@ -92,6 +101,23 @@ static void expect_room(FILE *out, const struct subject *subject)
         overcommits |= host->runs_proxmox;
     }
     fputs(overcommits ? "  - each(not nodes/*.overfilled)\n" : "", out);
+}
+
+/* Prints the expectation that a volume on Ceph stays online, because guests count as running even
+ * while their disks hang. No estimate decides that, so it is only asked of a volume that has no copy
+ * or no monitor to spare. */
+static void expect_ceph(FILE *out, const struct subject *subject)
+{
+    INVENTORY_EACH(host, host, subject->hosts) {
+        const struct inventory_cluster *cluster = host->cluster;
+        INVENTORY_EACH(volume, volume, cluster->volumes) {
+            if (cluster->ceph != NULL && (volume->ceph.min_size == volume->ceph.size ||
+                                          cluster->ceph->monitors.count < REDUNDANT_MONITORS)) {
+                fprintf(out, "  - never: %s/%s.health == offline\n", cluster->part.key,
+                        volume->part.key);
+            }
+        }
+    }
 }
 
 /* Prints the expectation that a drain restarts nothing but containers. */
@@ -161,11 +187,14 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
         const bool has_ha = work_of(host) == HA_GUESTS;
         INVENTORY_EACH(vm, vm, host->vms) {
             if (has_ha ? is_kept_running(vm) : !vm->off) {
-                fprintf(out, "  - %s.state == running\n", vm->part.key);
+                fprintf(out, "  - %s.state == running%s\n", vm->part.key,
+                        vm->is_local_ha ? "  # an HA resource with a local disk and no replica"
+                                        : "");
             }
         }
     }
     expect_room(out, subject);
+    expect_ceph(out, subject);
     return true;
 }
 
@@ -239,6 +268,7 @@ static bool ask_patch_night(FILE *out, const struct subject *subject)
     INVENTORY_EACH(host, host, subject->hosts) {
         fprintf(out, "  - %s.outcome == succeeded\n", host->cluster->patch_key);
     }
+    expect_ceph(out, subject);
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "tools/import/table.h"
 
 #include <csv.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -184,7 +185,11 @@ static const struct table_kind *kind_of(struct reading *reading, struct inventor
          find_header(reading, NULL) != NULL)) {
         return reading->kind;
     }
-    if (!may_be_left || (named != NULL && named->lists_vms)) {
+    if (!may_be_left && fnmatch("*.json", table->file, FNM_CASEFOLD) == 0) {
+        inventory_fail(inventory,
+                       "%s:1: it %s; save nothing but the command's output, in the format json",
+                       table->file, is_empty ? "is empty" : "does not begin as JSON does");
+    } else if (!may_be_left || (named != NULL && named->lists_vms)) {
         inventory_fail(inventory, "%s: " INVENTORY_NO_HEADER, table->file);
     } else if (!is_empty && named != NULL) {
         inventory_warn(inventory, TOPIC_UNREAD, "the table %s, which lacks one of the columns %s",
