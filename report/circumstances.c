@@ -329,6 +329,41 @@ static bool has_retired_drive(const struct survey *s, uint32_t cluster)
     return has_one;
 }
 
+/* Returns whether a VM has a disk without `used` on the volume. */
+static bool has_empty_disk(const struct survey *s, uint32_t volume)
+{
+    bool has_one = false;
+    for (uint32_t i = 0; i < s->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &s->scenario->vms[i];
+        for (const struct scenario_vm_disk *d = vm->disks; d < vm->disks + vm->disk_count; d++) {
+            has_one |= d->on.kind == SCENARIO_VOLUME && d->on.index == volume && d->used_bytes <= 0;
+        }
+    }
+    return has_one;
+}
+
+/* Returns whether the cluster has lost its quorum, or has removed a node that was running. */
+static bool had_node_without_quorum(const struct survey *s, uint32_t index)
+{
+    const struct judge_cluster *cluster = judge_cluster(s->judge, index);
+    bool had_one = cluster->quorum_known && (!cluster->quorum || cluster->without_quorum_ns > 0);
+    for (const struct judge_member *m = cluster->members; m < cluster->members + MEMBERS_MAX; m++) {
+        had_one |= m->removals > 0 && m->runs && m->stopped_at < m->isolated_at;
+    }
+    return had_one;
+}
+
+/* Returns whether the VM's first disk is on a volume on Ceph that was offline at some time, and not healthy at `at`. */
+static bool may_lack_boot_disk(const struct survey *s, const struct scenario_vm *vm, sim_time at)
+{
+    if (vm->disk_count == 0 || vm->disks[0].on.kind != SCENARIO_VOLUME ||
+        !scenario_volume_is_on_ceph(s->scenario->volumes[vm->disks[0].on.index])) {
+        return false;
+    }
+    const struct judge_mirror *mirror = judge_mirror(s->judge, vm->disks[0].on.index);
+    return judge_mirror_offline(mirror) > 0 && judge_mirror_healthy_after(mirror, at) > 0;
+}
+
 /* Records whether a volume changed its coordinator, whether a mirror was repaired or came back
  * online, and whether a volume on a LUN had redirected I/O. */
 static void survey_volume(struct survey *s, uint32_t index)
@@ -342,6 +377,11 @@ static void survey_volume(struct survey *s, uint32_t index)
         note(s, MET_CEPH_RECOVERY, mirror->repaired_bytes > 0);
         note(s, MET_CEPH_BLOCKED,
              mirror->spent_ns[POOL_BELOW_MIN_SIZE] > 0 && has_retired_drive(s, volume->cluster));
+        note(s, MET_CEPH_EMPTY_DISKS,
+             has_retired_drive(s, volume->cluster) && has_empty_disk(s, index));
+        note(s, MET_CEPH_RETURNS,
+             judge_mirror_offline(mirror) > 0 && mirror->health < POOL_NO_COPY);
+        note(s, MET_CEPH_COROSYNC, had_node_without_quorum(s, volume->cluster));
         return;
     }
 
@@ -390,6 +430,7 @@ static void survey_restart(struct survey *s, const struct outage *outage, uint32
     note(s, MET_SILENCE_ACROSS_SUBNETS,
          (host_lived || outage->cause == OUTAGE_HOST_OFF) &&
              cluster->heartbeat.lease_threshold > cluster->heartbeat.threshold);
+    note(s, MET_CEPH_BOOT, may_lack_boot_disk(s, &s->scenario->vms[outage->vm], outage->ended));
     note(s, MET_MIXED_ISOLATION, host_lived && isolation > cluster->node_isolation_ns);
     note(s, MET_GROUP_TAKEN_OFFLINE,
          outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR &&

@@ -425,10 +425,23 @@ static bool add_risk(const struct risk_survey *survey, sim_time from, sim_time u
 static void add_placement_risk(void *context, const struct placement_risk *risk)
 {
     const struct risk_survey *survey = context;
+    struct maintenance_window *window = survey->window;
+    const struct scenario_vm *vm = &window->result->scenario->vms[risk->vm];
     struct report_text text = {0};
-    report_add(&text, "no other host may take %s",
-               survey->window->result->scenario->vms[risk->vm].label.shown);
-    survey->window->has_placement_risk |= add_risk(survey, risk->from, risk->until, text.bytes);
+    report_add(&text, "no other host may take %s", vm->label.shown);
+    bool is_new = add_risk(survey, risk->from, risk->until, text.bytes);
+
+    for (const struct window_period *told = window->placements; told != NULL; told = told->next) {
+        is_new &= strcmp(told->name, vm->name) != 0 || strcmp(told->text, risk->why) != 0;
+    }
+    if (is_new) {
+        add_remark(window, &window->placements,
+                   (struct window_period){.name = vm->name,
+                                          .shown = vm->label.shown,
+                                          .from = risk->from,
+                                          .until = risk->until},
+                   arena_print(&window->arena, "%s", risk->why));
+    }
 }
 
 /* Returns the words for the risk while a mirror of the named cluster lacks a copy. */

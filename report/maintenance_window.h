@@ -29,16 +29,16 @@ struct maintenance_window {
     const struct run_result *result;
     struct arena arena;
     sim_time from, until;
-    sim_time clock;       /* the time of day at `from` */
-    const char *why_open; /* W3; or NULL */
-    bool is_blocked;      /* an order of maintenance has failed */
-    bool has_placement_risk;
+    sim_time clock;           /* the time of day at `from` */
+    const char *why_open;     /* W3; or NULL */
+    bool is_blocked;          /* an order of maintenance has failed */
     uint32_t down_count;      /* the number of VMs in `down` */
     uint32_t undecided_count; /* The pauses and waits that an estimate cannot decide (W5). */
     /* The pauses of less than a second. */
     uint32_t pause_count, longest_pause_vm;
     sim_time longest_pause;
     struct window_period *down, *blockers, *delays, *risks, *steps;
+    struct window_period *placements; /* Why no other host may take a VM; each reason once. */
 };
 
 bool window_exists(const struct run_result *result);

@@ -7,15 +7,18 @@
 #include "language/scenario_replica.h"
 #include "viz/history/history_patches.h"
 
+#include <string.h>
+
 /* Sets of hosts have a bit for each member of the cluster. */
 #define SET_BITS 32U
 
 struct placed_vm {
-    uint32_t index; /* In the scenario. */
+    uint32_t index, site_vm; /* In the scenario. */
     const struct scenario_vm *rules;
     uint32_t possible; /* The hosts on which it can ever run. */
     bool may_have_rival;
     sim_time at_risk_since; /* SIM_NEVER while it is safe. */
+    const char *why;        /* What barred the other hosts at that time. */
     /* These describe the present instant. `host` is empty if the VM does not run in the cluster. */
     uint32_t host, rivals;
     int64_t bytes;
@@ -47,11 +50,12 @@ static bool read_rules(const struct survey *survey, uint32_t number)
     if (part.kind != SCENARIO_VM || all == 0) {
         return false;
     }
-    const uint32_t site_vm = scenario_site_vm_on(scenario, part.index, node_of_first(survey, all));
-    vm->rules = scenario_site_vm(scenario, site_vm);
+    vm->site_vm = scenario_site_vm_on(scenario, part.index, node_of_first(survey, all));
+    vm->rules = scenario_site_vm(scenario, vm->site_vm);
     vm->may_have_rival = vm->rules->ha.has_rival || vm->rules->failover.anti_affinity != NULL;
     for (uint32_t set = all; set != 0 && vm->rules->cluster != SIM_NONE; set &= set - 1) {
-        if (group_rules_obstacle(scenario, site_vm, node_of_first(survey, set)) != OBSTACLE_NONE) {
+        if (group_rules_obstacle(scenario, vm->site_vm, node_of_first(survey, set)) !=
+            OBSTACLE_NONE) {
             vm->possible &= ~(set & -set);
         }
     }
@@ -144,6 +148,48 @@ static void try_crash(struct survey survey, uint32_t host)
     }
 }
 
+/* Returns the words for what keeps a VM at risk from another host. */
+static const char *obstacle_at(const struct survey *survey, const struct placed_vm *vm,
+                               uint32_t host)
+{
+    static const char *const words[] = {[OBSTACLE_NOT_POSSIBLE] = "barred by its rules",
+                                        [OBSTACLE_NETWORK] = "without its networks",
+                                        [OBSTACLE_STORAGE] = "without its disks",
+                                        [OBSTACLE_PROCESSOR] = "without a suitable processor"};
+    if ((vm->possible & host) == 0) {
+        return words[group_rules_obstacle(survey->scenario, vm->site_vm,
+                                          node_of_first(survey, host))];
+    }
+    if ((survey->in_service & host) == 0) {
+        return "out of service";
+    }
+    if ((vm->rivals & host) != 0) {
+        return "barred by anti-affinity";
+    }
+    return (allowed_hosts(survey, vm) & host) != 0 ? "short of memory" : "of a lower priority";
+}
+
+/* Returns a text such as "a, b are barred by its rules; c is short of memory". */
+static const char *explain(struct arena *arena, const struct survey *survey,
+                           const struct placed_vm *vm)
+{
+    const char *text = "";
+    for (uint32_t left = survey->cluster->present & ~vm->host; left != 0;) {
+        const char *obstacle = obstacle_at(survey, vm, left & -left);
+        const char *before = *text != '\0' ? "; " : "";
+        uint32_t count = 0;
+        for (uint32_t set = left; set != 0; set &= set - 1) {
+            if (strcmp(obstacle_at(survey, vm, set & -set), obstacle) == 0) {
+                text = arena_print(arena, "%s%s%s", text, count++ > 0 ? ", " : before,
+                                   survey->scenario->nodes[node_of_first(survey, set)].label.shown);
+                left &= ~(set & -set);
+            }
+        }
+        text = arena_print(arena, "%s %s %s", text, count > 1 ? "are" : "is", obstacle);
+    }
+    return text;
+}
+
 /* Returns when a host or the place of a VM next changes, or else the end of the history. */
 static sim_time next_change(const struct survey *survey, sim_time at)
 {
@@ -181,7 +227,10 @@ void placement_risks_each(const struct scenario *scenario, const struct history 
         }
         for (struct placed_vm *vm = survey.vms; vm < survey.vms + history->vm_count; vm++) {
             if (!vm->is_at_risk && vm->at_risk_since <= at - SIM_S) {
-                take(context, &(struct placement_risk){vm->index, vm->at_risk_since, at});
+                take(context, &(struct placement_risk){vm->index, vm->at_risk_since, at, vm->why});
+            }
+            if (vm->is_at_risk && vm->at_risk_since == SIM_NEVER) {
+                vm->why = explain(&arena, &survey, vm);
             }
             vm->at_risk_since = vm->is_at_risk ? min_i64(vm->at_risk_since, at) : SIM_NEVER;
         }

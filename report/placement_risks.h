@@ -14,6 +14,8 @@
 struct placement_risk {
     uint32_t vm; /* Its index in the scenario. */
     sim_time from, until;
+    const char
+        *why; /* What bars each other host at `from`. It lasts only for the call of `take`. */
 };
 
 /* Calls `take` for each period of a second or more in which a VM of the cluster was at risk. */

@@ -327,8 +327,11 @@ static void print_risks(FILE *out, const struct maintenance_window *window)
     }
     print_periods(out, window, window->risks, (struct columns){"cluster", "risk", JOIN_TIMES});
     print_paragraph(out, &doubt);
-    if (window->has_placement_risk) {
-        fputs("<p>Only this table counts placement rules; the pictures do not.</p>\n", out);
+    if (window->placements != NULL) {
+        fputs("<p>Only this table counts placement rules; the pictures do not. This is why no "
+              "other host may take a VM:</p>\n",
+              out);
+        print_remarks(out, window, window->placements);
     }
     fputs("</section>\n", out);
 }

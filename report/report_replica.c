@@ -152,6 +152,11 @@ static void tell_job_failover(const struct teller *teller, uint32_t vm,
         return;
     }
 
+    const sim_time every_ns = teller->scenario->vms[vm].replica.second.every_ns;
+    if (failover->lost < every_ns / 2) {
+        report_add(&text, "; a failure just before a sync would lose %s",
+                   report_time(every_ns, figure));
+    }
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_LOST_DATA, failover->lost, "failed over", name});
     teller_count_in(teller, TOTAL_LOST_WRITES);

@@ -136,7 +136,7 @@ void run_status_tell_estimate(const struct run_result *estimate, const struct ru
                        estimate->scenario->expect[i].text, expectation.actual);
     }
     exact_run_add_cost(&cost, following->cpu_ns);
-    terminal_print(stderr, "%s\nThe estimate does not decide, so %s follows. It takes %s.\n\n",
-                   scale_note_basis(estimate->judge).bytes,
+    terminal_print(stderr, "%s\n", scale_note_basis(estimate->judge).bytes);
+    terminal_print(stderr, "The estimate does not decide, so %s follows. It takes %s.\n\n",
                    scale_of(following->next) > 1 ? "a finer one" : "the exact run", cost.bytes);
 }

@@ -65,7 +65,7 @@ static void add_regions(const struct mirrored *mirror, uint64_t number, struct r
 {
     const struct mark_chunk *chunk = mirror->chunks[number];
     struct slab_copies copies = {0};
-    for (uint32_t at = 0; chunk != NULL && at < POOL_MARKS_PER_SECTOR; at++) {
+    for (uint32_t at = 0; at < POOL_MARKS_PER_SECTOR; at++) {
         if ((chunk->regions[at] & REGION_COUNTS) == 0) {
             continue;
         }
@@ -169,7 +169,9 @@ static struct repair_bytes count_all(struct mirrored *mirror, bool is_running)
         sum.left += data_bytes(mirror, rest->first, rest->end);
     }
     for (uint64_t number = 0; number < mirror->chunk_count; number++) {
-        add_regions(mirror, number, &sum);
+        if (mirror->chunks[number] != NULL) {
+            add_regions(mirror, number, &sum);
+        }
     }
     return sum;
 }

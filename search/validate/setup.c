@@ -113,6 +113,7 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last)
     if (last < STEP_VMS) { /* These keys of a cluster may name VMs. */
         setup_remove_key(root, "clusters", "failover");
         setup_remove_key(root, "clusters", "ha");
+        setup_remove_key(root, "clusters", "backup-jobs");
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/min_max.h"
 #include "language/load/yaml_set.h"
+#include "language/replica_jobs.h"
 #include "language/rules/ha_rules.h"
 #include "language/scale/scale.h"
 #include "language/scenario_clusters.h"
@@ -71,6 +72,20 @@ struct derivation {
     struct trial_plan plan;
 };
 
+/* Lets the replication jobs run every minute, because each checkup waits for their next sync. */
+static void shorten_jobs(const struct scenario *scenario, struct arena *arena,
+                         struct yaml_node *root, struct diagnostics *diagnostics)
+{
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const char *name = scenario->vms[i].name;
+        if (scenario_has_job(scenario, i) &&
+            yaml_tree_get(yaml_tree_get(root, "vms"), name) != NULL) {
+            yaml_set(arena, diagnostics, root,
+                     arena_print(arena, "vms.%s.replica.every=1min", name));
+        }
+    }
+}
+
 /* Edits the resolved tree into the scenario that the trial's plan describes. */
 static void derive_scenario(const void *context, struct arena *arena, struct yaml_node *root,
                             struct diagnostics *diagnostics)
@@ -105,7 +120,9 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
     }
     if (!plan->with_replicas) {
         setup_remove_replicas(derivation->v->scenario, root);
+        shorten_jobs(derivation->v->scenario, arena, root, diagnostics);
     }
+    setup_remove_key(root, "clusters", "backup-jobs");
     setup_remove_key(root, "clusters", "balance");
     setup_remove_key(root, "clusters", "joins-later");
     yaml_set(arena, diagnostics, root, "end={at: 8760h}");

@@ -279,6 +279,7 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
     SIM_ASSERT(sim_now(world->sim) == 0);
     want(world, RUN_PART_RUN, RUN_PART_TRAFFIC);
     want(world, RUN_PART_SITE, RUN_PART_PLACE);
+    want(world, RUN_PART_USED, RUN_PART_USED);
     const struct scenario *scenario = world->scenario;
     struct report_text name = {0};
     if (scenario->divisor > 1) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gives the model of Ceph and the template ceph the same five faults, and prints their longest stalls.
+# Gives the model of Ceph and the template ceph the same five faults, and compares their longest stalls. VERBOSE=1 prints them.
 # What blocks must agree, and the times within a factor of two. Only the model runs without ORRERY_TEST_LONG.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
@@ -43,6 +43,7 @@ end: {at: 150s}
 expect: [client.io.failed == 0]
 END
     sed -e 's/for: 5s, timeout: 10s/for: 150s, timeout: 3min/; s/at-most: 6min/at-most: 10min/' \
+        -e '/node: node1..node3/a\    starts-with-node: true' \
         -e "/^end:/i\\  - {when: writes.start, delay: 10s, fault: {$1, for: ${fault_s}s}}" ceph.yaml >real.yaml
 }
 
@@ -69,12 +70,11 @@ for row in "${faults[@]}"; do
     expect_exit 0 "$orrery" check real.yaml
     measure model.yaml client.io.longest-stall_ns
     model_ms=$stall_ms
-    echo "$fault: the model stalls for $model_ms ms"
     [[ $(blocks "$model_ms") == "${row%% *}" ]] || fail "$fault: the model differs in whether writes block"
     $has_real || continue
 
     measure real.yaml writes.longest-gap_ns
-    echo "$fault: Ceph stalls for $stall_ms ms"
+    [[ -z ${VERBOSE:-} ]] || echo "$fault: the model stalls for $model_ms ms, and Ceph for $stall_ms ms"
     [[ $(blocks "$stall_ms") == "${row%% *}" ]] || fail "$fault: Ceph differs in whether writes block"
-    ((stall_ms <= 2 * model_ms && model_ms <= 2 * stall_ms)) || fail "$fault: the stalls differ by more than a factor of two"
+    ((stall_ms <= 2 * model_ms && model_ms <= 2 * stall_ms)) || fail "$fault: the stalls of $model_ms and $stall_ms ms differ by more than a factor of two"
 done

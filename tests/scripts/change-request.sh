@@ -62,10 +62,10 @@ while IFS='|' read -r said one two three; do
     says "$said"
 done <<CASES
 always allow|vms.web.failover={possible-owners: [n1, n4, n5]}
-For 2 min.* 23:59:0. 00:01:0. [^:]* no other host may take web|vms.web.failover={possible-owners: [n1, n5]}
-For 2 min.* may take web|vms.web={cluster: c, node: n1, memory: 24MiB, failover: {possible-owners: [n1, n3, n5]}}|${db/1MiB/48MiB}}
+For 2 min.* 23:59:0. 00:01:0. [^:]* no other host may take web.* n2, n3, n4 are barred by its rules; n5 is out of service|vms.web.failover={possible-owners: [n1, n5]}
+For 2 min.* may take web.* n3 is short of memory|vms.web={cluster: c, node: n1, memory: 24MiB, failover: {possible-owners: [n1, n3, n5]}}|${db/1MiB/48MiB}}
 always allow|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}
-For 2 min.* may take web|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}|clusters.c.failover={strict-anti-affinity: true}
+For 2 min.* may take web.* n3 is barred by anti-affinity|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}|clusters.c.failover={strict-anti-affinity: true}
 For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{resources: [web], nodes: {n1: 2, n5: 1}, strict: true}]}}
 CASES
 

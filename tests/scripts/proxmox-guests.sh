@@ -49,6 +49,8 @@ night=(run site-patch-night.yaml --scale 1 --set 'timeline.0.patch={cluster: pve
 expect_exit 0 "$orrery" "${night[@]}"
 has page.html 'Organisation:</b> Ash &amp; Co' 'Tuesday, 2027-03-09' 'away for 20' '1&#160;VM is interrupted' 'a container restarts when it moves' \
     'db cannot migrate for'
+! grep -q 'no memory to spare' page.html || fail "the risks count the limit of a container"
+expect_exit 0 "$orrery" validate site.yaml --only setup.steps
 expect_exit 0 "$orrery" "${night[@]}" --set "window-date='2027-03-10'" --set nodes.b.reserve=1000MiB --set nodes.c.reserve=1000MiB
 has page.html 'b is overfilled'
 ! grep -q 'cannot migrate for' page.html || fail "Tuesday's job runs on a Wednesday"
@@ -65,6 +67,19 @@ has site-imported.yaml 'team: {nics: 2, balance: failover}' 'nics: [vmbr0, coros
 put nodes/a/interfaces 'iface vmbr0 inet manual' 'ovs_ports mgmt eno1' 'iface mgmt inet static' 'address 192.0.2.1/24'
 import 0
 has site-imported.yaml 'portals: [vmbr0]' 'migration-networks: [vmbr0]'
+
+# A netmask may come first, Open vSwitch has its own words for bonds, and a mesh is marked.
+put nodes/a/interfaces 'iface vmbr0 inet static' 'netmask 25' 'address 192.0.2.2' 'ovs_ports bond0' 'iface bond0 inet manual' 'ovs_bonds eno1 eno2' \
+    'ovs_options lacp=active bond_mode=balance-tcp' 'iface eno3 inet static' 'address 192.0.2.129/26' 'iface eno4 inet static' 'address 192.0.2.129/26'
+import 0
+has site-imported.yaml 'portals: [vmbr0]' 'balance: connections' 'a full mesh'
+
+# The host that dies is the one whose guests use most, and its HA resource with a local disk stays down.
+put nodes/b/qemu-server/102.conf 'name: lone' 'memory: 256' 'scsi0: local:102/d.raw,size=1G'
+put ha/resources.cfg 'vm: 100' '' 'vm: 102'
+import 0
+expect_exit 1 "$orrery" run site-host-dies.yaml --scale 1
+expect_said 'expected `lone.state == running`'
 
 while IFS='|' read -r line said; do
     put nodes/b/qemu-server/102.conf "$line"

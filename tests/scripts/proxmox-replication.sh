@@ -84,3 +84,10 @@ for line in 'schedule */' 'schedule 25:00' 'schedule often' 'rate fast'; do
     import 2 "target b\n\t$line"
     expect_said 'replication.cfg:4'
 done
+
+# A failover soon after a sync names the worst case, and validate does not wait a day for the next sync.
+gives 'every: 24h' 'target b\n\tschedule daily'
+expect_exit 0 "$orrery" run site-host-dies.yaml --scale 1
+tr -s ' \n' ' ' <out | grep -q 'just before a sync would lose 24 h' || fail "the report lacks the worst case"
+expect_exit 0 "$orrery" validate site.yaml
+! tr -s ' \n' ' ' <out | grep -q 'checkup does not end' || fail "validate waits for the job"
