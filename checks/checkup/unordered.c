@@ -253,6 +253,10 @@ static void add_decisions(struct ordered *ordered, const struct situation *s, ui
     const struct judge_vm_health *health = &s->health->vms[vm];
     if (s->vms[vm].at_site->cluster == SIM_NONE) {
         add_instant(ordered, power, MAY_BECOME(POWER_IS_OFF), left_off_by_host_at(s, vm));
+        /* A guest without HA may lie on Ceph, whose volume treats it like the cluster's own VMs. */
+        if (may_be_left_off_by_volume(s, vm)) {
+            add_instant(ordered, power, MAY_BECOME(POWER_IS_OFF), health->gone_at);
+        }
     } else {
         add_instant(ordered, power, MAY_BECOME(POWER_IS_OFF),
                     may_cluster_leave_off(s, vm) ? s->now : JUDGE_NOT_YET);

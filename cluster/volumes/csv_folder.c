@@ -15,11 +15,14 @@ struct directory {
 };
 
 /* Builds the path of a file in the folder. Returns DENIED if the node was fenced since it first
- * used the folder. */
+ * used the folder, unless its VM outlives a fence. */
 static enum rt_error find_path(struct folder *folder, const char *name, char out[CSV_PATH_BYTES])
 {
     struct directory *directory = (struct directory *)folder;
     const struct csv_service *service = directory->self.volume->service;
+    if (csv_is_unmanaged(directory->self.volume, directory->self.disk)) {
+        directory->tenure = (struct tenure){0};
+    }
     bool holds = tenure_holds(&directory->tenure, service->first_incarnation, service->incarnation);
     directory->self.incarnation = directory->tenure.incarnation;
     if (!folder_join(directory->self.path, name, out)) {

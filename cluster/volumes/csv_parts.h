@@ -172,6 +172,10 @@ static inline uint64_t csv_key(const struct csv_volume *volume)
 }
 
 /* ---- csv_service.c ---- */
+/* Returns whether a disk on the volume belongs to a VM that the cluster does not manage. No other
+ * node starts such a VM, so it outlives a fence of this node. */
+bool csv_is_unmanaged(const struct csv_volume *volume, const struct storage_volume *disk);
+
 void csv_changed(struct csv_volume *volume);
 /* Calls `step` after each change of the volume, and at the time that it returned. */
 RT_BLOCKS void csv_follow(struct csv_volume *volume, rt_time (*step)(struct csv_volume *));

@@ -84,9 +84,7 @@ static void on_database(void *context, const char *key)
     csv_roles_wake(service);
 }
 
-/* Returns whether a disk on the volume belongs to a VM that the cluster does not manage. No other
- * node starts such a VM, so it outlives a fence of this node. */
-static bool is_unmanaged(const struct csv_volume *volume, const struct storage_volume *disk)
+bool csv_is_unmanaged(const struct csv_volume *volume, const struct storage_volume *disk)
 {
     const struct vms_vm *vm = volume != NULL && volume->settings->has_unmanaged_vms
                                   ? vms_find(volume->service->vms, disk->vm)
@@ -98,7 +96,7 @@ static void spare_unmanaged_vms(struct csv_service *service)
 {
     const struct storage_volume *disk = NULL;
     for (uint32_t at = 0; (disk = storage_next_disk(service->storage, &at)) != NULL;) {
-        if (is_unmanaged(csv_volume_under(service, disk), disk)) {
+        if (csv_is_unmanaged(csv_volume_under(service, disk), disk)) {
             fence_spare_vm(service->storage, disk->vm);
         }
     }
@@ -109,7 +107,7 @@ static void keep_unmanaged_files(const struct csv_service *service)
 {
     for (uint32_t i = 0; i < service->volume_count; i++) {
         for (struct csv_file *file = service->volumes[i].files; file != NULL; file = file->next) {
-            if (is_unmanaged(file->volume, file->disk)) {
+            if (csv_is_unmanaged(file->volume, file->disk)) {
                 file->incarnation = service->incarnation;
             }
         }

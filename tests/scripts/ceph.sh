@@ -32,6 +32,12 @@ holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order:
 stalls 'live-migrate: {vm: db, to: pve2}, outcome: succeeded' 0s 1s --set vms.db.ha=ignored
 stalls 'fault: {link: pve5/lan, down: true, for: 80s}' 0s 30s --set vms.db.ha=ignored --set end.at=3min
 stalls 'fault: {switch: lan, crash: true, for: 80s}' 0s 5s --set vms.db.ha=ignored
+# Its folder of snapshots outlives the removal too.
+holds 'apply-snapshot: db, outcome: any}, {at: 15s, power: {machine: db, do: power-off}}, {at: 20s, fault: {link: pve5/lan, down: true, for: 80s}},
+    {at: 110s, power: {machine: db, do: power-on}}, {at: 115s, snapshot: db, outcome: succeeded' 'db.io.failed == 0' --set vms.db.ha=ignored
+# A checkup starts it after a maintenance that shuts VMs down.
+holds 'maintenance: {volume: lab/rbd, for: 2s}}, {at: 30s, checkup: {new-order: false}, as: look' 'look.end and db.state == running' \
+    --set vms.db.ha=ignored --set $rbd.maintenance=shut-down
 
 # Disks hang below min-size, until a host is back or the data is recovered.
 two='fault: {machine: [pve2, pve3], crash: true'

@@ -91,3 +91,7 @@ expect_exit 0 "$orrery" run site-host-dies.yaml --scale 1
 tr -s ' \n' ' ' <out | grep -q 'just before a sync would lose 24 h' || fail "the report lacks the worst case"
 expect_exit 0 "$orrery" validate site.yaml
 ! tr -s ' \n' ' ' <out | grep -q 'checkup does not end' || fail "validate waits for the job"
+
+# A guest without HA can be started before its job has opened the disks.
+expect_exit 0 "$orrery" run site.yaml --set vms.db.ha=ignored --set 'end={at: 10s}' --set 'expect=[db.state == running]' \
+    --set 'timeline=[{at: 15us, power: {machine: db, do: power-off}}, {at: 115us, power: {machine: db, do: power-on}}]'
