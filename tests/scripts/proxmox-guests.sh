@@ -143,3 +143,7 @@ expect_exit 0 "$orrery" run "$examples/corosync-is-lost.yaml" --set "timeline=[$
 expect_exit 0 "$orrery" run "$examples/corosync-is-lost.yaml" --set "timeline=[$cut, for: 1min}}]" --set 'expect=[pve3.state == running]'
 expect_exit 1 "$orrery" validate "$examples/overcommit.yaml" --cell used=120MiB
 expect_said 'without overfilling pve2'
+
+# A backup that is told to fail breaks no oracle, however quiet the cluster is.
+expect_exit 0 "$orrery" run "$root/scenarios/fuzz/proxmox-guests.yaml" --set 'end={at: 90s}' --set 'expect=[]' \
+    --set 'timeline=[{at: 80s, backup: {volume: nas/guests, fails-after: 64KiB}, outcome: failed}]'

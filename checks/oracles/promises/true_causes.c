@@ -67,6 +67,13 @@ static bool hit_lowered_disk_wait(const struct scenario_item *item, uint32_t cau
            item->action.migrate.policy.disk_wait_ns < USUAL_DISK_WAIT_NS;
 }
 
+/* Returns whether a backup has lost its target as its own `fails-after` asks. */
+static bool was_told_to_fail(const struct scenario_item *item, uint32_t cause)
+{
+    return cause == CAUSE_STORAGE_OFFLINE && item->kind == SCENARIO_BACKUP &&
+           item_quantity(item, "fails-after") != QUANTITY_ABSENT;
+}
+
 static bool is_calm(const struct oracle_run *oracle, const struct order *order)
 {
     const struct state *state = oracle->state;
@@ -162,7 +169,8 @@ static bool needs_change(const struct oracle_run *oracle, const struct order *or
 /* Returns whether the cause breaks one of R2 to R4. The start of the run counts as an order. */
 static bool is_spurious(const struct oracle_run *oracle, const struct order *order, uint32_t cause)
 {
-    if (!is_calm(oracle, order) || hit_lowered_disk_wait(order->item, cause)) {
+    if (!is_calm(oracle, order) || hit_lowered_disk_wait(order->item, cause) ||
+        was_told_to_fail(order->item, cause)) {
         return false;
     }
     if (cause_rows[cause].is_transient) {
