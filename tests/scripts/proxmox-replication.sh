@@ -93,5 +93,6 @@ expect_exit 0 "$orrery" validate site.yaml
 ! tr -s ' \n' ' ' <out | grep -q 'checkup does not end' || fail "validate waits for the job"
 
 # A guest without HA can be started before its job has opened the disks.
-expect_exit 0 "$orrery" run site.yaml --set vms.db.ha=ignored --set 'end={at: 10s}' --set 'expect=[db.state == running]' \
-    --set 'timeline=[{at: 15us, power: {machine: db, do: power-off}}, {at: 115us, power: {machine: db, do: power-on}}]'
+sed 's/\[started, ignored\]/[ignored, started]/' "$root/scenarios/fuzz/proxmox-replication.yaml" >ignored.yaml
+expect_exit 0 "$orrery" run ignored.yaml --set 'end={at: 10s}' --set 'expect=[web.state == running]' \
+    --set 'timeline=[{at: 15us, power: {machine: web, do: power-off}}, {at: 115us, power: {machine: web, do: power-on}}]'
