@@ -28,7 +28,7 @@ vms:
     memory: 96MiB
     nics: [lan]
     disks: [64MiB]
-    guest: {image: plain, services: {store: {run: sh /bin/store, ready: test -e /tmp/ready}}}
+    guest: {image: plain, commit-interval: 5s, services: {store: {run: sh /bin/store, ready: test -e /tmp/ready}}}
 end: {at: 1500ms}
 END
 build_images world.yaml
