@@ -657,7 +657,9 @@ static step *step_without_vm(struct group *group)
     if (group->leave.wanted || group->groups->parking != PARKING_NONE) {
         if (has_to_release_to_leave(group)) {
             RT_SOMETIMES(!has_to_release(group), "a group leaves before its disks were taken");
-            return group->leave.wanted ? send_and_release_disks : release_disks;
+            /* A VM that is given back has not run here, so it has no writes to send. */
+            const bool sends = group->leave.wanted && group->leave.reason != REASON_GIVEN_BACK;
+            return sends ? send_and_release_disks : release_disks;
         }
         if (group->leave.wanted) {
             return bundle_is_released(group) ? give_away : NULL;

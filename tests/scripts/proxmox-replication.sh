@@ -96,3 +96,5 @@ expect_exit 0 "$orrery" validate site.yaml
 sed 's/\[started, ignored\]/[ignored, started]/' "$root/scenarios/fuzz/proxmox-replication.yaml" >ignored.yaml
 expect_exit 0 "$orrery" run ignored.yaml --set 'end={at: 10s}' --set 'expect=[web.state == running]' \
     --set 'timeline=[{at: 15us, power: {machine: web, do: power-off}}, {at: 115us, power: {machine: web, do: power-on}}]'
+
+expect_exit 0 "$orrery" run "$root/tests/cluster/replica/given-back.yaml"
