@@ -133,7 +133,7 @@ expect_account() {
     expect_said 'finds 0 bytes instead of 7'
     expect_said "2 ended with status 7 after 'no room for 3'; 1 timed out"
 }
-expect_exit 5 "$orrery" fuzz keyed.yaml --jobs 1 --runs 6 --faults machine --no-shrink --json new.json --html page.html --write-baseline new-baseline.json
+expect_exit 5 "$orrery" fuzz keyed.yaml --jobs 1 --runs 12 --faults machine --no-shrink --json new.json --html page.html --write-baseline new-baseline.json
 expect_account 'the finding'
 holds '.[0].scenarios[0].findings | length == 1 and .[0].count > 1 and .[0].cause == "* cannot use *.key"' new.json
 expect_exit 0 "$orrery" explain findings/*
