@@ -6,12 +6,14 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_proxmox.h"
+#include "checks/judge/judge_within.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "language/item.h"
 #include "language/part_labels.h"
 #include "language/part_names.h"
 #include "language/scenario_clusters.h"
+#include "language/scenario_expect.h"
 #include "language/scenario_places.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -337,11 +339,35 @@ static void add_waiting_clients(const struct survey *s)
 
 /* ---- limits that tested nothing ---- */
 
+/* Takes each `within` whose fault or order did not make its condition false during the period. It
+ * would hold with any shorter period too. */
+static void take_empty_periods(const struct survey *s, struct cases *cases)
+{
+    const struct judge *judge = s->result->judge;
+    for (uint32_t i = 0; i < s->scenario->expect_count; i++) {
+        const uint32_t trigger =
+            judge_within_never_waited(judge, i) ? judge_within_trigger(judge, i) : SIM_NONE;
+        if (trigger != SIM_NONE) {
+            const char *name = s->scenario->timeline[trigger].given;
+            struct report_text clause = {0};
+            report_add(&clause,
+                       "`%s` tested no recovery: %s did not make the condition false in that time",
+                       s->scenario->expect[i].text, name);
+            take_case(s, cases, name, clause.bytes);
+        }
+    }
+}
+
 /* A sweep gets none of these, because the occasion may come in another of its runs. */
 static void add_untested_limits(const struct survey *s)
 {
+    if (s->scenario->sweep.source != NULL) {
+        return;
+    }
+
     struct cases cases = {.kind = CAVEAT_UNTESTED_LIMIT};
-    for (uint32_t i = 0; i < s->uncovered.covers.count && s->scenario->sweep.source == NULL; i++) {
+    take_empty_periods(s, &cases);
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
         const struct cover *cover = &s->uncovered.covers.items[i];
         const char *reason = untested_limit_reason(&s->uncovered, cover);
         if (reason != NULL) {

@@ -3,6 +3,7 @@
 #include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_replica.h"
+#include "checks/judge/judge_within.h"
 #include "checks/verdict/caveat.h"
 #include "language/action.h"
 #include "language/item.h"
@@ -151,7 +152,7 @@ static uint32_t harms_measured(const char *action, const char *property)
 }
 
 /* Returns whether a cover has watched the VM's state during the outage. A `within` stops watching
- * when it is met. */
+ * when it is met. If it never had to wait, it has missed an outage that outlasts its period. */
 static bool has_watched(const struct uncovered *s, const struct cover *cover,
                         const struct outage *outage)
 {
@@ -164,6 +165,10 @@ static bool has_watched(const struct uncovered *s, const struct cover *cover,
     const struct scenario_expect *expect = &s->result->scenario->expect[cover->expectation];
     struct judge_expectation result;
     judge_expectation(s->result->judge, cover->expectation, &result);
+    if (judge_within_never_waited(s->result->judge, cover->expectation) &&
+        outage->ended > result.decided_at + expect->within_ns) {
+        return false;
+    }
     return expect->kind != SCENARIO_EXPECT_WITHIN ||
            (outage->began <= result.decided_at &&
             outage->ended >= result.decided_at - expect->within_ns);

@@ -71,23 +71,69 @@ static bool has_succeeded(const struct run_result *result, struct scenario_part 
     return facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED;
 }
 
-/* Returns whether all traffic of this kind ended before the first order or fault. If some of it
- * comes later, the early part is a baseline. */
-static bool has_ended_early(const struct run_result *result, struct scenario_part traffic)
+/* When traffic ran, beside the orders and faults that can concern it. */
+struct overlap {
+    bool has_met;      /* Traffic of its kind ran during one of them. */
+    bool has_followed; /* Traffic of its kind began after one had ended. */
+    bool has_preceded; /* Traffic of its kind ended before one began. */
+};
+
+/* Returns whether the item is a fault, or an order that is not about a VM other than the traffic's. */
+static bool can_disturb(const struct scenario_item *item, const struct scenario_item *traffic)
+{
+    if (!item_is_order(item)) {
+        return item_role_of(item) == ITEM_BREAKS;
+    }
+    const struct scenario_part vm = {SCENARIO_VM, item_target_vm(item)};
+    return vm.index == SIM_NONE || traffic->kind == SCENARIO_VIDEO ||
+           item_part(traffic, "to").kind != SCENARIO_VM ||
+           scenario_same_part(item_part(traffic, "to"), vm) ||
+           scenario_same_part(item_part(traffic, "from"), vm);
+}
+
+static struct overlap overlap_of(const struct run_result *result, struct scenario_part traffic)
 {
     const struct scenario *scenario = result->scenario;
-    sim_time first_change = SIM_NEVER;
+    const struct scenario_item *own = &scenario->timeline[traffic.index];
+    sim_time first_start = SIM_NEVER;
     sim_time last_end = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        const struct judge_item *facts = judge_item(result->judge, i);
-        if (item->kind == scenario->timeline[traffic.index].kind) {
-            last_end = max_i64(last_end, facts->ended_at);
-        } else if (item_is_order(item) || item_role_of(item) == ITEM_BREAKS) {
-            first_change = min_i64(first_change, facts->started_at);
+        if (scenario->timeline[i].kind == own->kind) {
+            first_start = min_i64(first_start, judge_item(result->judge, i)->started_at);
+            last_end = max_i64(last_end, judge_item(result->judge, i)->ended_at);
         }
     }
-    return first_change != SIM_NEVER && last_end < first_change;
+
+    struct overlap overlap = {0};
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_item *change = judge_item(result->judge, i);
+        if (change->started_at != SIM_NEVER && can_disturb(&scenario->timeline[i], own)) {
+            overlap.has_preceded |= last_end < change->started_at;
+            overlap.has_followed |=
+                first_start > change->ended_at && change->ended_at > change->started_at;
+            overlap.has_met |= last_end >= change->started_at && first_start <= change->ended_at;
+        }
+    }
+    return overlap;
+}
+
+/* Returns whether all traffic of this kind ended before the order or fault. If some of it comes
+ * later, the early part is a baseline. */
+static bool has_ended_early(const struct run_result *result, struct scenario_part traffic)
+{
+    const struct overlap overlap = overlap_of(result, traffic);
+    return overlap.has_preceded && !overlap.has_met &&
+           (!overlap.has_followed ||
+            result->scenario->timeline[traffic.index].trigger == SCENARIO_AT);
+}
+
+/* Returns whether traffic with a fixed start came after all orders and faults. Traffic that waits
+ * for a condition is meant to look at the time after it. */
+static bool has_begun_late(const struct run_result *result, struct scenario_part traffic)
+{
+    const struct overlap overlap = overlap_of(result, traffic);
+    return overlap.has_followed && !overlap.has_met &&
+           result->scenario->timeline[traffic.index].trigger == SCENARIO_AT;
 }
 
 /* ---- the table ---- */
@@ -95,7 +141,7 @@ static bool has_ended_early(const struct run_result *result, struct scenario_par
 enum measure {
     OF_HARM,  /* It is 0 without the occasion. */
     OF_WORK,  /* It is 0 too, and a demand for exactly 0 denies the occasion (L3). */
-    OF_ORDER, /* It has any value, because an order takes time even without work. */
+    OF_ORDER, /* It has any value, because an item takes time even without work. */
     SO_FAR,   /* It has any value, and a longer measurement would have met the occasion. */
 };
 
@@ -133,7 +179,9 @@ static const struct occasion {
     {"@(drain|return)", "@(longest-pause|duration|failed)", OF_ORDER, "moved", has_succeeded,
      "it had no VM to move"},
     {"@(ping|request|video)", "@(lost*|failed|reconnects|longest-*|stall*|rtt.*|latency.*)", SO_FAR,
-     NULL, has_ended_early, "it ended before the first order or fault"},
+     NULL, has_ended_early, "it ended before the order or fault"},
+    {"@(ping|request|video)", "@(lost*|failed|reconnects|longest-*|stall*)", OF_ORDER, NULL,
+     has_begun_late, "it began only after the order or fault had ended"},
     {0},
 };
 

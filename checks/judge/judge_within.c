@@ -5,6 +5,8 @@
  *      makes it false, it has to become true again by the end of the period.
  *  W3. A fault may act during the whole period, and an order until it ends. Any other trigger has
  *      acted when it becomes true. */
+#include "checks/judge/judge_within.h"
+
 #include "checks/judge/judge_private.h"
 #include "checks/judge/unrest.h"
 #include "language/expression/expectation_reads.h"
@@ -17,22 +19,34 @@ static const struct scenario_expect *expect_of(const struct judge_expect_state *
     return &state->judge->scenario->expect[state->index];
 }
 
-/* Returns whether the trigger is a fault, a harm, or an order that is still under way (W3). */
-static bool may_trigger_act(const struct judge_expect_state *state)
+static sim_time period_start(const struct judge_expect_state *state)
+{
+    return state->deadline - expect_of(state)->within_ns;
+}
+
+/* Returns the fault whose start began the period, or such an order that had not ended before `at`.
+ * Returns SIM_NONE for any other trigger. */
+static uint32_t find_trigger(const struct judge_expect_state *state, sim_time at)
 {
     const struct judge *judge = state->judge;
     const struct scenario_expect *expect = expect_of(state);
-    const sim_time began = state->deadline - expect->within_ns;
     for (uint32_t i = 0; i < judge->scenario->item_count; i++) {
         const struct scenario_item *item = &judge->scenario->timeline[i];
-        if (judge->items[i].started_at == began &&
+        if (judge->items[i].started_at == period_start(state) &&
             expression_reads(expect->after, (struct scenario_part){SCENARIO_ACTION, i}, "*") &&
             (item_role_of(item) == ITEM_BREAKS ||
-             (item_is_order(item) && judge->items[i].ended_at >= judge->now))) {
-            return true;
+             (item_is_order(item) && judge->items[i].ended_at >= at))) {
+            return i;
         }
     }
-    return expression_needs_harm(expect->after);
+    return SIM_NONE;
+}
+
+/* Returns whether the trigger is a fault, a harm, or an order that is still under way (W3). */
+static bool may_trigger_act(const struct judge_expect_state *state)
+{
+    return find_trigger(state, state->judge->now) != SIM_NONE ||
+           expression_needs_harm(expect_of(state)->after);
 }
 
 static void await_deadline(const struct judge_expect_state *state)
@@ -46,6 +60,9 @@ static void on_holds(void *context, enum truth truth)
 {
     struct judge_expect_state *state = context;
     const struct judge *judge = state->judge;
+    if (state->deadline == SIM_NEVER ? truth == TRUTH_TRUE : judge->now == period_start(state)) {
+        state->rose_at = judge->now;
+    }
     if (state->deadline == SIM_NEVER || judge->now > state->deadline) {
         return;
     }
@@ -122,4 +139,17 @@ void judge_within_finish(struct judge_expect_state *state)
         state->held = TRUTH_UNKNOWN;
     }
     state->is_open = state->held == TRUTH_UNKNOWN;
+}
+
+bool judge_within_never_waited(const struct judge *judge, uint32_t expectation)
+{
+    const struct judge_expect_state *state = &judge->expectations[expectation];
+    /* A condition that became true together with the trigger is its effect. */
+    return state->held == TRUTH_TRUE && state->was_true_at_first && !state->has_fallen &&
+           state->rose_at != period_start(state);
+}
+
+uint32_t judge_within_trigger(const struct judge *judge, uint32_t expectation)
+{
+    return find_trigger(&judge->expectations[expectation], 0);
 }

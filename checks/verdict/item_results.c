@@ -218,6 +218,25 @@ static void add_unstarted(struct verdict_list *list, const struct run_evidence *
     }
 }
 
+/* Appends a caveat for the first repetition that `times` has asked for, and the end has cut off. */
+static void add_dropped_repetition(struct verdict_list *list, const struct run_evidence *run,
+                                   uint32_t item)
+{
+    const struct scenario_item *own = &run->scenario->timeline[item];
+    const bool is_fault = kind_of(own) == VERDICT_FAULT;
+    if (own->times == QUANTITY_ABSENT || own->every_ns == QUANTITY_ABSENT ||
+        judge_action_start(run->judge, item - 1) == SIM_NEVER ||
+        !(is_fault || was_planned(run, item))) {
+        return;
+    }
+
+    struct report_text clause = {0};
+    report_add(&clause, "the run ended after %u of the %u times of %s (%s)", own->repetition - 1,
+               own->repetitions, own->given, action_of(own)->word);
+    caveat_add(list, is_fault ? CAVEAT_UNSTARTED_FAULT : CAVEAT_UNSTARTED_ORDER, own->given,
+               clause.bytes);
+}
+
 void item_results_gather(struct verdict_list *list, const struct run_evidence *run)
 {
     const struct scenario *scenario = run->scenario;
@@ -231,6 +250,8 @@ void item_results_gather(struct verdict_list *list, const struct run_evidence *r
             }
         } else if (item->repetition == 1 || item->kind == SCENARIO_CHECKUP) {
             add_unstarted(list, run, i, started);
+        } else {
+            add_dropped_repetition(list, run, i);
         }
     }
 }

@@ -67,6 +67,23 @@ gives '' "$own_cable" 'ping.longest-gap < 10s'
 back='{within: 15s, after: crash.start, holds: db.state == running}'
 gives '' "$crash" "$back"
 gives outage/db "$crash, {at: 25s, fault: {machine: db, freeze: true, for: 3s}}" "$back"
+# A period that ends before the cluster has noticed the fault covers nothing.
+isolation='{at: 5s, fault: {link: [hv1/lan, hv1/front], down: true}, as: cut}'
+gives 'outage/db, untested-limit/cut' "$isolation" '{within: 1s, after: cut.start, holds: db.state == running}'
+gives '' "$isolation" '{within: 15s, after: cut.start, holds: db.state == running}, db.away < 15s'
+gives '' "$crash" '{within: 1s, after: crash.start, holds: hv1.state != running}, db.away < 15s'
+
+flaps='{at: 5s, every: 20s, times: TIMES, fault: {machine: hv3, crash: true, for: 1s}, as: flap}'
+gives unstarted-fault/flap "${flaps/TIMES/3}" 'db.away == 0s'
+gives '' "${flaps/TIMES/2}" 'db.away == 0s'
+
+move='{at: 10s, live-migrate: {vm: db, to: hv2}, as: move}'
+pings='ping: {from: desk, to: db, every: 1s, count: 4}, as: probe'
+gives untested-limit/probe "$move, {at: 20s, $pings}" 'probe.lost == 0'
+gives untested-limit/probe "$move, {at: 1s, $pings}, {at: 2s, live-migrate: {vm: old1, to: hv2}}" 'probe.lost == 0'
+gives '' "$move, {at: 8500ms, $pings}" 'probe.lost == 0'
+gives '' "$move, {when: move.end, delay: 1s, $pings}" 'probe.lost == 0'
+
 night='{at: 5s, patch: {cluster: prod, reboot: 5s}, as: night}'
 gives failed-order/night "$night" 'night.patched <= 3' --set vms.db.migration=none
 gives '' "$night" 'night.patched == 0' --set vms.db.migration=none
