@@ -123,10 +123,6 @@ def headline(timings: Timings, section: str) -> str:
         speeds = ratios(medians("company-drain", "company-host-dies"), "simulated_s", "cpu_s")
         return f"{span(speeds)} simulated seconds in a CPU second, for a drain and a failover"
 
-    def transfers() -> str:
-        speeds = ratios(medians("tcp-"), "peer_cpu_s", "cpu_s")
-        return f"{span(speeds)} times as fast as ns-2, in {len(speeds)} benchmarks"
-
     def guests() -> str:
         rows = medians("amd64-", "sse-")
         qemu, native = ratios(rows, "qemu_cpu_s", "cpu_s"), ratios(rows, "cpu_s", "native_cpu_s")
@@ -138,8 +134,7 @@ def headline(timings: Timings, section: str) -> str:
         speeds = [SERVER_PLANS * 60 / row["cpu_s"] for row in rows]
         return f"{span(speeds)} test cases in a CPU minute, with Redis, PostgreSQL and etcd"
 
-    summarise = {"clusters": clusters, "transfers": transfers, "linux-guests": guests,
-                 "searches-among-servers": servers}.get(section)
+    summarise = {"clusters": clusters, "linux-guests": guests, "searches-among-servers": servers}.get(section)
     if summarise is None:
         raise Failed(f"there is no headline for the section '{section}'")
     try:

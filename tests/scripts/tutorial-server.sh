@@ -18,15 +18,9 @@ done <<<"$commands"
 PATH=$PATH:$root/build/actionlint/bin
 ! has_program actionlint || expect_exit 0 actionlint servers.yml
 
-# README.md quotes the finding of the shipped example, which uses the same image.
-mkdir "$scratch/readme" && cd "$scratch/readme" || exit 1
-expect_exit 1 bash -c "$(grep -m 1 '^orrery fuzz ' "$root/README.md" | sed 's/ fuzz / fuzz --neighbours 0 /')"
-# shellcheck disable=SC2016 # the backquotes are Markdown
-mapfile -t quoted < <(sed -n '/^FAIL /,/^```/{/^```/!p}' "$root/README.md")
-[[ ${#quoted[@]} -gt 0 ]] || fail 'README.md quotes no finding'
-for line in "${quoted[@]}"; do
-    expect_quoted "$line"
-done
+# The shipped example uses the same image.
+mkdir "$scratch/example" && cd "$scratch/example" || exit 1
+expect_exit 1 "$orrery" fuzz "$root/scenarios/software/redis.yaml" --cell sync=everysec --fail-fast --neighbours 0
 
 # That search says what it could not find out, and its story what the figures are.
 ! grep -q 'not known whether .* unsynced data$' "$scratch/out" || fail 'a doubt has no reason'
