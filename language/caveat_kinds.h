@@ -39,10 +39,10 @@
     ROW(CAVEAT_OVERFILLED, "overfilled", "a node", "Its guests used more memory than it has, so a real one would swap or kill a guest.") \
     /* A run that ended early. */ \
     ROW(CAVEAT_CUT_SHORT, "cut-short", "none", "The `at-most` of `end` stopped the run, and no expectation says that it would.") \
-    ROW(CAVEAT_EARLY_END, "early-end", "none", "The run ended before a reaction that breaks an expectation or stops a VM, or while the node of a VM was isolated.") \
+    ROW(CAVEAT_EARLY_END, "early-end", "none", "The run ended before a reaction that breaks an expectation or stops a VM, before a busier phase of a guest, or while the node of a VM was isolated.") \
     ROW(CAVEAT_UNSTARTED_ORDER, "unstarted-order", "an order or an `exec`", "It never started, and is no reaction to a harm.") \
     /* Faults that tested nothing. */ \
-    ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started.") \
+    ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started, or fewer `times` than the file says.") \
     ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \
     /* Workloads, and what Orrery did for a guest. */ \
     ROW(CAVEAT_WRONG_ANSWERS, "wrong-answers", "a workload and a property, as in `w/lost`", "The servers gave wrong answers of a kind that no expectation is about.") \
@@ -65,7 +65,7 @@
     ROW(CAVEAT_UNSUCCESSFUL_ORDER, "unsuccessful-order", "an order", "The order succeeded in no plan of the search.") \
     ROW(CAVEAT_UNJUDGED_PLANS, "unjudged-plans", "none", "Some plans of the search have no verdict.") \
     ROW(CAVEAT_SKIPPED_CHECK, "skipped-check", "a check", "`orrery validate` left out all or part of a check that applies.") \
-    ROW(CAVEAT_OTHER_CELLS, "other-cells", "none", "`orrery validate` tested one of several cells.") \
+    ROW(CAVEAT_OTHER_CELLS, "other-cells", "none", "`orrery validate` tested one of several cells, or a run one value of `ranges` or one point of its sweep.") \
     ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
     /* The model. */ \
     ROW(CAVEAT_GUESS, "guess", "an entry of `assumptions`", "The scenario guesses something that bears on the run, and nobody has corrected or confirmed it.") \

@@ -160,6 +160,8 @@ struct scenario {
     uint32_t report_count;
     struct scenario_best best;
     struct scenario_finding finding;
+    const char
+        *first_range; /* A variable of `ranges` that has its first value by default, or NULL. */
     struct scenario_name *names; /* of all of the above but expectations */
     uint32_t name_count;
 };

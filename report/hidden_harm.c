@@ -1,6 +1,7 @@
 /* report/hidden_harm.c - one rule for each harm that no property of a VM measures. */
 #include "report/hidden_harm.h"
 
+#include "base/min_max.h"
 #include "base/quantity.h"
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_groups.h"
@@ -368,6 +369,55 @@ static void describe_isolation(struct report_text *clause, const struct uncovere
     }
 }
 
+/* Returns the start of a phase that raises a value, and that the run has not reached; else 0. A daily
+ * pattern says nothing about the hours that a file means to test. */
+static sim_time find_unreached(const struct uncovered *run, const struct scenario_phases *phases,
+                               int64_t base)
+{
+    for (uint32_t i = 0; i < phases->count; i++) {
+        const struct scenario_phase *phase = &phases->items[i];
+        if (phase->at_ns != QUANTITY_ABSENT && phase->at_ns >= run->result->simulated_ns &&
+            phase->value > base) {
+            return phase->at_ns;
+        }
+    }
+    return 0;
+}
+
+static void describe_unreached_phase(struct report_text *clause, const struct uncovered *run,
+                                     uint32_t vm)
+{
+    const struct scenario_guest *guest = &run->result->scenario->vms[vm].guest;
+    sim_time start = max_i64(find_unreached(run, &guest->demand.phases, guest->demand.size_bytes),
+                             find_unreached(run, &guest->dirty.phases, guest->dirty.rate_bps));
+    for (uint32_t i = 0; i < guest->writer_count && start == 0; i++) {
+        start = find_unreached(run, &guest->writers[i].phases, guest->writers[i].touch_per_hour);
+    }
+    for (uint32_t i = 0; i < guest->io_count && start == 0; i++) {
+        start = find_unreached(run, &guest->io[i].phases, guest->io[i].requests_per_hour);
+    }
+
+    char figure[REPORT_FIGURE_BYTES];
+    if (start > 0 && run->covers.count > 0 && run->result->ending != RUN_ENDS_AT_UNTIL) {
+        report_add(clause, "the run ended before the busier phase of %s at %s", name_of(run, vm),
+                   report_moment(start, figure));
+    }
+}
+
+/* The health of a replica is only about the disks that it has. */
+static void describe_added_disk(struct report_text *clause, const struct uncovered *run,
+                                uint32_t vm)
+{
+    const struct scenario_vm *own = &run->result->scenario->vms[vm];
+    for (uint32_t i = 0; i < own->disk_count && clause->length == 0; i++) {
+        if (own->disks[i].is_created && !own->disks[i].replicate &&
+            judge_disk_is_attached(run->result->judge, vm, i) &&
+            covers_have(&run->covers, vm_part(vm), "replica.*")) {
+            report_add(clause, "the disk that was added to %s is not replicated", name_of(run, vm));
+        }
+    }
+}
+
 const struct hidden_harm hidden_harms[] = {
     {CAVEAT_SPLIT_BRAIN, describe_split_brain},
     {CAVEAT_STILL_DOWN, describe_ended_program},
@@ -381,5 +431,7 @@ const struct hidden_harm hidden_harms[] = {
     {CAVEAT_UNDONE_MOVE, describe_undone_move},
     {CAVEAT_STILL_DOWN, describe_maintenance},
     {CAVEAT_EARLY_END, describe_isolation},
+    {CAVEAT_EARLY_END, describe_unreached_phase},
+    {CAVEAT_UNPROTECTED, describe_added_disk},
     {0},
 };

@@ -405,12 +405,12 @@ struct risk_survey {
     sim_time end;
 };
 
-/* Adds a risk if it touches the window, and returns whether it does. */
+/* Adds a risk if it touches the window or is left behind by it, and returns whether it does. */
 static bool add_risk(const struct risk_survey *survey, sim_time from, sim_time until,
                      const char *text)
 {
     struct maintenance_window *window = survey->window;
-    const bool touches = until > window->from && from < window->until;
+    const bool touches = until > window->from && (from < window->until || until >= survey->end);
     if (touches) {
         insert(window, &window->risks,
                (struct window_period){.name = survey->cluster,
@@ -562,7 +562,7 @@ sim_time window_time_at_risk(const struct maintenance_window *window)
     sim_time counted = 0;
     for (const struct window_period *risk = window->risks; risk != NULL; risk = risk->next) {
         const sim_time until = max_i64(counted, min_i64(risk->until, window->until));
-        sum += until - max_i64(risk->from, counted);
+        sum += max_i64(until - max_i64(risk->from, counted), 0);
         counted = until;
     }
     return sum;

@@ -8,6 +8,7 @@
 #include "language/item.h"
 #include "language/scenario_clusters.h"
 #include "language/scenario_places.h"
+#include "report/empty_work.h"
 #include "report/sections.h"
 
 #include <string.h>
@@ -24,10 +25,19 @@ struct visitor {
 static bool brings_data(const struct scenario *scenario, const struct scenario_vm *vm,
                         const struct scenario_vm_disk *disk)
 {
-
     return disk->used_bytes > 0 || vm->from.source != NULL ||
            (disk == vm->disks && vm->guest.boot.kind == SCENARIO_BOOT_DISK) ||
            scenario_place_of(scenario, disk).has_image;
+}
+
+static bool has_only_empty_disks(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (brings_data(scenario, vm, &vm->disks[i])) {
+            return false;
+        }
+    }
+    return vm->disk_count > 0;
 }
 
 /* Calls the visitor if the VM has disks and all of them began empty. `work` names the operation
@@ -36,12 +46,7 @@ static void visit_vm(const struct scenario *scenario, const struct visitor *visi
                      const char *work, uint32_t index)
 {
     const struct scenario_vm *vm = &scenario->vms[index];
-    for (uint32_t i = 0; i < vm->disk_count; i++) {
-        if (brings_data(scenario, vm, &vm->disks[i])) {
-            return;
-        }
-    }
-    if (vm->disk_count > 0) {
+    if (has_only_empty_disks(scenario, vm)) {
         visitor->visit(visitor->context, work, vm->name, vm->label.shown);
     }
 }
@@ -58,6 +63,23 @@ static bool is_empty_volume(const struct scenario *scenario, const struct scenar
         }
     }
     return volume->image == NULL;
+}
+
+bool empty_work_has_no_data(const struct run_result *result, struct scenario_part part)
+{
+    const struct scenario *scenario = result->scenario;
+    if (part.kind != SCENARIO_ACTION) {
+        return has_only_empty_disks(scenario, &scenario->vms[part.index]);
+    }
+
+    const struct scenario_item *item = &scenario->timeline[part.index];
+    if (item->kind == SCENARIO_BACKUP) {
+        const struct scenario_volume volume =
+            scenario_file_system(scenario, item_part(item, "volume"));
+        return is_empty_volume(scenario, &volume);
+    }
+    const uint32_t vm = item_target_vm(item);
+    return vm != SIM_NONE && has_only_empty_disks(scenario, &scenario->vms[vm]);
 }
 
 /* Calls the visitor if the timeline item moved disks, or backed up a volume, that began empty. */

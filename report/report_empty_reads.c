@@ -6,6 +6,7 @@
 #include "checks/judge/judge_disks.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_vms.h"
+#include "report/empty_work.h"
 #include "report/sections.h"
 
 /* The text names VMs of which at least this share of the reads found no data. */
@@ -27,6 +28,12 @@ static uint64_t empty_reads(const struct run_result *result, uint32_t vm)
     return has_dynamic_disk(&result->scenario->vms[vm])
                ? judge_disks(result->judge, vm)->instant_reads
                : 0;
+}
+
+bool empty_work_reads_nothing(const struct run_result *result, struct scenario_part vm)
+{
+    const struct judge_disks *disks = judge_disks(result->judge, vm.index);
+    return 2 * empty_reads(result, vm.index) > disks->done;
 }
 
 /* Returns whether the run is about the load on its storage: an expectation reads a figure that

@@ -321,6 +321,8 @@ static void print_risks(FILE *out, const struct maintenance_window *window)
         fputs("<p>Its votes, its total memory, its placement rules and any mirrors always allow "
               "for the crash of one more host.</p>\n",
               out);
+    } else if (window->risks != NULL && window_time_at_risk(window) == 0) {
+        fputs("<p>After the window, one more crash could keep VMs down.</p>\n", out);
     } else if (window->risks != NULL) {
         fprintf(out, "<p>For %s of the window, one more crash could keep VMs down.</p>\n",
                 report_time(window_time_at_risk(window), figure));

@@ -2,6 +2,7 @@
 #include "report/untested_limits.h"
 
 #include "base/min_max.h"
+#include "checks/judge/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_replica.h"
 #include "language/action.h"
@@ -9,6 +10,7 @@
 #include "language/item.h"
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
+#include "report/empty_work.h"
 #include "report/report_private.h"
 
 #include <fnmatch.h>
@@ -91,27 +93,37 @@ static bool can_disturb(const struct scenario_item *item, const struct scenario_
            scenario_same_part(item_part(traffic, "from"), vm);
 }
 
+/* The time from the first start to the last end of the traffic of one kind. */
+struct span {
+    sim_time from, until;
+};
+
+static struct span span_of(const struct run_result *result, const struct scenario_item *own)
+{
+    const struct scenario *scenario = result->scenario;
+    struct span span = {SIM_NEVER, 0};
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (scenario->timeline[i].kind == own->kind) {
+            span.from = min_i64(span.from, judge_item(result->judge, i)->started_at);
+            span.until = max_i64(span.until, judge_item(result->judge, i)->ended_at);
+        }
+    }
+    return span;
+}
+
 static struct overlap overlap_of(const struct run_result *result, struct scenario_part traffic)
 {
     const struct scenario *scenario = result->scenario;
     const struct scenario_item *own = &scenario->timeline[traffic.index];
-    sim_time first_start = SIM_NEVER;
-    sim_time last_end = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        if (scenario->timeline[i].kind == own->kind) {
-            first_start = min_i64(first_start, judge_item(result->judge, i)->started_at);
-            last_end = max_i64(last_end, judge_item(result->judge, i)->ended_at);
-        }
-    }
-
+    const struct span span = span_of(result, own);
     struct overlap overlap = {0};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_item *change = judge_item(result->judge, i);
         if (change->started_at != SIM_NEVER && can_disturb(&scenario->timeline[i], own)) {
-            overlap.has_preceded |= last_end < change->started_at;
+            overlap.has_preceded |= span.until < change->started_at;
             overlap.has_followed |=
-                first_start > change->ended_at && change->ended_at > change->started_at;
-            overlap.has_met |= last_end >= change->started_at && first_start <= change->ended_at;
+                span.from > change->ended_at && change->ended_at > change->started_at;
+            overlap.has_met |= span.until >= change->started_at && span.from <= change->ended_at;
         }
     }
     return overlap;
@@ -136,6 +148,75 @@ static bool has_begun_late(const struct run_result *result, struct scenario_part
            result->scenario->timeline[traffic.index].trigger == SCENARIO_AT;
 }
 
+/* Returns whether the VM of the traffic stood still only after all traffic of this kind had ended. */
+static bool has_missed_pause(const struct run_result *result, struct scenario_part traffic)
+{
+    const struct scenario_item *own = &result->scenario->timeline[traffic.index];
+    const struct span span = span_of(result, own);
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        if (scenario_same_part(item_part(own, "to"), (struct scenario_part){SCENARIO_VM, o->vm})) {
+            return o->began > span.until;
+        }
+    }
+    return false;
+}
+
+/* Returns the number of faults and orders that have started, and the last of them in the file. */
+static uint32_t count_changes(const struct run_result *result, const struct scenario_item **last)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        if (judge_item(result->judge, i)->started_at != SIM_NEVER &&
+            (item_is_order(item) || item_role_of(item) == ITEM_BREAKS)) {
+            *last = item;
+            count++;
+        }
+    }
+    return count;
+}
+
+/* Without writes, only a fault or an order can delay a replica. */
+static bool has_nothing_to_send(const struct run_result *result, struct scenario_part vm)
+{
+    const struct scenario_item *last = NULL;
+    return has_no_disk_load(result, vm) && count_changes(result, &last) == 0;
+}
+
+/* Returns whether all that happened was the crash of one node that had neither VMs nor storage. */
+static bool has_crashed_empty_node(const struct run_result *result, struct scenario_part vm)
+{
+    const struct scenario_item *only = NULL;
+    return count_changes(result, &only) == 1 && only->kind == SCENARIO_FAULT &&
+           only->action.fault.value[FAULT_CRASH] != QUANTITY_ABSENT &&
+           only->action.fault.machine.kind == SCENARIO_NODE &&
+           result->scenario->volume_count == 0 && judge_outages(result->judge) == NULL &&
+           judge_replica(result->judge, vm.index) == NULL;
+}
+
+static bool has_no_demand(const struct run_result *result, struct scenario_part vm)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (result->scenario->timeline[i].kind == SCENARIO_DEMAND) {
+            return false;
+        }
+    }
+    const struct scenario_guest *guest = guest_of(result, vm);
+    return guest->machine == SCENARIO_MODEL && guest->demand.source == NULL &&
+           guest->all_writer_count == 0 && guest->read_count == 0 && guest->trace.source == NULL;
+}
+
+static bool has_stood_still(const struct run_result *result, struct scenario_part vm)
+{
+    return report_value(result, vm, "longest-pause").number > 0;
+}
+
+static bool has_never_run(const struct run_result *result, struct scenario_part vm)
+{
+    return !result->scenario->vms[vm.index].running &&
+           judge_vm(result->judge, vm.index)->node == SIM_NONE;
+}
+
 /* ---- the table ---- */
 
 enum measure {
@@ -143,6 +224,8 @@ enum measure {
     OF_WORK,  /* It is 0 too, and a demand for exactly 0 denies the occasion (L3). */
     OF_ORDER, /* It has any value, because an item takes time even without work. */
     SO_FAR,   /* It has any value, and a longer measurement would have met the occasion. */
+    OF_NOW,   /* It is as OF_WORK, for a limit that is checked only at the end. */
+    OF_ALL,   /* It is as OF_HARM, for a limit on a pattern. */
 };
 
 /* The occasion is lacking if the property `counter` is 0 and `applies` holds. Either may be NULL. */
@@ -182,8 +265,31 @@ static const struct occasion {
      NULL, has_ended_early, "it ended before the order or fault"},
     {"@(ping|request|video)", "@(lost*|failed|reconnects|longest-*|stall*)", OF_ORDER, NULL,
      has_begun_late, "it began only after the order or fault had ended"},
+    {"@(ping|request)", "@(lost*|failed|reconnects|longest-*)", SO_FAR, NULL, has_missed_pause,
+     "it ended before its VM stood still"},
+    {"@(backup|move-storage|export|restore)", "duration", OF_ORDER, NULL, empty_work_has_no_data,
+     "the disks have no `used` data"},
+    {"", "replica.@(first-copy|resync).@(duration|sent)", OF_ORDER, NULL, empty_work_has_no_data,
+     "the disks have no `used` data"},
+    {"", "io.latency.*", OF_ORDER, NULL, empty_work_reads_nothing,
+     "most requests found no data, and did not reach the storage"},
+    {"", "replica.?(extended.)@(age*|log*|missed|sent)", OF_ORDER, NULL, has_nothing_to_send,
+     "the guest writes to no disk"},
+    {"", "memory.short-for", OF_HARM, NULL, has_no_demand, "the guest has no `demand`"},
+    {"", "paused-for", OF_NOW, NULL, has_stood_still,
+     "it is read only at the end, unlike `longest-pause`"},
+    {"", "@(away*|longest-pause)", OF_WORK, NULL, has_crashed_empty_node,
+     "the node that crashed ran no VM"},
+    {"", "@(away*|longest-pause)", OF_ALL, NULL, has_never_run, "no VM of the pattern ever ran"},
     {0},
 };
+
+/* Returns whether the file lacks the occasion, wherever the fault of a sweep strikes. */
+static bool is_lacking_in_each_run(const struct occasion *occasion)
+{
+    return occasion->applies == has_no_ledger || occasion->applies == has_no_disk_load ||
+           occasion->applies == has_ended_early || occasion->applies == empty_work_has_no_data;
+}
 
 /* Returns the occasion that this property of the part has lacked, or NULL (L1). */
 static const struct occasion *find_lack(const struct run_result *result, struct scenario_part part,
@@ -228,7 +334,12 @@ static bool is_denied(const struct covers *covers, const struct cover *limit,
             return true;
         }
     }
-    return occasion->measure == OF_WORK && limit->is_at_limit;
+    if (occasion->measure == OF_NOW) {
+        return limit->is_at_limit || limit->is_watched;
+    }
+    /* A VM that is named has the caveat `unstarted-vm`. */
+    return occasion->measure == OF_ALL ? limit->is_named
+                                       : occasion->measure == OF_WORK && limit->is_at_limit;
 }
 
 const char *untested_limit_reason(const struct uncovered *run, const struct cover *cover)
@@ -237,7 +348,8 @@ const char *untested_limit_reason(const struct uncovered *run, const struct cove
         return NULL;
     }
     const struct occasion *lack = find_lack(run->result, cover->part, cover->property);
-    if (lack == NULL || is_denied(&run->covers, cover, lack)) {
+    if (lack == NULL || is_denied(&run->covers, cover, lack) ||
+        (run->result->scenario->sweep.source != NULL && !is_lacking_in_each_run(lack))) {
         return NULL;
     }
 

@@ -145,6 +145,8 @@ static void add_reference(struct covers *covers, struct trial *trial)
     trial->cover.is_named = pattern == NULL;
     const bool covers_all = !is_content_with_one(trial->condition->root, reference->quantifier) &&
                             try_values(trial, ALL_PARTS_ALIKE);
+    const bool demands_zero = covers_all && reference->property->type == PROPERTY_QUANTITY &&
+                              !trial->cover.expects && breaks(trial, 1, NULL);
 
     for (uint32_t i = 0; i < (pattern != NULL ? pattern->part_count : 1); i++) {
         if (pattern != NULL) {
@@ -153,8 +155,10 @@ static void add_reference(struct covers *covers, struct trial *trial)
         }
         if (covers_all || try_values(trial, ONE_PART) || try_values(trial, WHOLE_RUN)) {
             trial->cover.is_at_limit =
-                pattern == NULL && reference->property->type == PROPERTY_QUANTITY &&
-                breaks(trial, actual_value(trial->judge, reference).number + 1, NULL);
+                reference->property->type == PROPERTY_QUANTITY &&
+                (pattern == NULL
+                     ? breaks(trial, actual_value(trial->judge, reference).number + 1, NULL)
+                     : demands_zero);
             append(covers, trial->cover);
         }
     }

@@ -9,6 +9,7 @@
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_resources.h"
 #include "language/scenario_vms.h"
+#include "language/yaml/yaml_tree.h"
 
 static enum verdict_state state_of(enum truth truth)
 {
@@ -172,6 +173,25 @@ static void add_health(struct verdict_list *list, const struct run_evidence *run
     }
 }
 
+/* Appends a caveat if the file describes several runs, of which only this one is made. */
+static void add_other_runs(struct verdict_list *list, const struct scenario *scenario)
+{
+    struct report_text clause = {0};
+    const struct yaml_node *sweep = scenario->sweep.source;
+    const struct yaml_node *point = sweep != NULL ? yaml_tree_get(sweep, "point") : NULL;
+
+    /* A point from another source than the sweep was chosen on purpose, as by `--point`. */
+    if (point != NULL && point->place.source == yaml_tree_get(sweep, "at")->place.source) {
+        report_add(&clause, "`sweep.point` limits the sweep to one point");
+    } else if (scenario->first_range != NULL && scenario->expect_count > 0) {
+        report_add(&clause, "only the first value of `ranges.%s` was tested; `vary` runs all",
+                   scenario->first_range);
+    } else {
+        return;
+    }
+    caveat_add(list, CAVEAT_OTHER_CELLS, "", clause.bytes);
+}
+
 /* Appends the result of the run itself. It comes last, because it objects to a list without
  * evidence. */
 static void add_run(struct verdict_list *list, const struct run_evidence *run)
@@ -202,6 +222,7 @@ void run_results_gather(struct verdict_list *list, const struct run_evidence *ru
     item_results_gather(list, run);
     add_health(list, run);
     assumption_caveats_add(list, run->scenario, run->judge);
+    add_other_runs(list, run->scenario);
     add_oracles(list, run);
     add_run(list, run);
 }

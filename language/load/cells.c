@@ -112,7 +112,15 @@ void scenario_cells_free(struct scenario_cells *cells)
 struct scenario *scenario_cell_load(const struct scenario_cells *cells, uint32_t cell,
                                     struct diagnostics *diagnostics)
 {
-    return scenario_cell_load_picked(cells, cell, cells->tree.vary.picks, diagnostics);
+    const struct yaml_vary *vary = &cells->tree.vary;
+    struct scenario *scenario = scenario_cell_load_picked(cells, cell, vary->picks, diagnostics);
+    for (uint32_t i = vary->range_count; scenario != NULL && i-- > 0;) {
+        const struct yaml_vary_name *range = &vary->names[vary->name_count + i];
+        if (range->value_count > 1) {
+            scenario->first_range = arena_print(&scenario->arena, "%s", range->name);
+        }
+    }
+    return scenario;
 }
 
 struct scenario *scenario_cell_load_picked(const struct scenario_cells *cells, uint32_t cell,

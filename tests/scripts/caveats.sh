@@ -84,11 +84,29 @@ gives untested-limit/probe "$move, {at: 1s, $pings}, {at: 2s, live-migrate: {vm:
 gives '' "$move, {at: 8500ms, $pings}" 'probe.lost == 0'
 gives '' "$move, {when: move.end, delay: 1s, $pings}" 'probe.lost == 0'
 
+gives untested-limit/probe "$move, {at: 9999ms, ping: {from: desk, to: db, every: 1ms, count: 4}, as: probe}" 'probe.lost == 0'
+gives untested-limit/db "$move" 'db.paused-for < 1us'
+gives '' "$move" '{always: db.paused-for < 1s}'
+empty='{at: 20s, fault: {machine: hv3, crash: true}, as: late}'
+gives untested-limit/late "$move, $empty" 'move.downtime < 1s'
+gives untested-limit/db "$empty" 'db.away < 30s'
+gives '' "$empty" 'each(vms/*.away == 0s)'
+gives untested-limit/db "$move" 'each(d*.away < 1s)' --set vms.db.running=false --set 'timeline=[]'
+gives early-end "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'
+copy='{at: 5s, export: {vm: old1}, as: copy}'
+gives untested-limit/copy "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx}]'
+gives '' "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx, used: 1MiB}]'
+# shellcheck disable=SC2016 # The variable is the scenario's.
+printf 'extends: world.yaml\nranges: {rate: [1Gbit/s, 1Mbit/s]}\nnetworks: {front: $rate}\nexpect: [db.state == running]\n' >ranged.yaml
+expect_exit 4 "$orrery" run ranged.yaml --strict
+has out 'accept: \[other-cells\]'
+
 night='{at: 5s, patch: {cluster: prod, reboot: 5s}, as: night}'
 gives failed-order/night "$night" 'night.patched <= 3' --set vms.db.migration=none
 gives '' "$night" 'night.patched == 0' --set vms.db.migration=none
-gives unstarted-vm/db "$crash" 'db.away < 1s' --set vms.db.running=false
-gives '' "$crash" 'each(vms/*.away < 1s)' --set vms.db.running=false
+gives unstarted-vm/db '' 'db.away < 1s' --set vms.db.running=false
+gives untested-limit/db "$crash" 'each(vms/*.away < 1s)' --set vms.db.running=false
+gives '' '' 'each(vms/*.away < 1s)' --set vms.db.running=false
 gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
 
 # ---- an end that comes too early ----

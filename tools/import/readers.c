@@ -332,7 +332,7 @@ struct inventory_part *read_get_vm(struct inventory *inventory, struct row *row)
         vm->clustered = false;
     } else if (!row_has(row, FIELD_CLUSTERED) && is_blank(row, FIELD_CLUSTER)) {
         inventory_note(inventory, &inventory->whole, TOPIC_CLUSTERED,
-                       "no known column says it, so each VM that can fail over does");
+                       "no column names a cluster, so each VM that can fail over does");
     }
     vm->load_percent = row_value(row, FIELD_LOAD);
     read_dynamic_memory(inventory, row, vm);
@@ -541,7 +541,7 @@ struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row)
     if (!vm->clustered && !row_has(row, FIELD_CLUSTER) &&
         (vm->host == NULL || !vm->host->stands_alone)) {
         inventory_note(inventory, &inventory->whole, TOPIC_CLUSTERED,
-                       "no known column says it, so each VM that can fail over does");
+                       "no column names a cluster, so each VM that can fail over does");
         vm->clustered = true;
     }
     const char *priority = row_text(row, FIELD_PRIORITY);
