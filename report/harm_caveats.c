@@ -1,7 +1,6 @@
 /* report/harm_caveats.c - turns the harm that no expectation covers into caveats. */
 #include "report/harm_caveats.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_disks.h"
 #include "checks/judge/judge_gaps.h"
 #include "checks/judge/judge_groups.h"
@@ -19,6 +18,7 @@
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
 #include "report/differences.h"
+#include "report/exposure.h"
 #include "report/hidden_harm.h"
 #include "report/order_totals.h"
 #include "report/report_private.h"
@@ -359,34 +359,6 @@ static void take_empty_periods(const struct survey *s, struct cases *cases)
     }
 }
 
-/* Takes each fault with a fixed time that came after the end of all that the expectations are about. */
-static void take_late_faults(const struct survey *s, struct cases *cases)
-{
-    const struct judge *judge = s->result->judge;
-    const struct covers *covers = &s->uncovered.covers;
-    sim_time last_end = covers->count > 0 ? 0 : SIM_NEVER;
-    for (uint32_t i = 0; i < covers->count; i++) {
-        const struct scenario_part part = covers->items[i].part;
-        const bool is_order =
-            part.kind == SCENARIO_ACTION && item_is_order(&s->scenario->timeline[part.index]);
-        last_end =
-            max_i64(last_end, is_order ? judge_item(judge, part.index)->ended_at : SIM_NEVER);
-    }
-
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
-        const struct scenario_item *item = &s->scenario->timeline[i];
-        const sim_time start = judge_item(judge, i)->started_at;
-        if (item->kind == SCENARIO_FAULT && item->trigger == SCENARIO_AT && item->repetition == 1 &&
-            start != SIM_NEVER && start > last_end) {
-            struct report_text clause = {0};
-            report_add(&clause,
-                       "%s began only after the orders that the expectations are about had ended",
-                       item->given);
-            take_case(s, cases, item->given, clause.bytes);
-        }
-    }
-}
-
 /* A sweep gets these only in its run without the fault. */
 static void add_untested_limits(const struct survey *s)
 {
@@ -397,7 +369,6 @@ static void add_untested_limits(const struct survey *s)
     struct cases cases = {.kind = CAVEAT_UNTESTED_LIMIT};
     if (s->scenario->sweep.source == NULL) {
         take_empty_periods(s, &cases);
-        take_late_faults(s, &cases);
     }
     for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
         const struct cover *cover = &s->uncovered.covers.items[i];
@@ -411,6 +382,15 @@ static void add_untested_limits(const struct survey *s)
         }
     }
     add_cases(s, &cases);
+}
+
+static void add_miss(const struct survey *s)
+{
+    struct report_text clause = {0};
+    const char *item = exposure_describe_miss(&clause, &s->uncovered);
+    if (clause.length > 0) {
+        add(s, CAVEAT_UNEXPOSED, item, clause.bytes);
+    }
 }
 
 /* ---- quorum, and the end ---- */
@@ -532,6 +512,7 @@ void harm_caveats_add(struct run_result *result)
         add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
         add_waiting_clients(&s);
         add_end(&s);
+        add_miss(&s);
     }
     differences_add_caveats(result, &s.uncovered.covers);
 

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_patch.h"
 #include "checks/judge/judge_pcs.h"
 #include "checks/judge/judge_replica.h"
+#include "language/item.h"
 #include "language/scenario_machines.h"
 #include "language/scenario_timeline.h"
 #include "language/scenario_vms.h"
@@ -279,6 +280,19 @@ static bool follows_fault(const struct run_result *result, sim_time at)
     return false;
 }
 
+/* Returns whether a fault of the VM itself has begun the outage. */
+static bool is_crash_by_fault(const struct run_result *result, const struct outage *outage)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        if (item->kind == SCENARIO_FAULT && item_target_vm(item) == outage->vm &&
+            judge_action_start(result->judge, i) == outage->began) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool report_is_intended(const struct run_result *result, const struct outage *outage)
 {
     const struct judge_vm *vm = judge_vm(result->judge, outage->vm);
@@ -289,9 +303,10 @@ bool report_is_intended(const struct run_result *result, const struct outage *ou
     if (outage->failed || judge_pc(result->judge, outage->vm)->state_count > 0) {
         return false;
     }
-    return outage->ended == SIM_NEVER ? vm->state == JUDGE_VM_OFF
-                                      : result->scenario->vms[outage->vm].cluster == SIM_NONE ||
-                                            !follows_fault(result, outage->began);
+    return outage->ended == SIM_NEVER
+               ? vm->state == JUDGE_VM_OFF && !is_crash_by_fault(result, outage)
+               : result->scenario->vms[outage->vm].cluster == SIM_NONE ||
+                     !follows_fault(result, outage->began);
 }
 
 static void tell_longest_outage(const struct teller *teller, const struct outage *outage)

@@ -274,6 +274,16 @@ static void cover_order(const struct uncovered *s, const struct cover *cover)
     }
 }
 
+/* Returns whether an expectation on the VM's place says that a migration fails. It cannot, if the
+ * migration was refused and the VM is at its target all the same. */
+static bool is_stay_expected(const struct uncovered *s, uint32_t item)
+{
+    const struct scenario_migrate *move = &s->result->scenario->timeline[item].action.migrate;
+    return (s->harms[move->vm] & MISPLACED) == 0 &&
+           (judge_item(s->result->judge, item)->outcome != OUTCOME_REFUSED ||
+            judge_vm(s->result->judge, move->vm)->node != move->to);
+}
+
 struct uncovered uncovered_open(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
@@ -298,8 +308,7 @@ struct uncovered uncovered_open(const struct run_result *result)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         s.is_failed_order[i] = order_has_failed(result, i) && item->outcome < STATED_FAILED &&
-                               (!scenario_action_moves_one(item->kind) ||
-                                (s.harms[item->action.migrate.vm] & MISPLACED) != 0);
+                               (!scenario_action_moves_one(item->kind) || !is_stay_expected(&s, i));
     }
     for (uint32_t i = 0; i < s.covers.count; i++) {
         cover_order(&s, &s.covers.items[i]);

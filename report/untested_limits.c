@@ -11,6 +11,7 @@
 #include "language/scenario_places.h"
 #include "language/scenario_vms.h"
 #include "report/empty_work.h"
+#include "report/exposure.h"
 #include "report/report_private.h"
 
 #include <fnmatch.h>
@@ -161,37 +162,34 @@ static bool has_missed_pause(const struct run_result *result, struct scenario_pa
     return false;
 }
 
-/* Returns the number of faults and orders that have started, and the last of them in the file. */
-static uint32_t count_changes(const struct run_result *result, const struct scenario_item **last)
+/* Without writes, only a fault or an order can delay a replica. */
+static bool has_nothing_to_send(const struct run_result *result, struct scenario_part part)
 {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        const struct scenario_item *item = &result->scenario->timeline[i];
-        if (judge_item(result->judge, i)->started_at != SIM_NEVER &&
-            (item_is_order(item) || item_role_of(item) == ITEM_BREAKS)) {
-            *last = item;
-            count++;
+    const struct scenario_vm *vm = &result->scenario->vms[part.index];
+    bool writes = vm->guest.machine != SCENARIO_MODEL;
+    for (uint32_t i = 0; i < vm->guest.ledger_count; i++) {
+        writes |= vm->disks[vm->guest.ledgers[i].disk - 1].replicate;
+    }
+    for (uint32_t i = 0; i < vm->guest.io_count; i++) {
+        writes |= vm->guest.io[i].writes_ppb > 0 && vm->disks[vm->guest.io[i].disk - 1].replicate;
+    }
+    return !writes && !exposure_has_changes(result->scenario);
+}
+
+/* Returns whether an undisturbed guest made less than half the requests that its `rate` asks for.
+ * A request has no latency while it waits for the `depth` of its load. */
+static bool has_missed_rate(const struct run_result *result, struct scenario_part vm)
+{
+    const struct scenario_guest *guest = guest_of(result, vm);
+    int64_t asked = 0;
+    for (uint32_t i = 0; i < guest->io_count; i++) {
+        const struct scenario_io *io = &guest->io[i];
+        if (io->requests_per_hour != QUANTITY_ABSENT && io->phases.count == 0) {
+            asked += io->requests_per_hour / 3600 * (result->simulated_ns / SIM_S);
         }
     }
-    return count;
-}
-
-/* Without writes, only a fault or an order can delay a replica. */
-static bool has_nothing_to_send(const struct run_result *result, struct scenario_part vm)
-{
-    const struct scenario_item *last = NULL;
-    return has_no_disk_load(result, vm) && count_changes(result, &last) == 0;
-}
-
-/* Returns whether all that happened was the crash of one node that had neither VMs nor storage. */
-static bool has_crashed_empty_node(const struct run_result *result, struct scenario_part vm)
-{
-    const struct scenario_item *only = NULL;
-    return count_changes(result, &only) == 1 && only->kind == SCENARIO_FAULT &&
-           only->action.fault.value[FAULT_CRASH] != QUANTITY_ABSENT &&
-           only->action.fault.machine.kind == SCENARIO_NODE &&
-           result->scenario->volume_count == 0 && judge_outages(result->judge) == NULL &&
-           judge_replica(result->judge, vm.index) == NULL;
+    return !exposure_has_changes(result->scenario) &&
+           report_value(result, vm, "io.done").number < asked / 2;
 }
 
 static bool has_no_demand(const struct run_result *result, struct scenario_part vm)
@@ -274,12 +272,12 @@ static const struct occasion {
     {"", "io.latency.*", OF_ORDER, NULL, empty_work_reads_nothing,
      "most requests found no data, and did not reach the storage"},
     {"", "replica.?(extended.)@(age*|log*|missed|sent)", OF_ORDER, NULL, has_nothing_to_send,
-     "the guest writes to no disk"},
+     "the guest writes to no replicated disk"},
     {"", "memory.short-for", OF_HARM, NULL, has_no_demand, "the guest has no `demand`"},
     {"", "paused-for", OF_NOW, NULL, has_stood_still,
      "it is read only at the end, unlike `longest-pause`"},
-    {"", "@(away*|longest-pause)", OF_WORK, NULL, has_crashed_empty_node,
-     "the node that crashed ran no VM"},
+    {"", "io.latency.*", OF_ORDER, NULL, has_missed_rate,
+     "the guest reached less than half the `rate` of its `io`"},
     {"", "@(away*|longest-pause)", OF_ALL, NULL, has_never_run, "no VM of the pattern ever ran"},
     {0},
 };

@@ -496,11 +496,39 @@ static void print_caveats(const struct table *table, uint32_t row, FILE *out)
     terminal_print(out, "caveat  %s: %s\n", text_of(table, row), text.bytes);
 }
 
+/* Returns whether several cells pass with the same figures, among which is a time. */
+static bool are_all_alike(const struct table *table)
+{
+    const struct cell *first = table->cells;
+    bool has_time = false;
+    for (const struct cell *cell = first + 1; cell < first + table->options->count; cell++) {
+        if (cell->status != COMMAND_HELD || first->status != COMMAND_HELD ||
+            cell->value_count != first->value_count) {
+            return false;
+        }
+        for (uint32_t i = 0; i < cell->value_count; i++) {
+            const struct cell_value *value = &cell->values[i];
+            if (value->number != first->values[i].number ||
+                strcmp(value->text, first->values[i].text) != 0) {
+                return false;
+            }
+            has_time |= value->known && value->number > 0 && strstr(value->metric, "_ns") != NULL;
+        }
+    }
+    return has_time;
+}
+
 static bool print_all(const void *context, FILE *out)
 {
     const struct table *table = context;
     bool any = false;
     print_table(table, out);
+    if (are_all_alike(table)) {
+        fputs("\nnote    all cells have exactly the same figures, so the values of `vary` had no "
+              "effect on them\n",
+              out);
+        any = true;
+    }
     for (uint32_t row = 0; row < table->options->count; row++) {
         const struct cell *cell = &table->cells[row];
         if (cell->message != NULL) {

@@ -21,7 +21,11 @@ void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial 
 {
     struct verdict_list caveats = caveats_of(trial);
     for (uint32_t i = 0; i < caveats.count; i++) {
-        fuzz_premises_add_caveat(&subject->premises, &caveats.items[i]);
+        /* Plans add the faults and draw the values that the written run lacks. */
+        const enum caveat_kind kind = caveat_kind_of(caveats.items[i].name);
+        if (kind != CAVEAT_UNEXPOSED && kind != CAVEAT_OTHER_CELLS) {
+            fuzz_premises_add_caveat(&subject->premises, &caveats.items[i]);
+        }
     }
     verdict_list_close(&caveats);
 

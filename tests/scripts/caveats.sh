@@ -88,10 +88,10 @@ gives untested-limit/probe "$move, {at: 9999ms, ping: {from: desk, to: db, every
 gives untested-limit/db "$move" 'db.paused-for < 1us'
 gives '' "$move" '{always: db.paused-for < 1s}'
 empty='{at: 20s, fault: {machine: hv3, crash: true}, as: late}'
-gives untested-limit/late "$move, $empty" 'move.downtime < 1s'
-gives untested-limit/db "$empty" 'db.away < 30s'
+gives unexposed/late "$move, $empty" 'move.downtime < 1s'
+gives unexposed/late "$empty" 'db.away < 30s'
 gives '' "$empty" 'each(vms/*.away == 0s)'
-gives untested-limit/db "$move" 'each(d*.away < 1s)' --set vms.db.running=false --set 'timeline=[]'
+gives untested-limit/db '' 'each(d*.away < 1s), prod.quorum' --set vms.db.running=false
 gives early-end "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'
 copy='{at: 5s, export: {vm: old1}, as: copy}'
 gives untested-limit/copy "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx}]'
@@ -104,9 +104,19 @@ has out 'accept: \[other-cells\]'
 night='{at: 5s, patch: {cluster: prod, reboot: 5s}, as: night}'
 gives failed-order/night "$night" 'night.patched <= 3' --set vms.db.migration=none
 gives '' "$night" 'night.patched == 0' --set vms.db.migration=none
-gives unstarted-vm/db '' 'db.away < 1s' --set vms.db.running=false
-gives untested-limit/db "$crash" 'each(vms/*.away < 1s)' --set vms.db.running=false
-gives '' '' 'each(vms/*.away < 1s)' --set vms.db.running=false
+gives 'unstarted-vm/db, unexposed/crash' "$crash" 'db.away < 1s' --set vms.db.running=false
+gives unexposed/crash "$crash" 'each(vms/*.away < 1s)' --set vms.db.running=false
+gives unexposed '' 'each(vms/*.away < 1s)'
+gives unexposed/move "$move, {at: 1s, ping: {from: desk, to: hv1}, as: probe}" 'probe.lost == 0'
+gives unexposed/slow "$move, {at: 1s, fault: {link: hv1/lan, delay: 1ms, for: 5s}, as: slow}" 'move.total-time < 1s'
+gives '' "$move, {at: 1s, fault: {link: hv1/lan, delay: 1ms, for: 15s}, as: slow}" 'move.total-time < 1s'
+volumes=(--set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB}}}' --set 'clusters.prod.volumes={V: array/one}')
+for order in 'maintenance: {volume: prod/V, for: 1s}' 'backup: {volume: prod/V}' 'redirect: {volume: prod/V}' 'move-volume: {volume: prod/V, to: hv3}'; do
+    gives unexposed/other "{at: 5s, $order, as: other}" 'db.away < 1s' "${volumes[@]}"
+done
+gives '' "$empty" 'db.away < 30s, prod.quorum'
+gives still-down/old1 '{at: 5s, fault: {machine: old1, crash: true}}' 'prod.quorum'
+gives failed-order/back "$move, {at: 20s, live-migrate: {vm: db, to: hv1}, as: back}" 'db.node == hv1' --set vms.db.migration=none
 gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
 
 # ---- an end that comes too early ----

@@ -65,6 +65,11 @@ def has_twin(item: Map, timeline: list[Map]) -> bool:
     return any(each is not item and each.get("at", "") == item.get("at") and effects & set(each.get("fault", ())) for each in timeline)
 
 
+def describe(item: Map) -> str:
+    """Returns the kind of a fault's target and its length, as in "switch for 10ms"."""
+    return f"{next(key for key in item['fault'] if key in NO_EFFECTS)} for {item['fault'].get('for', 'ever')}"
+
+
 def check(subject: Subject) -> list[str]:
     if "sweep" in subject.written or not any("fault" in item for item in subject.written["timeline"]):
         raise LeftOut("it has a sweep, or no fault")
@@ -93,7 +98,8 @@ def check(subject: Subject) -> list[str]:
 
         name = f"{item['as']} ({', '.join(key for key in item['fault'] if key not in NO_EFFECTS)})"
         if differs and has_caveat:
-            problems.append(f"{name} has a caveat, but changes the run")
+            kinds = sorted({json.loads(line)["record"] for line in (records - others) + (others - records)})
+            problems.append(f"{name} has a caveat, but changes the run: {describe(item)}, in {' '.join(kinds)}")
         elif not differs and not has_caveat and report["verdict"] == "pass" and not has_twin(item, timeline):
-            problems.append(f"{name} changes nothing, and has no caveat")
+            problems.append(f"{name} changes nothing, and has no caveat: {describe(item)}")
     return problems

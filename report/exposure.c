@@ -1,0 +1,365 @@
+/* report/exposure.c - compares what items act on with what the subjects of expectations use. */
+#include "report/exposure.h"
+
+#include "base/min_max.h"
+#include "checks/judge/judge_groups.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/judge_layouts.h"
+#include "checks/judge/judge_replica.h"
+#include "checks/verdict/fault_caveats.h"
+#include "language/action.h"
+#include "language/expression/expectation_reads.h"
+#include "language/fault_parts.h"
+#include "language/item.h"
+#include "language/scenario_expect.h"
+#include "language/scenario_networks.h"
+#include "language/scenario_places.h"
+#include "language/scenario_vms.h"
+#include "report/report_private.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+
+struct subjects {
+    const struct run_result *result;
+    const struct scenario *scenario;
+    bool *
+        has[SCENARIO_PART_KINDS]; /* The subjects and the parts that they use, by kind and index. */
+    bool uses_all;                /* No item can miss by its place. */
+    bool uses_arrays, has_disks, has_stalled;
+    bool has_only_orders, has_only_moves;
+    sim_time from, until; /* When the orders among the subjects ran. */
+};
+
+/* ---- what the subjects use (E1) ---- */
+
+static bool uses(const struct subjects *s, struct scenario_part part)
+{
+    return s->has[part.kind] == NULL || s->has[part.kind][part.index];
+}
+
+static void add(const struct subjects *s, enum scenario_part_kind kind, uint32_t index)
+{
+    if (s->has[kind] != NULL && index != SIM_NONE) {
+        s->has[kind][index] = true;
+    }
+}
+
+static void add_part(void *context, struct scenario_part part)
+{
+    add(context, part.kind, part.index);
+}
+
+static void add_item(struct subjects *s, uint32_t index)
+{
+    const struct scenario_item *item = &s->scenario->timeline[index];
+    const struct judge_item *facts = judge_item(s->result->judge, index);
+    const bool is_move = scenario_action_moves_one(item->kind);
+    s->has_only_orders &= item_is_order(item);
+    s->has_only_moves &= is_move;
+    s->uses_all |= !is_move && item->kind != SCENARIO_PING && item->kind != SCENARIO_REQUEST;
+    s->from = min_i64(s->from, facts->started_at);
+    s->until = max_i64(s->until, facts->ended_at);
+
+    if (is_move) {
+        /* A migration that failed, or left its first network, has met something. */
+        const struct scenario_indices over = item->action.migrate.over;
+        s->uses_all |= facts->outcome != OUTCOME_SUCCEEDED || facts->migration.network == SIM_NONE;
+        s->has_only_moves &= over.count > 0 && over.items[0] == facts->migration.network;
+        add(s, SCENARIO_VM, item->action.migrate.vm);
+        add(s, SCENARIO_NETWORK, facts->migration.network);
+    } else {
+        item_each_part(item, add_part, s);
+    }
+}
+
+static bool is_volume_order(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_BACKUP || item->kind == SCENARIO_MAINTENANCE ||
+           item->kind == SCENARIO_REDIRECT || item->kind == SCENARIO_MOVE_VOLUME;
+}
+
+static void add_cover(struct subjects *s, const struct cover *cover)
+{
+    /* The success of an order for a volume is only the premise of a limit on disks. */
+    if (cover->part.kind == SCENARIO_ACTION && s->scenario->item_count == 1 &&
+        is_volume_order(s->scenario->timeline) && cover_is_about(cover, "outcome") &&
+        any_expectation_reads(s->scenario, ANY_PART, "io.*")) {
+        return;
+    }
+    if (cover->part.kind == SCENARIO_ACTION) {
+        add(s, SCENARIO_ACTION, cover->part.index);
+        add_item(s, cover->part.index);
+        return;
+    }
+
+    s->has_only_orders = s->has_only_moves = false;
+    s->uses_all |= cover->part.kind != SCENARIO_VM ||
+                   (cover->is_at_limit &&
+                    cover_is_about(cover, "@(away*|longest-pause|restarts|failovers)")) ||
+                   cover_is_about(cover, "memory.*") ||
+                   (cover->is_watched &&
+                    s->scenario->expect[cover->expectation].kind != SCENARIO_EXPECT_WITHIN);
+    add_part(s, cover->part);
+}
+
+static void add_place(struct subjects *s, struct scenario_part part)
+{
+    const struct scenario_place place = scenario_place(s->scenario, part);
+    s->has_disks = true;
+    s->uses_arrays |= place.server.kind == SCENARIO_SAN;
+    s->uses_all |= scenario_place_is_mirror(place);
+    add_part(s, part);
+    add(s, SCENARIO_LUN, place.lun);
+
+    /* The coordinator of a shared volume serves all its VMs. */
+    if (place.holds_files && place.cluster != SIM_NONE) {
+        const struct expression_value coordinator = report_value(s->result, part, "coordinator");
+        s->uses_all |= !coordinator.known || report_value(s->result, part, "takeovers").number > 0;
+        if (coordinator.known) {
+            add_part(s, scenario_find(s->scenario, coordinator.word));
+        }
+    }
+}
+
+/* The guests of PCs and replicas use more than the scenario shows. */
+static void add_vm(struct subjects *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    const struct judge *judge = s->result->judge;
+    const int64_t stall =
+        report_value(s->result, (struct scenario_part){SCENARIO_VM, index}, "io.longest-stall")
+            .number;
+    s->uses_all |= vm->guest.machine != SCENARIO_MODEL || judge_replica(judge, index) != NULL ||
+                   stall >= SIM_S;
+    s->has_stalled |= stall >= 100 * SIM_MS;
+
+    add(s, SCENARIO_NODE, judge_vm(judge, index)->node);
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        add_place(s, vm->disks[i].on);
+        add_place(s, judge_disk_location(judge, index, i)->on);
+    }
+}
+
+static void subjects_open(struct subjects *s, const struct uncovered *run)
+{
+    static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_NODE,
+                                                    SCENARIO_VM,      SCENARIO_ACTION,
+                                                    SCENARIO_LUN,     SCENARIO_VOLUME};
+    const struct scenario *scenario = run->result->scenario;
+    *s = (struct subjects){.result = run->result,
+                           .scenario = scenario,
+                           .has_only_orders = true,
+                           .has_only_moves = true,
+                           .from = SIM_NEVER};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        s->has[kinds[i]] =
+            calloc((size_t)scenario_part_count(scenario, kinds[i]) + 1, sizeof(bool));
+        SIM_ASSERT(s->has[kinds[i]] != NULL);
+    }
+
+    for (uint32_t i = 0; i < run->covers.count; i++) {
+        add_cover(s, &run->covers.items[i]);
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (s->has[SCENARIO_VM][vm]) {
+            add_vm(s, vm);
+        }
+    }
+
+    /* A VM also uses the nodes that it has left, and those to which it was sent. */
+    for (const struct outage *o = judge_outages(s->result->judge); o != NULL; o = o->next) {
+        s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(s->result->judge, o) >= SIM_S;
+        if (s->has[SCENARIO_VM][o->vm]) {
+            add(s, SCENARIO_NODE, o->from);
+            add(s, SCENARIO_NODE, o->to);
+        }
+    }
+    for (const struct scenario_item *item = scenario->timeline;
+         item < scenario->timeline + scenario->item_count; item++) {
+        if (scenario_action_moves_one(item->kind) && s->has[SCENARIO_VM][item->action.migrate.vm]) {
+            s->uses_all |= item->action.migrate.to == SIM_NONE;
+            add(s, SCENARIO_NODE, item->action.migrate.to);
+        }
+    }
+}
+
+static void subjects_close(struct subjects *s)
+{
+    for (uint32_t kind = 0; kind < SCENARIO_PART_KINDS; kind++) {
+        free(s->has[kind]);
+    }
+}
+
+/* ---- what items miss (E2) ---- */
+
+static bool uses_target(const struct subjects *s, const struct scenario_fault *fault,
+                        struct scenario_part part)
+{
+    const bool uses_any_network = !s->has_only_moves || s->has_disks ||
+                                  s->scenario->cluster_count > 0 || s->scenario->line_count > 0;
+    switch (part.kind) {
+    case SCENARIO_LINK: {
+        const struct scenario_link *link = &s->scenario->links[part.index];
+        return uses(s, link->machine) &&
+               (uses_any_network || s->has[SCENARIO_NETWORK][link->network]);
+    }
+    case SCENARIO_NETWORK:
+        return uses_any_network || uses(s, part);
+    case SCENARIO_SAN:
+        return s->uses_arrays;
+    case SCENARIO_CONTROLLER:
+        return s->uses_arrays && (s->has_stalled || fault->value[FAULT_CRASH] == QUANTITY_ABSENT);
+    default:
+        return uses(s, part);
+    }
+}
+
+static void keep_volume(void *context, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_VOLUME) {
+        *(struct scenario_part *)context = part;
+    }
+}
+
+/* Returns a part that the item acts on, if the subjects use none of them. Else returns ANY_PART. */
+static struct scenario_part find_unused_part(const struct subjects *s,
+                                             const struct scenario_item *item)
+{
+    struct scenario_part part = ANY_PART;
+    if (item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_CLAIMS] == QUANTITY_ABSENT) {
+        const struct scenario_parts targets = fault_targets(&item->action.fault);
+        for (uint32_t i = 0; i < targets.count; i++) {
+            if (uses_target(s, &item->action.fault, targets.items[i])) {
+                return ANY_PART;
+            }
+        }
+        return targets.count > 0 ? targets.items[0] : ANY_PART;
+    }
+
+    if (scenario_action_moves_one(item->kind)) {
+        part = (struct scenario_part){SCENARIO_VM, item->action.migrate.vm};
+    } else if (item->kind == SCENARIO_POWER) {
+        part = item->action.power.machine;
+    } else if (is_volume_order(item)) {
+        item_each_part(item, keep_volume, &part);
+    }
+    return uses(s, part) ? ANY_PART : part;
+}
+
+/* Returns whether the effect of an item ends with it, unlike that of a crash. */
+static bool leaves_no_trace(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_BULK ||
+           (item->kind == SCENARIO_FAULT && item->action.fault.target == SCENARIO_FAULT_LINK);
+}
+
+/* Appends why the item has missed, or nothing. */
+static void describe_item(struct report_text *clause, const struct subjects *s, uint32_t index)
+{
+    const struct scenario_item *item = &s->scenario->timeline[index];
+    const struct judge_item *facts = judge_item(s->result->judge, index);
+    const bool is_timed =
+        s->has_only_orders && item->trigger == SCENARIO_AT && facts->started_at != SIM_NEVER;
+    if (s->has[SCENARIO_ACTION][index]) {
+        return;
+    }
+
+    const struct scenario_part unused = s->uses_all ? ANY_PART : find_unused_part(s, item);
+    if (unused.kind != SCENARIO_NO_PART) {
+        report_add(clause, "%s acted on %s, which nothing in the expectations was using",
+                   item->given, scenario_part_name(s->scenario, unused));
+    } else if (is_timed && facts->started_at > s->until) {
+        report_add(clause, "%s began after the orders in the expectations had ended", item->given);
+    } else if (is_timed && facts->ended_at < s->from && leaves_no_trace(item)) {
+        report_add(clause, "%s had ended before the orders in the expectations began", item->given);
+    }
+}
+
+static bool is_disturbance(const struct scenario_item *item)
+{
+    return item_role_of(item) == ITEM_BREAKS || item->kind == SCENARIO_BULK;
+}
+
+/* What the items of one class have done. */
+struct tally {
+    uint32_t count, missed;
+    const char *first;
+    struct report_text clause;
+};
+
+/* Counts the items of a class that have started, and the fault of a sweep. */
+static struct tally tally_of(const struct subjects *s,
+                             bool (*is_of_class)(const struct scenario_item *item))
+{
+    const struct run_evidence evidence = {.scenario = s->scenario, .judge = s->result->judge};
+    const struct scenario_sweep *sweep = &s->scenario->sweep;
+    struct tally tally = {0};
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const bool is_swept = sweep->source != NULL && sweep->item == i;
+        if (!is_of_class(item) ||
+            (!is_swept && judge_item(evidence.judge, i)->started_at == SIM_NEVER)) {
+            continue;
+        }
+
+        /* A fault that has met nothing at all has a caveat already. */
+        struct report_text clause = {0};
+        if (item->kind != SCENARIO_FAULT || is_swept || fault_has_met(&evidence, i)) {
+            describe_item(&clause, s, i);
+        }
+        tally.count++;
+        if (clause.length > 0 && tally.missed++ == 0) {
+            tally.first = item->given;
+            tally.clause = clause;
+        }
+    }
+    return tally;
+}
+
+/* Returns whether each expectation allows some downtime, and asks nothing else. */
+static bool limits_only_downtime(const struct covers *covers)
+{
+    for (uint32_t i = 0; i < covers->count; i++) {
+        if (covers->items[i].is_at_limit ||
+            !cover_is_about(&covers->items[i], "@(away*|longest-pause)")) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool exposure_has_changes(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item_is_order(item) || item_role_of(item) == ITEM_BREAKS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run)
+{
+    if (run->covers.count == 0) {
+        return "";
+    }
+    struct subjects subjects;
+    subjects_open(&subjects, run);
+    struct tally tally = tally_of(&subjects, is_disturbance);
+    if (tally.count == 0) {
+        tally = tally_of(&subjects, item_is_order);
+    }
+    subjects_close(&subjects);
+
+    if (tally.count > 0 && tally.missed == tally.count) {
+        *clause = tally.clause;
+        return tally.first;
+    }
+    if (!exposure_has_changes(run->result->scenario) && judge_outages(run->result->judge) == NULL &&
+        limits_only_downtime(&run->covers)) {
+        report_add(clause, "the limits on downtime met no fault and no order");
+    }
+    return "";
+}
