@@ -341,14 +341,14 @@ static void add_waiting_clients(const struct survey *s)
 /* ---- limits that tested nothing ---- */
 
 /* Takes each `within` whose fault or order did not make its condition false during the period. It
- * would hold with any shorter period too. */
+ * would hold with any shorter period too. A period of up to 1 ms only asks about an instant. */
 static void take_empty_periods(const struct survey *s, struct cases *cases)
 {
     const struct judge *judge = s->result->judge;
     for (uint32_t i = 0; i < s->scenario->expect_count; i++) {
         const uint32_t trigger =
             judge_within_never_waited(judge, i) ? judge_within_trigger(judge, i) : SIM_NONE;
-        if (trigger != SIM_NONE) {
+        if (trigger != SIM_NONE && s->scenario->expect[i].within_ns > SIM_MS) {
             const char *name = s->scenario->timeline[trigger].given;
             struct report_text clause = {0};
             report_add(&clause,
