@@ -20,13 +20,19 @@
 
 #include <stdlib.h>
 
+/* The covers that are looked at together (E4). */
+enum group { ALL_COVERS, FIGURES_OF_VMS, FIGURES_OF_ORDERS };
+
 struct subjects {
+    enum group group;
+    const struct cover *first; /* NULL if the group has no cover. */
+    bool limits_only_downtime; /* Each cover allows some downtime. */
     const struct run_result *result;
     const struct scenario *scenario;
     bool *
         has[SCENARIO_PART_KINDS]; /* The subjects and the parts that they use, by kind and index. */
     bool uses_all;                /* No item can miss by its place. */
-    bool uses_arrays, has_disks, has_stalled;
+    bool uses_arrays, has_disks, has_disk_load, has_stalled;
     bool has_only_orders, has_only_moves;
     sim_time from, until; /* When the orders among the subjects ran. */
 };
@@ -73,20 +79,24 @@ static void add_item(struct subjects *s, uint32_t index)
     }
 }
 
-static bool is_volume_order(const struct scenario_item *item)
+static bool is_in_group(const struct subjects *s, const struct cover *cover)
 {
-    return item->kind == SCENARIO_BACKUP || item->kind == SCENARIO_MAINTENANCE ||
-           item->kind == SCENARIO_REDIRECT || item->kind == SCENARIO_MOVE_VOLUME;
+    const struct scenario_item *item =
+        cover->part.kind == SCENARIO_ACTION ? &s->scenario->timeline[cover->part.index] : NULL;
+    if (s->group == ALL_COVERS || cover->property->type != PROPERTY_QUANTITY || cover->expects) {
+        return s->group == ALL_COVERS;
+    }
+    if (s->group == FIGURES_OF_ORDERS) {
+        return item != NULL && item_is_order(item);
+    }
+    return item != NULL ? action_of(item)->is_traffic : cover->part.kind == SCENARIO_VM;
 }
 
 static void add_cover(struct subjects *s, const struct cover *cover)
 {
-    /* The success of an order for a volume is only the premise of a limit on disks. */
-    if (cover->part.kind == SCENARIO_ACTION && s->scenario->item_count == 1 &&
-        is_volume_order(s->scenario->timeline) && cover_is_about(cover, "outcome") &&
-        any_expectation_reads(s->scenario, ANY_PART, "io.*")) {
-        return;
-    }
+    s->first = s->first != NULL ? s->first : cover;
+    s->limits_only_downtime &=
+        !cover->is_at_limit && cover_is_about(cover, "@(away*|longest-pause)");
     if (cover->part.kind == SCENARIO_ACTION) {
         add(s, SCENARIO_ACTION, cover->part.index);
         add_item(s, cover->part.index);
@@ -115,7 +125,8 @@ static void add_place(struct subjects *s, struct scenario_part part)
     /* The coordinator of a shared volume serves all its VMs. */
     if (place.holds_files && place.cluster != SIM_NONE) {
         const struct expression_value coordinator = report_value(s->result, part, "coordinator");
-        s->uses_all |= !coordinator.known || report_value(s->result, part, "takeovers").number > 0;
+        s->uses_all |= s->has_disk_load && (!coordinator.known ||
+                                            report_value(s->result, part, "takeovers").number > 0);
         if (coordinator.known) {
             add_part(s, scenario_find(s->scenario, coordinator.word));
         }
@@ -135,19 +146,22 @@ static void add_vm(struct subjects *s, uint32_t index)
     s->has_stalled |= stall >= 100 * SIM_MS;
 
     add(s, SCENARIO_NODE, judge_vm(judge, index)->node);
+    s->has_disk_load |= vm->guest.ledger_count + vm->guest.io_count > 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         add_place(s, vm->disks[i].on);
         add_place(s, judge_disk_location(judge, index, i)->on);
     }
 }
 
-static void subjects_open(struct subjects *s, const struct uncovered *run)
+static void subjects_open(struct subjects *s, const struct uncovered *run, enum group group)
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_NODE,
                                                     SCENARIO_VM,      SCENARIO_ACTION,
                                                     SCENARIO_LUN,     SCENARIO_VOLUME};
     const struct scenario *scenario = run->result->scenario;
-    *s = (struct subjects){.result = run->result,
+    *s = (struct subjects){.group = group,
+                           .limits_only_downtime = true,
+                           .result = run->result,
                            .scenario = scenario,
                            .has_only_orders = true,
                            .has_only_moves = true,
@@ -159,7 +173,9 @@ static void subjects_open(struct subjects *s, const struct uncovered *run)
     }
 
     for (uint32_t i = 0; i < run->covers.count; i++) {
-        add_cover(s, &run->covers.items[i]);
+        if (is_in_group(s, &run->covers.items[i])) {
+            add_cover(s, &run->covers.items[i]);
+        }
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         if (s->has[SCENARIO_VM][vm]) {
@@ -207,12 +223,18 @@ static bool uses_target(const struct subjects *s, const struct scenario_fault *f
     case SCENARIO_NETWORK:
         return uses_any_network || uses(s, part);
     case SCENARIO_SAN:
-        return s->uses_arrays;
+        return s->uses_arrays && (s->has_disk_load || judge_outages(s->result->judge) != NULL);
     case SCENARIO_CONTROLLER:
         return s->uses_arrays && (s->has_stalled || fault->value[FAULT_CRASH] == QUANTITY_ABSENT);
     default:
         return uses(s, part);
     }
+}
+
+static bool is_volume_order(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_BACKUP || item->kind == SCENARIO_MAINTENANCE ||
+           item->kind == SCENARIO_REDIRECT || item->kind == SCENARIO_MOVE_VOLUME;
 }
 
 static void keep_volume(void *context, struct scenario_part part)
@@ -265,14 +287,28 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
         return;
     }
 
+    /* Beside other expectations, a crash or a cut is meant for those and not for the orders. */
+    if (s->group == FIGURES_OF_ORDERS &&
+        (!leaves_no_trace(item) || (item->kind == SCENARIO_FAULT &&
+                                    item->action.fault.value[FAULT_DOWN] != QUANTITY_ABSENT))) {
+        return;
+    }
+
+    const char *subject = scenario_part_name(s->scenario, s->first->part);
     const struct scenario_part unused = s->uses_all ? ANY_PART : find_unused_part(s, item);
     if (unused.kind != SCENARIO_NO_PART) {
-        report_add(clause, "%s acted on %s, which nothing in the expectations was using",
-                   item->given, scenario_part_name(s->scenario, unused));
+        report_add(clause, "%s did not test `%s.%s`: it acted on %s, which %s was not using",
+                   item->given, subject, s->first->property->name,
+                   scenario_part_name(s->scenario, unused), subject);
     } else if (is_timed && facts->started_at > s->until) {
-        report_add(clause, "%s began after the orders in the expectations had ended", item->given);
+        report_add(clause, "%s began only after %s had ended", item->given, subject);
     } else if (is_timed && facts->ended_at < s->from && leaves_no_trace(item)) {
-        report_add(clause, "%s had ended before the orders in the expectations began", item->given);
+        report_add(clause, "%s had ended before %s began", item->given, subject);
+    } else if (s->limits_only_downtime && judge_outages(s->result->judge) == NULL &&
+               (item->kind == SCENARIO_PAUSE_NODE || item->kind == SCENARIO_FAIL_OVER ||
+                item->kind == SCENARIO_DRAIN)) {
+        report_add(clause, "%s did not test `%s.%s`: it moved no running VM", item->given, subject,
+                   s->first->property->name);
     }
 }
 
@@ -317,18 +353,6 @@ static struct tally tally_of(const struct subjects *s,
     return tally;
 }
 
-/* Returns whether each expectation allows some downtime, and asks nothing else. */
-static bool limits_only_downtime(const struct covers *covers)
-{
-    for (uint32_t i = 0; i < covers->count; i++) {
-        if (covers->items[i].is_at_limit ||
-            !cover_is_about(&covers->items[i], "@(away*|longest-pause)")) {
-            return false;
-        }
-    }
-    return true;
-}
-
 bool exposure_has_changes(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -340,26 +364,34 @@ bool exposure_has_changes(const struct scenario *scenario)
     return false;
 }
 
-const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run)
+/* Describes a miss for one group of covers, and returns the name of its item. */
+static const char *describe_group(struct report_text *clause, const struct subjects *s)
 {
-    if (run->covers.count == 0) {
-        return "";
-    }
-    struct subjects subjects;
-    subjects_open(&subjects, run);
-    struct tally tally = tally_of(&subjects, is_disturbance);
+    struct tally tally = tally_of(s, is_disturbance);
     if (tally.count == 0) {
-        tally = tally_of(&subjects, item_is_order);
+        tally = tally_of(s, item_is_order);
     }
-    subjects_close(&subjects);
 
     if (tally.count > 0 && tally.missed == tally.count) {
         *clause = tally.clause;
         return tally.first;
     }
-    if (!exposure_has_changes(run->result->scenario) && judge_outages(run->result->judge) == NULL &&
-        limits_only_downtime(&run->covers)) {
+    if (s->limits_only_downtime && !exposure_has_changes(s->scenario) &&
+        judge_outages(s->result->judge) == NULL) {
         report_add(clause, "the limits on downtime met no fault and no order");
     }
     return "";
+}
+
+const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run)
+{
+    const char *item = "";
+    for (enum group group = ALL_COVERS; group <= FIGURES_OF_ORDERS && clause->length == 0;
+         group++) {
+        struct subjects subjects;
+        subjects_open(&subjects, run, group);
+        item = subjects.first != NULL ? describe_group(clause, &subjects) : "";
+        subjects_close(&subjects);
+    }
+    return item;
 }

@@ -23,6 +23,8 @@
 #include "language/scenario_vms.h"
 #include "report/report_private.h"
 
+#include <string.h>
+
 static struct scenario_part vm_part(uint32_t vm)
 {
     return (struct scenario_part){SCENARIO_VM, vm};
@@ -418,6 +420,63 @@ static void describe_added_disk(struct report_text *clause, const struct uncover
     }
 }
 
+/* A pattern leaves out the parts that lack its property. */
+static void describe_missing_replica(struct report_text *clause, const struct uncovered *run,
+                                     uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    for (uint32_t i = 0;
+         i < scenario->expect_count && judge_replica(run->result->judge, vm) == NULL; i++) {
+        const struct expression *holds = scenario->expect[i].holds;
+        for (uint32_t k = 0; holds != NULL && k < holds->reference_count; k++) {
+            if (strcmp(holds->references[k].part_text, "vms/*") == 0 &&
+                strstr(holds->references[k].property_text, "replica.age") != NULL) {
+                report_add(clause, "`vms/*.%s` leaves out %s, which has no replica",
+                           holds->references[k].property_text, name_of(run, vm));
+                return;
+            }
+        }
+    }
+}
+
+/* Returns whether two VMs that began on different nodes have met on one. */
+static bool have_met(const struct run_result *result, uint32_t first, uint32_t second)
+{
+    uint32_t nodes[] = {result->scenario->vms[first].node, result->scenario->vms[second].node};
+    if (nodes[0] == nodes[1]) {
+        return false;
+    }
+    for (const struct outage *o = judge_outages(result->judge); o != NULL && nodes[0] != nodes[1];
+         o = o->next) {
+        if ((o->vm == first || o->vm == second) && o->to != SIM_NONE) {
+            nodes[o->vm == second] = o->to;
+        }
+    }
+    return nodes[0] == nodes[1];
+}
+
+/* `db.node != web.node` is read only at the end. */
+static void describe_shared_node(struct report_text *clause, const struct uncovered *run,
+                                 uint32_t vm)
+{
+    const struct scenario *scenario = run->result->scenario;
+    for (uint32_t i = 0; i < scenario->expect_count && clause->length == 0; i++) {
+        const struct expression *holds = scenario->expect[i].holds;
+        if (scenario->expect[i].kind != SCENARIO_EXPECT_THAT || holds->reference_count != 2 ||
+            holds->root->op != EXPRESSION_UNEQUAL) {
+            continue;
+        }
+
+        const struct scenario_part other = holds->references[1].part;
+        if (other.kind == SCENARIO_VM && expression_reads(holds, vm_part(vm), "node") &&
+            expression_reads(holds, other, "node") && have_met(run->result, vm, other.index)) {
+            report_add(clause,
+                       "%s and %s shared a node for a time, which only `always` would notice",
+                       name_of(run, vm), name_of(run, other.index));
+        }
+    }
+}
+
 const struct hidden_harm hidden_harms[] = {
     {CAVEAT_SPLIT_BRAIN, describe_split_brain},
     {CAVEAT_STILL_DOWN, describe_ended_program},
@@ -433,5 +492,7 @@ const struct hidden_harm hidden_harms[] = {
     {CAVEAT_EARLY_END, describe_isolation},
     {CAVEAT_EARLY_END, describe_unreached_phase},
     {CAVEAT_UNPROTECTED, describe_added_disk},
+    {CAVEAT_UNPROTECTED, describe_missing_replica},
+    {CAVEAT_UNTESTED_LIMIT, describe_shared_node},
     {0},
 };

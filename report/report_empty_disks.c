@@ -68,8 +68,13 @@ static bool is_empty_volume(const struct scenario *scenario, const struct scenar
 bool empty_work_has_no_data(const struct run_result *result, struct scenario_part part)
 {
     const struct scenario *scenario = result->scenario;
+    if (scenario_is_place(part)) {
+        const struct scenario_volume volume = scenario_file_system(scenario, part);
+        return is_empty_volume(scenario, &volume);
+    }
     if (part.kind != SCENARIO_ACTION) {
-        return has_only_empty_disks(scenario, &scenario->vms[part.index]);
+        return part.kind == SCENARIO_VM &&
+               has_only_empty_disks(scenario, &scenario->vms[part.index]);
     }
 
     const struct scenario_item *item = &scenario->timeline[part.index];

@@ -162,6 +162,47 @@ static bool has_missed_pause(const struct run_result *result, struct scenario_pa
     return false;
 }
 
+/* Returns whether pings came so seldom that none was sent during an order or a fault. */
+static bool is_too_sparse(const struct run_result *result, struct scenario_part ping)
+{
+    const struct scenario_item *own = &result->scenario->timeline[ping.index];
+    const sim_time first = judge_item(result->judge, ping.index)->started_at;
+    const sim_time every = own->action.ping.every_ns;
+    bool has_change = false;
+    for (uint32_t i = 0; i < result->scenario->item_count && every > SIM_S; i++) {
+        const struct judge_item *change = judge_item(result->judge, i);
+        if (change->started_at != SIM_NEVER && can_disturb(&result->scenario->timeline[i], own)) {
+            if (change->started_at < first || change->started_at == change->ended_at ||
+                (change->started_at - first) / every < (change->ended_at - first) / every) {
+                return false;
+            }
+            has_change = true;
+        }
+    }
+    return has_change;
+}
+
+/* Returns whether the guest of a migration had its only busier phases before or after it. */
+static bool has_missed_phase(const struct run_result *result, struct scenario_part move)
+{
+    const struct scenario_guest *guest = guest_of(result, move);
+    const struct judge_item *facts = judge_item(result->judge, move.index);
+    bool has_phase = false;
+    for (uint32_t writer = 0; writer < guest->all_writer_count; writer++) {
+        const struct scenario_load *load = &guest->all_writers[writer];
+        for (uint32_t i = 0; i < load->phases.decided.count; i++) {
+            const struct timed_phase *phase = &load->phases.decided.items[i];
+            if (phase->period_ns > 0 || (phase->start_ns < facts->ended_at &&
+                                         facts->started_at - phase->start_ns < phase->length_ns)) {
+                return false;
+            }
+            has_phase |=
+                phase->value > load->touch_per_hour && phase->start_ns < result->simulated_ns;
+        }
+    }
+    return has_phase;
+}
+
 /* Without writes, only a fault or an order can delay a replica. */
 static bool has_nothing_to_send(const struct run_result *result, struct scenario_part part)
 {
@@ -279,6 +320,11 @@ static const struct occasion {
     {"", "io.latency.*", OF_ORDER, NULL, has_missed_rate,
      "the guest reached less than half the `rate` of its `io`"},
     {"", "@(away*|longest-pause)", OF_ALL, NULL, has_never_run, "no VM of the pattern ever ran"},
+    {"ping", "lost*", OF_HARM, NULL, is_too_sparse, "no ping was sent during the order or fault"},
+    {"live-migrate", "@(downtime|total-time|duration|rounds)", OF_ORDER, NULL, has_missed_phase,
+     "it did not meet the busier phase of its guest"},
+    {"", "@(repair.time|repaired)", OF_ORDER, NULL, empty_work_has_no_data,
+     "the disks have no `used` data"},
     {0},
 };
 

@@ -91,7 +91,7 @@ empty='{at: 20s, fault: {machine: hv3, crash: true}, as: late}'
 gives unexposed/late "$move, $empty" 'move.downtime < 1s'
 gives unexposed/late "$empty" 'db.away < 30s'
 gives '' "$empty" 'each(vms/*.away == 0s)'
-gives untested-limit/db '' 'each(d*.away < 1s), prod.quorum' --set vms.db.running=false
+gives 'untested-limit/db, unexposed' '' 'each(d*.away < 1s)' --set vms.db.running=false
 gives early-end "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'
 copy='{at: 5s, export: {vm: old1}, as: copy}'
 gives untested-limit/copy "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx}]'
@@ -114,7 +114,14 @@ volumes=(--set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB}
 for order in 'maintenance: {volume: prod/V, for: 1s}' 'backup: {volume: prod/V}' 'redirect: {volume: prod/V}' 'move-volume: {volume: prod/V, to: hv3}'; do
     gives unexposed/other "{at: 5s, $order, as: other}" 'db.away < 1s' "${volumes[@]}"
 done
-gives '' "$empty" 'db.away < 30s, prod.quorum'
+gives unexposed/late "$empty" 'db.away < 30s, prod.quorum'
+gives '' "$empty" 'db.state == running, prod.quorum'
+gives unexposed/pause '{at: 5s, pause-node: {node: hv1}, as: pause}' 'db.away < 1s'
+gives untested-limit/probe "$move, {at: 1s, ping: {from: desk, to: db, every: 20s}, as: probe}" 'probe.lost == 0'
+busy='vms.db.guest={dirty: {rate: 10kB/s, phases: [{at: AT, for: 3s, rate: 100kB/s}]}}'
+gives untested-limit/move "$move" 'move.downtime < 1s' --set "${busy/AT/2s}"
+gives '' "$move" 'move.downtime < 1s' --set "${busy/AT/9s}"
+gives untested-limit/db "$move, {at: 2s, live-migrate: {vm: old1, to: hv1}}" 'db.node != old1.node'
 gives still-down/old1 '{at: 5s, fault: {machine: old1, crash: true}}' 'prod.quorum'
 gives failed-order/back "$move, {at: 20s, live-migrate: {vm: db, to: hv1}, as: back}" 'db.node == hv1' --set vms.db.migration=none
 gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
