@@ -44,7 +44,7 @@
     /* Faults that tested nothing. */ \
     ROW(CAVEAT_UNSTARTED_FAULT, "unstarted-fault", "a fault", "The fault never started, or fewer `times` than the file says.") \
     ROW(CAVEAT_IDLE_FAULT, "idle-fault", "a fault", "The fault affected no frame, request, call, process or running machine.") \
-    ROW(CAVEAT_UNEXPOSED, "unexposed", "a fault or an order", "All faults, or without faults all orders, missed what the expectations are about.") \
+    ROW(CAVEAT_UNEXPOSED, "unexposed", "a fault or an order", "A fault, or without faults each order, missed what the expectations are about.") \
     /* Workloads, and what Orrery did for a guest. */ \
     ROW(CAVEAT_WRONG_ANSWERS, "wrong-answers", "a workload and a property, as in `w/lost`", "The servers gave wrong answers of a kind that no expectation is about.") \
     ROW(CAVEAT_EXCUSED_LOSS, "excused-loss", "a workload", "Values are gone that an operation without an answer may have taken.") \

@@ -32,7 +32,7 @@ struct subjects {
     bool *
         has[SCENARIO_PART_KINDS]; /* The subjects and the parts that they use, by kind and index. */
     bool uses_all;                /* No item can miss by its place. */
-    bool uses_arrays, has_disks, has_disk_load, has_stalled;
+    bool uses_arrays, has_disk_load, has_stalled, has_moved;
     bool has_only_orders, has_only_moves;
     sim_time from, until; /* When the orders among the subjects ran. */
 };
@@ -116,7 +116,6 @@ static void add_cover(struct subjects *s, const struct cover *cover)
 static void add_place(struct subjects *s, struct scenario_part part)
 {
     const struct scenario_place place = scenario_place(s->scenario, part);
-    s->has_disks = true;
     s->uses_arrays |= place.server.kind == SCENARIO_SAN;
     s->uses_all |= scenario_place_is_mirror(place);
     add_part(s, part);
@@ -133,7 +132,21 @@ static void add_place(struct subjects *s, struct scenario_part part)
     }
 }
 
-/* The guests of PCs and replicas use more than the scenario shows. */
+/* Adds the node of a replica. One that has had trouble, or whose site has shared storage or a
+ * further replica, may use any part. */
+static void add_replica(struct subjects *s, struct scenario_part vm)
+{
+    const struct expression_value to = report_value(s->result, vm, "replica.to");
+    s->uses_all |= !to.known || s->scenario->san_count > 0 || s->scenario->volume_count > 0 ||
+                   report_value(s->result, vm, "replica.errors").number > 0 ||
+                   report_value(s->result, vm, "replica.missed").number > 0 ||
+                   report_value(s->result, vm, "replica.extended.state").known;
+    if (to.known) {
+        add_part(s, scenario_find(s->scenario, to.word));
+    }
+}
+
+/* The guests of PCs use more than the scenario shows. */
 static void add_vm(struct subjects *s, uint32_t index)
 {
     const struct scenario_vm *vm = &s->scenario->vms[index];
@@ -141,11 +154,13 @@ static void add_vm(struct subjects *s, uint32_t index)
     const int64_t stall =
         report_value(s->result, (struct scenario_part){SCENARIO_VM, index}, "io.longest-stall")
             .number;
-    s->uses_all |= vm->guest.machine != SCENARIO_MODEL || judge_replica(judge, index) != NULL ||
-                   stall >= SIM_S;
+    s->uses_all |= vm->guest.machine != SCENARIO_MODEL || stall >= SIM_S;
     s->has_stalled |= stall >= 100 * SIM_MS;
 
     add(s, SCENARIO_NODE, judge_vm(judge, index)->node);
+    if (judge_replica(judge, index) != NULL) {
+        add_replica(s, (struct scenario_part){SCENARIO_VM, index});
+    }
     s->has_disk_load |= vm->guest.ledger_count + vm->guest.io_count > 0;
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         add_place(s, vm->disks[i].on);
@@ -187,6 +202,7 @@ static void subjects_open(struct subjects *s, const struct uncovered *run, enum 
     for (const struct outage *o = judge_outages(s->result->judge); o != NULL; o = o->next) {
         s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(s->result->judge, o) >= SIM_S;
         if (s->has[SCENARIO_VM][o->vm]) {
+            s->has_moved = true;
             add(s, SCENARIO_NODE, o->from);
             add(s, SCENARIO_NODE, o->to);
         }
@@ -209,19 +225,24 @@ static void subjects_close(struct subjects *s)
 
 /* ---- what items miss (E2) ---- */
 
+/* Only migrations are known to use just one network. */
+static bool uses_any_network(const struct subjects *s)
+{
+    return !s->has_only_moves || s->uses_arrays || s->scenario->line_count > 0 ||
+           (s->scenario->cluster_count > 0 && s->scenario->sweep.source != NULL);
+}
+
 static bool uses_target(const struct subjects *s, const struct scenario_fault *fault,
                         struct scenario_part part)
 {
-    const bool uses_any_network = !s->has_only_moves || s->has_disks ||
-                                  s->scenario->cluster_count > 0 || s->scenario->line_count > 0;
     switch (part.kind) {
     case SCENARIO_LINK: {
         const struct scenario_link *link = &s->scenario->links[part.index];
         return uses(s, link->machine) &&
-               (uses_any_network || s->has[SCENARIO_NETWORK][link->network]);
+               (uses_any_network(s) || s->has[SCENARIO_NETWORK][link->network]);
     }
     case SCENARIO_NETWORK:
-        return uses_any_network || uses(s, part);
+        return uses_any_network(s) || uses(s, part);
     case SCENARIO_SAN:
         return s->uses_arrays && (s->has_disk_load || judge_outages(s->result->judge) != NULL);
     case SCENARIO_CONTROLLER:
@@ -261,6 +282,9 @@ static struct scenario_part find_unused_part(const struct subjects *s,
 
     if (scenario_action_moves_one(item->kind)) {
         part = (struct scenario_part){SCENARIO_VM, item->action.migrate.vm};
+    } else if (item->kind == SCENARIO_BULK && !uses_any_network(s) &&
+               item_optional_index(item, "over") != SIM_NONE) {
+        part = (struct scenario_part){SCENARIO_NETWORK, item_index(item, "over")};
     } else if (item->kind == SCENARIO_POWER) {
         part = item->action.power.machine;
     } else if (is_volume_order(item)) {
@@ -281,8 +305,8 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
 {
     const struct scenario_item *item = &s->scenario->timeline[index];
     const struct judge_item *facts = judge_item(s->result->judge, index);
-    const bool is_timed =
-        s->has_only_orders && item->trigger == SCENARIO_AT && facts->started_at != SIM_NEVER;
+    const bool is_timed = s->has_only_orders && item->trigger == SCENARIO_AT &&
+                          item->repetitions == 1 && facts->started_at != SIM_NEVER;
     if (s->has[SCENARIO_ACTION][index]) {
         return;
     }
@@ -304,17 +328,19 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
         report_add(clause, "%s began only after %s had ended", item->given, subject);
     } else if (is_timed && facts->ended_at < s->from && leaves_no_trace(item)) {
         report_add(clause, "%s had ended before %s began", item->given, subject);
-    } else if (s->limits_only_downtime && judge_outages(s->result->judge) == NULL &&
-               (item->kind == SCENARIO_PAUSE_NODE || item->kind == SCENARIO_FAIL_OVER ||
-                item->kind == SCENARIO_DRAIN)) {
-        report_add(clause, "%s did not test `%s.%s`: it moved no running VM", item->given, subject,
-                   s->first->property->name);
+    } else if (s->limits_only_downtime && !s->has_moved &&
+               (item->kind == SCENARIO_PATCH || item->kind == SCENARIO_PAUSE_NODE ||
+                item->kind == SCENARIO_FAIL_OVER || item->kind == SCENARIO_DRAIN)) {
+        report_add(clause, "%s did not test `%s.%s`: it did not move %s", item->given, subject,
+                   s->first->property->name, subject);
     }
 }
 
+/* Returns whether an item is there only for its effect on others. */
 static bool is_disturbance(const struct scenario_item *item)
 {
-    return item_role_of(item) == ITEM_BREAKS || item->kind == SCENARIO_BULK;
+    return item_role_of(item) == ITEM_BREAKS || item->kind == SCENARIO_BULK ||
+           item->kind == SCENARIO_POST_COPY;
 }
 
 /* What the items of one class have done. */
@@ -368,11 +394,12 @@ bool exposure_has_changes(const struct scenario *scenario)
 static const char *describe_group(struct report_text *clause, const struct subjects *s)
 {
     struct tally tally = tally_of(s, is_disturbance);
+    const bool counts_each = s->group == ALL_COVERS && tally.count > 0;
     if (tally.count == 0) {
         tally = tally_of(s, item_is_order);
     }
 
-    if (tally.count > 0 && tally.missed == tally.count) {
+    if (tally.missed > 0 && (counts_each || tally.missed == tally.count)) {
         *clause = tally.clause;
         return tally.first;
     }

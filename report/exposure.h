@@ -15,7 +15,7 @@
 
 /* Returns whether the timeline has a fault or an order. */
 bool exposure_has_changes(const struct scenario *scenario);
-/* Appends a clause if all faults of the run have missed, or else all its orders, or if a limit on
+/* Appends a clause if a fault has missed, or all orders of a run without faults, or if a limit on
  * downtime met neither. Returns the name of the first such item, or "". */
 const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run);
 

@@ -359,6 +359,31 @@ static void take_empty_periods(const struct survey *s, struct cases *cases)
     }
 }
 
+/* Takes each limit on round trips that leaves out more than a twentieth of them, for lack of an
+ * answer, unless an expectation limits those. */
+static void take_partial_latencies(const struct survey *s, struct cases *cases)
+{
+    const struct covers *covers = &s->uncovered.covers;
+    for (uint32_t i = 0; i < covers->count; i++) {
+        const struct cover *cover = &covers->items[i];
+        if (cover->part.kind != SCENARIO_ACTION || cover->expects ||
+            !cover_is_about(cover, "@(rtt|latency).*")) {
+            continue;
+        }
+
+        const struct judge_ping *ping = &judge_item(s->result->judge, cover->part.index)->ping;
+        if (20 * ping->lost > ping->sent &&
+            !covers_have(covers, cover->part, "@(lost*|failed|longest-gap)")) {
+            const char *name = scenario_part_name(s->scenario, cover->part);
+            struct report_text clause = {0};
+            report_add(&clause, "`%s.%s` leaves out the %llu of %llu that got no answer", name,
+                       cover->property->name, (unsigned long long)ping->lost,
+                       (unsigned long long)ping->sent);
+            take_case(s, cases, name, clause.bytes);
+        }
+    }
+}
+
 /* A sweep gets these only in its run without the fault. */
 static void add_untested_limits(const struct survey *s)
 {
@@ -369,6 +394,7 @@ static void add_untested_limits(const struct survey *s)
     struct cases cases = {.kind = CAVEAT_UNTESTED_LIMIT};
     if (s->scenario->sweep.source == NULL) {
         take_empty_periods(s, &cases);
+        take_partial_latencies(s, &cases);
     }
     for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
         const struct cover *cover = &s->uncovered.covers.items[i];

@@ -233,6 +233,18 @@ static bool has_missed_rate(const struct run_result *result, struct scenario_par
            report_value(result, vm, "io.done").number < asked / 2;
 }
 
+/* Returns whether a link has carried only a few frames, while another one was busy. */
+static bool was_bypassed(const struct run_result *result, struct scenario_part link)
+{
+    int64_t most = 0;
+    for (uint32_t i = 0; i < result->scenario->link_count; i++) {
+        most = max_i64(
+            most, report_value(result, (struct scenario_part){SCENARIO_LINK, i}, "frames").number);
+    }
+    const struct expression_value frames = report_value(result, link, "frames");
+    return frames.known && frames.number < min_i64(most / 100, 100);
+}
+
 static bool has_no_demand(const struct run_result *result, struct scenario_part vm)
 {
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
@@ -310,7 +322,7 @@ static const struct occasion {
      "the disks have no `used` data"},
     {"", "replica.@(first-copy|resync).@(duration|sent)", OF_ORDER, NULL, empty_work_has_no_data,
      "the disks have no `used` data"},
-    {"", "io.latency.*", OF_ORDER, NULL, empty_work_reads_nothing,
+    {"", "io.@(latency.*|done|read)", OF_ORDER, NULL, empty_work_reads_nothing,
      "most requests found no data, and did not reach the storage"},
     {"", "replica.?(extended.)@(age*|log*|missed|sent)", OF_ORDER, NULL, has_nothing_to_send,
      "the guest writes to no replicated disk"},
@@ -325,6 +337,11 @@ static const struct occasion {
      "it did not meet the busier phase of its guest"},
     {"", "@(repair.time|repaired)", OF_ORDER, NULL, empty_work_has_no_data,
      "the disks have no `used` data"},
+    {"", "snapshots.space*", OF_HARM, NULL, has_no_disk_load, "the guest writes to no disk"},
+    {"delete-snapshot", "duration", OF_ORDER, NULL, has_no_disk_load,
+     "the guest writes to no disk"},
+    {"", "@(drops|queue-max|busiest-second)", OF_ORDER, NULL, was_bypassed,
+     "the traffic took other links"},
     {0},
 };
 
@@ -388,7 +405,9 @@ static bool is_denied(const struct covers *covers, const struct cover *limit,
 
 const char *untested_limit_reason(const struct uncovered *run, const struct cover *cover)
 {
-    if (cover->expects || (cover > run->covers.items && share_pattern(cover - 1, cover))) {
+    /* Of the lower limits, only those on the work of disks are easier to meet without an occasion. */
+    if ((cover->expects && !cover_is_about(cover, "io.@(done|read)")) ||
+        (cover > run->covers.items && share_pattern(cover - 1, cover))) {
         return NULL;
     }
     const struct occasion *lack = find_lack(run->result, cover->part, cover->property);

@@ -62,7 +62,7 @@ gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-m
 
 gives 'unreachable/db, untested-limit/ping' '{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: ping}, {at: 9s, fault: {link: hv1/front, down: true}}' 'ping.lost == 0'
 own_cable='{at: 1s, ping: {from: desk, to: db, every: 1s}, as: ping}, {at: 5s, fault: {link: desk/front, down: true, for: 5s}}'
-gives unanswered-traffic/ping "$own_cable" 'ping.rtt.max < 1s'
+gives 'unanswered-traffic/ping, untested-limit/ping' "$own_cable" 'ping.rtt.max < 1s'
 gives '' "$own_cable" 'ping.longest-gap < 10s'
 back='{within: 15s, after: crash.start, holds: db.state == running}'
 gives '' "$crash" "$back"
@@ -116,6 +116,9 @@ for order in 'maintenance: {volume: prod/V, for: 1s}' 'backup: {volume: prod/V}'
 done
 gives unexposed/late "$empty" 'db.away < 30s, prod.quorum'
 gives '' "$empty" 'db.state == running, prod.quorum'
+gives unexposed/night '{at: 5s, patch: {cluster: prod, nodes: [hv2], reboot: 5s}, as: night}' 'db.away < 1s'
+gives unexposed/late "$move, $empty, {at: 9s, fault: {link: hv1/lan, delay: 1ms}}" 'move.downtime < 1s'
+gives unexposed/load "$move, {at: 10s, tcp-bulk: {from: hv1, to: desk, over: front, bytes: 1MB}, as: load}" 'move.total-time < 1s'
 gives unexposed/pause '{at: 5s, pause-node: {node: hv1}, as: pause}' 'db.away < 1s'
 gives untested-limit/probe "$move, {at: 1s, ping: {from: desk, to: db, every: 20s}, as: probe}" 'probe.lost == 0'
 busy='vms.db.guest={dirty: {rate: 10kB/s, phases: [{at: AT, for: 3s, rate: 100kB/s}]}}'
