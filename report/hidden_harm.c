@@ -420,6 +420,46 @@ static void describe_added_disk(struct report_text *clause, const struct uncover
     }
 }
 
+/* Returns whether an order of this kind has succeeded for a VM, or for the place of its disk. */
+static bool has_order_for(const struct run_result *result, enum scenario_action_kind kind,
+                          struct scenario_part part)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        const struct judge_item *facts = judge_item(result->judge, i);
+        if (item->kind == kind && facts->ended_at != SIM_NEVER &&
+            facts->outcome == OUTCOME_SUCCEEDED &&
+            scenario_same_part(part, kind == SCENARIO_BACKUP ? item_part(item, "volume")
+                                                             : vm_part(item_target_vm(item)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A backup is of one volume, and a test failover has only the replicated disks. */
+static void describe_partial_copy(struct report_text *clause, const struct uncovered *run,
+                                  uint32_t vm)
+{
+    const struct scenario_vm *own = &run->result->scenario->vms[vm];
+    uint32_t backed_up = 0;
+    for (uint32_t i = 0; i < own->disk_count && own->disk_count > 1; i++) {
+        backed_up += has_order_for(run->result, SCENARIO_BACKUP, own->disks[i].on);
+        if (!own->disks[i].replicate && own->disks[i].used_bytes > 0 &&
+            failover_of(run, vm) == NULL &&
+            has_order_for(run->result, SCENARIO_FAIL_OVER, vm_part(vm))) {
+            report_add(clause, "the replica of %s lacks the data of its disk %u", name_of(run, vm),
+                       i + 1);
+            return;
+        }
+    }
+
+    if (backed_up > 0 && backed_up < own->disk_count) {
+        report_add(clause, "the backup has only %u of the %u disks of %s", backed_up,
+                   own->disk_count, name_of(run, vm));
+    }
+}
+
 /* A pattern leaves out the parts that lack its property. */
 static void describe_missing_replica(struct report_text *clause, const struct uncovered *run,
                                      uint32_t vm)
@@ -492,6 +532,7 @@ const struct hidden_harm hidden_harms[] = {
     {CAVEAT_EARLY_END, describe_isolation},
     {CAVEAT_EARLY_END, describe_unreached_phase},
     {CAVEAT_UNPROTECTED, describe_added_disk},
+    {CAVEAT_UNPROTECTED, describe_partial_copy},
     {CAVEAT_UNPROTECTED, describe_missing_replica},
     {CAVEAT_UNTESTED_LIMIT, describe_shared_node},
     {0},

@@ -111,6 +111,9 @@ gives unexposed/move "$move, {at: 1s, ping: {from: desk, to: hv1}, as: probe}" '
 gives unexposed/slow "$move, {at: 1s, fault: {link: hv1/lan, delay: 1ms, for: 5s}, as: slow}" 'move.total-time < 1s'
 gives '' "$move, {at: 1s, fault: {link: hv1/lan, delay: 1ms, for: 15s}, as: slow}" 'move.total-time < 1s'
 volumes=(--set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB}}}' --set 'clusters.prod.volumes={V: array/one}')
+gives unprotected/db '{at: 5s, backup: {volume: prod/V}}' 'prod.quorum' \
+    --set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB, two: 256MiB}}}' --set 'clusters.prod.volumes={V: array/one, W: array/two}' \
+    --set 'vms.db.disks=[{size: 8MiB, place: prod/V}, {size: 8MiB, place: prod/W}]'
 for order in 'maintenance: {volume: prod/V, for: 1s}' 'backup: {volume: prod/V}' 'redirect: {volume: prod/V}' 'move-volume: {volume: prod/V, to: hv3}'; do
     gives unexposed/other "{at: 5s, $order, as: other}" 'db.away < 1s' "${volumes[@]}"
 done
