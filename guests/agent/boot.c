@@ -180,6 +180,16 @@ static bool mount_disk(const char *target, const char *ext4_options)
 
 /* ---- the root ---- */
 
+/* Installs the root, unless the disk has a complete one. That removes what is there, so a disk
+ * that cannot be read is left alone. */
+static bool provide_root(void)
+{
+    struct stat kept = {0};
+    const long result = SYSTEM(SYS_STAT, KEPT, &kept);
+    return (result == 0 || result == -ENOENT) &&
+           ((kept.mode & STICKY) != 0 || step_run("install_root", NULL));
+}
+
 /* Mounts the disk itself as the root, with one of its folders as DISK. /usr stays a layer over the
  * image, because a copy would cost each guest hundreds of megabytes of the simulator's memory. */
 static bool mount_plain_root(void)
@@ -188,7 +198,7 @@ static bool mount_plain_root(void)
         return false;
     }
     if (make_folder("/new/.orrery") && mount("/new/.orrery", DISK, NULL, MS_BIND, NULL) &&
-        ((status_of(KEPT).mode & STICKY) != 0 || step_run("install_root", NULL)) &&
+        provide_root() &&
         (SYSTEM(SYS_ACCESS, KEPT "/root/usr") == -ENOENT ||
          mount("overlay", "/new/usr", "overlay", 0,
                "lowerdir=/.orrery/added/root/usr:/.orrery/image/root/usr,upperdir=" KEPT
