@@ -2,7 +2,7 @@
 #include "language/accepted_caveats.h"
 
 #include "language/caveat_kinds.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 #include <fnmatch.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* language/finality.h - when the value of a property is final.
  *
  * A value is open if the run ended before what it measures did. An open value is a lower bound.
- * Each row of a quantity names one of these rules (property_table.h), and checks/judge/open_values.c
+ * Each row of a quantity names one of these rules (property_table.h), and checks/judge/expectations/open_values.c
  * applies them. Words, flags and instants describe the present, and are always final. */
 #ifndef ORRERY_LANGUAGE_FINALITY_H
 #define ORRERY_LANGUAGE_FINALITY_H

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "language/action.h"
+#include "language/timeline/action.h"
 #include "sim/assert.h"
 
 #define NODE    PROPERTY_CLASS(SCENARIO_NODE)

@@ -15,11 +15,11 @@
 #ifndef ORRERY_TESTBED_SCENARIO_H
 #define ORRERY_TESTBED_SCENARIO_H
 
-#include "language/scenario_expect.h"
-#include "language/scenario_faults.h"
+#include "language/hosts/scenario_policy.h"
 #include "language/scenario_parts.h"
-#include "language/scenario_policy.h"
-#include "language/scenario_prepare.h"
+#include "language/timeline/scenario_expect.h"
+#include "language/timeline/scenario_faults.h"
+#include "language/vms/scenario_prepare.h"
 
 /* A file includes the topics that it reads, so that a change to one does not recompile the readers of the others. */
 struct property_row;

@@ -2,13 +2,13 @@
 #include "language/scenario_assumptions.h"
 
 #include "base/follow_on_errors.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 
 #include <stdio.h>

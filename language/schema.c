@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "language/action.h"
+#include "language/timeline/action.h"
 #include "sim/assert.h"
 
 #define MAPS_MAX 192u

@@ -17,7 +17,7 @@
 
 #include "base/quantity.h"
 #include "language/scenario.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* What a key holds, and the member that takes it. */
 enum schema_type {

@@ -88,7 +88,8 @@ extern const struct schema_map schema_cluster;                        /* schema_
 extern const struct schema_map schema_ha_manager, schema_ha_resource; /* schema_ha.c */
 extern const struct schema_map schema_replica;                        /* schema_replica.c */
 extern const struct schema_map schema_segment;                        /* schema_segments.c */
-extern const struct schema_choice scenario_phase_choices[];    /* language/scenario_segments.c */
+extern const struct schema_choice
+    scenario_phase_choices[]; /* language/timeline/scenario_segments.c */
 extern const struct schema_map schema_call, schema_thresholds; /* schema_calls.c */
 extern const struct schema_map schema_software;                /* schema_software.c */
 extern const struct schema_map schema_san;                     /* schema_sans.c */

@@ -1,5 +1,5 @@
 /* records/fault_kinds.h - the fault kinds, whose numbers are stored in recordings.
- * language/fault_table.h says how to add a kind. */
+ * language/timeline/fault_table.h says how to add a kind. */
 #ifndef ORRERY_RECORDS_FAULT_KINDS_H
 #define ORRERY_RECORDS_FAULT_KINDS_H
 
@@ -38,14 +38,14 @@ enum fault_kind {
     /* Faults of the traffic between two groups of machines. FAULT_LOSS and FAULT_DELAY apply
      * here too. */
     FAULT_PARTITION, /* no traffic passes */
-    /* Faults of clocks and processors (testbed/run/fault_machines.h). */
+    /* Faults of clocks and processors (testbed/run/faults/fault_machines.h). */
     FAULT_CLOCK_STEP,   /* machine: the wall clock jumps permanently, ns */
     FAULT_CLOCK_OFFSET, /* machine: the wall clock is off by this, ns, and right again at the end */
     FAULT_CLOCK_DRIFT,  /* machine: the oscillator runs at this rate instead, ppb */
     FAULT_CLOCK_STROBE, /* machine: the wall clock jumps by this and back, again and again, ns */
     FAULT_STEAL,        /* VM: this share of its processor time is taken away, ppb */
     FAULT_SLOW,         /* node: its cores lack this share of their speed, ppb */
-    /* Faults of TCP connections (testbed/run/fault_connections.h). */
+    /* Faults of TCP connections (testbed/run/faults/fault_connections.h). */
     FAULT_TCP_RESET,       /* a valid reset is injected */
     FAULT_TCP_BLIND_RESET, /* an inexact reset within the window is injected (RFC 5961) */
     FAULT_TCP_HALF_OPEN,   /* one end forgets the connections */
@@ -92,7 +92,7 @@ enum fault_kind {
     FAULT_DISK_FULL, /* VM: /data has no room */
     FAULT_DAMAGE,    /* VM: a byte of a file changes, at once */
     FAULT_PREEMPT,   /* VM: its threads are preempted for random times up to this, ns */
-    /* Faults of fencing (testbed/run/fencing.h). */
+    /* Faults of fencing (testbed/run/faults/fencing.h). */
     FAULT_WATCHDOG_FAILS, /* VM: its watchdog does not reset it */
     FAULT_FENCE_DELAY,    /* VM: the requests of fence agents about it take this much longer, ns */
     FAULT_FENCE_FAILS,    /* VM: those requests fail */

@@ -1,7 +1,7 @@
 /* records/fault_words.h - the one wording of a fault, for the report, `explain`, the window and
  * findings.
  *
- *     scenario ─► report/report_faults.c ─► struct fault_facts ─► fault_words_add
+ *     scenario ─► report/summary/report_faults.c ─► struct fault_facts ─► fault_words_add
  *
  * A run records the words as fault.words, because a recording is read without its scenario. For a
  * recording that lacks that record, viz/history/history_faults.c fills in the facts that it has.

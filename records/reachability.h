@@ -2,7 +2,7 @@
  * and the window when it reads a recording.
  *
  * A *way* leads from a client to a VM, over one of the VM's networks. The hardware says in
- * `net.way_cut` when a way is cut or restored, whatever the cause (testbed/run/way_witness.h).
+ * `net.way_cut` when a way is cut or restored, whatever the cause (testbed/run/observers/way_witness.h).
  *
  *  R1. A way is cut while no ping can get to the VM and back, even if both ends run. A way that
  *      is slow, or loses only a share of the frames, is open.

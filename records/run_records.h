@@ -116,7 +116,7 @@
          "Declares a writer of a VM's memory.", .text = "writer", .detail = true)                  \
     KIND(RUN_PART_TRAFFIC, part_traffic, "part.traffic", FIELD(from, ORIGIN) FIELD(to, ORIGIN),    \
          "Declares the two ends of a traffic action.", .detail = true)                             \
-    /* What went on, at intervals (testbed/run/run_samples.h). */                                  \
+    /* What went on, at intervals (testbed/run/observers/run_samples.h). */                                  \
     KIND(RUN_SAMPLE_LINK, sample_link, "sample.link",                                              \
          FIELD(interval, NS) FIELD(migration, BYTES) FIELD(storage, BYTES) FIELD(cluster, BYTES)   \
          FIELD(clients, BYTES) FIELD(queue_peak, BYTES) FIELD(lost, COUNT) FIELD(http, BYTES),     \
@@ -134,7 +134,7 @@
          FIELD(written, BYTES) FIELD(busy, NS) FIELD(load, NS),                                    \
          "A disk's requests and busy time since the last sample. `load` is the time that they "    \
          "take at its full capacity.", .detail = true)                                             \
-    /* What was made of it (testbed/run/run_parts.h). */                                           \
+    /* What was made of it (testbed/run/observers/run_parts.h). */                                           \
     KIND(RUN_JUDGED_EXPECTATION, judged_expectation, "judged.expectation",                         \
          FIELD(verdict, NUMBER) FIELD(at, INSTANT) FIELD(since, INSTANT),                          \
          "An expectation held (0), failed (1) or could not be judged (2), decided at that "        \

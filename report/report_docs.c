@@ -1,12 +1,12 @@
 #include "report/report_docs.h"
 
 #include "checks/oracles/oracles.h"
-#include "language/action.h"
+#include "language/timeline/action.h"
 #include "records/results.h"
-#include "report/report_caveats.h"
+#include "report/caveats/report_caveats.h"
+#include "report/caveats/scale_note.h"
 #include "report/report_private.h"
 #include "report/report_results.h"
-#include "report/scale_note.h"
 #include "report/sections.h"
 #include "sim/assert.h"
 

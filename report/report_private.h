@@ -4,9 +4,9 @@
 #define ORRERY_TESTBED_REPORT_PRIVATE_H
 
 #include "base/report_text.h"
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
 #include "report/report.h"
-#include "report/sentences.h"
+#include "report/summary/sentences.h"
 
 /* Migrations up to this number are told one by one, each with its rounds; of more there is a table. */
 #define REPORT_TOLD_MIGRATIONS 3u

@@ -1,7 +1,7 @@
 /* report/report_results.c - the sentences, the table and the JSON of a run's results. */
 #include "report/report_results.h"
 
-#include "report/report_caveats.h"
+#include "report/caveats/report_caveats.h"
 
 #include <jansson.h>
 

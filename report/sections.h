@@ -6,7 +6,7 @@
 #ifndef ORRERY_REPORT_SECTIONS_H
 #define ORRERY_REPORT_SECTIONS_H
 
-#include "report/teller.h"
+#include "report/summary/teller.h"
 
 /* A field of a JSON document, for docs/reference/metrics.md and docs/report.schema.json. */
 enum report_field_type {

@@ -1,8 +1,8 @@
 /* report/verdict.c - gives a run its results, and words its verdict. */
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/run_results.h"
-#include "language/scenario_timeline.h"
-#include "report/harm_caveats.h"
+#include "language/timeline/scenario_timeline.h"
+#include "report/caveats/harm_caveats.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
 

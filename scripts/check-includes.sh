@@ -67,7 +67,7 @@ function row_of(file,    at) {
 }
 function folder_of(file) {
     sub(/\/[^\/]*$/, "", file)
-    return file
+    return file in parents ? parents[file] : file
 }
 # Returns a number that grows from the top layer down. All folders of the model have the same.
 function depth_of(file,    at) {
@@ -117,6 +117,10 @@ BEGIN {
         if (field[1] == "group") {
             for (i = 3; i <= count; i++) {
                 headers[field[2]] = headers[field[2]] (headers[field[2]] == "" ? "" : ",") field[i]
+            }
+        } else if (field[1] == "subjects") {
+            for (i = 3; i <= count; i++) {
+                parents[field[2] "/" field[i]] = field[2]
             }
         } else if (field[1] == "set" && count == 3) {
             sets[field[2]] = field[3]

@@ -11,7 +11,7 @@
 #      passes them on, as testbed/calls/call_tap.c does.
 #  W5. Only cluster/vms and cluster/snapshots read or write the saved memory of a VM.
 #  W6. What the disk of a VM lies on is asked of the rows of kinds (cluster/storage/storage_kinds.h,
-#      language/scenario_places.c). Nobody concludes it from a missing path or disk, or from the word "local".
+#      language/storage/scenario_places.c). Nobody concludes it from a missing path or disk, or from the word "local".
 #  W7. No object uses a symbol of a higher layer of scripts/folders.txt. The include rules cannot see a symbol that a lower
 #      folder declares itself. Only the tables through which the language knows actions and properties link upward.
 #
@@ -112,7 +112,7 @@ while IFS=: read -r file line question; do
 done < <(cd "$tree" && grep -rsnoE --include='*.[ch]' \
     -e "\b$holder(path|disk) *[!=]= *NULL" -e 'strcmp\([^,]*, "local"\)' \
     -e '\bluns\[([a-z]+->volumes\[[^]]*\]|volume)->lun\]->(size_bytes|disk|san)' cluster "${layers[@]}" |
-    grep -vE '^(tools/import/|tools/compose/compose_named_volumes[.]c:.*driver|language/rules/volume_rules[.]c:.*luns|testbed/world/world_storage[.]c:.*disks\[i\][.]disk)')
+    grep -vE '^(tools/import/|tools/compose/compose_named_volumes[.]c:.*driver|language/rules/volume_rules[.]c:.*luns|testbed/world/storage/world_storage[.]c:.*disks\[i\][.]disk)')
 
 # W7. The folders come from the top down, so a symbol that is already known was defined above.
 upward_tables='^(action_table|action_count|property_sets)$'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints a C file that holds files as texts: report/report_html.css becomes `const char report_html_css[]`, which HEADER declares.
+# Prints a C file that holds files as texts: report/html/report_html.css becomes `const char report_html_css[]`, which HEADER declares.
 #
 # usage: scripts/embed-texts.sh HEADER FILE...
 set -u

@@ -3,15 +3,15 @@
 #include "checks/checkup/requirements.h"
 
 #include "checks/checkup/ordered.h"
-#include "checks/judge/judge_cluster.h"
-#include "checks/judge/judge_groups.h"
-#include "checks/judge/judge_layouts.h"
-#include "checks/judge/judge_mirrors.h"
-#include "checks/judge/judge_replica.h"
-#include "checks/judge/judge_snapshots.h"
-#include "checks/judge/judge_volumes.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_storage.h"
+#include "checks/judge/cluster/judge_cluster.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/storage/judge_layouts.h"
+#include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/storage/judge_snapshots.h"
+#include "checks/judge/storage/judge_volumes.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/storage/scenario_storage.h"
 
 /* A subject that cannot be seen now, such as the host of a VM that is off. */
 #define UNSEEN QUANTITY_ABSENT

@@ -10,7 +10,7 @@
 #ifndef ORRERY_CHECKS_EFFECTS_H
 #define ORRERY_CHECKS_EFFECTS_H
 
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* The kinds of subjects. Each has a row in aspects.c. A value without a comment is 0 or 1. */
 enum aspect {

@@ -3,16 +3,16 @@
 
 #include "base/min_max.h"
 #include "checks/checkup/ordered.h"
-#include "checks/judge/judge_cluster.h"
-#include "checks/judge/judge_mirrors.h"
+#include "checks/judge/cluster/judge_cluster.h"
+#include "checks/judge/storage/judge_mirrors.h"
 #include "checks/spare/lasting_faults.h"
 #include "checks/spare/spare_waits.h"
 #include "cluster/pool/pool_layout.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
 
 /* ---- mirrors ---- */
 

@@ -4,11 +4,11 @@
 #define ORRERY_CHECKS_SITUATION_H
 
 #include "checks/checkup/checkup.h"
-#include "checks/judge/judge_health.h"
-#include "checks/judge/skip_reasons.h"
+#include "checks/judge/cluster/judge_health.h"
+#include "checks/judge/cluster/skip_reasons.h"
 #include "checks/spare/spare.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/vms/scenario_vms.h"
 
 struct situation_vm {
     /* The VM's definition at the site that is now its primary. */

@@ -3,12 +3,12 @@
 
 #include "checks/checkup/checkup.h"
 #include "checks/spare/spare.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_machines.h"
 
 #include <stdlib.h>
 

@@ -7,9 +7,9 @@
 #ifndef ORRERY_CHECKS_STEPS_H
 #define ORRERY_CHECKS_STEPS_H
 
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
-#include "language/timeline_expand.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/timeline/timeline_expand.h"
+#include "language/vms/scenario_vms.h"
 
 /* A test order may meet a connection that a fault has broken, so it gets a second attempt. */
 #define TEST_ORDER_ATTEMPTS 2U

@@ -4,16 +4,16 @@
 
 #include "base/min_max.h"
 #include "checks/checkup/requirements.h"
-#include "checks/judge/judge_groups.h"
+#include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_item.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/pool/pool_layout.h"
-#include "language/action.h"
-#include "language/fault_parts.h"
-#include "language/fault_table.h"
-#include "language/item.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_machines.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/storage/scenario_layout.h"
+#include "language/timeline/action.h"
+#include "language/timeline/fault_parts.h"
+#include "language/timeline/fault_table.h"
+#include "language/timeline/item.h"
 
 #define BEFORE_THE_RUN (-1)
 

@@ -1,9 +1,9 @@
 #include "checks/judge/judge.h"
 
 #include "checks/judge/judge_private.h"
-#include "language/fallible_calls.h"
 #include "language/part_names.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/fallible_calls.h"
 #include "language/yaml/name_range.h"
 #include "records/guest_records.h"
 #include "records/power_state.h"

@@ -6,7 +6,7 @@
 #define ORRERY_CHECKS_JUDGE_INDEX_H
 
 #include "checks/judge/judge.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* Indices into the timeline. The judge owns them, and they are valid until items are added. */
 struct judge_items {

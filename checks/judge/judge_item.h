@@ -25,7 +25,7 @@ struct judge_item {
     uint64_t timeouts, retransmissions, reconnects;
     uint32_t server; /* For a request: the address of its first connection, or 0. */
     uint64_t hits;
-    uint64_t met; /* How much a fault has met (language/fault_meeting.h). */
+    uint64_t met; /* How much a fault has met (language/timeline/fault_meeting.h). */
     uint32_t claimed_address;
     uint32_t found_off;   /* The number of machines that a freeze could not stop. */
     uint32_t released;    /* The number of machines whose freeze was ended by something else. */
@@ -43,7 +43,7 @@ const struct judge_item *judge_item(const struct judge *judge, uint32_t item);
  * message. */
 struct result judge_result(const struct judge *judge, uint32_t item);
 
-struct own_move; /* checks/judge/judge_groups.h */
+struct own_move; /* checks/judge/cluster/judge_groups.h */
 /* Returns the attempt by which a cluster has moved the VM after this migration of a drain or a
  * return had failed, or NULL. */
 const struct own_move *judge_second_attempt(const struct judge *judge, uint32_t item);

@@ -1,10 +1,10 @@
 /* What a property is worth now. */
-#include "checks/judge/judge_memory.h"
+#include "checks/judge/cluster/judge_memory.h"
 #include "checks/judge/judge_private.h"
-#include "checks/judge/judge_wires.h"
+#include "checks/judge/network/judge_wires.h"
 #include "checks/judge/values.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 #include <stdio.h>

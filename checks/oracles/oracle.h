@@ -8,8 +8,8 @@
 #ifndef ORRERY_CHECKS_ORACLE_H
 #define ORRERY_CHECKS_ORACLE_H
 
+#include "checks/judge/cluster/skip_reasons.h"
 #include "checks/judge/readings.h"
-#include "checks/judge/skip_reasons.h"
 #include "checks/oracles/oracles.h"
 
 /* An oracle, or a tracker, in one run. */

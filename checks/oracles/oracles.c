@@ -5,9 +5,9 @@
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/violations.h"
 #include "cluster/migration/migration_records.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -34,7 +34,7 @@ struct oracle_verdict {
     sim_time at;          /* of the first violation */
     char what[160];
     uint32_t
-        excuses; /* a bit for each that has kept it from failing (checks/judge/skip_reasons.h) */
+        excuses; /* a bit for each that has kept it from failing (checks/judge/cluster/skip_reasons.h) */
     /* Of `bystander`, in milliseconds: the time of all VMs while nothing was aimed at them or their
      * nodes, and how much of that it has judged. */
     uint64_t due_ms, judged_ms;

@@ -2,11 +2,11 @@
 
 #include "base/min_max.h"
 #include "checks/spare/spare.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 
 /* A bearable round trip is shorter than those that docs/internals/slow-links.md calls long, and
  * fits into a lease so many times. */

@@ -9,7 +9,7 @@
 #define ORRERY_CHECKS_LASTING_FAULTS_H
 
 #include "language/scenario.h"
-#include "language/scenario_faults.h"
+#include "language/timeline/scenario_faults.h"
 
 /* Returns whether the link is a node's only one to its network. */
 bool lasting_is_single_link(const struct scenario *scenario, uint32_t link);

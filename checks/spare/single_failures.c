@@ -1,13 +1,13 @@
 #include "checks/spare/single_failures.h"
 
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

@@ -4,13 +4,13 @@
 
 #include "base/min_max.h"
 #include "checks/spare/spare.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
 #include "sim/pages/page.h"
 
 #include <limits.h>

@@ -3,7 +3,7 @@
 #ifndef ORRERY_CHECKS_SPARE_WAITS_H
 #define ORRERY_CHECKS_SPARE_WAITS_H
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 struct spare_waits {
     sim_time detection; /* The time until a loss is detected and another part has taken over. */

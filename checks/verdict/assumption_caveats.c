@@ -1,14 +1,14 @@
 /* checks/verdict/assumption_caveats.c - decides which assumptions bear on a run, and words them. */
 #include "checks/verdict/assumption_caveats.h"
 
+#include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_patch.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
-#include "language/fault_parts.h"
-#include "language/item.h"
 #include "language/scale/scale.h"
 #include "language/scenario_assumptions.h"
+#include "language/timeline/fault_parts.h"
+#include "language/timeline/item.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>

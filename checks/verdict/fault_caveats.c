@@ -1,13 +1,13 @@
 /* checks/verdict/fault_caveats.c - decides whether a fault has met anything. */
 #include "checks/verdict/fault_caveats.h"
 
-#include "checks/judge/judge_gaps.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_wires.h"
+#include "checks/judge/network/judge_gaps.h"
+#include "checks/judge/network/judge_wires.h"
 #include "checks/verdict/caveat.h"
-#include "language/fault_meeting.h"
-#include "language/scenario_timeline.h"
 #include "language/schema.h"
+#include "language/timeline/fault_meeting.h"
+#include "language/timeline/scenario_timeline.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 #include "checks/verdict/guest_caveats.h"
 
 #include "checks/judge/judge_observations.h"
-#include "checks/judge/judge_services.h"
+#include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/caveat.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 /* Appends the clause for an observation in a VM, and returns its kind, or CAVEAT_KINDS if it is no caveat. */
 static enum caveat_kind describe(struct report_text *clause, const struct judge_observation *seen,

@@ -1,13 +1,13 @@
 /* checks/verdict/item_results.c - the result of each item of the timeline, by the rule that its
- * action names in language/action_list.h. */
+ * action names in language/timeline/action_list.h. */
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_services.h"
+#include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/fault_caveats.h"
 #include "checks/verdict/run_results.h"
-#include "language/action.h"
 #include "language/expression/expected_harm.h"
-#include "language/item.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
 
 #include <inttypes.h>
 

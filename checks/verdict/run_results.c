@@ -1,14 +1,14 @@
 /* checks/verdict/run_results.c - the results of oracles, expectations, resources and the end. */
 #include "checks/verdict/run_results.h"
 
-#include "checks/judge/judge_resources.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/open_values.h"
+#include "checks/judge/expectations/open_values.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
-#include "language/scenario_resources.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_resources.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
 
 static enum verdict_state state_of(enum truth truth)

@@ -13,7 +13,7 @@
 #include "checks/judge/judge.h"
 #include "checks/oracles/oracles.h"
 #include "checks/verdict/verdict.h"
-#include "language/scenario_expect.h"
+#include "language/timeline/scenario_expect.h"
 
 /* How a run came to its end. */
 enum run_ending {

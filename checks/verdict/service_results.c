@@ -1,10 +1,10 @@
 /* checks/verdict/service_results.c - the result of each service of a guest. */
-#include "checks/judge/judge_servers.h"
-#include "checks/judge/judge_services.h"
+#include "checks/judge/servers/judge_servers.h"
+#include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/guest_caveats.h"
 #include "checks/verdict/run_results.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <inttypes.h>
 

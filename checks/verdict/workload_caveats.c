@@ -1,12 +1,12 @@
 /* checks/verdict/workload_caveats.c - what the history and the checkup of a workload leave open. */
-#include "checks/judge/covers.h"
-#include "checks/judge/judge_templates.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/expectations/covers.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/guest_caveats.h"
 #include "language/expression/expectation_reads.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 
 #include <string.h>
 

@@ -2,16 +2,16 @@
  * checkup. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_observations.h"
-#include "checks/judge/judge_servers.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_servers.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/guest_caveats.h"
 #include "checks/verdict/run_results.h"
-#include "language/item.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <inttypes.h>
 

@@ -2,10 +2,10 @@
 
 #include "base/terminal.h"
 #include "base/whole_file.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/load/scenario_tree.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_replay.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_replay.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_extends.h"
 #include "search/campaign/varying.h"
 #include "sim/durable_name.h"

@@ -1,7 +1,7 @@
 #include "cli/base/shipped_scenario.h"
 
 #include "base/arena.h"
-#include "language/shipped_traces.h"
+#include "language/vms/shipped_traces.h"
 
 #include <fnmatch.h>
 #include <limits.h>

@@ -20,7 +20,7 @@
 #include "cli/session/local_socket.h"
 #include "language/expression/expression.h"
 #include "language/scenario_load.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
 #include "testbed/run/run_input.h"

@@ -15,7 +15,7 @@
 #include "language/files/prepared_store.h"
 #include "language/load/cells.h"
 #include "language/scenario_load.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "tools/prepare/playbook_check.h"
 #include "tools/prepare/prepare.h"

@@ -9,10 +9,10 @@
 #include "cli/base/command.h"
 #include "cli/base/output_check.h"
 #include "language/scenario_load.h"
-#include "language/scenario_vms.h"
-#include "report/report_caveats.h"
+#include "language/vms/scenario_vms.h"
+#include "report/caveats/report_caveats.h"
+#include "report/caveats/scale_note.h"
 #include "report/report_docs.h"
-#include "report/scale_note.h"
 #include "search/campaign/cell_columns.h"
 #include "search/campaign/jobs.h"
 #include "search/campaign/output_write.h"
@@ -21,7 +21,7 @@
 #include "search/campaign/sweep_command.h"
 #include "search/campaign/sweep_shares.h"
 #include "sim/assert.h"
-#include "testbed/world/service_crash.h"
+#include "testbed/world/services/service_crash.h"
 
 #include <jansson.h>
 #include <limits.h>

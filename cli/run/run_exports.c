@@ -4,11 +4,11 @@
 #include "base/terminal.h"
 #include "language/images/offline_node.h"
 #include "language/load/resolved.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
 #include "sim/durable_name.h"
 #include "testbed/actions/snapshot_order.h"
-#include "testbed/world/service_snapshots.h"
+#include "testbed/world/services/service_snapshots.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,9 +4,9 @@
 #include "base/terminal.h"
 #include "language/load/scale_choice.h"
 #include "language/scale/scale.h"
-#include "language/scenario_images.h"
-#include "report/exact_run.h"
-#include "report/scale_note.h"
+#include "language/vms/scenario_images.h"
+#include "report/caveats/exact_run.h"
+#include "report/caveats/scale_note.h"
 #include "search/campaign/run_progress.h"
 
 #include <stdio.h>

@@ -4,11 +4,11 @@
 #include "base/diagnostics.h"
 #include "base/terminal.h"
 #include "base/whole_file.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/images/volume_image.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "testbed/world/world_volumes.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "testbed/world/storage/world_volumes.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -7,7 +7,7 @@
 #include "cli/base/command_line.h"
 #include "cli/script/children.h"
 #include "cli/script/scratch.h"
-#include "language/shipped_traces.h"
+#include "language/vms/shipped_traces.h"
 
 #include <errno.h>
 #include <inttypes.h>

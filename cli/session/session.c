@@ -9,7 +9,7 @@
 #include "cli/session/local_socket.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
-#include "report/exact_run.h"
+#include "report/caveats/exact_run.h"
 #include "testbed/run/run_input.h"
 #include "tools/session/draft.h"
 

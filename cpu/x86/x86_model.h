@@ -3,7 +3,7 @@
  *  A guest that was shown a feature relies on it: it moves only to processors that have it, or was shown less from the start. An instruction of a feature
  *  that the processor lacks is #UD.
  *
- *  The table has the processors of the scenario language (language/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
+ *  The table has the processors of the scenario language (language/hosts/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
  *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". Such a model has neither SSE nor 64-bit mode;
  *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3. "amd/zen-svm" adds SVM to that.
  *  What is shown is what cpu/ executes. The local APIC is the board's.

@@ -1,7 +1,7 @@
 #include "language/expression/expectation_reads.h"
 
 #include "language/property_table.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 
 #include <fnmatch.h>
 #include <string.h>

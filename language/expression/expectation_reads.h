@@ -7,7 +7,7 @@
 #define ORRERY_LANGUAGE_EXPECTATION_READS_H
 
 #include "language/expression/expression.h"
-#include "language/scenario_expect.h"
+#include "language/timeline/scenario_expect.h"
 
 /* Stands for every part in the questions below. */
 #define ANY_PART ((struct scenario_part){SCENARIO_NO_PART, SIM_NONE})

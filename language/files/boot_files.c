@@ -11,9 +11,9 @@
 #include "language/files/vm_folder.h"
 #include "language/images/image_reader.h"
 #include "language/loader.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 #include <string.h>

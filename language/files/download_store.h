@@ -11,7 +11,7 @@
 #define ORRERY_LANGUAGE_DOWNLOAD_STORE_H
 
 #include "language/files/image_store.h"
-#include "language/scenario_downloads.h"
+#include "language/vms/scenario_downloads.h"
 
 /* The word by which the build script takes packages from Debian 13. */
 #define DOWNLOAD_STORE_TRIXIE "--release=trixie"

@@ -2,7 +2,7 @@
 
 #include "base/host_folder.h"
 #include "base/terminal.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 #include <fnmatch.h>
 #include <limits.h>

@@ -28,7 +28,7 @@
 
 #include "cpu/boot/boot.h"
 #include "language/files/part_files.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 enum { IMAGE_KERNEL, IMAGE_ROOT, IMAGE_FILES, IMAGE_PARTS };
 

@@ -3,7 +3,7 @@
 #include "base/host_folder.h"
 #include "language/files/host_links.h"
 #include "language/files/named_paths.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -6,7 +6,7 @@
 #include "language/files/image_cache.h"
 #include "language/files/image_content.h"
 #include "language/files/prepare_inputs.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "rt/wire_bytes.h"
 
 #include <errno.h>

@@ -2,12 +2,12 @@
 #include "language/files/vm_folder.h"
 
 #include "base/min_max.h"
-#include "language/disk_files.h"
 #include "language/images/image_reader.h"
 #include "language/images/offline_node.h"
 #include "language/images/vhd_chain.h"
 #include "language/loader.h"
-#include "language/scenario_vms.h"
+#include "language/storage/disk_files.h"
+#include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
 

@@ -9,7 +9,7 @@
 #include "language/part_names.h"
 #include "language/rules/policy_rules.h"
 #include "language/scale/scale.h"
-#include "language/timeline_expand.h"
+#include "language/timeline/timeline_expand.h"
 #include "language/yaml/name_range.h"
 #include "sim/assert.h"
 

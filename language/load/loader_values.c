@@ -7,7 +7,7 @@
 #include "base/ip6_text.h"
 #include "base/numeral.h"
 #include "language/expression/expression.h"
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/yaml/name_range.h"
 #include "sim/assert.h"
 #include "sim/pages/page.h"

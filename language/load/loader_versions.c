@@ -1,11 +1,11 @@
 /* language/load/loader_versions.c - gives keys the defaults of their version, and warns
- * of values that the version would refuse (language/versions.h). */
-#include "language/cpu_table.h"
+ * of values that the version would refuse (language/hosts/versions.h). */
+#include "language/hosts/cpu_table.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/versions.h"
 #include "language/load/loader_private.h"
 #include "language/scale/scale.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/versions.h"
 #include "sim/pages/page.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 #include "language/load/preparation_world.h"
 
 #include "language/load/resolved.h"
-#include "language/scenario_downloads.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_downloads.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
 
 #include <fnmatch.h>

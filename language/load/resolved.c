@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "language/expression/expression.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/versions.h"
 #include "language/schema.h"
-#include "language/versions.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 /* Prints by the schema: whatever a row can load, the same row prints. */

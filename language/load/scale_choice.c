@@ -1,13 +1,13 @@
 #include "language/load/scale_choice.h"
 
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/load/scenario_divided.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_timeline.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* A run is not scaled if its estimated processor time is below this limit. */
 #define EXACT_MS  2000

@@ -1,13 +1,13 @@
 #include "language/load/scenario_growth.h"
 
-#include "language/action.h"
 #include "language/expression/expression.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/scenario_load.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/timeline_expand.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
+#include "language/timeline/timeline_expand.h"
 #include "sim/assert.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 #include "language/load/template_choice.h"
 
 #include "language/load/cells.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "language/yaml/yaml_flow.h"
 
 #include <string.h>

@@ -1,9 +1,9 @@
 #include "language/rules/address_rules.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
-#include "language/scenario_images.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <arpa/inet.h>
 #include <string.h>

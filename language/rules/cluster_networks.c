@@ -3,13 +3,13 @@
 
 #include "base/follow_on_errors.h"
 #include "cluster/members/members.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
 
 #define METRIC_CLUSTER 1000
 #define METRIC_OTHER   10000

@@ -2,8 +2,8 @@
 #ifndef ORRERY_LANGUAGE_CLUSTER_NETWORKS_H
 #define ORRERY_LANGUAGE_CLUSTER_NETWORKS_H
 
-#include "language/scenario_clusters.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_sites.h"
 
 /* Lists the networks of the cluster's nodes, and decides their roles and metrics. */
 void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster *cluster,

@@ -1,25 +1,25 @@
 /* language/rules/cluster_rules.c - checks that the members, networks, witness, VMs and
  * LUNs of clusters fit together. */
 #include "base/follow_on_errors.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 
 #include <string.h>
 
 #include "cluster/members/members.h"
 #include "cluster/volumes/csv.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
 
 /* ---- members ---- */
 

@@ -2,7 +2,7 @@
 
 #include "base/text_ends.h"
 #include "language/loader.h"
-#include "language/scenario_downloads.h"
+#include "language/vms/scenario_downloads.h"
 
 #include <fnmatch.h>
 #include <string.h>

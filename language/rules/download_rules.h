@@ -3,7 +3,7 @@
 #ifndef ORRERY_LANGUAGE_DOWNLOAD_RULES_H
 #define ORRERY_LANGUAGE_DOWNLOAD_RULES_H
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 void download_rules_check_image(const struct scenario_image *image,
                                 struct diagnostics *diagnostics);

@@ -2,14 +2,14 @@
  * traffic on them. */
 #include "language/rules/fabric_rules.h"
 
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
 
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/schema.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

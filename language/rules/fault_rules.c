@@ -3,16 +3,16 @@
 #include <stdio.h>
 
 #include "base/follow_on_errors.h"
-#include "language/fallible_calls.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/rules/fault_targets.h"
 #include "language/rules/image_rules.h"
 #include "language/rules/trigger_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/fallible_calls.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 /* ---- which kinds go together ----------------------------------------------------------------------------------------- */

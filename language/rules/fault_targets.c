@@ -1,9 +1,9 @@
 /* language/rules/fault_targets.c - turns faults of sites, lines and switches into those of their parts. */
 #include "language/rules/fault_targets.h"
 
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
 #include "language/schema.h"
 
 static bool has(const struct scenario_fault *fault, enum fault_kind kind)

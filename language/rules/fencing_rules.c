@@ -1,8 +1,8 @@
 #include "language/rules/fencing_rules.h"
 
 #include "language/loader.h"
-#include "language/scenario_faults.h"
-#include "language/scenario_fencing.h"
+#include "language/timeline/scenario_faults.h"
+#include "language/vms/scenario_fencing.h"
 
 static void check_target(const struct scenario_vm *vm, const struct scenario_vm *target,
                          struct diagnostics *diagnostics)

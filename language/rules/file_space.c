@@ -1,12 +1,12 @@
 #include "language/rules/file_space.h"
 
 #include "cluster/vms/saved_vm.h"
-#include "language/scenario_places.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "san/vhd/vhd.h"
 
 #include <string.h>

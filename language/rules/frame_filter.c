@@ -7,8 +7,8 @@
 #include <strings.h>
 
 #include "base/ip6_text.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/vms/scenario_vms.h"
 #include "nic/capture/pcap_filter.h"
 #include "nic/frame_bytes.h"
 #include "sim/assert.h"

@@ -2,14 +2,14 @@
 #include "base/calendar.h"
 #include "base/clock_time.h"
 #include "base/follow_on_errors.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/proxmox_rules.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>

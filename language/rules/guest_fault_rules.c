@@ -1,11 +1,11 @@
 #include "language/rules/guest_fault_rules.h"
 
-#include "language/fallible_calls.h"
-#include "language/guest_call_table.h"
 #include "language/loader.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/fallible_calls.h"
+#include "language/timeline/guest_call_table.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

@@ -1,11 +1,11 @@
 /* language/rules/ha_rules.c - derives the affinities of HA resources, and reports conflicts. */
 #include "language/rules/ha_rules.h"
 
-#include "language/item.h"
 #include "language/loader.h"
-#include "language/replica_jobs.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_replica.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_replica.h"
+#include "language/timeline/item.h"
 #include "language/yaml/name_range.h"
 #include "language/yaml/yaml_tree.h"
 

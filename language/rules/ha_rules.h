@@ -2,8 +2,8 @@
 #ifndef ORRERY_LANGUAGE_RULES_HA_RULES_H
 #define ORRERY_LANGUAGE_RULES_HA_RULES_H
 
-#include "language/scenario_clusters.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/vms/scenario_vms.h"
 
 /* Checks the rules of each cluster, and derives what they mean for each VM. Runs once the nodes
  * know their clusters, and before VMs are given nodes. */

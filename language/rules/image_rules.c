@@ -2,15 +2,15 @@
 
 #include "cpu/boot/boot.h"
 #include "cpu/x86/x86_model.h"
-#include "language/cpu_table.h"
-#include "language/fallible_calls.h"
+#include "language/hosts/cpu_table.h"
 #include "language/loader.h"
 #include "language/rules/download_rules.h"
 #include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_layout.h"
+#include "language/timeline/fallible_calls.h"
+#include "language/vms/scenario_vms.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #ifndef ORRERY_LANGUAGE_IMAGE_RULES_H
 #define ORRERY_LANGUAGE_IMAGE_RULES_H
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 /* Checks the images, and turns each guest with an image into a PC. It runs before all other
  * rules. */

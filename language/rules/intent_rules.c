@@ -3,11 +3,11 @@
 #include "language/rules/intent_rules.h"
 
 #include "base/follow_on_errors.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/pages/page.h"
 
 /* A file of ext4 has fewer than 2^32 blocks, and a block has at most a page. */

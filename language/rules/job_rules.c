@@ -2,12 +2,12 @@
 #include "language/rules/job_rules.h"
 
 #include "cluster/replica/replica.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/loader.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
 
 #define MINUTE_NS (60 * SIM_S)

@@ -2,14 +2,14 @@
 #include "language/rules/layout_rules.h"
 
 #include "cluster/storage/layout.h"
-#include "language/action.h"
-#include "language/disk_files.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_storage.h"
+#include "language/storage/disk_files.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
 #include "vm/guest/virtual_disk.h"
 
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef ORRERY_LANGUAGE_LAYOUT_RULES_H
 #define ORRERY_LANGUAGE_LAYOUT_RULES_H
 
-#include "language/scenario_layout.h"
+#include "language/storage/scenario_layout.h"
 
 /* Calls `create` of all actions, and decides the bus of each disk. It runs before the disks are
  * placed. */

@@ -1,8 +1,8 @@
 /* language/rules/memory_rules.c - checks dynamic memory, and sizes address spaces. */
-#include "language/action.h"
 #include "language/loader.h"
 #include "language/rules/workload_rules.h"
 #include "language/schema_maps.h"
+#include "language/timeline/action.h"
 
 #include "base/min_max.h"
 #include "sim/pages/page.h"

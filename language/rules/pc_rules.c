@@ -2,11 +2,11 @@
 
 #include "cpu/board/rtc.h"
 #include "cpu/x86/x86_model.h"
-#include "language/cpu_table.h"
 #include "language/files/boot_files.h"
+#include "language/hosts/cpu_table.h"
 #include "language/loader.h"
 #include "language/rules/fencing_rules.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #include <limits.h>
 #include <stdio.h>

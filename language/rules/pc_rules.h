@@ -2,8 +2,8 @@
 #ifndef ORRERY_TESTBED_PC_RULES_H
 #define ORRERY_TESTBED_PC_RULES_H
 
+#include "language/hosts/scenario_machines.h"
 #include "language/scenario.h"
-#include "language/scenario_machines.h"
 
 /* Of a command line with its addresses filled in. */
 #define PC_COMMAND_LINE_BYTES 2048u

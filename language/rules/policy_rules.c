@@ -2,14 +2,14 @@
 
 #include <string.h>
 
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/postcopy_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 #define PERCENT (QUANTITY_WHOLE_PPB / 100)

@@ -5,12 +5,12 @@
 #include "base/report_text.h"
 #include "cluster/members/members.h"
 #include "cluster/pool/pool_layout.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 #include "language/rules/postcopy_rules.h"
 
-#include "language/item.h"
+#include "language/hosts/versions.h"
 #include "language/loader.h"
 #include "language/rules/policy_rules.h"
-#include "language/scenario_vms.h"
-#include "language/versions.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
 
 /* Reports an error at `place` if the node has no post-copy, and returns whether it did. */
 static bool refuses(const struct scenario *scenario, uint32_t node, struct source_place place,

@@ -3,9 +3,9 @@
 #include "language/loader.h"
 #include "language/rules/download_rules.h"
 #include "language/rules/image_rules.h"
-#include "language/scenario_downloads.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_downloads.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
 
 #include <fnmatch.h>

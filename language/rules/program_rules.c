@@ -3,7 +3,7 @@
 #include "guests/agent/wire.h"
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
 
 #include <fnmatch.h>

@@ -2,7 +2,7 @@
 #ifndef ORRERY_LANGUAGE_PROGRAM_RULES_H
 #define ORRERY_LANGUAGE_PROGRAM_RULES_H
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 /* Checks the services of all guests, and that their dependencies have no cycle. It runs after
  * each guest's image has been looked up. */

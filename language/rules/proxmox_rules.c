@@ -1,8 +1,8 @@
 #include "language/rules/proxmox_rules.h"
 
-#include "language/backup_jobs.h"
 #include "language/loader.h"
 #include "language/rules/ha_rules.h"
+#include "language/storage/backup_jobs.h"
 
 bool proxmox_rules_move_in_bulk(const struct scenario *scenario, uint32_t vm, uint32_t node)
 {

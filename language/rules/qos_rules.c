@@ -1,11 +1,11 @@
 /* language/rules/qos_rules.c - the rules for `qos` and `team`. */
 #include "language/rules/qos_rules.h"
 
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_qos.h"
 #include "language/loader.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_qos.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 /* Checks that a bandwidth share's minimum does not exceed its maximum, and that it sets no VLAN or
  * priority on a PPP network. */

@@ -1,12 +1,12 @@
 /* language/rules/quorum_rules.c - the length of a cluster's leases, and checks of its votes. */
 #include "base/follow_on_errors.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 
 #include "base/min_max.h"
 #include "cluster/members/members.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 
 /* Each node keeps two copies of the cluster database on a disk witness. */
 #define WITNESS_BYTES_PER_NODE (INT64_C(1) << 20)

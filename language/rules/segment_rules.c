@@ -1,8 +1,8 @@
 #include "language/rules/segment_rules.h"
 
 #include "language/loader.h"
-#include "language/scenario_places.h"
-#include "language/scenario_timeline.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* Reports `key` of the map `source` unless one of the machines is a PC. Only the segments of PCs
  * are followed. */

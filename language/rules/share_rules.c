@@ -3,11 +3,11 @@
 
 #include "base/follow_on_errors.h"
 #include "cluster/members/members_settings.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_shares.h"
+#include "language/vms/scenario_vms.h"
 
 #include <strings.h>
 

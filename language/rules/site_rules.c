@@ -1,10 +1,10 @@
 /* language/rules/site_rules.c - checks sites and lines, and gives networks their routers. */
 #include "base/follow_on_errors.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_sites.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
 #include "nic/ip/routes.h"
 
 /* By default a router's queue holds 1/QUEUE_PER_SECOND seconds of traffic, within these two

@@ -1,14 +1,14 @@
 /* language/rules/snapshot_rules.c - gives a folder to each VM that needs one. */
 #include "language/rules/snapshot_rules.h"
 
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
 #include "san/disk/disk.h"
 #include "san/vhd/vhd.h"
 

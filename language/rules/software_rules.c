@@ -3,9 +3,9 @@
 #include "base/follow_on_errors.h"
 #include "language/user_services.h"
 
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
 
 static void check_service(const struct scenario_software *software, struct diagnostics *diagnostics)
 {

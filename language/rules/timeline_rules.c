@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "language/accepted_caveats.h"
-#include "language/action.h"
 #include "language/expression/expression.h"
-#include "language/item.h"
 #include "language/loader.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/expect_rules.h"
@@ -14,9 +12,11 @@
 #include "language/rules/segment_rules.h"
 #include "language/rules/sweep_rules.h"
 #include "language/rules/trigger_rules.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
-#include "language/timeline_expand.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
+#include "language/timeline/timeline_expand.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "vm/guest/guest.h"
 

@@ -1,13 +1,13 @@
 /* language/rules/trigger_rules.c - rules for `nth`, `every-kth`, `probability` and `frames`, and for faults of calls. */
 #include "language/rules/trigger_rules.h"
 
-#include "language/fallible_calls.h"
-#include "language/guest_call_table.h"
 #include "language/loader.h"
 #include "language/rules/frame_filter.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "language/timeline/fallible_calls.h"
+#include "language/timeline/guest_call_table.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

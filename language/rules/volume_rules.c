@@ -4,9 +4,9 @@
 #include "cluster/ext4/ext4.h"
 #include "language/loader.h"
 #include "language/rules/file_space.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "san/vhd/vhd.h"
 
 #include <string.h>

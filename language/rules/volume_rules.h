@@ -3,7 +3,7 @@
 #define ORRERY_LANGUAGE_VOLUME_RULES_H
 
 #include "cluster/volumes/csv.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 
 /* Converts a path to one from the volume's root, with slashes. Returns false if the path is too
  * long, or is not inside the volume. */

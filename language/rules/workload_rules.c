@@ -2,7 +2,7 @@
 #include "language/rules/workload_rules.h"
 
 #include "language/loader.h"
-#include "language/working_set.h"
+#include "language/vms/working_set.h"
 #include "sim/pages/page.h"
 
 #define PAGE                 ((int64_t)PAGE_BYTES)

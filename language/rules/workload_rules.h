@@ -3,8 +3,8 @@
 #define ORRERY_LANGUAGE_WORKLOAD_RULES_H
 
 #include "language/scenario.h"
-#include "language/scenario_phases.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_phases.h"
+#include "language/vms/scenario_vms.h"
 
 /* Checks the phases as written, and fills in `decided`. */
 void phase_rules_apply(struct scenario *scenario, const struct scenario_guest *guest,

@@ -1,13 +1,13 @@
 #include "language/scale/scale_disks.h"
 
 #include "base/min_max.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/scale/scale.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "san/disk/disk.h"
 
 /* A piece is a write of one MiB. */

@@ -2,15 +2,15 @@
 
 #include "base/min_max.h"
 #include "cluster/migration/migration_wire.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/scale/scale.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "san/disk/disk.h"
 
 /* A change of an error bound needs new evidence (scale_trust.h), from worlds that played no part in

@@ -2,9 +2,9 @@
 #include "language/scale/scale.h"
 
 #include "base/report_text.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/user_services.h"
+#include "language/vms/scenario_vms.h"
 
 /* The hypervisor hands out memory in regions of this size. */
 #define VM_BYTES_MIN (INT64_C(2) << 20)

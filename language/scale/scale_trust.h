@@ -18,7 +18,7 @@
 
 #include "language/scenario.h"
 
-/* What happened in a run; checks/judge/judge_class.h decides it. */
+/* What happened in a run; checks/judge/estimates/judge_class.h decides it. */
 enum scale_class {
     CLASS_UNFINISHED, /* The run ended during an order, or the exact run may do so. */
     CLASS_PLAIN,

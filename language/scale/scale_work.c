@@ -9,15 +9,15 @@
 #include "base/share.h"
 #include "cluster/pool/pool_layout.h"
 #include "cluster/replica/replica.h"
-#include "language/action.h"
-#include "language/item.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_end.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_end.h"
+#include "language/vms/scenario_vms.h"
 
 /* The processor time that simulating each unit of work takes, in microseconds. */
 #define REQUEST_US         10

@@ -1,6 +1,6 @@
 /* language/schema/schema_calls.c - rows of the schema: the calls and thresholds of node software. */
-#include "language/guest_call_table.h"
 #include "language/schema_maps.h"
+#include "language/timeline/guest_call_table.h"
 #include "rt/thresholds.h"
 
 #define HANGS                                  "; can hang"

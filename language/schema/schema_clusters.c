@@ -1,10 +1,10 @@
 /* language/schema/schema_clusters.c - rows of the schema: failover clusters and their shared volumes. */
 #include "cluster/members/members_settings.h"
 #include "cluster/pool/pool.h"
-#include "language/backup_jobs.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/versions.h"
 #include "language/schema_maps.h"
-#include "language/versions.h"
+#include "language/storage/backup_jobs.h"
 
 static const struct schema_choice after_full_choices[] = {
     {"resume", SCENARIO_RESUMES, "it resumes by itself"},

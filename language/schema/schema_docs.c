@@ -3,12 +3,12 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "language/action.h"
+#include "language/hosts/versions.h"
 #include "language/property_table.h"
 #include "language/record_names.h"
 #include "language/schema.h"
 #include "language/schema/schema_prose.h"
-#include "language/versions.h"
+#include "language/timeline/action.h"
 #include "records/words/value_words.h"
 #include "sim/assert.h"
 

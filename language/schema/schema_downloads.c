@@ -1,7 +1,7 @@
 #include "language/schema/schema_downloads.h"
 
-#include "language/scenario_downloads.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_downloads.h"
 
 static const struct schema_key download_keys[] = {
     {.name = "url",

@@ -1,7 +1,7 @@
 /* language/schema/schema_faults.c - rows of the schema: what can break, where and when. The kinds of faults are rows of fault_table.c. */
 #include "language/schema_maps.h"
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 #include "records/guest_fault_words.h"
 
 static const struct schema_choice direction_choices[] = {

@@ -1,8 +1,8 @@
 /* language/schema/schema_groups.c - rows of the schema: failover, placement and balance
  * of VMs. */
-#include "language/scenario_groups.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_groups.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_vms.h"
 
 static const struct schema_choice priorities[] = {
     {"high", PRIORITY_HIGH, "gets memory first, and starts first"},

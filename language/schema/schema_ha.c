@@ -1,9 +1,9 @@
 /* language/schema/schema_ha.c - rows of the schema: the HA manager of Proxmox VE, its rules and its
  * resources, and backup jobs. */
-#include "language/backup_jobs.h"
-#include "language/scenario_groups.h"
-#include "language/scenario_ha.h"
+#include "language/hosts/scenario_groups.h"
+#include "language/hosts/scenario_ha.h"
 #include "language/schema_maps.h"
+#include "language/storage/backup_jobs.h"
 
 static const struct schema_choice affinities[] = {
     {"none", SCENARIO_HA_NO_AFFINITY, "the rule has `nodes`"},

@@ -1,8 +1,8 @@
 /* language/schema/schema_images.c - rows of the schema: images, and the services of their guests. */
-#include "language/scenario_downloads.h"
-#include "language/scenario_vms.h"
 #include "language/schema/schema_downloads.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_downloads.h"
+#include "language/vms/scenario_vms.h"
 
 static const struct schema_key package_keys[] = {
     {.name = "package",

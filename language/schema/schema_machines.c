@@ -1,7 +1,7 @@
 /* language/schema/schema_machines.c - rows of the schema: networks, nodes, clients. */
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/versions.h"
 #include "language/schema_maps.h"
-#include "language/versions.h"
 
 /* ---- networks ------------------------------------------------------------------------------------------------------ */
 

@@ -1,8 +1,8 @@
 /* language/schema/schema_memory.c - the keys of dynamic memory, demand and the balloon. */
 #include "cluster/memory/shares.h"
-#include "language/scenario_memory.h"
-#include "language/scenario_phases.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_memory.h"
+#include "language/vms/scenario_phases.h"
 #include "vm/hypervisor/balloon.h"
 
 #define MEMORY_SIZE .type = SCHEMA_QUANTITY, .unit = QUANTITY_SIZE, .min = 64 * KIB, .max = 16 * TIB

@@ -1,7 +1,7 @@
 /* language/schema/schema_prepare.c - rows of the schema: the preparation of guests. */
-#include "language/scenario_images.h"
 #include "language/schema/schema_downloads.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_images.h"
 
 static const struct schema_key file_keys[] = {
     {.name = "path",

@@ -1,5 +1,5 @@
 /* language/schema/schema_qos.c - rows of the schema: shares of a NIC, and teams. */
-#include "language/scenario_qos.h"
+#include "language/hosts/scenario_qos.h"
 #include "language/schema_maps.h"
 
 static const struct schema_key share_keys[] = {

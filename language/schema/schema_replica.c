@@ -1,8 +1,8 @@
 /* language/schema/schema_replica.c - rows of the schema: a VM's replica. */
 #include "cluster/replica/replica.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
 
 #define TIME .type = SCHEMA_QUANTITY, .unit = QUANTITY_TIME
 #define RATE_LIMIT                                                                                 \

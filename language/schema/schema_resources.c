@@ -1,6 +1,6 @@
 /* language/schema/schema_resources.c - the keys of `resources`. */
-#include "language/scenario_resources.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_resources.h"
 
 static const struct schema_key resource_keys[] = {
     {.name = "holders",

@@ -1,6 +1,6 @@
 /* language/schema/schema_sans.c - rows of the schema: storage arrays. */
-#include "language/scenario_storage.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_storage.h"
 
 static const struct schema_key lun_keys[] = {
     {.name = "size",

@@ -1,6 +1,6 @@
 /* language/schema/schema_shares.c - rows of the schema: file servers and their shares. */
-#include "language/scenario_shares.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_shares.h"
 
 static const struct schema_choice protocol_choices[] = {
     {"smb", SCENARIO_SMB, "SMB 3.1.1, as Hyper-V uses it"},

@@ -1,5 +1,5 @@
 /* language/schema/schema_sites.c - rows of the schema: sites, and lines between networks. */
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/schema_maps.h"
 
 static const struct schema_key site_keys[] = {

@@ -1,7 +1,7 @@
 /* language/schema/schema_storage.c - rows of the schema: disks of nodes and VMs, and what guests do with them. */
-#include "language/scenario_layout.h"
-#include "language/scenario_storage.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_storage.h"
 #include "vm/guest/virtual_disk.h"
 
 /* ---- disks as hardware --------------------------------------------------------------------------------------------- */

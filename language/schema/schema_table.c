@@ -1,10 +1,10 @@
 /* language/schema/schema_table.c - rows of the schema: ends, expectations, the whole file. */
 #include "language/scale/scale.h"
 #include "language/scenario_assumptions.h"
-#include "language/scenario_images.h"
-#include "language/scenario_resources.h"
 #include "language/schema/schema_finding.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_resources.h"
 
 /* ---- end and expectations ------------------------------------------------------------------------------------------ */
 

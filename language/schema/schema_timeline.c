@@ -1,7 +1,7 @@
 /* language/schema/schema_timeline.c - rows of the schema: items of the timeline. */
-#include "language/action.h"
 #include "language/schema_maps.h"
-#include "language/timeline_expand.h"
+#include "language/timeline/action.h"
+#include "language/timeline/timeline_expand.h"
 #include "sim/assert.h"
 
 static const struct schema_group item_groups[] = {

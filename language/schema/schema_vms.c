@@ -1,10 +1,10 @@
 /* language/schema/schema_vms.c - rows of the schema: VMs and their guests. */
 #include "cluster/disks/disk_orders.h"
 #include "cluster/vms/vms.h"
-#include "language/scenario_groups.h"
-#include "language/scenario_phases.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_groups.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_phases.h"
+#include "language/vms/scenario_vms.h"
 
 /* ---- VMs ----------------------------------------------------------------------------------------------------------- */
 

@@ -1,7 +1,7 @@
 /* language/schema/schema_workload.c - rows of the schema: phases and measured dirty rates. */
-#include "language/scenario_phases.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_phases.h"
+#include "language/vms/scenario_vms.h"
 
 #define DIRTY_BPS_MAX (8 * TIB)
 

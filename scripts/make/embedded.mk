@@ -10,8 +10,8 @@ $B/generated/templates.o: $B/generated/templates.c cli/run/templates.h $B/option
 # So are the looks of the HTML report, and its script.
 $B/generated/page_texts.c: $(PAGE_TEXTS) scripts/embed-texts.sh $B/names.stamp
 	@mkdir -p $(@D)
-	@scripts/embed-texts.sh report/report_html.h $(PAGE_TEXTS) >$@
-$B/generated/page_texts.o: $B/generated/page_texts.c report/report_html.h $B/options.stamp
+	@scripts/embed-texts.sh report/html/report_html.h $(PAGE_TEXTS) >$@
+$B/generated/page_texts.o: $B/generated/page_texts.c report/html/report_html.h $B/options.stamp
 	$(compile)
 
 # Guest programs and firmware are committed as images, so that no run depends on this machine's compiler.

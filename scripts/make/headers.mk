@@ -2,7 +2,7 @@
 
 # Each set of precompiled headers, and the files that are compiled with it.
 PRECOMPILED_SETS := language testbed cluster viz
-HEADERS_language := $(patsubst %,language/%.h,scenario_vms scenario_timeline scenario_clusters scenario_networks schema)
+HEADERS_language := $(patsubst %,language/%.h,vms/scenario_vms timeline/scenario_timeline hosts/scenario_clusters hosts/scenario_networks schema)
 HEADERS_testbed  := $(HEADERS_language) testbed/world/world.h checks/judge/facts.h testbed/run/run.h report/report.h
 HEADERS_cluster  := rt/rt.h san/scsi/scsi.h cluster/base/codec.h
 HEADERS_viz      := viz/history/history.h base/quantity.h

@@ -17,16 +17,16 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                cluster/storage/file_map.c vm/hypervisor/vm_world.c san/vhdx/vhdx_table.c \
                cluster/migration/postcopy_source.c cluster/migration/postcopy_target.c vm/hypervisor/demand_paging.c vm/runtime/rt_paging.c \
                $(patsubst %,cluster/members/%.c,heartbeats leases members members_wire supervisor transport raft/raft raft/raft_leader raft/raft_log) \
-               $(patsubst %,testbed/%.c,calls/call_census calls/call_tap world/disk_witness world/world_luns) \
+               $(patsubst %,testbed/%.c,calls/call_census calls/call_tap world/witnesses/disk_witness world/storage/world_luns) \
                $(patsubst %,cluster/migration/migration_%.c,filling rounds sender) cluster/replica/site_filter.c \
                $(patsubst %,cluster/storage/%.c,file_disk growing_file lun_member place) san/vhdx/vhdx_blocks.c san/vhdx/vhdx_space.c \
                $(patsubst %,cluster/pool/%.c,mirrored_io mirrored_links mirrored_marks mirrored_sessions mirrored_totals pool_layout pool_server) \
-               $(patsubst %,testbed/world/%.c,mirror_witness world_mirrors world_sans) cluster/volumes/csv_server.c \
-               san/iscsi/iscsi_array.c san/iscsi/iscsi_paths_watch.c base/histogram.c checks/judge/judge.c checks/judge/judge_disks.c \
+               $(patsubst %,testbed/world/%.c,witnesses/mirror_witness storage/world_mirrors storage/world_sans) cluster/volumes/csv_server.c \
+               san/iscsi/iscsi_array.c san/iscsi/iscsi_paths_watch.c base/histogram.c checks/judge/judge.c checks/judge/storage/judge_disks.c \
                checks/judge/readings.c search/fuzz/trials/observer.c \
                $(patsubst %,language/%.c,schema schema/schema_timeline load/loader load/loader_keys yaml/yaml_tree) \
                $(patsubst %,cluster/replica/%.c,site_receiver store/batch store/spool_index wire/replica_line wire/replica_wire) \
-               tools/bench/bench_yardstick.c testbed/world/stored_vm.c language/files/blake2b.c viz/pagemap/% viz/paint/raster%
+               tools/bench/bench_yardstick.c testbed/world/witnesses/stored_vm.c language/files/blake2b.c viz/pagemap/% viz/paint/raster%
 LEVEL        = -O$(if $(filter $(WARM_FILES) $(HOT_FILES),$<),$O,$(COLD_O))
 HOT_SOURCES := $(if $(filter 1,$(LTO)),$(HOT_FILES))
 ifneq ($(HOT_SOURCES),)

@@ -4,7 +4,8 @@
 # linked from them, so that a module that was deleted does not linger in an archive.
 OPTIONS := $(CC) | $O $(COLD_O) $(WARM_FILES) $(RARE_FILES) $(HEADERS_testbed) $(HEADERS_cluster) $(HEADERS_viz) | $(filter-out -Werror,$(CFLAGS)) | $(LDFLAGS) | $(LIBS)
 NAMES   := $(LIB_SOURCES) $(CLI_SOURCES) $(WINDOW_SOURCES) $(TEMPLATES) $(PAGE_TEXTS) $(GUESTS) $(TEST_SOURCES)
-stamp    = @mkdir -p $(@D); printf '%s\n' $(quoted) | cmp -s - $@ || printf '%s\n' $(quoted) >$@
+# Linux limits a command to 128 KiB, so each has a list of all files only once, and without the folder of the build.
+stamp    = @mkdir -p $(@D); text=$(quoted); printf '%s\n' "$$text" | cmp -s - $@ || printf '%s\n' "$$text" >$@
 quoted   = '$(subst ','\'',$(1))'
 $B/options.stamp: FORCE
 	$(call stamp,$(OPTIONS))
@@ -30,7 +31,7 @@ $B/program.a: $(OTHER_OBJECTS) $(HOT)
 $B/liborrery.a $B/program.a: $B/names.stamp
 	$(call say,AR)
 	@rm -f $@ $(ORPHANS)
-	$Qar qcs $@ $(filter %.o,$^)
+	$Qcd $(@D) && ar qcs $(@F) $(patsubst $(@D)/%,%,$(filter %.o,$^))
 
 $B/orrery: $(CLI_OBJECTS) $(PROGRAM_LIBRARY) $B/names.stamp $B/hot.stamp
 	$(call say,LINK)

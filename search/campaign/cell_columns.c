@@ -1,13 +1,13 @@
 #include "search/campaign/cell_columns.h"
 
-#include "checks/judge/open_values.h"
+#include "checks/judge/expectations/open_values.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expression.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
+#include "report/caveats/untested_limits.h"
 #include "report/report_docs.h"
 #include "report/report_private.h"
-#include "report/untested_limits.h"
 #include "sim/assert.h"
 
 #include <string.h>

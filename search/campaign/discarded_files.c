@@ -1,7 +1,7 @@
 #include "search/campaign/discarded_files.h"
 
-#include "language/scenario_vms.h"
-#include "report/server_cause.h"
+#include "language/vms/scenario_vms.h"
+#include "report/servers/server_cause.h"
 
 #include <stdio.h>
 

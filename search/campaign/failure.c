@@ -1,14 +1,14 @@
 /* search/campaign/failure.c - the failures of a run, and their signatures. */
 #include "search/campaign/failure.h"
 
-#include "checks/judge/judge_data_loss.h"
-#include "checks/judge/judge_onset.h"
+#include "checks/judge/expectations/judge_onset.h"
+#include "checks/judge/storage/judge_data_loss.h"
 #include "checks/oracles/violations.h"
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
 #include "report/report_script.h"
-#include "report/report_templates.h"
-#include "report/report_workloads.h"
-#include "report/server_cause.h"
+#include "report/servers/report_templates.h"
+#include "report/servers/report_workloads.h"
+#include "report/servers/server_cause.h"
 #include "search/campaign/command_status.h"
 #include "sim/assert.h"
 

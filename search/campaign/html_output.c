@@ -1,8 +1,8 @@
 #include "search/campaign/html_output.h"
 
 #include "base/terminal.h"
-#include "language/scenario_timeline.h"
-#include "report/report_html.h"
+#include "language/timeline/scenario_timeline.h"
+#include "report/html/report_html.h"
 #include "search/campaign/output_write.h"
 
 #include <stdlib.h>

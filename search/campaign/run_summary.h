@@ -7,7 +7,7 @@
 #ifndef ORRERY_CLI_RUN_SUMMARY_H
 #define ORRERY_CLI_RUN_SUMMARY_H
 
-#include "report/scale_note.h"
+#include "report/caveats/scale_note.h"
 #include "search/campaign/failure.h"
 #include "search/campaign/run_progress.h"
 #include "testbed/run/state_cache.h"

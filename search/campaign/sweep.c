@@ -6,7 +6,7 @@
 #include "language/expression/expression.h"
 #include "language/user_services.h"
 #include "sim/assert.h"
-#include "testbed/world/service_crash.h"
+#include "testbed/world/services/service_crash.h"
 
 #include <errno.h>
 #include <signal.h>

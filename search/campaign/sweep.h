@@ -8,7 +8,7 @@
  * have come to, so a copy of the process (copy-on-write) goes on with the fault, is judged, and hands its outcome back. A point costs the rest
  * of its run and a fork, not a run from the start.
  *
- *  W1. The run at point n has the run hash of the scenario with `sweep.point: n`: testbed/run/sweep_point.h, P2 (test: tests/search/sweep).
+ *  W1. The run at point n has the run hash of the scenario with `sweep.point: n`: testbed/run/faults/sweep_point.h, P2 (test: tests/search/sweep).
  *  W2. One copy lives at a time. Several shares of a sweep may go on in processes of their own: share s of n takes the points p with
  *      p mod n = s, and each outcome is of one share alone.
  *  W3. A copy that ends without an outcome (an assertion, a sanitizer) is a defect of that point; the others go on. */

@@ -1,8 +1,8 @@
 #include "search/campaign/test_documents.h"
 
 #include "base/json_output.h"
+#include "report/caveats/report_caveats.h"
 #include "report/report.h"
-#include "report/report_caveats.h"
 #include "report/report_docs.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"

@@ -4,9 +4,9 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "checks/verdict/caveat.h"
+#include "report/caveats/report_caveats.h"
+#include "report/caveats/scale_note.h"
 #include "report/report.h"
-#include "report/report_caveats.h"
-#include "report/scale_note.h"
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
 

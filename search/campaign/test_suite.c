@@ -14,7 +14,7 @@
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
 #include "sim/durable_name.h"
-#include "testbed/world/service_crash.h"
+#include "testbed/world/services/service_crash.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -17,7 +17,7 @@
 #define ORRERY_CLI_TEST_SUITE_H
 
 #include "language/load/cells.h"
-#include "report/scale_note.h"
+#include "report/caveats/scale_note.h"
 #include "search/campaign/command_results.h"
 #include "search/campaign/run_summary.h"
 #include "search/campaign/scenario_files.h"

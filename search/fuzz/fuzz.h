@@ -21,7 +21,7 @@
 #define ORRERY_SEARCH_FUZZ_H
 
 #include "language/scenario_load.h"
-#include "report/scale_note.h"
+#include "report/caveats/scale_note.h"
 #include "search/campaign/scenario_files.h"
 #include "search/campaign/test_baseline.h"
 #include "search/fuzz/archive/archive.h"

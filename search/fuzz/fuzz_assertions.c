@@ -1,6 +1,6 @@
 #include "search/fuzz/fuzz_assertions.h"
 
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 
 #include "checks/verdict/caveat.h"
 #include "language/accepted_caveats.h"
-#include "report/report_caveats.h"
+#include "report/caveats/report_caveats.h"
 
 #include <inttypes.h>
 #include <jansson.h>

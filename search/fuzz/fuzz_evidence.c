@@ -1,6 +1,6 @@
 #include "search/fuzz/fuzz_evidence.h"
 
-#include "checks/judge/skip_reasons.h"
+#include "checks/judge/cluster/skip_reasons.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/finding.h"
 

@@ -2,8 +2,8 @@
 #include "search/fuzz/fuzz_json.h"
 
 #include "base/json_output.h"
+#include "report/caveats/report_caveats.h"
 #include "report/report.h"
-#include "report/report_caveats.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/json_file.h"
 #include "search/fuzz/finding.h"

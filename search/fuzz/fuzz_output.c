@@ -4,7 +4,7 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "checks/verdict/caveat.h"
-#include "report/scale_note.h"
+#include "report/caveats/scale_note.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/junit.h"
 #include "search/campaign/test_suite.h"

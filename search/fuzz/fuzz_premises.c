@@ -6,7 +6,7 @@
 #include "language/accepted_caveats.h"
 #include "language/caveat_kinds.h"
 #include "language/load/portable.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/recording/recorder.h"
 

@@ -4,7 +4,7 @@
 #include "checks/spare/spare.h"
 #include "cluster/pool/ceph.h"
 #include "cluster/pool/pool_layout.h"
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
 
 #define NEARFULL_PERCENT 85 /* Ceph's default nearfull_ratio */
 

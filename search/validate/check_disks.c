@@ -2,10 +2,10 @@
 #include "search/validate/lun_probe.h"
 
 #include "base/min_max.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

@@ -1,13 +1,13 @@
 /* search/validate/check_failures.c - chooses the single failures to try, and tries them. */
 #include "checks/checkup/checkup.h"
-#include "checks/judge/judge_cluster.h"
-#include "checks/judge/judge_volumes.h"
+#include "checks/judge/cluster/judge_cluster.h"
+#include "checks/judge/storage/judge_volumes.h"
 #include "checks/spare/spare.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/load/scale_choice.h"
 #include "language/part_labels.h"
 #include "language/scale/scale.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
 #include "search/validate/failures.h"
 

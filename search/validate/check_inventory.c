@@ -2,13 +2,13 @@
  * networks. */
 #include "search/validate/trial.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/part_labels.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
 
 static const char *const use_words[NIC_USES] = {"host", "cluster", "migration", "iscsi", "vms"};

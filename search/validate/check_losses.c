@@ -1,16 +1,16 @@
 /* search/validate/check_losses.c - single points of failure: each network, each node and the
  * witness fail, each in a trial of its own. */
 #include "base/min_max.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 #include "search/validate/trial.h"
 
-#include "checks/judge/judge_groups.h"
-#include "checks/judge/judge_memory.h"
-#include "checks/judge/judge_proxmox.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/cluster/judge_memory.h"
+#include "checks/judge/cluster/judge_proxmox.h"
 #include "cluster/pool/pool_layout.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
 
 #include <string.h>

@@ -1,9 +1,9 @@
 /* search/validate/check_migration.c - live-migrates a small test VM between nodes. */
 #include "search/validate/trial.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
 
 /* The time that a test migration gets beyond its fixed delays. */

@@ -1,7 +1,7 @@
 /* search/validate/check_network.c - pings between all nodes, with small and with full frames. */
 #include "base/min_max.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "search/validate/trial.h"
 
 #define PING_COUNT         20u /* More pings find rarer losses, and take longer. */

@@ -1,12 +1,12 @@
 /* search/validate/check_order.c - finds set-up steps whose prerequisites are missing.
  *
  * The order is: connect the initiators, present the disks, create the cluster, add the VMs. */
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 #include "search/validate/checks.h"
 
 #include "language/rules/storage_rules.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "search/validate/lun_probe.h"
 
 #include <string.h>

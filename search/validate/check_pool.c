@@ -3,8 +3,8 @@
  * Microsoft advises a reserve of one drive per node, up to four drives. */
 #include "base/min_max.h"
 #include "cluster/pool/pool_layout.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_sites.h"
 #include "search/validate/check_ceph.h"
 #include "search/validate/checks.h"
 

@@ -1,6 +1,6 @@
 /* search/validate/check_reservations.c - checks what fencing depends on: persistent
  * reservations, arbitration, and the failover of a disk. */
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 #include "search/validate/lun_probe.h"
 
 #define FENCING_REMEDY                                                                             \

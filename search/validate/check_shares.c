@@ -3,11 +3,11 @@
 #include "search/validate/trial.h"
 
 #include "base/min_max.h"
-#include "checks/judge/judge_disks.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

@@ -1,15 +1,15 @@
 /* search/validate/check_sites.c - which networks a cluster prefers, and whether it depends on one
  * switch, one line or one site. */
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 #include "search/validate/checks.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

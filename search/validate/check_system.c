@@ -1,18 +1,18 @@
 /* search/validate/check_system.c - the cluster while nothing fails: clocks, membership, shared
  * volumes, and where VMs can run. */
 #include "base/min_max.h"
-#include "checks/judge/judge_volumes.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
+#include "checks/judge/storage/judge_volumes.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 #include "nic/link/team.h"
 #include "search/validate/trial.h"
 
-#include "checks/judge/judge_cluster.h"
+#include "checks/judge/cluster/judge_cluster.h"
 #include "cluster/groups/placement.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/property_table.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 #ifndef ORRERY_SEARCH_VALIDATE_CHECKS_H
 #define ORRERY_SEARCH_VALIDATE_CHECKS_H
 
+#include "language/hosts/scenario_clusters.h"
 #include "language/load/scenario_tree.h"
-#include "language/scenario_clusters.h"
 #include "search/validate/validation.h"
 
 #define HOUR_S INT64_C(3600)

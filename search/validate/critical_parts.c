@@ -1,7 +1,7 @@
 /* search/validate/critical_parts.c - collects and reports the single points of failure. */
 #include "language/part_labels.h"
-#include "language/scenario_storage.h"
-#include "report/name_list.h"
+#include "language/storage/scenario_storage.h"
+#include "report/summary/name_list.h"
 #include "search/validate/checks.h"
 
 #include <string.h>

@@ -2,17 +2,17 @@
  * VMs. */
 #include "base/min_max.h"
 #include "checks/checkup/checkup.h"
-#include "checks/judge/judge_groups.h"
-#include "checks/judge/judge_health.h"
-#include "checks/judge/skip_reasons.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/cluster/judge_health.h"
+#include "checks/judge/cluster/skip_reasons.h"
 #include "checks/spare/spare.h"
 #include "checks/verdict/caveat.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "search/validate/failures.h"
-#include "testbed/run/timeline_branch.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_branch.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #include <stdlib.h>
 #include <string.h>

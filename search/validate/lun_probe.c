@@ -1,9 +1,9 @@
 /* search/validate/lun_probe.c - runs the commands of the storage checks in tasks of the nodes. */
 #include "search/validate/lun_probe.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 #include "san/scsi/scsi_device.h"
 #include "san/scsi/scsi_wire.h"
 

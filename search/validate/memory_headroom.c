@@ -8,7 +8,7 @@
 #include "search/validate/trial.h"
 
 #include "base/min_max.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #include <stdlib.h>
 

@@ -1,11 +1,11 @@
 /* search/validate/setup.c - loads a file step by step, and finds the first step that fails. */
 #include "search/validate/checks.h"
 
-#include "language/action.h"
 #include "language/load/resolved.h"
 #include "language/load/yaml_set.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_vms.h"
+#include "language/storage/replica_jobs.h"
+#include "language/timeline/action.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "sim/pages/page.h"
 

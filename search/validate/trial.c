@@ -2,15 +2,15 @@
 #include "search/validate/trial.h"
 
 #include "base/min_max.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_groups.h"
 #include "language/load/yaml_set.h"
-#include "language/replica_jobs.h"
 #include "language/rules/ha_rules.h"
 #include "language/scale/scale.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_groups.h"
-#include "language/scenario_vms.h"
+#include "language/storage/replica_jobs.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
-#include "testbed/world/service_groups.h"
+#include "testbed/world/services/service_groups.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 /* search/validate/trial_growth.c - adds VMs and memory to the tree of a trial, and removes
  * settings that cost time but do not affect whether the VMs fit. */
 #include "language/load/yaml_set.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 #include "search/validate/trial.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
  * reveal a stall of any disk. */
 #include "search/validate/trial.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 

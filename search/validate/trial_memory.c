@@ -5,8 +5,8 @@
  * of all guests peaks. */
 #include "base/min_max.h"
 #include "language/load/yaml_set.h"
-#include "language/scenario_memory.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_memory.h"
+#include "language/vms/scenario_vms.h"
 #include "search/validate/trial.h"
 
 #define CHANGES_MAX 1000u /* The maximum number of demand changes that are examined. */

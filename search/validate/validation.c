@@ -1,6 +1,6 @@
 /* search/validate/validation.c - the table of checks, and their results. */
 #include "language/scale/scale.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/validate/checks.h"
 
 #include "checks/verdict/assumption_caveats.h"

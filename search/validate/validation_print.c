@@ -3,10 +3,10 @@
 
 #include "base/json_output.h"
 #include "checks/verdict/caveat.h"
+#include "report/caveats/report_caveats.h"
+#include "report/caveats/scale_note.h"
+#include "report/html/report_html.h"
 #include "report/report.h"
-#include "report/report_caveats.h"
-#include "report/report_html.h"
-#include "report/scale_note.h"
 #include "viz/paint/xml_text.h"
 
 #include <ctype.h>

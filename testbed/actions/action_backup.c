@@ -3,27 +3,27 @@
  * The copy is kept only if a VM could be restored from it. The oracle "backup" is given the
  * result of comparing the copy's digest with the digest of the array's disk at the instant of
  * the snapshot. A backup that has a repository, or whose volume tracks changes, joins a chain
- * instead, which is compared as a whole (testbed/world/world_backups.h). */
-#include "checks/judge/judge_volumes.h"
+ * instead, which is compared as a whole (testbed/world/storage/world_backups.h). */
+#include "checks/judge/storage/judge_volumes.h"
 #include "cluster/shares/file_server.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 #include "sim/pages/content_hash.h"
 #include "testbed/actions/backup_target.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
-#include "testbed/world/disk_witness.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/service_snapshots.h"
-#include "testbed/world/world_backups.h"
-#include "testbed/world/world_replicas.h"
-#include "testbed/world/world_volumes.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/services/service_snapshots.h"
+#include "testbed/world/storage/world_backups.h"
+#include "testbed/world/storage/world_replicas.h"
+#include "testbed/world/storage/world_volumes.h"
+#include "testbed/world/witnesses/disk_witness.h"
 
 enum snapshot { SOFTWARE, HARDWARE };
 

@@ -1,7 +1,7 @@
 /* testbed/actions/action_bindings.c - `bind`, `unbind` and `remove-virtual-network`: what the NICs
  * of nodes are used for. */
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
-#include "language/scenario_networks.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"

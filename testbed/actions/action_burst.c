@@ -1,9 +1,9 @@
 /* testbed/actions/action_burst.c - `burst`: a workload begins its operations more often for a while,
  * or a test template gets another schedule. */
 #include "language/loader.h"
-#include "language/scenario_images.h"
 #include "language/schema_maps.h"
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
+#include "language/vms/scenario_images.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"
 #include "testbed/actions/workload_template.h"

@@ -2,7 +2,7 @@
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 static bool can_cancel(enum scenario_action_kind kind)
 {

@@ -4,8 +4,8 @@
 
 #include "base/min_max.h"
 #include "checks/checkup/checkup.h"
+#include "checks/judge/cluster/skip_reasons.h"
 #include "checks/judge/facts.h"
-#include "checks/judge/skip_reasons.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/action_placement.h"
 #include "testbed/actions/checkup_survey.h"

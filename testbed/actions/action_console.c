@@ -2,7 +2,7 @@
  * types one. */
 #include "checks/judge/readings.h"
 #include "language/schema_maps.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 #include "vm/pc/pc_records.h"
 
 #include <string.h>

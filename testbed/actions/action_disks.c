@@ -1,16 +1,16 @@
 /* testbed/actions/action_disks.c - `add-disk`, `remove-disk`, `set-controllers`, `move-storage` and
  * `resize-disk`: the orders of cluster/disks/disk_orders.h. */
-#include "checks/judge/judge_layouts.h"
+#include "checks/judge/storage/judge_layouts.h"
 #include "cluster/disks/disk_orders.h"
 #include "language/loader.h"
 #include "language/rules/layout_rules.h"
-#include "language/scenario_places.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/storage/scenario_places.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #include <string.h>
 

@@ -1,21 +1,21 @@
-/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/drain_plan.h plans their
+/* testbed/actions/action_drain.c - `drain` and `return`; testbed/run/orders/drain_plan.h plans their
  * orders. */
-#include "checks/judge/judge_groups.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/cluster/judge_owners.h"
+#include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_owners.h"
-#include "checks/judge/judge_postcopy.h"
-#include "checks/judge/judge_volumes.h"
+#include "checks/judge/storage/judge_volumes.h"
 #include "checks/judge/values.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/rules/layout_rules.h"
-#include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
-#include "report/report_drains.h"
+#include "report/migration/report_drains.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/drain_plan.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/run/orders/drain_plan.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/storage/world_layouts.h"
 
 /* ---- the language ---------------------------------------------------------------------------- */
 

@@ -2,16 +2,16 @@
  * folder, or back from a folder or a backup. */
 #include "base/min_max.h"
 #include "cluster/base/format.h"
-#include "language/item.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/item.h"
 #include "testbed/actions/backup_target.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/snapshot_order.h"
-#include "testbed/world/service_snapshots.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/services/service_snapshots.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #define RATE_BPS_MAX INT64_C(1000000000000)
 /* The rate of a restore from a backup that has no repository. */

@@ -1,8 +1,8 @@
 /* testbed/actions/action_extend.c - `extend-volume` and `add-space`: add storage capacity while
  * VMs run. */
 #include "language/loader.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
 

@@ -2,7 +2,7 @@
  * table of their own (fault_table.h). */
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_wires.h"
+#include "checks/judge/network/judge_wires.h"
 #include "checks/judge/values.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
@@ -11,10 +11,10 @@
 #include "language/schema_maps.h"
 #include "records/fault_words.h"
 #include "report/report_private.h"
-#include "report/report_services.h"
-#include "report/teller.h"
+#include "report/servers/report_services.h"
+#include "report/summary/teller.h"
 #include "sim/assert.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* ---- the language ---------------------------------------------------------------------------- */
 

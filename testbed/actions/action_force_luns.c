@@ -1,15 +1,15 @@
 /* testbed/actions/action_force_luns.c - `force-luns`: takes a VM's LUNs from an owner that has
  * died. */
 #include "cluster/storage/storage_vms.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/loader.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/actions/dead_host.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/storage/world_layouts.h"
 
 struct force_luns {
     const struct yaml_node *source;

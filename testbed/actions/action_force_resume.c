@@ -1,9 +1,9 @@
 /* testbed/actions/action_force_resume.c - `force-resume`: runs a VM whose hand-over hangs. */
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 static const struct schema_key force_resume_keys[] = {
     {.name = "vm",

@@ -1,13 +1,13 @@
 /* testbed/actions/action_membership.c - `evict`, `join`, `force-quorum` and `prevent-quorum`: orders that change who
  * belongs to a cluster. */
 #include "cluster/members/members.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/service_members.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/services/service_members.h"
 
 struct membership_order {
     const struct yaml_node *source;

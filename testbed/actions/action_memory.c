@@ -2,17 +2,17 @@
  * changes its guest's memory demand. */
 #include "cluster/base/memory_limits.h"
 #include "language/loader.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/vms/scenario_vms.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/given_orders.h"
+#include "testbed/run/orders/given_orders.h"
 #include "testbed/world/inventory.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/service_memory.h"
-#include "testbed/world/world_layouts.h"
-#include "testbed/world/world_replicas.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/services/service_memory.h"
+#include "testbed/world/storage/world_layouts.h"
+#include "testbed/world/storage/world_replicas.h"
 
 #include <string.h>
 

@@ -1,26 +1,26 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
- * subject of the report, which describes them together (report/report_happened.c). */
+ * subject of the report, which describes them together (report/summary/report_happened.c). */
 #include "base/follow_on_errors.h"
 #include "base/min_max.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_wires.h"
+#include "checks/judge/network/judge_wires.h"
 #include "checks/judge/values.h"
-#include "language/cpu_table.h"
+#include "language/hosts/cpu_table.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/loader.h"
-#include "language/replica_jobs.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
 #include "language/schema_maps.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_places.h"
 #include "sim/assert.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #include <string.h>
 

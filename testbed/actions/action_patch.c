@@ -1,22 +1,22 @@
 /* testbed/actions/action_patch.c - `patch`: sends the order to a cluster, which carries it out
  * (cluster/orders/orders_patch.c). This file also switches each rebooting node off and on. */
 #include "base/follow_on_errors.h"
+#include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_patch.h"
 #include "checks/judge/values.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/loader.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/proxmox_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
-#include "report/name_list.h"
-#include "report/teller.h"
+#include "language/vms/scenario_vms.h"
+#include "report/summary/name_list.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/drain_plan.h"
-#include "testbed/world/service_groups.h"
+#include "testbed/run/orders/drain_plan.h"
+#include "testbed/world/services/service_groups.h"
 
 #include <stdlib.h>
 

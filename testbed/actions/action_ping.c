@@ -1,8 +1,8 @@
 /* testbed/actions/action_ping.c - `ping`: ICMP echo requests. */
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/traffic.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* ---- the language ---------------------------------------------------------------------------- */
 

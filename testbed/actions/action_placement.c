@@ -4,13 +4,13 @@
 
 #include "base/follow_on_errors.h"
 #include "cluster/base/memory_limits.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/world/service_groups.h"
+#include "testbed/world/services/service_groups.h"
 
 #include <string.h>
 

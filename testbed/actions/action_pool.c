@@ -1,10 +1,10 @@
 /* testbed/actions/action_pool.c - `add-to-pool` and `storage-maintenance`: orders for the drives of a pool. */
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/loader.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_storage.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/storage/scenario_storage.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/cluster_order.h"
 #include "testbed/actions/order_effects.h"
 

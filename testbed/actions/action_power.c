@@ -1,16 +1,16 @@
 /* testbed/actions/action_power.c - `power`: a machine is switched, crashed or stopped. */
-#include "checks/judge/judge_health.h"
+#include "checks/judge/cluster/judge_health.h"
 #include "checks/judge/judge_item.h"
+#include "language/hosts/scenario_groups.h"
 #include "language/loader.h"
-#include "language/scenario_groups.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/shutdown.h"
-#include "testbed/run/vm_orders.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/run/orders/shutdown.h"
+#include "testbed/run/orders/vm_orders.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #include <string.h>
 

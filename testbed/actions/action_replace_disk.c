@@ -1,12 +1,12 @@
 /* testbed/actions/action_replace_disk.c - a drive of a pool is pulled, and a new one takes its place. */
 #include "language/loader.h"
-#include "language/scenario_storage.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/storage/scenario_storage.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/delivery.h"
-#include "testbed/world/world_mirrors.h"
+#include "testbed/run/orders/delivery.h"
+#include "testbed/world/storage/world_mirrors.h"
 
 struct replacement {
     const struct yaml_node *source;

@@ -1,10 +1,10 @@
 /* testbed/actions/action_replicate.c - `replicate`: controls the replication of a VM. */
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_replica.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "language/loader.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/vms/scenario_vms.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
 

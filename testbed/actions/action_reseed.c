@@ -1,10 +1,10 @@
 /* testbed/actions/action_reseed.c - `reseed`: the guests get other random numbers from now on. */
 #include "language/loader.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/agents/agents.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 struct reseed {
     const struct yaml_node *source;

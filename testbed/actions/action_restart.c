@@ -1,10 +1,10 @@
 /* testbed/actions/action_restart.c - `restart`: a guest flushes its disks and boots again. */
 #include "language/loader.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/vm_orders.h"
+#include "testbed/run/orders/vm_orders.h"
 
 struct restart {
     const struct yaml_node *source;

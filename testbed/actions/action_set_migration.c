@@ -1,9 +1,9 @@
 /* testbed/actions/action_set_migration.c - `set-migration`: changes how a node moves memory. */
-#include "language/cpu_table.h"
+#include "language/hosts/cpu_table.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/world/service_migration.h"
+#include "testbed/world/services/service_migration.h"
 
 struct change {
     const struct yaml_node *source;

@@ -1,13 +1,13 @@
 /* testbed/actions/action_shut_down.c - `shut-down`: the orderly shutdown of a node or of a whole
  * cluster. */
 #include "cluster/groups/groups_settings.h"
+#include "language/hosts/scenario_groups.h"
 #include "language/loader.h"
-#include "language/scenario_groups.h"
 #include "language/schema_maps.h"
 #include "records/run_records.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
-#include "testbed/run/shutdown.h"
+#include "testbed/run/orders/shutdown.h"
 
 struct shut_down {
     const struct yaml_node *source;

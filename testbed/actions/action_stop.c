@@ -1,7 +1,7 @@
 /* testbed/actions/action_stop.c - `stop`: ends another action. The report mentions the stop
  * together with that action. */
 #include "language/schema_maps.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 static bool can_stop(enum scenario_action_kind kind)
 {

@@ -1,5 +1,5 @@
-/* testbed/actions/action_table.c - the table of the actions that language/action_list.h lists. */
-#include "language/action.h"
+/* testbed/actions/action_table.c - the table of the actions that language/timeline/action_list.h lists. */
+#include "language/timeline/action.h"
 
 #define DECLARE(name, kind, result) extern const struct action action_##name;
 ACTIONS(DECLARE)

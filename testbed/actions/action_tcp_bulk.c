@@ -1,13 +1,13 @@
 /* testbed/actions/action_tcp_bulk.c - `tcp-bulk`: a TCP connection that sends as fast as it can. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "language/vms/scenario_vms.h"
+#include "report/summary/teller.h"
 #include "san/disk/disk.h"
 #include "sim/assert.h"
 #include "testbed/actions/traffic.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* ---- the language ---------------------------------------------------------------------------- */
 

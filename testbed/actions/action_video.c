@@ -2,9 +2,9 @@
 #include "checks/judge/judge_guests.h"
 #include "language/loader.h"
 #include "language/schema_maps.h"
-#include "report/teller.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/traffic.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 #include "vm/traffic/video.h"
 
 /* ---- the language ---------------------------------------------------------------------------- */

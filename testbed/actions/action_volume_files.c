@@ -4,7 +4,7 @@
 #include "language/loader.h"
 #include "language/rules/volume_rules.h"
 #include "testbed/actions/volume_order.h"
-#include "testbed/world/world_volumes.h"
+#include "testbed/world/storage/world_volumes.h"
 
 struct file {
     const struct yaml_node *source;

@@ -3,8 +3,8 @@
 #include "testbed/actions/cluster_order.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/volume_order.h"
-#include "testbed/run/delivery.h"
-#include "testbed/world/service_groups.h"
+#include "testbed/run/orders/delivery.h"
+#include "testbed/world/services/service_groups.h"
 
 struct mode {
     const struct yaml_node *source;

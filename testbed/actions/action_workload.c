@@ -1,14 +1,14 @@
 /* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is
- * checked. workload_run.c drives a workload, and report/report_workloads.c reports it. */
+ * checked. workload_run.c drives a workload, and report/servers/report_workloads.c reports it. */
 #include "base/min_max.h"
-#include "checks/judge/judge_workloads.h"
 #include "checks/judge/readings.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "language/loader.h"
 #include "language/rules/fault_rules.h"
 #include "language/rules/image_rules.h"
-#include "language/scenario_vms.h"
 #include "language/schema_maps.h"
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
+#include "language/vms/scenario_vms.h"
 #include "records/guest_records.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"

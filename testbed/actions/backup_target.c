@@ -1,12 +1,12 @@
 /* testbed/actions/backup_target.c - finds the disk and the address of a repository. */
 #include "testbed/actions/backup_target.h"
 
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 #include "rt/reason.h"
 #include "testbed/actions/traffic.h"
 

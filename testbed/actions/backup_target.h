@@ -4,7 +4,7 @@
 
 #include "cluster/volumes/repository.h"
 #include "language/loader.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "testbed/world/world.h"
 
 struct backup_target {

@@ -1,11 +1,11 @@
 /* testbed/actions/cluster_order.c - what several orders of a cluster have in common. */
 #include "testbed/actions/cluster_order.h"
 
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/world_replicas.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/storage/world_replicas.h"
 
 /* The time that a hand-over may take in addition to the VM's boot time. */
 #define START_NS (600 * SIM_S)

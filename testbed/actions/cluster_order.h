@@ -7,7 +7,7 @@
 #define ORRERY_TESTBED_ACTIONS_CLUSTER_ORDER_H
 
 #include "testbed/actions/order.h"
-#include "testbed/run/given_orders.h"
+#include "testbed/run/orders/given_orders.h"
 
 #define CLUSTER_ORDER_ACTION                                                                       \
     .common_properties = &order_properties, .go_on = given_order_follow_item, .tell = order_tell

@@ -2,10 +2,10 @@
 #include "testbed/actions/dead_host.h"
 
 #include "cluster/base/tasks.h"
-#include "language/item.h"
+#include "language/timeline/item.h"
 #include "testbed/world/inventory.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/service_vms.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/services/service_vms.h"
 
 #define RETRY_NS SIM_S
 

@@ -1,9 +1,9 @@
 #include "testbed/actions/entrypoint_clients.h"
 
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
 #include "language/files/part_files.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "testbed/actions/template_listing.h"
 #include "vm/hypervisor/vm_instance.h"

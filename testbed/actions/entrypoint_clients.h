@@ -9,7 +9,7 @@
 #define ORRERY_TESTBED_ENTRYPOINT_CLIENTS_H
 
 #include "testbed/agents/agents.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 struct entrypoint_clients {
     struct timeline_item *item;

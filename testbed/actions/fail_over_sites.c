@@ -1,12 +1,12 @@
 /* testbed/actions/fail_over_sites.c - `fail-over` to a replica: planned, unplanned, or as a test. */
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_replica.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "language/loader.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
-#include "report/lost_writes.h"
-#include "report/teller.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
+#include "report/storage/lost_writes.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/replica_order.h"
 
 #include <string.h>

@@ -5,8 +5,8 @@
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_run.h"
 #include "testbed/world/inventory.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/service_orders.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/services/service_orders.h"
 
 #define NO_SOURCE REASON(NOT_FOUND, "refused: no node has the VM")
 

@@ -3,14 +3,14 @@
 
 #include "base/min_max.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_mirrors.h"
+#include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/values.h"
 #include "cluster/base/format.h"
-#include "language/item.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "report/teller.h"
-#include "testbed/world/node_services.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/timeline/item.h"
+#include "report/summary/teller.h"
+#include "testbed/world/services/node_services.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -11,7 +11,7 @@
  *
  *  R1. Only the first end of an order counts. It is recorded in the next wave, so tasks and
  *      readings may call order_end.
- *  R2. An order is refused if its node is off. If the node is lost later, testbed/run/delivery.h
+ *  R2. An order is refused if its node is off. If the node is lost later, testbed/run/orders/delivery.h
  *      derives the result from the order's stage.
  *  R3. item->state, item->delivery and item->event belong to this module. An action may arm the
  *      event while it is not queued, if its `wake` calls order_wake; this module may then move it.
@@ -25,7 +25,7 @@
 #include "checks/judge/readings.h"
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 typedef enum rt_error order_work(struct timeline_item *item, struct world_machine *node);
 typedef void order_handler(struct timeline_item *item, struct world_machine *node,

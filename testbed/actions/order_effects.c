@@ -2,15 +2,15 @@
 #include "testbed/actions/order_effects.h"
 
 #include "checks/judge/judge_item.h"
-#include "language/action.h"
-#include "language/item.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/rules/storage_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_places.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/actions/replica_order.h"
 
 #include <stdlib.h>

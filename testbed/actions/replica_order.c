@@ -2,13 +2,13 @@
 #include "testbed/actions/replica_order.h"
 
 #include "checks/judge/facts.h"
-#include "checks/judge/judge_replica.h"
-#include "language/item.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "language/loader.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
-#include "testbed/world/node_services.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_replica.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
+#include "testbed/world/services/node_services.h"
 
 bool replica_order_check(const struct scenario *scenario, uint32_t vm,
                          const struct yaml_node *source, struct diagnostics *diagnostics)

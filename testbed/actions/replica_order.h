@@ -4,7 +4,7 @@
 #define ORRERY_TESTBED_REPLICA_ORDER_H
 
 #include "testbed/actions/order.h"
-#include "testbed/world/world_replicas.h"
+#include "testbed/world/storage/world_replicas.h"
 
 /* Returns whether the VM has a valid replica, and reports an error if it declares none. Also
  * returns false if the VM had earlier errors. */

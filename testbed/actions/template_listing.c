@@ -1,8 +1,8 @@
 #include "testbed/actions/template_listing.h"
 
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "language/vms/scenario_vms.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

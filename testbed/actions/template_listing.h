@@ -3,9 +3,9 @@
 #define ORRERY_TESTBED_TEMPLATE_LISTING_H
 
 #include "base/report_text.h"
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
 #include "testbed/agents/agents.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 struct template_listing {
     struct timeline_item *item;

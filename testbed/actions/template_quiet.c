@@ -2,10 +2,10 @@
 
 #include "base/min_max.h"
 #include "checks/judge/facts.h"
-#include "checks/judge/judge_servers.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/servers/judge_servers.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/agents/agents.h"
 
 #include <inttypes.h>

@@ -11,7 +11,7 @@
 #ifndef ORRERY_TESTBED_TEMPLATE_QUIET_H
 #define ORRERY_TESTBED_TEMPLATE_QUIET_H
 
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #define TEMPLATE_QUIET_VARIABLE "ANTITHESIS_STOP_FAULTS=/.orrery/stop-faults"
 

@@ -4,11 +4,11 @@
 #include "base/follow_on_errors.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 /* One end of the traffic. Its IP stack and clock are looked up at each use, because those of a
  * VM move with the VM. */

@@ -4,9 +4,9 @@
 
 #include "base/report_text.h"
 #include "language/schema_maps.h"
-#include "report/fault_log.h"
-#include "report/teller.h"
-#include "testbed/run/timeline_item.h"
+#include "report/storage/fault_log.h"
+#include "report/summary/teller.h"
+#include "testbed/run/timeline/timeline_item.h"
 #include "vm/traffic/traffic.h"
 
 #define FROM_TO(type_name, what, to_parts, to_meaning)                                             \

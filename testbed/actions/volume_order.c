@@ -2,8 +2,8 @@
 #include "testbed/actions/volume_order.h"
 
 #include "sim/assert.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/service_groups.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/services/service_groups.h"
 
 #define ORDER_NS (60 * SIM_S)
 

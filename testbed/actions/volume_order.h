@@ -3,7 +3,7 @@
 #define ORRERY_TESTBED_VOLUME_ORDER_H
 
 #include "cluster/volumes/csv.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/schema_maps.h"
 #include "testbed/actions/cluster_order.h"
 

@@ -33,8 +33,8 @@
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 
-#include "language/scenario_images.h"
-#include "testbed/run/timeline_item.h"
+#include "language/vms/scenario_images.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 struct workload_checkup;
 

@@ -2,8 +2,8 @@
 
 #include "base/min_max.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_workloads.h"
-#include "language/scenario_images.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "language/vms/scenario_images.h"
 #include "testbed/world/world.h"
 
 #include <fnmatch.h>

@@ -14,7 +14,7 @@
 #ifndef ORRERY_TESTBED_WORKLOAD_CONTINUATION_H
 #define ORRERY_TESTBED_WORKLOAD_CONTINUATION_H
 
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* Returns whether one of the items has started. Unlike the other functions, this does not keep plans
  * from forking from the run. */

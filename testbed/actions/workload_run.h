@@ -14,7 +14,7 @@
 #ifndef ORRERY_TESTBED_WORKLOAD_RUN_H
 #define ORRERY_TESTBED_WORKLOAD_RUN_H
 
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* Starts the workload. This and the next three functions are the callbacks of struct action. */
 void workload_start(struct timeline_item *item);

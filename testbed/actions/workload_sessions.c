@@ -1,9 +1,9 @@
 #include "testbed/actions/workload_sessions.h"
 
 #include "base/min_max.h"
-#include "checks/judge/judge_services.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/servers/judge_services.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "testbed/agents/numbers.h"
 

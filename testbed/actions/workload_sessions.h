@@ -19,7 +19,7 @@
 #define ORRERY_TESTBED_WORKLOAD_SESSIONS_H
 
 #include "testbed/agents/agents.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* The orders to Python's client. */
 #define WORKLOAD_PYTHON_RUN   "run {servers}"

@@ -23,7 +23,7 @@
 #ifndef ORRERY_TESTBED_WORKLOAD_TEMPLATE_H
 #define ORRERY_TESTBED_WORKLOAD_TEMPLATE_H
 
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 /* The callbacks of struct action for such a workload. */
 void workload_template_start(struct timeline_item *item);

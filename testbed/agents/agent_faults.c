@@ -5,7 +5,7 @@
  * failed call no longer affects a service that starts after it. A damaged file stays damaged. */
 #include "testbed/agents/agents_private.h"
 
-#include "language/scenario_layout.h"
+#include "language/storage/scenario_layout.h"
 #include "records/run_records.h"
 #include "sim/assert.h"
 #include "sim/chance.h"

@@ -1,11 +1,11 @@
 /* testbed/agents/agent_fence.c - installs the fence agent (packaging/image/fence.sh) in a guest,
- * records its requests and delivers the answers. testbed/run/fencing.h carries the requests out.
+ * records its requests and delivers the answers. testbed/run/faults/fencing.h carries the requests out.
  *
  *     {"orrery_fence": "off", "plug": "h2", "id": "5d1c"} */
 #include "testbed/agents/agents_private.h"
 
 #include "language/files/image_scripts.h"
-#include "language/scenario_fencing.h"
+#include "language/vms/scenario_fencing.h"
 
 #include <string.h>
 

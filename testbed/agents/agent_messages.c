@@ -9,9 +9,9 @@
 #include "testbed/agents/agents_private.h"
 
 #include "base/utf8.h"
-#include "language/scenario_images.h"
-#include "language/scenario_resources.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_resources.h"
 #include "sim/assert.h"
 
 #include <ctype.h>

@@ -7,7 +7,7 @@
 #include "testbed/agents/agents_private.h"
 
 #include "guests/observer/observer.h"
-#include "language/scenario_resources.h"
+#include "language/vms/scenario_resources.h"
 #include "records/reported_migration.h"
 #include "testbed/agents/nested_pages.h"
 

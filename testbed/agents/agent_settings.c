@@ -3,9 +3,9 @@
 #include "testbed/agents/agents_private.h"
 
 #include "cpu/boot/boot.h"
-#include "language/scenario_initiators.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_initiators.h"
 #include "sim/assert.h"
 #include "vm/hypervisor/vm_instance.h"
 

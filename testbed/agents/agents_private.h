@@ -12,8 +12,8 @@
 #ifndef ORRERY_TESTBED_AGENTS_PRIVATE_H
 #define ORRERY_TESTBED_AGENTS_PRIVATE_H
 
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "san/disk/disk_request.h"
 #include "testbed/agents/agents.h"
 

@@ -8,7 +8,7 @@
 #ifndef ORRERY_TESTBED_CONTAINER_PARTITIONS_H
 #define ORRERY_TESTBED_CONTAINER_PARTITIONS_H
 
-#include "language/scenario_faults.h"
+#include "language/timeline/scenario_faults.h"
 
 #include <stdio.h>
 

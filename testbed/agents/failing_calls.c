@@ -1,7 +1,7 @@
 #include "testbed/agents/failing_calls.h"
 
-#include "language/fallible_calls.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/fallible_calls.h"
+#include "language/timeline/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/linux_change.h"
 

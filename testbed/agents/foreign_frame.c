@@ -1,6 +1,6 @@
 #include "testbed/agents/foreign_frame.h"
 
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
 #include "nic/frame.h"
 #include "rt/wire_bytes.h"
 #include "testbed/agents/agents_private.h"

@@ -1,6 +1,6 @@
 #include "testbed/agents/guest_calls.h"
 
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/failing_calls.h"
 #include "testbed/agents/guest_files.h"

@@ -9,7 +9,7 @@
 #ifndef ORRERY_TESTBED_GUEST_CALLS_H
 #define ORRERY_TESTBED_GUEST_CALLS_H
 
-#include "language/guest_call_table.h"
+#include "language/timeline/guest_call_table.h"
 #include "sim/types.h"
 
 #define GUEST_OBJECT_BYTES 256U

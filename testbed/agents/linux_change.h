@@ -6,7 +6,7 @@
 #ifndef ORRERY_TESTBED_LINUX_CHANGE_H
 #define ORRERY_TESTBED_LINUX_CHANGE_H
 
-#include "language/fallible_calls.h"
+#include "language/timeline/fallible_calls.h"
 #include "testbed/agents/linux_thread.h"
 
 enum { LINUX_EIO = 5, LINUX_ENOSPC = 28 };

@@ -1,6 +1,6 @@
 #include "testbed/agents/profile_log.h"
 
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/guest_profile.h"

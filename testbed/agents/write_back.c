@@ -1,6 +1,6 @@
 #include "testbed/agents/write_back.h"
 
-#include "language/fallible_calls.h"
+#include "language/timeline/fallible_calls.h"
 #include "san/disk/disk_tearing.h"
 #include "sim/assert.h"
 #include "sim/chance.h"

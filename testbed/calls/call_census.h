@@ -8,7 +8,7 @@
 #ifndef ORRERY_TESTBED_CALL_CENSUS_H
 #define ORRERY_TESTBED_CALL_CENSUS_H
 
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "testbed/calls/call_tap.h"
 
 struct world;

@@ -13,7 +13,7 @@
 #define ORRERY_TESTBED_CALL_TAP_H
 
 #include "base/arena.h"
-#include "language/call_table.h"
+#include "language/timeline/call_table.h"
 #include "sim/runtime/rt_side.h"
 
 /* The description of one call. Members that do not apply are zero. */

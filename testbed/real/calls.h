@@ -1,4 +1,4 @@
-/* testbed/real/calls.h - carries the calls of testbed/world/stand_in.h between processes.
+/* testbed/real/calls.h - carries the calls of testbed/world/services/stand_in.h between processes.
  *
  *     tell   the pipe `orders` of the machine, in pieces; what does not fit waits in the supervisor
  *     ask    shared memory, and a byte on the pipe `knocks`

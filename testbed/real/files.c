@@ -1,7 +1,7 @@
 /* testbed/real/files.c - copies between the world's disks and sparse files. */
 #include "testbed/real/files.h"
 
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 
 #include <dirent.h>
 #include <errno.h>

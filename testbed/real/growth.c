@@ -4,7 +4,7 @@
 #include "language/load/portable.h"
 #include "language/load/scenario_growth.h"
 #include "language/scenario_load.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #include <pthread.h>
 #include <stdlib.h>

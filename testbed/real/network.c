@@ -1,10 +1,10 @@
 /* testbed/real/network.c - writes the commands for ip, tc and nft. */
 #include "testbed/real/network.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_networks.h"
-#include "testbed/run/fault_private.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/faults/fault_private.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -10,7 +10,7 @@
 #include "testbed/actions/traffic.h"
 #include "testbed/real/clock.h"
 #include "testbed/real/tools.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #include <fcntl.h>
 #include <signal.h>

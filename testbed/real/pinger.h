@@ -2,7 +2,7 @@
 #ifndef ORRERY_TESTBED_REAL_PINGER_H
 #define ORRERY_TESTBED_REAL_PINGER_H
 
-#include "language/action.h"
+#include "language/timeline/action.h"
 #include "testbed/real/news.h"
 
 /* Returns the item's action, with `ping` replaced by one that forwards to the machine's process.

@@ -10,7 +10,7 @@
 #define ORRERY_TESTBED_REAL_PLAN_H
 
 #include "testbed/real/real.h"
-#include "testbed/world/stand_in.h"
+#include "testbed/world/services/stand_in.h"
 
 #include <semaphore.h>
 #include <stdatomic.h>

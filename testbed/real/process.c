@@ -1,7 +1,7 @@
 /* testbed/real/process.c - sets a machine up on a POSIX node, and takes its orders. */
 #include "testbed/real/process.h"
 
-#include "language/scenario_networks.h"
+#include "language/hosts/scenario_networks.h"
 #include "rt/posix_node.h"
 #include "rt/reason.h"
 #include "testbed/real/calls.h"
@@ -16,8 +16,8 @@
 #include "testbed/real/tgt.h"
 #include "testbed/real/witnesses.h"
 #include "testbed/real/writes.h"
-#include "testbed/run/timeline_item.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/run/timeline/timeline_item.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #include <net/if.h>
 #include <stdio.h>

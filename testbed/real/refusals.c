@@ -1,13 +1,13 @@
 /* testbed/real/refusals.c - checks before the run for features that real processes do not
  * support, and names them. */
 #include "cluster/replica/replica.h"
-#include "language/action.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/scale/scale.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
 #include "language/user_services.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/real/plan.h"
 
 #include <stdarg.h>

@@ -5,9 +5,9 @@
  * and the records from the processes are added as they arrive. Every change to its machines and
  * links is also applied to the real ones. */
 #include "base/report_text.h"
-#include "checks/judge/judge_wires.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_storage.h"
+#include "checks/judge/network/judge_wires.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_storage.h"
 #include "testbed/real/calls.h"
 #include "testbed/real/departures.h"
 #include "testbed/real/files.h"
@@ -18,7 +18,7 @@
 #include "testbed/real/tgt.h"
 #include "testbed/real/witnesses.h"
 #include "testbed/real/writes.h"
-#include "testbed/run/timeline_item.h"
+#include "testbed/run/timeline/timeline_item.h"
 
 #include <errno.h>
 #include <fcntl.h>

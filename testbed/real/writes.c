@@ -1,7 +1,7 @@
 /* testbed/real/writes.c - a ring of notes for each machine, with one writer and one reader. */
 #include "testbed/real/writes.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/real/files.h"
 
 #include <stdlib.h>

@@ -12,7 +12,7 @@
 #include "nic/capture/pcap.h"
 #include "report/report.h"
 #include "sim/recording/recording.h"
-#include "testbed/run/sweep_point.h"
+#include "testbed/run/faults/sweep_point.h"
 
 struct call_census;
 struct run;

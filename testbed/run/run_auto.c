@@ -2,7 +2,7 @@
 
 #include "base/min_max.h"
 #include "language/scale/scale.h"
-#include "report/exact_run.h"
+#include "report/caveats/exact_run.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
  *                    └─ finer scale ─┘
  *
  * The exact run is an ordinary run at the scale 1, with the outputs of the estimate, which it
- * replaces. Its recording and its `repeat` command have that scale. report/exact_run.h decides
+ * replaces. Its recording and its `repeat` command have that scale. report/caveats/exact_run.h decides
  * whether it is needed. */
 #ifndef ORRERY_TESTBED_RUN_AUTO_H
 #define ORRERY_TESTBED_RUN_AUTO_H

@@ -1,7 +1,7 @@
 #include "testbed/run/shown_build.h"
 
 #include "language/files/image_cache.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "records/guest_records.h"
 
 #include <string.h>

@@ -1,13 +1,13 @@
 #include "testbed/run/start_stage.h"
 
 #include "checks/judge/facts.h"
-#include "checks/judge/judge_resources.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
-#include "checks/judge/judge_workloads.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <sys/param.h>
 

@@ -1,13 +1,13 @@
 /* testbed/world/bindings.c - binds uses to NICs, and removes and restores virtual switches. */
 #include "testbed/world/bindings.h"
 
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
-#include "testbed/world/node_services.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
+#include "testbed/world/services/node_services.h"
 
 /* The first two ports of a virtual switch, in the order in which world_build.c adds them. */
 enum { UPLINK_PORT, HOST_PORT };

@@ -1,7 +1,7 @@
 #include "testbed/world/guest_tcp.h"
 
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_places.h"
 #include "nic/tcp/tcp_tracker.h"
 #include "sim/assert.h"
 #include "testbed/agents/profile_log.h"

@@ -14,7 +14,7 @@
 #ifndef ORRERY_TESTBED_GUEST_TCP_H
 #define ORRERY_TESTBED_GUEST_TCP_H
 
-#include "language/scenario_segments.h"
+#include "language/timeline/scenario_segments.h"
 #include "nic/tcp/tcp_phase.h"
 #include "testbed/world/world.h"
 

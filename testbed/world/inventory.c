@@ -3,13 +3,13 @@
 
 #include "cluster/base/memory_limits.h"
 #include "cluster/migration/migration_records.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_vms.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/service_vms.h"
-#include "testbed/world/stand_in.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/services/service_vms.h"
+#include "testbed/world/services/stand_in.h"
 
 void world_open_inventory(struct world *world)
 {

@@ -61,7 +61,7 @@ struct world_machine {
     struct task_host *tasks;
     struct rt_side *side;
     struct rt *rt;                 /* what its software runs on: the side's, or see stand_in.h */
-    struct service_slot *services; /* testbed/world/node_services.h */
+    struct service_slot *services; /* testbed/world/services/node_services.h */
     struct iscsi_array_settings array; /* of a controller: what its software is told; ... */
     struct iscsi_array *target;        /* ... and that software; NULL while it is off */
     struct scsi_observer observer;     /* ... and who looks on */

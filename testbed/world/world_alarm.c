@@ -1,8 +1,8 @@
 /* testbed/world/world_alarm.c - signals when the guests of a scaled run have to send test
  * requests to their disks. */
 #include "cluster/migration/migration_records.h"
-#include "language/scenario_places.h"
-#include "language/scenario_timeline.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/scenario_timeline.h"
 #include "testbed/world/world_private.h"
 #include "vm/guest/disk_probe.h"
 

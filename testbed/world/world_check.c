@@ -1,5 +1,5 @@
 /* testbed/world/world_check.c - asks every part of a world to assert its invariants. */
-#include "testbed/world/node_services.h"
+#include "testbed/world/services/node_services.h"
 
 static void check_machine(const struct world_machine *machine)
 {

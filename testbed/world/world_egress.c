@@ -1,9 +1,9 @@
 /* testbed/world/world_egress.c - builds the schedulers in front of links, their policies, and teams. */
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/timeline_rules.h"
-#include "language/scenario_networks.h"
 #include "nic/link/team.h"
+#include "testbed/world/storage/world_replicas.h"
 #include "testbed/world/world_private.h"
-#include "testbed/world/world_replicas.h"
 
 #include <stdlib.h>
 

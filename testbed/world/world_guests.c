@@ -1,14 +1,14 @@
 /* testbed/world/world_guests.c - the two changes to a VM that bypass node software: running from
  * the start of a run, and crashing. scripts/check-walls.sh lets no other file of the testbed
  * create, start, pause or destroy an instance. */
-#include "testbed/world/service_vms.h"
+#include "testbed/world/services/service_vms.h"
 
 #include "cluster/storage/layout.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
-#include "testbed/world/node_services.h"
-#include "testbed/world/service_groups.h"
-#include "testbed/world/world_opening.h"
+#include "testbed/world/services/node_services.h"
+#include "testbed/world/services/service_groups.h"
+#include "testbed/world/storage/world_opening.h"
 
 /* Creates and boots a VM that runs from the start of the run. Does nothing if its instance cannot
  * be created. */

@@ -1,11 +1,11 @@
 /* testbed/world/world_lines.c - builds routers and the lines between them, and confines stations to VLANs. */
-#include "language/scenario_networks.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_sites.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_replica.h"
 #include "nic/ip/router.h"
 #include "nic/link/vlans.h"
+#include "testbed/world/storage/world_replicas.h"
 #include "testbed/world/world_private.h"
-#include "testbed/world/world_replicas.h"
 
 /* ---- routers ---- */
 

@@ -1,12 +1,12 @@
 /* testbed/world/world_migrations.c - turns a migration of the timeline into the order of a node. */
+#include "language/hosts/scenario_machines.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/policy_rules.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
-#include "testbed/world/service_orders.h"
-#include "testbed/world/world_layouts.h"
+#include "testbed/world/services/service_orders.h"
+#include "testbed/world/storage/world_layouts.h"
 
 #include <stdio.h>
 

@@ -13,8 +13,8 @@
 #ifndef ORRERY_TESTBED_WORLD_PRIVATE_H
 #define ORRERY_TESTBED_WORLD_PRIVATE_H
 
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/world.h"
 
 /* Zeroed memory, also for a count of 0. */

@@ -3,15 +3,15 @@
 #include "cpu/board/rtc.h"
 #include "cpu/x86/x86_model.h"
 #include "language/files/boot_files.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/pc_rules.h"
-#include "language/scenario_fencing.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_replay.h"
+#include "language/vms/scenario_fencing.h"
+#include "language/vms/scenario_replay.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
 #include "testbed/world/guest_tcp.h"
-#include "testbed/world/service_memory.h"
-#include "testbed/world/world_replicas.h"
+#include "testbed/world/services/service_memory.h"
+#include "testbed/world/storage/world_replicas.h"
 
 #include <stdio.h>
 #include <string.h>

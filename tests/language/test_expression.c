@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "language/action.h"
 #include "language/expression/expression.h"
 #include "language/property_table.h"
 #include "language/scenario_load.h"
+#include "language/timeline/action.h"
 #include "sim/chance.h"
 #include "tests/language/helpers.h"
 

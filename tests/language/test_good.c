@@ -4,14 +4,14 @@
 #include <string.h>
 
 #include "language/expression/expression.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/load/resolved.h"
 #include "language/scale/scale.h"
-#include "language/scenario_end.h"
 #include "language/scenario_load.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
 #include "language/schema/schema_docs.h"
+#include "language/timeline/scenario_end.h"
+#include "language/vms/scenario_vms.h"
 #include "tests/language/helpers.h"
 
 /* V1: text of the resolved scenario, loaded and resolved again, is the same text. */

@@ -2,11 +2,11 @@
 #include <criterion/criterion.h>
 
 #include "cluster/migration/migration_policy.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/load/resolved.h"
 #include "language/rules/policy_rules.h"
 #include "language/scenario_load.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "tests/language/helpers.h"
 
 #include <stdio.h>

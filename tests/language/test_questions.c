@@ -1,8 +1,8 @@
 /* Tests the answers that language/ gives about items, faults and expectations. */
 #include "language/expression/expectation_reads.h"
-#include "language/fault_parts.h"
-#include "language/item.h"
 #include "language/scenario_load.h"
+#include "language/timeline/fault_parts.h"
+#include "language/timeline/item.h"
 #include "records/fault_target_text.h"
 #include "tests/language/helpers.h"
 

@@ -1,9 +1,9 @@
 #include "tests/report/report_world.h"
 
 #include "cluster/migration/migration_records.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/scenario_load.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "nic/net.h"
 #include "nic/net_records.h"
 #include "records/run_records.h"

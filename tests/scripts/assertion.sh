@@ -11,7 +11,7 @@ scenario=$root/tests/data/golden/small-migration.yaml
 cd "$scratch" || exit 1
 
 expect_exit 3 env ORRERY_PLANT=assertion "$planted" run "$scenario" --set "name=it's" --record a.orr
-expect_said 'orrery: assertion failed: !SIM_PLANTED(assertion) (testbed/run/timeline.c:'
+expect_said 'orrery: assertion failed: !SIM_PLANTED(assertion) (testbed/run/timeline/timeline.c:'
 grep -qE '^  at 0\.000000000 s \(wave [0-9]+\), event [0-9]+, origin ping, seed 1$' out || fail "says neither when nor where: $(cat out)"
 expect_said "  repeat: orrery run $scenario --seed 1 --set 'name=it'\\''s'"
 # The command repeats it.

@@ -10,7 +10,7 @@ grep -q '^13 passed, 0 failed' "$scratch/out" || fail "not 13 runs: $(tail -n 1 
 expect_exit 1 "$orrery" run scenarios/validation/clark-2005-specweb.yaml --set policy=hyper-v
 expect_exit 1 "$orrery" run scenarios/validation/clark-2005-muncher.yaml --set policy=xen
 expect_exit 1 "$orrery" run scenarios/validation/clark-2005-quake.yaml --set nodes.node1..node2.migration.switch-over=0s
-# What was compared is inside what the report calls compared (report/report_validated.h M2), and what was not is not.
+# What was compared is inside what the report calls compared (report/caveats/report_validated.h M2), and what was not is not.
 for file in clark-2005-muncher clark-2005-quake clark-2005-specweb; do
     expect_exit 0 "$orrery" run "scenarios/validation/$file.yaml"
     expect_said 'model   migrations like this were compared'

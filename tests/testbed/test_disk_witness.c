@@ -1,7 +1,7 @@
 /* tests/testbed/test_disk_witness.c - the search for changes in pages that nobody wrote (K2). */
 #include "language/images/memory_disk.h"
 #include "language/images/offline_node.h"
-#include "testbed/world/disk_witness.h"
+#include "testbed/world/witnesses/disk_witness.h"
 
 #include <criterion/criterion.h>
 

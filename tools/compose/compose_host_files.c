@@ -1,7 +1,7 @@
 /* tools/compose/compose_host_files.c - what a scenario takes from the metadata of the host's files. */
 #include "tools/compose/compose_writer.h"
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 #include "sim/assert.h"
 
 #include <fts.h>

@@ -2,11 +2,11 @@
 
 #include "base/report_text.h"
 #include "base/terminal.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "search/campaign/checkpoint.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/failure.h"
-#include "testbed/run/timeline_branch.h"
+#include "testbed/run/timeline/timeline_branch.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 #include "tools/debug/guest_command.h"
 
 #include "base/shell_word.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "testbed/agents/agents.h"
-#include "testbed/run/timeline_branch.h"
+#include "testbed/run/timeline/timeline_branch.h"
 #include "testbed/world/world.h"
 
 #include <stdlib.h>

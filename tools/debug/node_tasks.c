@@ -4,7 +4,7 @@
 #include "cpu/boot/symbols.h"
 #include "search/campaign/command_status.h"
 #include "sim/machine/task_view.h"
-#include "testbed/world/service_crash.h"
+#include "testbed/world/services/service_crash.h"
 #include "testbed/world/world.h"
 
 #include <execinfo.h>

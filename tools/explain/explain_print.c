@@ -188,7 +188,7 @@ static void put_cause_sentence(FILE *out, const char *text)
     }
 }
 
-/* Reads the next record of `kind` about the story's failure (J2 of testbed/run/run_judgements.h).
+/* Reads the next record of `kind` about the story's failure (J2 of testbed/run/observers/run_judgements.h).
  * `marks` counts the judgements that were read. What precedes them all is about the first failure. */
 static bool next_about_failure(const struct explained *run, enum guest_record kind, uint32_t *marks,
                                struct record *record)

@@ -5,13 +5,13 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
-#include "report/item_words.h"
-#include "testbed/run/default_end.h"
+#include "language/timeline/scenario_timeline.h"
+#include "report/summary/item_words.h"
 #include "testbed/run/run.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/run/run_input.h"
 #include "testbed/run/state_cache.h"
+#include "testbed/run/timeline/default_end.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 
 #include "base/terminal.h"
 #include "language/load/scenario_diff.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "records/frame_text.h"
 #include "sim/assert.h"
 #include "sim/recording/recording_writer.h"

@@ -1,7 +1,7 @@
 /* tools/export/export_history.c - the history of a workload, for Elle and for Porcupine. */
 #include "tools/export/export_history.h"
 
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "records/guest_records.h"
 #include "sim/assert.h"
 

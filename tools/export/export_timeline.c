@@ -1,7 +1,7 @@
 #include "tools/export/export_timeline.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/part_names.h"
-#include "language/scenario_networks.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>

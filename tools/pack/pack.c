@@ -11,7 +11,7 @@
 #include "language/files/prepared_store.h"
 #include "language/files/vm_folder.h"
 #include "language/load/portable.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
 #include "tools/pack/pack_inputs.h"
 #include "tools/pack/pack_recorded.h"

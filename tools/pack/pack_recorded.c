@@ -1,8 +1,8 @@
 #include "tools/pack/pack_recorded.h"
 
 #include "base/terminal.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/run/rerun.h"
 #include "testbed/run/shown_build.h"
 #include "tools/pack/pack_inputs.h"

@@ -4,7 +4,7 @@
 #include "base/terminal.h"
 #include "base/text_ends.h"
 #include "base/text_file.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/assert.h"
 

@@ -6,7 +6,7 @@
 #include "base/text_ends.h"
 #include "base/text_file.h"
 #include "language/files/prepare_inputs.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/world/world.h"
 #include "tools/prepare/playbook_outline.h"

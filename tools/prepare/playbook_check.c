@@ -4,8 +4,8 @@
 #include "base/terminal.h"
 #include "base/text_ends.h"
 #include "base/text_file.h"
-#include "language/scenario_downloads.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_downloads.h"
+#include "language/vms/scenario_vms.h"
 #include "tools/prepare/playbook_file.h"
 
 #include <fnmatch.h>
@@ -187,8 +187,9 @@ static void check_role(struct checker *checker, struct place place,
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
         const char *folder = beside(checker, place.playbook,
                                     arena_print(checker->arena, "roles/%s/%s", name, folders[i]));
-        place.path = *host_folder_paths(checker->arena, folder, "main.y?(a)ml");
-        const struct playbook_node *root = place.path != NULL ? read_once(checker, place) : NULL;
+        const char *file = *host_folder_paths(checker->arena, folder, "main.y?(a)ml");
+        place.path = file;
+        const struct playbook_node *root = file != NULL ? read_once(checker, place) : NULL;
         if (strcmp(folders[i], "meta") == 0) {
             check_list(checker, place, playbook_get(root, "dependencies"), check_role);
         } else {

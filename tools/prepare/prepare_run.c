@@ -3,10 +3,10 @@
 
 #include "base/terminal.h"
 #include "language/files/prepared_store.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_vms.h"
-#include "testbed/world/world_volumes.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/vms/scenario_vms.h"
+#include "testbed/world/storage/world_volumes.h"
 #include "tools/prepare/answers.h"
 #include "tools/prepare/progress.h"
 

@@ -5,10 +5,10 @@
 #include "language/files/image_scripts.h"
 #include "language/files/prepare_inputs.h"
 #include "language/load/preparation_world.h"
-#include "language/scenario_downloads.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_downloads.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
 #include "sim/assert.h"
 

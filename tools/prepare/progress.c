@@ -2,10 +2,10 @@
 
 #include "base/terminal.h"
 #include "checks/judge/judge.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "records/guest_observations.h"
 #include "records/guest_records.h"
-#include "testbed/run/guest_log.h"
+#include "testbed/run/observers/guest_log.h"
 #include "vm/pc/pc_records.h"
 
 #include <fnmatch.h>

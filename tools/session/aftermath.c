@@ -1,8 +1,8 @@
 #include "tools/session/aftermath.h"
 
-#include "checks/judge/unrest.h"
-#include "language/action.h"
-#include "language/scenario_timeline.h"
+#include "checks/judge/expectations/unrest.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
 
 #define LOOK_NS SIM_S
 

@@ -2,11 +2,11 @@
 
 #include "base/text_file.h"
 #include "base/whole_file.h"
-#include "language/action.h"
 #include "language/load/portable.h"
 #include "language/load/scenario_tree.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
 #include "sim/assert.h"
 #include "sim/crc32c.h"
 

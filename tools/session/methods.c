@@ -2,7 +2,7 @@
 
 #include "base/json_output.h"
 #include "language/record_names.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "language/yaml/name_range.h"
 #include "sim/assert.h"
 #include "tools/session/aftermath.h"

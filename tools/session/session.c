@@ -4,7 +4,7 @@
 #include "language/load/scenario_growth.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
-#include "report/exact_run.h"
+#include "report/caveats/exact_run.h"
 #include "sim/assert.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/world/world.h"

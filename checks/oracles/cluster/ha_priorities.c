@@ -6,9 +6,9 @@
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/groups/groups_records.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/rules/ha_rules.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #define FAILBACK_ROUNDS   8 /* A VM rests for six rounds after a migration that has failed. */
 #define VM_OVERHEAD_BYTES (INT64_C(4) << 20) /* for large pages and page tables */

@@ -6,9 +6,9 @@
 
 #include "base/min_max.h"
 #include "checks/oracles/trackers/settling.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_timeline.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/timeline/scenario_timeline.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
 

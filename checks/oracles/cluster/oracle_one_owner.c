@@ -11,11 +11,11 @@
 #include "cluster/members/members_records.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
-#include "language/replica_jobs.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_replica.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_replica.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "vm/vm_records.h"
 
 #include <inttypes.h>

@@ -10,7 +10,7 @@
 #include "base/min_max.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/migration/migration_records.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
 

@@ -7,13 +7,13 @@
  *  I2. No VM is refused for lack of memory while the idle memory is enough for that VM too, and
  *      no other VM competes for it. */
 #include "base/min_max.h"
-#include "checks/judge/memory_ledger.h"
+#include "checks/judge/cluster/memory_ledger.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/migration/migration_records.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 #include "sim/pages/page.h"
 #include "vm/hypervisor/balloon.h"

@@ -1,9 +1,9 @@
 /* checks/oracles/hosts/oracle_assigned.c - assigned memory stays within the limits of each VM, and its
  * sum within the host. The sums are the oracle's own, not the hypervisor's. */
 #include "base/report_text.h"
-#include "checks/judge/memory_ledger.h"
+#include "checks/judge/cluster/memory_ledger.h"
 #include "checks/oracles/oracle.h"
-#include "language/scenario_machines.h"
+#include "language/hosts/scenario_machines.h"
 #include "sim/pages/page.h"
 
 struct state {

@@ -8,7 +8,7 @@
 #include "cluster/disks/disks_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 

@@ -1,8 +1,8 @@
 /* checks/oracles/hosts/oracle_one_holder.c - no resource of guests has too many holders. */
 #include "base/report_text.h"
-#include "checks/judge/holders.h"
+#include "checks/judge/servers/holders.h"
 #include "checks/oracles/oracle.h"
-#include "language/scenario_resources.h"
+#include "language/vms/scenario_resources.h"
 
 static void take_change(void *context, struct holder_change change)
 {

@@ -1,11 +1,11 @@
 /* checks/oracles/hosts/oracle_services.c - the services of guests do not crash or fail, and come back. */
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "checks/oracles/oracle.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* checks/oracles/hosts/oracle_streams.c - TCP delivers what was sent. */
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/trackers/damage.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "nic/net.h"
 #include "nic/net_records.h"
 #include "vm/vm_records.h"

@@ -9,11 +9,11 @@
  *  U4. An interruption whose time is not up at the end leaves the oracle undecided.
  *  U5. A guest that panics, is reset or is booted anew has not survived, unless U3 holds. */
 #include "base/min_max.h"
-#include "checks/judge/holders.h"
+#include "checks/judge/servers/holders.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/migration/migration_records.h"
-#include "language/scenario_resources.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_resources.h"
+#include "language/vms/scenario_vms.h"
 #include "records/reported_migration.h"
 #include "records/results.h"
 #include "records/run_records.h"

@@ -1,12 +1,12 @@
 #include "checks/oracles/promises/postconditions_files.h"
 
 #include "checks/oracles/trackers/damage.h"
-#include "language/action.h"
-#include "language/item.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/rules/volume_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_replica.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_replica.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
 #include "records/action_end.h"
 
 #include <string.h>

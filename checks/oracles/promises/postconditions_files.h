@@ -11,7 +11,7 @@
 #define ORRERY_CHECKS_POSTCONDITIONS_FILES_H
 
 #include "checks/oracles/oracle.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* The known states of the files that orders have named. Initialize it with {0}. */
 struct postconditions_files {

@@ -9,9 +9,9 @@
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
-#include "language/action.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_machines.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/timeline/action.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
 

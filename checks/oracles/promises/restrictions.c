@@ -9,7 +9,7 @@
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare_waits.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"

@@ -2,7 +2,7 @@
 #include "checks/oracles/replica/replica_checks.h"
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/replica/replica_records.h"
-#include "language/scenario_replica.h"
+#include "language/storage/scenario_replica.h"
 
 /* The last cuts that one site has received and merged for one VM. */
 struct cuts {

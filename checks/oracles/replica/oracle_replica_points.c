@@ -1,7 +1,7 @@
 /* checks/oracles/replica/oracle_replica_points.c - a replica holds a state that the guest's disks had. */
 #include "checks/oracles/replica/replica_checks.h"
 #include "checks/oracles/trackers/damage.h"
-#include "language/scenario_replica.h"
+#include "language/storage/scenario_replica.h"
 #include "rt/reason.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"

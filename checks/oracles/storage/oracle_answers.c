@@ -1,7 +1,7 @@
 /* checks/oracles/storage/oracle_answers.c - each SCSI command ends once, as the witnesses of LUNs saw
  * it (san/disk/lun_witness.h). */
 #include "checks/oracles/trackers/damage.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 #include "records/run_records.h"
 
 /* Fails the oracle when a LUN's witness reports a violation other than one of fencing, unless a

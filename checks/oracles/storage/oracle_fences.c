@@ -4,10 +4,10 @@
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/trackers/instances.h"
 #include "cluster/shares/shares_records.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* checks/oracles/storage/oracle_file_system.c - the file systems of shared volumes are sound at the end of
- * the run (testbed/world/world_volumes.h). */
+ * the run (testbed/world/storage/world_volumes.h). */
 #include "checks/oracles/trackers/damage.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 #include "records/run_records.h"
 
 /* Fails the oracle if a volume's file system was found inconsistent, unless a fault has damaged the

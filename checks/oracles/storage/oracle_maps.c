@@ -6,7 +6,7 @@
 #include "checks/oracles/oracle.h"
 #include "cluster/members/members_records.h"
 #include "cluster/volumes/csv_records.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
 

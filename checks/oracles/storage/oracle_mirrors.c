@@ -1,8 +1,8 @@
 /* checks/oracles/storage/oracle_mirrors.c - mirrors keep the rules of cluster/pool/pool.h, as their
- * witness saw it on the drives (testbed/world/mirror_witness.c). */
+ * witness saw it on the drives (testbed/world/witnesses/mirror_witness.c). */
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/pool/pool_records.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "records/run_records.h"
 
 /* Fails the oracle if a mirror's witness has found a violation, unless a fault has damaged the

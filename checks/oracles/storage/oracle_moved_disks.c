@@ -6,8 +6,8 @@
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/disks/disks_records.h"
 #include "cluster/groups/groups_records.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 

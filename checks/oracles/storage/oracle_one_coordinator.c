@@ -5,8 +5,8 @@
 #include "cluster/members/members.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/volumes/csv_records.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_places.h"
 #include "records/run_records.h"
 
 /* The latest mount of a volume. The oracle's state is an array of these, indexed by LUN. */

@@ -1,7 +1,7 @@
 /* checks/oracles/storage/oracle_reserved.c - no reservation is lost by accident, as the witnesses of LUNs
  * saw it (san/disk/lun_witness.h). */
 #include "checks/oracles/oracle.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 #include "records/run_records.h"
 
 static void take_unreserved(void *context, const struct record *record)

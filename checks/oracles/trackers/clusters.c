@@ -2,10 +2,10 @@
  * forced quorum. */
 #include "checks/oracles/trackers/clusters.h"
 
-#include "checks/judge/host_pauses.h"
+#include "checks/judge/cluster/host_pauses.h"
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/groups/groups_records.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
 
 struct cluster_state {
     /* For each member: the generation of the last entry that it applied. A forced quorum begins a

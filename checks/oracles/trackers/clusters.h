@@ -6,7 +6,7 @@
 #include "checks/oracles/oracle.h"
 #include "cluster/members/members_records.h"
 #include "cluster/members/raft/raft.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 
 struct cluster_origin {
     const struct scenario_cluster *cluster;

@@ -4,7 +4,7 @@
 #define ORRERY_CHECKS_DAMAGE_H
 
 #include "checks/oracles/oracle.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
 
 /* Returns whether a fault may have changed the flow's payload undetectably. */
 bool damage_in_flow(const struct oracle_run *oracle, uint64_t flow);

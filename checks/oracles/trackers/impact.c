@@ -9,9 +9,9 @@
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare.h"
 #include "checks/spare/spare_waits.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_places.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
 
 /* Returns the time of the last disruption of the node or its links. */
 static sim_time last_node_disruption(const struct node_impact *node)

@@ -3,11 +3,11 @@
 
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare.h"
-#include "language/fault_parts.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/fault_parts.h"
 
 #include <string.h>
 

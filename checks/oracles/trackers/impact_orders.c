@@ -3,8 +3,8 @@
 #include "checks/oracles/trackers/impact_private.h"
 
 #include "checks/spare/spare.h"
-#include "language/action.h"
-#include "language/item.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
 #include "records/action_end.h"
 
 /* Applies the start or end of an order to the VM that it names and, for a failover, to the VM's

@@ -3,10 +3,10 @@
 #include "checks/oracles/trackers/impact_private.h"
 
 #include "base/min_max.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 
 void impact_apply(struct disruptions *disruptions, struct impact_change change)
 {

@@ -5,7 +5,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "records/run_records.h"
 #include "vm/pc/pc.h"
 #include "vm/pc/pc_records.h"

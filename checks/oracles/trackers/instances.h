@@ -4,7 +4,7 @@
 #define ORRERY_CHECKS_INSTANCES_H
 
 #include "checks/oracles/oracle.h"
-#include "language/scenario_replica.h"
+#include "language/storage/scenario_replica.h"
 
 struct instance {
     int64_t number;

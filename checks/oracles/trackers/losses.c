@@ -6,12 +6,12 @@
 #include "checks/spare/spare.h"
 #include "checks/spare/spare_waits.h"
 #include "cluster/orders/orders_records.h"
-#include "language/action.h"
-#include "language/item.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
 #include "records/run_records.h"
 
 #define LOSSES_MAX 32U /* With more lost parts than this, the tracker no longer applies. */

@@ -3,12 +3,12 @@
 #include "checks/oracles/trackers/settling.h"
 
 #include "checks/spare/spare_waits.h"
-#include "language/action.h"
-#include "language/item.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_places.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
 
 /* The time that node software has to settle. A longer time needs longer runs to detect a hang. */
 #define TIMEOUT_NS (45 * SIM_S)

@@ -4,16 +4,16 @@
 
 #include "base/min_max.h"
 #include "checks/spare/spare.h"
-#include "language/call_table.h"
-#include "language/fault_parts.h"
-#include "language/fault_table.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_layout.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_places.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_layout.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_shares.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/call_table.h"
+#include "language/timeline/fault_parts.h"
+#include "language/timeline/fault_table.h"
 
 /* The delay of a fault that never ends. No fault counts for more. */
 #define DELAY_MAX_NS (3600 * SIM_S)

@@ -18,8 +18,8 @@
 #define ORRERY_CHECKS_TOLERABLE_H
 
 #include "language/scenario.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 
 enum harm { HARM_TO_MEMORY, HARM_TO_REQUESTS };
 

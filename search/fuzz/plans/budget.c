@@ -1,12 +1,12 @@
 /* search/fuzz/plans/budget.c - counts the nodes and votes that a set of faults takes away. */
 #include "search/fuzz/plans/budget.h"
 
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
 #include "language/rules/ha_rules.h"
-#include "language/scenario_clusters.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
 
 /* Returns the node, client, array or network that a part belongs to, or else the part itself. */
 static struct scenario_part owner_of(const struct scenario *scenario, struct scenario_part part)

@@ -10,8 +10,8 @@
 #ifndef ORRERY_SEARCH_FUZZ_DRAFT_H
 #define ORRERY_SEARCH_FUZZ_DRAFT_H
 
-#include "language/guest_call_table.h"
 #include "language/scenario_parts.h"
+#include "language/timeline/guest_call_table.h"
 #include "nic/tcp/tcp_phase.h"
 #include "sim/types.h"
 

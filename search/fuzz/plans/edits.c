@@ -2,7 +2,7 @@
 #include "search/fuzz/plans/edits.h"
 
 #include "base/min_max.h"
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
 #include "language/yaml/name_range.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/inputs.h"

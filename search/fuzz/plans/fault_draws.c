@@ -2,7 +2,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 
 #include <string.h>
 #include <sys/param.h>

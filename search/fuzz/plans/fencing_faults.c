@@ -2,7 +2,7 @@
  * an outage that makes the cluster need it. Alone, such a fault would change nothing. */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_fencing.h"
+#include "language/vms/scenario_fencing.h"
 
 /* The outage has to outlast the few seconds in which a cluster notices it. */
 #define OUTAGE_NS_MIN  (5 * SIM_S)

@@ -3,8 +3,8 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "language/scenario_vms.h"
 #include "language/schema.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_file_faults.h"
 
 #include <inttypes.h>

@@ -1,10 +1,10 @@
 #include "search/fuzz/plans/hard_guests.h"
 
 #include "base/min_max.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/drawn_keys.h"
 #include "sim/assert.h"
 #include "sim/chance.h"

@@ -2,11 +2,11 @@
  * presented to it: of one path, a portal, a controller or the array. */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_initiators.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_shares.h"
-#include "language/scenario_sites.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/storage/scenario_initiators.h"
+#include "language/storage/scenario_shares.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
 /* An outage lasts from 8 s to about four minutes, with equal shares for each doubling. That covers

@@ -1,7 +1,7 @@
 #include "search/fuzz/plans/inputs.h"
 
 #include "base/min_max.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/edits.h"
 #include "search/fuzz/plans/planner.h"

@@ -1,9 +1,9 @@
 /* search/fuzz/plans/long_faults.c - faults that last for minutes, or through the checkup (P11). */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_machines.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_vms.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/budget.h"
 
 /* The duration of a long fault. The oracles wait longer in a world with an array. */

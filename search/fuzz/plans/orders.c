@@ -1,7 +1,7 @@
 /* search/fuzz/plans/orders.c - adds random orders to a plan, one after the other or overlapping. */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #include <sys/param.h>
 

@@ -2,7 +2,7 @@
  * another (P15). */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 #define STEPS_MAX 3U
 

@@ -7,7 +7,7 @@
 #ifndef ORRERY_SEARCH_PLANNER_H
 #define ORRERY_SEARCH_PLANNER_H
 
-#include "language/scenario_expect.h"
+#include "language/timeline/scenario_expect.h"
 #include "search/fuzz/plans/plan.h"
 #include "sim/chance.h"
 

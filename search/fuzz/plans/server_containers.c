@@ -1,8 +1,8 @@
 #include "search/fuzz/plans/server_containers.h"
 
 #include "checks/judge/judge_observations.h"
-#include "language/scenario_images.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/chance.h"
 #include "testbed/run/run.h"
 

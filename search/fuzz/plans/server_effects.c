@@ -1,11 +1,11 @@
 #include "search/fuzz/plans/server_effects.h"
 
+#include "language/hosts/scenario_networks.h"
 #include "language/rules/fault_rules.h"
-#include "language/scenario_networks.h"
-#include "language/scenario_places.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 
 /* A node or an array takes orders again this long after its fault. */
 #define RETURN_NS (10 * SIM_S)

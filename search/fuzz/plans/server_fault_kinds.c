@@ -1,6 +1,6 @@
 #include "search/fuzz/plans/server_fault_kinds.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/injection.h"
 #include "search/fuzz/plans/servers.h"
 

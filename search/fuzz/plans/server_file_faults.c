@@ -1,6 +1,6 @@
 #include "search/fuzz/plans/server_file_faults.h"
 
-#include "language/fallible_calls.h"
+#include "language/timeline/fallible_calls.h"
 
 /* ENOSPC is drawn less often, since it spares the writes within a file. */
 static const char *draw_error(struct planner *p, enum file_operation operation)

@@ -1,11 +1,11 @@
 #include "search/fuzz/plans/server_members.h"
 
-#include "checks/judge/judge_members.h"
-#include "checks/judge/judge_workloads.h"
-#include "language/action.h"
+#include "checks/judge/servers/judge_members.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/run/run.h"
 
 /* Returns the last of the items that one workload of the file has become, if that is the workload

@@ -2,7 +2,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 
 /* A command starts up to this long before a fault, so that the fault can interrupt it. */
 #define LEAD_NS_MAX  (SIM_S / 2)

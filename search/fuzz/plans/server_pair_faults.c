@@ -2,7 +2,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_pairs.h"
 
 #include <sys/param.h>

@@ -2,7 +2,7 @@
  * software makes its hardest decisions when members run on without hearing each other. */
 #include "search/fuzz/plans/planner.h"
 
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 
 /* A long partition lasts from 2 s to about a minute, with equal shares for each doubling. That
  * covers the timeouts of elections and of failure detectors. */

@@ -2,8 +2,8 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "checks/judge/judge_recovery.h"
-#include "language/scenario_vms.h"
+#include "checks/judge/servers/judge_recovery.h"
+#include "language/vms/scenario_vms.h"
 
 #include <sys/param.h>
 

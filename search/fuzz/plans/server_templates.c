@@ -1,9 +1,9 @@
 #include "search/fuzz/plans/server_templates.h"
 
-#include "checks/judge/judge_templates.h"
+#include "checks/judge/servers/judge_templates.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/plans/planner.h"

@@ -26,7 +26,7 @@
 #ifndef ORRERY_SEARCH_SERVERS_H
 #define ORRERY_SEARCH_SERVERS_H
 
-#include "language/test_template.h"
+#include "language/timeline/test_template.h"
 #include "search/fuzz/plans/catalog.h"
 #include "search/fuzz/plans/server_leaders.h"
 #include "search/fuzz/plans/sketch.h"

@@ -3,9 +3,9 @@
 #include "search/fuzz/plans/shortened_timeline.h"
 
 #include "base/min_max.h"
-#include "language/action.h"
 #include "language/scenario_load.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/action.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/plan.h"
 #include "search/fuzz/plans/settings.h"

@@ -3,8 +3,8 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "base/min_max.h"
-#include "language/item.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_timeline.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

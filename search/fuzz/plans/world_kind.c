@@ -1,6 +1,6 @@
 #include "search/fuzz/plans/world_kind.h"
 
-#include "language/scenario_images.h"
+#include "language/vms/scenario_images.h"
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/plans/planner.h"
 #include "search/fuzz/plans/schedule.h"

@@ -3,8 +3,8 @@
 
 #include "base/terminal.h"
 #include "language/scale/scale.h"
-#include "language/scenario_images.h"
 #include "language/scenario_load.h"
+#include "language/vms/scenario_images.h"
 #include "search/fuzz/plans/servers.h"
 
 /* How often the other ranges are drawn before a value counts as invalid in every world. More

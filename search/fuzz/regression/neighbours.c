@@ -1,10 +1,10 @@
 #include "search/fuzz/regression/neighbours.h"
 
 #include "language/expression/expression.h"
-#include "language/scenario_images.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/scenario_load.h"
-#include "language/scenario_machines.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/servers.h"
 #include "search/fuzz/regression/plan_items.h"
 #include "sim/chance.h"

@@ -1,9 +1,9 @@
 #include "search/fuzz/trials/curing_restart.h"
 
-#include "checks/judge/judge_recovery.h"
-#include "checks/judge/judge_workloads.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
+#include "checks/judge/servers/judge_recovery.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "search/fuzz/plans/sketch.h"
 
 #include <string.h>

@@ -2,9 +2,9 @@
 
 #include "base/min_max.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_workloads.h"
-#include "language/scenario_timeline.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "language/timeline/scenario_timeline.h"
 
 /* Returns when a service of the VM first became ready after `since`, or `since` if none did. */
 static sim_time next_ready(const struct judge *judge, uint32_t vm, sim_time since)

@@ -1,6 +1,6 @@
 #include "search/fuzz/trials/guest_tracer.h"
 
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "search/fuzz/plans/servers.h"
 #include "search/fuzz/trials/path_pattern.h"
 #include "search/fuzz/trials/point_samples.h"

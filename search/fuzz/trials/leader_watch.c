@@ -1,8 +1,8 @@
 #include "search/fuzz/trials/leader_watch.h"
 
 #include "base/min_max.h"
-#include "checks/judge/judge_resources.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "search/fuzz/trials/segment_tracer.h"
 #include "testbed/world/guest_tcp.h"
 

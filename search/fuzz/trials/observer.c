@@ -4,12 +4,12 @@
  * record costs a few look-ups by hash; a feature gets its name only when it is first seen. */
 #include "search/fuzz/trials/observer.h"
 
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_templates.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "language/expression/expectation_reads.h"
 #include "language/record_names.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "report/report.h"
 #include "rt/probes.h"
 #include "search/campaign/failure.h"

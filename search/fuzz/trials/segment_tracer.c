@@ -1,7 +1,7 @@
 #include "search/fuzz/trials/segment_tracer.h"
 
-#include "language/scenario_places.h"
 #include "language/schema.h"
+#include "language/storage/scenario_places.h"
 #include "search/fuzz/plans/servers.h"
 #include "search/fuzz/trials/point_samples.h"
 #include "testbed/world/guest_tcp.h"

@@ -1,15 +1,15 @@
 #include "search/fuzz/trials/settle.h"
 
 #include "base/min_max.h"
-#include "checks/judge/judge_replica.h"
-#include "checks/judge/judge_resources.h"
-#include "checks/judge/judge_services.h"
-#include "checks/judge/judge_workloads.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "cluster/migration/migration_wire.h"
-#include "language/scenario_fencing.h"
-#include "language/scenario_images.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_fencing.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/world.h"
 
 /* The polling interval. It is not a round number, because paced guests would always be busy at

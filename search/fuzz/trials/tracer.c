@@ -1,7 +1,7 @@
 #include "search/fuzz/trials/tracer.h"
 
-#include "language/action.h"
-#include "language/scenario_storage.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
 #include "search/fuzz/plans/injection.h"
 #include "testbed/calls/call_census.h"
 #include "testbed/world/world.h"

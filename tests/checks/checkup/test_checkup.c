@@ -1,9 +1,9 @@
 /* tests/checks/checkup/test_checkup.c - each skip reason is used where it applies, and nowhere
  * else. */
-#include "checks/judge/judge_health.h"
-#include "checks/judge/skip_reasons.h"
+#include "checks/judge/cluster/judge_health.h"
+#include "checks/judge/cluster/skip_reasons.h"
 #include "checks/spare/spare.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

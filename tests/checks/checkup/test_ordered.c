@@ -1,9 +1,9 @@
 /* tests/checks/checkup/test_ordered.c - the rows of orders, and which states their effects allow. */
 #include "checks/checkup/ordered.h"
-#include "checks/judge/judge_health.h"
+#include "checks/judge/cluster/judge_health.h"
 #include "checks/judge/judge_item.h"
-#include "language/action.h"
-#include "language/item.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

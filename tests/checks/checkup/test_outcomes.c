@@ -1,8 +1,8 @@
 /* tests/checks/checkup/test_outcomes.c - an order is held to its `outcome` unless something may have
  * hindered it, and each shipped world states its outcomes. */
-#include "language/item.h"
 #include "language/load/cells.h"
 #include "language/scenario_load.h"
+#include "language/timeline/item.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

@@ -6,7 +6,7 @@
 #include "cluster/members/members_settings.h"
 #include "cluster/members/members_wire.h"
 #include "rt/wire_bytes.h"
-#include "testbed/world/node_services.h"
+#include "testbed/world/services/node_services.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

@@ -9,7 +9,7 @@
 #include "base/report_text.h"
 #include "cluster/members/members.h"
 #include "rt/wire_bytes.h"
-#include "testbed/world/node_services.h"
+#include "testbed/world/services/node_services.h"
 #include "tests/lib/dice.h"
 
 #include <criterion/criterion.h>

@@ -6,8 +6,8 @@
 #include "base/diagnostics.h"
 #include "language/scenario_load.h"
 #include "testbed/run/run.h"
+#include "testbed/world/storage/world_layouts.h"
 #include "testbed/world/world.h"
-#include "testbed/world/world_layouts.h"
 
 #include <string.h>
 

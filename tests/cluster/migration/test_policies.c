@@ -4,8 +4,8 @@
 #include "tests/lib/migration/rig.h"
 
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "sim/chance.h"
 
 #include <stdio.h>

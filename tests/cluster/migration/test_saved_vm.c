@@ -5,7 +5,7 @@
 #include "language/scenario_load.h"
 #include "rt/wire_bytes.h"
 #include "sim/assert.h"
-#include "testbed/world/service_vms.h"
+#include "testbed/world/services/service_vms.h"
 #include "tests/lib/migration/rig.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
  * successful order's effect must be present when the run ends. A failed order's effect must be
  * absent, unless the failure message says otherwise. The first run of each order measures its
  * duration. Without ORRERY_TEST_LONG only a sample is run. */
-#include "testbed/run/delivery.h"
+#include "testbed/run/orders/delivery.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

@@ -5,7 +5,7 @@
  * ORRERY_TEST_LONG only a sample is run, which covers every order and every fault. */
 #include "base/text_ends.h"
 #include "report/report.h"
-#include "testbed/run/delivery.h"
+#include "testbed/run/orders/delivery.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

@@ -3,7 +3,7 @@
  * applied. */
 #include "cluster/base/tasks.h"
 #include "cluster/replica/site.h"
-#include "testbed/world/node_services.h"
+#include "testbed/world/services/node_services.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>

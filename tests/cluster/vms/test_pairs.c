@@ -14,7 +14,7 @@
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "report/report.h"
-#include "testbed/world/service_vms.h"
+#include "testbed/world/services/service_vms.h"
 #include "tests/lib/scenario_run.h"
 #include "vm/vm_records.h"
 

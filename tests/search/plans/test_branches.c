@@ -2,7 +2,7 @@
  * targeted faults. */
 #include "language/load/scenario_growth.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "search/fuzz/plans/schedule.h"
 #include "search/fuzz/plans/shortened_timeline.h"
 #include "search/fuzz/trials/trial.h"

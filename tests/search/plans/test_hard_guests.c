@@ -1,6 +1,6 @@
 /* Tests which worlds get hard guests. */
 #include "language/scenario_load.h"
-#include "language/scenario_vms.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/hard_guests.h"
 
 #include <criterion/criterion.h>

@@ -1,10 +1,10 @@
 /* tests/search/plans/test_reach.c - plans cover every fault of the scenario language, and the
  * stress settings. */
-#include "language/fault_table.h"
-#include "language/scenario_clusters.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
 #include "language/schema.h"
+#include "language/timeline/fault_table.h"
+#include "language/timeline/scenario_timeline.h"
 #include "search/fuzz/plans/plan.h"
 #include "search/fuzz/plans/settings.h"
 

@@ -1,7 +1,7 @@
 /* tests/search/plans/test_servers.c - which plans the search makes among servers. */
-#include "language/scenario_images.h"
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "search/fuzz/plans/budget.h"
 #include "search/fuzz/plans/schedule.h"
 #include "search/fuzz/plans/server_effects.h"

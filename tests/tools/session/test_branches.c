@@ -1,6 +1,6 @@
 /* Tests orders given at an earlier time, which branch the run, and undoing them. */
 #include "language/scenario_load.h"
-#include "language/scenario_timeline.h"
+#include "language/timeline/scenario_timeline.h"
 #include "tests/tools/session/rig.h"
 #include "tools/session/branches.h"
 

@@ -1,7 +1,7 @@
 /* Checks with random sessions that orders applied in place, orders applied by replay, and the
  * saved scenario all give the same run. */
-#include "language/action.h"
 #include "language/scenario_load.h"
+#include "language/timeline/action.h"
 #include "tests/lib/dice.h"
 #include "tests/tools/session/rig.h"
 

@@ -1,7 +1,7 @@
 /* Words of faults know units and ends as the table of kinds has them. */
 #include "base/quantity.h"
-#include "language/fault_table.h"
 #include "language/schema.h"
+#include "language/timeline/fault_table.h"
 #include "records/fault_words.h"
 
 #include <criterion/criterion.h>

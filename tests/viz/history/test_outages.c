@@ -1,12 +1,12 @@
 /* Tests that the window shows the same outages, stalls, downtimes and missing copies as the
  * report. */
-#include "checks/judge/judge_disks.h"
-#include "checks/judge/judge_groups.h"
-#include "checks/judge/judge_mirrors.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_mirrors.h"
 #include "language/scenario_load.h"
-#include "language/scenario_storage.h"
-#include "language/scenario_timeline.h"
-#include "language/scenario_vms.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/run/run.h"
 #include "viz/history/history_mirrors.h"
 #include "viz/history/outages.h"

@@ -1,7 +1,7 @@
 /* Tests that the report, the story and the window word every fault alike, and whole. */
-#include "language/fault_table.h"
 #include "language/schema.h"
-#include "report/report_faults.h"
+#include "language/timeline/fault_table.h"
+#include "report/summary/report_faults.h"
 #include "tests/lib/scenario_run.h"
 #include "tests/viz/views/seen.h"
 #include "viz/story/story.h"

@@ -1,6 +1,6 @@
-/* The traces that come with the program: the table of language/shipped_traces.h says what the files say. */
+/* The traces that come with the program: the table of language/vms/shipped_traces.h says what the files say. */
 #include "language/files/trace_file.h"
-#include "language/shipped_traces.h"
+#include "language/vms/shipped_traces.h"
 
 #include <criterion/criterion.h>
 #include <limits.h>

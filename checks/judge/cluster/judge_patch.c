@@ -1,0 +1,156 @@
+/* checks/judge/cluster/judge_patch.c - follows the steps of patches, and finds their migrations. */
+#include "checks/judge/cluster/judge_patch.h"
+
+#include "checks/judge/facts.h"
+#include "checks/judge/judge_item.h"
+
+extern const struct facts facts_patch;
+
+struct state {
+    struct judge *judge;
+    struct arena *arena;
+    struct patched_node *nodes;
+};
+
+static void *open_facts(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state);
+    (void)scenario;
+    *state = (struct state){.judge = judge, .arena = arena};
+    return state;
+}
+
+static struct patched_node *find_or_add(struct state *state, uint32_t item, uint32_t node)
+{
+    struct patched_node **link = &state->nodes;
+    while (*link != NULL && ((*link)->item != item || (*link)->node != node)) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(state->arena, sizeof **link);
+        **link = (struct patched_node){.item = item,
+                                       .node = node,
+                                       .began = judge_now(state->judge),
+                                       .since = judge_now(state->judge)};
+    }
+    return *link;
+}
+
+/* Handles a node's patch step. Records after the node's result are ignored, because the end of a
+ * patch repeats each result without its reason. */
+static void take_step(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct patch_step_fields *said = record_fields(record);
+    uint32_t item = (uint32_t)said->request - 1;
+    enum patch_step step = (enum patch_step)said->step;
+    struct patched_node *node = find_or_add(state, item, (uint32_t)said->host);
+    if (node->step >= PATCH_DONE) {
+        return;
+    }
+    node->waited += node->step == PATCH_WAITS && node->why != NULL ? record->time - node->since : 0;
+    node->spent[node->step] += record->time - node->since;
+    node->order = said->order;
+    node->step = step;
+    node->since = record->time;
+    if (step == PATCH_WAITS || step > PATCH_DONE) {
+        node->why = arena_print(state->arena, "%s", record->text);
+    }
+    judge_changed(state->judge, (struct scenario_part){SCENARIO_ACTION, item});
+}
+
+/* Adds a VM to the stays of the node that its patch is draining, unless it is there. */
+static void take_stays(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct order_stays_fields *said = record_fields(record);
+    struct patch_stay **link = NULL;
+    for (struct patched_node *node = state->nodes; node != NULL; node = node->next) {
+        link = node->order == said->order && node->step <= PATCH_DRAINS ? &node->stays : link;
+    }
+    while (link != NULL && *link != NULL && (*link)->vm != said->vm) {
+        link = &(*link)->next;
+    }
+    if (link != NULL && *link == NULL) {
+        *link = arena_alloc(state->arena, sizeof **link);
+        **link = (struct patch_stay){.vm = (uint32_t)said->vm,
+                                     .why = arena_print(state->arena, "%s", record->text)};
+    }
+}
+
+static const struct reading readings[] = {
+    READS(orders_record_kinds[ORDERS_STAYS], take_stays),
+    READS(orders_record_kinds[ORDERS_PATCH_STEP], take_step),
+    {0},
+};
+static const struct property_row no_rows[] = {{0}};
+
+const struct facts facts_patch = {
+    .open = open_facts, .readings = readings, .properties = {.rows = no_rows}};
+
+const struct patched_node *judge_patched_nodes(const struct judge *judge)
+{
+    return ((const struct state *)judge_facts(judge, &facts_patch))->nodes;
+}
+
+/* Returns the `patch` item that started the move, or SIM_NONE. Such a move leaves a node that is
+ * being drained, or returns a VM to a patched node. */
+static uint32_t patch_of(const struct judge *judge, const struct own_move *move)
+{
+    uint32_t drained = move->reason == REASON_DRAIN ? move->from : SIM_NONE;
+    uint32_t host = move->reason == REASON_ADMINISTRATOR ? move->to : drained;
+    for (const struct patched_node *n = judge_patched_nodes(judge); n != NULL; n = n->next) {
+        if (n->node == host && move->began >= judge_item(judge, n->item)->started_at &&
+            move->began <= judge_item(judge, n->item)->ended_at) {
+            return n->item;
+        }
+    }
+    return SIM_NONE;
+}
+
+bool judge_patch_has_move(const struct judge *judge, const struct own_move *move)
+{
+    return patch_of(judge, move) != SIM_NONE;
+}
+
+bool judge_patch_has_stopped(const struct patched_node *node, const struct outage *outage)
+{
+    const sim_time reboots_at = node->began + node->spent[PATCH_WAITS] + node->spent[PATCH_DRAINS];
+    const bool is_with_host =
+        outage->cause == OUTAGE_HOST_OFF ||
+        (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_HOST_SHUT_DOWN);
+    return is_with_host && node->node == outage->from && outage->began >= reboots_at &&
+           (node->step == PATCH_REBOOTS || outage->began < reboots_at + node->spent[PATCH_REBOOTS]);
+}
+
+bool judge_patch_left_away(const struct judge *judge, const struct patched_node *node, uint32_t vm)
+{
+    bool is_away = false;
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (move->vm == vm && move->completed && patch_of(judge, move) == node->item) {
+            is_away |= move->from == node->node && move->reason == REASON_DRAIN;
+            is_away &= move->to != node->node;
+        }
+    }
+    return is_away;
+}
+
+void judge_patch(const struct judge *judge, uint32_t item, struct judge_patch *out)
+{
+    *out = (struct judge_patch){.longest_pause = SIM_NEVER, .longest_vm = SIM_NONE};
+    for (const struct patched_node *n = judge_patched_nodes(judge); n != NULL; n = n->next) {
+        out->patched += n->item == item && n->step == PATCH_DONE;
+        out->failed += n->item == item && n->step == PATCH_FAILED;
+        out->skipped += n->item == item && n->step == PATCH_SKIPPED;
+    }
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (!move->completed || patch_of(judge, move) != item) {
+            continue;
+        }
+        out->moved++;
+        if (out->longest_vm == SIM_NONE || move->downtime > out->longest_pause) {
+            out->longest_pause = move->downtime;
+            out->longest_vm = move->vm;
+        }
+    }
+}

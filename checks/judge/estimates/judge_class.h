@@ -1,0 +1,35 @@
+/* checks/judge/estimates/judge_class.h - the class of a scaled run, which decides what its figures rest on.
+ *
+ * Estimates miss for causes that a run can see in itself. A plain run has none of them: no fault,
+ * one chain of orders that all succeed, migrations that converge, no copy of disks or of saved
+ * memory, no saturated storage, and no host that is nearly full.
+ *
+ *  C1. Two events race if they are closer than three error bounds, and neither waits for the other.
+ *  C2. The class does not depend on the evidence, which is collected by class. */
+#ifndef ORRERY_CHECKS_JUDGE_CLASS_H
+#define ORRERY_CHECKS_JUDGE_CLASS_H
+
+#include "checks/judge/judge.h"
+#include "language/scale/scale_trust.h"
+
+struct judge_class {
+    enum scale_class name;
+    const char *why; /* A clause that says why the run is not plain, or NULL. */
+    /* What the run has and the worlds of its class lacked, or NULL. Then nothing is trusted. */
+    const char *lacking;
+    /* A cluster has moved a VM for a reason of its own, such as balance. A small shift can change
+     * that, so it is not trusted where VMs are. */
+    bool has_unordered_moves;
+    bool has_unmeasured_waits; /* It had containers or backup jobs, so only outcomes are trusted. */
+    /* A mirror with large regions has missed writes. It has as many regions as at full size, but
+     * only an N-th of the writes mark them, so its repairs may be up to N times too short. */
+    bool misses_repairs;
+    bool may_stop_vms; /* One of its orders can stop a VM. */
+};
+
+/* Returns the class of a scaled run, which is CLASS_UNFINISHED until the run is over. */
+const struct judge_class *judge_class(const struct judge *judge);
+/* Returns whether a fault has begun so far. */
+bool judge_has_had_faults(const struct judge *judge);
+
+#endif

@@ -1,0 +1,211 @@
+#include "checks/judge/estimates/judge_trust.h"
+
+#include "base/min_max.h"
+#include "checks/judge/estimates/judge_class.h"
+#include "checks/judge/estimates/judge_error_bounds.h"
+#include "checks/judge/judge_private.h"
+#include "checks/judge/values.h"
+#include "language/scale/scale.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#define VM     PROPERTY_CLASS(SCENARIO_VM)
+#define ACTION PROPERTY_CLASS(SCENARIO_ACTION)
+#define VOLUME PROPERTY_CLASS(SCENARIO_VOLUME)
+
+/* A replica that is older than so many of its intervals has fallen behind. */
+#define BACKLOG_INTERVALS 3
+
+/* The properties that have a kind. The first matching row applies, and kind_of then tells some
+ * kinds apart by the estimate. */
+static const struct {
+    uint64_t parts;
+    const char *pattern;
+    enum scale_kind kind;
+} kinds[] = {
+    {VM | ACTION, "*lost-records", ESTIMATE_LOST_DATA},
+    {VM, "ledger.missing", ESTIMATE_LOST_DATA},
+    {VM, "ledger.damaged", ESTIMATE_LOST_DATA},
+    {ACTION, "lost-bytes", ESTIMATE_LOST_DATA},
+    {ACTION, "outcome", ESTIMATE_OUTCOME},
+    {ACTION, "cause", ESTIMATE_OUTCOME},
+    {ACTION, "moved", ESTIMATE_MOVES},
+    {ACTION, "failed", ESTIMATE_OUTCOME},
+    {ACTION, "patched", ESTIMATE_OUTCOME},
+    {ACTION, "start", ESTIMATE_INSTANT},
+    {ACTION, "end", ESTIMATE_INSTANT},
+    {ACTION, "total-time", ESTIMATE_MIGRATION_TIME},
+    {ACTION, "duration", ESTIMATE_MIGRATION_TIME},
+    {ACTION, "bytes-sent", ESTIMATE_MIGRATION_BYTES},
+    {VM | ACTION, "downtime", ESTIMATE_PAUSE},
+    {VM | ACTION, "longest-pause", ESTIMATE_PAUSE},
+    {VM, "away", ESTIMATE_PAUSE},
+    {VM, "state", ESTIMATE_VM_STATE},
+    {VM, "restarts", ESTIMATE_RESTARTS},
+    {VM, "failovers", ESTIMATE_RESTARTS},
+    {VM, "node", ESTIMATE_PLACEMENT},
+    {VM, "replica.health", ESTIMATE_HEALTH},
+    {VM, "replica.state", ESTIMATE_HEALTH},
+    {VOLUME, "health", ESTIMATE_HEALTH},
+    {VM, "replica.age.max", ESTIMATE_REPLICA_AGE},
+    {VM, "replica.lost", ESTIMATE_REPLICA_AGE},
+    {ACTION, "lost", ESTIMATE_REPLICA_AGE},
+    {VM, "replica.resync.duration", ESTIMATE_CYCLE_TIME},
+    {VM, "io.longest-stall", ESTIMATE_SHORT_STALL},
+    {VM, "io.done", ESTIMATE_REQUESTS},
+    {VM, "io.failed", ESTIMATE_NO_FAILED_REQUESTS},
+    {VM, "io.latency.p50", ESTIMATE_MEDIAN_LATENCY},
+};
+
+static enum scale_kind listed_kind(const struct scenario *scenario, struct scenario_part part,
+                                   const struct property_row *property)
+{
+    /* Traffic has properties with the names of those of orders. */
+    if (part.kind == SCENARIO_ACTION && !item_is_order(&scenario->timeline[part.index])) {
+        const bool is_ping = scenario->timeline[part.index].kind == SCENARIO_PING;
+        const bool is_gap =
+            property_is(property, "longest-gap") || property_is(property, "lost-in-a-row");
+        return is_ping && is_gap ? ESTIMATE_PING_GAP : ESTIMATE_OTHER;
+    }
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        if ((kinds[i].parts & PROPERTY_CLASS(part.kind)) != 0 &&
+            fnmatch(kinds[i].pattern, property->name, 0) == 0) {
+            return kinds[i].kind;
+        }
+    }
+    return ESTIMATE_OTHER;
+}
+
+bool judge_is_lost_data(const struct judge *judge, struct scenario_part part,
+                        const struct property_row *property)
+{
+    return listed_kind(judge->scenario, part, property) == ESTIMATE_LOST_DATA;
+}
+
+/* Returns the kind of an order's duration, by the error bound that applies to it. */
+static enum scale_kind kind_of_duration(const struct scenario_item *item, enum scale_figure figure)
+{
+    if (figure != FIGURE_MIGRATION) {
+        return figure == FIGURE_COPY ? ESTIMATE_COPY_TIME : ESTIMATE_CYCLE_TIME;
+    }
+    if (scenario_action_moves_many(item->kind) || item->kind == SCENARIO_PATCH) {
+        return ESTIMATE_DRAIN_TIME;
+    }
+    return item->kind == SCENARIO_MIGRATE ? ESTIMATE_MIGRATION_TIME : ESTIMATE_ORDER_TIME;
+}
+
+/* Returns the kind of a time for which a VM did not run, by the error bound that applies to it. */
+static enum scale_kind kind_of_downtime(enum scale_figure figure)
+{
+    switch (figure) {
+    case FIGURE_DOWNTIME:
+        return ESTIMATE_PAUSE;
+    case FIGURE_COPY:
+        return ESTIMATE_COPY_TIME;
+    case FIGURE_CYCLE:
+        return ESTIMATE_CYCLE_TIME;
+    case FIGURE_RESTART:
+        return ESTIMATE_RESTART_DOWNTIME;
+    case FIGURE_FAILOVER:
+        return ESTIMATE_FAILOVER_DOWNTIME;
+    default:
+        return ESTIMATE_OTHER;
+    }
+}
+
+static bool has_backlog(const struct scenario *scenario, struct scenario_part part, sim_time age_ns)
+{
+    return part.kind == SCENARIO_VM &&
+           age_ns > BACKLOG_INTERVALS * scenario->vms[part.index].replica.second.every_ns;
+}
+
+static enum scale_kind kind_of(const struct judge *judge, struct scenario_part part,
+                               const struct property_row *property,
+                               const struct judge_bounded *estimate)
+{
+    const enum scale_kind kind = listed_kind(judge->scenario, part, property);
+    const bool is_zero = estimate->value.number == 0;
+    if (kind != ESTIMATE_LOST_DATA && estimate->value.above == EXPRESSION_NO_ESTIMATE) {
+        return ESTIMATE_OTHER;
+    }
+    switch (kind) {
+    case ESTIMATE_MIGRATION_TIME:
+        return is_zero ? ESTIMATE_OTHER
+                       : kind_of_duration(&judge->scenario->timeline[part.index], estimate->figure);
+    case ESTIMATE_PAUSE:
+        return is_zero ? ESTIMATE_NO_DOWNTIME : kind_of_downtime(estimate->figure);
+    case ESTIMATE_RESTARTS:
+        return is_zero ? ESTIMATE_NO_RESTART : kind;
+    case ESTIMATE_HEALTH:
+        return strcmp(estimate->value.word, "normal") == 0 ? ESTIMATE_REPLICA_NORMAL : kind;
+    case ESTIMATE_REPLICA_AGE:
+        return has_backlog(judge->scenario, part, estimate->value.number) ? ESTIMATE_REPLICA_BACKLOG
+                                                                          : kind;
+    case ESTIMATE_SHORT_STALL:
+        return estimate->figure == FIGURE_STALL ? kind : ESTIMATE_LONG_STALL;
+    case ESTIMATE_NO_FAILED_REQUESTS:
+        return is_zero ? kind : ESTIMATE_OTHER;
+    default:
+        return kind;
+    }
+}
+
+bool judge_trusts(const struct judge *judge, enum scale_kind kind)
+{
+    const struct judge_class *run_class = judge_class(judge);
+    if (run_class->may_stop_vms &&
+        !scale_is_trusted(&scale_evidence[run_class->name], ESTIMATE_OUTCOME)) {
+        return false; /* V5 */
+    }
+    if (run_class->has_unmeasured_waits && kind != ESTIMATE_OUTCOME) {
+        return false;
+    }
+    const bool follows_moves = kind == ESTIMATE_PLACEMENT || kind == ESTIMATE_MOVES ||
+                               kind == ESTIMATE_NO_DOWNTIME || kind == ESTIMATE_VM_STATE;
+    return run_class->lacking == NULL && !(follows_moves && run_class->has_unordered_moves) &&
+           scale_is_trusted(&scale_evidence[run_class->name], kind);
+}
+
+/* Returns so many percent of an error bound, rounded up. */
+static int64_t margin_of(int64_t bound, int64_t percent)
+{
+    return (bound / 100 * percent) + (((bound % 100 * percent) + 99) / 100);
+}
+
+struct judge_figure judge_figure(const struct judge *judge, struct scenario_part part,
+                                 const struct property_row *property)
+{
+    const struct judge_bounded estimate = judge_bounded(judge, part, property);
+    struct judge_figure figure = {.value = estimate.value, .bound = estimate.value.above};
+    if (estimate.value.known) {
+        figure.kind = kind_of(judge, part, property, &estimate);
+    }
+    figure.is_trusted = judge_trusts(judge, figure.kind);
+    if (figure.is_trusted) {
+        const struct scale_spread margins =
+            scale_margins(&scale_evidence[judge_class(judge)->name], figure.kind);
+        /* No figure that has a kind is negative, and no pause is shorter than its fixed part. */
+        const sim_time fixed_ns = judge->margins.switch_over_ns;
+        const int64_t least =
+            figure.kind == ESTIMATE_PAUSE && figure.value.number >= fixed_ns ? fixed_ns : 0;
+        /* A migration or a reboot can cost a replica a whole cycle in only one of two runs. */
+        const int64_t step = figure.kind == ESTIMATE_REPLICA_AGE && part.kind == SCENARIO_VM
+                                 ? judge->scenario->vms[part.index].replica.second.every_ns
+                                 : judge_sharing_error_ns(judge, part, property);
+        figure.value.below = min_i64(margin_of(figure.bound, margins.below_percent) + step,
+                                     figure.value.number - least);
+        figure.value.above = margin_of(figure.bound, margins.above_percent) + step;
+    }
+    return figure;
+}
+
+struct expression_value judge_estimate(void *context, const struct expression_reference *reference)
+{
+    const struct judge *judge = context;
+    return scale_of(judge->scenario) > 1
+               ? judge_figure(judge, reference->part, reference->property).value
+               : judge_resolve(context, reference);
+}

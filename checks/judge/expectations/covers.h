@@ -1,0 +1,50 @@
+/* checks/judge/expectations/covers.h - which properties the expectations of a finished run limit or expect.
+ *
+ * To read a property is not enough. Each condition is evaluated again with other values for it.
+ *
+ *  K1. An expectation expects a harm if the healthy value of the property would break it, whatever
+ *      the other properties are. So a guard such as `db.state != running or ...` expects nothing.
+ *  K2. It limits a harm if a far greater quantity would break it, or each unhealthy word. A
+ *      quantity behind a guard counts only if the guard is open at the end. */
+#ifndef ORRERY_CHECKS_COVERS_H
+#define ORRERY_CHECKS_COVERS_H
+
+#include "checks/judge/judge.h"
+
+/* What one condition demands of one property of one part. At least one of K1 and K2 applies. */
+struct cover {
+    struct scenario_part part;
+    const struct property_row *property;
+    bool expects, limits;
+    uint32_t expectation;
+    bool is_named;    /* The condition names the part, and has no pattern for it. */
+    bool is_at_limit; /* A quantity that is greater by one would break the condition. */
+    bool is_watched;  /* The condition is checked during the run, and not only at its end. */
+};
+
+struct covers {
+    struct cover *items;
+    uint32_t count, capacity;
+};
+
+/* Finds the covers of all expectations. */
+struct covers covers_open(const struct scenario *scenario, const struct judge *judge);
+void covers_close(struct covers *covers);
+/* Returns whether the name of the cover's property matches an extended glob. */
+bool cover_is_about(const struct cover *cover, const char *properties);
+/* Returns whether such a property of the part has a cover. */
+bool covers_have(const struct covers *covers, struct scenario_part part, const char *properties);
+/* Returns whether it has one that expects a harm (K1). */
+bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties);
+
+/* The times whose names match the extended glob `properties`, made longer. */
+struct longer_times {
+    const char *properties;
+    int64_t factor;
+    sim_time added_ns;
+};
+/* Returns whether the longer times would break an expectation. A time of 0 remains 0. */
+bool covers_are_tight(const struct scenario *scenario, const struct judge *judge,
+                      struct longer_times times);
+
+#endif

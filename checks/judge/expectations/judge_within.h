@@ -1,0 +1,12 @@
+/* checks/judge/expectations/judge_within.h - what an expectation with `within` has seen, after the run. */
+#ifndef ORRERY_CHECKS_JUDGE_WITHIN_H
+#define ORRERY_CHECKS_JUDGE_WITHIN_H
+
+#include "checks/judge/judge.h"
+
+/* Returns whether the expectation is a `within` that held without waiting for its condition. */
+bool judge_within_never_waited(const struct judge *judge, uint32_t expectation);
+/* Returns the fault or the order whose start began the period of a `within`, or SIM_NONE. */
+uint32_t judge_within_trigger(const struct judge *judge, uint32_t expectation);
+
+#endif

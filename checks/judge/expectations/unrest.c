@@ -1,0 +1,166 @@
+/* checks/judge/expectations/unrest.c - finds what is unsettled in a world. */
+#include "checks/judge/expectations/unrest.h"
+
+#include "base/min_max.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/facts.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+
+#include <string.h>
+
+#define SETTLED_NS (30 * SIM_S)
+/* The timeout is this much beyond the longest time in an expectation. */
+#define TIMEOUT_NS (600 * SIM_S)
+/* Hosts have given up on a silent array or file server after this time. */
+#define STORAGE_TIMEOUT_NS (150 * SIM_S)
+
+/* The conditions that count as unsettled: a part's `property` has `value` and, unless `state` is
+ * NULL, the part is in that state. */
+static const struct unrest {
+    enum unrest_scope scope;
+    enum scenario_part_kind kind;
+    const char *property, *value, *state;
+} unrests[] = {
+    {UNREST_REACTIONS, SCENARIO_VM, "group", "pending", NULL},
+    {UNREST_ALL, SCENARIO_VM, "replica.state", "copying", NULL},
+    {UNREST_ALL, SCENARIO_VM, "replica.state", "resyncing", NULL},
+    {UNREST_ALL, SCENARIO_VM, "snapshots.merging", "true", NULL},
+    {UNREST_REACTIONS, SCENARIO_NODE, "membership", "isolated", NULL},
+    {UNREST_REACTIONS, SCENARIO_NODE, "membership", "up", "powered-down"},
+    {UNREST_REACTIONS, SCENARIO_NODE, "membership", "up", "frozen"},
+    {UNREST_REACTIONS, SCENARIO_NODE, "membership", "down", "running"},
+    {UNREST_REACTIONS, SCENARIO_VOLUME, "state", "paused", NULL},
+};
+
+static bool has_value(const struct judge *judge, struct scenario_part part,
+                      const struct property_row *row, const char *wanted)
+{
+    struct expression_value value = judge_value(judge, part, row);
+    return value.known &&
+           (row->type == PROPERTY_FLAG ? value.number != 0 : strcmp(value.word, wanted) == 0);
+}
+
+/* Returns whether some part has the property value, and the state if any, that `unrest` names.
+ * Describes the first such part in `open`. */
+static bool find_restless_part(const struct judge *judge, const struct unrest *unrest,
+                               struct report_text *open)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    uint64_t class_bit = PROPERTY_CLASS(unrest->kind);
+    const struct property_row *row = property_find(class_bit, unrest->property);
+    const struct property_row *state = property_find(class_bit, "state");
+    for (uint32_t index = 0; index < scenario_part_count(scenario, unrest->kind); index++) {
+        const struct scenario_part part = {unrest->kind, index};
+        if (has_value(judge, part, row, unrest->value) &&
+            (unrest->state == NULL || has_value(judge, part, state, unrest->state))) {
+            report_add(open, "%s.%s was still %s", scenario_part_name(scenario, part),
+                       unrest->property, unrest->value);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a VM is still down or is being moved by its cluster, and describes the first in
+ * `open`. */
+static bool find_absent_vm(const struct judge *judge, enum unrest_scope scope,
+                           struct report_text *open)
+{
+    const struct scenario_vm *vms = judge_scenario(judge)->vms;
+    for (const struct outage *one = judge_outages(judge); one != NULL; one = one->next) {
+        if (one->ended == SIM_NEVER &&
+            (scope == UNREST_ALL || !outage_is_switched_off(judge, one))) {
+            report_add(open, "%s was still down", vms[one->vm].name);
+            return true;
+        }
+    }
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (move->request != 0 && move->how == NULL) {
+            report_add(open, "%s was still moving", vms[move->vm].name);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool unrest_find(const struct judge *judge, enum unrest_scope scope, struct report_text *open)
+{
+    bool is_found = find_absent_vm(judge, scope, open);
+    for (size_t i = 0; i < sizeof unrests / sizeof *unrests && !is_found; i++) {
+        is_found = unrests[i].scope <= scope && find_restless_part(judge, &unrests[i], open);
+    }
+    return is_found;
+}
+
+sim_time unrest_settled_time(const struct scenario *scenario)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        longest = max_i64(longest, scenario->vms[i].failover.failback_ns);
+    }
+    return SETTLED_NS + longest;
+}
+
+static sim_time longest_time_in(const struct expression_node *node)
+{
+    if (node == NULL) {
+        return 0;
+    }
+    if (node->op == EXPRESSION_CONSTANT) {
+        return node->unit == QUANTITY_TIME ? node->value : 0;
+    }
+    return max_i64(longest_time_in(node->left), longest_time_in(node->right));
+}
+
+sim_time unrest_timeout(const struct scenario *scenario)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct scenario_expect *expect = &scenario->expect[i];
+        longest = max_i64(longest, expect->within_ns);
+        longest =
+            max_i64(longest, expect->holds != NULL ? longest_time_in(expect->holds->root) : 0);
+    }
+    return TIMEOUT_NS + min_i64(longest, SIM_NEVER / 4);
+}
+
+/* Returns the longest time that hosts, clusters and replicas may take to notice a fault. */
+static sim_time detection_time(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    sim_time longest = scenario->san_count > 0 ? STORAGE_TIMEOUT_NS : 0;
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        longest = max_i64(longest, cluster_detection_ns(cluster) +
+                                       max_i64(cluster->placement.network_check_ns, 0));
+        if (scenario_pool_is_ceph(&cluster->pool)) {
+            longest = max_i64(longest, cluster->pool.ceph.grace_ns);
+        }
+    }
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct judge_replica *replica = judge_replica(judge, vm);
+        longest = max_i64(longest, replica != NULL ? 2 * replica->sites[1].every_ns : 0);
+    }
+    return longest;
+}
+
+sim_time unrest_noticed_by(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const sim_time detection_ns = detection_time(judge);
+    sim_time latest = 0;
+    for (uint32_t i = 0; detection_ns > 0 && i < scenario->item_count; i++) {
+        /* An item such as `crash` ends at once, and leaves its machine off. */
+        const struct judge_item *item = judge_item(judge, i);
+        if (item_role_of(&scenario->timeline[i]) == ITEM_BREAKS && item->started_at != SIM_NEVER &&
+            (item->ended_at == SIM_NEVER || item->ended_at == item->started_at)) {
+            latest = max_i64(latest, item->started_at + detection_ns + SETTLED_NS);
+        }
+    }
+    return latest;
+}

@@ -1,0 +1,28 @@
+/* checks/judge/expectations/unrest.h - says whether a world is still reacting to something, and how long to wait
+ * for it. The default end of a run and the aftermath of a session both ask. */
+#ifndef ORRERY_CHECKS_UNREST_H
+#define ORRERY_CHECKS_UNREST_H
+
+#include "base/report_text.h"
+#include "checks/judge/judge.h"
+
+enum unrest_scope {
+    /* A VM is down or moving, a node is about to be declared down, or a volume is paused. */
+    UNREST_REACTIONS,
+    /* In addition, a copy or a merge is in progress, or an administrator has left a VM off. */
+    UNREST_ALL,
+};
+
+/* Returns whether anything is unsettled, and describes the first such thing in `open`. */
+bool unrest_find(const struct judge *judge, enum unrest_scope scope, struct report_text *open);
+/* Returns how long the world must stay settled: long enough for a silent node to be noticed, and
+ * for a failback to begin. */
+sim_time unrest_settled_time(const struct scenario *scenario);
+/* Returns how long to wait for a world that does not settle, which is longer than any expectation
+ * measures. */
+sim_time unrest_timeout(const struct scenario *scenario);
+/* Returns the instant by which the world will have noticed each fault that is still in force, or 0
+ * if there is none, or nothing that could react to it. */
+sim_time unrest_noticed_by(const struct judge *judge);
+
+#endif

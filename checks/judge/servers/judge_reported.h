@@ -1,0 +1,27 @@
+/* checks/judge/servers/judge_reported.h - the migrations that programs in guests have reported
+ * (records/reported_migration.h). */
+#ifndef ORRERY_CHECKS_JUDGE_REPORTED_H
+#define ORRERY_CHECKS_JUDGE_REPORTED_H
+
+#include "checks/judge/judge.h"
+#include "records/reported_migration.h"
+#include "rt/reason.h"
+
+struct judge_reported {
+    uint32_t count; /* The resource's migrations so far. All else is about the last one. */
+    int64_t request;
+    uint32_t from_vm, to_vm;
+    enum reported_step step;
+    enum order_outcome outcome; /* This and `how` are valid in REPORTED_DONE. */
+    char how[RECORD_TEXT_MAX + 1];
+    sim_time began_at, ended_at, paused_at, resumed_at; /* SIM_NEVER until then. */
+    struct judge_round *rounds;                         /* The rounds of pre-copy. */
+    uint32_t round_count, recoveries;
+    /* The sums of the rounds in these steps. `round` is 0 if there was none. */
+    struct judge_round stop_copy, post_copy;
+    uint64_t pages, bytes;
+};
+
+const struct judge_reported *judge_reported(const struct judge *judge, uint32_t resource);
+
+#endif

@@ -1,0 +1,376 @@
+#include "checks/judge/storage/judge_disks.h"
+
+#include "base/min_max.h"
+#include "checks/judge/facts.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/values.h"
+#include "language/scale/scale.h"
+#include "language/vms/scenario_vms.h"
+#include "records/run_records.h"
+#include "sim/assert.h"
+#include "vm/guest/guest_disk.h"
+#include "vm/guest/io_records.h"
+
+#include <string.h>
+
+extern const struct facts facts_disks;
+
+struct state {
+    struct judge *judge;
+    struct judge_disks *vms;
+    uint32_t vm_count;
+    struct judge_disk *hardware; /* as scenario->disks */
+};
+
+/* Something came back at `now`, or the run ended, for which the guest had waited since `began`. */
+static void take_wait(struct judge_disks *disks, sim_time began, sim_time now)
+{
+    sim_time from = disks->last > began ? disks->last : began;
+    if (now - from > disks->stall_until - disks->stall_from) {
+        disks->stall_from = from;
+        disks->stall_until = now;
+    }
+}
+
+static void judge_io_done(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_done_fields *said = record_fields(record);
+    uint64_t bytes = (uint64_t)said->bytes;
+    sim_time began = record->time - said->latency;
+    disks->first = disks->done == 0 || began < disks->first ? began : disks->first;
+    if (disks->scale == 1) { /* between two samples, others were answered */
+        take_wait(disks, began, record->time);
+    }
+    disks->last = record->time;
+    disks->done += (uint64_t)disks->scale;
+    if (said->writes != 0) {
+        disks->written_bytes += bytes;
+    } else {
+        disks->read_bytes += bytes;
+        disks->reads += (uint64_t)disks->scale;
+        disks->instant_reads += said->latency == 0 ? (uint64_t)disks->scale : 0;
+    }
+    judge_take_latency(&disks->latency, said->latency);
+}
+
+static void judge_io_held(void *context, const struct record *record)
+{
+    const struct io_held_fields *said = record_fields(record);
+    struct judge_disks *disks = context;
+    take_wait(disks, record->time - said->lasted, record->time);
+}
+
+static void judge_io_saturated(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    (void)record;
+    disks->saturated++;
+}
+
+/* A load tells of a failure at once. Stalls tell of all failures, but only when they end. */
+static void count_failures(struct judge_disks *disks)
+{
+    disks->failed = disks->failed_in_loads > disks->failed_in_stalls ? disks->failed_in_loads
+                                                                     : disks->failed_in_stalls;
+}
+
+static void judge_io_failed(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_failed_fields *said = record_fields(record);
+    take_wait(disks, record->time - said->latency, record->time);
+    judge_take_latency(&disks->latency, said->latency);
+    disks->last = record->time;
+    disks->failed_in_loads++;
+    count_failures(disks);
+}
+
+static void judge_io_waits(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_waits_fields *said = record_fields(record);
+    take_wait(disks, record->time - said->longest, record->time);
+    judge_take_unfinished(&disks->latency, said->longest);
+}
+
+/* Adds a stall to the list, or joins it with the last one if they overlap. */
+static void add_stall(struct judge_disks *disks, sim_time from, sim_time until)
+{
+    struct judge_stall *last = disks->last_stall;
+    if (last != NULL && from <= last->until && until >= last->from) {
+        last->from = min_i64(last->from, from);
+        last->until = max_i64(last->until, until);
+    } else {
+        disks->last_stall = arena_alloc(disks->arena, sizeof *last);
+        *disks->last_stall = (struct judge_stall){.earlier = last, .from = from, .until = until};
+    }
+}
+
+/* Returns whether a wait is part of the disks' normal work. A busy guest always waits a little, and
+ * on a slow disk one long wait follows the other. */
+static bool is_usual_wait(const struct judge_disks *disks, sim_time from, sim_time lasted)
+{
+    const struct judge_stall *last = disks->last_stall;
+    return lasted < SIM_S || (last != NULL && last->until <= from && from - last->until < SIM_S &&
+                              lasted < disks->stall_until - disks->stall_from);
+}
+
+static void judge_io_stalled(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_stalled_fields *said = record_fields(record);
+    sim_time lasted = said->lasted, until = record->time - said->ended_ago;
+    uint64_t failed = (uint64_t)said->failed;
+    bool cut_off = said->cut_off != 0;
+    /* A real process gives its totals some time after the run has ended, and counts that time. */
+    until = until > 0 ? until : 0;
+    lasted = lasted < until ? lasted : until;
+    const bool is_usual = is_usual_wait(disks, until - lasted, lasted);
+    if (lasted >= SIM_S) {
+        add_stall(disks, until - lasted, until);
+    }
+    if (cut_off && (failed > 0 || !is_usual)) {
+        disks->stalled_disks = disks->stalled_at == record->time ? disks->stalled_disks : 0;
+        disks->stalled_disks |= judge_disk_bit(said->disk + 1);
+        disks->stalled_at = record->time;
+    }
+    if (lasted >= disks->stall_until - disks->stall_from) {
+        disks->stall_from = until - lasted;
+        disks->stall_until = until;
+        disks->stall_cut_off = cut_off;
+    }
+    if ((cut_off || disks->scale > 1) && failed == 0 && disks->latency.count > 0) {
+        judge_take_unfinished(&disks->latency, lasted);
+    }
+    disks->failed_in_stalls += failed;
+    count_failures(disks);
+}
+
+static void judge_disk_totals(void *context, const struct record *record)
+{
+    struct judge_disk *disk = context;
+    const struct disk_totals_fields *said = record_fields(record);
+    *disk = (struct judge_disk){
+        .reads = (uint64_t)said->reads,
+        .writes = (uint64_t)said->writes,
+        .flushes = (uint64_t)said->flushes,
+        .read_bytes = (uint64_t)said->read,
+        .written_bytes = (uint64_t)said->written,
+        .busy_ns = said->busy,
+        .deepest = (uint64_t)said->deepest,
+        .failed = (uint64_t)said->failed,
+    };
+}
+
+static void judge_io_witnessed(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct io_witnessed_fields *said = record_fields(record);
+    if (said->looked_at > 0 && said->wrong == 0 && said->lost == 0) {
+        disks->whole_disks = disks->whole_at == record->time ? disks->whole_disks : 0;
+        disks->whole_disks |= judge_disk_bit(said->disk + 1);
+        disks->whole_at = record->time;
+    }
+}
+
+static void judge_ledger_durable(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct ledger_durable_fields *said = record_fields(record);
+    SIM_ASSERT(said->ledger < (int64_t)(sizeof disks->records / sizeof *disks->records));
+    disks->records[said->ledger] = (uint64_t)said->records;
+}
+
+static void judge_ledger_read(void *context, const struct record *record)
+{
+    struct judge_disks *disks = context;
+    const struct ledger_read_fields *said = record_fields(record);
+    disks->readings++;
+    disks->missing += (uint64_t)said->missing;
+    disks->damaged += (uint64_t)said->damaged;
+}
+
+uint64_t judge_disks_durable(const struct judge_disks *disks)
+{
+    uint64_t records = 0;
+    for (uint32_t i = 0; i < sizeof disks->records / sizeof *disks->records; i++) {
+        records += disks->records[i];
+    }
+    return records;
+}
+
+const struct judge_disks *judge_disks(const struct judge *judge, uint32_t vm)
+{
+    const struct state *state = judge_facts(judge, &facts_disks);
+    return &state->vms[vm];
+}
+
+uint64_t judge_disks_stalled(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    return disks->stalled_at == judge_now(judge) ? disks->stalled_disks : 0;
+}
+
+const struct judge_disk *judge_disk(const struct judge *judge, uint32_t disk)
+{
+    const struct state *state = judge_facts(judge, &facts_disks);
+    return &state->hardware[disk];
+}
+
+#define VM PROPERTY_CLASS(SCENARIO_VM)
+
+static const struct property_row rows[] = {
+    {VM, "io.done", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+     .meaning = "Completed disk requests, including flushes."},
+    {VM, "io.failed", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .meaning = "Failed disk requests."},
+    {VM, "io.read", IN_UNIT(QUANTITY_SIZE, FINAL_WORK),
+     .meaning = "Bytes that it read from its disks."},
+    {VM, "io.written", IN_UNIT(QUANTITY_SIZE, FINAL_WORK),
+     .meaning = "Bytes that it wrote to its disks."},
+    {VM, "io.longest-stall", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
+     .meaning = "The longest time in which it waited for one of its disks and no request to that "
+                "disk succeeded. A stall that has not ended counts when the VM or the run ends."},
+    {VM, "io.latency.min", IN_UNIT(QUANTITY_TIME, FINAL_WORK),
+     .meaning = "Shortest time from a request to a disk until the guest heard that it was done or "
+                "had failed."},
+    {VM, "io.latency.mean", IN_UNIT(QUANTITY_TIME, FINAL_WORK),
+     .meaning = "Mean latency, rounded down."},
+    {VM, "io.latency.max", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
+     .meaning = "Longest latency, also of a request that never ended."},
+    PROPERTY_PERCENTILES(VM, "io.latency", "requests to its disks"),
+    {VM, "ledger.records", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+     .meaning = "Ledger records that were confirmed as durable."},
+    {VM, "ledger.missing", IN_UNIT(QUANTITY_COUNT, OPEN_UNREAD),
+     .meaning = "Confirmed records that were missing when read back, or that a failover to a "
+                "replica lost."},
+    {VM, "ledger.damaged", IN_UNIT(QUANTITY_COUNT, OPEN_UNREAD),
+     .meaning = "Ledger slots that held data never written there."},
+    {0},
+};
+
+/* Unknown where nothing has come of any request. */
+static struct expression_value disks_value(const struct judge *judge, struct scenario_part part,
+                                           const struct property_row *property)
+{
+    const struct judge_disks *disks = judge_disks(judge, part.index);
+    bool known = disks->done + disks->failed > 0;
+    uint64_t value = 0;
+    if (property_is(property, "io.done")) {
+        value = disks->done;
+    } else if (property_is(property, "io.failed")) {
+        value = disks->failed;
+        known = known || disks->stall_until > disks->stall_from;
+    } else if (property_is(property, "io.read")) {
+        value = disks->read_bytes;
+    } else if (property_is(property, "io.written")) {
+        value = disks->written_bytes;
+    } else if (property_is(property, "io.longest-stall")) {
+        value = (uint64_t)(disks->stall_until - disks->stall_from);
+        known = value > 0;
+    } else if (property_is(property, "ledger.records")) {
+        value = judge_disks_durable(disks);
+        known = value > 0;
+    } else if (property_is(property, "ledger.missing")) {
+        const struct judge_replica *replica = judge_replica(judge, part.index);
+        value = disks->missing + (replica != NULL ? replica->lost_records : 0);
+        known = disks->readings > 0;
+    } else if (property_is(property, "ledger.damaged")) {
+        value = disks->damaged;
+        known = disks->readings > 0;
+    } else if (disks->scale > 1 && disks->failed == 0 && property_is(property, "io.latency.max")) {
+        /* The request that waited longest may not be among the samples. */
+        const sim_time stall = disks->stall_until - disks->stall_from;
+        struct expression_value sampled = value_of_latency(&disks->latency, property);
+        return sampled.known && stall > sampled.number ? value_number(stall) : sampled;
+    } else {
+        return value_of_latency(&disks->latency, property);
+    }
+    return known ? value_count(value) : value_unknown();
+}
+
+static bool is_measured(const struct scenario *scenario, struct scenario_part part,
+                        const struct property_row *property)
+{
+    const struct scenario_vm *vm = &scenario->vms[part.index];
+    if (strncmp(property->name, "ledger.", strlen("ledger.")) == 0) {
+        return vm->guest.ledger_count > 0;
+    }
+    bool of_any_request =
+        property_is(property, "io.failed") || property_is(property, "io.longest-stall");
+    bool has_others =
+        vm->guest.ledger_count > 0 || (vm->guest.machine == SCENARIO_PC && vm->disk_count > 0);
+    return vm->guest.io_count > 0 || (of_any_request && has_others);
+}
+
+/* A VM that stayed off has suffered nothing. Its work stays unknown, so that each(*.io.done > 0)
+ * cannot pass after a start that failed. */
+static bool is_spare(const struct judge *judge, struct scenario_part part,
+                     const struct property_row *property)
+{
+    bool is_work = property_is(property, "io.done") || property_is(property, "io.read") ||
+                   property_is(property, "io.written") ||
+                   strncmp(property->name, "ledger.", strlen("ledger.")) == 0;
+    return !is_work && !judge_scenario(judge)->vms[part.index].running &&
+           judge_vm(judge, part.index)->node == SIM_NONE;
+}
+
+static void *find_vm(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t index = judge_touch(state->judge, record, SCENARIO_VM);
+    return index != SIM_NONE ? &state->vms[index] : NULL;
+}
+
+static void *find_disk(void *context, const struct record *record)
+{
+    struct state *state = context;
+    uint32_t index = judge_touch(state->judge, record, SCENARIO_DISK);
+    return index != SIM_NONE ? &state->hardware[index] : NULL;
+}
+
+static const struct reading readings[] = {
+    READS_INTO(io_record_kinds[IO_DONE], find_vm, judge_io_done),
+    READS_INTO(io_record_kinds[IO_HELD], find_vm, judge_io_held),
+    READS_INTO(io_record_kinds[IO_SATURATED], find_vm, judge_io_saturated),
+    READS_INTO(io_record_kinds[IO_FAILED], find_vm, judge_io_failed),
+    READS_INTO(io_record_kinds[IO_WAITS], find_vm, judge_io_waits),
+    READS_INTO(io_record_kinds[IO_STALLED], find_vm, judge_io_stalled),
+    READS_INTO(io_record_kinds[IO_WITNESSED], find_vm, judge_io_witnessed),
+    READS_INTO(io_record_kinds[LEDGER_DURABLE], find_vm, judge_ledger_durable),
+    READS_INTO(io_record_kinds[LEDGER_READ], find_vm, judge_ledger_read),
+    READS_INTO(run_record_kinds[RUN_DISK_TOTALS], find_disk, judge_disk_totals),
+    {0},
+};
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state);
+    state->judge = judge;
+    state->vm_count = scenario->vm_count;
+    state->vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        state->vms[i].scale = scale_of(scenario);
+        state->vms[i].arena = arena;
+    }
+    state->hardware = arena_alloc(arena, scenario->disk_count * sizeof *state->hardware);
+    return state;
+}
+
+static void close_state(void *context)
+{
+    struct state *state = context;
+    for (uint32_t i = 0; i < state->vm_count; i++) {
+        histogram_close(&state->vms[i].latency.times);
+    }
+}
+
+const struct facts facts_disks = {
+    .open = open_state,
+    .readings = readings,
+    .close = close_state,
+    .properties = {.rows = rows,
+                   .value = disks_value,
+                   .is_spare = is_spare,
+                   .applies = is_measured},
+};

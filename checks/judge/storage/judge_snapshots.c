@@ -1,0 +1,179 @@
+/* checks/judge/storage/judge_snapshots.c - the facts and properties of snapshots. */
+#include "checks/judge/storage/judge_snapshots.h"
+
+#include "checks/judge/facts.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/values.h"
+#include "cluster/snapshots/snapshots_records.h"
+#include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
+
+#include <stdio.h>
+
+extern const struct facts facts_snapshots;
+
+struct state {
+    struct judge *judge;
+    const struct scenario *scenario;
+    struct judge_snapshots *vms[]; /* By VM, including the standby VMs at replica sites. */
+};
+
+const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_t vm)
+{
+    const struct state *state = judge_facts(judge, &facts_snapshots);
+    const struct judge_replica *replica = judge_replica(judge, vm);
+    return state
+        ->vms[replica != NULL ? state->scenario->vms[vm].replica.site_vms[replica->primary] : vm];
+}
+
+const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
+                                                 uint32_t node)
+{
+    const struct state *state = judge_facts(judge, &facts_snapshots);
+    return state->vms[scenario_site_vm_on(state->scenario, vm, node)];
+}
+
+static void *find_vm(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct snapshot_layer_fields *said = record_fields(record);
+    judge_changed(state->judge, (struct scenario_part){SCENARIO_VM, (uint32_t)said->vm});
+    return state->vms[scenario_site_vm_on(state->scenario, (uint32_t)said->vm,
+                                          judge_part_of(state->judge, record->origin).index)];
+}
+
+/* Stores one layer of a VM's snapshot tree, and drops the layers with a higher index. */
+static void take_layer(void *context, const struct record *record)
+{
+    const struct snapshot_layer_fields *said = record_fields(record);
+    struct manifest *tree = &((struct judge_snapshots *)context)->tree;
+    struct layer *layer = &tree->layers[said->index];
+    *layer = (struct layer){.number = (uint32_t)said->number,
+                            .parent = (uint32_t)said->parent,
+                            .disk_bytes = (uint64_t)said->disks,
+                            .memory_bytes = (uint64_t)said->memory};
+    snprintf(layer->name, sizeof layer->name, "%s", record->text);
+    tree->count = (uint32_t)said->index + 1;
+    tree->active = said->active != 0 ? layer->number : tree->active;
+}
+
+static void take_tree(void *context, const struct record *record)
+{
+    struct judge_snapshots *vm = context;
+    const struct snapshot_tree_fields *said = record_fields(record);
+    vm->count = (uint64_t)said->snapshots;
+    vm->depth = (uint64_t)said->depth;
+    vm->bytes = (uint64_t)said->bytes;
+    vm->bytes_max = vm->bytes > vm->bytes_max ? vm->bytes : vm->bytes_max;
+    vm->merging = said->tidy == 0;
+    /* Attribute any growth since the layers were last listed to the active layer. */
+    struct layer *active = manifest_layer(&vm->tree, vm->tree.active);
+    uint64_t others = 0;
+    for (const struct layer *layer = vm->tree.layers; layer < vm->tree.layers + vm->tree.count;
+         layer++) {
+        others += layer != active ? layer->disk_bytes + layer->memory_bytes : 0;
+    }
+    if (active != NULL && vm->bytes >= others) {
+        active->disk_bytes = vm->bytes - others;
+    }
+}
+
+static void take_merged(void *context, const struct record *record)
+{
+    struct judge_snapshots *vm = context;
+    const struct snapshot_merged_fields *said = record_fields(record);
+    vm->merged_blocks += (uint64_t)said->blocks;
+    vm->merged_bytes += (uint64_t)said->bytes;
+    vm->merged_pieces += (uint64_t)said->pieces;
+    vm->merge_ns += said->took;
+}
+
+static void take_copied(void *context, const struct record *record)
+{
+    struct judge_snapshots *vm = context;
+    const struct snapshot_copied_fields *said = record_fields(record);
+    *(said->import != 0 ? &vm->imported_bytes : &vm->exported_bytes) += (uint64_t)said->bytes;
+}
+
+static void take_problem(void *context, const struct record *record)
+{
+    struct judge_snapshots *vm = context;
+    snprintf(vm->problem, sizeof vm->problem, "%s", record->text);
+    vm->problem_at = record->time;
+}
+
+static const struct reading readings[] = {
+    READS_INTO(snapshot_record_kinds[SNAPSHOT_LAYER], find_vm, take_layer),
+    READS_INTO(snapshot_record_kinds[SNAPSHOT_TREE], find_vm, take_tree),
+    READS_INTO(snapshot_record_kinds[SNAPSHOT_MERGED], find_vm, take_merged),
+    READS_INTO(snapshot_record_kinds[SNAPSHOT_COPIED], find_vm, take_copied),
+    READS_INTO(snapshot_record_kinds[SNAPSHOT_PROBLEM], find_vm, take_problem),
+    {0},
+};
+
+#define VM PROPERTY_CLASS(SCENARIO_VM)
+
+enum { COUNT, DEPTH, SPACE, SPACE_MAX, MERGING, MERGED, MERGE_TIME, EXPORTED, IMPORTED };
+
+static const struct property_row rows[] = {
+    {VM, "snapshots.count", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = COUNT,
+     .meaning = "Its snapshots."},
+    {VM, "snapshots.depth", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = DEPTH,
+     .meaning = "Differencing VHDs between the guest and each of its disks."},
+    {VM, "snapshots.space", IN_UNIT(QUANTITY_SIZE, FINAL_WORK), .id = SPACE,
+     .meaning = "The size of its differencing VHDs and saved memory."},
+    {VM, "snapshots.space-max", IN_UNIT(QUANTITY_SIZE, FINAL_WORK), .id = SPACE_MAX,
+     .meaning = "The peak of that size."},
+    {VM, "snapshots.merging", .type = PROPERTY_FLAG, .id = MERGING,
+     .meaning = "Whether it has files of a deleted or unfinished snapshot."},
+    {VM, "snapshots.merged", IN_UNIT(QUANTITY_SIZE, OPEN_MERGING), .id = MERGED,
+     .meaning = "Bytes that merges have copied."},
+    {VM, "snapshots.merge-time", IN_UNIT(QUANTITY_TIME, OPEN_MERGING), .id = MERGE_TIME,
+     .meaning = "The time that this took."},
+    {VM, "exported", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = EXPORTED,
+     .meaning = "Bytes that its completed exports copied."},
+    {VM, "imported", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = IMPORTED,
+     .meaning = "Bytes that its completed imports copied."},
+    {0},
+};
+
+static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
+                                        const struct property_row *property)
+{
+    const struct judge_snapshots *vm = judge_snapshots(judge, part.index);
+    if (vm == NULL) {
+        return value_unknown();
+    }
+    const uint64_t values[] = {
+        [COUNT] = vm->count,
+        [DEPTH] = vm->depth,
+        [SPACE] = vm->bytes,
+        [SPACE_MAX] = vm->bytes_max,
+        [MERGING] = vm->merging,
+        [MERGED] = vm->merged_bytes,
+        [MERGE_TIME] = (uint64_t)vm->merge_ns,
+        [EXPORTED] = vm->exported_bytes,
+        [IMPORTED] = vm->imported_bytes,
+    };
+    return value_count(values[property->id]);
+}
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state + scenario_site_vm_count(scenario) *
+                                                                 sizeof(struct judge_snapshots *));
+    state->judge = judge;
+    state->scenario = scenario;
+    for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
+        if (scenario_site_vm(scenario, i)->folder.name != NULL) {
+            state->vms[i] = arena_alloc(arena, sizeof **state->vms);
+        }
+    }
+    return state;
+}
+
+const struct facts facts_snapshots = {
+    .open = open_state,
+    .readings = readings,
+    .properties = {.rows = rows, .value = value_of},
+};

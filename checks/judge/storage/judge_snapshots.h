@@ -1,0 +1,27 @@
+/* checks/judge/storage/judge_snapshots.h - what is known of a VM's snapshots, merges and copies. */
+#ifndef ORRERY_CHECKS_JUDGE_SNAPSHOTS_H
+#define ORRERY_CHECKS_JUDGE_SNAPSHOTS_H
+
+#include "checks/judge/judge.h"
+#include "cluster/snapshots/manifest.h"
+
+struct judge_snapshots {
+    struct manifest tree; /* The VM's layers, and which of them is active. */
+    uint64_t count, depth, bytes, bytes_max;
+    bool merging;
+    uint64_t merged_bytes, merged_pieces, merged_blocks;
+    sim_time merge_ns;
+    uint64_t exported_bytes, imported_bytes;
+    char problem[RECORD_TEXT_MAX + 1]; /* The text of the latest problem. */
+    sim_time problem_at;
+};
+
+/* Returns the VM's snapshot facts at its primary site, or NULL if the scenario never snapshots,
+ * exports or imports the VM. */
+const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_t vm);
+/* Like judge_snapshots, but for the site to which `node` belongs, whether or not it is the
+ * primary. */
+const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
+                                                 uint32_t node);
+
+#endif

@@ -1,0 +1,81 @@
+/* report/caveats/circumstances.h - what can happen in a run that makes a difference from Windows or
+ * Proxmox VE matter. */
+#ifndef ORRERY_REPORT_CIRCUMSTANCES_H
+#define ORRERY_REPORT_CIRCUMSTANCES_H
+
+#include "report/report.h"
+
+/* The table in differences.c describes each circumstance. */
+enum circumstance {
+    MET_SILENCE_ACROSS_SUBNETS,
+    MET_MIXED_ISOLATION,
+    MET_QUARANTINE,
+    MET_DEAD_SERVICE,
+    MET_PARTITION,
+    MET_GROUP_TAKEN_OFFLINE,
+    MET_LONE_GUEST_CRASHED,
+    MET_SAVED_STATE_UNUSED,
+    MET_START_QUEUE,
+    MET_START_ON_LAST_OWNER,
+    MET_BALANCING,
+    MET_TEN_ROUNDS,
+    MET_LIVE_MIGRATION,
+    MET_FAST_STREAM,
+    MET_COMPRESSION,
+    MET_NO_COMPRESSION,
+    MET_RDMA,
+    MET_BROKEN_CHANNEL,
+    MET_REDIRECTION,
+    MET_STORAGE_LOST,
+    MET_FULL_DISK,
+    MET_FULL_VOLUME,
+    MET_NEW_COORDINATOR,
+    MET_MAINTENANCE,
+    MET_BACKUP,
+    MET_INCREMENTAL_BACKUP,
+    MET_SHARE_BACKUP,
+    MET_REPAIR,
+    MET_MIRROR_RETURNS,
+    MET_RETIRED_DRIVE_RETURNS,
+    MET_PAUSED_POOL_NODE,
+    MET_WRONG_DATA_IN_POOL,
+    MET_CEPH_PATH,
+    MET_CEPH_STALL,
+    MET_CEPH_RECOVERY,
+    MET_CEPH_BLOCKED,
+    MET_CEPH_EMPTY_DISKS,
+    MET_CEPH_COROSYNC,
+    MET_CEPH_BOOT,
+    MET_CEPH_RETURNS,
+    MET_TAKEOVER,
+    MET_ARRAY_WITHOUT_PATH,
+    MET_ARRAY_HAND_OVER,
+    MET_PLANNED_FAILOVER,
+    MET_REPLICATING_HOST_SHUT_DOWN,
+    MET_SMART_PAGING,
+    MET_FULL_HOST,
+    MET_HA_TIMERS,
+    MET_HA_QUICK_RETURN,
+    MET_HA_OVERFILL,
+    MET_INSTANT_RESET,
+    MET_NO_BULK_MIGRATION,
+    MET_BACKUP_LOCK,
+    MET_HA_STUCK_SHUTDOWN,
+    MET_HA_STORAGE_LOST,
+    MET_HA_NO_NODE,
+    MET_HA_DEVICE,
+    MET_JOB_PLACEMENT,
+    MET_JOB_COMPARISON,
+    MET_HA_RULE_MOVE,
+    MET_HA_VOLUME,
+    CIRCUMSTANCES
+};
+
+/* For each circumstance, a mask of the enum scenario_version values of the nodes and clusters in
+ * which it occurred. */
+struct circumstances {
+    uint32_t versions[CIRCUMSTANCES];
+};
+struct circumstances circumstances_of(const struct run_result *result);
+
+#endif

@@ -1,0 +1,432 @@
+#include "report/caveats/differences.h"
+
+#include "checks/verdict/caveat.h"
+#include "language/hosts/versions.h"
+#include "report/caveats/circumstances.h"
+#include "report/cluster/maintenance_window.h"
+#include "report/sections.h"
+
+#include <ctype.h>
+#include <jansson.h>
+
+#define ONLY(version) (1U << SCENARIO_VERSION_##version)
+#define FROM(version) (ONLY(PROXMOX) - ONLY(version))
+#define ALL           FROM(2008_R2)
+
+static const struct difference {
+    const char *name;
+    uint32_t versions; /* A mask of the versions from which Orrery differs. */
+    const char *when, *what;
+    const char *error; /* the direction in which a real cluster departs from the result */
+} differences[CIRCUMSTANCES] = {
+    [MET_SILENCE_ACROSS_SUBNETS] = {"one-threshold", ALL,
+                                    "A VM fails over in a cluster that spans subnets or sites",
+                                    "the larger heartbeat threshold applies to all nodes",
+                                    "a real failover within one subnet may begin sooner"},
+    [MET_MIXED_ISOLATION] =
+        {"shortest-isolation", FROM(2016),
+         "A VM restarts whose silent node still had power, and another VM has a shorter "
+         "`isolation`",
+         "a silent node is fenced after the shortest `isolation` of its cluster's VMs",
+         "a real VM with a longer one may keep its memory"},
+    [MET_QUARANTINE] =
+        {"quarantined-member", FROM(2016), "A node is quarantined",
+         "a node that is quarantined after isolation stays a member, without VMs or a vote",
+         "a real cluster may show fewer members"},
+    [MET_DEAD_SERVICE] =
+        {"cluster-service", ALL | ONLY(PROXMOX), "A VM stops because its cluster service has died",
+         "a dead cluster service does not restart, and its VMs wait for the end of its lease",
+         "the real outage may be shorter"},
+    [MET_PARTITION] = {"no-relay", ALL | ONLY(PROXMOX),
+                       "A partition parts only some members, and a node is isolated or removed",
+                       "a node that cannot reach the leader is removed, even if others hear it",
+                       "a real cluster may keep other nodes"},
+    [MET_GROUP_TAKEN_OFFLINE] = {"offline-shuts-down", ALL,
+                                 "An order stops a VM, and it boots on another node",
+                                 "the VM was shut down where Windows may save it",
+                                 "a real VM may keep its memory"},
+    [MET_LONE_GUEST_CRASHED] = {"crash-stays-off", ALL,
+                                "A PC guest outside a cluster crashes and stays off",
+                                "outside a cluster a guest that crashes stays off",
+                                "a real one may be back sooner"},
+    [MET_SAVED_STATE_UNUSED] =
+        {"saved-state-lost", ALL, "A VM outside a cluster was saved with its host, and boots",
+         "a saved state is lost if the host loses power or the VM's disks change",
+         "a real VM may keep its memory"},
+    [MET_START_QUEUE] =
+        {"starts-at-once", ALL, "A VM waits for the boots of others on its node",
+         "`starts-at-once` counts all of `boot-time`, and Windows only the firmware",
+         "real VMs are back sooner"},
+    [MET_START_ON_LAST_OWNER] =
+        {"last-owner", ALL,
+         "After a loss of quorum, a VM boots on its last node and prefers another",
+         "a starting cluster gives a VM to its last owner and not to its preferred one",
+         "a real VM may start elsewhere"},
+    [MET_BALANCING] = {"balancing", FROM(2016), "The cluster moves a VM for balance",
+                       "balancing moves one VM at a time", "a real cluster may be balanced sooner"},
+    [MET_TEN_ROUNDS] =
+        {"ten-rounds", FROM(2012), "A live migration ends after ten rounds",
+         "pre-copy ends after ten rounds as in 2008 R2, because later rules are not published",
+         "the real downtime may be shorter or longer"},
+    [MET_LIVE_MIGRATION] = {"fixed-times", ALL & ~ONLY(2012),
+                            "A live migration completes that was ordered, or is part of a patch",
+                            "fixed times are fitted to 2012",
+                            "real moves may be shorter or longer"},
+    [MET_FAST_STREAM] = {"stream-rate", FROM(2012),
+                         "Such a migration uses TCP on a network of more than 10 Gbit/s",
+                         "the rate of a migration's TCP stream is taken from other products",
+                         "real moves may be shorter or longer"},
+    [MET_COMPRESSION] = {"compression-rate", FROM(2012_R2), "Such a migration is compressed",
+                         "compression took 23% longer than in the one published case",
+                         "real moves may be shorter"},
+    [MET_NO_COMPRESSION] =
+        {"no-compression", FROM(2012_R2),
+         "Such a migration has a network that is faster than its compressor (11 Gbit/s)",
+         "no move is compressed on so fast a network", "real ones may send less"},
+    [MET_RDMA] =
+        {"rdma", FROM(2012_R2), "Such a migration uses SMB with `rdma`",
+         "RDMA takes no time to pin memory, and was 31 to 63% too fast in two cases of QEMU",
+         "real moves may be longer"},
+    [MET_BROKEN_CHANNEL] =
+        {"smb-channel", FROM(2012_R2), "An ordered migration by SMB loses a connection",
+         "a lost network stalls a move by SMB for seconds, and ends it during the hand-over",
+         "a real one may go on sooner"},
+    [MET_REDIRECTION] =
+        {"redirection", ALL, "I/O to a volume on a LUN is redirected",
+         "redirected I/O carries blocks and not files, and only through the coordinator",
+         "real I/O may be slower or faster"},
+    [MET_STORAGE_LOST] = {"volume-retry", ALL, "The cluster turns a VM off for want of its storage",
+                          "a failed volume returns as soon as it can, and Windows tries it only at "
+                          "intervals (15 min in 2025)",
+                          "the real outage may be longer"},
+    [MET_FULL_DISK] =
+        {"full-disk", ALL & ~FROM(2016), "A VM is paused on a full local disk or LUN",
+         "a VM is paused at the write that finds no room, and by Windows with 200 MB left",
+         "the real pause comes sooner"},
+    [MET_FULL_VOLUME] = {"full-volume", ALL, "A VM is paused on a full shared volume",
+                         "a full volume pauses its VMs after a second, while Windows looks at "
+                         "intervals, and in 2008 R2 only on the coordinator",
+                         "real VMs run on for longer"},
+    [MET_NEW_COORDINATOR] = {"coordinator-time", ALL, "A shared volume changes its coordinator",
+                             "the time for a change of coordinator (`mount-time`) was not measured",
+                             "real I/O may wait longer"},
+    [MET_MAINTENANCE] = {"maintenance", ALL,
+                         "A volume is put into a maintenance mode that stops its VMs",
+                         "a volume's maintenance shuts down even the VMs that Windows would save",
+                         "real VMs may keep their memory"},
+    [MET_BACKUP] = {"backup", FROM(2012_R2), "A volume is backed up, and never incrementally",
+                    "a backup copies a whole volume, without checkpoints or change tracking",
+                    "a real one may be shorter"},
+    [MET_INCREMENTAL_BACKUP] =
+        {"incremental-backup", FROM(2012_R2), "A volume has incremental backups",
+         "a backup takes no checkpoints, and a node that reboots forgets which blocks it has "
+         "changed",
+         "a real one merges checkpoints afterwards, and is less often a full one"},
+    [MET_SHARE_BACKUP] =
+        {"share-backup", FROM(2012) | ONLY(PROXMOX), "The share of a VM is backed up",
+         "the file server backs up a whole share, and no guest is quiesced",
+         "a backup that the hosts make also loads their links, and may keep a VM from moving"},
+    [MET_REPAIR] = {"repair-time", FROM(2016), "A mirror is repaired",
+                    "the speed of repairs was not measured", "real ones may take far longer"},
+    [MET_MIRROR_RETURNS] =
+        {"mirror-returns", FROM(2016),
+         "A mirror was offline for want of drives, and is online again",
+         "a mirror returns with its drives, while Windows may need a scan or an override",
+         "the real outage may be longer"},
+    [MET_RETIRED_DRIVE_RETURNS] = {"retired-drive", FROM(2016),
+                                   "A retired drive is in use again, and was not replaced",
+                                   "a retired drive that answers again is taken back",
+                                   "a real pool may have less room"},
+    [MET_PAUSED_POOL_NODE] = {"paused-drives", FROM(2016), "A node of a pool is drained or patched",
+                              "a paused node still serves its drives",
+                              "real repairs may copy more"},
+    [MET_WRONG_DATA_IN_POOL] = {"no-checksums", FROM(2016),
+                                "A fault makes a drive of a pool return wrong data",
+                                "mirrors have no checksums and no scrubbing",
+                                "a real pool may notice the damage and repair it"},
+    [MET_CEPH_PATH] = {"ceph-path", ONLY(PROXMOX), "A volume is on Ceph",
+                       "one node relays the requests to a volume on Ceph, and needs the cluster's "
+                       "quorum to react to a failure",
+                       "real latencies and throughput differ"},
+    [MET_CEPH_STALL] = {"ceph-stall", ONLY(PROXMOX), "Ceph loses an OSD or its monitors",
+                        "all disks of a volume on Ceph wait together, and peering takes no time",
+                        "real stalls may be some seconds longer"},
+    [MET_CEPH_RECOVERY] = {"ceph-recovery", ONLY(PROXMOX), "Ceph recovers",
+                           "the speed of Ceph's recovery was not measured",
+                           "a real one may take far longer"},
+    [MET_CEPH_BLOCKED] =
+        {"ceph-blocked", ONLY(PROXMOX), "Ceph is below `min-size`, and marks OSDs out",
+         "disks wait for a recovery that copies only their `used` and written data, at full speed",
+         "real disks may hang for hours"},
+    [MET_CEPH_EMPTY_DISKS] =
+        {"ceph-empty-disks", ONLY(PROXMOX), "Ceph marks OSDs out, and a disk on it has no `used`",
+         "Ceph has almost nothing to recover for a disk without `used`",
+         "a real pool may lack a copy for hours, in which a further failure blocks it"},
+    [MET_CEPH_COROSYNC] = {"ceph-corosync", ONLY(PROXMOX),
+                           "A cluster with Ceph loses its quorum, or removes a node that runs on",
+                           "disks on Ceph may wait while a node lacks corosync's quorum",
+                           "real disks need only Ceph's own network and monitors"},
+    [MET_CEPH_BOOT] = {"ceph-boot", ONLY(PROXMOX),
+                       "A VM restarts on a volume on Ceph that was offline and has not recovered",
+                       "a VM boots even while its disks on Ceph hang",
+                       "a real one stays down until Ceph serves them"},
+    [MET_CEPH_RETURNS] = {"ceph-returns", ONLY(PROXMOX),
+                          "A volume on Ceph was offline, and is online again",
+                          "Ceph serves requests as soon as its hosts or its network are back",
+                          "a real Ceph stalled for up to twice as long"},
+    [MET_TAKEOVER] =
+        {"share-takeover", FROM(2012) | ONLY(PROXMOX),
+         "The file server of a VM changes its controller with a `takeover` under 20 s",
+         "the `takeover` is shorter than the 20 to 90 s that were published for NAS devices",
+         "the real stall may be longer"},
+    [MET_ARRAY_WITHOUT_PATH] = {"mpio-removal", ALL,
+                                "A VM waits over 20 s for an array with two controllers",
+                                "MPIO keeps a disk that has no path, which Windows removes after "
+                                "its PDORemovePeriod of 20 s",
+                                "real VMs may pause or fail until the disks are scanned again"},
+    [MET_ARRAY_HAND_OVER] =
+        {"array-hand-over", ALL | ONLY(PROXMOX),
+         "The array of a VM changes its controller by `fail-over`",
+         "a planned change of controllers takes a few seconds, whatever `takeover` says",
+         "a real array with a standby controller may stall for as long as after a crash"},
+    [MET_PLANNED_FAILOVER] = {"planned-failover", FROM(2012),
+                              "A VM makes a planned failover to its replica",
+                              "a planned failover shuts its VM down, which Hyper-V leaves to you",
+                              "a real one is refused while the VM runs"},
+    [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica-suspended", ONLY(2012) | ONLY(2012_R2),
+                                        "A VM with a replica stops because its host shuts down",
+                                        "shutting a host down never suspends replication",
+                                        "a real replica may fall further behind"},
+    [MET_SMART_PAGING] = {"smart-paging", FROM(2012), "A VM restarts with smart paging",
+                          "smart paging begins without first reclaiming memory from other VMs",
+                          "a real VM may page less"},
+    [MET_FULL_HOST] = {"host-reserve", FROM(2012),
+                       "A host has too little memory to start a VM, or to meet its demand",
+                       "Windows sizes a host's `reserve` by a rule that is not published",
+                       "a real host may have more or less room"},
+    [MET_HA_TIMERS] =
+        {"ha-timers", ONLY(PROXMOX), "An HA resource loses its node",
+         "the first node is the HA master at first, and timers do not wait for a round",
+         "real recovery may take 20 s more, and a minute more or less with another "
+         "master"},
+    [MET_HA_QUICK_RETURN] = {"ha-own-lock", ONLY(PROXMOX),
+                             "An HA resource restarts on a node that has crashed or was reset",
+                             "a node that is back before it is fenced starts its VMs at once",
+                             "a real one may first wait for its old lock, up to two minutes"},
+    [MET_HA_OVERFILL] = {"ha-overfill", ONLY(PROXMOX),
+                         "The node that Proxmox VE would choose for a VM lacks the memory",
+                         "a VM goes only to a node that has the memory for it, or has `overcommit`",
+                         "a real node may swap, kill a VM, or fail the start"},
+    [MET_INSTANT_RESET] = {"reset-time", ONLY(PROXMOX),
+                           "A guest restarts on a node that was reset and has no `boot-time`",
+                           "a node without `boot-time` is back at once after a reset",
+                           "a real one boots for minutes"},
+    [MET_NO_BULK_MIGRATION] =
+        {"bulk-migration", ONLY(PROXMOX),
+         "A patch stops a guest without HA that has no `migration: none`",
+         "a patch moves a guest without HA only with `bulk-migrate`, and never "
+         "its local disks",
+         "an administrator may migrate it beforehand"},
+    [MET_BACKUP_LOCK] = {"backup-lock", ONLY(PROXMOX), "A migration meets the lock of a backup job",
+                         "a migration waits for the backup of its guest",
+                         "a real one fails, and has to be tried again"},
+    [MET_HA_STUCK_SHUTDOWN] = {"ha-stuck-shutdown", ONLY(PROXMOX),
+                               "A shutdown with the policy `migrate` stops a VM",
+                               "a VM that cannot migrate is stopped and frozen",
+                               "a real shutdown waits until somebody stops the VM"},
+    [MET_HA_STORAGE_LOST] = {"ha-storage", ONLY(PROXMOX),
+                             "The cluster turns an HA resource off for want of its storage",
+                             "a VM that has lost its SMB share or shared volume for long is turned "
+                             "off until that is back",
+                             "a real one runs on, with failing disks"},
+    [MET_HA_NO_NODE] = {"ha-failed-start", ONLY(PROXMOX),
+                        "An HA resource cannot start for want of its storage, or of room there",
+                        "a VM that cannot start is tried again without a limit",
+                        "a real one ends in `error` after `max_restart` and `max_relocate`"},
+    [MET_HA_DEVICE] =
+        {"ha-device", ONLY(PROXMOX),
+         "An HA resource with `migration: none` restarts on another node",
+         "a VM that a device of its node keeps from migrating finds that device on every node",
+         "without it the real start fails, and the VM stays down"},
+    [MET_JOB_PLACEMENT] = {"pvesr-placement", ONLY(PROXMOX),
+                           "An HA resource with a replica changes its node, and no rule prefers "
+                           "both nodes of its job to all others",
+                           "a replicated VM goes only to the node that has its copy",
+                           "the real HA manager may choose another, where a migration copies all "
+                           "disks and a recovery fails"},
+    [MET_JOB_COMPARISON] = {"pvesr-comparison", ONLY(PROXMOX),
+                            "A replication job compares the disks, as after a crash or a failover",
+                            "a job that has lost its log reads both copies, where ZFS sends from "
+                            "the last common snapshot",
+                            "a real copy is up to date sooner"},
+    [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX), "An HA rule moves a VM",
+                          "rules move no VM during a drain, a patch or a partner's migration",
+                          "real VMs may be in place sooner"},
+    [MET_HA_VOLUME] = {"ha-volumes", ONLY(PROXMOX),
+                       "The cluster has `volumes` that are not on Ceph",
+                       "a volume is a Cluster Shared Volume, and not Ceph or shared LVM",
+                       "real storage stalls and recovers in other ways"},
+};
+
+#define MOVE_TIMES   "@(downtime|total-time|duration)"
+#define OUTAGE_TIMES "@(away*|longest-gap)"
+#define STALL_TIMES  "io.@(longest-stall|latency.*)"
+#define RECOVERY     "@(away*|state|group|longest-gap)"
+
+/* What the differences can make worse. With a factor, they bear only on a limit that the longer
+ * times would break; where the error was not measured, the factor is 2. Without one, they bear on
+ * any limit of these properties. The other differences give no caveat. */
+static const struct longer_times bearings[CIRCUMSTANCES] = {
+    [MET_PARTITION] = {"membership", 0, 0},
+    [MET_START_ON_LAST_OWNER] = {"@(node|owner)", 0, 0},
+    [MET_TEN_ROUNDS] = {"@(downtime|longest-pause)", 2, 0},
+    [MET_FAST_STREAM] = {MOVE_TIMES, 2, 0},
+    [MET_LIVE_MIGRATION] = {"@(downtime|longest-pause)", 2, 0},
+    [MET_RDMA] = {MOVE_TIMES, 3, 0},
+    [MET_REDIRECTION] = {"io.latency.!(max)", 2, 0},
+    [MET_STORAGE_LOST] = {RECOVERY, 0, 0},
+    [MET_NEW_COORDINATOR] = {"@(longest-takeover|" STALL_TIMES ")", 2, 0},
+    [MET_REPAIR] = {"repair.time", 0, 0},
+    [MET_MIRROR_RETURNS] = {"@(health|" RECOVERY ")", 0, 0},
+    [MET_CEPH_PATH] = {"io.@(latency.*|done|read|written)", 0, 0},
+    [MET_CEPH_STALL] = {STALL_TIMES, 1, 6 * SIM_S}, /* osd_heartbeat_interval */
+    [MET_CEPH_RECOVERY] = {"@(health|repair.time)", 0, 0},
+    [MET_CEPH_BLOCKED] = {"@(health|" STALL_TIMES ")", 0, 0},
+    [MET_CEPH_EMPTY_DISKS] = {"@(health|copies*|repair*|outcome|duration|" STALL_TIMES ")", 0, 0},
+    [MET_CEPH_COROSYNC] = {STALL_TIMES, 0, 0},
+    [MET_CEPH_BOOT] = {RECOVERY, 0, 0},
+    [MET_CEPH_RETURNS] = {STALL_TIMES, 2, 0}, /* docs/concepts/accuracy.md */
+    [MET_TAKEOVER] = {STALL_TIMES, 1, 20 * SIM_S},
+    [MET_ARRAY_WITHOUT_PATH] = {"@(io.pauses|io.failed|restarts|" RECOVERY ")", 0, 0},
+    [MET_ARRAY_HAND_OVER] = {STALL_TIMES, 1, 20 * SIM_S},
+    [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
+    [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
+    [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
+    [MET_HA_OVERFILL] = {"@(node|" RECOVERY ")", 0, 0},
+    [MET_INSTANT_RESET] = {OUTAGE_TIMES, 1, 240 * SIM_S},
+    [MET_BACKUP_LOCK] = {"@(outcome|failed)", 0, 0},
+    [MET_HA_STUCK_SHUTDOWN] = {"@(outcome|duration)", 0, 0},
+    [MET_HA_STORAGE_LOST] = {"@(node|io.failed|" RECOVERY ")", 0, 0},
+    [MET_HA_NO_NODE] = {RECOVERY, 0, 0},
+    [MET_HA_DEVICE] = {"@(node|" RECOVERY ")", 0, 0},
+    [MET_JOB_PLACEMENT] = {"@(node|duration|" RECOVERY ")", 0, 0},
+    [MET_HA_VOLUME] = {STALL_TIMES, 2, 0},
+};
+
+static bool is_met(const struct circumstances *met, uint32_t row)
+{
+    return (met->versions[row] & differences[row].versions) != 0;
+}
+
+void differences_tell(const struct run_result *result,
+                      void (*line)(void *context, bool is_proxmox, const char *text), void *context)
+{
+    const struct circumstances met = circumstances_of(result);
+    for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
+        if (is_met(&met, i)) {
+            struct report_text text = {0};
+            report_add(&text, "%s; %s", differences[i].what, differences[i].error);
+            line(context, (met.versions[i] & differences[i].versions) == ONLY(PROXMOX), text.bytes);
+        }
+    }
+}
+
+static bool bears_on_verdict(const struct run_result *result, const struct covers *covers,
+                             struct longer_times bearing)
+{
+    if (bearing.factor > 0) {
+        return covers_are_tight(result->scenario, result->judge, bearing);
+    }
+    for (uint32_t i = 0; bearing.properties != NULL && i < covers->count; i++) {
+        if (covers->items[i].limits && cover_is_about(&covers->items[i], bearing.properties)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void differences_add_caveats(struct run_result *result, const struct covers *covers)
+{
+    const struct circumstances met = circumstances_of(result);
+    for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
+        /* With these, the page for a change request shows another night than the real one. */
+        const bool bears_on_window =
+            (i == MET_HA_OVERFILL || i == MET_NO_BULK_MIGRATION) && window_exists(result);
+        if (is_met(&met, i) && (bears_on_window || bears_on_verdict(result, covers, bearings[i]))) {
+            struct report_text clause = {0};
+            report_add(&clause, "in the model %s (%s)", differences[i].what, differences[i].error);
+            caveat_add(&result->results, CAVEAT_DIFFERENCE, differences[i].name, clause.bytes);
+        }
+    }
+}
+
+/* Prints a nonempty bit set of versions as a list, or as "from X" if it has all versions from X
+ * on. */
+static void print_versions(FILE *out, uint32_t set)
+{
+    uint32_t first = (uint32_t)__builtin_ctz(set);
+    if (set != ONLY(PROXMOX) && (set & ALL) + (1U << first) == ONLY(PROXMOX)) {
+        fprintf(out, "from %s%s", version_choices[first].word,
+                (set & ONLY(PROXMOX)) != 0 ? ", proxmox" : "");
+        return;
+    }
+    for (; set != 0; set &= set - 1) {
+        fprintf(out, "%s%s", version_choices[__builtin_ctz(set)].word,
+                (set & (set - 1)) != 0 ? ", " : "");
+    }
+}
+
+void differences_print(FILE *out)
+{
+    fputs("# Differences that a report names\n\n"
+          "These differences from [Windows](hyper-v.md) and from [Proxmox VE](../guides/cluster/"
+          "proxmox.md) can change a result.\nThe report of a run "
+          "with a `version` counts\n"
+          "those that it met, and `--verbose` lists them behind the word `windows` or `proxmox`. "
+          "`orrery docs "
+          "differences` prints this "
+          "page.\n\n"
+          "| Name | Versions | It matters when | Difference | Direction of the error |\n"
+          "|---|---|---|---|---|\n",
+          out);
+    for (const struct difference *row = differences; row < differences + CIRCUMSTANCES; row++) {
+        fprintf(out, "| `%s` | ", row->name);
+        print_versions(out, row->versions);
+        fprintf(out, " | %s. | %c%s. | %c%s. |\n", row->when, toupper(row->what[0]), row->what + 1,
+                toupper(row->error[0]), row->error + 1);
+    }
+}
+
+static void add_json(json_t *document, const struct run_result *result)
+{
+    const struct circumstances met = circumstances_of(result);
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
+        if (is_met(&met, i)) {
+            json_array_append_new(list,
+                                  json_pack("{s:s, s:s, s:s}", "name", differences[i].name, "text",
+                                            differences[i].what, "error", differences[i].error));
+        }
+    }
+    if (json_array_size(list) > 0) {
+        json_object_set(document, "differences", list);
+    }
+    json_decref(list);
+}
+
+static const struct report_field difference_fields[] = {
+    {"name", FIELD_TEXT, .meaning = "Its name in [the table](hyper-v-differences.md)."},
+    {"text", FIELD_TEXT, .meaning = "What differs."},
+    {"error", FIELD_TEXT, .meaning = "In which direction a real cluster departs from the result."},
+    {0},
+};
+
+static const struct report_field fields[] = {
+    {"differences", FIELD_OBJECTS,
+     "With a `version`: the differences from Windows or Proxmox VE that the run met.",
+     difference_fields, true},
+    {0},
+};
+
+const struct report_section report_section_differences = {
+    .title = "Differences from Windows", .json = add_json, .fields = fields};

@@ -1,0 +1,13 @@
+/* report/cluster/late_lease.h - names the delay that has cost a node its lease. */
+#ifndef ORRERY_REPORT_LATE_LEASE_H
+#define ORRERY_REPORT_LATE_LEASE_H
+
+#include "base/report_text.h"
+#include "checks/judge/cluster/judge_groups.h"
+
+/* Adds " when a delay held up the lease (node1/lan took 2s longer)" if the outage began with the end
+ * of a lease, a delay was long enough for that, and no other fault can explain it. */
+void late_lease_add_cause(struct report_text *text, const struct scenario *scenario,
+                          const struct judge *judge, const struct outage *outage);
+
+#endif

@@ -1,0 +1,63 @@
+/* report/cluster/maintenance_window.h - what a change request has to say about a run's maintenance.
+ *
+ *  W1. A run has a window if a patch has begun, or two drains in a cluster and a return, or any
+ *      maintenance (order_totals.h) in a scenario with `window-start`.
+ *  W2. The window covers all maintenance. It begins earlier if an administrator has switched a VM off
+ *      for it. It ends later until the VMs that went down in it run, and its mirrors are healthy.
+ *  W3. If the run ends before that, the window is open, and its length is only a lower bound.
+ *  W4. Every interruption of a second or more from the window's start on is listed, whatever its
+ *      cause. So is each move of a guest that restarts for it in the real cluster.
+ *  W5. An estimate lists a migration's pause or a wait for disks only if that is a second or more at
+ *      both ends of its margin. Otherwise it does not deny it either. */
+#ifndef ORRERY_REPORT_MAINTENANCE_WINDOW_H
+#define ORRERY_REPORT_MAINTENANCE_WINDOW_H
+
+#include "base/arena.h"
+#include "base/report_text.h"
+#include "report/report.h"
+
+/* A period that concerns one VM, node or cluster. Each list is in the order of `from`. */
+struct window_period {
+    struct window_period *next;
+    const char *name, *shown; /* the subject's name in the scenario, and its label */
+    const char *text;
+    sim_time from, until; /* `until` is SIM_NEVER if the period lasts to the end of the run */
+    bool lasts_longer;    /* The real period is longer, by a time that the run does not know. */
+};
+
+struct maintenance_window {
+    const struct run_result *result;
+    struct arena arena;
+    sim_time from, until;
+    sim_time clock;           /* the time of day at `from` */
+    const char *why_open;     /* W3; or NULL */
+    bool is_blocked;          /* an order of maintenance has failed */
+    uint32_t down_count;      /* the number of VMs in `down` */
+    uint32_t undecided_count; /* The pauses and waits that an estimate cannot decide (W5). */
+    /* The pauses of less than a second. */
+    uint32_t pause_count, longest_pause_vm;
+    sim_time longest_pause;
+    struct window_period *down, *blockers, *delays, *risks, *steps;
+    struct window_period *placements; /* Why no other host may take a VM; each reason once. */
+};
+
+bool window_exists(const struct run_result *result);
+/* Gathers the window, or returns false if there is none. Without a `history`, `risks` is empty. */
+bool window_open(struct maintenance_window *window, const struct run_result *result,
+                 const struct history *history);
+void window_close(struct maintenance_window *window);
+
+/* Writes the time of day of an instant. One before the window counts as its start. */
+const char *window_clock(const struct maintenance_window *window, sim_time at,
+                         char out[REPORT_FIGURE_BYTES]);
+/* Returns the time of day at which the run begins, with 24 hours for midnight. */
+sim_time window_clock_of_run(const struct maintenance_window *window);
+/* Returns how much of a period lies in the run. */
+sim_time window_length_of(const struct maintenance_window *window,
+                          const struct window_period *period);
+/* Returns the time in which any cluster was at risk. */
+sim_time window_time_at_risk(const struct maintenance_window *window);
+/* Returns the sentences with the window's clock times and the number of interrupted VMs. */
+struct report_text window_headline(const struct maintenance_window *window);
+
+#endif

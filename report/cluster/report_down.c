@@ -1,0 +1,399 @@
+/* report/cluster/report_down.c - which VMs were down, for how long, where they ran again, and
+ * what they lost. */
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/cluster/judge_patch.h"
+#include "checks/judge/servers/judge_pcs.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+#include "report/report_private.h"
+#include "report/sections.h"
+#include "report/summary/name_list.h"
+#include "report/summary/teller.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define ROWS_MIN   16U /* Enough rows for the VMs of one host. */
+#define OPEN_ROWS  6U  /* If more VMs never ran again, a long table gives only their names. */
+#define NAMES_TOLD 96U
+
+struct row {
+    const struct outage *outage;
+    /* The failover to a replica during the outage, or NULL. */
+    const struct judge_failover *failover;
+    const char *name;
+    sim_time length;
+};
+
+/* Returns whether an outage belongs in the table. Mere pauses are left to the sections on
+ * migrations and volumes. */
+static bool is_listed(const struct outage *outage)
+{
+    return outage->cause != OUTAGE_PAUSE || outage->restarted;
+}
+
+/* Returns the latest failover to a replica that started the VM during the outage, or NULL. */
+static const struct judge_failover *failover_of(const struct run_result *result,
+                                                const struct outage *outage)
+{
+    const struct judge_replica *replica = judge_replica(result->judge, outage->vm);
+    const struct judge_failover *failover = replica != NULL ? replica->failover : NULL;
+    while (failover != NULL &&
+           (failover->started == SIM_NEVER || failover->started < outage->began ||
+            failover->started > outage->ended)) {
+        failover = failover->earlier;
+    }
+    return failover;
+}
+
+/* Returns the time span of the writes that the row's failover lost, or -1 if it lost none. */
+static sim_time loss_of(const struct row *row)
+{
+    return judge_failover_lost_writes(row->failover) ? row->failover->lost : -1;
+}
+
+/* Returns whether the outage lasted to the end of the run. */
+static bool is_open(const struct row *row)
+{
+    return row->outage->ended == SIM_NEVER;
+}
+
+/* Returns whether the losses of two rows are equal at the precision of the table. */
+static bool lost_the_same(const struct row *a, const struct row *b)
+{
+    char first[REPORT_FIGURE_BYTES], second[REPORT_FIGURE_BYTES];
+    if (loss_of(a) < 0 || loss_of(b) < 0) {
+        return loss_of(a) == loss_of(b);
+    }
+    return strcmp(report_time(loss_of(a), first), report_time(loss_of(b), second)) == 0;
+}
+
+/* Orders rows for qsort, worst first: by lost writes, then by whether the VM is still down, then by
+ * downtime. Start time and name break ties. */
+static int by_harm(const void *first, const void *second)
+{
+    const struct row *a = first;
+    const struct row *b = second;
+    if (!lost_the_same(a, b)) {
+        return loss_of(a) > loss_of(b) ? -1 : 1;
+    }
+    if (is_open(a) != is_open(b)) {
+        return is_open(a) ? -1 : 1;
+    }
+    if (a->length != b->length) {
+        return a->length > b->length ? -1 : 1;
+    }
+    if (a->outage->began != b->outage->began) {
+        return a->outage->began < b->outage->began ? -1 : 1;
+    }
+    return strverscmp(a->name, b->name);
+}
+
+uint32_t report_outage_count(const struct run_result *result)
+{
+    uint32_t count = 0;
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        count += is_listed(o);
+    }
+    return count;
+}
+
+static struct row row_of(const struct run_result *result, const struct outage *outage)
+{
+    return (struct row){outage, failover_of(result, outage),
+                        result->scenario->vms[outage->vm].label.shown,
+                        outage_length(result->judge, outage)};
+}
+
+/* Returns the rows of the listed outages, the worst first. The caller frees the array. */
+static struct row *rows_of(const struct run_result *result, uint32_t count)
+{
+    struct row *rows = calloc(count, sizeof *rows);
+    struct row *row = rows;
+    SIM_ASSERT(rows != NULL);
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        if (is_listed(o)) {
+            *row++ = row_of(result, o);
+        }
+    }
+    qsort(rows, count, sizeof *rows, by_harm);
+    return rows;
+}
+
+/* Adds the cell that says what the VM lost in its outage, such as recent writes or its memory. */
+static void add_loss(struct report_table *table, const struct run_result *result,
+                     const struct row *row)
+{
+    const struct judge_disks *disks = judge_disks(result->judge, row->outage->vm);
+    char figure[REPORT_FIGURE_BYTES];
+    if (loss_of(row) >= 0) {
+        report_cell(table, "%s of writes", report_time(loss_of(row), figure));
+    } else if (is_open(row)) {
+        report_cell(table, "-");
+    } else if (!row->outage->restarted && row->failover == NULL) {
+        report_cell(table, "nothing");
+    } else if (disks->missing + disks->damaged > 0) {
+        report_cell(table, "its memory, and ledger records");
+    } else {
+        report_cell(table, "its memory");
+    }
+}
+
+static void add_row(struct report_table *table, const struct run_result *result,
+                    const struct row *row)
+{
+    const struct scenario_node *nodes = result->scenario->nodes;
+    const struct outage *outage = row->outage;
+    char figure[REPORT_FIGURE_BYTES];
+    report_cell(table, "%s", row->name);
+    report_cell(table, "%s", report_when(result, outage->began, figure));
+    report_cell(table, "%s", is_open(row) ? "to the end" : report_time(row->length, figure));
+    report_cell(table, "%s", nodes[outage->from].label.shown);
+    report_cell(table, "%s", outage->to != SIM_NONE ? nodes[outage->to].label.shown : "-");
+    add_loss(table, result, row);
+    report_row(table, NULL);
+}
+
+static void show_names(struct report_page *page, const char *lead, const char **names,
+                       uint32_t count)
+{
+    struct report_text text = {0};
+    if (count > 0) {
+        report_add(&text, "%s", lead);
+        name_list_add(&text, names, count, NAMES_TOLD);
+        report_add(&text, ".");
+        page->paragraph(page, &text);
+    }
+}
+
+/* Shows the table of outages, and then the names of the VMs that got no row in it. */
+static void show_rows(struct report_page *page, const struct row *rows, uint32_t count)
+{
+    static const char *const headings[] = {"VM", "down at", "for", "from", "to", "lost"};
+    struct report_table *table = report_table_new("lrrlll");
+    const char **names = (const char **)calloc(2 * (size_t)count, sizeof *names);
+    uint32_t most = page->rows_max == SECTION_ROWS ? ROWS_MIN : page->rows_max;
+    uint32_t open = 0;
+    uint32_t shown = 0;
+    /* The counts of VMs without a row: those that ran again, and those that did not. */
+    uint32_t named[2] = {0};
+    sim_time longest_named = 0;
+    SIM_ASSERT(names != NULL);
+
+    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+        report_cell(table, "%s", headings[i]);
+    }
+    report_row(table, NULL);
+
+    for (uint32_t i = 0; i < count; i++) {
+        open += is_open(&rows[i]);
+    }
+    for (const struct row *row = rows; row < rows + count; row++) {
+        if (shown < most && (!is_open(row) || open <= OPEN_ROWS || count <= most)) {
+            add_row(table, page->result, row);
+            shown++;
+        } else {
+            names[(is_open(row) ? count : 0) + named[is_open(row)]++] = row->name;
+            longest_named = is_open(row) ? longest_named : MAX(longest_named, row->length);
+        }
+    }
+
+    if (shown == 0) {
+        report_table_free(table);
+        table = NULL;
+    }
+    page->table(page, table);
+
+    show_names(page, "Down to the end: ", names + count, named[1]);
+    struct report_text lead = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&lead, "Also down, for up to %s: ", report_time(longest_named, figure));
+    show_names(page, lead.bytes, names, named[0]);
+    free((void *)names);
+}
+
+/* Shows the table of outages. It is omitted for a single outage of one cause, without a cluster or
+ * a replica failover, which a sentence has already described. */
+static void show(struct report_page *page)
+{
+    uint32_t count = report_outage_count(page->result);
+    if (count == 0) {
+        return;
+    }
+    struct row *rows = rows_of(page->result, count);
+    if (count > 1 || rows->failover != NULL || rows->outage->was_renewed ||
+        page->result->scenario->vms[rows->outage->vm].cluster != SIM_NONE) {
+        show_rows(page, rows, count);
+    }
+    free(rows);
+}
+
+static sim_time longest_in_migrations(const struct run_result *result)
+{
+    sim_time longest;
+    (void)report_longest_away(result, &longest);
+    for (const struct own_move *m = judge_own_moves(result->judge); m != NULL; m = m->next) {
+        if (m->completed && m->downtime > longest && judge_patch_has_move(result->judge, m)) {
+            longest = m->downtime;
+        }
+    }
+    return longest;
+}
+
+bool report_worst_outage(const struct run_result *result, struct report_worst *out)
+{
+    const sim_time moving_ns = longest_in_migrations(result);
+    *out = (struct report_worst){.lost_ns = -1, .down_ns = -1};
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        const struct row row = row_of(result, o);
+        if (!is_listed(o) && (row.length < SIM_S || (row.length <= moving_ns && !is_open(&row)))) {
+            continue;
+        }
+        out->still_down += is_open(&row);
+        if (loss_of(&row) > out->lost_ns) {
+            out->loser = row.name;
+            out->lost_ns = loss_of(&row);
+        }
+        if (!is_open(&row) && row.length > out->down_ns) {
+            out->vm = row.name;
+            out->down_ns = row.length;
+        }
+    }
+    return out->vm != NULL || out->still_down > 0;
+}
+
+/* Returns whether any fault of the timeline started at or before `at`. */
+static bool follows_fault(const struct run_result *result, sim_time at)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (result->scenario->timeline[i].kind == SCENARIO_FAULT &&
+            judge_action_start(result->judge, i) <= at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a fault of the VM itself has begun the outage. */
+static bool is_crash_by_fault(const struct run_result *result, const struct outage *outage)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        if (item->kind == SCENARIO_FAULT && item_target_vm(item) == outage->vm &&
+            judge_action_start(result->judge, i) == outage->began) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool report_is_intended(const struct run_result *result, const struct outage *outage)
+{
+    const struct judge_vm *vm = judge_vm(result->judge, outage->vm);
+    if (outage->cause != OUTAGE_GUEST) {
+        return outage->cause == OUTAGE_SNAPSHOT || outage->cause == OUTAGE_IMPORT ||
+               (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
+    }
+    if (outage->failed || judge_pc(result->judge, outage->vm)->state_count > 0) {
+        return false;
+    }
+    return outage->ended == SIM_NEVER
+               ? vm->state == JUDGE_VM_OFF && !is_crash_by_fault(result, outage)
+               : result->scenario->vms[outage->vm].cluster == SIM_NONE ||
+                     !follows_fault(result, outage->began);
+}
+
+static void tell_longest_outage(const struct teller *teller, const struct outage *outage)
+{
+    const struct row row = row_of(teller->result, outage);
+    const bool is_down = is_listed(outage);
+    struct report_text text = {0};
+    char length[REPORT_FIGURE_BYTES];
+    char began[REPORT_FIGURE_BYTES];
+    if (sentences_cover_downtime(teller->sentences, row.name, row.length)) {
+        return;
+    }
+    const char *verb = is_down ? "was down for" : "was paused for";
+    report_add(&text, "%s %s %s from %s", row.name, verb, report_time(row.length, length),
+               report_when(teller->result, outage->began, began));
+    const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
+    if (outage->restarted && vm->guest.image != NULL && vm->failover.boot_ns == 0) {
+        report_add(&text, ", not counting its boot");
+    }
+    teller_say_as(teller, &text,
+                  (struct sentence_traits){HARM_INTERRUPTION, row.length, verb, row.name});
+    teller_set_gist(teller, row.name, verb,
+                    is_down ? "were down for up to" : "were paused for up to", row.length, "");
+    teller_count_in(teller, is_down ? TOTAL_DOWN : TOTAL_PAUSED);
+}
+
+void report_tell_longest_outages(const struct teller *teller)
+{
+    const uint32_t count = teller->scenario->vm_count;
+    const struct outage **longest =
+        (const struct outage **)calloc((size_t)count + 1, sizeof(const struct outage *));
+    SIM_ASSERT(longest != NULL);
+    for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
+        const sim_time known =
+            longest[o->vm] != NULL ? outage_length(teller->judge, longest[o->vm]) : SIM_S - 1;
+        if (o->ended != SIM_NEVER && o->ended - o->began > known &&
+            !report_is_intended(teller->result, o)) {
+            longest[o->vm] = o;
+        }
+    }
+    for (uint32_t vm = 0; vm < count; vm++) {
+        if (longest[vm] != NULL) {
+            tell_longest_outage(teller, longest[vm]);
+        }
+    }
+    free((void *)longest);
+}
+
+static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)
+{
+    const struct outage *o = judge_outages(judge);
+    while (o != NULL && (o->vm != vm || o->began > at || o->ended <= at)) {
+        o = o->next;
+    }
+    return o != NULL;
+}
+
+/* Reports a VM that started while a VM of its `start-after` was down. This can happen after a
+ * failover to a lone host, because only a cluster keeps the start order. */
+static void tell_early_start(const struct teller *teller, const struct outage *outage)
+{
+    const struct scenario_vm *vms = teller->scenario->vms;
+    const struct scenario_parts *needed = &vms[outage->vm].failover.start_after;
+    for (uint32_t i = 0; i < needed->count; i++) {
+        if (is_down_at(teller->judge, needed->items[i].index, outage->ended)) {
+            struct report_text text = {0};
+            report_add_subject(&text, vms[outage->vm].label.shown);
+            report_add(&text,
+                       " started while %s was down, because a lone host ignores `start-after`",
+                       vms[needed->items[i].index].label.shown);
+            teller_say(teller, &text);
+            return;
+        }
+    }
+}
+
+/* Reports the VMs that failed over to a node outside any cluster, and started there while a VM of
+ * their `start-after` was down. */
+static void tell(const struct teller *teller)
+{
+    for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
+        if (o->to != SIM_NONE && teller->scenario->nodes[o->to].cluster == SIM_NONE &&
+            failover_of(teller->result, o) != NULL) {
+            tell_early_start(teller, o);
+        }
+    }
+}
+
+const struct report_section report_section_down = {
+    .title = "Who was down", .leads = true, .tell = tell, .show = show};

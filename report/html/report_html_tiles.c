@@ -1,0 +1,273 @@
+/* report/html/report_html_tiles.c - the key figures below the verdict of an HTML report. */
+#include "report/html/report_html_private.h"
+#include "report/summary/order_totals.h"
+
+#include "checks/judge/cluster/judge_patch.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "language/part_labels.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+__attribute__((format(printf, 3, 4))) static void print_figure(const struct html_page *page,
+                                                               const char *value,
+                                                               const char *format, ...)
+{
+    struct report_text label = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(label.bytes, sizeof label.bytes, format, arguments);
+    va_end(arguments);
+    fputs("<div><dt>", page->out);
+    html_text(page->out, label.bytes);
+    fprintf(page->out, "</dt><dd>%s</dd></div>\n", value);
+}
+
+/* Prints a tile for the longest time that a client got no answer. */
+static void print_longest_gap(const struct html_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    struct scenario_part from = {0}, to = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        bool pings = item->kind == SCENARIO_PING;
+        if ((pings || item->kind == SCENARIO_REQUEST) &&
+            judge_ping(page->result->judge, i)->longest_gap > longest) {
+            longest = judge_ping(page->result->judge, i)->longest_gap;
+            from = pings ? item->action.ping.from : item->action.request.from;
+            to = pings ? item->action.ping.to : item->action.request.to;
+        }
+    }
+    if (longest > 0) {
+        print_figure(page, report_time(longest, figure), "longest gap, %s to %s",
+                     part_shown(scenario, from), part_shown(scenario, to));
+    }
+}
+
+/* Prints a tile for the longest disk stall of any VM, if it lasted at least `least`. */
+static void print_longest_stall(const struct html_page *page, sim_time least)
+{
+    const struct scenario *scenario = page->result->scenario;
+    char figure[REPORT_FIGURE_BYTES];
+    sim_time longest = 0;
+    uint32_t vm = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct judge_disks *disks = judge_disks(page->result->judge, i);
+        if (disks->stall_until - disks->stall_from > longest) {
+            longest = disks->stall_until - disks->stall_from;
+            vm = i;
+        }
+    }
+    if (longest >= least) {
+        print_figure(page, report_time(longest, figure), "longest disk stall, %s",
+                     scenario->vms[vm].label.shown);
+    }
+}
+
+/* Prints a tile for the acknowledged values that all workloads together lost, if any. */
+static void print_lost_values(const struct html_page *page)
+{
+    uint64_t lost = 0, owed = 0;
+    for (uint32_t i = 0; i < page->result->scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(page->result->judge, i);
+        if (workload != NULL) {
+            lost += workload->set.lost.count;
+            owed += workload->set.owed;
+        }
+    }
+    if (lost > 0) {
+        struct report_text value = {0};
+        char part[REPORT_FIGURE_BYTES], all[REPORT_FIGURE_BYTES];
+        report_add(&value, "%s of %s", report_count(lost, part), report_count(owed, all));
+        print_figure(page, value.bytes, "acknowledged values lost");
+    }
+}
+
+/* Prints a tile for the service that took longest to be ready again. Returns that time, or 0. */
+static sim_time print_longest_return(const struct html_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    const char *vm = "", *service = "";
+    char figure[REPORT_FIGURE_BYTES];
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        for (uint32_t k = 0; k < scenario->vms[i].guest.program_count; k++) {
+            sim_time took = judge_inside(page->result->judge, i)->services[k].longest_return_ns;
+            if (took > longest) {
+                longest = took;
+                vm = scenario->vms[i].label.shown;
+                service = scenario->vms[i].guest.programs[k].name;
+            }
+        }
+    }
+    if (longest > 0) {
+        print_figure(page, report_time(longest, figure), "until %s/%s was ready again", vm,
+                     service);
+    }
+    return longest;
+}
+
+static void print_outages(const struct html_page *page, const struct report_worst *worst)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (worst->down_ns > print_longest_return(page)) {
+        print_figure(page, report_time(worst->down_ns, figure), "%s, %s",
+                     worst->still_down > 0 ? "longest downtime of those that came back" : "down",
+                     worst->vm);
+    }
+    if (worst->lost_ns >= 0) {
+        print_figure(page, report_time(worst->lost_ns, figure), "of writes lost, %s", worst->loser);
+    }
+    const uint32_t still_down = vm_total_of(page->result, TOTAL_STILL_DOWN, NULL).count;
+    if (still_down > 0) {
+        print_figure(page, report_plural(still_down, "VM", "VMs", figure), "down at the end");
+    }
+}
+
+/* Prints a tile for the longest downtime in a move of a patch. Returns whether a patch has moved
+ * a VM. */
+static bool print_patches(const struct html_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    struct judge_patch worst = {.longest_vm = SIM_NONE};
+    char figure[REPORT_FIGURE_BYTES];
+    uint32_t item = SIM_NONE;
+    for (const struct patched_node *node = judge_patched_nodes(page->result->judge); node != NULL;
+         node = node->next) {
+        struct judge_patch patch;
+        if (node->item != item) {
+            item = node->item;
+            judge_patch(page->result->judge, item, &patch);
+            bool is_worse = patch.moved > 0 && patch.longest_pause >= worst.longest_pause;
+            worst = is_worse ? patch : worst;
+        }
+    }
+    if (worst.longest_vm != SIM_NONE) {
+        print_figure(page, report_time(worst.longest_pause, figure),
+                     "longest downtime in a move of the patch, %s",
+                     scenario->vms[worst.longest_vm].label.shown);
+    }
+    return worst.longest_vm != SIM_NONE;
+}
+
+/* Prints a tile for the longest job of several orders, and returns its total. */
+static struct order_total print_longest_job(const struct html_page *page)
+{
+    const struct order_total job = order_total_longest(page->result);
+    struct report_text name = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    /* Readers would mistake the time of failovers for the downtime. */
+    if (job.until - job.from < SIM_S ||
+        page->result->scenario->timeline[job.first].kind == SCENARIO_FAIL_OVER) {
+        return (struct order_total){0};
+    }
+    order_total_add_name(&name, page->result->scenario, &job);
+    if (job.succeeded < job.count) {
+        report_add(&name, ", of which %u succeeded", job.succeeded);
+    }
+    print_figure(page, report_time(job.until - job.from, figure), "for %s, from first to last",
+                 name.bytes);
+    return job;
+}
+
+/* Prints a tile for that job, and one for the order outside it that took longest. Single migrations are skipped, because they
+ * have their own tiles. A failover shorter than `down_ns` is skipped, because readers would
+ * mistake it for the downtime. */
+static void print_longest_order(const struct html_page *page, sim_time down_ns)
+{
+    const struct scenario *scenario = page->result->scenario;
+    struct report_text label = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    const struct order_total job = print_longest_job(page);
+    sim_time longest = SIM_S - 1;
+
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const bool is_drain = scenario_action_moves_many(item->kind);
+        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup ||
+            order_total_includes(page->result, &job, i)) {
+            continue;
+        }
+
+        const struct scenario_part part = {SCENARIO_ACTION, i};
+        const struct expression_value took = report_value(page->result, part, "duration");
+        const struct expression_value outcome = report_value(page->result, part, "outcome");
+        if (!took.known || took.number <= longest ||
+            (item->kind == SCENARIO_FAIL_OVER && took.number < down_ns)) {
+            continue;
+        }
+
+        longest = took.number;
+        label.length = 0;
+        if (is_drain) {
+            report_add(&label, "%s (%s)", item->name, action_of(item)->word);
+        } else {
+            action_of(item)->subject(&label, scenario, item);
+        }
+        if (outcome.known && strcmp(outcome.word, "succeeded") != 0) {
+            report_add(&label, ", which did not succeed");
+        }
+    }
+
+    if (label.length > 0) {
+        print_figure(page, report_time(longest, figure), "for %s", label.bytes);
+    }
+}
+
+void html_tiles(const struct html_page *page)
+{
+    const struct run_result *result = page->result;
+    const struct scenario *scenario = result->scenario;
+    char figure[REPORT_FIGURE_BYTES];
+    sim_time away;
+    uint32_t longest = report_longest_away(result, &away), held = 0;
+    uint32_t begun = report_migration_count(result);
+
+    fputs("<dl class=\"figures\">\n", page->out);
+    struct report_worst worst;
+    bool was_down = report_worst_outage(result, &worst);
+    print_lost_values(page);
+    print_longest_order(page, worst.down_ns);
+    print_outages(page, &worst);
+    was_down |= print_patches(page);
+
+    const uint32_t unmoved = order_count_unmoved(result);
+    if (unmoved > 0) {
+        print_figure(page, report_plural(unmoved, "VM", "VMs", figure), "did not move");
+    }
+    if (longest != SIM_NONE) {
+        print_figure(page, report_time(away, figure), "%sdowntime%s, %s",
+                     begun > 1 ? "longest " : "", was_down ? " in an ordered move" : "",
+                     report_moved_vm(result, longest));
+    }
+
+    print_longest_gap(page);
+    print_longest_stall(page, was_down ? SIM_S : 1);
+    if (begun == 1 && longest != SIM_NONE && judge_migration(result->judge, longest)->ended) {
+        print_figure(page,
+                     report_time(judge_migration(result->judge, longest)->ended_at -
+                                     judge_action_start(result->judge, longest),
+                                 figure),
+                     "total migration time");
+    }
+
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        struct judge_expectation expectation;
+        judge_expectation(result->judge, i, &expectation);
+        held += expectation.held == TRUTH_TRUE;
+    }
+    if (scenario->expect_count > 0) {
+        snprintf(figure, sizeof figure, "%u of %u", held, scenario->expect_count);
+        print_figure(page, figure, "expectations held");
+    }
+
+    fputs("</dl>\n", page->out);
+}

@@ -1,0 +1,57 @@
+/* report/servers/lost_files.h - puts the files that power cuts put at risk in the order of how much they
+ * matter to a failure, and words them.
+ *
+ *  L1. A file matters if the failed service names it in its error, or if a program reads it or asks
+ *      for it after the boot, unless its name is that of a pid file, a lock, a text log or
+ *      a cache of compiled modules.
+ *  L2. Where operations contradict each other, it must also have been unsynced when one of them was
+ *      acknowledged.
+ *  L3. Files whose paths differ only in numbers or hashes, and that lost the same, are one entry.
+ *  L4. Among files that rank equal otherwise, one comes first that was written during a change and
+ *      was still unsynced when that was acknowledged. The alphabet decides the rest.
+ *  L5. A file that a service only complains about ranks behind one that fits L2. */
+#ifndef ORRERY_REPORT_LOST_FILES_H
+#define ORRERY_REPORT_LOST_FILES_H
+
+#include "checks/judge/judge_evidence.h"
+#include "report/servers/contradiction.h"
+
+#define LOST_FILES_MAX 32U
+
+/* What is known of the failure. */
+struct lost_files_clues {
+    sim_time work_from; /* When the first workload began, or SIM_NEVER. */
+    sim_time until;     /* Later power cuts are left out. */
+    uint32_t vm;        /* The VM of the suspected service, or SIM_NONE. */
+    bool is_confined;   /* That service is what failed, so the files of other VMs do not matter. */
+    bool has_failed;    /* That service has died, is down or is not ready. */
+    bool counts_caches; /* Caches of compiled modules count as content. */
+    const char *error;  /* The error of that service, or "". */
+    const struct contradiction *contradiction;
+};
+
+struct lost_files {
+    uint32_t count;   /* The number of entries. */
+    uint32_t omitted; /* The number of files that are in none of them. */
+    struct lost_file {
+        const struct judge_unsynced *file; /* The one of its kind that matters most. */
+        uint32_t others;                   /* The number of further ones (L3). */
+        uint32_t weight;
+        bool matters, is_named, is_discarded;
+        bool is_found_damaged; /* A program has found it missing or shorter after the boot. */
+        bool is_acknowledged;  /* See L4. */
+    } entries[LOST_FILES_MAX];
+};
+
+void lost_files_of(const struct run_result *result, const struct lost_files_clues *clues,
+                   struct lost_files *out);
+/* Returns the entry that would be first without L4 and L5, or NULL if that is the first one anyway. */
+const struct lost_file *lost_files_tied(const struct lost_files *all);
+/* Appends a whole sentence about an entry. */
+void lost_file_add_sentence(struct report_text *text, const struct scenario *scenario,
+                            const struct lost_file *entry);
+/* Returns a table of the first entries, or NULL if there are none. */
+struct report_table *lost_files_table(const struct scenario *scenario, const struct lost_files *all,
+                                      uint32_t rows_max);
+
+#endif

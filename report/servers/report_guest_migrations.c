@@ -1,0 +1,92 @@
+/* report/servers/report_guest_migrations.c - the last migration that guests reported for each resource. */
+#include "checks/judge/servers/judge_reported.h"
+#include "language/vms/scenario_resources.h"
+#include "language/vms/scenario_vms.h"
+#include "report/report_private.h"
+#include "report/sections.h"
+
+static void tell_move(const struct teller *teller, const char *name,
+                      const struct judge_reported *move)
+{
+    const struct scenario_vm *vms = teller->scenario->vms;
+    struct sentence_traits traits = {.harm = HARM_STUCK};
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+
+    if (move->count > 1) {
+        report_add(&text, "the last of %u migrations", move->count);
+    } else {
+        report_add(&text, "the migration");
+    }
+    report_add(&text, " of %s from %s to %s ", name, vms[move->from_vm].label.shown,
+               vms[move->to_vm].label.shown);
+
+    if (move->step != REPORTED_DONE) {
+        report_add(&text, "was last reported in the step %s", reported_step_words[move->step]);
+    } else if (move->outcome != OUTCOME_SUCCEEDED) {
+        report_add(&text, "%s",
+                   move->outcome == OUTCOME_IN_DOUBT ? "ended in doubt" : "did not succeed");
+        report_end_gist(&text);
+        report_add(&text, ": %s", move->how);
+    } else {
+        report_add(&text, "took %s", report_time(move->ended_at - move->began_at, figure));
+        traits = (struct sentence_traits){.harm = HARM_INTERRUPTION};
+        if (move->resumed_at != SIM_NEVER) {
+            traits.size = move->resumed_at - move->paused_at;
+            report_add(&text, ", with %s of downtime", report_time(traits.size, figure));
+        }
+    }
+
+    report_end_gist(&text);
+    if (move->recoveries > 0) {
+        report_add(&text, "; it made %s to recover",
+                   report_plural(move->recoveries, "attempt", "attempts", figure));
+    }
+
+    teller_say_as(teller, &text, traits);
+    teller_explain(teller, name, "*");
+}
+
+/* Reports each migration as the result of an order, so that it comes before the command that
+ * started it. */
+static void tell(const struct teller *teller)
+{
+    const enum sentence_topic topic = teller->sentences->topic;
+    teller->sentences->topic = TOPIC_ORDER;
+    for (uint32_t i = 0; i < teller->scenario->resource_count; i++) {
+        const struct judge_reported *move = judge_reported(teller->judge, i);
+        if (move->count > 0) {
+            tell_move(teller, teller->scenario->resources[i].name, move);
+        }
+    }
+    teller->sentences->topic = topic;
+}
+
+static void show(struct report_page *page)
+{
+    const struct scenario *scenario = page->result->scenario;
+    for (uint32_t i = 0; i < scenario->resource_count; i++) {
+        const struct judge_reported *move = judge_reported(page->result->judge, i);
+        struct report_text text = {0};
+        if (move->pages == 0 && move->bytes == 0) {
+            continue;
+        }
+        struct report_table *table = report_pre_copy_rounds(
+            page->result, SIM_NONE, move->rounds, move->round_count, page->rows_max > SECTION_ROWS);
+        if (move->stop_copy.round != 0) {
+            report_add_late_round(table, "final", &move->stop_copy, NULL);
+        }
+        if (move->post_copy.round != 0) {
+            report_add_late_round(table, "post-copy", &move->post_copy, NULL);
+        }
+        report_add(&text,
+                   "These are the rounds of %s as %s reported them. Which pages they sent is not "
+                   "known, nor is a figure that is shown as '-'.",
+                   scenario->resources[i].name, scenario->vms[move->from_vm].label.shown);
+        page->table(page, table);
+        page->paragraph(page, &text);
+    }
+}
+
+const struct report_section report_section_guest_migrations = {
+    .title = "Migrations in guests", .tell = tell, .show = show};

@@ -1,0 +1,37 @@
+/* report/servers/service_error.h - finds the line in a service's output that tells why it failed.
+ *
+ *  S1. For an end of a service, only the output since its last start counts.
+ *  S2. Among the lines of the last second before its end, the gravest wins; then one that tells of
+ *      damage; then the latest. Without such a line, the latest earlier one is taken that is an
+ *      error or tells of damage.
+ *  S3. Before an end, the name of a fatal signal counts as a fatal error. */
+#ifndef ORRERY_REPORT_SERVICE_ERROR_H
+#define ORRERY_REPORT_SERVICE_ERROR_H
+
+#include "base/report_text.h"
+#include "checks/judge/servers/judge_services.h"
+#include "records/log_lines.h"
+
+struct service_error {
+    enum log_gravity gravity; /* Below LOG_COMPLAINT if the service has written no error. */
+    bool is_final;            /* The line is from the last second before the service's end. */
+    sim_time at;
+    char message[LOG_LINE_BYTES];
+};
+
+/* Returns the latest end of the service up to `until` that no fault ordered, or NULL. */
+const struct judge_happening *service_last_end(const struct judge *judge, uint32_t vm,
+                                               uint32_t service, sim_time until);
+/* Returns the error before this end of a service. */
+struct service_error service_error_before(const struct judge_happening *end);
+/* Does the same without S3. */
+struct service_error service_error_by_words(const struct judge_happening *end);
+/* Appends the last few lines before this end, each in quotation marks, and returns their number. */
+uint32_t service_error_add_last_lines(struct report_text *text, const struct judge_happening *end);
+/* Returns the service's latest error in this period, in which it may have started several times. */
+struct service_error service_error_between(const struct judge *judge, uint32_t vm, uint32_t service,
+                                           sim_time from, sim_time until);
+/* Appends the message in quotation marks, shortened if it is long. */
+void service_error_add_quoted(struct report_text *text, const char *message);
+
+#endif

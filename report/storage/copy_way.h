@@ -1,0 +1,38 @@
+/* report/storage/copy_way.h - compares the rate of a copy with what the parts of its way can carry.
+ *
+ *  W1. A part is blamed only if the copy has used most of it.
+ *  W2. A part that is slower than the copy was did not carry it alone, and does not count. */
+#ifndef ORRERY_REPORT_COPY_WAY_H
+#define ORRERY_REPORT_COPY_WAY_H
+
+#include "base/report_text.h"
+#include "language/scenario.h"
+
+/* Set `bytes` and `took_ns` first, and then add the parts. All figures are at full scale. */
+struct copy_way {
+    uint64_t bytes; /* 0 if the amount is unknown. */
+    sim_time took_ns;
+    /* The slowest part so far. Its name is `lead` and `name`; `bps` is 0 if there is none. */
+    uint64_t bps;
+    const char *lead, *name;
+};
+
+/* Adds a limit, as the scenario has it. One that is not positive is no limit. */
+void copy_way_add(struct copy_way *way, const struct scenario *scenario, int64_t bps,
+                  const char *lead, const char *name);
+/* Adds the slowest network or line between two machines with these NICs. */
+void copy_way_add_network(struct copy_way *way, const struct scenario *scenario,
+                          const struct scenario_indices *from, const struct scenario_indices *to);
+/* Returns how fast a disk reads or writes in sequence, at the scenario's scale. */
+int64_t copy_way_disk_bps(const struct scenario *scenario, uint32_t disk, bool writes);
+/* Adds that rate. `disk` may be SIM_NONE. */
+void copy_way_add_disk(struct copy_way *way, const struct scenario *scenario, uint32_t disk,
+                       bool writes);
+
+/* Returns whether the copy has used most of its slowest part (W1). */
+bool copy_way_is_full(const struct copy_way *way);
+/* Appends a predicate such as "was limited by the line radio", with the figures. Returns false if
+ * the way has no part. */
+bool copy_way_describe(struct report_text *text, const struct copy_way *way);
+
+#endif

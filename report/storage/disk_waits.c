@@ -1,0 +1,97 @@
+/* report/storage/disk_waits.c - finds dead paths and missing coordinators behind a wait for a disk. */
+#include "report/storage/disk_waits.h"
+
+#include "base/min_max.h"
+#include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_volumes.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
+#include "language/storage/scenario_storage.h"
+#include "language/vms/scenario_vms.h"
+
+#include <string.h>
+
+#define REQUEST_GAP_NS (5 * SIM_S) /* A wait may begin so long after its cause. */
+
+static bool covers_half(struct period vacancy, struct period wait)
+{
+    const sim_time both = min_i64(vacancy.until, wait.until) - max_i64(vacancy.from, wait.from);
+    return both > 0 && both >= (wait.until - wait.from) / 2;
+}
+
+/* Returns the coordinator that a volume lacked during the wait, or SIM_NONE. */
+static uint32_t missed_coordinator(const struct judge *judge, uint32_t index, struct period wait)
+{
+    const struct judge_volume *volume = judge_volume(judge, index);
+    for (const struct volume_event *e = judge_volume_events(judge); e != NULL; e = e->next) {
+        if (e->kind == CSV_RECORD_MOUNTED && e->volume == index &&
+            covers_half((struct period){e->at - e->vacant_ns, e->at}, wait)) {
+            return e->former;
+        }
+    }
+    const bool is_vacant = volume->mounts > 0 && volume->coordinator == SIM_NONE;
+    return is_vacant && covers_half((struct period){volume->vacant_since, SIM_NEVER}, wait)
+               ? volume->former
+               : SIM_NONE;
+}
+
+/* Returns whether a mirror ceased to be healthy around the start of the wait or during it, or has
+ * been offline since. */
+static bool has_lost_health(const struct judge_mirror *mirror, struct period wait)
+{
+    const struct judge_ailment *ailment = mirror->last_ailment;
+    while (ailment != NULL && ailment->from >= wait.until) {
+        ailment = ailment->earlier;
+    }
+    return (ailment != NULL && ailment->from >= wait.from - REQUEST_GAP_NS &&
+            ailment->until > wait.from) ||
+           (mirror->health >= POOL_NO_COPY && wait.until >= mirror->since);
+}
+
+struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, uint32_t node,
+                                struct period wait)
+{
+    const struct scenario *scenario = result->scenario;
+    const struct fault_log log = fault_log_of_judge(result->judge);
+    const struct scenario_vm *there = scenario_vm_on(scenario, vm, node);
+    struct disk_wait cause = {.volume = SIM_NONE, .coordinator = SIM_NONE, .san = SIM_NONE};
+    for (uint32_t i = 0; i < there->disk_count; i++) {
+        const struct scenario_place place = scenario_place_of(scenario, &there->disks[i]);
+        if (place.lun != SIM_NONE && cause.paths == STRUCK_NO_PATH) {
+            cause.san = scenario->luns[place.lun]->san;
+            cause.paths = fault_log_paths(&log, node, cause.san, wait);
+        }
+        for (uint32_t v = 0; v < scenario->volume_count && cause.volume == SIM_NONE; v++) {
+            if (place.name == NULL || strcmp(place.name, scenario->volumes[v]->name) != 0) {
+                continue;
+            }
+            if (scenario_volume_is_on_ceph(scenario->volumes[v])) {
+                cause.is_for_ceph |= has_lost_health(judge_mirror(result->judge, v), wait);
+            } else {
+                cause.coordinator = missed_coordinator(result->judge, v, wait);
+                cause.volume = cause.coordinator != SIM_NONE ? v : SIM_NONE;
+            }
+        }
+    }
+    return cause;
+}
+
+void disk_wait_add(struct report_text *text, const struct scenario *scenario,
+                   const struct disk_wait *cause)
+{
+    if (cause->paths != STRUCK_NO_PATH) {
+        report_add(text, ", after a fault on %s to %s",
+                   cause->paths == STRUCK_ALL_PATHS ? "every path" : "a path",
+                   scenario->sans[cause->san].label.shown);
+    }
+    if (cause->is_for_ceph) {
+        report_add(text, ", while Ceph missed OSDs or monitors");
+    }
+    if (cause->volume != SIM_NONE) {
+        report_add(text, ", while %s waited for a coordinator to replace %s",
+                   scenario->volumes[cause->volume]->label.shown,
+                   scenario->nodes[cause->coordinator].label.shown);
+    }
+}

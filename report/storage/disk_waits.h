@@ -1,0 +1,25 @@
+/* report/storage/disk_waits.h - what a VM's disks waited for, as far as the run shows it. */
+#ifndef ORRERY_REPORT_DISK_WAITS_H
+#define ORRERY_REPORT_DISK_WAITS_H
+
+#include "report/report.h"
+#include "report/storage/fault_log.h"
+
+struct disk_wait {
+    /* A shared volume of the VM that had no coordinator for at least half of the wait, and the
+     * node that had been its coordinator. Both are SIM_NONE if there is none. */
+    uint32_t volume, coordinator;
+    /* An array with a disk of the VM, if faults struck the node's paths to it. */
+    enum struck_paths paths;
+    uint32_t san;
+    bool is_for_ceph; /* Ceph lost OSDs or monitors during the wait. */
+};
+
+/* Finds the causes of a wait of a VM that ran on `node`. */
+struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, uint32_t node,
+                                struct period wait);
+/* Appends the cause as a clause, such as ", after a fault on a path to array", if there is one. */
+void disk_wait_add(struct report_text *text, const struct scenario *scenario,
+                   const struct disk_wait *cause);
+
+#endif

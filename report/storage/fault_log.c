@@ -1,0 +1,173 @@
+/* report/storage/fault_log.c - finds the faults that cut a machine off, or struck its paths to storage. */
+#include "report/storage/fault_log.h"
+
+#include "base/min_max.h"
+#include "checks/judge/facts.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_sites.h"
+#include "language/part_labels.h"
+#include "language/rules/fault_rules.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/scenario_timeline.h"
+#include "report/summary/item_words.h"
+
+static struct period period_by_judge(const void *judge, uint32_t item)
+{
+    const char *how = NULL;
+    return (struct period){judge_action_start(judge, item), judge_action_end(judge, item, &how)};
+}
+
+struct fault_log fault_log_of_judge(const struct judge *judge)
+{
+    return (struct fault_log){judge_scenario(judge), period_by_judge, judge};
+}
+
+/* ---- machines that are cut off ---- */
+
+/* Returns a fault that kept a link down for at least half of `wait`, or NULL. */
+static const struct scenario_fault *fault_that_downed(const struct fault_log *log, uint32_t link,
+                                                      struct period wait)
+{
+    const struct scenario_part part = {SCENARIO_LINK, link};
+    for (uint32_t i = 0; i < log->scenario->item_count; i++) {
+        const struct scenario_item *item = &log->scenario->timeline[i];
+        const struct scenario_fault *fault = &item->action.fault;
+        if (item->kind != SCENARIO_FAULT ||
+            !(fault_has_part(&fault->cut, part) || (fault->value[FAULT_DOWN] != QUANTITY_ABSENT &&
+                                                    fault_has_part(&fault->links, part)))) {
+            continue;
+        }
+        const struct period down = log->period_of(log->context, i);
+        /* The item of a crash without `for` ends at once, and its harm stays. */
+        const sim_time until =
+            down.until > down.from ? min_i64(down.until, wait.until) : wait.until;
+        if (down.from < wait.until &&
+            until - max_i64(down.from, wait.from) >= (wait.until - wait.from) / 2) {
+            return fault;
+        }
+    }
+    return NULL;
+}
+
+bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log,
+                           struct scenario_part machine, uint32_t network, struct period wait)
+{
+    const struct scenario *scenario = log->scenario;
+    const struct scenario_fault *fault = NULL;
+    const struct scenario_link *link = NULL;
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < scenario->link_count; i++) {
+        const struct scenario_link *each = &scenario->links[i];
+        if (each->machine.kind == machine.kind && each->machine.index == machine.index &&
+            each->network == network) {
+            fault = fault_that_downed(log, i, wait);
+            if (fault == NULL) {
+                return false;
+            }
+            link = each;
+            count++;
+        }
+    }
+    if (link == NULL) {
+        return false;
+    }
+
+    if (count > 1) {
+        report_add(text, "all its links to %s were down", scenario->networks[network].label.shown);
+    } else if (fault->written == SCENARIO_FAULT_SWITCH && link->at_switch != SIM_NONE) {
+        report_add(text, "its only link, %s, is on the switch %s, which was down", link->name,
+                   scenario->switches[link->at_switch].name);
+    } else {
+        report_add(text, "its link %s was down", link->name);
+    }
+    return true;
+}
+
+/* ---- paths to storage ---- */
+
+struct path {
+    uint32_t node, san, controller, network;
+};
+
+static bool is_its_array(struct path path, struct scenario_part machine)
+{
+    return (machine.kind == SCENARIO_SAN && machine.index == path.san) ||
+           (machine.kind == SCENARIO_CONTROLLER && machine.index == path.controller);
+}
+
+static bool has_its_array(struct path path, const struct scenario_parts *machines)
+{
+    for (uint32_t i = 0; i < machines->count; i++) {
+        if (is_its_array(path, machines->items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool strikes(const struct scenario *scenario, const struct scenario_item *item,
+                    struct path path)
+{
+    const struct scenario_fault *fault = &item->action.fault;
+    const struct scenario_part node = {SCENARIO_NODE, path.node};
+    if (item->kind == SCENARIO_POWER) {
+        return item_role_of(item) != ITEM_HEALS && is_its_array(path, item->action.power.machine);
+    }
+    if (fault->target == SCENARIO_FAULT_MACHINE) {
+        return has_its_array(path, &fault->machines);
+    }
+    if (fault->target == SCENARIO_FAULT_PAIR) {
+        return (fault->over == SIM_NONE || fault->over == path.network) &&
+               ((fault_has_part(&fault->between, node) && has_its_array(path, &fault->others)) ||
+                (fault_has_part(&fault->others, node) && has_its_array(path, &fault->between)));
+    }
+    const struct scenario_part ends[] = {node, {SCENARIO_CONTROLLER, path.controller}};
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
+        const uint32_t link = scenario_link_find(scenario, ends[i], path.network);
+        if (link != SIM_NONE && fault_concerns_link(scenario, fault, link)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool was_struck(const struct fault_log *log, struct path path, struct period wait)
+{
+    const struct scenario *scenario = log->scenario;
+    const sim_time since = wait.from - scenario_path_wait(&scenario->sans[path.san]);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->kind != SCENARIO_FAULT && item->kind != SCENARIO_POWER) {
+            continue;
+        }
+        const struct period struck = log->period_of(log->context, i);
+        const bool flaps =
+            item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_FLAP] != QUANTITY_ABSENT;
+        if (struck.from < wait.until && (flaps ? struck.until : struck.from) >= since &&
+            strikes(scenario, item, path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum struck_paths fault_log_paths(const struct fault_log *log, uint32_t node, uint32_t san,
+                                  struct period wait)
+{
+    const struct scenario_san *array = &log->scenario->sans[san];
+    uint32_t paths = 0;
+    uint32_t struck = 0;
+    for (uint32_t controller = 0; controller < array->controllers; controller++) {
+        for (uint32_t i = 0; i < array->portals.count; i++) {
+            const struct path path = {node, san, array->first_controller + controller,
+                                      array->portals.items[i]};
+            paths++;
+            struck += was_struck(log, path, wait);
+        }
+    }
+    if (struck == 0) {
+        return STRUCK_NO_PATH;
+    }
+    return struck < paths ? STRUCK_SOME_PATHS : STRUCK_ALL_PATHS;
+}

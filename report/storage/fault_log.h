@@ -1,0 +1,36 @@
+/* report/storage/fault_log.h - answers which faults struck a part while something waited.
+ *
+ * The report and `orrery explain` name such a cause only if this module finds it. Each gives it the
+ * times at which the items of the timeline began and ended in the run. */
+#ifndef ORRERY_REPORT_FAULT_LOG_H
+#define ORRERY_REPORT_FAULT_LOG_H
+
+#include "base/report_text.h"
+#include "language/scenario.h"
+
+struct judge;
+
+struct period {
+    sim_time from, until; /* SIM_NEVER if it did not begin, or did not end. */
+};
+
+struct fault_log {
+    const struct scenario *scenario;
+    struct period (*period_of)(const void *context, uint32_t item);
+    const void *context;
+};
+
+struct fault_log fault_log_of_judge(const struct judge *judge);
+
+/* Returns whether a node or client had no link on a network for at least half of `wait`. If so,
+ * appends why, as in "its only link, desk/lan, is on the switch lan/1, which was down". */
+bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log,
+                           struct scenario_part machine, uint32_t network, struct period wait);
+
+enum struck_paths { STRUCK_NO_PATH, STRUCK_SOME_PATHS, STRUCK_ALL_PATHS };
+/* Returns how many paths between a node and an array were struck by the faults that began during
+ * `wait`, or so shortly before it that the node had not yet given the path up. */
+enum struck_paths fault_log_paths(const struct fault_log *log, uint32_t node, uint32_t san,
+                                  struct period wait);
+
+#endif

@@ -1,0 +1,121 @@
+/* report/storage/report_empty_reads.c - warns of reads that put no load on the storage.
+ *
+ * A host answers a read of an unallocated block of a dynamic disk from its block table, in no time.
+ * A real guest seldom reads such blocks, so a load that does is lighter than its `rate` says. */
+#include "base/json_output.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "language/expression/expectation_reads.h"
+#include "language/vms/scenario_vms.h"
+#include "report/caveats/empty_work.h"
+#include "report/sections.h"
+
+/* The text names VMs of which at least this share of the reads found no data. */
+#define TOLD_FROM_PERCENT 10U
+
+static bool has_dynamic_disk(const struct scenario_vm *vm)
+{
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (scenario_as_grows(vm->disks[i].as)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns how many reads of the VM found no data. */
+static uint64_t empty_reads(const struct run_result *result, uint32_t vm)
+{
+    return has_dynamic_disk(&result->scenario->vms[vm])
+               ? judge_disks(result->judge, vm)->instant_reads
+               : 0;
+}
+
+bool empty_work_reads_nothing(const struct run_result *result, struct scenario_part vm)
+{
+    const struct judge_disks *disks = judge_disks(result->judge, vm.index);
+    return 2 * empty_reads(result, vm.index) > disks->done;
+}
+
+/* Returns whether the run is about the load on its storage: an expectation reads a figure that
+ * depends on that load, or nothing else happens. */
+static bool is_about_load(const struct run_result *result)
+{
+    static const char *const figures[] = {"io.latency*", "io.done", "io.read", "busy"};
+    bool is_read = result->scenario->item_count == 0;
+    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+        is_read |= any_expectation_reads(result->scenario, ANY_PART, figures[i]);
+    }
+    return is_read;
+}
+
+static void show(struct report_page *page)
+{
+    const struct run_result *result = page->result;
+    uint64_t empty = 0, reads = 0, most = 0;
+    uint32_t count = 0;
+    const char *name = NULL;
+
+    for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
+        const uint64_t own = empty_reads(result, vm), all = judge_disks(result->judge, vm)->reads;
+        if (report_percent(own, all) >= TOLD_FROM_PERCENT) {
+            empty += own;
+            reads += all;
+            count++;
+            name = own > most ? result->scenario->vms[vm].label.shown : name;
+            most = own > most ? own : most;
+        }
+    }
+    if (count == 0 || (page->rows_max == SECTION_ROWS && !is_about_load(result))) {
+        return;
+    }
+
+    struct report_text text = {0};
+    char others[REPORT_FIGURE_BYTES];
+    report_add(&text, "%u%% of the reads of %s", (unsigned)report_percent(empty, reads), name);
+    if (count > 1) {
+        report_add(&text, " and %s", report_plural(count - 1, "other VM", "other VMs", others));
+    }
+    report_add(
+        &text,
+        " found no data on a dynamic disk and did not reach the storage. For the "
+        "full load, give the disk `used` data, and set the `start` of `io` to where they begin.");
+    page->paragraph(page, &text);
+}
+
+static const struct report_field vm_fields[] = {
+    {"vm", FIELD_TEXT, "The VM.", NULL, false},
+    {"reads", FIELD_INTEGER, "All its reads.", NULL, false},
+    {"without_data", FIELD_INTEGER, "Those that found no data.", NULL, false},
+    {0},
+};
+
+static const struct report_field fields[] = {
+    {"empty_reads", FIELD_OBJECTS,
+     "VMs that read unallocated blocks of dynamic disks. Such reads never reach the storage.",
+     vm_fields, true},
+    {0},
+};
+
+static void json(json_t *document, const struct run_result *result)
+{
+    json_t *array = json_array();
+    for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
+        if (empty_reads(result, vm) > 0) {
+            json_array_append_new(
+                array, json_pack("{s:s, s:I, s:I}", "vm", result->scenario->vms[vm].name, "reads",
+                                 (json_int_t)judge_disks(result->judge, vm)->reads, "without_data",
+                                 (json_int_t)empty_reads(result, vm)));
+        }
+    }
+    if (json_array_size(array) > 0) {
+        json_object_set(document, "empty_reads", array);
+    }
+    json_decref(array);
+}
+
+const struct report_section report_section_empty_reads = {
+    .title = "Reads without data",
+    .show = show,
+    .json = json,
+    .fields = fields,
+};

@@ -1,0 +1,15 @@
+/* report/summary/name_list.h - many names in few words: "db, hv1..hv5 and web2". */
+#ifndef ORRERY_REPORT_NAME_LIST_H
+#define ORRERY_REPORT_NAME_LIST_H
+
+#include "base/report_text.h"
+
+/* Appends a list of names. It sorts `names` in place, drops duplicates, and writes three or more
+ * names with consecutive numbers as a range. After `most` entries it gives only the number of
+ * remaining names. */
+void name_list_add(struct report_text *text, const char **names, uint32_t count, uint32_t most);
+
+/* Removes repeated names, and sorts all but the first. Returns how many are left. */
+uint32_t name_list_keep_different(const char **names, uint32_t count);
+
+#endif

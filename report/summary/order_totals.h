@@ -1,0 +1,45 @@
+/* report/summary/order_totals.h - the orders of a run, summed up by family.
+ *
+ * Drains, returns, patches and shutdowns form the family of maintenance. Live and quick
+ * migrations form another. Every other action is a family of its own. */
+#ifndef ORRERY_REPORT_ORDER_TOTALS_H
+#define ORRERY_REPORT_ORDER_TOTALS_H
+
+#include "report/report.h"
+
+/* Returns whether the item is an order of the scenario's own that has begun. Steps of drains and
+ * checkups are not, and neither is a `power` that injects a fault. */
+bool order_has_begun(const struct run_result *result, uint32_t item);
+/* Returns whether such an order has failed, was refused, or had not ended when the run did. An
+ * order that the scenario has cancelled has not failed. */
+bool order_has_failed(const struct run_result *result, uint32_t item);
+/* Appends the name of an order, such as "the drain of node1". */
+void order_add_name(struct report_text *text, const struct scenario *scenario, uint32_t item);
+/* Returns how many different VMs an order should have moved and did not. */
+uint32_t order_count_unmoved(const struct run_result *result);
+
+struct order_total {
+    uint32_t count, succeeded;
+    uint32_t first;       /* The item of the first order. */
+    bool is_mixed;        /* The orders are of different actions. */
+    sim_time from, until; /* From the first start to the last end, or to the end of the run. */
+    sim_time longest_ns, summed_ns;
+};
+
+/* Returns the total of the family to which an order belongs that has begun. */
+struct order_total order_total_of(const struct run_result *result, uint32_t item);
+/* Returns the total of the family of maintenance, whose count may be 0. */
+struct order_total order_total_of_maintenance(const struct run_result *result);
+/* Returns the total that took longest among those of several orders that form one job. Its count
+ * is 0 if there is none. */
+struct order_total order_total_longest(const struct run_result *result);
+bool order_total_includes(const struct run_result *result, const struct order_total *total,
+                          uint32_t item);
+/* Appends the number and the kind of the orders, such as "2 patches". */
+void order_total_add_name(struct report_text *text, const struct scenario *scenario,
+                          const struct order_total *total);
+/* Appends a clause such as "2 patches took 15 min from first to last". */
+void order_total_add(struct report_text *text, const struct scenario *scenario,
+                     const struct order_total *total);
+
+#endif

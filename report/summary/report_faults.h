@@ -1,0 +1,13 @@
+/* report/summary/report_faults.h - words the faults of a scenario with records/fault_words.h. */
+#ifndef ORRERY_REPORT_REPORT_FAULTS_H
+#define ORRERY_REPORT_REPORT_FAULTS_H
+
+#include "records/fault_words.h"
+
+struct scenario;
+
+/* Appends what the fault of a timeline item does or did, and to whom. */
+void report_add_fault_in(struct report_text *text, const struct scenario *scenario, uint32_t item,
+                         enum fault_tense tense);
+
+#endif

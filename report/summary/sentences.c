@@ -1,0 +1,355 @@
+/* report/summary/sentences.c - sorts and joins the sentences of a report. */
+#include "report/summary/sentences.h"
+
+#include "report/summary/name_list.h"
+#include "sim/assert.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The most entries in a list of names, without harm and with it. A range is one entry. */
+#define NAMES_TOLD  8U
+#define HARMED_TOLD 48U
+
+/* ---- collecting ---- */
+
+/* Returns the properties that measure a kind of harm, or NULL. */
+static const char *properties_of(enum harm harm)
+{
+    switch (harm) {
+    case HARM_INTERRUPTION:
+    case HARM_STILL_DOWN:
+        return PROPERTIES_OF_DOWNTIME;
+    case HARM_LOST_DATA:
+        return "@(ledger.*|replica.lost*)";
+    case HARM_UNPROTECTED:
+    case HARM_AT_RISK:
+        return "@(health|copies*|degraded*|offline*|replica.!(lost*))";
+    default:
+        return NULL;
+    }
+}
+
+void sentences_add(struct sentences *all, const struct report_text *text,
+                   struct sentence_traits traits)
+{
+    if (all->count == all->capacity) {
+        all->capacity = (2 * all->capacity) + 32;
+        struct sentence *items = realloc(all->items, all->capacity * sizeof *items);
+        SIM_ASSERT(items != NULL);
+        all->items = items;
+    }
+    struct arena *arena = &all->arena;
+    const char *whole = arena_print(arena, "%s", text->bytes);
+    const char *subject = arena_copy(arena, whole, text->subject_length);
+    const bool has_own_figures = traits.like != NULL;
+    const bool has_gist = text->gist_length > 0;
+    traits.name = has_own_figures ? arena_print(arena, "%s", traits.name) : subject;
+    traits.like =
+        has_own_figures ? arena_print(arena, "%s", traits.like) : whole + text->subject_length;
+    all->items[all->count] =
+        (struct sentence){.text = whole,
+                          .traits = traits,
+                          .said = all->count,
+                          .topic = all->topic,
+                          .item = all->item,
+                          .item_index = all->item_index,
+                          .gist = {has_gist ? arena_copy(arena, whole, text->gist_length) : whole,
+                                   has_gist && text->subject_length == 0},
+                          .has_own_figures = has_own_figures};
+    all->count++;
+    if (all->item != NULL) {
+        sentences_explain(all, all->item, "*");
+    }
+    if (properties_of(traits.harm) != NULL) {
+        sentences_explain(all, subject, properties_of(traits.harm));
+        sentences_explain(all, traits.name, properties_of(traits.harm));
+    }
+}
+
+struct sentence *sentences_last(struct sentences *all)
+{
+    SIM_ASSERT(all->count > 0);
+    return &all->items[all->count - 1];
+}
+
+void sentences_add_subject(struct sentences *all, const char *name)
+{
+    struct sentence *last = sentences_last(all);
+    struct sentence_subject *subject = arena_alloc(&all->arena, sizeof *subject);
+    *subject = (struct sentence_subject){last->subjects, name};
+    last->subjects = subject;
+    if (properties_of(last->traits.harm) != NULL) {
+        sentences_explain(all, name, properties_of(last->traits.harm));
+    }
+}
+
+struct explanation *sentences_explain(struct sentences *all, const char *name,
+                                      const char *properties)
+{
+    struct sentence *last = sentences_last(all);
+    struct explanation *explanation = arena_alloc(&all->arena, sizeof *explanation);
+    *explanation = (struct explanation){
+        .next = last->explanations,
+        .name = name,
+        .properties = properties,
+        .downtime_ns = last->traits.harm == HARM_INTERRUPTION ? last->traits.size : 0};
+    last->explanations = explanation;
+    return explanation;
+}
+
+void sentences_set_gist(struct sentences *all, const char *gist, const char *of_many)
+{
+    struct sentence *last = sentences_last(all);
+    last->gist = (struct gist){.text = arena_print(&all->arena, "%s", gist)};
+    last->gist_of_many = of_many != NULL ? arena_print(&all->arena, "%s", of_many) : NULL;
+}
+
+void sentences_close(struct sentences *all)
+{
+    free(all->items);
+    arena_close(&all->arena);
+}
+
+/* ---- questions ---- */
+
+bool sentence_explains(const struct sentence *sentence, const char *name, const char *property,
+                       struct gist *gist)
+{
+    bool explains = false;
+    *gist = (struct gist){0};
+    for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
+        if (strcmp(e->name, name) == 0 && fnmatch(e->properties, property, FNM_EXTMATCH) == 0) {
+            explains = true;
+            *gist = gist->text == NULL ? e->gist : *gist;
+        }
+    }
+    return explains;
+}
+
+/* Returns whether the sentence says that `vm` was down for nearly `ns`, or longer. */
+static bool states_downtime(const struct sentence *sentence, const char *vm, sim_time ns)
+{
+    /* Volumes and fence agents time a pause by records of their own. */
+    const sim_time nearly_ns = ns - (ns / 50);
+    for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
+        if (e->downtime_ns >= nearly_ns && strcmp(e->name, vm) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool are_alike(const struct sentence *a, const struct sentence *b)
+{
+    return a->traits.harm == b->traits.harm && strcmp(a->traits.like, b->traits.like) == 0;
+}
+
+/* Returns whether `own` is the sentence whose text is kept when it is joined with similar ones. */
+static bool stands_for_its_like(const struct sentences *all, const struct sentence *own)
+{
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (are_alike(each, own) && (each->traits.size > own->traits.size ||
+                                     (each->traits.size == own->traits.size && each < own))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns)
+{
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (states_downtime(each, vm, ns) &&
+            (each->traits.harm == HARM_INTERRUPTION || !all->will_be_joined ||
+             !each->has_own_figures || stands_for_its_like(all, each))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- sorting ---- */
+
+/* Returns the rank of a sentence's harm. A wait weighs as much as a downtime of its length. */
+static enum harm rank_of(const struct sentence *sentence)
+{
+    if (sentence->traits.harm == HARM_WAIT) {
+        return HARM_INTERRUPTION;
+    }
+    return sentence->traits.harm > HARM_AT_RISK ? sentence->traits.harm : HARM_NONE;
+}
+
+static int by_harm(const void *first, const void *second)
+{
+    const struct sentence *a = first;
+    const struct sentence *b = second;
+    if (rank_of(a) != rank_of(b)) {
+        return rank_of(a) > rank_of(b) ? -1 : 1;
+    }
+    if (rank_of(a) != HARM_NONE && a->traits.size != b->traits.size) {
+        return a->traits.size > b->traits.size ? -1 : 1;
+    }
+    return a->said < b->said ? -1 : 1;
+}
+
+void sentences_sort(struct sentences *all)
+{
+    if (all->count > 0) {
+        qsort(all->items, all->count, sizeof *all->items, by_harm);
+    }
+}
+
+void sentences_tell(struct sentences *all, void (*line)(void *context, const char *text),
+                    void *context)
+{
+    sentences_sort(all);
+    for (uint32_t i = 0; i < all->count; i++) {
+        line(context, all->items[i].text);
+    }
+    sentences_close(all);
+}
+
+/* ---- joining ---- */
+
+/* Sentences that are alike. */
+struct likes {
+    struct sentence *first, *greatest;
+    uint32_t count;
+    bool sizes_differ;
+    const char **names; /* Their different names; that of `first` comes first. */
+    uint32_t name_count;
+};
+
+static int by_likeness(const void *first, const void *second)
+{
+    const struct sentence *a = *(const struct sentence *const *)first;
+    const struct sentence *b = *(const struct sentence *const *)second;
+    const int order = a->traits.harm != b->traits.harm ? (int)a->traits.harm - (int)b->traits.harm
+                                                       : strcmp(a->traits.like, b->traits.like);
+    return order != 0 ? order : (a > b) - (a < b);
+}
+
+/* Links each sentence to the next one that is like it. */
+static void link_likes(struct sentences *all)
+{
+    struct sentence **sorted =
+        (struct sentence **)arena_alloc(&all->arena, (all->count + 1) * sizeof(struct sentence *));
+    for (uint32_t i = 0; i < all->count; i++) {
+        sorted[i] = &all->items[i];
+    }
+    qsort((void *)sorted, all->count, sizeof(struct sentence *), by_likeness);
+    for (uint32_t i = 0; i + 1 < all->count; i++) {
+        sorted[i]->next_alike = are_alike(sorted[i], sorted[i + 1]) ? sorted[i + 1] : NULL;
+    }
+}
+
+static bool belongs_to(const struct sentence *each, const struct sentence *first)
+{
+    return each == first || (!each->is_joined && !each->is_cause &&
+                             (!first->is_cause || each->traits.size <= first->traits.size));
+}
+
+/* Finds the sentences from likes->first on that are like it, and drops its exact duplicates. */
+static void find_likes(struct likes *likes)
+{
+    const struct sentence *first = likes->greatest = likes->first;
+    for (struct sentence *each = likes->first; each != NULL; each = each->next_alike) {
+        if (!belongs_to(each, first)) {
+            continue;
+        }
+        if (each > first && each->subjects == NULL && strcmp(each->text, first->text) == 0 &&
+            strcmp(each->traits.name, first->traits.name) == 0) {
+            each->is_joined = true;
+            continue;
+        }
+        const bool lists_subjects = each->has_own_figures && each->subjects != NULL;
+        for (const struct sentence_subject *s = each->subjects; lists_subjects && s != NULL;
+             s = s->next) {
+            likes->names[likes->name_count++] = s->name;
+        }
+        if (!lists_subjects) {
+            likes->names[likes->name_count++] = each->traits.name;
+        }
+        likes->count++;
+        likes->sizes_differ |= each->traits.size != first->traits.size;
+        likes->greatest = each->traits.size > likes->greatest->traits.size ? each : likes->greatest;
+    }
+    likes->name_count = name_list_keep_different(likes->names, likes->name_count);
+}
+
+static void add_others(struct report_text *text, const struct likes *likes)
+{
+    const enum harm harm = likes->first->traits.harm;
+    const uint32_t most = harm > HARM_NONE ? HARMED_TOLD : NAMES_TOLD;
+    if (likes->name_count == 1 && !likes->sizes_differ) {
+        report_add(text, "; there were %u such events", likes->count);
+    } else if (!likes->sizes_differ && likes->first->subjects == NULL) {
+        /* Equal losses may come with other downtimes and other numbers of bytes. */
+        report_add(text, "; %s ", harm == HARM_LOST_DATA ? "data were also lost by" : "likewise");
+        name_list_add(text, likes->names + 1, likes->name_count - 1, most);
+    } else {
+        report_add(text, "; it %s ",
+                   harm == HARM_LOST_DATA ? "lost the most among"
+                   : harm > HARM_NONE     ? "is the worst of"
+                                          : "is the longest of");
+        if (likes->name_count == 1 || likes->first->subjects != NULL) {
+            report_add(text, "%u such events%s", likes->count,
+                       likes->name_count > 1 ? ", of " : "");
+        }
+        if (likes->name_count > 1) {
+            name_list_add(text, likes->names, likes->name_count, most);
+        }
+    }
+}
+
+/* Returns the sentence that stands for likes->first and those like it, and marks them as
+ * joined. */
+static struct sentence join(struct sentences *all, struct likes *likes)
+{
+    find_likes(likes);
+    const enum harm harm = likes->first->traits.harm;
+    const bool is_pair = likes->count == 2 && likes->name_count == 2 &&
+                         (!likes->greatest->has_own_figures || harm == HARM_UNPROTECTED ||
+                          harm == HARM_AT_RISK || harm == HARM_WAIT);
+    if (likes->count < 3 && !is_pair) {
+        return *likes->first;
+    }
+    for (struct sentence *each = likes->first->next_alike; each != NULL; each = each->next_alike) {
+        each->is_joined |= belongs_to(each, likes->first);
+    }
+    struct sentence joined = *likes->greatest;
+    struct report_text text = {0};
+    report_add(&text, "%s", joined.text);
+    add_others(&text, likes);
+    joined.text = arena_print(&all->arena, "%s", text.bytes);
+    if (joined.gist_of_many != NULL && likes->name_count > 1) {
+        joined.gist = (struct gist){
+            .text = arena_print(&all->arena, "%u VMs %s", likes->name_count, joined.gist_of_many)};
+    }
+    return joined;
+}
+
+void sentences_join(struct sentences *all)
+{
+    size_t name_count = all->count;
+    for (uint32_t i = 0; i < all->count; i++) {
+        for (const struct sentence_subject *s = all->items[i].subjects; s != NULL; s = s->next) {
+            name_count++;
+        }
+    }
+    const char **names = (const char **)calloc(name_count + 1, sizeof *names);
+    uint32_t kept = 0;
+    SIM_ASSERT(names != NULL);
+    link_likes(all);
+    for (uint32_t i = 0; i < all->count; i++) {
+        if (!all->items[i].is_joined) {
+            const struct sentence joined =
+                join(all, &(struct likes){.first = &all->items[i], .names = names});
+            all->items[kept++] = joined;
+        }
+    }
+    all->count = kept;
+    free((void *)names);
+}

@@ -1,0 +1,28 @@
+/* testbed/run/observers/way_witness.h - writes `net.way_cut` whenever the way from a client to a VM is cut or
+ * restored. records/reachability.h reads that.
+ *
+ *  W1. Every client with power that has a way to a VM counts, whether or not it sends anything. The
+ *      witness of a cluster counts only if the timeline has traffic from it to a VM.
+ *  W2. A VM without such a client has one way for each of its networks, which is cut if no other
+ *      node could reach the VM there.
+ *  W3. The ways lead to the node on which the VM began to run last. While an earlier instance still
+ *      runs elsewhere, a way that reaches that one is open too.
+ *  W4. The witness changes nothing in a run: its records are of detail, and it arms no event in a
+ *      simulated run. It does no work before the first fault or binding that can cut a way. */
+#ifndef ORRERY_TESTBED_WAY_WITNESS_H
+#define ORRERY_TESTBED_WAY_WITNESS_H
+
+#include "testbed/world/world.h"
+
+struct scenario_fault;
+struct way_witness;
+
+/* Creates the witness in the world's arena. */
+struct way_witness *way_witness_new(struct world *world);
+/* Looks at all ways again, after a fault has begun, changed or ended. */
+void way_witness_hear_fault(struct way_witness *witness, const struct scenario_fault *fault);
+/* Looks at all ways for the last time, at the end of the run. */
+void way_witness_finish(struct way_witness *witness);
+void way_witness_close(struct way_witness *witness);
+
+#endif

@@ -1,0 +1,333 @@
+/* testbed/run/timeline/default_end.c - looks past the end of a run in copies of the process. */
+#include "testbed/run/timeline/default_end.h"
+
+#include "base/child_process.h"
+#include "base/min_max.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/expectations/unrest.h"
+#include "checks/judge/facts.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "language/expression/expectation_reads.h"
+#include "language/expression/expected_harm.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_end.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+#include "sim/assert.h"
+#include "testbed/run/run.h"
+#include "testbed/run/timeline/timeline.h"
+#include "testbed/run/timeline/timeline_branch.h"
+#include "testbed/world/world.h"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+#define LOOK_NS SIM_S
+/* Past a written end, a copy may run this many events, and a tenth of those of the run. */
+#define SPARE_EVENTS 300000U
+
+/* What a copy has found at its end. It lies in memory that the copy shares with the run. */
+struct ending {
+    bool is_complete;
+    bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
+    sim_time at;
+    uint32_t stopped_vm; /* The result of find_stopped_vm. */
+    struct judge_expectation expectations[];
+};
+
+static size_t ending_bytes(const struct scenario *scenario)
+{
+    return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation));
+}
+
+/* Returns whether the cluster is reacting, or a replica has an overdue cycle. */
+static bool has_unrest(const struct judge *judge)
+{
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        const struct judge_replica *replica = judge_replica(judge, vm);
+        if (replica != NULL && replica->failover == NULL &&
+            judge_now(judge) > judge_replica_overdue_at(replica, 0)) {
+            return true;
+        }
+    }
+
+    struct report_text ignored = {0};
+    return unrest_find(judge, UNREST_REACTIONS, &ignored);
+}
+
+static sim_time latest_end(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    const sim_time wait_ns = unrest_settled_time(scenario) + unrest_timeout(scenario);
+    return min_i64(max_i64(run_now(run), unrest_noticed_by(judge)) + wait_ns,
+                   timeline_at_most(run_timeline(run)));
+}
+
+/* ---- in a copy ---- */
+
+/* Runs until the world has settled, but at least until `from`. */
+static void settle(struct run *run, sim_time from, struct ending *ending)
+{
+    const struct judge *judge = run_judge(run);
+    const sim_time settled_ns = unrest_settled_time(judge_scenario(judge));
+    const sim_time latest = latest_end(run);
+    sim_time end = max_i64(from, run_now(run) + settled_ns);
+
+    uint64_t events_max = UINT64_MAX;
+    timeline_resume(run_timeline(run), latest);
+    if (!scenario_end_is_default(&judge_scenario(judge)->end)) { /* D5 */
+        (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
+        events_max = run_events(run) + (run_events(run) / 10) + SPARE_EVENTS;
+    }
+
+    while (run_events(run) < events_max && run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {
+        if (has_unrest(judge)) {
+            ending->has_unrest = true;
+            end = max_i64(end, run_now(run) + settled_ns);
+        } else if (run_now(run) + LOOK_NS >= end) {
+            run_move_end(run, min_i64(end, latest));
+        }
+    }
+}
+
+/* Returns a VM that has gone down after `since` without a limit on its outages, or SIM_NONE. */
+static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        const struct scenario_part vm = {SCENARIO_VM, o->vm};
+        if (o->began > since && outage_length(judge, o) >= SIM_S &&
+            !outage_is_switched_off(judge, o) && !any_expectation_reads(scenario, vm, "away*") &&
+            !any_expectation_reads(scenario, vm, "longest-pause") &&
+            !any_expectation_reads(scenario, ANY_PART, "longest-gap")) {
+            return o->vm;
+        }
+    }
+    return SIM_NONE;
+}
+
+static void judge_copy(struct run *run, sim_time from, struct ending *ending)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    const sim_time first_end = run_now(run);
+    run_leave_outputs(run);
+    if (from != SIM_NEVER) {
+        settle(run, from, ending);
+    }
+
+    run_judge_end(run);
+    ending->at = run_now(run);
+    ending->stopped_vm = find_stopped_vm(judge, first_end);
+    ending->has_unrest |= has_unrest(judge);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        ending->has_unrest |= judge_disks_stalled(judge, vm) != 0;
+    }
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        judge_expectation(judge, i, &ending->expectations[i]);
+    }
+    ending->is_complete = true;
+}
+
+/* ---- in the run ---- */
+
+/* Returns how the run would end once it has settled after `from`, or at once for SIM_NEVER. The
+ * caller unmaps the result. */
+static struct ending *try_ending(struct run *run, sim_time from)
+{
+    struct ending *ending = mmap(NULL, ending_bytes(judge_scenario(run_judge(run))),
+                                 PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    SIM_ASSERT(ending != MAP_FAILED);
+
+    const pid_t copy = child_process_start_or_complain(SIGKILL);
+    if (copy == 0) {
+        if (child_process_mute()) {
+            judge_copy(run, from, ending);
+        }
+        _exit(0);
+    }
+    if (copy > 0) {
+        (void)child_process_wait(copy);
+    }
+    return ending;
+}
+
+/* Returns whether a fault has started, or an order has left something unsettled. */
+static bool is_disturbed(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (item_role_of(&scenario->timeline[i]) == ITEM_BREAKS &&
+            judge_action_start(judge, i) != SIM_NEVER) {
+            return true;
+        }
+    }
+    return scenario->cluster_count > 0 && has_unrest(judge);
+}
+
+/* Returns whether a VM is down, and the file expects that (D2). */
+static bool has_expected_outage(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct outage *outage = judge_lasting_outage(judge, vm);
+        if (outage != NULL && !outage_is_switched_off(judge, outage) &&
+            scenario_expects_harm(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct reads {
+    bool work;    /* A sum of routine work. */
+    bool figures; /* Any quantity. */
+};
+
+static void note_read(void *context, struct scenario_part part, const struct property_row *property)
+{
+    struct reads *reads = context;
+    (void)part;
+    reads->work |= property->finality == FINAL_WORK;
+    reads->figures |= property->type == PROPERTY_QUANTITY;
+}
+
+/* Returns an expectation for which the late end has to replace the early one, or NULL (D1 to D3). */
+static const struct scenario_expect *find_change(const struct scenario *scenario,
+                                                 const struct ending *early,
+                                                 const struct ending *late)
+{
+    const struct scenario_expect *changed = NULL;
+    bool fails = false;
+    bool spoils_work = false;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct judge_expectation *before = &early->expectations[i];
+        const struct judge_expectation *after = &late->expectations[i];
+        if (before->held == after->held) {
+            continue;
+        }
+
+        struct reads reads = {0};
+        expectation_each_read(&scenario->expect[i], note_read, &reads);
+        const bool is_open = before->is_open || after->is_open;
+        if (expectation_needs_harm(&scenario->expect[i])) {
+            if (before->held == TRUTH_TRUE) {
+                return NULL;
+            }
+        } else if (reads.work && !is_open) {
+            spoils_work |= before->held == TRUTH_TRUE;
+        } else if (is_open || early->has_unrest || late->has_unrest || !reads.figures) {
+            changed = changed != NULL ? changed : &scenario->expect[i];
+            fails |= after->held != TRUTH_TRUE;
+        }
+    }
+    return fails || !spoils_work ? changed : NULL;
+}
+
+static bool may_change_later(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    return judge_scenario(judge)->expect_count > 0 && latest_end(run) > run_now(run) &&
+           !has_expected_outage(judge);
+}
+
+static void describe_stop(struct report_text *hidden, const struct scenario *scenario,
+                          const struct ending *late)
+{
+    if (late->is_complete && late->stopped_vm != SIM_NONE) {
+        report_add(hidden, "%s is down", scenario->vms[late->stopped_vm].label.shown);
+    }
+}
+
+sim_time default_end_later(struct run *run, struct report_text *hidden)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    if (!is_disturbed(judge) || !may_change_later(run)) {
+        return SIM_NEVER;
+    }
+
+    /* Only a finished run shows which values are open. */
+    struct ending *early = try_ending(run, SIM_NEVER);
+    bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run);
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        is_pending |= early->expectations[i].is_open;
+    }
+
+    sim_time later = early->is_complete ? SIM_NEVER : latest_end(run);
+    if (early->is_complete && is_pending) {
+        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        if (!late->is_complete) {
+            later = latest_end(run);
+        } else if (late->at > early->at && find_change(scenario, early, late) != NULL) {
+            later = late->at;
+        } else {
+            describe_stop(hidden, scenario, late);
+        }
+        munmap(late, ending_bytes(scenario));
+    }
+    munmap(early, ending_bytes(scenario));
+    return later;
+}
+
+static bool has_pc(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].guest.machine == SCENARIO_PC) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a VM has left its first node, and has a rule by which its cluster may move it back. */
+static bool may_fail_back(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if ((vm->ha.node_rule != NULL || vm->failover.failback_ns > 0) &&
+            judge_vm(judge, i)->state == JUDGE_VM_RUNNING && judge_vm(judge, i)->node != vm->node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_react(const struct judge *judge)
+{
+    return may_fail_back(judge) ||
+           (is_disturbed(judge) &&
+            (unrest_noticed_by(judge) > judge_now(judge) || has_unrest(judge)));
+}
+
+void written_end_examine(struct run *run, struct report_text *hidden)
+{
+    const struct judge *judge = run_judge(run);
+    const struct scenario *scenario = judge_scenario(judge);
+    if (scenario->sweep.source != NULL || has_pc(scenario) || !may_change_later(run) ||
+        !may_react(judge)) {
+        return;
+    }
+
+    struct ending *early = try_ending(run, SIM_NEVER);
+    bool passes = early->is_complete;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        passes &= early->expectations[i].held == TRUTH_TRUE;
+    }
+
+    if (passes) {
+        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        const struct scenario_expect *changed =
+            late->is_complete ? find_change(scenario, early, late) : NULL;
+        if (changed != NULL) {
+            report_add(hidden, "`%s` no longer holds", changed->text);
+        } else {
+            describe_stop(hidden, scenario, late);
+        }
+        munmap(late, ending_bytes(scenario));
+    }
+    munmap(early, ending_bytes(scenario));
+}

@@ -1,0 +1,33 @@
+/* testbed/run/timeline/default_end.h - decides whether a run without `end` goes on for a pending reaction.
+ *
+ * A cluster may react minutes after a fault. So at the default end, copies of the process judge
+ * the expectations twice: at once, and when the world has settled. The run itself is not touched.
+ *
+ *  D1. The run goes on only if that changes the result of an expectation that denies a harm.
+ *      Otherwise it keeps the figures and the hash of the early end.
+ *  D2. It does not go on if the file expects a harm that is there now.
+ *  D3. A figure that changes only because the run is longer is no reason to go on.
+ *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets what stopped
+ *      the copy.
+ *  D5. An end that the file has written stays. The copies then only find a caveat, so they start no
+ *      further item, and have a budget of events. Sweeps and emulated PCs get no such copies. */
+#ifndef ORRERY_TESTBED_DEFAULT_END_H
+#define ORRERY_TESTBED_DEFAULT_END_H
+
+#include "base/report_text.h"
+#include "sim/types.h"
+
+struct run;
+
+/* Returns the later end of a run that has just reached its default end, or SIM_NEVER if it is
+ * over. In that case `hidden` may get a clause about a later harm, such as "db is down". */
+sim_time default_end_later(struct run *run, struct report_text *hidden);
+
+/* Appends such a clause for a run that has just reached its written end (D5). An expectation that
+ * no longer holds on the settled world comes first. */
+void written_end_examine(struct run *run, struct report_text *hidden);
+/* Does that, and keeps the clause for a caveat. A command that reports the verdict of a whole
+ * scenario calls this between run_go and run_finish. */
+void run_look_past_end(struct run *run);
+
+#endif

@@ -1,0 +1,292 @@
+#include "testbed/run/timeline/health_check.h"
+
+#include "base/min_max.h"
+#include "checks/judge/servers/judge_servers.h"
+#include "language/timeline/scenario_expect.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
+#include "testbed/agents/agents.h"
+#include "testbed/run/timeline/timeline_branch.h"
+#include "testbed/run/timeline/timeline_item.h"
+
+#include <string.h>
+
+#define POLL_NS   (100 * SIM_MS)
+#define PAUSE_NS  SIM_S
+#define DOUBLINGS 3U /* How often the pause is doubled, once per round. */
+/* Of a longer output, the first and the last half of so many bytes are recorded. */
+#define OUTPUT_BYTES 800U
+
+/* The command of one guest. */
+struct command {
+    struct command *next;
+    uint32_t vm;
+    const struct scenario_healthy *as;
+    struct agent_job job;
+    char output[OUTPUT_BYTES];
+    size_t length; /* That of the whole output. */
+};
+
+struct health_check {
+    struct timeline *timeline;
+    struct world *world;
+    struct command *commands;
+    enum { AWAITS_FAULTS, AWAITS_SERVICES, PAUSES, ASKS, IS_OVER } state;
+    sim_time shortest_ns, longest_ns; /* Of the timeouts. */
+    sim_time began_at, round_at;
+    uint32_t round;
+};
+
+static void say(const struct health_check *check, const struct command *command,
+                enum guest_health event, int64_t status, const char *text)
+{
+    char line[RECORD_TEXT_MAX + 1];
+    agents_say(check->world->agents, GUEST_HEALTH, check->world->vm_specs[command->vm].origin,
+               (const int64_t[]){event, status}, agent_clean(text, strlen(text), line));
+}
+
+static void say_of_all(const struct health_check *check, enum guest_health event, const char *text)
+{
+    for (const struct command *each = check->commands; each != NULL; each = each->next) {
+        say(check, each, event, 0, text);
+    }
+}
+
+/* ---- an attempt ---- */
+
+/* Returns where a byte of the output is kept. The second half of the buffer is a ring. */
+static size_t place_of(size_t offset)
+{
+    const size_t half = OUTPUT_BYTES / 2;
+    return offset < half ? offset : half + (offset % half);
+}
+
+static void keep_output(struct agent_job *job, bool is_error, const char *bytes, size_t length)
+{
+    struct command *command = job->context;
+    (void)is_error;
+    for (size_t i = 0; i < length; i++) {
+        command->output[place_of(command->length++)] = bytes[i];
+    }
+}
+
+/* The next poll finds that the job has ended. */
+static void ignore_end(struct agent_job *job)
+{
+    (void)job;
+}
+
+static void start_attempt(const struct health_check *check, struct command *command)
+{
+    struct agents *agents = check->world->agents;
+    agents_forget(agents, &command->job);
+    command->length = 0;
+    command->job =
+        (struct agent_job){.vm = command->vm,
+                           .origin = check->world->vm_specs[command->vm].origin,
+                           .command = agents_command(agents, command->vm, command->as->run, NULL),
+                           .hears = keep_output,
+                           .ended = ignore_end,
+                           .context = command};
+    agents_run(agents, &command->job);
+}
+
+static bool has_succeeded(const struct command *command)
+{
+    return command->job.state == JOB_EXITED && command->job.status == 0;
+}
+
+/* Records the lines between two offsets of the output, without their indentation. */
+static void say_lines(const struct health_check *check, const struct command *command, size_t from,
+                      size_t to)
+{
+    char line[OUTPUT_BYTES + 1];
+    size_t length = 0;
+    for (size_t at = from; at <= to; at++) {
+        line[length] = command->output[place_of(at)];
+        if (at < to && line[length] != '\n') {
+            length += length > 0 || (unsigned char)line[0] > ' ';
+        } else if (length > 0) {
+            line[length] = '\0';
+            say(check, command, GUEST_HEALTH_LINE, 0, line);
+            length = 0;
+        }
+    }
+}
+
+static void say_failed_attempt(const struct health_check *check, const struct command *command)
+{
+    say(check, command, GUEST_HEALTH_ATTEMPT_FAILS,
+        command->job.state == JOB_EXITED ? (int64_t)command->job.status : -1, "");
+    if (command->length <= OUTPUT_BYTES) {
+        say_lines(check, command, 0, command->length);
+        return;
+    }
+    say_lines(check, command, 0, OUTPUT_BYTES / 2);
+    say(check, command, GUEST_HEALTH_LINE, 0, "...");
+    say_lines(check, command, command->length - (OUTPUT_BYTES / 2), command->length);
+}
+
+/* ---- the steps ---- */
+
+/* Returns whether the check has to wait for an item (H1). */
+static bool awaits_item(const struct health_check *check, sim_time now)
+{
+    const struct scenario *scenario = check->world->scenario;
+    if (scenario->end.kind == SCENARIO_END_AT || now >= scenario->end.at_most_ns) {
+        return false;
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct timeline_item *item = &check->timeline->items[i];
+        const struct scenario_exec *exec = scenario_exec_of(&scenario->timeline[i]);
+        const bool is_due =
+            sim_event_time(check->world->sim, item->event) < scenario->end.at_most_ns;
+        if (timeline_is_pending(item) &&
+            (!item->fired || scenario->timeline[i].kind == SCENARIO_FAULT
+                 ? is_due
+                 : exec != NULL && exec->repairs)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void begin(struct health_check *check, sim_time now)
+{
+    struct report_text why = {0};
+    (void)timeline_branch(check->timeline, &(struct timeline_branch){.calls_off_all = true});
+    check->began_at = now;
+    check->state = AWAITS_SERVICES;
+    say_of_all(check, GUEST_HEALTH_BEGINS, "");
+    if (judge_servers_are_hindered(check->timeline->judge, &why)) {
+        say_of_all(check, GUEST_HEALTH_NOT_JUDGED, why.bytes);
+        check->state = IS_OVER;
+    }
+}
+
+/* Gives up the attempts that have taken too long. Returns whether any goes on. */
+static bool round_goes_on(const struct health_check *check, sim_time now)
+{
+    bool goes_on = false;
+    for (struct command *each = check->commands; each != NULL; each = each->next) {
+        const bool is_open = each->job.state == JOB_WAITS || each->job.state == JOB_RUNS;
+        if (is_open && now - check->round_at >= each->as->timeout_ns / 2) {
+            agents_cancel(check->world->agents, &each->job);
+            each->job.state = JOB_LOST;
+        } else {
+            goes_on |= is_open;
+        }
+    }
+    return goes_on;
+}
+
+static void conclude(const struct health_check *check, const struct command *command, sim_time now)
+{
+    const struct judge *judge = check->timeline->judge;
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    enum guest_health outcome = GUEST_HEALTH_NOT_JUDGED;
+    if (has_succeeded(command)) {
+        outcome = GUEST_HEALTH_HELD;
+    } else if (judge_servers_are_hindered(judge, &text) ||
+               judge_servers_have_skip_reason(judge, &text)) {
+        outcome = GUEST_HEALTH_NOT_JUDGED;
+    } else if (now - check->began_at < command->as->timeout_ns) {
+        report_add(&text, "the `healthy` of another guest failed first");
+    } else {
+        outcome = GUEST_HEALTH_FAILED;
+        report_add(&text, "the `healthy` of %s did not succeed in %s without faults",
+                   check->world->scenario->vms[command->vm].name,
+                   report_time(command->as->timeout_ns, figure));
+    }
+    say(check, command, outcome, 0, text.bytes);
+}
+
+/* Records the attempts that have failed, and then gives the verdict or schedules the next round. */
+static void end_round(struct health_check *check, sim_time now)
+{
+    sim_time limit = SIM_NEVER;
+    for (const struct command *each = check->commands; each != NULL; each = each->next) {
+        if (!has_succeeded(each)) {
+            say_failed_attempt(check, each);
+            limit = min_i64(limit, check->began_at + each->as->timeout_ns);
+        }
+    }
+    if (limit != SIM_NEVER && now < limit) {
+        check->round_at = min_i64(now + (PAUSE_NS << min_i64(check->round++, DOUBLINGS)), limit);
+        check->state = PAUSES;
+        return;
+    }
+    for (const struct command *each = check->commands; each != NULL; each = each->next) {
+        conclude(check, each, now);
+    }
+    check->state = IS_OVER;
+}
+
+bool health_check_goes_on(struct health_check *check)
+{
+    if (check == NULL) {
+        return false;
+    }
+    const sim_time now = sim_now(check->world->sim);
+    struct report_text ignored = {0};
+    check->timeline->has_looked_ahead = check->timeline->end_armed = true;
+    if (check->state == AWAITS_FAULTS && !awaits_item(check, now)) {
+        begin(check, now);
+    }
+    if (check->state == AWAITS_SERVICES &&
+        (now - check->began_at >= check->shortest_ns / 2 ||
+         !judge_servers_are_unready(check->timeline->judge, &ignored))) {
+        check->state = PAUSES;
+    }
+    if (check->state == PAUSES && now >= check->round_at) {
+        check->state = ASKS;
+        check->round_at = now;
+        for (struct command *each = check->commands; each != NULL; each = each->next) {
+            start_attempt(check, each);
+        }
+    } else if (check->state == ASKS && !round_goes_on(check, now)) {
+        end_round(check, now);
+    }
+    if (check->state != IS_OVER) {
+        sim_event_arm(check->world->sim, check->timeline->end_event, now + POLL_NS);
+    }
+    return check->state != IS_OVER;
+}
+
+/* ---- creation and destruction ---- */
+
+struct health_check *health_check_new(struct timeline *timeline)
+{
+    struct world *world = timeline->world;
+    struct health_check check = {.timeline = timeline, .world = world, .shortest_ns = SIM_NEVER};
+    for (uint32_t vm = world->scenario->vm_count; vm-- > 0;) {
+        const struct scenario_healthy *as = &world->scenario->vms[vm].guest.healthy;
+        if (as->run != NULL) {
+            struct command *command = arena_alloc(&world->arena, sizeof *command);
+            *command = (struct command){.next = check.commands, .vm = vm, .as = as};
+            check.commands = command;
+            check.shortest_ns = min_i64(check.shortest_ns, as->timeout_ns);
+            check.longest_ns = max_i64(check.longest_ns, as->timeout_ns);
+        }
+    }
+    return check.commands != NULL
+               ? memcpy(arena_alloc(&world->arena, sizeof check), &check, sizeof check)
+               : NULL;
+}
+
+sim_time health_check_overtime(const struct health_check *check)
+{
+    return check != NULL ? 2 * check->longest_ns : 0;
+}
+
+void health_check_close(struct health_check *check)
+{
+    if (check == NULL) {
+        return;
+    }
+    for (struct command *each = check->commands; each != NULL; each = each->next) {
+        agents_forget(check->world->agents, &each->job);
+    }
+    check->state = IS_OVER;
+}

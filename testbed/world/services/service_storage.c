@@ -1,0 +1,36 @@
+/* testbed/world/services/service_storage.c - the storage service, on nodes that reach a disk of a VM;
+ * world_storage.c and world_sans.c fill in its settings. */
+#include "language/hosts/scenario_machines.h"
+#include "testbed/world/services/node_services.h"
+
+/* Returns the machine's storage settings after setting a node's disk timeout in them, or NULL if it
+ * has no volumes and is in no cluster. */
+static const void *settings_of(struct world *world, struct scenario_part machine)
+{
+    struct storage_settings *settings = &world_machine(world, machine)->storage;
+    if (machine.kind == SCENARIO_NODE) {
+        settings->timeout_ns = world->scenario->nodes[machine.index].disk_timeout_ns;
+    }
+    bool clustered =
+        machine.kind == SCENARIO_NODE && world->scenario->nodes[machine.index].cluster != SIM_NONE;
+    return settings->volume_count > 0 || clustered ? settings : NULL;
+}
+
+static void *start(struct world_machine *machine, const void *settings)
+{
+    struct storage_settings own = *(const struct storage_settings *)settings;
+    own.has_rebooted = machine_incarnation(machine->machine) > 1;
+    return storage_service_start(machine->rt, &own);
+}
+
+static void check(struct rt *rt, const void *running)
+{
+    storage_service_check(rt, running);
+}
+
+const struct node_service node_service_storage = {
+    .name = "storage",
+    .settings = settings_of,
+    .start = start,
+    .check = check,
+};

@@ -1,0 +1,66 @@
+#include "testbed/world/storage/backup_starts.h"
+
+#include "base/clock_time.h"
+#include "base/min_max.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/backup_jobs.h"
+#include "language/timeline/action.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+
+static sim_time start_of_window(const struct scenario *scenario)
+{
+    sim_time first = SIM_NEVER;
+    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->trigger == SCENARIO_AT &&
+            action_has(item, ACTION_PAUSES_NODE | ACTION_SHUTS_DOWN)) {
+            first = min_i64(first, item->at_ns);
+        }
+    }
+    return first != SIM_NEVER ? first : 0;
+}
+
+/* Inserts the starts of a job into a sorted list. */
+static void add_job(struct arena *arena, const struct scenario *scenario,
+                    const struct scenario_backup_job *job, struct backup_start **link)
+{
+    const char **names = (const char **)arena_alloc(arena, (job->vms.count + 1) * sizeof *names);
+    for (uint32_t i = 0; i < job->vms.count; i++) {
+        names[i] = scenario->vms[job->vms.items[i]].name;
+    }
+
+    const int64_t day = scenario->window_date != NULL ? calendar_parse_date(scenario->window_date)
+                                                      : CALENDAR_NO_DAY;
+    const int64_t clock = clock_time_parse(scenario->window_start) / CLOCK_MINUTE_NS;
+    /* A job of the window's first minute has its first lock before the first migration begins. */
+    const sim_time begin = start_of_window(scenario) - 1;
+    for (int64_t minute = 1 - CALENDAR_DAY_MINUTES; minute < CALENDAR_DAY_MINUTES; minute++) {
+        const sim_time at = begin + (minute * CLOCK_MINUTE_NS);
+        while (*link != NULL && (*link)->at <= at) {
+            link = &(*link)->next;
+        }
+        if (calendar_is_due(&job->schedule, day, clock + minute)) {
+            struct backup_start *start = arena_alloc(arena, sizeof *start);
+            *start = (struct backup_start){*link, at, job->vm_ns, names};
+            *link = start;
+        }
+    }
+}
+
+const struct backup_start *backup_starts_of(struct arena *arena, const struct scenario *scenario,
+                                            uint32_t node)
+{
+    if (scenario->nodes[node].cluster == SIM_NONE || scenario->window_start == NULL) {
+        return NULL;
+    }
+
+    const struct scenario_cluster *cluster = &scenario->clusters[scenario->nodes[node].cluster];
+    struct backup_start *first = NULL;
+    for (uint32_t i = 0; i < cluster->backup_job_count; i++) {
+        if (cluster->backup_jobs[i].node == SIM_NONE || cluster->backup_jobs[i].node == node) {
+            add_job(arena, scenario, &cluster->backup_jobs[i], &first);
+        }
+    }
+    return first;
+}

@@ -1,0 +1,18 @@
+/* testbed/world/storage/world_initiators.h - records what guests do with the LUNs that are presented to
+ * them. For other LUNs, these functions do nothing. */
+#ifndef ORRERY_TESTBED_WORLD_INITIATORS_H
+#define ORRERY_TESTBED_WORLD_INITIATORS_H
+
+#include "testbed/world/world.h"
+
+void world_add_initiators(struct world *world, uint32_t lun);
+/* Counts a command whose status has been sent. */
+void world_count_guest_command(struct world *world, uint32_t lun,
+                               const struct scsi_command *command);
+/* Records a PERSISTENT RESERVE OUT that took effect. `list` has its parameters. */
+void world_record_guest_reservation(struct world *world, uint32_t lun,
+                                    const struct scsi_command *command, const uint8_t *list);
+/* Records the totals of each guest, at the end of the run. */
+void world_record_initiators(struct world *world, uint32_t lun);
+
+#endif

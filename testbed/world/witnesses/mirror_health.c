@@ -1,0 +1,155 @@
+/* testbed/world/witnesses/mirror_health.c - the one definition of a mirror's health, and of the states of drives.
+ *
+ * The health is what the latest coordinator has found, minus the drives of nodes that have lost
+ * power since. It therefore changes before the cluster notices a crash, and is also defined
+ * while there is no coordinator. */
+#include "cluster/pool/ceph.h"
+#include "language/hosts/scenario_clusters.h"
+#include "testbed/world/storage/world_mirrors.h"
+
+static struct world_machine *node_with(const struct world_pool *pool, uint32_t drive)
+{
+    return world_machine(pool->world,
+                         pool->cluster->nodes.items[pool->layout.drives[drive].member]);
+}
+
+/* Returns whether the pool's cluster, or Ceph's monitors, have had quorum, and no running node has
+ * it now. */
+static bool has_lost_quorum(struct world_pool *pool)
+{
+    const struct scenario_parts *nodes = &pool->cluster->nodes;
+    bool has_quorum = false;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const struct world_machine *node = world_machine(pool->world, nodes->items[i]);
+        pool->with_quorum &= ~((uint32_t)!machine_is_on(node->machine) << i);
+        has_quorum |= (pool->with_quorum >> i & 1) != 0 && !node->frozen;
+    }
+    pool->has_formed |= has_quorum;
+    return pool->has_formed && !has_quorum;
+}
+
+/* Notes whether enough of Ceph's monitors have power. */
+static void count_monitors(struct world_pool *pool)
+{
+    const struct scenario_parts *nodes = &pool->cluster->nodes;
+    uint32_t powered = 0;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        powered |= (uint32_t)machine_is_on(world_machine(pool->world, nodes->items[i])->machine)
+                   << i;
+    }
+    if (!pool->are_monitors_off) {
+        pool->monitors_off_since = sim_now(pool->world->sim);
+    }
+    pool->are_monitors_off = !ceph_is_quorum(pool->cluster->pool.ceph.monitor_set, powered);
+}
+
+/* Returns the health of a mirror on Ceph, which is `health` unless that blocks its requests. */
+static enum pool_health health_on_ceph(const struct world_mirror *mirror, enum pool_health health,
+                                       bool lacks_quorum)
+{
+    struct drive_set acting = {{0}};
+    if (lacks_quorum || mirror->pool->are_monitors_off) {
+        return POOL_NO_MONITORS;
+    }
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        drive_set_put(
+            &acting, i,
+            mirror->states[i] == POOL_DRIVE_CURRENT ||
+                (mirror->states[i] == POOL_DRIVE_STALE && !drive_set_has(&mirror->blank, i)));
+    }
+    return health < POOL_NO_COPY && pool_fewest_copies(mirror->layout, mirror->shape, &acting) <
+                                        mirror->shape->min_size
+               ? POOL_BELOW_MIN_SIZE
+               : health;
+}
+
+/* Computes a mirror's health and its smallest number of copies, and records them if they have
+ * changed. */
+static void say_health(struct world_mirror *mirror, bool lacks_cluster)
+{
+    struct drive_set in_use = {{0}}, in_reach = {{0}};
+    uint32_t present = 0, expected = 0;
+    enum pool_health health = mirror->found;
+
+    for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+        const bool is_on = machine_is_on(node_with(mirror->pool, i)->machine),
+                   holds = mirror->shape->held[i] > 0;
+        enum pool_drive_state *state = &mirror->states[i];
+        *state = !is_on && *state < POOL_DRIVE_RETIRED ? POOL_DRIVE_MISSING : *state;
+        const bool answers =
+            is_on && (*state <= POOL_DRIVE_STALE || *state == POOL_DRIVE_IN_MAINTENANCE);
+        drive_set_put(&in_use, i, *state == POOL_DRIVE_CURRENT);
+        drive_set_put(&in_reach, i,
+                      *state == POOL_DRIVE_CURRENT ||
+                          (answers && drive_set_has(&mirror->current, i)));
+        present += answers;
+        expected += holds || (*state != POOL_DRIVE_RETIRED && *state != POOL_DRIVE_NOT_ADDED);
+        health = holds && *state == POOL_DRIVE_MISSING && health < POOL_DEGRADED ? POOL_DEGRADED
+                                                                                 : health;
+    }
+
+    const uint32_t copies = pool_fewest_copies(mirror->layout, mirror->shape, &in_use);
+    if (scenario_pool_is_ceph(&mirror->pool->cluster->pool)) {
+        health = health_on_ceph(mirror, health, lacks_cluster);
+    } else if (2 * present < expected) {
+        health = POOL_NO_QUORUM;
+    } else if (copies == 0 && !pool_covers(mirror->layout, mirror->shape, &in_reach)) {
+        health = POOL_NO_COPY;
+    } else if (health < POOL_NO_COPY && lacks_cluster) {
+        health = POOL_NO_CLUSTER;
+    }
+
+    if (health != mirror->said_health || copies != mirror->said_copies) {
+        const int64_t values[] = {health, copies, mirror->shape->copies};
+        world_say(mirror->world, RUN_MIRROR_STATE,
+                  world_origin_of(mirror->world, mirror->shape->name), 0, values,
+                  mirror->shape->name);
+        mirror->said_health = health;
+        mirror->said_copies = copies;
+    }
+}
+
+/* Records a drive's state and usage if they have changed. The state is the highest enum
+ * pool_drive_state that any mirror gives the drive. */
+static void say_drive(struct world_pool *pool, uint32_t drive)
+{
+    const struct pool_layout *layout = &pool->layout;
+    const uint64_t slab_bytes = layout->slab_sectors * POOL_SECTOR_BYTES;
+    struct said_drive now = {.is_said = true, .slots = pool_held_slots(layout, drive)},
+                      *said = &pool->said[drive];
+    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+        const enum pool_drive_state state = world_pool_mirror(pool, i)->states[drive];
+        now.state = state > now.state ? state : now.state;
+    }
+    if (!said->is_said || now.state != said->state || now.slots != said->slots) {
+        const int64_t values[] = {now.state, (int64_t)(layout->drives[drive].slots * slab_bytes),
+                                  (int64_t)(now.slots * slab_bytes)};
+        world_say(pool->world, RUN_POOL_DRIVE, node_with(pool, drive)->origin, 0, values,
+                  layout->drives[drive].name);
+        *said = now;
+    }
+}
+
+void world_tell_health(struct world_pool *pool)
+{
+    const bool lacks_cluster = has_lost_quorum(pool);
+    if (scenario_pool_is_ceph(&pool->cluster->pool)) {
+        count_monitors(pool);
+    }
+    for (uint32_t i = 0; i < pool->layout.mirror_count; i++) {
+        say_health(world_pool_mirror(pool, i), lacks_cluster);
+    }
+    for (uint32_t i = 0; i < pool->layout.drive_count; i++) {
+        say_drive(pool, i);
+    }
+}
+
+void world_tell_pool_of(struct world *world, struct scenario_part machine)
+{
+    const uint32_t cluster =
+        machine.kind == SCENARIO_NODE ? world->scenario->nodes[machine.index].cluster : SIM_NONE;
+    struct world_pool *pool = cluster != SIM_NONE ? world_pool_of(world, cluster) : NULL;
+    if (pool != NULL) {
+        world_tell_health(pool);
+    }
+}
