@@ -98,3 +98,4 @@ expect_exit 0 "$orrery" run ignored.yaml --set 'end={at: 10s}' --set 'expect=[we
     --set 'timeline=[{at: 15us, power: {machine: web, do: power-off}}, {at: 115us, power: {machine: web, do: power-on}}]'
 
 expect_exit 0 "$orrery" run "$root/tests/cluster/replica/given-back.yaml"
+expect_exit 0 "$orrery" run "$root/tests/cluster/replica/cancelled-move.yaml"

@@ -359,6 +359,15 @@ static void change_site(struct world_replica *replica, uint32_t site, bool has_m
     take_life(replica, site, false);
 }
 
+/* Returns whether the VM is on at a site, whoever owns it. Its migration can then still fail, and
+ * the VM go on writing there. */
+static bool has_instance(const struct world_replica *replica, uint32_t site)
+{
+    bool is_filled = false;
+    (void)world_find_instance(replica->world, vm_of(replica)->replica.site_vms[site], &is_filled);
+    return is_filled;
+}
+
 /* Follows the cuts at the sites of a job, and the moves of its VM. */
 static void follow_job(struct world_replica *replica, enum replica_record kind,
                        const int64_t *values, const char *text)
@@ -370,8 +379,7 @@ static void follow_job(struct world_replica *replica, enum replica_record kind,
 
     if (kind == REPLICA_RECEIVED || (kind == REPLICA_OPENED && values[3] != 0)) {
         site->cut = values[2];
-    } else if (strcmp(step, REPLICA_STEP_LOCK) == 0 &&
-               !world_is_on_at_site(replica->world, vm_of(replica)->replica.site_vms[number])) {
+    } else if (strcmp(step, REPLICA_STEP_LOCK) == 0 && !has_instance(replica, number)) {
         replica->parting_cut = replica->sites[1 - number].cut;
     } else if (arrives || strcmp(step, REPLICA_STEP_OWN) == 0) {
         if (number != replica->primary || site->cut != 0) {
