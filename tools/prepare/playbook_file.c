@@ -153,8 +153,9 @@ enum playbook_key playbook_key_kind(const char *key)
             "systemd_service sysvinit tempfile template unarchive uri user validate_argument_spec "
             "wait_for wait_for_connection yum yum_repository",
         [PLAYBOOK_NEW_MODULE] = "deb822_repository dnf5 mount_facts",
-        [PLAYBOOK_STRUCTURE] = "<< action always block import_playbook import_role import_tasks "
-                               "include include_role include_tasks local_action meta rescue static",
+        [PLAYBOOK_STRUCTURE] =
+            ("<< action always block import_playbook import_role import_tasks "
+             "include include_role include_tasks local_action meta rescue static"),
     };
     enum playbook_key kind = PLAYBOOK_KEYWORD;
     while (kind < PLAYBOOK_UNKNOWN && !text_begins_with(key, "with_") &&
