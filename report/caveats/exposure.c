@@ -56,6 +56,18 @@ static void add_part(void *context, struct scenario_part part)
     add(context, part.kind, part.index);
 }
 
+/* Returns whether a node can spread a migration over several networks. */
+static bool has_several_streams(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_migration_rules *rules = &scenario->nodes[i].migration;
+        if (rules->streams > 1 || rules->transport == SCENARIO_TRANSPORT_SMB) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_item(struct subjects *s, uint32_t index)
 {
     const struct scenario_item *item = &s->scenario->timeline[index];
@@ -72,6 +84,7 @@ static void add_item(struct subjects *s, uint32_t index)
         const struct scenario_indices over = item->action.migrate.over;
         s->uses_all |= facts->outcome != OUTCOME_SUCCEEDED || facts->migration.network == SIM_NONE;
         s->has_only_moves &= over.count > 0 && over.items[0] == facts->migration.network;
+        s->has_only_moves &= !has_several_streams(s->scenario);
         add(s, SCENARIO_VM, item->action.migrate.vm);
         add(s, SCENARIO_NETWORK, facts->migration.network);
     } else {
@@ -107,7 +120,7 @@ static void add_cover(struct subjects *s, const struct cover *cover)
     s->uses_all |= cover->part.kind != SCENARIO_VM ||
                    (cover->is_at_limit &&
                     cover_is_about(cover, "@(away*|longest-pause|restarts|failovers)")) ||
-                   cover_is_about(cover, "memory.*") ||
+                   cover_is_about(cover, "@(memory.*|node|owner)") ||
                    (cover->is_watched &&
                     s->scenario->expect[cover->expectation].kind != SCENARIO_EXPECT_WITHIN);
     add_part(s, cover->part);

@@ -122,6 +122,7 @@ gives '' "$empty" 'db.state == running, prod.quorum'
 gives unexposed/night '{at: 5s, patch: {cluster: prod, nodes: [hv2], reboot: 5s}, as: night}' 'db.away < 1s'
 gives unexposed/late "$move, $empty, {at: 9s, fault: {link: hv1/lan, delay: 1ms}}" 'move.downtime < 1s'
 gives unexposed/load "$move, {at: 10s, tcp-bulk: {from: hv1, to: desk, over: front, bytes: 1MB}, as: load}" 'move.total-time < 1s'
+expect_exit 0 "$orrery" run "$root/scenarios/streams-lose-a-network.yaml" --strict
 gives unexposed/pause '{at: 5s, pause-node: {node: hv1}, as: pause}' 'db.away < 1s'
 gives untested-limit/probe "$move, {at: 1s, ping: {from: desk, to: db, every: 20s}, as: probe}" 'probe.lost == 0'
 busy='vms.db.guest={dirty: {rate: 10kB/s, phases: [{at: AT, for: 3s, rate: 100kB/s}]}}'
