@@ -19,7 +19,7 @@ enum guest_observation {
     GUEST_CRASHED_DOMAIN, /* The guest of the named resource, which has no `survives`, has panicked or reset itself. */
     /* The guest has sent frames of the named protocol, which no router takes to the guests behind it. */
     GUEST_UNROUTED_FRAMES,
-    GUEST_HAS_CLIENT, /* The named isolated container listens on no port. */
+    GUEST_HAS_CLIENT,  /* The named isolated container listens on no port. */
     GUEST_MET_OVERLAY, /* An overlay was put to the named use, which needs a plain file system. */
     /* The guest's preparation has had GUEST_MISSED_MODULE or GUEST_MET_OVERLAY. */
     GUEST_PREPARED_WITHOUT_MODULE,

@@ -1,4 +1,6 @@
-/* search/fuzz/fuzz_search.c - runs the plans of each scenario, round by round. */
+/* search/fuzz/fuzz_search.c - runs the plans of each scenario, round by round.
+ *
+ * It is one long file because the steps of a round all share the private `struct search`. */
 #include "search/fuzz/fuzz.h"
 
 #include "base/terminal.h"

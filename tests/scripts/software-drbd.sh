@@ -16,7 +16,7 @@ expect:
   - primary.moves == 1 and writes.acknowledged > 4
 END
 build_images failover.yaml
-expect_exit 0 "$orrery" run failover.yaml --set timeline.writes.workload.for=12s
+expect_exit 0 "$orrery" run failover.yaml --set timeline.writes.workload.for=20s
 
 is_long 'the promotion of a stale side' || exit 0
 cat >stale.yaml <<END

@@ -1,11 +1,11 @@
 # Services and workloads, on the kernel that stands in for Linux.
 networks: {lan: 1Gbit/s}
-nodes: {node1: {memory: 1GiB, nics: [lan]}}
+nodes: {node1: {memory: 1GiB, nics: [lan], disks: [1GiB]}}
 images: {plain: {folder: root, files: [{from: root/file, to: /added}, {program: checker, to: /checker}]}}
 resources: {lock: {holders: 1, survives: 1min}}
 vms:
   db: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, services: {store: {run: serves, offers: [{run: print 1, timeout: 1s}]}, then: {run: serves, waits-for: [{vm: db, service: store}]}}}}
-  peer: {node: node1, memory: 96MiB, nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}, healthy: {run: print 1, timeout: 1s}}}
+  peer: {node: node1, memory: 96MiB, disks: [64MiB], nics: [lan], guest: {image: plain, fence-agent: {delay: 1s}, healthy: {run: print 1, timeout: 1s}}}
 timeline:
   - {at: 300ms, fault: {machine: db, fence-delay: 1s, for: 100ms}}
   - {segment: {from: peer, to: db, port: 80, connection: 1, phase: data, since: 1ms}, fault: {machine: db, kill: true}}
@@ -20,5 +20,6 @@ timeline:
   - {when: e.end, exec: {vm: db, run: print 1, timeout: 1s, repairs: true}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
   - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}
+  - {at: 300ms, fault: {machine: peer, call-fails: true, calls: write, error: EIO, times: 1, files: "*.log", for: 100ms}}
   - {call: {machine: db, name: fsync, from: 1ms}, fault: {machine: db, kill: true}}
 end: {at: 1s}
