@@ -101,7 +101,11 @@ static void write_clauses(struct display *display, struct box box, const struct 
             end[1] = '\n';
         display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = box}, lines);
     }
-    while (length-- > 0) {
+
+    /* A caveat is cut short instead, because a PASS without it would look plain. */
+    const char *caveat = strstr(sentence, "; caveat: ");
+    const size_t kept = caveat != NULL ? (size_t)(caveat - sentence) + 1 : 0;
+    while (length-- > kept) {
         if (sentence[length] == ';' &&
             display_text_width(shown, style->size, style->face) > box.width)
             snprintf(shown, sizeof shown, "%.*s; …", (int)length, sentence);
