@@ -75,6 +75,7 @@ struct judge_expect_state {
     sim_time decided_at;
     sim_time deadline; /* within: open until then; SIM_NEVER: not running */
     sim_time rose_at;  /* within: when `holds` last became true, up to the start of the period */
+    sim_time fell_at;  /* within: with `has_fallen`, when it last became false */
     uint32_t event;
     bool decided;
     bool was_true_at_first, has_fallen; /* within: W2 of judge_within.c */

@@ -48,6 +48,24 @@ static const struct row {
      "fpfp", 0},
     {"it waits for a fault that nobody has noticed", cluster, CUT "expect: [db.restarts == 0]\n",
      "f", 0},
+    {"it waits until VMs stop for lack of quorum", "",
+     "networks: {lan: 1Gbit/s}\n"
+     "nodes: {hv1..hv4: {memory: 1GiB, nics: [lan]}}\n"
+     "clusters: {prod: {nodes: hv*, version: 2019}}\n"
+     "vms: {web: {cluster: prod, node: hv2, memory: 8MiB}}\n"
+     "timeline:\n" CUT "  - {at: 20s, fault: {link: hv3/lan, down: true}}\n"
+     "expect: [web.state == running]\n",
+     "f", 0},
+    {"it waits until a cluster gives up a paused VM", "",
+     "networks: {lan: 1Gbit/s}\n"
+     "nodes: {hv1..hv2: {memory: 1GiB, nics: [lan]}}\n"
+     "sans: {array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}\n"
+     "clusters: {prod: {nodes: hv*, version: 2022, volumes: {V: array/vms}}}\n"
+     "vms: {db: {cluster: prod, memory: 8MiB, disks: [{size: 64MiB, place: prod/V}], guest: "
+     "{ledgers: [{every: 3s}]}}}\n"
+     "timeline: [{at: 10s, fault: {machine: array, crash: true}}]\n"
+     "expect: [db.group == online]\n",
+     "f", 0},
     {"it stays if no result changes", cluster, CRASH "expect: [web.restarts == 0, prod.quorum]\n",
      "pp", 20},
     {"it stays if the harm is expected", cluster,
@@ -61,6 +79,12 @@ static const struct row {
      CRASH "end: {at: 6min}\nexpect:\n" RUNS("0s", "db") RUNS("30s", "db") RUNS("5min", "db")
          RUNS("30s", "web"),
      "ffpp", 0},
+    {"`within` does not take a migration's pause for the fault", cluster,
+     "  - {at: 10s, fault: {link: hv1/lan, delay: 1ms}, as: fault}\n"
+     "  - {at: 11s, live-migrate: {vm: db, to: hv2}}\n"
+     "  - {at: 20s, fault: {machine: hv2, crash: true}}\n"
+     "end: {at: 6min}\nexpect:\n" RUNS("30s", "db") RUNS("5min", "db"),
+     "fp", 0},
     {"`within` is open until a cut has acted", cluster,
      CUT "end: {at: 12s}\nexpect:\n" RUNS("5min", "db"), "u", 0},
     {"the default end waits for an overdue replica", "",

@@ -4,7 +4,9 @@
  *  W2. If `holds` is true from the start, the trigger may not have acted yet. If the trigger then
  *      makes it false, it has to become true again by the end of the period.
  *  W3. A fault may act during the whole period, and an order until it ends. Any other trigger has
- *      acted when it becomes true. */
+ *      acted when it becomes true.
+ *  W4. A later lapse of less than a second, such as the pause of a migration, may have another
+ *      cause. So the trigger can still act after it. */
 #include "checks/judge/expectations/judge_within.h"
 
 #include "checks/judge/expectations/unrest.h"
@@ -56,6 +58,14 @@ static void await_deadline(const struct judge_expect_state *state)
     }
 }
 
+/* Returns whether a lapse that begins now can be the trigger's first effect (W2, W4). */
+static bool is_first_effect(const struct judge_expect_state *state)
+{
+    const bool was_brief = state->fell_at > period_start(state) && state->decided &&
+                           state->decided_at - state->fell_at < SIM_S;
+    return state->was_true_at_first && (!state->has_fallen || was_brief) && may_trigger_act(state);
+}
+
 static void on_holds(void *context, enum truth truth)
 {
     struct judge_expect_state *state = context;
@@ -73,8 +83,9 @@ static void on_holds(void *context, enum truth truth)
             sim_event_cancel(judge->sim, state->event);
         }
         judge_decide(state, TRUTH_TRUE);
-    } else if (state->was_true_at_first && !state->has_fallen && may_trigger_act(state)) {
+    } else if (is_first_effect(state)) {
         state->has_fallen = true;
+        state->fell_at = judge->now;
         state->decided = false;
         state->held = TRUTH_UNKNOWN;
         state->decided_at = SIM_NEVER;

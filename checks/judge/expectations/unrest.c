@@ -2,11 +2,14 @@
 #include "checks/judge/expectations/unrest.h"
 
 #include "base/min_max.h"
+#include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_storage.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
@@ -161,6 +164,48 @@ sim_time unrest_noticed_by(const struct judge *judge)
             (item->ended_at == SIM_NEVER || item->ended_at == item->started_at)) {
             latest = max_i64(latest, item->started_at + detection_ns + SETTLED_NS);
         }
+    }
+    return latest;
+}
+
+/* Returns the longest time for which the cluster keeps a VM paused that has lost its storage. */
+static sim_time longest_pause_limit(const struct scenario_cluster *cluster)
+{
+    sim_time longest = max_i64(cluster->share_pause_limit_ns, 0);
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        longest = max_i64(longest, cluster->volumes[i].pause_limit_ns);
+    }
+    return longest;
+}
+
+static sim_time timer_end_of(const struct judge *judge, uint32_t index)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct scenario_vm *vm = &scenario->vms[index];
+    if (vm->cluster == SIM_NONE) {
+        return 0;
+    }
+
+    const struct scenario_cluster *cluster = &scenario->clusters[vm->cluster];
+    const struct outage *outage = judge_lasting_outage(judge, index);
+    if (outage != NULL) {
+        const bool waits = outage->cause == OUTAGE_PAUSE && judge_disks_stalled(judge, index) != 0;
+        return waits ? outage->began + longest_pause_limit(cluster) : 0;
+    }
+
+    const struct judge_cluster *seen = judge_cluster(judge, vm->cluster);
+    if (!seen->quorum_known || seen->quorum || judge_vm(judge, index)->state != JUDGE_VM_RUNNING) {
+        return 0;
+    }
+    return seen->quorum_since + cluster_detection_ns(cluster) +
+           max_i64(cluster->isolation_ns, vm->failover.isolation_ns);
+}
+
+sim_time unrest_timers_end(const struct judge *judge)
+{
+    sim_time latest = 0;
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        latest = max_i64(latest, timer_end_of(judge, vm));
     }
     return latest;
 }

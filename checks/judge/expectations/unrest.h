@@ -24,5 +24,8 @@ sim_time unrest_timeout(const struct scenario *scenario);
 /* Returns the instant by which the world will have noticed each fault that is still in force, or 0
  * if there is none, or nothing that could react to it. */
 sim_time unrest_noticed_by(const struct judge *judge);
+/* Returns the instant at which the last running timer of a cluster stops a VM, or 0 if none runs. Such
+ * a timer runs for a VM whose cluster has no quorum, and for one that is paused for its storage. */
+sim_time unrest_timers_end(const struct judge *judge);
 
 #endif

@@ -32,6 +32,7 @@ struct ending {
     bool is_complete;
     bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
     sim_time at;
+    sim_time timers_end; /* The result of unrest_timers_end. */
     uint32_t stopped_vm; /* The result of find_stopped_vm. */
     struct judge_expectation expectations[];
 };
@@ -56,13 +57,18 @@ static bool has_unrest(const struct judge *judge)
     return unrest_find(judge, UNREST_REACTIONS, &ignored);
 }
 
-static sim_time latest_end(struct run *run)
+/* Returns how long a run may go on if it waits at least until `from`. */
+static sim_time latest_end_after(struct run *run, sim_time from)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
     const sim_time wait_ns = unrest_settled_time(scenario) + unrest_timeout(scenario);
-    return min_i64(max_i64(run_now(run), unrest_noticed_by(judge)) + wait_ns,
-                   timeline_at_most(run_timeline(run)));
+    return min_i64(max_i64(run_now(run), from) + wait_ns, timeline_at_most(run_timeline(run)));
+}
+
+static sim_time latest_end(struct run *run)
+{
+    return latest_end_after(run, unrest_noticed_by(run_judge(run)));
 }
 
 /* ---- in a copy ---- */
@@ -72,7 +78,7 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
 {
     const struct judge *judge = run_judge(run);
     const sim_time settled_ns = unrest_settled_time(judge_scenario(judge));
-    const sim_time latest = latest_end(run);
+    const sim_time latest = latest_end_after(run, from);
     sim_time end = max_i64(from, run_now(run) + settled_ns);
 
     uint64_t events_max = UINT64_MAX;
@@ -120,6 +126,7 @@ static void judge_copy(struct run *run, sim_time from, struct ending *ending)
 
     run_judge_end(run);
     ending->at = run_now(run);
+    ending->timers_end = unrest_timers_end(judge);
     ending->stopped_vm = find_stopped_vm(judge, first_end);
     ending->has_unrest |= has_unrest(judge);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
@@ -226,6 +233,21 @@ static const struct scenario_expect *find_change(const struct scenario *scenario
     return fails || !spoils_work ? changed : NULL;
 }
 
+/* Returns how the run would end once it has settled, and its timers have run out (D6). */
+static struct ending *try_late_ending(struct run *run, const struct ending *early)
+{
+    const struct scenario *scenario = judge_scenario(run_judge(run));
+    struct ending *late = try_ending(run, unrest_noticed_by(run_judge(run)));
+    if (!late->is_complete || late->timers_end < late->at ||
+        find_change(scenario, early, late) != NULL) {
+        return late;
+    }
+
+    const sim_time from = late->timers_end + unrest_settled_time(scenario);
+    munmap(late, ending_bytes(scenario));
+    return try_ending(run, from);
+}
+
 static bool may_change_later(struct run *run)
 {
     const struct judge *judge = run_judge(run);
@@ -258,7 +280,7 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
 
     sim_time later = early->is_complete ? SIM_NEVER : latest_end(run);
     if (early->is_complete && is_pending) {
-        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        struct ending *late = try_late_ending(run, early);
         if (!late->is_complete) {
             later = latest_end(run);
         } else if (late->at > early->at && find_change(scenario, early, late) != NULL) {
@@ -300,7 +322,8 @@ static bool may_react(const struct judge *judge)
 {
     return may_fail_back(judge) ||
            (is_disturbed(judge) &&
-            (unrest_noticed_by(judge) > judge_now(judge) || has_unrest(judge)));
+            (max_i64(unrest_noticed_by(judge), unrest_timers_end(judge)) > judge_now(judge) ||
+             has_unrest(judge)));
 }
 
 void written_end_examine(struct run *run, struct report_text *hidden)
@@ -319,7 +342,7 @@ void written_end_examine(struct run *run, struct report_text *hidden)
     }
 
     if (passes) {
-        struct ending *late = try_ending(run, unrest_noticed_by(judge));
+        struct ending *late = try_late_ending(run, early);
         const struct scenario_expect *changed =
             late->is_complete ? find_change(scenario, early, late) : NULL;
         if (changed != NULL) {

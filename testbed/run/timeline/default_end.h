@@ -10,7 +10,9 @@
  *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets what stopped
  *      the copy.
  *  D5. An end that the file has written stays. The copies then only find a caveat, so they start no
- *      further item, and have a budget of events. Sweeps and emulated PCs get no such copies. */
+ *      further item, and have a budget of events. Sweeps and emulated PCs get no such copies.
+ *  D6. A world can look settled while a timer of its cluster runs. If no result has changed by then,
+ *      another copy waits for that timer. */
 #ifndef ORRERY_TESTBED_DEFAULT_END_H
 #define ORRERY_TESTBED_DEFAULT_END_H
 
