@@ -51,16 +51,18 @@ void fault_caveats_add_unstarted(struct verdict_list *list, const struct run_evi
     }
 }
 
-/* Returns whether a way to a VM was cut at this instant, for a second or more. The report tells of
- * such a gap even without traffic. */
-static bool is_way_cut_at(const struct run_evidence *run, sim_time at)
+/* Returns whether a way to a VM was cut for a second or more, from the start of the fault or until
+ * its end. The report tells of such a gap even without traffic. */
+static bool has_cut_way(const struct run_evidence *run, const struct judge_item *fault)
 {
     for (uint32_t vm = 0; vm < run->scenario->vm_count; vm++) {
         const struct reachability *own = judge_reachability(run->judge, vm);
         for (uint32_t way = 0; way < own->way_count; way++) {
             for (uint32_t i = 0; i < own->ways[way].cuts.count; i++) {
                 const struct reachability_period cut = own->ways[way].cuts.items[i];
-                if (cut.from == at && cut.until - at >= SIM_S) {
+                const bool is_prolonged = cut.until == fault->ended_at && cut.until != SIM_NEVER;
+                if ((cut.from == fault->started_at || is_prolonged) &&
+                    cut.until - cut.from >= SIM_S) {
                     return true;
                 }
             }
@@ -77,9 +79,8 @@ bool fault_has_met(const struct run_evidence *run, uint32_t item)
         return seen->met > 0 && judge_result(run->judge, item).outcome == OUTCOME_SUCCEEDED;
     }
 
-    return seen->met > 0 ||
-           (own->action.fault.target != SCENARIO_FAULT_MACHINE &&
-            reachability_depends_on(first_kind(own)) && is_way_cut_at(run, seen->started_at));
+    return seen->met > 0 || (own->action.fault.target != SCENARIO_FAULT_MACHINE &&
+                             reachability_depends_on(first_kind(own)) && has_cut_way(run, seen));
 }
 
 void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence *run,

@@ -31,7 +31,8 @@ struct subjects {
     const struct scenario *scenario;
     bool *
         has[SCENARIO_PART_KINDS]; /* The subjects and the parts that they use, by kind and index. */
-    bool uses_all;                /* No item can miss by its place. */
+    sim_time *left_at; /* For each node that is not in `has`: until when a subject used it, or 0. */
+    bool uses_all;     /* No item can miss by its place. */
     bool uses_arrays, has_disk_load, has_stalled, has_moved;
     bool has_only_orders, has_only_moves;
     sim_time from, until; /* When the orders among the subjects ran. */
@@ -54,6 +55,21 @@ static void add(const struct subjects *s, enum scenario_part_kind kind, uint32_t
 static void add_part(void *context, struct scenario_part part)
 {
     add(context, part.kind, part.index);
+}
+
+static void add_former_node(const struct subjects *s, uint32_t node, sim_time until)
+{
+    if (node != SIM_NONE) {
+        s->left_at[node] = max_i64(s->left_at[node], until);
+    }
+}
+
+/* Returns whether the subjects use the part at this instant or later. A fault of a sweep, which has
+ * no start in this run, can come at any time. */
+static bool uses_from(const struct subjects *s, struct scenario_part part, sim_time at)
+{
+    return uses(s, part) || (part.kind == SCENARIO_NODE && s->left_at[part.index] > 0 &&
+                             (at == SIM_NEVER || at <= s->left_at[part.index]));
 }
 
 /* Returns whether a node can spread a migration over several networks. */
@@ -181,6 +197,39 @@ static void add_vm(struct subjects *s, uint32_t index)
     }
 }
 
+/* Adds the nodes that VMs have left, and those to which they were sent. A migration needs both its
+ * nodes until it has ended, which for post-copy is after the VM's pause. */
+static void add_former_nodes(struct subjects *s)
+{
+    const struct judge *judge = s->result->judge;
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(judge, o) >= SIM_S;
+        if (s->has[SCENARIO_VM][o->vm]) {
+            s->has_moved = true;
+            add_former_node(s, o->from, o->ended);
+            add_former_node(s, o->to, o->ended);
+        }
+    }
+    for (const struct own_move *move = judge_own_moves(judge); move != NULL; move = move->next) {
+        if (s->has[SCENARIO_VM][move->vm] && move->request != 0) {
+            add_former_node(s, move->from, move->ended);
+            add_former_node(s, move->to, move->ended);
+        }
+    }
+
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_item *facts = judge_item(judge, i);
+        if (scenario_action_moves_one(item->kind) && s->has[SCENARIO_VM][item->action.migrate.vm]) {
+            s->uses_all |= item->action.migrate.to == SIM_NONE;
+            add_former_node(s, item->action.migrate.to, facts->ended_at);
+            if (facts->started_at != SIM_NEVER) {
+                add_former_node(s, facts->migration.from_node, facts->ended_at);
+            }
+        }
+    }
+}
+
 static void subjects_open(struct subjects *s, const struct uncovered *run, enum group group)
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_NODE,
@@ -199,6 +248,8 @@ static void subjects_open(struct subjects *s, const struct uncovered *run, enum 
             calloc((size_t)scenario_part_count(scenario, kinds[i]) + 1, sizeof(bool));
         SIM_ASSERT(s->has[kinds[i]] != NULL);
     }
+    s->left_at = calloc((size_t)scenario->node_count + 1, sizeof *s->left_at);
+    SIM_ASSERT(s->left_at != NULL);
 
     for (uint32_t i = 0; i < run->covers.count; i++) {
         if (is_in_group(s, &run->covers.items[i])) {
@@ -210,23 +261,7 @@ static void subjects_open(struct subjects *s, const struct uncovered *run, enum 
             add_vm(s, vm);
         }
     }
-
-    /* A VM also uses the nodes that it has left, and those to which it was sent. */
-    for (const struct outage *o = judge_outages(s->result->judge); o != NULL; o = o->next) {
-        s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(s->result->judge, o) >= SIM_S;
-        if (s->has[SCENARIO_VM][o->vm]) {
-            s->has_moved = true;
-            add(s, SCENARIO_NODE, o->from);
-            add(s, SCENARIO_NODE, o->to);
-        }
-    }
-    for (const struct scenario_item *item = scenario->timeline;
-         item < scenario->timeline + scenario->item_count; item++) {
-        if (scenario_action_moves_one(item->kind) && s->has[SCENARIO_VM][item->action.migrate.vm]) {
-            s->uses_all |= item->action.migrate.to == SIM_NONE;
-            add(s, SCENARIO_NODE, item->action.migrate.to);
-        }
-    }
+    add_former_nodes(s);
 }
 
 static void subjects_close(struct subjects *s)
@@ -234,6 +269,7 @@ static void subjects_close(struct subjects *s)
     for (uint32_t kind = 0; kind < SCENARIO_PART_KINDS; kind++) {
         free(s->has[kind]);
     }
+    free(s->left_at);
 }
 
 /* ---- what items miss (E2) ---- */
@@ -246,12 +282,12 @@ static bool uses_any_network(const struct subjects *s)
 }
 
 static bool uses_target(const struct subjects *s, const struct scenario_fault *fault,
-                        struct scenario_part part)
+                        struct scenario_part part, sim_time at)
 {
     switch (part.kind) {
     case SCENARIO_LINK: {
         const struct scenario_link *link = &s->scenario->links[part.index];
-        return uses(s, link->machine) &&
+        return uses_from(s, link->machine, at) &&
                (uses_any_network(s) || s->has[SCENARIO_NETWORK][link->network]);
     }
     case SCENARIO_NETWORK:
@@ -261,7 +297,7 @@ static bool uses_target(const struct subjects *s, const struct scenario_fault *f
     case SCENARIO_CONTROLLER:
         return s->uses_arrays && (s->has_stalled || fault->value[FAULT_CRASH] == QUANTITY_ABSENT);
     default:
-        return uses(s, part);
+        return uses_from(s, part, at);
     }
 }
 
@@ -280,13 +316,13 @@ static void keep_volume(void *context, struct scenario_part part)
 
 /* Returns a part that the item acts on, if the subjects use none of them. Else returns ANY_PART. */
 static struct scenario_part find_unused_part(const struct subjects *s,
-                                             const struct scenario_item *item)
+                                             const struct scenario_item *item, sim_time at)
 {
     struct scenario_part part = ANY_PART;
     if (item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_CLAIMS] == QUANTITY_ABSENT) {
         const struct scenario_parts targets = fault_targets(&item->action.fault);
         for (uint32_t i = 0; i < targets.count; i++) {
-            if (uses_target(s, &item->action.fault, targets.items[i])) {
+            if (uses_target(s, &item->action.fault, targets.items[i], at)) {
                 return ANY_PART;
             }
         }
@@ -303,7 +339,7 @@ static struct scenario_part find_unused_part(const struct subjects *s,
     } else if (is_volume_order(item)) {
         item_each_part(item, keep_volume, &part);
     }
-    return uses(s, part) ? ANY_PART : part;
+    return uses_from(s, part, at) ? ANY_PART : part;
 }
 
 /* Returns whether the effect of an item ends with it, unlike that of a crash. */
@@ -311,6 +347,11 @@ static bool leaves_no_trace(const struct scenario_item *item)
 {
     return item->kind == SCENARIO_BULK ||
            (item->kind == SCENARIO_FAULT && item->action.fault.target == SCENARIO_FAULT_LINK);
+}
+
+static bool is_swept(const struct subjects *s, uint32_t item)
+{
+    return s->scenario->sweep.source != NULL && s->scenario->sweep.item == item;
 }
 
 /* Appends why the item has missed, or nothing. */
@@ -332,7 +373,9 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
     }
 
     const char *subject = scenario_part_name(s->scenario, s->first->part);
-    const struct scenario_part unused = s->uses_all ? ANY_PART : find_unused_part(s, item);
+    const struct scenario_part unused =
+        s->uses_all ? ANY_PART
+                    : find_unused_part(s, item, is_swept(s, index) ? SIM_NEVER : facts->started_at);
     if (unused.kind != SCENARIO_NO_PART) {
         report_add(clause, "%s did not test `%s.%s`: it acted on %s, which %s was not using",
                    item->given, subject, s->first->property->name,
@@ -368,19 +411,17 @@ static struct tally tally_of(const struct subjects *s,
                              bool (*is_of_class)(const struct scenario_item *item))
 {
     const struct run_evidence evidence = {.scenario = s->scenario, .judge = s->result->judge};
-    const struct scenario_sweep *sweep = &s->scenario->sweep;
     struct tally tally = {0};
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
-        const bool is_swept = sweep->source != NULL && sweep->item == i;
         if (!is_of_class(item) ||
-            (!is_swept && judge_item(evidence.judge, i)->started_at == SIM_NEVER)) {
+            (!is_swept(s, i) && judge_item(evidence.judge, i)->started_at == SIM_NEVER)) {
             continue;
         }
 
         /* A fault that has met nothing at all has a caveat already. */
         struct report_text clause = {0};
-        if (item->kind != SCENARIO_FAULT || is_swept || fault_has_met(&evidence, i)) {
+        if (item->kind != SCENARIO_FAULT || is_swept(s, i) || fault_has_met(&evidence, i)) {
             describe_item(&clause, s, i);
         }
         tally.count++;

@@ -2,7 +2,7 @@
  *
  *  E1. The subjects are the VMs, migrations and traffic that expectations limit. They use nodes,
  *      networks and storage. An expectation on any other part ends the search.
- *  E2. An item misses if it acts only on parts that no subject uses. If all subjects are orders, it
+ *  E2. An item misses if it acts only on parts that no subject uses then or later. If all subjects are orders, it
  *      also misses if it ran at another time. Whatever is not known to miss is taken to hit.
  *  E3. Nothing has missed if a VM came to harm, or if the file demands that a VM is never away:
  *      that is the test of a bystander.

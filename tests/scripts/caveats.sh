@@ -90,6 +90,8 @@ gives '' "$move" '{always: db.paused-for < 1s}'
 empty='{at: 20s, fault: {machine: hv3, crash: true}, as: late}'
 gives unexposed/late "$move, $empty" 'move.downtime < 1s'
 gives unexposed/late "$empty" 'db.away < 30s'
+gives unexposed/late "$move, ${empty/hv3/hv1}" 'db.away < 30s'
+gives '' "$move, ${empty/hv3/hv2}" 'db.away < 30s'
 gives '' "$empty" 'each(vms/*.away == 0s)'
 gives 'untested-limit/db, unexposed' '' 'each(d*.away < 1s)' --set vms.db.running=false
 gives early-end "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'

@@ -59,6 +59,7 @@ expect_caveats '' hosts.yaml '{at: 1s, as: f, fault: {link: n2/spare, down: true
 expect_caveats '' hosts.yaml '{at: 2900ms, as: f, fault: {link: n2/lan, down: true}}'
 expect_caveats '' hosts.yaml '{at: 1s, fault: {machine: n3, crash: true, for: 1s}}, {at: 1500ms, as: f, fault: {machine: n3, crash: true}}'
 expect_caveats '' hosts.yaml '{at: 1s, shut-down: {machine: n3, for: 1s}}, {at: 1500ms, as: f, fault: {machine: n3, crash: true}}'
+expect_caveats '' hosts.yaml '{at: 1600ms, fault: {link: n2/lan, down: true, for: 300ms}}, {at: 1700ms, as: f, fault: {link: n2/lan, hang: true, for: 1s}}'
 # The frames that this delay holds arrive after its end.
 expect_caveats '' hosts.yaml '{at: 1s, as: f, fault: {link: n2/lan, delay: 1s, for: 200ms}}'
 
