@@ -13,7 +13,9 @@ def check_drawn(subject: Subject) -> list[str]:
     problems = []
     for vm, result in zip(("db", "web"), report["expectations"]):
         lasting_ns = report["metrics"][f"{vm}.paused-for_ns"]
-        was_back = report["metrics"].get(f"{vm}.restarts", 0) > 0  # It has met the period, and stopped once more.
+        # It has met the period if it stands still only for the second time.
+        earlier_ns = (report["metrics"].get(f"{vm}.away-total_ns") or 0) - lasting_ns
+        was_back = report["metrics"].get(f"{vm}.restarts", 0) > 0 or earlier_ns >= 10**9
         if result["verdict"] == "pass" and lasting_ns >= 1000 and not was_back:
             problems.append(f"`{result['text']}` holds, and {vm} stands still at the end of the period")
     return problems

@@ -8,7 +8,8 @@ from subject import LeftOut, Map, Subject, caveats_of
 
 FAULTS_TRIED = 2
 # A fault writes these whether or not it affects anything, or they describe the run as a whole.
-OWN_RECORDS = re.compile(r'"record": ?"(fault\.|judged\.|part\.|run\.|sample\.|page\.|net\.link_state|clock\.changed|processor\.changed)')
+OWN_RECORDS = re.compile(r'"record": ?"(fault\.|judged\.|part\.|run\.|page\.|net\.link_state|clock\.changed|processor\.changed)')
+ALL_BUT_SAMPLES = "[!s]*,s[!a]*"  # Most records are samples, and exporting them would take most of the time.
 NUMBERING = re.compile(r'"(id|cause)": ?\w+,')
 NO_EFFECTS = {"link", "line", "switch", "machine", "site", "disk", "lun", "connection", "between", "and", "direction", "for"}
 
@@ -42,7 +43,7 @@ def records_of(subject: Subject, timeline: list[Map], *options: str) -> tuple[Ma
     """Returns the report of a run with this timeline, and its records without their numbers and causes."""
     end = {"at": "1min" if subject.is_drawn else f"{subject.report['simulated_ns']}ns"}
     report = subject.run("--record", "run.orr", *options, timeline=timeline, end=end, expect=[])
-    lines = subject.call("export", "run.orr", "--jsonl", "-").stdout.splitlines()
+    lines = subject.call("export", "run.orr", "--jsonl", "-", "--what", ALL_BUT_SAMPLES).stdout.splitlines()
     if not lines:
         raise RuntimeError("the recording is empty")
 
@@ -90,7 +91,9 @@ def check(subject: Subject) -> list[str]:
         # The item stays, since others may wait for it, but it does nothing.
         nothing = {"machine": next(iter(world["nodes"])), "clock-offset": "0s"} | {key: value for key, value in item["fault"].items() if key == "for"}
         without = [each | {"fault": nothing} if each is item else each for each in timeline]
-        has_caveat = bool({f"idle-fault/{item['as']}", f"unstarted-fault/{item['as']}"} & set(caveats_of(report)))
+        # A repeated fault also has `unstarted-fault` if only its last repetitions are missing.
+        has_started = any(report["metrics"].get(f"{item['as']}{first}.start_ns") is not None for first in ("", "-1"))
+        has_caveat = f"{'idle' if has_started else 'unstarted'}-fault/{item['as']}" in caveats_of(report)
         others = records_of(subject, without)[1]
         differs = records != others and not is_brief_cut((records - others) + (others - records))
         if not differs and not has_caveat:

@@ -1,7 +1,6 @@
 """A scenario that a relation is tested on, and the runs of it."""
 import json
 import random
-import resource
 import subprocess
 from dataclasses import dataclass
 from functools import cached_property
@@ -32,11 +31,8 @@ class Subject:
 
     def call(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
         """Runs a command of Orrery within the limit on CPU time."""
-        def limit() -> None:
-            resource.setrlimit(resource.RLIMIT_CPU, (self.cpu_limit_s, self.cpu_limit_s))
-
-        done = subprocess.run([self.orrery, *arguments], capture_output=True, text=True, check=False,
-                              cwd=self.scratch, preexec_fn=limit)
+        done = subprocess.run(["prlimit", f"--cpu={self.cpu_limit_s}", self.orrery, *arguments],
+                              capture_output=True, text=True, check=False, cwd=self.scratch)
         if done.returncode in (-9, -24):
             raise LeftOut("a run needs more than --cpu-limit")
         return done
