@@ -9,6 +9,7 @@
 #include "sim/assert.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fts.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -275,6 +276,8 @@ static bool debian_part(struct arena *arena, const struct scenario *scenario,
     }
     for (uint32_t i = 0; i < sources.count; i++) {
         words[count++].text = sources.all[i].option;
+        /* No run opens a source, but it is in use as long as its image is (I1). */
+        (void)utimensat(AT_FDCWD, sources.all[i].part.link, NULL, 0);
     }
     *out = packages_part(arena, "debian", words, count);
     return true;

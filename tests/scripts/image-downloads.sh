@@ -83,3 +83,11 @@ sound="repositories: [{$repository, key: '$vendor/key.asc'}], downloads: [{url: 
 expect_fetch "$sound" 'is no folder' 2
 rm -r www/*
 expect_fetch "$sound" 'is no folder' 2
+
+# ---- the sources of an image are kept while it is in use ----
+touch -d 2020-01-01 cache/parts/*
+scenario 'groups: {replica: db}' "debian: [sudo], repositories: [{$repository, key: '$vendor/key.asc'}]"
+expect_exit 0 "$orrery" check it.yaml
+expect_exit 0 "$orrery" image --prune
+grep -q 'removed .*tool.tar.gz' out || fail 'a download that nothing uses was kept'
+! grep -q 'removed .*/apt' out || fail 'the repository of an image in use was removed'
