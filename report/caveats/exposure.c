@@ -25,8 +25,8 @@ enum group { ALL_COVERS, FIGURES_OF_VMS, FIGURES_OF_ORDERS };
 
 struct subjects {
     enum group group;
-    const struct cover *first; /* NULL if the group has no cover. */
-    bool limits_only_downtime; /* Each cover allows some downtime. */
+    const struct cover *first;                  /* NULL if the group has no cover. */
+    bool limits_downtime, limits_only_downtime; /* A cover allows some downtime, or each does. */
     const struct run_result *result;
     const struct scenario *scenario;
     bool *
@@ -124,8 +124,10 @@ static bool is_in_group(const struct subjects *s, const struct cover *cover)
 static void add_cover(struct subjects *s, const struct cover *cover)
 {
     s->first = s->first != NULL ? s->first : cover;
-    s->limits_only_downtime &=
+    const bool allows_downtime =
         !cover->is_at_limit && cover_is_about(cover, "@(away*|longest-pause)");
+    s->limits_downtime |= allows_downtime;
+    s->limits_only_downtime &= allows_downtime;
     if (cover->part.kind == SCENARIO_ACTION) {
         add(s, SCENARIO_ACTION, cover->part.index);
         add_item(s, cover->part.index);
@@ -457,7 +459,7 @@ static const char *describe_group(struct report_text *clause, const struct subje
         *clause = tally.clause;
         return tally.first;
     }
-    if (s->limits_only_downtime && !exposure_has_changes(s->scenario) &&
+    if (s->limits_downtime && !exposure_has_changes(s->scenario) &&
         judge_outages(s->result->judge) == NULL) {
         report_add(clause, "the limits on downtime met no fault and no order");
     }

@@ -4,6 +4,7 @@
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_proxmox.h"
 #include "checks/judge/expectations/judge_within.h"
+#include "checks/judge/expectations/open_values.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/network/judge_gaps.h"
 #include "checks/judge/storage/judge_disks.h"
@@ -313,6 +314,20 @@ static bool was_interrupted(const struct survey *s, struct scenario_part part)
     return judge_reachability(s->result->judge, part.index)->way_count > 0;
 }
 
+/* Returns whether a client gets no answer at the end from a VM that runs, and to which no way is
+ * cut. A VM can have another address after a failover, for example. */
+static bool is_left_behind(const struct survey *s, uint32_t item)
+{
+    const struct scenario_part to = item_part(&s->scenario->timeline[item], "to");
+    const struct scenario_part traffic = {SCENARIO_ACTION, item};
+    return to.kind == SCENARIO_VM && judge_lasting_outage(s->result->judge, to.index) == NULL &&
+           judge_item(s->result->judge, item)->ended_at == SIM_NEVER &&
+           !is_still_unreachable(s, to) &&
+           open_value_is_growing(
+               s->result->judge, traffic,
+               property_find(property_class(s->scenario, traffic), "longest-gap"));
+}
+
 /* Adds the pings and requests that had to wait for another reason, such as a lossy link or the
  * client's own cable. A single lost ping is no such wait. */
 static void add_waiting_clients(const struct survey *s)
@@ -328,7 +343,8 @@ static void add_waiting_clients(const struct survey *s)
         const struct judge_ping *ping = &judge_item(s->result->judge, each->item_index)->ping;
         const bool has_waited = item->kind == SCENARIO_REQUEST ||
                                 (item->kind == SCENARIO_PING && ping->lost_run_longest > 1);
-        if (has_waited && ping->received > 0 && !was_interrupted(s, item_part(item, "to")) &&
+        if (has_waited && ping->received > 0 &&
+            (!was_interrupted(s, item_part(item, "to")) || is_left_behind(s, each->item_index)) &&
             !covers_have(&s->uncovered.covers,
                          (struct scenario_part){SCENARIO_ACTION, each->item_index},
                          "@(lost*|failed|longest-gap|latency.@(max|p9*))")) {

@@ -4,6 +4,7 @@
 #include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/network/judge_gaps.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "language/expression/expectation_reads.h"
 #include "language/storage/scenario_places.h"
@@ -162,6 +163,45 @@ static bool has_missed_pause(const struct run_result *result, struct scenario_pa
     return false;
 }
 
+/* Returns whether the last traffic of this kind ended while its VM was down or cut off. */
+static bool has_ended_in_gap(const struct run_result *result, struct scenario_part traffic)
+{
+    const struct scenario_item *own = &result->scenario->timeline[traffic.index];
+    const struct judge_item *facts = judge_item(result->judge, traffic.index);
+    const struct scenario_part to = item_part(own, "to");
+    if (to.kind != SCENARIO_VM || facts->ended_at == SIM_NEVER ||
+        facts->ended_at < span_of(result, own).until) {
+        return false;
+    }
+
+    bool is_in_gap = false;
+    for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
+        is_in_gap |= o->vm == to.index && o->began <= facts->ended_at && o->ended > facts->ended_at;
+    }
+
+    /* A cut way concerns only the traffic whose last request got no answer. */
+    const struct reachability *ways = judge_reachability(result->judge, to.index);
+    for (uint32_t way = 0; way < ways->way_count && facts->ping.pending; way++) {
+        const struct reachability_periods *cuts = &ways->ways[way].cuts;
+        for (uint32_t i = 0; i < cuts->count; i++) {
+            is_in_gap |=
+                cuts->items[i].from <= facts->ended_at && cuts->items[i].until > facts->ended_at;
+        }
+    }
+    return is_in_gap;
+}
+
+/* Returns whether more pings wait for their `timeout` than can be under way. With a short timeout,
+ * the last few add little to a count that is above 0 already. */
+static bool has_overdue_pings(const struct run_result *result, struct scenario_part ping)
+{
+    const struct scenario_ping *own = &result->scenario->timeline[ping.index].action.ping;
+    const struct judge_item *facts = judge_item(result->judge, ping.index);
+    const uint64_t under_way = facts->ping.pending + (uint64_t)(facts->latency.max / own->every_ns);
+    return facts->ping.sent > facts->ping.received + facts->ping.lost + under_way &&
+           (facts->ping.lost == 0 || own->timeout_ns > SIM_S);
+}
+
 /* Returns whether pings came so seldom that none was sent during an order or a fault. */
 static bool is_too_sparse(const struct run_result *result, struct scenario_part ping)
 {
@@ -318,6 +358,10 @@ static const struct occasion {
      has_begun_late, "it began only after the order or fault had ended"},
     {"@(ping|request)", "@(lost*|failed|reconnects|longest-*)", SO_FAR, NULL, has_missed_pause,
      "it ended before its VM stood still"},
+    {"@(ping|request)", "@(lost*|failed|longest-*)", SO_FAR, NULL, has_ended_in_gap,
+     "it ended before its VM answered again"},
+    {"ping", "lost*", SO_FAR, NULL, has_overdue_pings,
+     "it ended before the `timeout` of pings that had no answer"},
     {"@(backup|move-storage|export|restore)", "duration", OF_ORDER, NULL, empty_work_has_no_data,
      "the disks have no `used` data"},
     {"", "replica.@(first-copy|resync).@(duration|sent)", OF_ORDER, NULL, empty_work_has_no_data,

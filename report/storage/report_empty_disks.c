@@ -1,6 +1,7 @@
 /* report/storage/report_empty_disks.c - warns of copies that were quick only because the disks held
  * nothing. */
 #include "base/json_output.h"
+#include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_snapshots.h"
@@ -51,12 +52,34 @@ static void visit_vm(const struct scenario *scenario, const struct visitor *visi
     }
 }
 
-static bool is_empty_volume(const struct scenario *scenario, const struct scenario_volume *volume)
+/* Returns whether the VM's disks were moved before this instant, and not after it. */
+static bool was_moved_before(const struct run_result *result, uint32_t vm, sim_time at)
 {
-    for (uint32_t at = 0; at < scenario_site_vm_count(scenario); at++) {
-        const struct scenario_vm *vm = scenario_site_vm(scenario, at);
+    bool was_moved = false;
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (judge_storage_move(result->judge, i)->known &&
+            item_target_vm(&result->scenario->timeline[i]) == vm) {
+            if (judge_item(result->judge, i)->ended_at > at) {
+                return false;
+            }
+            was_moved = true;
+        }
+    }
+    return was_moved;
+}
+
+/* Returns whether no disk with data lay on the volume at this instant. */
+static bool is_empty_volume(const struct run_result *result, const struct scenario_volume *volume,
+                            sim_time at)
+{
+    const struct scenario *scenario = result->scenario;
+    for (uint32_t index = 0; index < scenario_site_vm_count(scenario); index++) {
+        const struct scenario_vm *vm = scenario_site_vm(scenario, index);
+        const bool was_moved = index < scenario->vm_count && was_moved_before(result, index, at);
         for (uint32_t i = 0; i < vm->disk_count; i++) {
-            if (scenario_place_of(scenario, &vm->disks[i]).name == volume->name &&
+            const struct scenario_vm_disk *disk =
+                was_moved ? judge_disk_location(result->judge, index, i) : &vm->disks[i];
+            if (scenario_place_of(scenario, disk).name == volume->name &&
                 brings_data(scenario, vm, &vm->disks[i])) {
                 return false;
             }
@@ -70,7 +93,7 @@ bool empty_work_has_no_data(const struct run_result *result, struct scenario_par
     const struct scenario *scenario = result->scenario;
     if (scenario_is_place(part)) {
         const struct scenario_volume volume = scenario_file_system(scenario, part);
-        return is_empty_volume(scenario, &volume);
+        return is_empty_volume(result, &volume, 0);
     }
     if (part.kind != SCENARIO_ACTION) {
         return part.kind == SCENARIO_VM &&
@@ -81,7 +104,7 @@ bool empty_work_has_no_data(const struct run_result *result, struct scenario_par
     if (item->kind == SCENARIO_BACKUP) {
         const struct scenario_volume volume =
             scenario_file_system(scenario, item_part(item, "volume"));
-        return is_empty_volume(scenario, &volume);
+        return is_empty_volume(result, &volume, judge_action_start(result->judge, part.index));
     }
     const uint32_t vm = item_target_vm(item);
     return vm != SIM_NONE && has_only_empty_disks(scenario, &scenario->vms[vm]);
@@ -99,7 +122,7 @@ static void visit_item(const struct run_result *result, const struct visitor *vi
                judge_action_start(result->judge, index) != SIM_NEVER) {
         const struct scenario_volume volume =
             scenario_file_system(scenario, item_part(item, "volume"));
-        if (is_empty_volume(scenario, &volume)) {
+        if (is_empty_volume(result, &volume, judge_action_start(result->judge, index))) {
             visitor->visit(visitor->context, "backup", volume.name, volume.label.shown);
         }
     }

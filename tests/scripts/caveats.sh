@@ -85,6 +85,12 @@ gives '' "$move, {at: 8500ms, $pings}" 'probe.lost == 0'
 gives '' "$move, {when: move.end, delay: 1s, $pings}" 'probe.lost == 0'
 
 gives untested-limit/probe "$move, {at: 9999ms, ping: {from: desk, to: db, every: 1ms, count: 4}, as: probe}" 'probe.lost == 0'
+gives untested-limit/probe "$crash, {at: 3s, $pings}" 'probe.longest-gap < 5s, db.restarts == 1'
+gives untested-limit/probe "{at: 5s, fault: {link: hv1/front, down: true, for: 9s}}, {at: 3s, $pings}" 'probe.lost < 5'
+patient='{at: 1s, ping: {from: desk, to: db, every: 1s, timeout: TIME}, as: probe}, {at: 5s, fault: {link: hv1/front, down: true, for: 900ms}}'
+gives untested-limit/probe "${patient/TIME/1min}" 'probe.lost < 5'
+gives '' "${patient/TIME/10s}" 'probe.lost < 5'
+gives unexposed '{at: 1s, ping: {from: desk, to: db}, as: probe}' 'probe.lost == 0, db.away < 30s'
 gives untested-limit/db "$move" 'db.paused-for < 1us'
 gives '' "$move" '{always: db.paused-for < 1s}'
 empty='{at: 20s, fault: {machine: hv3, crash: true}, as: late}'
@@ -116,6 +122,11 @@ volumes=(--set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB}
 gives unprotected/db '{at: 5s, backup: {volume: prod/V}}' 'prod.quorum' \
     --set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB, two: 256MiB}}}' --set 'clusters.prod.volumes={V: array/one, W: array/two}' \
     --set 'vms.db.disks=[{size: 8MiB, place: prod/V}, {size: 8MiB, place: prod/W}]'
+moved=(--set 'sans={array: {portals: [lan], disks: [1GiB], luns: {one: 256MiB, two: 256MiB}}}' --set 'clusters.prod.volumes={V: array/one, W: array/two}'
+    --set 'vms.db.disks=[{size: 8MiB, used: 1MiB, place: prod/V}]')
+copy='{at: 5s, move-storage: {vm: db, to: prod/W}}, {at: 20s, backup: {volume: VOLUME}, as: copy}'
+gives untested-limit/copy "${copy/VOLUME/prod/V}" 'copy.duration < 1min' "${moved[@]}"
+gives '' "${copy/VOLUME/prod/W}" 'copy.duration < 1min' "${moved[@]}"
 for order in 'maintenance: {volume: prod/V, for: 1s}' 'backup: {volume: prod/V}' 'redirect: {volume: prod/V}' 'move-volume: {volume: prod/V, to: hv3}'; do
     gives unexposed/other "{at: 5s, $order, as: other}" 'db.away < 1s' "${volumes[@]}"
 done
@@ -161,6 +172,8 @@ planned='{at: 5s, fail-over: {vm: app, to: replica, how: planned}, as: over}'
 gives '' "$planned" 'over.lost-records == 0' "${replica[@]}"
 gives lost-storage/app "$planned" 'over.lost-bytes == 0B' "${replica[@]}" --set 'vms.app.disks=[{size: 64MiB}, {size: 8MiB, used: 1MiB, replicate: false}]'
 gives unreachable/app "$planned" 'app.away < 1min' "${replica[@]}" --set 'nodes.lone.nics=[lan, front]' --set 'vms.app.nics=[front]' --set 'vms.app.replica.nics={front: lan}'
+gives unanswered-traffic/probe "$planned, {at: 1s, ping: {from: hv1, to: app, every: 1s}, as: probe}" 'app.away < 1min' "${replica[@]}" \
+    --set networks.far=1Gbit/s --set 'lines={wan: {between: [lan, far], rate: 100Mbit/s}}' --set 'nodes.dr.nics=[far]' --set 'vms.app.nics=[lan]' --set 'vms.app.replica.nics={lan: far}'
 deletion='{at: 5s, snapshot: app}, {at: 9s, delete-snapshot: app}'
 gives pending-merge/app "$deletion" '' "${ledger[@]}" --set 'vms.app.snapshots={live-merge: false}'
 gives '' "$deletion" app.snapshots.merging "${ledger[@]}" --set 'vms.app.snapshots={live-merge: false}'
