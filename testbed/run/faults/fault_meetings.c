@@ -1,6 +1,7 @@
 /* testbed/run/faults/fault_meetings.c - looks at the targets of a fault when it begins and ends. */
 #include "testbed/run/faults/fault_meetings.h"
 
+#include "base/min_max.h"
 #include "checks/judge/servers/judge_services.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
@@ -72,14 +73,22 @@ static uint64_t count_services(struct fault_driver *driver, const struct scenari
     return count;
 }
 
+/* Counts the frames that a link has delivered or still carries. A frame that is lost, as on a link
+ * that is down, is neither delayed nor slowed. */
+static uint64_t count_carried(const struct link *link)
+{
+    const struct link_statistics statistics = link_statistics(link);
+    return statistics.frames_sent - min_u64(statistics.frames_lost, statistics.frames_sent);
+}
+
 static uint64_t count_frames(const struct world *world, const struct scenario_fault *fault)
 {
     uint64_t count = 0;
     for (uint32_t i = 0; i < fault->links.count; i++) {
         const struct world_link *wire =
             &world->links[scenario_wire_of(world->scenario, fault->links.items[i])];
-        count += fault->direction != SCENARIO_TO ? link_statistics(wire->from).frames_sent : 0;
-        count += fault->direction != SCENARIO_FROM ? link_statistics(wire->to).frames_sent : 0;
+        count += fault->direction != SCENARIO_TO ? count_carried(wire->from) : 0;
+        count += fault->direction != SCENARIO_FROM ? count_carried(wire->to) : 0;
     }
     return count;
 }
@@ -160,8 +169,8 @@ void fault_meetings_end(struct active *active)
 {
     const struct census census = take_census(active, true);
     const uint64_t met = active->met > 0 ? active->met : census.present;
-    fault_meetings_say(active->driver->world, active->item,
-                       met + census.handled - active->handled_before);
+    const uint64_t handled = census.handled - min_u64(active->handled_before, census.handled);
+    fault_meetings_say(active->driver->world, active->item, met + handled);
 }
 
 void fault_meetings_note_item(const struct fault_driver *driver, uint32_t item)
