@@ -53,6 +53,9 @@ expect_exit 0 "$orrery" run it.yaml
 expect_exit 4 "$orrery" run it.yaml --strict
 expect_caveats unstarted-fault/f hosts.yaml '{when: move.end, delay: 1h, as: f, power: {machine: n1, do: crash}}'
 expect_caveats idle-fault/f hosts.yaml '{at: 1s, fault: {link: n2/lan, down: true}}, {at: 1050ms, as: f, fault: {link: n2/lan, rate: 1Mbit/s}}'
+on_frozen_host='{at: 1s, fault: {machine: n1, freeze: true, for: TIME}}, {at: 1050ms, as: f, fault: {machine: db, freeze: true, for: 1s}}'
+expect_caveats idle-fault/f hosts.yaml "${on_frozen_host/TIME/1500ms}"
+expect_caveats '' hosts.yaml "${on_frozen_host/TIME/500ms}"
 expect_caveats idle-fault/f hosts.yaml '{at: 1s, as: f, power: {machine: n4, do: crash}}'
 # These are sound: one repetition hits, no hit is expected, a VM is cut off, and an outage is prolonged.
 expect_caveats '' hosts.yaml '{at: 500ms, every: 550ms, times: 3, as: f, fault: {link: n2/lan, loss: 100%, frames: tcp port 6600, for: 100ms}}'

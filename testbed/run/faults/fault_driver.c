@@ -292,6 +292,25 @@ static void strike_power(struct fault_driver *driver, const struct active *activ
     }
 }
 
+/* Returns whether the part is a VM whose host is frozen, so that it stands still anyway. */
+static bool has_frozen_host(struct world *world, struct scenario_part part)
+{
+    const uint32_t host = part.kind == SCENARIO_VM ? host_of_guest(world, part.index) : SIM_NONE;
+    return host != SIM_NONE && is_frozen(world, (struct scenario_part){SCENARIO_NODE, host});
+}
+
+/* Notes the freezes that hold the VMs of a node which has just thawed. */
+static void note_frozen_guests(struct fault_driver *driver, struct scenario_part node)
+{
+    for (uint32_t vm = 0; node.kind == SCENARIO_NODE && vm < driver->world->scenario->vm_count;
+         vm++) {
+        const struct scenario_part guest = {SCENARIO_VM, vm};
+        if (holds_machine(driver, guest, false) && host_of_guest(driver->world, vm) == node.index) {
+            fault_meetings_note(driver, FAULT_FREEZE, guest);
+        }
+    }
+}
+
 static void strike_frozen(struct fault_driver *driver, const struct active *active,
                           struct scenario_part machine, bool begins)
 {
@@ -301,7 +320,8 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
             note_release(driver, machine, false, active->cause);
             note_taken(driver, machine, false);
         }
-        if (!was_frozen && fault_driver_is_on(driver, machine)) {
+        if (!was_frozen && fault_driver_is_on(driver, machine) &&
+            !has_frozen_host(driver->world, machine)) {
             fault_meetings_note_item(driver, active->item);
         }
         set_frozen(driver, machine, true, active->cause);
@@ -309,6 +329,7 @@ static void strike_frozen(struct fault_driver *driver, const struct active *acti
         fault_meetings_note(driver, FAULT_FREEZE, machine);
     } else if (give_back(driver, machine, false)) {
         set_frozen(driver, machine, false, 0);
+        note_frozen_guests(driver, machine);
     }
 }
 
