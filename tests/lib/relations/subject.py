@@ -51,14 +51,21 @@ class Subject:
         return read(self.file)
 
     @cached_property
-    def cell(self) -> list[str]:
-        """The options that choose the first cell of a file with `vary`, and the first point of a sweep."""
+    def first_cell(self) -> dict[str, str]:
+        """The variables of the first cell of a file with `vary`, as far as `--cell` can name them."""
         vary = self.written.get("vary", {})
         if isinstance(vary, list):
-            raise LeftOut("its `vary` is a list of cells")
-        firsts = [f"{name}={values[0] if isinstance(values, list) else next(iter(values))}"
-                  for name, values in vary.items()]
-        return (["--cell", ",".join(firsts)] if firsts else []) + (["--point", "1"] if "sweep" in self.written else [])
+            return {name: value for name, value in vary[0].items() if isinstance(value, str) and "," not in value}
+        return {name: values[0] if isinstance(values, list) else next(iter(values)) for name, values in vary.items()}
+
+    @cached_property
+    def cell(self) -> list[str]:
+        """The options that choose the first cell, and the first point of a sweep."""
+        options = ["--cell", ",".join(f"{name}={value}" for name, value in self.first_cell.items())] if self.first_cell else []
+        if isinstance(self.written.get("vary"), list):
+            # A variable has to be in use, also when a relation replaces the expectations that used it.
+            options.append("--set=name=" + " ".join(f"${name}" for name in self.first_cell))
+        return options + (["--point", "1"] if "sweep" in self.written else [])
 
     def run(self, *options: str, **keys: Any) -> Map:
         """Returns the JSON of a run in which these top-level keys have other values."""
