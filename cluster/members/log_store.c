@@ -9,23 +9,29 @@
 
 #include <string.h>
 
-#define BOOT_KEY   "cluster/boot"
-#define VOTE_KEY   "cluster/vote"
-#define BASE_KEY   "cluster/base"
-#define LOG_PREFIX "cluster/log/"
+#define BOOT_KEY   "boot"
+#define VOTE_KEY   "vote"
+#define BASE_KEY   "base"
+#define LOG_PREFIX "log/"
 #define KEY_BYTES  64u
 #define VOTE_BYTES 12u
 #define BASE_BYTES 25u
 
-static const char *entry_key(char key[KEY_BYTES], uint64_t index)
+static const char *key_in(char key[KEY_BYTES], const char *folder, const char *name)
 {
-    return format_text(key, KEY_BYTES, LOG_PREFIX "%016" PRIx64, index);
+    return format_text(key, KEY_BYTES, "%s/%s", folder, name);
+}
+
+static const char *entry_key(char key[KEY_BYTES], const char *folder, uint64_t index)
+{
+    return format_text(key, KEY_BYTES, "%s/" LOG_PREFIX "%016" PRIx64, folder, index);
 }
 
 /* Names the part of a snapshot that begins at `offset`, and returns its length. */
-static uint32_t part_at(char key[KEY_BYTES], uint32_t slot, uint32_t offset, uint32_t total)
+static uint32_t part_at(char key[KEY_BYTES], const char *folder, uint32_t slot, uint32_t offset,
+                        uint32_t total)
 {
-    format_text(key, KEY_BYTES, "cluster/state/%u/%u", slot, offset / RT_STORE_BYTES_MAX);
+    format_text(key, KEY_BYTES, "%s/state/%u/%u", folder, slot, offset / RT_STORE_BYTES_MAX);
     return total - offset < RT_STORE_BYTES_MAX ? total - offset : RT_STORE_BYTES_MAX;
 }
 
@@ -36,22 +42,24 @@ static enum rt_error get_exact(struct rt *rt, const char *key, uint8_t *bytes, u
     return err == RT_OK && found != length ? RT_INVALID : err;
 }
 
-enum rt_error log_store_count_boot(struct rt *rt, uint32_t *boot)
+enum rt_error log_store_count_boot(struct rt *rt, const char *folder, uint32_t *boot)
 {
+    char key[KEY_BYTES];
     uint8_t bytes[4] = {0};
-    enum rt_error err = get_exact(rt, BOOT_KEY, bytes, sizeof bytes);
+    enum rt_error err = get_exact(rt, key_in(key, folder, BOOT_KEY), bytes, sizeof bytes);
     if (err != RT_OK && err != RT_NOT_FOUND) {
         return err;
     }
     *boot = get_be32(bytes) + 1;
     put_be32(bytes, *boot);
-    return rt_store_put(rt, BOOT_KEY, bytes, sizeof bytes, RT_FOREVER);
+    return rt_store_put(rt, key, bytes, sizeof bytes, RT_FOREVER);
 }
 
 static enum rt_error load_vote(struct rt *rt, struct log_store *store)
 {
+    char key[KEY_BYTES];
     uint8_t bytes[VOTE_BYTES];
-    enum rt_error err = get_exact(rt, VOTE_KEY, bytes, sizeof bytes);
+    enum rt_error err = get_exact(rt, key_in(key, store->folder, VOTE_KEY), bytes, sizeof bytes);
     if (err == RT_OK) {
         struct decoder in = {.bytes = bytes, .length = sizeof bytes};
         store->term = decode_u64(&in);
@@ -62,8 +70,9 @@ static enum rt_error load_vote(struct rt *rt, struct log_store *store)
 
 static enum rt_error load_snapshot(struct rt *rt, struct log_store *store, struct raft_log *log)
 {
+    char key[KEY_BYTES];
     uint8_t bytes[BASE_BYTES];
-    enum rt_error err = get_exact(rt, BASE_KEY, bytes, sizeof bytes);
+    enum rt_error err = get_exact(rt, key_in(key, store->folder, BASE_KEY), bytes, sizeof bytes);
     if (err != RT_OK) {
         return err == RT_NOT_FOUND ? RT_OK : err;
     }
@@ -77,8 +86,7 @@ static enum rt_error load_snapshot(struct rt *rt, struct log_store *store, struc
                                 .capacity = total};
     err = state.bytes == NULL ? RT_NO_MEMORY : RT_OK;
     while (err == RT_OK && state.length < total) {
-        char key[KEY_BYTES];
-        uint32_t length = part_at(key, store->slot, state.length, total);
+        uint32_t length = part_at(key, store->folder, store->slot, state.length, total);
         err = get_exact(rt, key, state.bytes + state.length, length);
         state.length += length;
     }
@@ -89,7 +97,7 @@ static enum rt_error load_snapshot(struct rt *rt, struct log_store *store, struc
     return err;
 }
 
-static enum rt_error load_entries(struct rt *rt, struct raft_log *log)
+static enum rt_error load_entries(struct rt *rt, const char *folder, struct raft_log *log)
 {
     uint32_t capacity = RAFT_ENTRY_HEADER_BYTES + RAFT_ENTRY_BYTES_MAX;
     uint8_t *bytes = rt_alloc(rt, capacity);
@@ -98,7 +106,7 @@ static enum rt_error load_entries(struct rt *rt, struct raft_log *log)
         char key[KEY_BYTES];
         struct raft_entry entry;
         struct decoder in = {.bytes = bytes};
-        err = rt_store_get(rt, entry_key(key, index), bytes, capacity, &in.length);
+        err = rt_store_get(rt, entry_key(key, folder, index), bytes, capacity, &in.length);
         if (err == RT_OK && !raft_entry_decode(&in, &entry)) {
             err = RT_INVALID;
         }
@@ -110,17 +118,18 @@ static enum rt_error load_entries(struct rt *rt, struct raft_log *log)
     return err == RT_NOT_FOUND ? RT_OK : err;
 }
 
-enum rt_error log_store_load(struct rt *rt, struct log_store *store, struct raft *raft)
+enum rt_error log_store_load(struct rt *rt, const char *folder, struct log_store *store,
+                             struct raft *raft)
 {
     RT_ASSERT(rt, raft->term == 0);
     RT_ASSERT(rt, raft_log_last(&raft->log).index == 0);
-    *store = (struct log_store){.vote = RAFT_NOBODY, .has_garbage = true};
+    *store = (struct log_store){.folder = folder, .vote = RAFT_NOBODY, .has_garbage = true};
     enum rt_error err = load_vote(rt, store);
     if (err == RT_OK) {
         err = load_snapshot(rt, store, &raft->log);
     }
     if (err == RT_OK && !RT_PLANTED(log_forgotten_at_restart)) {
-        err = load_entries(rt, &raft->log);
+        err = load_entries(rt, folder, &raft->log);
     }
     if (err != RT_OK) {
         return err;
@@ -141,11 +150,13 @@ RT_BLOCKS static enum rt_error save_vote(struct rt *rt, struct log_store *store,
         return RT_OK;
     }
     RT_ASSERT(rt, raft->term >= store->term);
+    char key[KEY_BYTES];
     uint8_t bytes[VOTE_BYTES];
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
     encode_u64(&out, raft->term);
     encode_u32(&out, raft->vote);
-    enum rt_error err = rt_store_put(rt, VOTE_KEY, bytes, sizeof bytes, RT_FOREVER);
+    enum rt_error err =
+        rt_store_put(rt, key_in(key, store->folder, VOTE_KEY), bytes, sizeof bytes, RT_FOREVER);
     if (err == RT_OK) {
         store->term = raft->term;
         store->vote = raft->vote;
@@ -158,12 +169,12 @@ RT_BLOCKS static enum rt_error save_snapshot(struct rt *rt, struct log_store *st
 {
     RT_ASSERT(rt, store->last <= log->stored); /* L1 */
     RT_REACHED("a snapshot of the database is stored");
+    char key[KEY_BYTES];
     uint32_t slot = store->slot ^ 1;
     RT_ASSERT(rt, log->base.index > store->base);
 
     for (uint32_t offset = 0; offset < log->snapshot.length; offset += RT_STORE_BYTES_MAX) {
-        char key[KEY_BYTES];
-        uint32_t length = part_at(key, slot, offset, log->snapshot.length);
+        uint32_t length = part_at(key, store->folder, slot, offset, log->snapshot.length);
         enum rt_error err = rt_store_put(rt, key, log->snapshot.bytes + offset, length, RT_FOREVER);
         if (err != RT_OK) {
             return err;
@@ -179,7 +190,8 @@ RT_BLOCKS static enum rt_error save_snapshot(struct rt *rt, struct log_store *st
     encode_u32(&out, log->base_voters);
     encode_u32(&out, log->snapshot.length);
     encode_u8(&out, (uint8_t)slot);
-    enum rt_error err = rt_store_put(rt, BASE_KEY, bytes, sizeof bytes, RT_FOREVER);
+    enum rt_error err =
+        rt_store_put(rt, key_in(key, store->folder, BASE_KEY), bytes, sizeof bytes, RT_FOREVER);
     if (err == RT_OK) {
         store->slot = slot;
         store->base = log->base.index;
@@ -200,7 +212,7 @@ enum rt_error log_store_save(struct rt *rt, struct log_store *store, struct raft
     enum rt_error err = new_generation ? RT_OK : save_vote(rt, store, raft);
 
     while (err == RT_OK && store->last > log->stored) {
-        err = rt_store_remove(rt, entry_key(key, store->last), RT_FOREVER);
+        err = rt_store_remove(rt, entry_key(key, store->folder, store->last), RT_FOREVER);
         store->last -= err == RT_OK ? 1 : 0;
     }
 
@@ -215,8 +227,8 @@ enum rt_error log_store_save(struct rt *rt, struct log_store *store, struct raft
         RT_ASSERT(rt, store->last >= store->base); /* L1 */
         RT_ASSERT(rt, store->term == raft->term);
         struct decoder entry = raft_log_span(log, store->last + 1, 0);
-        err = rt_store_put(rt, entry_key(key, store->last + 1), entry.bytes, entry.length,
-                           RT_FOREVER);
+        err = rt_store_put(rt, entry_key(key, store->folder, store->last + 1), entry.bytes,
+                           entry.length, RT_FOREVER);
         store->last += err == RT_OK ? 1 : 0;
     }
 
@@ -230,9 +242,11 @@ enum rt_error log_store_save(struct rt *rt, struct log_store *store, struct raft
 
 void log_store_sweep(struct rt *rt, struct log_store *store)
 {
+    char prefix[KEY_BYTES];
     char first[KEY_BYTES];
     char base[KEY_BYTES];
-    store->has_garbage = rt_store_next(rt, LOG_PREFIX, "", first, sizeof first) == RT_OK &&
-                         strcmp(first, entry_key(base, store->base)) <= 0 &&
+    store->has_garbage = rt_store_next(rt, key_in(prefix, store->folder, LOG_PREFIX), "", first,
+                                       sizeof first) == RT_OK &&
+                         strcmp(first, entry_key(base, store->folder, store->base)) <= 0 &&
                          rt_store_remove(rt, first, RT_FOREVER) == RT_OK;
 }

@@ -16,6 +16,7 @@
 
 /* What the store holds. */
 struct log_store {
+    const char *folder; /* The first part of all keys, which is "cluster" above. */
     uint64_t term, base, last;
     uint32_t vote, slot;
     bool has_garbage; /* there may be entries that the snapshot includes */
@@ -23,10 +24,12 @@ struct log_store {
 
 /* Increments the durable count of starts and puts it in `boot`; the first start is 1. Returns
  * the errors of rt_store_put. */
-RT_CHECKED RT_BLOCKS enum rt_error log_store_count_boot(struct rt *rt, uint32_t *boot);
+RT_CHECKED RT_BLOCKS enum rt_error log_store_count_boot(struct rt *rt, const char *folder,
+                                                        uint32_t *boot);
 /* Loads the stored state into a Raft that is fresh from raft_init. Fails with NO_MEMORY, or with
  * INVALID or NOT_FOUND if the store is damaged. */
-RT_CHECKED enum rt_error log_store_load(struct rt *rt, struct log_store *store, struct raft *raft);
+RT_CHECKED enum rt_error log_store_load(struct rt *rt, const char *folder, struct log_store *store,
+                                        struct raft *raft);
 /* Writes what has changed, and calls raft_stored. Nobody may change `raft` meanwhile. After an error
  * of rt_store_put no message of Raft may be sent until a later call has succeeded. */
 RT_CHECKED RT_BLOCKS enum rt_error log_store_save(struct rt *rt, struct log_store *store,

@@ -265,14 +265,15 @@ static void init_raft(struct members *m)
  * called again after an error. */
 RT_BLOCKS static enum rt_error load(struct members *m)
 {
-    enum rt_error err = m->socket == NULL ? rt_bind(m->rt, MEMBERS_PORT, &m->socket) : RT_OK;
+    const char *folder = m->settings->is_monitors ? "monitors" : "cluster";
+    enum rt_error err = m->socket == NULL ? rt_bind(m->rt, members_port(m), &m->socket) : RT_OK;
     if (err == RT_OK) {
-        err = log_store_count_boot(m->rt, &m->boot);
+        err = log_store_count_boot(m->rt, folder, &m->boot);
     }
     if (err == RT_OK) {
         raft_close(&m->raft);
         init_raft(m);
-        err = log_store_load(m->rt, &m->store, &m->raft);
+        err = log_store_load(m->rt, folder, &m->store, &m->raft);
         m->inherited = raft_log_last(&m->raft.log).index;
     }
     return err;

@@ -170,7 +170,20 @@ struct members {
 };
 
 #define MEMBERS_RECORD(m, kind, text, ...)                                                         \
-    rt_record((m)->rt, &members_record_kinds[kind], (const int64_t[]){__VA_ARGS__}, text)
+    members_record(m, kind, (const int64_t[]){__VA_ARGS__}, text)
+
+static inline void members_record(const struct members *m, uint32_t kind, const int64_t *values,
+                                  const char *text)
+{
+    if (!m->settings->is_monitors) {
+        rt_record(m->rt, &members_record_kinds[kind], values, text);
+    }
+}
+
+static inline uint16_t members_port(const struct members *m)
+{
+    return m->settings->is_monitors ? MONITORS_PORT : MEMBERS_PORT;
+}
 
 static inline bool phase_is_in(enum member_phase phase)
 {

@@ -10,6 +10,7 @@
 
 #define MEMBERS_PORT       3343u
 #define MEMBERS_SHARE_PORT 445u
+#define MONITORS_PORT      3300u
 
 #define MEMBERS_QUARANTINE_THRESHOLD_MAX 10u
 
@@ -55,6 +56,9 @@ enum quorum_mode {
 
 struct members_settings {
     const char *cluster;
+    /* The service stands for Ceph's monitors, beside the node's cluster service. It has a port and
+     * a store of its own, and writes no records. */
+    bool is_monitors;
     uint32_t self, node_count, network_count;
     struct members_node nodes[MEMBERS_MAX];
     struct members_network networks[MEMBERS_NETWORKS_MAX];

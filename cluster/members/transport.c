@@ -31,7 +31,7 @@ void transport_send(struct members *m, struct members_datagram *datagram, bool e
     for (uint32_t i = 0; i < MEMBERS_NETWORKS_MAX; i++) {
         if (set_has(networks, i) && ip4[i] != 0) {
             /* A failure to send is treated like any other loss of a datagram. */
-            struct rt_address to = {ip4[i], to_witness ? MEMBERS_SHARE_PORT : MEMBERS_PORT};
+            struct rt_address to = {ip4[i], to_witness ? MEMBERS_SHARE_PORT : members_port(m)};
             (void)!rt_send(m->rt, m->socket, to, &slice, 1);
         }
     }
@@ -150,7 +150,7 @@ void transport_receive(struct rt *rt, void *context)
         if (refusal == REFUSAL_NONE) {
             refusal = deliver(m, &datagram, from.ip4);
         }
-        if (refusal != REFUSAL_NONE) {
+        if (refusal != REFUSAL_NONE && !m->settings->is_monitors) {
             transport_refuse(rt, m->refusals, refusal, from.ip4);
         }
     }

@@ -105,7 +105,7 @@ static void boot(struct world *world, uint32_t self)
     node->applied = node->hash = 0;
     raft_init(&node->raft, &options, 0);
     node->raft.members = world->members;
-    CHECK(world, log_store_load(&node->fake.rt, &node->store, &node->raft) == RT_OK);
+    CHECK(world, log_store_load(&node->fake.rt, "cluster", &node->store, &node->raft) == RT_OK);
 }
 
 static void reboot(struct world *world, uint32_t self)

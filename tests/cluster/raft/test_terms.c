@@ -47,7 +47,7 @@ static void boot(struct fake_rt *fake, struct raft *raft, struct log_store *stor
                                          .memory = {allocate, release, &fake->rt}};
     raft_init(raft, &options, 0);
     raft->members = 7;
-    cr_assert_eq(log_store_load(&fake->rt, store, raft), RT_OK);
+    cr_assert_eq(log_store_load(&fake->rt, "cluster", store, raft), RT_OK);
 }
 
 /* A forced quorum stores its snapshot before its term, so a crash can come between the two
