@@ -71,9 +71,12 @@ struct vms_vm_settings {
     /* A container: a migration takes neither memory nor state along, and vms_run boots it. */
     bool moves_by_restart;
     rt_time boot_ns; /* How long a boot is expected to take. */
+    /* If not NULL, a boot waits until this disk can be read, both before and after `boot_ns`.
+     * rt_vm_boot then takes no time of its own. */
+    const char *boot_disk;
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
-    bool boots_slowly;      /* rt_vm_boot takes time, so a start with the host needs a task. */
+    bool boots_slowly;      /* A boot takes time, so a start with the host needs a task. */
     uint64_t saved_sectors; /* The size of the area for the VM's saved state. */
     /* The initial values, which hold until a stored entry overrides them. */
     uint32_t first_host;

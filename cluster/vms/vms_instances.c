@@ -3,6 +3,7 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/storage/layout.h"
+#include "cluster/storage/place.h"
 #include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
@@ -111,6 +112,39 @@ RT_BLOCKS static const char *ask_veto(struct vms_vm *vm)
     return why != NULL && vm->veto->knows(vm->veto_context) ? why : NULL;
 }
 
+/* Waits until the boot disk answers a read, whatever the result. A detached disk is not read. */
+RT_BLOCKS static void await_boot_disk(const struct vms_vm *vm)
+{
+    struct storage_service *storage = vm->service->storage;
+    const struct vm_layout *layout = layout_find(storage, vm->settings->name);
+    struct rt_disk_request read = {.op = RT_DISK_READ, .sectors = 1};
+    if (layout == NULL || layout->current->slots[0] != RT_SCSI_DETACHED) {
+        /* The wait ends as that of a guest does: when the disk answers, or the VM is turned off. */
+        (void)!storage_run(storage, vm->settings->boot_disk, &read, RT_FOREVER);
+        rt_release_all(vm->service->rt, &read.slices);
+    }
+}
+
+/* Applies the layout and boots the guest. Fails like rt_vm_boot. */
+RT_BLOCKS static enum rt_error boot_guest(struct vms_vm *vm, struct rt_vm *instance)
+{
+    struct rt *rt = vm->service->rt;
+    const uint32_t life = vm->life;
+    layout_apply(vm->service->storage, vm->settings->name);
+    if (vm->settings->boot_disk == NULL) {
+        return rt_vm_boot(rt, instance);
+    }
+
+    await_boot_disk(vm);
+    if (vm->life == life && vm->settings->boot_ns > 0) {
+        (void)!rt_sleep_until(rt, rt_now(rt) + vm->settings->boot_ns);
+        if (vm->life == life) {
+            await_boot_disk(vm);
+        }
+    }
+    return vm->life == life ? rt_vm_boot(rt, instance) : RT_NOT_FOUND;
+}
+
 enum rt_error vms_boot(struct vms_vm *vm, const char **why)
 {
     RT_ASSERT(vm->service->rt, vm->authority != &vms_no_authority); /* V5 */
@@ -148,8 +182,7 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     }
 
     RT_ASSERT(rt, vm->state == VMS_STARTING && vm->instance == instance); /* V7 */
-    layout_apply(vm->service->storage, own->name);
-    if (rt_vm_boot(rt, instance) != RT_OK) {
+    if (boot_guest(vm, instance) != RT_OK) {
         vms_destroy(vm, instance);
         *why = TURNED_OFF;
         return RT_CANCELLED;
@@ -187,8 +220,7 @@ enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance)
         vm->copier->runs(vm->veto_context);
     }
     if (vm->state == VMS_ARRIVING && vm->settings->moves_by_restart && vms_has(vm, VMS_ARRIVAL)) {
-        layout_apply(vm->service->storage, vm->settings->name);
-        err = rt_vm_boot(vm->service->rt, instance);
+        err = boot_guest(vm, instance);
     } else if (vm->state == VMS_ARRIVING) { /* vms_look counts a pause as an administrator's. */
         err = vm->arrives_paused ? rt_vm_pause(vm->service->rt, instance)
                                  : rt_vm_resume(vm->service->rt, instance);

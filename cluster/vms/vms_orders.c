@@ -261,7 +261,8 @@ static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
         const bool starts_with_host = vm->lone != NULL && order == &vm->lone->start;
         /* A replication job prepares the disks during the boot, which may block. */
         const bool boots_from_copy = vm->copier != NULL && !vm->authority->places;
-        return is_saved_here(vm) || has_to_catch_up(vm, order) || boots_from_copy ||
+        const bool awaits_disk = vm->settings->boot_disk != NULL && !vm->authority->places;
+        return is_saved_here(vm) || has_to_catch_up(vm, order) || boots_from_copy || awaits_disk ||
                (starts_with_host && vm->settings->boots_slowly) ||
                (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||
                (!vm->authority->places && vms_lacks_free_memory(vm));

@@ -38,6 +38,6 @@ void cluster_order_hand_over(struct timeline_item *item, enum stored_order_kind 
         (struct stored_order){.kind = kind,
                               .host = (uint16_t)owner,
                               .vm = (uint16_t)vm,
-                              .limit_ns = START_NS + world->vm_specs[vm].boot_ns,
+                              .limit_ns = START_NS + world->scenario->vms[vm].failover.boot_ns,
                               .hand_over = {.to = to != SIM_NONE ? (uint16_t)to : HOST_NONE}});
 }

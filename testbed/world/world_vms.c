@@ -5,6 +5,7 @@
 #include "language/files/boot_files.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/pc_rules.h"
+#include "language/storage/scenario_boot_disk.h"
 #include "language/vms/scenario_fencing.h"
 #include "language/vms/scenario_replay.h"
 #include "sim/assert.h"
@@ -170,7 +171,7 @@ static void fill_spec(struct world *world, uint32_t index, struct guest_load **l
     spec->origin = world_origin_of(world, vm->name);
     spec->vcpus = (uint32_t)vm->vcpus;
     spec->hides_features = guest->compatible;
-    spec->boot_ns = vm->failover.boot_ns;
+    spec->boot_ns = scenario_boot_disk(world->scenario, vm) == NULL ? vm->failover.boot_ns : 0;
     fill_nics(world, spec, vm);
     spec->guest.number = index;
     spec->guest.staggered = world->scenario->vm_count > 1;

@@ -3,6 +3,7 @@
 
 #include "language/hosts/scenario_machines.h"
 #include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_boot_disk.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/scenario_timeline.h"
@@ -37,6 +38,7 @@ struct node_vms {
 static struct vms_vm_settings describe(struct world *world, const struct scenario_vm *vm,
                                        const struct vm_spec *spec)
 {
+    const char *boot_disk = scenario_boot_disk(world->scenario, vm);
     struct state_writer config;
     state_writer_init(&config);
     rt_vms_write_config(spec, &config);
@@ -48,7 +50,8 @@ static struct vms_vm_settings describe(struct world *world, const struct scenari
         .announcement = {(uint32_t)vm->announce.count, vm->announce.spacing_ns,
                          vm->announce.step_ns, vm->announce.spacing_max_ns},
         .pauses_when_full = vm->when_full == SCENARIO_FULL_PAUSES,
-        .boots_slowly = spec->boot_ns > 0,
+        .boots_slowly = spec->boot_ns > 0 || boot_disk != NULL,
+        .boot_disk = boot_disk,
         .lacks_backup_service = !vm->has_backup_service,
         .lacks_live_migration = vm->migration != SCENARIO_MIGRATES_LIVE,
         .lacks_quick_migration = vm->migration == SCENARIO_MIGRATES_NEVER,
