@@ -314,6 +314,17 @@ RT_BLOCKS static enum rt_error hear_of_go(struct migration_source *m,
     return migration_receive(rt, m->stream, answer, m->give_up_at);
 }
 
+/* Lets the task that waits for the migration go on, if its order allows that. */
+static void leave_waiter(struct migration_source *m)
+{
+    if (m->order.leaves_doubt && m->waiter != NULL) {
+        RT_REACHED("an order goes on without the outcome of a hand-over");
+        m->waiter->has_ended = true;
+        m->waiter = NULL;
+        rt_signal_all(m->service->rt, &m->service->changed);
+    }
+}
+
 bool migration_source_settle(struct rt *rt, struct migration_source *m)
 {
     RT_ASSERT(rt, m->given && m->sure && m->group == NULL); /* H2, A3 */
@@ -354,6 +365,7 @@ bool migration_source_settle(struct rt *rt, struct migration_source *m)
                 &m->operation, VMS_POWER_ON,
                 REASON(UNREACHABLE,
                        "the VM was handed over to a node that does not answer, and may run there"));
+            leave_waiter(m);
         }
         patience = m->stream == NULL ? migration_ask_longer(patience) : MIGRATION_ASK_NS;
         if (m->stream != NULL) {

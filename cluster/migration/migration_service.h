@@ -71,6 +71,9 @@ struct migration_order {
         quick; /* by way of the VM's LUN (cluster/migration/quick_migration.h); policy and compression are for nothing then */
     bool skips_zeroes;    /* ... without its pages of zeroes */
     bool queue_when_busy; /* wait for the pair's turn, here and at the target; else refuse */
+    /* migration_service_run returns once the target has been silent for a minute after the commit
+     * point. The hand-over stays open (H2). */
+    bool leaves_doubt;
     /* For layout_relocate, if the disks move too; else NULL. Borrowed until the order has ended. */
     const uint16_t *locations;
     struct rt_announcement announcement; /* of the VM, at the target */

@@ -105,6 +105,7 @@ const char *job_migrate_in_bulk(const struct job *job, const struct order_move *
         return why;
     }
 
+    order.leaves_doubt = true; /* The patch must end, even if the target never returns. */
     /* The patch, its phase and the guest make the number unique. */
     order.request =
         FIRST_REQUEST + ((uint64_t)job->order.first_request << 24) + (job->phase << 16) + move->vm;

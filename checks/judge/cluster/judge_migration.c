@@ -516,19 +516,28 @@ static void take_vm_compared(void *context, const struct record *record)
     }
 }
 
+/* Returns the VM that a migration's request moves, or SIM_NONE. */
+static uint32_t vm_of_request(const struct judge *judge, int64_t request)
+{
+    if ((uint64_t)request - 1 < judge->scenario->item_count) {
+        return judge->scenario->timeline[request - 1].action.migrate.vm;
+    }
+    const struct own_move *move = judge_own_moves(judge);
+    while (move != NULL && move->request != request) {
+        move = move->next;
+    }
+    return move != NULL ? move->vm : SIM_NONE;
+}
+
 static void take_owned(void *context, const struct record *record)
 {
     struct judge *judge = context;
     const struct migration_handover_fields *said = record_fields(record);
-    uint64_t item = (uint64_t)said->request - 1;
-    if (!(record_says(record, HANDOVER_OWNED) ||
-          record_says(record, HANDOVER_OWNED_BEFORE_RESTART)) ||
-        item >= judge->scenario->item_count) {
-        return;
-    }
-    struct judge_vm *v = &judge->vms[judge->scenario->timeline[item].action.migrate.vm];
-    if (v->state == JUDGE_VM_PAUSED) {
-        v->lost_with = judge_part_of(judge, record->origin).index;
+    const bool is_owned =
+        record_says(record, HANDOVER_OWNED) || record_says(record, HANDOVER_OWNED_BEFORE_RESTART);
+    const uint32_t vm = is_owned ? vm_of_request(judge, said->request) : SIM_NONE;
+    if (vm != SIM_NONE && judge->vms[vm].state == JUDGE_VM_PAUSED) {
+        judge->vms[vm].lost_with = judge_part_of(judge, record->origin).index;
     }
 }
 
