@@ -86,7 +86,7 @@ edited 2 pools.json 's/"min_size": 2/"min_size": 4/'
 expect_said 'edited.json: entry 2: a pool needs'
 edited 2 osds.json '/osd.7"/s/3200631791616/"SECRET"/'
 expect_said 'edited.json: osd.7: total_space'
-edited 2 osds.json 's/pve0/SECRET/'
+edited 2 osds.json 's/pve0/SECRET/g'
 expect_said 'edited.json: it has no OSD'
 import 2 osds.json tree.json
 expect_said 'name only one'
@@ -96,8 +96,21 @@ for line in SECRET '[SECRET' 'osd_heartbeat_grace = SECRET'; do
     expect_said 'ceph.conf:2: '
 done
 
-# Another cluster's Ceph is not on these nodes.
+# Two storages on one pool share its data.
 cp ceph.conf pve
-printf '\tmonhost 203.0.113.77\n' >>pve/storage.cfg
-import 0
-has 'its type is rbd'
+printf 'rbd: fast\n\tpool ceph-vm\n\nrbd: fast_ct\n\tpool ceph-vm\n' >pve/storage.cfg
+sed -i s/fast:/fast_ct:/ pve/nodes/pve05/qemu-server/105.conf
+edited 0 pools.json 's/18253611008000/32212254720/'
+[[ $(grep -c 'used: 2GiB' site-imported.yaml) == 5 ]] || fail 'the data of a pool counts twice'
+
+# A bucket need not have the name of its node.
+edited 0 osds.json 's/"name": "pve02"/"name": "pve02-ssd"/'
+has pve02/disk4
+
+# `monhost` may name the cluster's own monitors in any form. Another cluster's Ceph is not on these nodes.
+sed -i 's|mon_host = .*|mon_host = [v2:203.0.113.2:3300/0,v1:203.0.113.2:6789/0] [v2:[2001:db8::4]:3300]|' pve/ceph.conf
+for monitors in '203.0.113.9;203.0.113.2:6789' 203.0.113.3 'pve01 pve03' '[2001:db8::4]:6789' 2001:db8::4 203.0.113.77; do
+    printf 'rbd: fast\n\tmonhost %s\n\nrbd: fast_ct\n' "$monitors" >pve/storage.cfg
+    import 0
+    if [[ $monitors == *.77 ]]; then has 'its type is rbd'; else has 'place: pve/fast}'; fi
+done

@@ -26,7 +26,7 @@ put corosync.conf 'nodelist { # SECRET' 'node {\nname: a\nnodeid: 1 # SECRET\nri
     'node {\nring0_addr: b\nnodeid: 2\n}' 'node {\nname: c\nnodeid: 3\n}' '}'
 put datacenter.cfg 'migration: network=192.0.2.128/26'
 put storage.cfg 'nfs: nas' '\tserver 192.0.2.70' '\tcontent images' '\tcontent iso' '' 'drbd: linstor' '' 'nfs: old' '\tdisable'
-put jobs.cfg 'vzdump: one' '\tschedule tue 22:00' '\tall 1' '\texclude 101' '\tcomment SECRET' '' 'vzdump: two' '\tschedule daily' '\tenabled 0' '\tall 1'
+put jobs.cfg 'vzdump: one' '\tschedule tue 22:00' '\tall 1' '\texclude 101' '\tcomment SECRET' '' 'vzdump: 5f1c:2' '\tschedule daily' '\tenabled 0' '\tall 1'
 put nodes/a/qemu-server/100.conf 'name: db' 'memory: 64' 'onboot: 1' 'scsi0: volume=nas:100/d.raw,size=1G' 'net0: virtio,bridge=vmbr0'
 put nodes/a/lxc/101.conf 'hostname: dns' 'memory: 2048' 'onboot: 1' 'rootfs: nas:101/d.raw,size=1G'
 node='"type": "node", "status": "online", "maxmem": 1073741824, "mem": 209715200'
@@ -143,6 +143,10 @@ expect_exit 0 "$orrery" run "$examples/corosync-is-lost.yaml" --set "timeline=[$
 expect_exit 0 "$orrery" run "$examples/corosync-is-lost.yaml" --set "timeline=[$cut, for: 1min}}]" --set 'expect=[pve3.state == running]'
 expect_exit 1 "$orrery" validate "$examples/overcommit.yaml" --cell used=120MiB
 expect_said 'without overfilling pve2'
+
+# A guest whose target owned it and crashed is lost with that target.
+expect_exit 0 "$orrery" run "$root/scenarios/regress/patch-waits-for-a-dead-target.yaml" --set timeline.1.fault.for=2min
+expect_said 'test was lost with pve1'
 
 # A backup that is told to fail breaks no oracle, however quiet the cluster is.
 expect_exit 0 "$orrery" run "$root/scenarios/fuzz/proxmox-guests.yaml" --set 'end={at: 90s}' --set 'expect=[]' \

@@ -168,6 +168,7 @@ struct inventory_host {
 };
 
 struct inventory_ceph_pool {
+    const char *name; /* Several storages may lie on one pool. */
     int64_t size, min_size, used_bytes;
 };
 

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/min_max.h"
 #include "base/quantity.h"
@@ -12,6 +13,25 @@
 #define REGIONS_MAX    (INT64_C(1) << 28) /* A scenario's mirror can have so many regions. */
 
 /* ---- sizes ---- */
+
+void inventory_share_ceph_data(struct inventory *inventory)
+{
+    INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
+        int64_t pool_bytes = 0;
+        if (volume->ceph.name == NULL) {
+            continue;
+        }
+        INVENTORY_EACH(volume, other, inventory->parts[INVENTORY_VOLUMES]) {
+            const bool is_same =
+                other->ceph.name != NULL && strcmp(other->ceph.name, volume->ceph.name) == 0;
+            pool_bytes += is_same ? other->stored_bytes : 0;
+        }
+        if (pool_bytes > volume->stored_bytes) {
+            volume->ceph.used_bytes = (int64_t)((double)volume->ceph.used_bytes *
+                                                (double)volume->stored_bytes / (double)pool_bytes);
+        }
+    }
+}
 
 /* Returns whether the OSDs hold all copies of so many bytes, with at most one copy on each host. */
 static bool has_room(const struct inventory_cluster *cluster, int64_t bytes)

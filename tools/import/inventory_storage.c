@@ -375,6 +375,7 @@ void inventory_complete_storage(struct inventory *inventory)
         place_disks(inventory, vm);
     }
     json_decref(owners);
+    inventory_share_ceph_data(inventory);
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         guess_data(inventory, vm);
     }

@@ -265,6 +265,8 @@ static void read_osd(const struct reader *reader, const json_t *entry, const jso
         .model = has_text(entry, "device_class", "hdd") ? "sas-7200" : "flash-protected"};
     const char *place =
         arena_print(&inventory->arena, "%s: osd.%" PRId64, reader->osds->file, osd.id);
+    /* A bucket may have another name than its node, such as "pve1-ssd". pvesh names the node too. */
+    osd.host = osd.host != NULL ? osd.host : host_named(reader, proxmox_json_text(entry, "host"));
     osd.model = has_text(entry, "device_class", "nvme") ? "nvme" : osd.model;
 
     /* An OSD that is down reports no size, and its weight is usually its size in TiB. */
@@ -383,16 +385,50 @@ static uint32_t count_osd_hosts(const struct reader *reader)
 
 /* ---- pools ---- */
 
-/* Returns whether a storage's `monhost` belongs to another Ceph than that of ceph.conf. */
+/* Returns the host in an item of a list of monitors, such as "[v2:10.0.0.1:3300/0" or "[fd00::1]:6789". */
+static const char *host_in(const struct reader *reader, const char *item)
+{
+    item += strspn(item, "[");
+    item += fnmatch("v[12]:*", item, 0) == 0 ? strlen("v1:") : 0;
+    item += strspn(item, "[");
+    const char *colon = strchr(item, ':');
+    const bool is_ip6 = colon != NULL && strchr(colon + 1, ':') != NULL;
+    return arena_copy(&reader->inventory->arena, item, strcspn(item, is_ip6 ? "]/" : ":]/"));
+}
+
+static bool lists_host(const struct reader *reader, const char *list, const char *host)
+{
+    const struct inventory_list items = proxmox_text_list(reader->inventory, list);
+    for (uint32_t i = 0; i < items.count; i++) {
+        if (strcmp(host_in(reader, items.items[i]), host) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a name or an address is that of a node, or of a monitor in ceph.conf. */
+static bool is_own_monitor(const struct reader *reader, const char *host)
+{
+    bool is_own =
+        host_named(reader, host) != NULL || lists_host(reader, conf_text(reader, "mon_host"), host);
+    INVENTORY_EACH(section, section, reader->conf) {
+        is_own |= strncmp(section->name, "mon.", 4) == 0 &&
+                  (lists_host(reader, proxmox_text_get(section, "public_addr"), host) ||
+                   lists_host(reader, proxmox_text_get(section, "mon_addr"), host));
+    }
+    return is_own;
+}
+
+/* Returns whether a storage has a `monhost` that names none of this cluster's monitors. Older versions
+ * of Proxmox VE wrote that key for their own Ceph too. */
 static bool is_external(const struct reader *reader, const struct inventory_section *storage)
 {
     const struct inventory_list theirs =
         proxmox_text_list(reader->inventory, proxmox_text_get(storage, "monhost"));
-    const struct inventory_list ours =
-        proxmox_text_list(reader->inventory, conf_text(reader, "mon_host"));
     bool is_ours = theirs.count == 0;
-    for (uint32_t i = 0; i < ours.count && !is_ours; i++) {
-        is_ours = strcmp(ours.items[i], theirs.items[0]) == 0;
+    for (uint32_t i = 0; i < theirs.count && !is_ours; i++) {
+        is_ours = is_own_monitor(reader, host_in(reader, theirs.items[i]));
     }
     return !is_ours;
 }
@@ -459,8 +495,8 @@ static void remove_type_note(struct inventory_volume *volume)
 static bool read_storage(const struct reader *reader, const struct inventory_storage *storage)
 {
     struct inventory_volume *volume = storage->volume;
-    struct inventory_ceph_pool pool = {0};
     const char *name = pool_of(reader, storage);
+    struct inventory_ceph_pool pool = {.name = name};
     const json_t *entry = name != NULL ? read_pool(reader, name, &pool) : NULL;
     if (pool.size < 2 || pool.size > min_i64(COPIES_MAX, count_osd_hosts(reader)) ||
         has_text(entry, "type", "erasure") ||

@@ -30,6 +30,8 @@ void proxmox_read_ceph(struct proxmox *pve);
 
 /* ---- inventory_ceph.c; for a cluster that has `ceph` ---- */
 
+/* Divides the data of each pool among its volumes, by the sizes of their disks, which must be placed. */
+void inventory_share_ceph_data(struct inventory *inventory);
 /* Decides the sizes of the volumes and OSDs once the disks are placed. Removes a Ceph without disks. */
 void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster);
 /* Prints a host's OSDs as items of a list, the first after `before`. Returns what precedes the next. */

@@ -78,7 +78,9 @@ static void parse_line(struct parser *parser, const char *line, enum proxmox_syn
                parser->indent <= parser->first_indent) {
         /* An indented "password: word" is no head, whose name would be shown. */
         parser->depth = 0;
-        if (*value == '\0' || value[strspn(value, KEY_LETTERS)] != '\0') {
+        /* A backup job that comes from vzdump.cron has a name such as "DIGEST:1". */
+        const char *letters = strcmp(key, "vzdump") == 0 ? KEY_LETTERS ":" : KEY_LETTERS;
+        if (*value == '\0' || value[strspn(value, letters)] != '\0') {
             fail(parser, "a section begins with 'type: name'");
         }
         open_section(parser, key, value);
