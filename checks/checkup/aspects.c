@@ -165,6 +165,11 @@ static int64_t see_mode(const struct situation *s, struct subject subject)
     const struct judge_volume *volume = judge_volume(s->judge, subject.part);
     const struct scenario_parts *nodes =
         &s->scenario->clusters[s->scenario->volumes[subject.part]->cluster].nodes;
+    if (subject.aspect != ASPECT_MAINTENANCE &&
+        scenario_volume_is_on_ceph(s->scenario->volumes[subject.part])) {
+        return UNSEEN; /* Ceph is never redirected. */
+    }
+
     int64_t seen = UNSEEN;
     for (uint32_t i = 0; i < nodes->count; i++) {
         const uint32_t node = nodes->items[i].index;

@@ -1,6 +1,10 @@
 /* cluster/pool/ceph.h - the rules by which a pool behaves as Ceph does. Its drives are the OSDs.
  *
- * The data is kept as pool.h says. These rules replace P6, and decide when requests wait.
+ *     guest ──► its node ──► the primary of the slab's stripe ──► the other hosts with a copy
+ *
+ * Each stripe of a volume is a mirror as pool.h describes it. Its primary does what a coordinator does
+ * there, and its database is that of the monitors. The volume's coordinator only keeps the file system,
+ * as one more client. These rules replace P6.
  *
  *     a host:   UP ── no heartbeat ──► SILENT ── the grace is over ──► DOWN ──► its OSDs are out
  *                └─────────────────── it shuts down in order ──────────┘
@@ -12,6 +16,13 @@
  *  R4. A node that does not hear most monitors serves no requests, and marks no host down.
  *  R5. An OSD that stays down is marked out, which retires it. That waits while `noout` is set, or
  *      while less than three quarters of the OSDs are in.
+ *  R6. The leader of the monitors chooses the primary of each stripe. That is the stripe's home, which
+ *      has a copy of each of its slabs, or else another host with current copies.
+ *  R7. A primary takes a member's requests only from its latest session. A client sends requests only
+ *      while it has a session with each primary, in the latest epoch that it knows.
+ *  R8. Before a client uses a file or the file system, the volume's blocklist names the fenced members
+ *      and the earlier coordinators. A primary refuses their requests, and knows the blocklist at least
+ *      as well as the client before it takes a request.
  *
  * Spec: Ceph, "Configuring Monitor/OSD Interaction", and OSDMonitor::can_mark_out. */
 #ifndef ORRERY_CLUSTER_POOL_CEPH_H
@@ -53,7 +64,7 @@ static inline bool ceph_is_quorum(uint32_t monitors, uint32_t members)
 bool pool_is_ceph(const struct pool_service *service);
 /* Tells this node whether a patch of the cluster is under way (R5). */
 void ceph_note_patch(struct pool_service *service, bool is_under_way);
-/* Has this node's OSDs marked down at once, before it powers off. */
+/* Has this node's OSDs marked down at once, and hands over its roles, before it powers off. */
 RT_BLOCKS void ceph_shut_down(struct pool_service *service);
 
 #endif

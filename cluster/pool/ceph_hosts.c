@@ -1,11 +1,16 @@
 /* cluster/pool/ceph_hosts.c - Ceph's heartbeats, and the states of hosts and monitors that follow
- * from them. The rules are those of ceph.h. A heartbeat is a datagram of one byte. */
+ * from them. The rules are those of ceph.h. A heartbeat is a datagram of one byte.
+ *
+ *     pool/down    a bit for each host that the leader of the monitors has marked down */
 #include "cluster/base/slices.h"
 #include "cluster/pool/pool_parts.h"
 
-#define LEAVING_NS  (30 * POOL_SECOND_NS) /* A node that still runs after this time is up again. */
-#define SENDING_NS  (POOL_SECOND_NS / 20) /* The time for the last heartbeat to leave the node. */
-#define TOGETHER_NS (2 * CEPH_BEAT_NS)    /* Heartbeats show simultaneous events so far apart. */
+#define LEAVING_NS   (30 * POOL_SECOND_NS) /* A node that still runs after this time is up again. */
+#define SENDING_NS   (POOL_SECOND_NS / 20) /* The time for the last heartbeat to leave the node. */
+#define HAND_OVER_NS POOL_SECOND_NS /* The longest wait for each role of a node that shuts down. */
+#define TOGETHER_NS  (2 * CEPH_BEAT_NS) /* Heartbeats show simultaneous events so far apart. */
+
+#define DOWN_KEY POOL_DB_PREFIX "down"
 
 enum beat {
     BEAT_UP = 1,
@@ -23,6 +28,12 @@ bool pool_is_ceph(const struct pool_service *service)
 bool ceph_is_silent(const struct pool_service *service, uint32_t member)
 {
     return pool_is_ceph(service) && service->ceph.hosts[member].state == CEPH_SILENT;
+}
+
+bool ceph_is_gone(const struct pool_service *service, uint32_t member)
+{
+    return member == service->self ? rt_now(service->rt) < service->ceph.leaves_until
+                                   : service->ceph.hosts[member].state == CEPH_DOWN;
 }
 
 void ceph_paths(const struct pool_service *service, uint32_t member, struct paths *paths)
@@ -101,6 +112,53 @@ static void check_hosts(struct pool_service *service)
             publish(service);
         }
     }
+}
+
+/* ---- the monitors' database ---- */
+
+void ceph_load_down(struct pool_service *service)
+{
+    const struct db_object *object = db_get(pool_database(service), DOWN_KEY);
+    struct ceph_view *view = &service->ceph;
+    if (object == NULL || object->version == view->down_version) {
+        return;
+    }
+    view->down_version = object->version;
+    view->marked_down =
+        decode_u32(&(struct decoder){.bytes = object->bytes, .length = object->length});
+
+    bool has_changed = false;
+    for (uint32_t i = 0; i < service->settings->ceph->member_count; i++) {
+        struct ceph_host *host = &view->hosts[i];
+        if (host->state == CEPH_SILENT && !host->was_heard && (view->marked_down >> i & 1) != 0) {
+            host->state = CEPH_DOWN;
+            host->down_at = rt_now(service->rt);
+            has_changed = true;
+        }
+    }
+    if (has_changed) {
+        publish(service);
+    }
+}
+
+uint32_t ceph_down_hosts(const struct pool_service *service)
+{
+    uint32_t down = 0;
+    for (uint32_t i = 0; i < service->settings->ceph->member_count; i++) {
+        const bool stays = ceph_is_silent(service, i) && (service->ceph.marked_down >> i & 1) != 0;
+        down |= (uint32_t)(stays || ceph_is_gone(service, i)) << i;
+    }
+    return down;
+}
+
+enum rt_error ceph_commit_down(struct pool_service *service)
+{
+    uint8_t bytes[sizeof(uint32_t)];
+    encode_u32(&(struct encoder){.bytes = bytes, .capacity = sizeof bytes},
+               ceph_down_hosts(service));
+    const struct db_change change = {DB_PUT, DOWN_KEY, service->ceph.down_version, bytes,
+                                     sizeof bytes};
+    return db_commit(pool_database(service), &change, 1, rt_now(service->rt) + POOL_STEP_NS);
 }
 
 /* ---- heartbeats ---- */
@@ -205,9 +263,18 @@ void ceph_note_patch(struct pool_service *service, bool is_under_way)
 
 void ceph_shut_down(struct pool_service *service)
 {
-    if (pool_is_ceph(service)) {
-        service->ceph.leaves_until = rt_now(service->rt) + LEAVING_NS;
-        send_beats(service);
-        (void)!rt_sleep_until(service->rt, rt_now(service->rt) + SENDING_NS);
+    if (!pool_is_ceph(service)) {
+        return;
     }
+    struct rt *rt = service->rt;
+    service->ceph.leaves_until = rt_now(rt) + LEAVING_NS;
+    send_beats(service);
+    ceph_changed(service);
+
+    /* The node may be the leader of the monitors, so it stays one until its stripes have moved. */
+    const rt_time deadline = rt_now(rt) + HAND_OVER_NS;
+    while (ceph_is_primary(service) && ceph_wait(service, deadline)) {
+    }
+    (void)!members_leave(service->monitors, rt_now(rt) + HAND_OVER_NS);
+    (void)!rt_sleep_until(rt, rt_now(rt) + SENDING_NS);
 }

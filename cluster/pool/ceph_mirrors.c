@@ -49,14 +49,26 @@ bool ceph_has_min_size(const struct mirrored *mirror)
     return ceph_is_enough(mirror, pool_fewest_copies(mirror->layout, mirror->shape, &acting));
 }
 
-bool ceph_may_mark_out(const struct mirrored *mirror)
+struct drive_set ceph_out_elsewhere(const struct mirrored *mirror)
 {
     const struct pool_service *service = mirror->service;
+    struct drive_set out = {{0}};
+    for (uint32_t i = 0; i < mirror->layout->mirror_count && pool_is_ceph(service); i++) {
+        out = i != mirror->number ? drive_set_with(out, &service->volumes[i].entry.retired) : out;
+    }
+    return out;
+}
+
+/* An OSD is out for all stripes, so each follows what another has decided. */
+bool ceph_may_mark_out(const struct mirrored *mirror, uint32_t drive)
+{
+    const struct pool_service *service = mirror->service;
+    const struct drive_set out = drive_set_with(ceph_out_elsewhere(mirror), &mirror->retired);
     uint32_t all = 0, in = 0;
     for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
         all += pool_has_drive(service, i);
-        in += pool_has_drive(service, i) && !drive_set_has(&mirror->retired, i);
+        in += pool_has_drive(service, i) && !drive_set_has(&out, i);
     }
     return service->ceph.has_monitors && !service->ceph.has_noout &&
-           100 * in >= MIN_IN_PERCENT * all;
+           (drive_set_has(&out, drive) || 100 * in >= MIN_IN_PERCENT * all);
 }

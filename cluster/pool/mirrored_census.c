@@ -159,10 +159,17 @@ void census_record(struct mirrored *mirror, const struct census *census)
     if (differs) {
         const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, census->health,
                                   census->present, census->expected};
-        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], values, mirror->shape->name);
+        if (!pool_is_ceph(mirror->service)) { /* There the observer sums the stripes up. */
+            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], values,
+                      mirror->shape->name);
+        }
         mirror->recorded = census->health;
-        mirrored_show(mirror, (struct pool_sight){
-                                  .what = POOL_FINDS, .health = census->health, .states = states});
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_FINDS,
+                                                  .member = mirror->service->self,
+                                                  .health = census->health,
+                                                  .states = states,
+                                                  .present = census->present,
+                                                  .expected = census->expected});
     }
 }
 
@@ -215,6 +222,7 @@ static bool is_dead(const struct drive_link *link)
 rt_time census_tend_drives(struct mirrored *mirror)
 {
     const rt_time now = rt_now(mirror->rt), after_ns = mirror->service->settings->retire_after_ns;
+    const struct drive_set out = ceph_out_elsewhere(mirror);
     rt_time next_look = RT_FOREVER;
     choose_resting(mirror);
     for (uint32_t i = 0; i < mirror->layout->drive_count && after_ns != RT_FOREVER; i++) {
@@ -230,9 +238,9 @@ rt_time census_tend_drives(struct mirrored *mirror)
             const struct ceph_host *host = &mirror->service->ceph.hosts[link->session->member];
             link->retires_at = (host->state == CEPH_DOWN ? host->down_at : now) + after_ns;
         }
-        if (now < link->retires_at) {
+        if (now < link->retires_at && !drive_set_has(&out, i)) {
             next_look = link->retires_at < next_look ? link->retires_at : next_look;
-        } else if (!pool_is_ceph(mirror->service) || ceph_may_mark_out(mirror)) {
+        } else if (!pool_is_ceph(mirror->service) || ceph_may_mark_out(mirror, i)) {
             drive_set_put(&mirror->retired, i, true);
         }
     }

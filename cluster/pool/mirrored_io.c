@@ -263,8 +263,9 @@ RT_BLOCKS static enum rt_error read_piece(struct mirrored *mirror, struct rt_dis
 }
 
 /* Runs a request that stays within one slab. */
-RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk_request *piece)
+RT_BLOCKS static enum rt_error run_piece(void *context, struct rt_disk_request *piece)
 {
+    struct mirrored *mirror = context;
     const uint64_t end = piece->sector + piece->sectors;
     if (request_changes_blocks(piece)) {
         struct claim claim = {.first = piece->sector, .end = end};
@@ -286,14 +287,16 @@ RT_BLOCKS static enum rt_error run_piece(struct mirrored *mirror, struct rt_disk
 
 /* Runs the part of a request from `*done` sectors into it up to the end of that slab, and
  * advances `*done`. */
-RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_request *request,
-                                        uint64_t *done)
+RT_BLOCKS static enum rt_error run_part(const struct pool_service *service,
+                                        struct rt_disk_request *request, uint64_t *done,
+                                        enum rt_error (*run)(void *, struct rt_disk_request *),
+                                        void *context)
 {
-    struct rt *rt = mirror->rt;
+    struct rt *rt = service->rt;
+    const uint64_t slab_sectors = service->layout->slab_sectors;
     struct rt_disk_request piece = {.op = request->op, .sector = request->sector + *done};
     piece.sectors =
-        pool_min(request->sectors - *done,
-                 pool_slab_end(mirror->layout, mirror->shape, piece.sector) - piece.sector);
+        pool_min(request->sectors - *done, slab_sectors - (piece.sector % slab_sectors));
     if (request->op == RT_DISK_WRITE) {
         if (!iscsi_slices_reserve(rt, &piece.slices, request->slices.count)) {
             return RT_NO_MEMORY;
@@ -302,7 +305,7 @@ RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_
             iscsi_slices_part(&request->slices, *done * POOL_SECTOR_BYTES,
                               piece.sectors * POOL_SECTOR_BYTES, piece.slices.items);
     }
-    enum rt_error err = run_piece(mirror, &piece);
+    enum rt_error err = run(context, &piece);
     if (request->op == RT_DISK_WRITE) {
         piece.slices.count = 0; /* the slices are borrowed */
     } else if (err == RT_OK && !iscsi_slices_move(rt, &request->slices, &piece.slices)) {
@@ -312,6 +315,25 @@ RT_BLOCKS static enum rt_error run_part(struct mirrored *mirror, struct rt_disk_
     request->allocated = piece.allocated;
     request->allocated_sectors = piece.allocated_sectors;
     *done = request->op == RT_DISK_BLOCK_STATUS ? request->sectors : *done + piece.sectors;
+    return err;
+}
+
+enum rt_error pool_run_by_slabs(const struct pool_service *service, struct rt_disk_request *request,
+                                enum rt_error (*run)(void *context, struct rt_disk_request *piece),
+                                void *context)
+{
+    const uint64_t slab_sectors = service->layout->slab_sectors;
+    if (request->sectors > 0 &&
+        (request->sector % slab_sectors) + request->sectors <= slab_sectors) {
+        return run(context, request);
+    }
+    enum rt_error err = RT_OK;
+    for (uint64_t done = 0; done < request->sectors && err == RT_OK;) {
+        err = run_part(service, request, &done, run, context);
+    }
+    if (err != RT_OK && request->op == RT_DISK_READ) {
+        rt_release(service->rt, &request->slices);
+    }
     return err;
 }
 
@@ -326,19 +348,5 @@ enum rt_error mirrored_run(struct mirrored *mirror, struct rt_disk_request *requ
         request->sectors > sectors - request->sector) {
         return RT_INVALID;
     }
-    if (!ceph_await_hosts(mirror)) {
-        return RT_RESET;
-    }
-    if (request->sectors > 0 && request->sector + request->sectors <=
-                                    pool_slab_end(mirror->layout, mirror->shape, request->sector)) {
-        return run_piece(mirror, request);
-    }
-    enum rt_error err = RT_OK;
-    for (uint64_t done = 0; done < request->sectors && err == RT_OK;) {
-        err = run_part(mirror, request, &done);
-    }
-    if (err != RT_OK && request->op == RT_DISK_READ) {
-        rt_release(mirror->rt, &request->slices);
-    }
-    return err;
+    return pool_run_by_slabs(mirror->service, request, run_piece, mirror);
 }

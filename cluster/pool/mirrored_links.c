@@ -420,12 +420,14 @@ RT_BLOCKS static void attach(struct drive_link *link)
 rt_time link_tend(struct drive_link *link)
 {
     const struct mirrored *mirror = link->mirror;
+    /* A primary without the cluster's quorum may not know that a current drive was added. */
+    const bool is_in_pool =
+        pool_has_drive(mirror->service, link->drive) || mirrored_is_current(mirror, link->drive);
     if (link->state == LINK_ADMITTED && link->users == 0 && may_be_prepared(link) &&
         link->session->preparers < PREPARERS_MAX) {
         start_preparing(link);
     }
-    if (!link->is_rerouted && (link->state != LINK_DOWN || link->users > 0 ||
-                               !pool_has_drive(mirror->service, link->drive))) {
+    if (!link->is_rerouted && (link->state != LINK_DOWN || link->users > 0 || !is_in_pool)) {
         return RT_FOREVER;
     }
     if (rt_now(mirror->rt) >= link->due && link->attach_tag != 0) {

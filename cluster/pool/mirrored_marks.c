@@ -219,6 +219,7 @@ void marks_sweep(struct mirrored *mirror, bool all)
         }
         struct mark_chunk *chunk = mirror->chunks[number];
         for (uint32_t at = 0; at < POOL_MARKS_PER_SECTOR; at++) {
+            at |= chunk->bits[at / 8] == 0 ? 7 : 0; /* skips that byte */
             if (chunk->regions[at] != 0) {
                 clear_if_idle(mirror, (number * POOL_MARKS_PER_SECTOR) + at, all, &drives);
             }

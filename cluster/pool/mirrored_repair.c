@@ -228,6 +228,7 @@ RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
 {
     struct repair *repair = &mirror->repair;
     const uint64_t rate = mirror->service->settings->repair_bytes_per_second;
+    const uint64_t stripes = mirror->shape->last_stripe + 1; /* They share the rate. */
     const rt_time rest_ns = rt_copy_pass(mirror->rt);
     if (rest_ns > 0) {
         (void)mirrored_sleep(mirror, rt_now(mirror->rt) + rest_ns);
@@ -236,7 +237,7 @@ RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
     repair->done_bytes += bytes;
     if (rate > 0 && bytes > 0) {
         repair->next_copy = (repair->next_copy > now ? repair->next_copy : now) +
-                            (rt_time)(bytes * POOL_SECOND_NS / rate);
+                            (rt_time)(bytes * stripes * POOL_SECOND_NS / rate);
         (void)mirrored_sleep(mirror, repair->next_copy);
     }
 }

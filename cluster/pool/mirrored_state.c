@@ -190,7 +190,11 @@ static void go_online(struct mirrored *mirror)
 static void begin_serving(struct mirrored *mirror)
 {
     mirror->is_serving = true;
-    csv_medium_changed(mirror->service->csv, mirror->shape->volume);
+    if (pool_is_ceph(mirror->service)) {
+        ceph_changed(mirror->service);
+    } else {
+        csv_medium_changed(mirror->service->csv, mirror->shape->volume);
+    }
 }
 
 /* Returns the database entry that the mirror should have for the drive states in `census`. If the

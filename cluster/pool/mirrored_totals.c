@@ -66,6 +66,7 @@ static void add_regions(const struct mirrored *mirror, uint64_t number, struct r
     const struct mark_chunk *chunk = mirror->chunks[number];
     struct slab_copies copies = {0};
     for (uint32_t at = 0; at < POOL_MARKS_PER_SECTOR; at++) {
+        at |= chunk->bits[at / 8] == 0 ? 7 : 0; /* skips a byte without marks */
         if ((chunk->regions[at] & REGION_COUNTS) == 0) {
             continue;
         }
@@ -187,21 +188,38 @@ static void record_backlog(struct mirrored *mirror, uint64_t waiting)
     }
 }
 
+static void record_repair(struct mirrored *mirror, const struct pool_totals *totals)
+{
+    const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch,
+                              (int64_t)totals->copied, (int64_t)totals->left};
+    rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, mirror->shape->name);
+    mirror->repair.has_recorded_backlog = true;
+    mirror->repair.recorded_backlog = 0; /* That record ends the backlog, unless another follows. */
+}
+
+/* Records the totals. In Ceph the observer does so, for all stripes of the volume together. */
 static void record_totals(struct mirrored *mirror, bool is_running)
 {
     struct repair *repair = &mirror->repair;
     const struct repair_bytes sum = count_all(mirror, is_running);
-    if (is_running || repair->is_recorded) {
-        /* Only the end of a repair has 0 left, so holes that remain count as one sector. */
-        const uint64_t left = sum.left > 0 ? sum.left : POOL_SECTOR_BYTES;
-        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch,
-                                  (int64_t)repair->done_bytes, is_running ? (int64_t)left : 0};
-        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, mirror->shape->name);
-        repair->done_bytes = 0;
-        repair->has_recorded_backlog = true;
-        repair->recorded_backlog = 0; /* That record ends the backlog, unless another follows. */
+    const bool has_progress = is_running || repair->is_recorded;
+    /* Only the end of a repair has 0 left, so holes that remain count as one sector. */
+    const uint64_t left = sum.left > 0 ? sum.left : POOL_SECTOR_BYTES;
+    const struct pool_totals totals = {has_progress ? repair->done_bytes : 0, is_running ? left : 0,
+                                       sum.waiting};
+
+    if (pool_is_ceph(mirror->service)) {
+        mirrored_show(mirror, (struct pool_sight){.what = POOL_COUNTS,
+                                                  .member = mirror->service->self,
+                                                  .totals = totals});
+    } else {
+        if (has_progress) {
+            record_repair(mirror, &totals);
+        }
+        record_backlog(mirror, sum.waiting);
     }
-    record_backlog(mirror, sum.waiting);
+
+    repair->done_bytes -= totals.copied;
     repair->is_recorded = is_running;
     repair->recorded_at = rt_now(mirror->rt);
 }

@@ -3,7 +3,8 @@
  *     guest ──► its node ──► the coordinator of the volume ──► 2 to 4 nodes ──► their drives
  *
  * A mirror is the medium of a shared volume (cluster/volumes/csv_medium.h), so only one node uses it
- * at a time, for one epoch. Each node serves its drives to the coordinators. All writes have FUA.
+ * at a time, for one epoch. In Ceph it is a stripe of a volume, and that node is its primary (ceph.h).
+ * Each node serves its drives to the coordinators. All writes have FUA.
  *
  *  P1. The database says which drives are current. A write is answered when all current copies have it.
  *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared only
@@ -72,6 +73,7 @@ struct pool_sight {
 
         POOL_BELONGS, /* a `member` says whether it `has_quorum`; in Ceph, of the monitors */
         POOL_WIDENS,  /* a copy has missed the range, and the coordinator has marked its groups */
+        POOL_COUNTS,  /* the primary of a stripe reports the `totals` of its repair */
     } what;
     uint32_t mirror, drive;
     uint64_t epoch, version;
@@ -87,6 +89,10 @@ struct pool_sight {
     uint32_t move_count;
     enum pool_health health;
     const enum pool_drive_state *states;
+    uint32_t present, expected; /* the drives that the coordinator reaches, and those of the pool */
+    struct pool_totals {
+        uint64_t copied, left, waiting; /* as in the records mirror.repair and mirror.backlog */
+    } totals;
 };
 
 /* The settings of a pool, the same on all members. They are borrowed, with all that they point
@@ -95,7 +101,7 @@ struct pool_settings {
     const struct pool_layout *layout;
     const struct ceph_settings *ceph; /* NULL unless the rules of ceph.h apply */
     uint32_t repair_depth;
-    uint64_t repair_bytes_per_second; /* the limit for each mirror; 0: no limit */
+    uint64_t repair_bytes_per_second; /* the limit for each volume; 0: no limit */
     rt_time retire_after_ns; /* the time until a dead drive is retired; RT_FOREVER: never */
     /* An optional observer of events. It must not block. */
     void (*see)(void *context, const struct pool_sight *sight);
@@ -105,9 +111,11 @@ struct pool_settings {
     void *context;
 };
 
-/* Starts this node's part of the pool without blocking. Returns NULL if out of memory. */
+/* Starts this node's part of the pool without blocking. `monitors` is NULL unless the pool is Ceph.
+ * Returns NULL if out of memory. */
 struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
-                                struct members *members, struct csv_service *volumes);
+                                struct members *members, struct members *monitors,
+                                struct csv_service *volumes);
 
 /* Returns a constant sentence that says why no member should be taken out of service now, or
  * NULL. Sets `*is_mending` if nothing is missing and the repairs only need time. */

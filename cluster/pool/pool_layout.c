@@ -245,9 +245,11 @@ static bool is_emptier(const struct node *a, const struct node *b)
 static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
                        struct pool_mirror *mirror, uint64_t slab)
 {
+    const uint64_t number = (slab * (mirror->last_stripe + 1)) + mirror->stripe; /* in its volume */
     uint32_t taken = 0, served = 0; /* nodes with a copy; nodes whose domain has had its turn */
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
-        const uint64_t turn = (((mirror->volume * POOL_SLABS_MAX) + slab) * TURNS_PER_SLAB) + copy;
+        const uint64_t turn =
+            (((mirror->volume * POOL_SLABS_MAX) + number) * TURNS_PER_SLAB) + copy;
         uint32_t best = count;
         served = served == (1U << count) - 1 ? 0 : served;
         for (uint32_t n = 0, i = first_of(turn, count); n < count; n++) {
@@ -256,6 +258,10 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
                 best = i;
             }
             i = i + 1 < count ? i + 1 : 0;
+        }
+        for (uint32_t i = 0; i < count && copy == 0 && layout->fills_homes; i++) {
+            const bool is_home = layout->drives[nodes[i].first_drive].member == mirror->home;
+            best = is_home && nodes[i].free_slots > 0 ? i : best;
         }
         if (best == count) {
             return false;
@@ -302,11 +308,15 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
         node->domain->free_slots += drive->slots;
     }
 
-    for (uint32_t i = 0; i < layout->mirror_count; i++) {
-        struct pool_mirror *mirror = &layout->mirrors[i];
-        for (*fitted_slabs = 0; *fitted_slabs < pool_slab_count(layout, mirror); ++*fitted_slabs) {
-            if (!place_slab(layout, nodes, count, mirror, *fitted_slabs)) {
-                return mirror;
+    for (uint32_t i = 0; i < layout->mirror_count; i += layout->mirrors[i].last_stripe + 1) {
+        struct pool_mirror *first = &layout->mirrors[i];
+        const uint64_t sectors = pool_volume_sectors(first);
+        for (*fitted_slabs = 0; *fitted_slabs * layout->slab_sectors < sectors; ++*fitted_slabs) {
+            const struct pool_striped at =
+                pool_find_stripe(layout, first, *fitted_slabs * layout->slab_sectors);
+            if (!place_slab(layout, nodes, count, first + at.stripe,
+                            at.sector / layout->slab_sectors)) {
+                return first;
             }
         }
     }

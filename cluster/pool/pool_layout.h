@@ -3,6 +3,8 @@
  *     a drive   │ label │ marks │ label │ marks │ ... │ slot 0 │ slot 1 │ ...
  *                 of mirror 0     of mirror 1           each holds a copy of one slab
  *
+ * A volume is one mirror. In Ceph it is several consecutive mirrors, its *stripes*, which get its slabs in turn.
+ *
  * The marks of a mirror are a bit for each of its regions, the first in the lowest bit of the first
  * byte. On one drive only those of its own slabs count. All of this is pure code, and is the same on all members. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
@@ -16,6 +18,7 @@
 #define POOL_MARKS_PER_SECTOR 4096U
 #define POOL_COPIES_MAX       4U
 #define POOL_DRIVES_MAX       512U
+#define POOL_MIRRORS_MAX      256U
 #define POOL_SLABS_MAX        (UINT64_C(1) << 21) /* the limit for all mirrors of a pool together */
 #define POOL_REGIONS_MAX      (UINT64_C(1) << 28) /* the limit for one mirror */
 
@@ -77,6 +80,8 @@ struct pool_mirror {
     uint32_t copies;
     uint32_t min_size; /* ceph.h R3; 0 in other pools */
     uint64_t sectors;
+    uint32_t stripe, last_stripe; /* both 0 if the mirror is a whole volume */
+    uint32_t home;                /* in Ceph, the member that is its primary at first (ceph.h R6) */
     /* pool_lay_out sets the remaining fields. */
     struct pool_copy *table;        /* indexed by slab, then by copy; the caller allocates it */
     uint64_t label_sector;          /* its marks begin a page later */
@@ -93,11 +98,12 @@ struct pool_layout {
     /* The size of a group of regions that is repaired as a whole (pool.h P15), or 0 if each region
      * is repaired alone. A slab is whole groups. */
     uint64_t group_sectors;
+    bool fills_homes; /* each slab gets a copy on its mirror's `home`, while there is room */
 };
 
 /* Gives each slab the fault domains, nodes and drives with the most free slots; ties are
- * broken at random, so that a repair reads from all. Returns the first mirror that does not fit, and
- * how many of its slabs did; or NULL. */
+ * broken at random, so that a repair reads from all. Returns the first stripe of the first volume that does
+ * not fit, and how many of that volume's slabs did; or NULL. */
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs);
 /* Returns the drives that the pool has from the start. */
 struct drive_set pool_first_drives(const struct pool_layout *layout);
@@ -122,6 +128,33 @@ static inline uint64_t pool_region_count(const struct pool_layout *layout,
                                          const struct pool_mirror *mirror)
 {
     return (mirror->sectors + layout->region_sectors - 1) / layout->region_sectors;
+}
+
+/* A sector of a volume, as its stripe has it. */
+struct pool_striped {
+    uint32_t stripe;
+    uint64_t sector;
+};
+
+/* Finds a sector of the volume that `mirror` belongs to. */
+static inline struct pool_striped pool_find_stripe(const struct pool_layout *layout,
+                                                   const struct pool_mirror *mirror,
+                                                   uint64_t sector)
+{
+    const uint64_t slab = sector / layout->slab_sectors, stripes = mirror->last_stripe + 1;
+    return (struct pool_striped){(uint32_t)(slab % stripes),
+                                 (slab / stripes * layout->slab_sectors) +
+                                     (sector % layout->slab_sectors)};
+}
+
+/* Returns the size of the volume whose first stripe is `first`. */
+static inline uint64_t pool_volume_sectors(const struct pool_mirror *first)
+{
+    uint64_t sectors = 0;
+    for (uint32_t i = 0; i <= first->last_stripe; i++) {
+        sectors += first[i].sectors;
+    }
+    return sectors;
 }
 
 /* The regions from `first` up to, but not including, `end`. */

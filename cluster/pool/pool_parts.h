@@ -6,6 +6,10 @@
  *                   pool_plans.c      the plans in the database (P11)
  *                   pool_planner.c    the moves of a plan (P12)
  *                   ceph_hosts.c      Ceph's heartbeats and monitors (ceph.h)
+ *                   ceph_primaries.c  who is the primary of each stripe (R6)
+ *                   ceph_server.c     a primary's sessions with clients (R7)
+ *                   ceph_client.c     a client's sessions with primaries (R7)
+ *                   ceph_medium.c     a volume on Ceph as a medium, and its blocklist (R8)
  *   a coordinator   mirrored_state.c    which drives are current (P1, P3, P6)
  *                   mirrored_census.c   what they are like: health, retirement, maintenance (P13)
  *                   mirrored_sessions.c its sessions with the nodes
@@ -229,6 +233,43 @@ struct mirrored {
     struct drive_link links[];
 };
 
+/* The primary of a stripe, as the monitors' database has it. */
+struct ceph_role {
+    uint64_t version, epoch;
+    uint32_t owner;  /* the member that is to be the primary */
+    uint32_t holder; /* the member that has begun `epoch`; MEMBER_NONE once it has ended that */
+};
+
+/* A client's session with the primary of one stripe. */
+struct ceph_link {
+    uint32_t member;
+    uint64_t epoch; /* 0 unless requests may be sent */
+    struct csv_lanes lanes;
+    struct ceph_call *calls;
+    uint32_t last_tag;
+};
+
+/* Those who may no longer use a volume on Ceph (ceph.h R8). */
+struct ceph_blocklist {
+    uint64_t version;
+    uint64_t epoch;                     /* The coordinators of earlier epochs are blocked. */
+    uint64_t incarnations[MEMBERS_MAX]; /* each member's last blocked incarnation */
+};
+
+/* What a member has of a stripe of Ceph. */
+struct ceph_stripe {
+    struct ceph_role role;
+    struct ceph_link link;
+    /* These are used on the primary. */
+    bool is_closing; /* The mirror takes no further requests. */
+    uint32_t running;
+    struct ceph_session *sessions[MEMBERS_MAX];
+    /* These are about the whole volume, and are used only in its first stripe. */
+    struct ceph_blocklist blocklist;
+    uint64_t attachments;  /* how many sessions this client has begun */
+    uint64_t volume_epoch; /* the epoch in which this node last became the coordinator */
+};
+
 /* A mirror on any member. */
 struct pool_volume {
     struct pool_service *service;
@@ -236,9 +277,10 @@ struct pool_volume {
     struct mirror_entry entry;
     uint64_t key;
     uint32_t key_count;
-    struct mirrored *mirror; /* NULL unless this node coordinates it */
-    struct pool_moves moves; /* this mirror's moves in the service's plan */
-    uint32_t moved;          /* how many of `moves` are applied to the layout */
+    struct mirrored *mirror;  /* NULL unless this node coordinates it */
+    struct pool_moves moves;  /* this mirror's moves in the service's plan */
+    uint32_t moved;           /* how many of `moves` are applied to the layout */
+    struct ceph_stripe *ceph; /* NULL in other pools */
 };
 
 /* What a node knows from Ceph's heartbeats. */
@@ -255,6 +297,11 @@ struct ceph_view {
     rt_time monitors_since;        /* when `has_monitors` last changed */
     rt_time leaves_until;
     bool has_noout;
+    uint32_t marked_down;  /* the hosts that are down according to the monitors' database */
+    uint64_t down_version; /* the version of that object */
+    struct db_watch db_watch;
+    struct members_watch members_watch;
+    struct rt_condition changed; /* signalled by ceph_changed */
 };
 
 struct pool_service {
@@ -268,6 +315,7 @@ struct pool_service {
     struct drive_set added, resting; /* drives that an administrator added or put in maintenance */
     struct rt_condition changed;     /* signalled when the pool's database objects change */
     struct members *members;
+    struct members *monitors; /* NULL unless the pool is Ceph */
     struct csv_service *csv;
     uint32_t self;
     struct served_drive *drives; /* as in the layout; only this node's are used */
@@ -280,6 +328,18 @@ struct pool_service {
 static inline uint64_t pool_min(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
+}
+
+/* Returns the database with the entries of mirrors and the plans. What administrators order is
+ * always in the cluster's. */
+static inline struct database *pool_database(const struct pool_service *service)
+{
+    return members_database(service->monitors != NULL ? service->monitors : service->members);
+}
+
+static inline const struct pool_mirror *pool_shape_of(const struct pool_volume *volume)
+{
+    return &volume->service->layout->mirrors[volume->number];
 }
 
 static inline bool pool_has_drive(const struct pool_service *service, uint32_t drive)
@@ -338,8 +398,13 @@ bool pool_hears(const struct pool_service *service, uint32_t member);
 void pool_paths(const struct pool_service *service, uint32_t member, struct paths *paths);
 /* Has the volumes and mirrors act on a change of the ceph_view. */
 void pool_review_paths(struct pool_service *service);
-/* Ends the epoch and gives up the key. Requests end with RESET. */
+/* Ends the epoch. A coordinator also gives up its key. Requests end with RESET. */
 void mirrored_fail(struct mirrored *mirror);
+/* These two are `key` and `get_key` of a csv_medium_kind. Their context is the first stripe. */
+uint64_t pool_key(void *volume);
+enum rt_error pool_get_key(void *context, rt_time deadline);
+/* Gives up the key under which this node coordinates the volume. */
+void pool_lose_key(struct pool_volume *volume);
 
 /* ---- pool_admin.c ---- */
 
@@ -468,6 +533,10 @@ void link_show(struct drive_link *link);
  * over. */
 RT_CHECKED RT_BLOCKS enum rt_error mirrored_run(struct mirrored *mirror,
                                                 struct rt_disk_request *request);
+/* Runs a request as pieces that each stay within one slab, and stops at the first error. */
+RT_CHECKED RT_BLOCKS enum rt_error pool_run_by_slabs(
+    const struct pool_service *service, struct rt_disk_request *request,
+    enum rt_error (*run)(void *context, struct rt_disk_request *piece), void *context);
 /* Adds a claim and waits for the earlier claims that conflict with it. Returns false if the
  * epoch is over. mirrored_release follows, whatever the result. */
 RT_CHECKED RT_BLOCKS bool mirrored_claim(struct mirrored *mirror, struct claim *claim);
@@ -575,6 +644,68 @@ bool ceph_is_silent(const struct pool_service *service, uint32_t member);
 /* Updates `paths` as members_paths does, with Ceph's network (ceph.h R1). */
 void ceph_paths(const struct pool_service *service, uint32_t member, struct paths *paths);
 
+/* Reads `marked_down`. A node that has booted takes it over for the hosts that it has not heard. */
+void ceph_load_down(struct pool_service *service);
+/* Returns what `marked_down` should be, as far as this node knows. */
+uint32_t ceph_down_hosts(const struct pool_service *service);
+/* For the leader: commits ceph_down_hosts. Returns the errors of db_commit. */
+RT_CHECKED RT_BLOCKS enum rt_error ceph_commit_down(struct pool_service *service);
+/* Returns whether the member is down or is shutting down. */
+bool ceph_is_gone(const struct pool_service *service, uint32_t member);
+
+/* ---- ceph_primaries.c ---- */
+
+/* Starts the tasks of all stripes, and sets the media of the volumes. Returns false if out of memory. */
+bool ceph_start_stripes(struct pool_service *service);
+/* Reads the roles, the blocklists and the hosts that are down from the database, and calls ceph_changed. */
+void ceph_load(struct pool_service *service);
+/* Ends outdated sessions, and wakes all tasks of Ceph. Call it when a role, an entry, the state of a
+ * host or that of a mirror has changed. */
+void ceph_changed(struct pool_service *service);
+/* Waits for ceph_changed. Returns false at the deadline, or if the task is cancelled. */
+RT_BLOCKS bool ceph_wait(struct pool_service *service, rt_time deadline);
+/* Returns whether this node is the primary of any stripe. */
+bool ceph_is_primary(const struct pool_service *service);
+
+/* ---- ceph_server.c ---- */
+
+/* Returns the epoch in which this node takes requests for the stripe, or 0. */
+uint64_t ceph_open_epoch(const struct pool_volume *stripe);
+/* Serves a client that has sent `greeting`, until its session ends. */
+RT_BLOCKS void ceph_serve_client(struct pool_service *service, struct csv_channel *channel,
+                                 const struct csv_message *greeting);
+/* Runs a request of this node's own client, whose session has `epoch`. Fails like ceph_send. */
+RT_CHECKED RT_BLOCKS enum rt_error ceph_serve_here(struct pool_volume *stripe, uint64_t epoch,
+                                                   const struct csv_message *request,
+                                                   struct rt_disk_request *io);
+/* Closes the sessions whose epoch is over, or whose clients are not heard. */
+void ceph_review_sessions(struct pool_volume *stripe);
+
+/* ---- ceph_client.c; `volume` is the first stripe ---- */
+
+/* For whom a client sends a request (ceph.h R8). A field that is 0 is never blocked. */
+struct ceph_user {
+    uint64_t incarnation; /* this node's in its cluster */
+    uint64_t epoch;       /* that of the volume's coordinator */
+};
+
+RT_BLOCKS void ceph_link_task(struct rt *rt, void *context);
+/* Ends the session if its primary has changed, or is not heard. */
+void ceph_review_link(struct pool_volume *stripe);
+/* This is the `key` of a csv_direct_kind. */
+uint64_t ceph_client_key(void *volume);
+/* Runs a request on the volume under `key`. Returns the errors of a disk, DENIED if the user is
+ * blocked, or RESET if the outcome is unknown and the key is gone. */
+RT_CHECKED RT_BLOCKS enum rt_error ceph_send(struct pool_volume *volume, uint64_t key,
+                                             struct ceph_user user,
+                                             struct rt_disk_request *request);
+
+/* ---- ceph_medium.c ---- */
+
+/* Makes the stripes that begin with `volume` the medium of their shared volume. */
+void ceph_set_medium(struct pool_volume *volume);
+void ceph_load_blocklist(struct pool_volume *volume);
+
 /* ---- ceph_mirrors.c; the first three return true in other pools ---- */
 
 /* Waits while a host with copies is silent (ceph.h R2). Returns false if the epoch ends first. */
@@ -582,7 +713,9 @@ RT_CHECKED RT_BLOCKS bool ceph_await_hosts(struct mirrored *mirror);
 /* These return whether a number of copies, or those of each slab, satisfy ceph.h R3. */
 bool ceph_is_enough(const struct mirrored *mirror, uint32_t copies);
 bool ceph_has_min_size(const struct mirrored *mirror);
-/* Returns whether one more OSD may be marked out now (ceph.h R5). */
-bool ceph_may_mark_out(const struct mirrored *mirror);
+/* Returns the OSDs that the other stripes have marked out; none in other pools. */
+struct drive_set ceph_out_elsewhere(const struct mirrored *mirror);
+/* Returns whether the OSD may be marked out now (ceph.h R5). */
+bool ceph_may_mark_out(const struct mirrored *mirror, uint32_t drive);
 
 #endif

@@ -118,21 +118,31 @@ static bool choose_rebuild(const struct pool_planner *planner, struct pool_move 
 
 /* ---- filling newcomers ---- */
 
-/* Computes each drive's share of the mirror, in proportion to its size. Returns how many copies
- * the newcomers are to get. */
+static bool is_at_home(const struct pool_planner *planner, uint32_t drive)
+{
+    return planner->layout->fills_homes &&
+           planner->layout->drives[drive].member == planner->mirror->home;
+}
+
+/* Computes each drive's share of the mirror, in proportion to its size. The drives of its home
+ * share one copy of each slab. Returns how many copies the newcomers are to get. */
 static uint64_t find_shares(struct pool_planner *planner)
 {
     const struct pool_layout *layout = planner->layout;
     const struct pool_mirror *mirror = planner->mirror;
-    const uint64_t copies = pool_slab_count(layout, mirror) * mirror->copies;
-    uint64_t slots = 0, wanted = 0;
+    const uint64_t slabs = pool_slab_count(layout, mirror);
+    uint64_t slots[2] = {0}, wanted = 0; /* indexed by is_at_home */
     for (uint32_t i = 0; i < layout->drive_count; i++) {
-        slots += drive_set_has(&planner->plan->targets, i) ? layout->drives[i].slots : 0;
+        slots[is_at_home(planner, i)] +=
+            drive_set_has(&planner->plan->targets, i) ? layout->drives[i].slots : 0;
     }
-    for (uint32_t i = 0; i < layout->drive_count && slots > 0; i++) {
+    const uint64_t copies[2] = {slabs * (mirror->copies - (slots[1] > 0)), slabs};
+    for (uint32_t i = 0; i < layout->drive_count && slots[0] + slots[1] > 0; i++) {
         struct planned_drive *drive = &planner->drives[i];
-        const uint32_t share = drive_set_has(&planner->plan->targets, i)
-                                   ? (uint32_t)(copies * layout->drives[i].slots / slots)
+        const bool at_home = is_at_home(planner, i);
+        const uint32_t share = drive_set_has(&planner->plan->targets, i) && slots[at_home] > 0
+                                   ? (uint32_t)(copies[at_home] * layout->drives[i].slots /
+                                                slots[at_home])
                                    : 0,
                        held = mirror->held[i];
         drive->surplus = held > share ? held - share : 0;

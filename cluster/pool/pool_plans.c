@@ -1,4 +1,4 @@
-/* cluster/pool/pool_plans.c - the plans in the cluster database, and the layout that follows from them (P11).
+/* cluster/pool/pool_plans.c - the plans in the database, and the layout that follows from them (P11).
  *
  *     pool/plan/K    its sets, and how many moves of plan K - 1 each mirror has made
  *
@@ -9,9 +9,11 @@
 #include <string.h>
 
 #define PLAN_VERSION 1U
-#define PLAN_BYTES   (1U + (3 * DRIVE_SET_BYTES) + (4 * CSV_VOLUMES_MAX))
+#define PLAN_BYTES   (1U + (3 * DRIVE_SET_BYTES) + (4 * POOL_MIRRORS_MAX))
 
-_Static_assert(CSV_VOLUMES_MAX <= POOL_DRIVES_MAX, "a set has a bit for each mirror");
+_Static_assert(POOL_MIRRORS_MAX <= POOL_DRIVES_MAX, "a set has a bit for each mirror");
+_Static_assert(POOL_MIRRORS_MAX == CSV_VOLUMES_MAX,
+               "a message names a mirror as it names a volume");
 
 static const char *next_key(const struct pool_service *service, char key[DB_KEY_BYTES])
 {
@@ -78,7 +80,7 @@ bool pool_follow_plans(struct pool_service *service)
 {
     char key[DB_KEY_BYTES];
     const struct db_object *object = NULL;
-    while ((object = db_get(members_database(service->members), next_key(service, key))) != NULL) {
+    while ((object = db_get(pool_database(service), next_key(service, key))) != NULL) {
         struct decoder in = {.bytes = object->bytes, .length = object->length};
         struct pool_plan plan = plan_after(&service->plan);
         const uint8_t version = decode_u8(&in);
@@ -154,8 +156,7 @@ RT_BLOCKS static enum rt_error commit_plan(struct pool_service *service,
     }
     RT_ASSERT(service->rt, !out.failed);
     const struct db_change change = {DB_PUT, next_key(service, key), 0, bytes, out.length};
-    return db_commit(members_database(service->members), &change, 1,
-                     rt_now(service->rt) + POOL_STEP_NS);
+    return db_commit(pool_database(service), &change, 1, rt_now(service->rt) + POOL_STEP_NS);
 }
 
 enum rt_error pool_tend_plans(struct pool_service *service)

@@ -440,7 +440,7 @@ static void begin_job(struct session *session, struct job *job, const struct csv
 }
 
 /* Receives and starts the requests of a remote coordinator until the session closes. Frees the
- * session once they have all ended. */
+ * session once they have all ended. The connection of a client of Ceph goes to ceph_server.c. */
 RT_BLOCKS static void serve(struct rt *rt, void *context)
 {
     struct session *session = context;
@@ -449,6 +449,9 @@ RT_BLOCKS static void serve(struct rt *rt, void *context)
     bool goes_on = rt_spawn(rt, "pool replies", send_replies, session, &replier) == RT_OK;
     /* The loop ends when the coordinator or this node closes the session. */
     while (goes_on && csv_receive(rt, &session->channel, &message, RT_FOREVER) == RT_OK) {
+        if (session->epoch == 0 && message.op == CSV_CEPH_ATTACH) {
+            ceph_serve_client(session->service, &session->channel, &message);
+        }
         struct job *job = job_for(session, &message, 0);
         goes_on = job != NULL;
         if (goes_on) {

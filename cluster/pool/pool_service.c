@@ -12,11 +12,6 @@
 #define ENTRY_VERSION 2U
 #define ENTRY_BYTES   (21U + (5 * DRIVE_SET_BYTES))
 
-static const struct pool_mirror *shape_of(const struct pool_volume *volume)
-{
-    return &volume->service->layout->mirrors[volume->number];
-}
-
 /* ---- the database ---- */
 
 static const char *db_key_of(const struct pool_volume *volume, char key[DB_KEY_BYTES])
@@ -28,8 +23,7 @@ static const char *db_key_of(const struct pool_volume *volume, char key[DB_KEY_B
 static bool load_entry(struct pool_volume *volume)
 {
     char key[DB_KEY_BYTES];
-    const struct db_object *object =
-        db_get(members_database(volume->service->members), db_key_of(volume, key));
+    const struct db_object *object = db_get(pool_database(volume->service), db_key_of(volume, key));
     struct mirror_entry *entry = &volume->entry;
     if (object == NULL || object->version == entry->version) {
         return false;
@@ -84,8 +78,7 @@ enum rt_error pool_commit(struct pool_volume *volume, const struct mirror_entry 
     RT_ASSERT(rt, !out.failed && next->epoch >= volume->entry.epoch); /* P3 */
     const uint64_t expected = RT_PLANTED(pool_commits_unchecked) ? DB_ANY_VERSION : next->version;
     const struct db_change change = {DB_PUT, db_key_of(volume, key), expected, bytes, out.length};
-    return db_commit(members_database(volume->service->members), &change, 1,
-                     rt_now(rt) + POOL_STEP_NS);
+    return db_commit(pool_database(volume->service), &change, 1, rt_now(rt) + POOL_STEP_NS);
 }
 
 /* Once a transaction is applied here, so is each that was committed before it was proposed. */
@@ -99,8 +92,8 @@ bool mirrored_confirm(struct mirrored *mirror)
                                     .expected = DB_ANY_VERSION};
     const rt_time asked = rt_now(rt);
     while (!mirror->is_over && !RT_PLANTED(pool_opens_unconfirmed) &&
-           db_commit(members_database(mirror->service->members), &check, 1,
-                     rt_now(rt) + POOL_STEP_NS) != RT_OK) {
+           db_commit(pool_database(mirror->service), &check, 1, rt_now(rt) + POOL_STEP_NS) !=
+               RT_OK) {
         if (rt_now(rt) - asked > POOL_DRIVE_NS || !wait_for_memory(rt)) {
             mirrored_fail(mirror);
         }
@@ -110,30 +103,33 @@ bool mirrored_confirm(struct mirrored *mirror)
 
 /* ---- a mirror as a medium ---- */
 
-static void lose_key(struct pool_volume *volume)
+void pool_lose_key(struct pool_volume *volume)
 {
     volume->key = 0;
-    if (volume->mirror != NULL) {
+    if (volume->mirror != NULL && volume->ceph == NULL) {
         mirrored_stop(volume->mirror);
     }
-    csv_medium_changed(volume->service->csv, shape_of(volume)->volume);
+    csv_medium_changed(volume->service->csv, pool_shape_of(volume)->volume);
 }
 
 void mirrored_fail(struct mirrored *mirror)
 {
-    if (!mirror->is_over) {
-        lose_key(&mirror->service->volumes[mirror->number]);
+    if (!mirror->is_over && pool_is_ceph(mirror->service)) {
+        mirrored_stop(mirror);
+        ceph_changed(mirror->service);
+    } else if (!mirror->is_over) {
+        pool_lose_key(&mirror->service->volumes[mirror->number]);
     }
 }
 
-static uint64_t key_of(void *volume)
+uint64_t pool_key(void *volume)
 {
     return ((const struct pool_volume *)volume)->key;
 }
 
 /* Makes a key for this node's incarnation if the volume has none. A key only names the
  * coordinator; the epoch does the fencing. */
-static enum rt_error get_key(void *context, rt_time deadline)
+enum rt_error pool_get_key(void *context, rt_time deadline)
 {
     struct pool_volume *volume = context;
     struct members_status status;
@@ -155,7 +151,7 @@ RT_BLOCKS static enum rt_error run(void *context, uint64_t key, struct rt_disk_r
 
 static void info(void *volume, struct rt_disk_info *out)
 {
-    *out = (struct rt_disk_info){.sectors = shape_of(volume)->sectors,
+    *out = (struct rt_disk_info){.sectors = pool_shape_of(volume)->sectors,
                                  .physical_sector_bytes = RT_PAGE_BYTES};
 }
 
@@ -167,7 +163,7 @@ static void begin(void *context, uint64_t epoch)
     RT_ASSERT(volume->service->rt, volume->mirror == NULL);
     volume->mirror = volume->key != 0 ? mirrored_begin(volume, epoch) : NULL;
     if (volume->mirror == NULL) {
-        lose_key(volume);
+        pool_lose_key(volume);
     }
 }
 
@@ -209,29 +205,20 @@ RT_BLOCKS static enum rt_error confirm(void *context)
 static enum csv_reason trouble(void *context)
 {
     const struct pool_volume *volume = context;
-    if (volume->service->ceph.is_cut_off) {
-        return CSV_NO_POOL;
-    }
     return volume->entry.health == POOL_NO_COPY     ? CSV_NO_COPY
            : volume->entry.health == POOL_NO_QUORUM ? CSV_NO_POOL
                                                     : CSV_NO_REASON;
 }
 
-static void find_paths(void *context, uint32_t member, struct paths *paths)
-{
-    pool_paths(((const struct pool_volume *)context)->service, member, paths);
-}
-
-static const struct csv_medium_kind medium_kind = {.key = key_of,
-                                                   .get_key = get_key,
+static const struct csv_medium_kind medium_kind = {.key = pool_key,
+                                                   .get_key = pool_get_key,
                                                    .run = run,
                                                    .info = info,
                                                    .begin = begin,
                                                    .is_ready = is_ready,
                                                    .end = end,
                                                    .confirm = confirm,
-                                                   .trouble = trouble,
-                                                   .find_paths = find_paths};
+                                                   .trouble = trouble};
 
 /* ---- events ---- */
 
@@ -271,8 +258,15 @@ void pool_review_paths(struct pool_service *service)
         } else if (volume->mirror != NULL) {
             review_sessions(volume->mirror);
         }
-        csv_medium_paths_changed(service->csv, shape_of(volume)->volume, service->ceph.is_cut_off);
+        if (service->ceph.is_cut_off && volume->key != 0) {
+            pool_lose_key(volume);
+        }
+        if (pool_shape_of(volume)->stripe == 0) {
+            csv_medium_paths_changed(service->csv, pool_shape_of(volume)->volume,
+                                     service->ceph.is_cut_off);
+        }
     }
+    ceph_changed(service);
 }
 
 /* Reloads the pool's orders and the mirrors' entries, and wakes their tasks. Fails any mirror on
@@ -286,7 +280,7 @@ static void on_database(void *context, const char *key)
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
         if (load_entry(volume)) {
-            csv_medium_changed(service->csv, shape_of(volume)->volume);
+            csv_medium_changed(service->csv, pool_shape_of(volume)->volume);
         }
         if (volume->mirror != NULL && volume->entry.epoch > volume->mirror->epoch) {
             RT_REACHED("the coordinator of a mirror learns of a later epoch");
@@ -294,6 +288,9 @@ static void on_database(void *context, const char *key)
         } else if (volume->mirror != NULL) {
             mirrored_changed(volume->mirror);
         }
+    }
+    if (pool_is_ceph(service)) {
+        ceph_load(service);
     }
 }
 
@@ -312,7 +309,7 @@ static void on_members(void *context, enum members_event event)
     for (uint32_t i = 0; i < service->layout->mirror_count; i++) {
         struct pool_volume *volume = &service->volumes[i];
         if (volume->key != 0 && status.incarnation > fence_key_incarnation(volume->key)) {
-            lose_key(volume);
+            pool_lose_key(volume);
         }
         if (volume->mirror != NULL && event == MEMBERS_CHANGED) {
             review_sessions(volume->mirror);
@@ -350,15 +347,25 @@ const char *pool_needs_all_members(const struct pool_service *service, bool *is_
 
 /* ---- start ---- */
 
+static bool start_ceph(struct pool_service *service)
+{
+    service->ceph.db_watch =
+        (struct db_watch){.prefix = POOL_DB_PREFIX, .changed = on_database, .context = service};
+    db_watch(members_database(service->monitors), &service->ceph.db_watch);
+    return ceph_start_stripes(service) && ceph_start(service);
+}
+
 struct pool_service *pool_start(struct rt *rt, const struct pool_settings *settings,
-                                struct members *members, struct csv_service *volumes)
+                                struct members *members, struct members *monitors,
+                                struct csv_service *volumes)
 {
     const uint32_t count = settings->layout->mirror_count;
     struct pool_service *service =
         rt_alloc(rt, sizeof *service + (count * sizeof *service->volumes));
     struct pool_layout *layout = rt_alloc(rt, sizeof *layout + (count * sizeof *layout->mirrors));
+    struct ceph_stripe *stripes = monitors != NULL ? rt_alloc(rt, count * sizeof *stripes) : NULL;
     struct members_status status;
-    if (service == NULL || layout == NULL) {
+    if (service == NULL || layout == NULL || (monitors != NULL && stripes == NULL)) {
         return NULL;
     }
 
@@ -373,6 +380,7 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
         .layout = layout,
         .plan = {.newcomers = drive_set_without(drive_set_all(layout->drive_count), &first)},
         .members = members,
+        .monitors = monitors,
         .csv = volumes,
         .self = status.self,
         .db_watch = {.prefix = POOL_DB_PREFIX, .changed = on_database, .context = service},
@@ -386,16 +394,19 @@ struct pool_service *pool_start(struct rt *rt, const struct pool_settings *setti
         struct pool_volume *volume = &service->volumes[i];
         *volume = (struct pool_volume){.service = service,
                                        .number = i,
+                                       .ceph = stripes != NULL ? &stripes[i] : NULL,
                                        .entry = {.is_clean = true,
                                                  .is_settled = true,
                                                  .current = first,
                                                  .holders = layout->mirrors[i].drives}};
         (void)load_entry(volume);
-        csv_set_medium(volumes, layout->mirrors[i].volume, &medium_kind, volume);
+        if (monitors == NULL) {
+            csv_set_medium(volumes, layout->mirrors[i].volume, &medium_kind, volume);
+        }
     }
 
     pool_load_orders(service);
     db_watch(members_database(members), &service->db_watch);
     members_watch(members, &service->members_watch);
-    return !pool_is_ceph(service) || ceph_start(service) ? service : NULL;
+    return monitors == NULL || start_ceph(service) ? service : NULL;
 }

@@ -45,7 +45,7 @@ void csv_path_task(struct rt *rt, void *context)
     struct csv_volume *volume = context;
     if (volume->lun == NULL) {
         /* This task only watches the path: each wait ends when that comes or goes. */
-        set_path(volume, csv_has_direct_io(volume) ? CSV_PATH_LOST : CSV_PATH_UP);
+        set_path(volume, csv_is_on_lun(volume) ? CSV_PATH_LOST : CSV_PATH_UP);
         return;
     }
     for (rt_time grace_ns = CSV_STEP_NS;; grace_ns = PATH_GRACE_NS) {
@@ -164,13 +164,16 @@ static struct wanted_access wanted_access_of(const struct csv_volume *volume)
         (volume->is_vacated || !volume->settings->maintenance_stops)) {
         return (struct wanted_access){CSV_MAINTENANCE, CSV_ADMINISTRATOR};
     }
-    if (volume->path != CSV_PATH_UP && csv_has_direct_io(volume)) {
+    if (volume->path != CSV_PATH_UP && csv_is_on_lun(volume)) {
         return (struct wanted_access){CSV_REDIRECTED, CSV_NO_PATH};
     }
     if (volume->service->is_isolated) {
         return (struct wanted_access){CSV_PAUSED, CSV_NO_QUORUM};
     }
-    if (!csv_has_direct_io(volume)) {
+    if (volume->kind->direct != NULL) {
+        return (struct wanted_access){CSV_DIRECT, CSV_NO_REASON};
+    }
+    if (!csv_is_on_lun(volume)) {
         return (struct wanted_access){CSV_REDIRECTED, CSV_MIRROR};
     }
     if (role->backup != CSV_NO_BACKUP && volume->settings->backup_redirects) {
@@ -185,11 +188,18 @@ static struct wanted_access wanted_access_of(const struct csv_volume *volume)
     return (struct wanted_access){CSV_DIRECT, CSV_NO_REASON};
 }
 
+/* Returns the key for direct I/O, or 0 if there is none now. */
+static uint64_t direct_key(const struct csv_volume *volume)
+{
+    return volume->kind->direct != NULL ? volume->kind->direct->key(volume->medium)
+                                        : csv_key(volume);
+}
+
 static bool way_works(const struct csv_volume *volume, enum csv_state way)
 {
     const struct csv_access *access = &volume->access;
     if (way == CSV_DIRECT) {
-        return access->key == lun_key(volume->lun);
+        return access->key == direct_key(volume);
     }
     return way == CSV_REDIRECTED && volume->link.up && access->link_serial == volume->link.serial;
 }
@@ -213,7 +223,7 @@ static void try_to_open(struct csv_volume *volume, enum csv_state way)
 {
     struct csv_access *access = &volume->access;
     const struct csv_link *link = &volume->link;
-    uint64_t key = csv_key(volume);
+    uint64_t key = direct_key(volume);
     RT_ASSERT(volume->rt, access->way == CSV_PAUSED && access->running == 0); /* C3 */
     if (key > access->key || RT_PLANTED(redirected_without_fence)) {
         access->direct_in_doubt = false;
@@ -254,7 +264,7 @@ static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wan
     rt_time now = rt_now(volume->rt), paused_ns = now - access->paused_at;
     enum csv_reason reason = volume->link.up ? CSV_NO_REGISTRATION : CSV_NO_COORDINATOR;
     reason = wanted.reason == CSV_NO_PATH || wanted.state == CSV_PAUSED ? wanted.reason : reason;
-    if (wanted.reason == CSV_MIRROR) {
+    if (wanted.reason == CSV_MIRROR || (wanted.state == CSV_DIRECT && !csv_is_on_lun(volume))) {
         reason = volume->kind->trouble(volume->medium);
         reason = reason != CSV_NO_REASON ? reason : CSV_NO_COORDINATOR;
     }
@@ -311,7 +321,7 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     }
 
     /* Redirected I/O goes on while the node registers. */
-    if (wanted_access_of(volume).state == CSV_DIRECT &&
+    if (wanted_access_of(volume).state == CSV_DIRECT && csv_is_on_lun(volume) &&
         lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK &&
         way_works(volume, access->way)) {
         return rt_now(rt) + CSV_SECOND_NS;
@@ -331,7 +341,7 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     }
 
     rt_time next = publish_pause(volume, wanted);
-    if (access->running == 0 && access->direct_in_doubt) {
+    if (access->running == 0 && access->direct_in_doubt && csv_is_on_lun(volume)) {
         RT_REACHED("direct requests in doubt have their key preempted");
         have_key_preempted(volume);
     }
@@ -365,6 +375,18 @@ enum rt_error csv_send_direct(struct csv_volume *volume, uint64_t key,
     lun_retire(rt, volume->lun, key);
     csv_changed(volume);
     return RT_RESET;
+}
+
+/* Sends a request of a file without the coordinator. */
+RT_BLOCKS static enum rt_error send_direct(const struct csv_file *file,
+                                           struct rt_disk_request *request)
+{
+    struct csv_volume *volume = file->volume;
+    if (csv_is_on_lun(volume)) {
+        return csv_send_direct(volume, volume->access.key, request);
+    }
+    return volume->kind->direct->run(volume->medium, volume->access.key,
+                                     file->is_unmanaged ? 0 : file->incarnation, request);
 }
 
 /* Sends a request through the coordinator. RESET means that its outcome is unknown and the link
@@ -450,8 +472,7 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
 
     access->running++;
     access->writing += writing;
-    enum rt_error err =
-        direct ? csv_send_direct(volume, access->key, request) : send_redirected(hold, request);
+    enum rt_error err = direct ? send_direct(hold->file, request) : send_redirected(hold, request);
     RT_ASSERT(volume->rt, access->way != (direct ? CSV_REDIRECTED : CSV_DIRECT)); /* C3 */
     RT_ASSERT(volume->rt, access->running > 0);
     access->running--;
@@ -484,7 +505,8 @@ enum rt_error csv_access_run(struct csv_hold *hold, struct rt_disk_request *requ
                         hold->file->incarnation == volume->service->incarnation;
         enum rt_error err =
             !is_clear || volume->access.way == CSV_PAUSED ? RT_RESET : send_on_way(hold, request);
-        if (err == RT_RESET) {
+        /* A node that the medium has fenced waits until it learns of that from its cluster. */
+        if (err == RT_RESET || (err == RT_DENIED && volume->kind->direct != NULL)) {
             err = csv_hold_wait(hold, &volume->changed, volume->access.reason);
         } else if (err == RT_NO_SPACE && hold->file->reports_full) {
             volume->lacks = CSV_LUN_FULL;

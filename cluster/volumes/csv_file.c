@@ -160,6 +160,21 @@ static const struct folder_file_kind kind = {.run = csv_file_run,
                                              .waited = record_wait,
                                              .close = close_file};
 
+/* Prepares the direct I/O of a file that was just opened, if its medium needs that. */
+RT_BLOCKS static enum rt_error open_on_medium(const struct csv_file *file, rt_time deadline)
+{
+    struct csv_volume *volume = file->volume;
+    const struct csv_direct_kind *direct = volume->kind->direct;
+    struct csv_hold hold = hold_for(file, deadline);
+    enum rt_error err = RT_OK;
+    while (err == RT_OK && direct != NULL &&
+           direct->open(volume->medium, csv_within(volume->rt, CSV_SECOND_NS, deadline)) != RT_OK) {
+        err = csv_hold_wait(&hold, &volume->changed, CSV_NO_OSDS);
+    }
+    csv_hold_end(&hold);
+    return err;
+}
+
 enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volume *disk,
                             const char *path, bool writes, rt_time deadline, struct csv_file **out)
 {
@@ -179,7 +194,8 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
                               .volume = volume,
                               .disk = disk,
                               .incarnation = service->incarnation,
-                              .handle = ++service->last_handle};
+                              .handle = ++service->last_handle,
+                              .is_unmanaged = csv_is_unmanaged(volume, disk)};
 
     uint64_t fenced[MEMBERS_MAX];
     for (uint32_t member = 0; member < service->member_count; member++) {
@@ -199,6 +215,11 @@ enum rt_error csv_file_open(struct csv_volume *volume, const struct storage_volu
     err = ask_for_map(file, &request, deadline);
     if (err != RT_OK) {
         rt_free(volume->rt, file);
+        return err;
+    }
+    err = open_on_medium(file, deadline);
+    if (err != RT_OK) {
+        close_file(&file->base);
         return err;
     }
     *out = file;

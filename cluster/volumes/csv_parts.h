@@ -70,7 +70,7 @@ struct csv_link {
 struct csv_access {
     enum csv_state way; /* DIRECT, REDIRECTED, or PAUSED while no request may begin */
     enum csv_state last_open;
-    uint64_t key;                     /* The reservation key used for direct I/O. */
+    uint64_t key;                     /* The key used for direct I/O. */
     uint64_t link_serial, link_epoch; /* The link used for redirected I/O. */
     uint32_t running;
     /* `changes` is a verifier (unflushed.h). It counts each resumption of I/O, and each change
@@ -161,9 +161,14 @@ static inline rt_time csv_within(struct rt *rt, rt_time duration_ns, rt_time dea
 
 extern const struct csv_medium_kind csv_lun_medium;
 
-static inline bool csv_has_direct_io(const struct csv_volume *volume)
+static inline bool csv_is_on_lun(const struct csv_volume *volume)
 {
     return volume->kind == &csv_lun_medium;
+}
+
+static inline bool csv_has_direct_io(const struct csv_volume *volume)
+{
+    return csv_is_on_lun(volume) || volume->kind->direct != NULL;
 }
 
 static inline uint64_t csv_key(const struct csv_volume *volume)
@@ -294,8 +299,9 @@ struct csv_file {
     const struct storage_volume *disk; /* The disk for which the file is open. */
     uint64_t incarnation;
     uint32_t handle, inode;
-    bool closed;   /* The file is closed, but its map has not been returned yet. */
-    bool in_doubt; /* a request was given up without an answer */
+    bool is_unmanaged; /* see csv_is_unmanaged */
+    bool closed;       /* The file is closed, but its map has not been returned yet. */
+    bool in_doubt;     /* a request was given up without an answer */
     /* Requests fail with NO_SPACE, and csv_await_room waits for room above them. */
     bool reports_full;
     struct file_map map;

@@ -31,6 +31,7 @@ enum csv_reason {
     CSV_NO_COPY,
     CSV_NO_POOL,
     CSV_SLOW_REQUESTS,
+    CSV_NO_OSDS,
     CSV_REASONS
 };
 

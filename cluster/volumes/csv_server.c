@@ -161,11 +161,11 @@ RT_BLOCKS static enum rt_error carry(struct csv_coordinator *coordinator,
 }
 
 /* Removes a reservation key of the session's own member from the LUN. Returns INVALID if the key is
- * another member's, or the volume has no direct I/O. */
+ * another member's, or the volume is not on a LUN. */
 RT_BLOCKS static enum rt_error preempt(const struct csv_session *session, uint64_t key)
 {
     struct csv_volume *volume = session->coordinator->volume;
-    if (fence_key_member(key) != session->member || !csv_has_direct_io(volume)) {
+    if (fence_key_member(key) != session->member || !csv_is_on_lun(volume)) {
         return RT_INVALID;
     }
     return lun_preempt(volume->rt, volume->lun, key, rt_now(volume->rt) + CSV_STEP_NS);

@@ -107,7 +107,7 @@ static void keep_unmanaged_files(const struct csv_service *service)
 {
     for (uint32_t i = 0; i < service->volume_count; i++) {
         for (struct csv_file *file = service->volumes[i].files; file != NULL; file = file->next) {
-            if (csv_is_unmanaged(file->volume, file->disk)) {
+            if (file->is_unmanaged) {
                 file->incarnation = service->incarnation;
             }
         }

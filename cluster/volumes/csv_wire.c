@@ -11,7 +11,7 @@
 _Static_assert(CSV_OPS <= 1u << OP_BITS, "an op leaves room for the version");
 
 #define GREETINGS (OP(ATTACH) | OP(JOIN))
-#define ALL_IO    (OP(IO) | OP(DRIVE_IO))
+#define ALL_IO    (OP(IO) | OP(DRIVE_IO) | OP(CEPH_IO))
 #define WITH_PATH (OP(OPEN) | OP(GROW) | OP(PUT) | OP(DELETE) | OP(RENAME) | OP(ERASE))
 #define WITH_LIST (OP(REPLY) | OP(ATTACH) | OP(OPEN) | OP(CHANGES))
 
@@ -24,11 +24,11 @@ static const struct field {
     {AT(error), RT_ERROR_COUNT - 1, OP(REPLY)},
     {AT(flags), UINT8_MAX, OP(REPLY) | OP(OPEN) | ALL_IO},
     {AT(io), RT_DISK_BLOCK_STATUS, ALL_IO},
-    {AT(volume), CSV_VOLUMES_MAX - 1, GREETINGS},
-    {AT(epoch), UINT64_MAX, GREETINGS},
-    {AT(member), MEMBERS_MAX - 1, GREETINGS},
-    {AT(incarnation), UINT64_MAX, GREETINGS | OP(CHANGES)},
-    {AT(serial), UINT64_MAX, GREETINGS | OP(FROZEN) | OP(DRIVE_IO) | OP(CHANGES)},
+    {AT(volume), CSV_VOLUMES_MAX - 1, GREETINGS | OP(CEPH_ATTACH)},
+    {AT(epoch), UINT64_MAX, GREETINGS | OP(CEPH_IO)},
+    {AT(member), MEMBERS_MAX - 1, GREETINGS | OP(CEPH_ATTACH)},
+    {AT(incarnation), UINT64_MAX, GREETINGS | OP(CHANGES) | OP(CEPH_IO)},
+    {AT(serial), UINT64_MAX, GREETINGS | OP(FROZEN) | OP(DRIVE_IO) | OP(CHANGES) | OP(CEPH_IO)},
     {AT(key), UINT64_MAX, OP(FENCE)},
     {AT(handle), UINT32_MAX, OP(OPEN) | OP(GROW) | OP(CLOSE)},
     {AT(inode), UINT32_MAX, OP(REPLY) | OP(GROW) | OP(CLOSE)},
@@ -102,6 +102,7 @@ static bool is_consistent(const struct csv_message *message)
         return message->list_count % 2 == 0;
     case CSV_IO:
     case CSV_DRIVE_IO:
+    case CSV_CEPH_IO:
         return message->data_bytes == (message->io == RT_DISK_WRITE ? message->sectors * 512 : 0) &&
                (message->io != RT_DISK_READ || message->sectors * 512 <= CSV_DATA_BYTES_MAX);
     default:

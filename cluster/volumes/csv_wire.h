@@ -39,6 +39,12 @@ enum csv_op {
      * changed; incarnation: csv_changes_known_from in the last message, else 0. The reply has the
      * serial of the base in `bytes`. It is sent only on a volume that tracks changes. */
     CSV_CHANGES,
+    /* volume: a mirror of Ceph; member. It begins a client's session with the primary, whose reply has
+     * the mirror's epoch in `bytes`. */
+    CSV_CEPH_ATTACH,
+    /* as IO, to that mirror; incarnation, epoch: for whom it is sent; serial: the version of the
+     * blocklist that the client knows (cluster/pool/ceph.h R8) */
+    CSV_CEPH_IO,
     CSV_OPS
 };
 

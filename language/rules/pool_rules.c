@@ -2,6 +2,7 @@
 #include "language/rules/pool_rules.h"
 
 #include "base/follow_on_errors.h"
+#include "base/min_max.h"
 #include "base/report_text.h"
 #include "cluster/members/members.h"
 #include "cluster/pool/pool_layout.h"
@@ -258,30 +259,63 @@ static void add_drives(struct scenario *scenario, const struct scenario_cluster 
     }
 }
 
+/* Returns a bit for each member that has drives from the start. */
+static uint32_t first_hosts(const struct pool_layout *layout)
+{
+    uint32_t hosts = 0;
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        hosts |= (uint32_t)(layout->drives[i].joins == POOL_FROM_START) << layout->drives[i].member;
+    }
+    return hosts;
+}
+
+/* Adds a volume to the layout: as one mirror, or in Ceph as a stripe for each host. */
+static void add_stripes(struct scenario *scenario, const struct scenario_cluster *cluster,
+                        struct pool_layout *layout, const struct pool_mirror *whole)
+{
+    const uint64_t slabs = pool_slab_count(layout, whole);
+    uint32_t homes = scenario_pool_is_ceph(&cluster->pool) ? first_hosts(layout) : 0;
+    const int64_t room = min_i64((int64_t)slabs, POOL_MIRRORS_MAX / cluster->volume_count);
+    const uint32_t count = (uint32_t)max_i64(1, min_i64(__builtin_popcount(homes), room));
+
+    for (uint32_t i = 0; i < count; i++, homes &= homes - 1) {
+        struct pool_mirror *mirror = &layout->mirrors[layout->mirror_count++];
+        const uint64_t own = (slabs + count - 1 - i) / count;
+        *mirror = *whole;
+        mirror->stripe = i;
+        mirror->last_stripe = count - 1;
+        mirror->home = homes != 0 ? (uint32_t)__builtin_ctz(homes) : 0;
+        mirror->sectors = (slabs - 1) % count == i
+                              ? whole->sectors - ((slabs - own) * layout->slab_sectors)
+                              : own * layout->slab_sectors;
+        mirror->table = arena_alloc(&scenario->arena, own * mirror->copies * sizeof *mirror->table);
+    }
+}
+
 /* Lists the cluster's mirrors in the layout and allocates their slab tables. Returns false after
  * reporting too many slabs or regions. */
 static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster *cluster,
                         struct pool_layout *layout, struct diagnostics *diagnostics)
 {
+    const size_t stripes = scenario_pool_is_ceph(&cluster->pool) ? MEMBERS_MAX : 1;
     uint64_t slabs = 0;
     layout->mirrors =
-        arena_alloc(&scenario->arena, cluster->volume_count * sizeof *layout->mirrors);
+        arena_alloc(&scenario->arena, cluster->volume_count * stripes * sizeof *layout->mirrors);
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_volume *volume = &cluster->volumes[i];
         if (volume->copies == QUANTITY_ABSENT) {
             continue;
         }
 
-        struct pool_mirror *mirror = &layout->mirrors[layout->mirror_count++];
-        *mirror = (struct pool_mirror){
+        const struct pool_mirror whole = {
             .name = volume->name,
             .volume = i,
             .copies = (uint32_t)volume->copies,
             .min_size = scenario_volume_is_on_ceph(volume) ? (uint32_t)volume->min_size : 0,
             .sectors = (uint64_t)volume->mirror_bytes / POOL_SECTOR_BYTES};
 
-        slabs += pool_slab_count(layout, mirror);
-        if (slabs > POOL_SLABS_MAX || pool_region_count(layout, mirror) > POOL_REGIONS_MAX) {
+        slabs += pool_slab_count(layout, &whole);
+        if (slabs > POOL_SLABS_MAX || pool_region_count(layout, &whole) > POOL_REGIONS_MAX) {
             const char *key = slabs > POOL_SLABS_MAX ? "slab" : "region";
             diagnostics_error(
                 diagnostics, loader_place(cluster->pool.source, key),
@@ -290,9 +324,7 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
                 (unsigned long long)(slabs > POOL_SLABS_MAX ? POOL_SLABS_MAX : POOL_REGIONS_MAX));
             return false;
         }
-
-        mirror->table = arena_alloc(&scenario->arena, pool_slab_count(layout, mirror) *
-                                                          mirror->copies * sizeof *mirror->table);
+        add_stripes(scenario, cluster, layout, &whole);
     }
     return true;
 }
@@ -352,10 +384,14 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
 
     const struct pool_mirror *unfit = NULL;
     /* Nodes that join later get copies from the start only if the other nodes cannot hold all
-     * copies. */
-    for (uint32_t attempt = cluster->joins_later.count == 0; attempt < 2; attempt++) {
+     * copies. Likewise, Ceph's stripes do without a copy on their homes only for lack of room. */
+    for (uint32_t attempt = cluster->joins_later.count == 0 ? 2 : 0; attempt < 4; attempt++) {
         *layout = empty_layout(pool);
-        add_drives(scenario, cluster, layout, attempt == 0);
+        layout->fills_homes = attempt % 2 == 0;
+        if (layout->fills_homes && !scenario_pool_is_ceph(pool)) {
+            continue;
+        }
+        add_drives(scenario, cluster, layout, attempt < 2);
         if (!add_mirrors(scenario, cluster, layout, diagnostics)) {
             return;
         }

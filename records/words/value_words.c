@@ -40,6 +40,7 @@ const char *const volume_reason_words[] = {
     [CSV_NO_COPY] = "no current copy in reach",
     [CSV_NO_POOL] = "a pool without quorum",
     [CSV_SLOW_REQUESTS] = "slow requests on the old way",
+    [CSV_NO_OSDS] = "missing OSDs or monitors",
     NULL,
 };
 

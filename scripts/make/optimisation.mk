@@ -20,7 +20,7 @@ WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/
                $(patsubst %,testbed/%.c,calls/call_census calls/call_tap world/witnesses/disk_witness world/storage/world_luns) \
                $(patsubst %,cluster/migration/migration_%.c,filling rounds sender) cluster/replica/site_filter.c \
                $(patsubst %,cluster/storage/%.c,file_disk growing_file lun_member place) san/vhdx/vhdx_blocks.c san/vhdx/vhdx_space.c \
-               $(patsubst %,cluster/pool/%.c,mirrored_io mirrored_links mirrored_marks mirrored_sessions mirrored_totals pool_layout pool_server) \
+               $(patsubst %,cluster/pool/%.c,ceph_client ceph_server mirrored_io mirrored_links mirrored_marks mirrored_sessions mirrored_totals pool_layout pool_server) \
                $(patsubst %,testbed/world/%.c,witnesses/mirror_witness storage/world_mirrors storage/world_sans) cluster/volumes/csv_server.c \
                san/iscsi/iscsi_array.c san/iscsi/iscsi_paths_watch.c base/histogram.c checks/judge/judge.c checks/judge/storage/judge_disks.c \
                checks/judge/readings.c search/fuzz/trials/observer.c \

@@ -73,7 +73,7 @@ void check_ceph(struct validator *v)
 
     const uint32_t host_count = (uint32_t)__builtin_popcount(hosts);
     bool can_recover = false;
-    for (uint32_t i = 0; i < layout->mirror_count; i++) {
+    for (uint32_t i = 0; i < layout->mirror_count; i += layout->mirrors[i].last_stripe + 1) {
         check_sizes(v, &layout->mirrors[i], host_count);
         can_recover |= host_count > layout->mirrors[i].copies;
     }

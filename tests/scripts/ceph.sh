@@ -28,10 +28,18 @@ stalls 'fault: {link: pve2/lan, down: true, for: 30s}' 0s 1s
 holds 'fault: {link: pve5/storage, down: true, for: 1min}' 'db.io.longest-stall > 59s and db.node == pve5 and db.longest-pause == 0s'
 holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5'
 
-# A guest without HA migrates, and has its disk again when its node is back in the cluster.
+# Requests go to the primaries. They need neither the coordinator nor its links, unless it has OSDs.
+alone=(--set "$pool.disks=pve2..pve5/disk*" --set "$pool.ceph.monitors=[pve2, pve3, pve4]")
+stalls 'fault: {machine: pve1, freeze: true}' 0s 100ms "${alone[@]}"
+stalls 'fault: {link: pve1/storage, delay: 500ms}' 0s 100ms "${alone[@]}"
+# A host that boots learns from the monitors which others are down.
+stalls 'fault: {machine: pve4, crash: true}}, {at: 12s, fault: {machine: pve2, crash: true, for: 40s}' 41s 44s
+
+# A guest without HA migrates, and keeps its disk without the cluster's quorum, even when a host fails then.
 stalls 'live-migrate: {vm: db, to: pve2}, outcome: succeeded' 0s 1s --set vms.db.ha=ignored
-stalls 'fault: {link: pve5/lan, down: true, for: 80s}' 0s 30s --set vms.db.ha=ignored --set end.at=3min
-stalls 'fault: {switch: lan, crash: true, for: 80s}' 0s 5s --set vms.db.ha=ignored
+stalls 'fault: {link: pve5/lan, down: true, for: 80s}' 0s 100ms --set vms.db.ha=ignored --set end.at=3min
+stalls 'fault: {switch: lan, crash: true, for: 80s}' 0s 100ms --set vms.db.ha=ignored
+stalls 'fault: {switch: lan, crash: true}}, {at: 30s, fault: {machine: pve1, crash: true}' 19s 23s --set vms.db.ha=ignored
 # Its folder of snapshots outlives the removal too.
 holds 'apply-snapshot: db, outcome: any}, {at: 15s, power: {machine: db, do: power-off}}, {at: 20s, fault: {link: pve5/lan, down: true, for: 80s}},
     {at: 110s, power: {machine: db, do: power-on}}, {at: 115s, snapshot: db, outcome: succeeded' 'db.io.failed == 0' --set vms.db.ha=ignored
@@ -51,6 +59,15 @@ stalls 'shut-down: {machine: pve2, for: 1min}}, {at: 30s, fault: {machine: pve4,
 "$orrery" run $world --set "timeline=[{at: 10s, $two}}]" --set 'expect=[db.io.longest-stall < 5min]' --strict >"$scratch/out" &&
     fail 'a disk that still hangs passes'
 expect_said 'still'
+
+# A guest does not boot while its disk hangs, whether that begins before or during the boot.
+for ha in started ignored; do
+    for start in 9s 20s; do
+        expect_exit 0 "$orrery" run $world --set vms.db.ha=$ha --set vms.db.failover.boot-time=10s --set "timeline=[{at: 10s, $two, for: 1min}},
+            {at: 5s, power: {machine: db, do: power-off}}, {at: $start, power: {machine: db, do: power-on}}]" \
+            --set 'expect=[db.state == running, {never: db.state == running and lab/rbd.health == offline}]'
+    done
+done
 
 # Without most monitors, enough copies do not help, and nothing is marked out.
 holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline and pve1/disk1.pool-state == missing' \

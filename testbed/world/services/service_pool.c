@@ -1,7 +1,9 @@
 /* testbed/world/services/service_pool.c - the pool, on every node of a cluster that has mirrors. */
+#include "cluster/members/members_settings.h"
 #include "cluster/pool/ceph.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/storage/world_mirrors.h"
 
@@ -28,6 +30,39 @@ static const struct ceph_settings *ceph_of(struct world *world,
     return settings;
 }
 
+/* Returns the settings of the service that stands for Ceph's monitors. All members follow its log, and
+ * those with a monitor vote. */
+static const struct members_settings *monitors_of(struct world *world,
+                                                  const struct scenario_cluster *cluster,
+                                                  const struct ceph_settings *ceph, uint32_t self)
+{
+    struct members_settings *settings = arena_alloc(&world->arena, sizeof *settings);
+    *settings = (struct members_settings){
+        .cluster = cluster->name,
+        .is_monitors = true,
+        .self = self,
+        .node_count = ceph->member_count,
+        .network_count = 1,
+        .networks = {{.name = world->scenario->networks[cluster->pool.ceph.network].name,
+                      .role = NETWORK_ROLE_CLUSTER}},
+        .quorum = QUORUM_STATIC,
+        .heartbeat_interval_ns = CEPH_BEAT_NS,
+        .heartbeat_threshold = CEPH_SILENCE_NS / CEPH_BEAT_NS,
+        .clock_error_ppm = (uint32_t)((cluster->clock_error_ppb + 999) / 1000)};
+    for (uint32_t i = 0; i < ceph->member_count; i++) {
+        settings->nodes[i] = (struct members_node){
+            .name = scenario_part_name(world->scenario, cluster->nodes.items[i]),
+            .ip4 = {ceph->ip4[i]},
+            .no_vote = (ceph->monitors >> i & 1) == 0};
+    }
+    return settings;
+}
+
+struct node_pool {
+    struct pool_settings pool;
+    const struct members_settings *monitors; /* NULL unless the pool is Ceph */
+};
+
 static const void *settings_of(struct world *world, struct scenario_part machine)
 {
     const struct scenario *scenario = world->scenario;
@@ -37,8 +72,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
         return NULL;
     }
     const struct scenario_cluster *cluster = &scenario->clusters[index];
-    struct pool_settings *settings = arena_alloc(&world->arena, sizeof *settings);
-    *settings = (struct pool_settings){
+    struct node_pool *settings = arena_alloc(&world->arena, sizeof *settings);
+    settings->pool = (struct pool_settings){
         .layout = cluster->pool.layout,
         .ceph = ceph_of(world, cluster),
         .repair_depth = (uint32_t)cluster->pool.repair_depth,
@@ -53,17 +88,29 @@ static const void *settings_of(struct world *world, struct scenario_part machine
                                ? cluster->pool.retire_after_ns
                                : RT_FOREVER,
     };
+    if (settings->pool.ceph != NULL) {
+        settings->monitors = monitors_of(world, cluster, settings->pool.ceph,
+                                         scenario_member_of(cluster, machine.index));
+    }
     return settings;
 }
 
 /* Starts the pool service and returns it. Returns NULL if the service for shared volumes is not
  * running. */
-static void *start(struct world_machine *machine, const void *settings)
+static void *start(struct world_machine *machine, const void *context)
 {
+    const struct node_pool *settings = context;
     struct csv_service *volumes = world_service(machine, &node_service_volumes);
-    return volumes != NULL ? pool_start(machine->rt, settings,
-                                        world_service(machine, &node_service_members), volumes)
-                           : NULL;
+    if (volumes == NULL) {
+        return NULL;
+    }
+    struct members *monitors =
+        settings->monitors != NULL ? members_start(machine->rt, settings->monitors, NULL) : NULL;
+    if (settings->monitors != NULL && monitors == NULL) {
+        return NULL;
+    }
+    return pool_start(machine->rt, &settings->pool, world_service(machine, &node_service_members),
+                      monitors, volumes);
 }
 
 const struct node_service node_service_pool = {

@@ -57,10 +57,12 @@ static void add_pool(struct world *world, const struct scenario_cluster *cluster
         drives[i] = world->disks[scenario_find(world->scenario, layout->drives[i].name).index].disk;
     }
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
-        world->mirrors[cluster->first_volume + layout->mirrors[i].volume] = (struct world_mirror){
+        const size_t later = layout->mirrors[i].stripe == 0 ? layout->mirrors[i].last_stripe : 0;
+        *world_pool_mirror(pool, i) = (struct world_mirror){
             .world = world,
             .layout = layout,
             .shape = &layout->mirrors[i],
+            .later_stripes = arena_alloc(&world->arena, later * sizeof(struct world_mirror)),
             .drives = drives,
             .touched = touched,
             .pool = pool,
@@ -96,7 +98,9 @@ struct world_pool *world_pool_of(const struct world *world, uint32_t cluster)
 
 struct world_mirror *world_pool_mirror(const struct world_pool *pool, uint32_t number)
 {
-    return &pool->world->mirrors[pool->cluster->first_volume + pool->layout.mirrors[number].volume];
+    const struct pool_mirror *shape = &pool->layout.mirrors[number];
+    return world_stripe(&pool->world->mirrors[pool->cluster->first_volume + shape->volume],
+                        shape->stripe);
 }
 
 struct world_mirror *world_mirror_of(const struct world *world, struct scenario_part place)
@@ -124,10 +128,10 @@ static uint32_t first_good(const struct world_mirror *mirror, const struct pool_
     return first;
 }
 
-void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
-                        struct world_spot out[POOL_COPIES_MAX])
+/* Works like world_mirror_spots for a sector of one stripe. */
+static void find_spots(const struct world_mirror *mirror, uint64_t sector,
+                       struct world_spot out[POOL_COPIES_MAX])
 {
-    const uint64_t sector = page * POOL_PAGE_SECTORS;
     const struct pool_copy *copies = pool_copies_at(mirror->layout, mirror->shape, sector);
     const uint32_t count = mirror->shape->copies;
     const uint32_t first = first_good(mirror, copies);
@@ -140,10 +144,19 @@ void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
     }
 }
 
+void world_mirror_spots(const struct world_mirror *mirror, uint64_t page,
+                        struct world_spot out[POOL_COPIES_MAX])
+{
+    const struct pool_striped at =
+        pool_find_stripe(mirror->layout, mirror->shape, page * POOL_PAGE_SECTORS);
+    find_spots(world_stripe(mirror, at.stripe), at.sector, out);
+}
+
 uint64_t world_count_mirror_data(void *context, uint32_t mirror, uint64_t first, uint64_t end)
 {
     struct world_spot spots[POOL_COPIES_MAX];
-    world_mirror_spots(world_pool_mirror(context, mirror), first / POOL_PAGE_SECTORS, spots);
+    find_spots(world_pool_mirror(context, mirror), first / POOL_PAGE_SECTORS * POOL_PAGE_SECTORS,
+               spots);
     return disk_count_used_pages(spots->disk, spots->page, (end - first) / POOL_PAGE_SECTORS) *
            POOL_PAGE_SECTORS;
 }
@@ -171,7 +184,9 @@ void world_fill_mirror(const struct world_mirror *mirror, const struct memory_di
 {
     const uint64_t end = memory_disk_page_count(content);
     struct world_spot spots[POOL_COPIES_MAX];
-    write_labels(mirror);
+    for (uint32_t i = 0; i <= mirror->shape->last_stripe; i++) {
+        write_labels(world_stripe(mirror, i));
+    }
     for (uint64_t page = 0; page < end;) {
         if (!extent_map_has(&content->pages, page)) {
             page = extent_map_change(&content->pages, page, end);
@@ -195,14 +210,22 @@ void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *ou
     const struct pool_layout *layout = mirror->layout;
     /* A cache per drive, valid until copies move: later slabs are at higher offsets. */
     uint64_t next_used[POOL_DRIVES_MAX] = {0};
-    memory_disk_init(out, mirror->world->pages, mirror->shape->sectors * POOL_SECTOR_BYTES);
-    for (uint64_t sector = 0; sector < mirror->shape->sectors; sector += layout->slab_sectors) {
-        const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
-        const struct pool_copy copy = copies[first_good(mirror, copies)];
-        const uint64_t first = pool_drive_sector(layout, copy, sector) / POOL_PAGE_SECTORS;
+    const uint64_t sectors = pool_volume_sectors(mirror->shape);
+    bool have_moved = false;
+    for (uint32_t i = 0; i <= mirror->shape->last_stripe; i++) {
+        have_moved |= world_stripe(mirror, i)->has_own_table;
+    }
+
+    memory_disk_init(out, mirror->world->pages, sectors * POOL_SECTOR_BYTES);
+    for (uint64_t sector = 0; sector < sectors; sector += layout->slab_sectors) {
+        const struct pool_striped at = pool_find_stripe(layout, mirror->shape, sector);
+        const struct world_mirror *stripe = world_stripe(mirror, at.stripe);
+        const struct pool_copy *copies = pool_copies_at(layout, stripe->shape, at.sector);
+        const struct pool_copy copy = copies[first_good(stripe, copies)];
+        const uint64_t first = pool_drive_sector(layout, copy, at.sector) / POOL_PAGE_SECTORS;
         const uint64_t pages =
-            (pool_slab_end(layout, mirror->shape, sector) - sector) / POOL_PAGE_SECTORS;
-        if (next_used[copy.drive] < first || mirror->has_own_table) {
+            (pool_slab_end(layout, stripe->shape, at.sector) - at.sector) / POOL_PAGE_SECTORS;
+        if (next_used[copy.drive] < first || have_moved) {
             next_used[copy.drive] = disk_next_used_page(mirror->drives[copy.drive], first);
         }
         if (next_used[copy.drive] < first + pages) {
@@ -217,17 +240,20 @@ void world_copy_mirror(const struct world_mirror *mirror, struct memory_disk *ou
 
 /* ---- replacing a drive ---- */
 
-/* Returns the disk's drive number in the mirror's pool, or SIM_NONE if the volume is not a
- * mirror in that disk's pool. */
-static uint32_t drive_of(const struct world_mirror *mirror, const struct disk *disk)
+/* Returns the pool that has the disk, and sets `*drive` to its number there. Returns NULL if no
+ * mirror uses that pool. */
+static struct world_pool *find_drive(const struct world *world, uint32_t disk, uint32_t *drive)
 {
-    for (uint32_t drive = 0; mirror->layout != NULL && drive < mirror->layout->drive_count;
-         drive++) {
-        if (mirror->drives[drive] == disk) {
-            return drive;
+    for (uint32_t i = 0; i < world->scenario->cluster_count; i++) {
+        struct world_pool *pool = world_pool_of(world, i);
+        for (uint32_t k = 0; pool != NULL && k < pool->layout.drive_count; k++) {
+            if (world_pool_mirror(pool, 0)->drives[k] == world->disks[disk].disk) {
+                *drive = k;
+                return pool;
+            }
         }
     }
-    return SIM_NONE;
+    return NULL;
 }
 
 struct spare_question {
@@ -248,11 +274,10 @@ static void ask_pool(struct world_machine *node, void *data)
 
 /* Asks a mirror's coordinator whether it can do without the drive. The question lists the failed
  * and the new drives, because an administrator at the rack sees them even before the pool does. */
-static enum pool_answer ask_coordinator(const struct world *world, uint32_t volume, uint32_t drive)
+static enum pool_answer ask_coordinator(const struct world_mirror *mirror, uint32_t drive)
 {
-    const struct world_mirror *mirror = &world->mirrors[volume];
-    const struct scenario_parts *nodes =
-        &world->scenario->clusters[world->scenario->volumes[volume]->cluster].nodes;
+    const struct world *world = mirror->world;
+    const struct scenario_parts *nodes = &mirror->pool->cluster->nodes;
     struct spare_question question = {.mirror = (uint32_t)(mirror->shape - mirror->layout->mirrors),
                                       .drive = drive,
                                       .suspect = mirror->replaced};
@@ -262,7 +287,9 @@ static enum pool_answer ask_coordinator(const struct world *world, uint32_t volu
         }
     }
     for (uint32_t i = 0; i < nodes->count && question.answer == POOL_CANNOT_TELL; i++) {
-        if (world_has_quorum(world, nodes->items[i].index)) {
+        if (scenario_pool_is_ceph(&mirror->pool->cluster->pool)
+                ? (mirror->pool->with_quorum >> i & 1) != 0
+                : world_has_quorum(world, nodes->items[i].index)) {
             (void)world_ask(world, nodes->items[i].index, ask_pool, &question, sizeof question);
         }
     }
@@ -272,14 +299,14 @@ static enum pool_answer ask_coordinator(const struct world *world, uint32_t volu
 enum pool_answer world_ask_to_spare(const struct world *world, uint32_t disk, const char **volume)
 {
     enum pool_answer all = POOL_SPARES_DRIVE;
-    for (uint32_t i = 0;
-         world->mirrors != NULL && i < world->scenario->volume_count && all != POOL_NEEDS_DRIVE;
+    uint32_t drive = SIM_NONE;
+    const struct world_pool *pool = find_drive(world, disk, &drive);
+    for (uint32_t i = 0; pool != NULL && i < pool->layout.mirror_count && all != POOL_NEEDS_DRIVE;
          i++) {
-        const struct world_mirror *mirror = &world->mirrors[i];
-        const uint32_t drive = drive_of(mirror, world->disks[disk].disk);
-        enum pool_answer answer = drive == SIM_NONE || drive_set_has(&mirror->replaced, drive)
+        const struct world_mirror *mirror = world_pool_mirror(pool, i);
+        enum pool_answer answer = drive_set_has(&mirror->replaced, drive)
                                       ? POOL_SPARES_DRIVE
-                                      : ask_coordinator(world, i, drive);
+                                      : ask_coordinator(mirror, drive);
         if (answer != POOL_SPARES_DRIVE) {
             all = answer;
             *volume = mirror->shape->name;
@@ -292,18 +319,16 @@ void world_replace_drive(struct world *world, uint32_t disk, bool is_granted)
 {
     const struct scenario *scenario = world->scenario;
     uint32_t number = SIM_NONE;
-    for (uint32_t i = 0; world->mirrors != NULL && i < scenario->volume_count; i++) {
-        uint32_t drive = drive_of(&world->mirrors[i], world->disks[disk].disk);
-        if (drive != SIM_NONE && is_granted) {
-            mirror_witness_pull(&world->mirrors[i], drive);
+    const struct world_pool *owner = find_drive(world, disk, &number);
+    for (uint32_t i = 0; owner != NULL && i < owner->layout.mirror_count; i++) {
+        struct world_mirror *mirror = world_pool_mirror(owner, i);
+        if (is_granted) {
+            mirror_witness_pull(mirror, number);
         }
-        if (drive != SIM_NONE) {
-            drive_set_put(&world->mirrors[i].replaced, drive, true);
-            world->mirrors[i].admitted[drive] = (struct attachment){0};
-            memset(world->mirrors[i].touched[drive], UINT8_MAX,
-                   (pool_slot_limit(world->mirrors[i].layout, drive) / 8) + 1);
-            number = drive;
-        }
+        drive_set_put(&mirror->replaced, number, true);
+        mirror->admitted[number] = (struct attachment){0};
+        memset(mirror->touched[number], UINT8_MAX,
+               (pool_slot_limit(mirror->layout, number) / 8) + 1);
     }
     struct pool_service *pool =
         world_service(world_machine(world, scenario->disks[disk]->machine), &node_service_pool);

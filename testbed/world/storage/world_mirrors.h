@@ -25,13 +25,14 @@ struct world_pool {
     } * said;
 };
 
-/* The witness's state of one volume. A volume on a LUN also has an entry, whose `layout` is
- * NULL. */
+/* The witness's state of one mirror. The world has that of each volume's first stripe. A volume on a
+ * LUN also has an entry, whose `layout` is NULL. */
 struct world_mirror {
     struct world *world;
     const struct pool_layout *layout;
     struct world_pool *pool;
     struct pool_mirror *shape;
+    struct world_mirror *later_stripes;
     struct disk **drives;
     /* The epoch of the latest coordinator, when that epoch began, and the drives that the
      * coordinator considers current or blank. */
@@ -61,6 +62,10 @@ struct world_mirror {
     enum pool_health found, said_health;
     enum pool_drive_state *states;
     uint32_t said_copies;
+    /* In Ceph, the epoch of the latest primary that has reported, and the totals of its repair. The
+     * first stripe also has the sums that were last recorded. */
+    uint64_t reporting_epoch;
+    struct pool_totals totals, said_totals;
     /* For each drive, a bitmap of the slots that may have changed since the start. All mirrors
      * of the pool share it. */
     uint8_t **touched;
@@ -72,7 +77,13 @@ void world_add_mirrors(struct world *world);
 /* Returns the cluster's pool, or NULL if the cluster has no mirrors. */
 struct world_pool *world_pool_of(const struct world *world, uint32_t cluster);
 struct world_mirror *world_pool_mirror(const struct world_pool *pool, uint32_t number);
-/* Returns the mirror of a place, or NULL if the place is not a mirror. */
+/* Returns a stripe of the volume whose first stripe is `first`. */
+static inline struct world_mirror *world_stripe(const struct world_mirror *first, uint32_t stripe)
+{
+    return stripe == 0 ? (struct world_mirror *)first : &first->later_stripes[stripe - 1];
+}
+/* Returns the first stripe of a place, or NULL if the place is not a mirror. The functions for
+ * content take that, and count the pages of the whole volume. */
 struct world_mirror *world_mirror_of(const struct world *world, struct scenario_part place);
 
 /* Where a mirror's page is stored on one drive, and how many pages are contiguous from there. */
@@ -104,6 +115,8 @@ void world_replace_drive(struct world *world, uint32_t disk, bool is_granted);
 
 /* Records the changes in the health of the pool's mirrors and in the states of its drives. */
 void world_tell_health(struct world_pool *pool);
+/* Takes over what the primary of a stripe finds or counts, and records it for the whole volume. */
+void world_tell_stripe(struct world_mirror *stripe, const struct pool_sight *sight);
 /* Updates the health of the machine's pool, if it has one. Call it when any machine loses power,
  * freezes or continues. */
 void world_tell_pool_of(struct world *world, struct scenario_part machine);
@@ -117,7 +130,7 @@ void mirror_witness_pull(struct world_mirror *mirror, uint32_t pulled);
 /* Checks one event of the pool service. It is the `see` callback of pool_settings, with a
  * world_pool as its context. */
 void mirror_witness_see(void *context, const struct pool_sight *sight);
-/* Compares all copies of the mirror at the end of a run, and records the result. */
-void mirror_witness_finish(struct world_mirror *mirror);
+/* Compares all copies of a volume at the end of a run, and records the result. */
+void mirror_witness_finish(struct world_mirror *first);
 
 #endif

@@ -63,9 +63,13 @@ static enum pool_health health_on_ceph(const struct world_mirror *mirror, enum p
                : health;
 }
 
-/* Computes a mirror's health and its smallest number of copies, and records them if they have
- * changed. */
-static void say_health(struct world_mirror *mirror, bool lacks_cluster)
+struct mirror_health {
+    enum pool_health health;
+    uint32_t copies; /* the fewest that a slab has in use */
+};
+
+/* Marks the drives of nodes without power as missing, and returns the mirror's health. */
+static struct mirror_health health_of(struct world_mirror *mirror, bool lacks_cluster)
 {
     struct drive_set in_use = {{0}}, in_reach = {{0}};
     uint32_t present = 0, expected = 0;
@@ -97,6 +101,19 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
         health = POOL_NO_COPY;
     } else if (health < POOL_NO_COPY && lacks_cluster) {
         health = POOL_NO_CLUSTER;
+    }
+    return (struct mirror_health){health, copies};
+}
+
+/* Records a volume's health, which is the worst of its stripes, if that has changed. */
+static void say_health(struct world_mirror *mirror, bool lacks_cluster)
+{
+    enum pool_health health = POOL_HEALTHY;
+    uint32_t copies = mirror->shape->copies;
+    for (uint32_t i = 0; i <= mirror->shape->last_stripe; i++) {
+        const struct mirror_health own = health_of(world_stripe(mirror, i), lacks_cluster);
+        health = own.health > health ? own.health : health;
+        copies = own.copies < copies ? own.copies : copies;
     }
 
     if (health != mirror->said_health || copies != mirror->said_copies) {
@@ -136,12 +153,76 @@ void world_tell_health(struct world_pool *pool)
     if (scenario_pool_is_ceph(&pool->cluster->pool)) {
         count_monitors(pool);
     }
-    for (uint32_t i = 0; i < pool->layout.mirror_count; i++) {
+    for (uint32_t i = 0; i < pool->layout.mirror_count;
+         i += pool->layout.mirrors[i].last_stripe + 1) {
         say_health(world_pool_mirror(pool, i), lacks_cluster);
     }
     for (uint32_t i = 0; i < pool->layout.drive_count; i++) {
         say_drive(pool, i);
     }
+}
+
+/* ---- the stripes of Ceph ---- */
+
+/* A volume on Ceph, as its primaries have reported it. */
+struct stripe_sums {
+    int64_t epoch; /* It grows with the epoch of any stripe. */
+    enum pool_health health;
+    struct pool_totals totals;
+};
+
+static struct stripe_sums sum_stripes(const struct world_mirror *first)
+{
+    struct stripe_sums sums = {.health = POOL_HEALTHY};
+    for (uint32_t i = 0; i <= first->shape->last_stripe; i++) {
+        const struct world_mirror *stripe = world_stripe(first, i);
+        sums.epoch += (int64_t)stripe->reporting_epoch;
+        sums.health = stripe->found > sums.health ? stripe->found : sums.health;
+        sums.totals.left += stripe->totals.left;
+        sums.totals.waiting += stripe->found != POOL_HEALTHY ? stripe->totals.waiting : 0;
+    }
+    return sums;
+}
+
+void world_tell_stripe(struct world_mirror *stripe, const struct pool_sight *sight)
+{
+    const struct pool_mirror *shape = stripe->shape;
+    struct world_mirror *first = world_pool_mirror(stripe->pool, sight->mirror - shape->stripe);
+    struct rt *rt =
+        world_machine(stripe->world, stripe->pool->cluster->nodes.items[sight->member])->rt;
+    const bool is_new = sight->epoch > stripe->reporting_epoch;
+    if (sight->epoch < stripe->reporting_epoch) {
+        return;
+    }
+
+    stripe->reporting_epoch = sight->epoch;
+    if (sight->what == POOL_COUNTS) {
+        stripe->totals = sight->totals;
+    } else if (sight->health == POOL_HEALTHY) {
+        stripe->totals = (struct pool_totals){.left = is_new ? 0 : stripe->totals.left};
+    } else if (is_new || sight->health >= POOL_NO_COPY) {
+        /* Nobody copies what is left, until the primary says otherwise. */
+        stripe->totals =
+            (struct pool_totals){.waiting = stripe->totals.waiting + stripe->totals.left};
+    }
+
+    const struct stripe_sums sums = sum_stripes(first);
+    if (sight->what == POOL_FINDS) {
+        const int64_t values[] = {shape->volume, sums.epoch, sums.health, sight->present,
+                                  sight->expected};
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_HEALTH], values, shape->name);
+    }
+    if (sight->totals.copied > 0 || sums.totals.left > 0 || first->said_totals.left > 0) {
+        const int64_t values[] = {shape->volume, sums.epoch, (int64_t)sight->totals.copied,
+                                  (int64_t)sums.totals.left};
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, shape->name);
+        first->said_totals.waiting = 0; /* That record ends the backlog, unless another follows. */
+    }
+    if (sums.totals.waiting != first->said_totals.waiting) {
+        const int64_t values[] = {shape->volume, sums.epoch, (int64_t)sums.totals.waiting};
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_BACKLOG], values, shape->name);
+    }
+    first->said_totals = sums.totals;
 }
 
 void world_tell_pool_of(struct world *world, struct scenario_part machine)

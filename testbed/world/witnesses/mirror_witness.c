@@ -397,6 +397,9 @@ static void see_findings(struct world_mirror *mirror, const struct pool_sight *s
         }
     }
     mirror->found = sight->health;
+    if (scenario_pool_is_ceph(&mirror->pool->cluster->pool)) {
+        world_tell_stripe(mirror, sight);
+    }
     world_tell_health(mirror->pool);
 }
 
@@ -551,6 +554,8 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
             pool->with_quorum ^= 1U << sight->member;
             world_tell_health(pool);
         }
+    } else if (sight->what == POOL_COUNTS) {
+        world_tell_stripe(mirror, sight);
     } else if (sight->what == POOL_MOVES) {
         see_proposed_moves(mirror, sight);
     } else if (sight->what == POOL_FINDS && sight->epoch >= mirror->entry_epoch) {
@@ -570,12 +575,17 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
     }
 }
 
-void mirror_witness_finish(struct world_mirror *mirror)
+void mirror_witness_finish(struct world_mirror *first)
 {
     const int64_t values[] = {0};
-    expect_equal_unless_marked(mirror, &mirror->shape->drives);
-    if (!mirror->is_wrong) {
-        world_say(mirror->world, RUN_MIRROR_CHECKED,
-                  world_origin_of(mirror->world, mirror->shape->name), 0, values, "");
+    bool is_wrong = false;
+    for (uint32_t i = 0; i <= first->shape->last_stripe; i++) {
+        struct world_mirror *stripe = world_stripe(first, i);
+        expect_equal_unless_marked(stripe, &stripe->shape->drives);
+        is_wrong |= stripe->is_wrong;
+    }
+    if (!is_wrong) {
+        world_say(first->world, RUN_MIRROR_CHECKED,
+                  world_origin_of(first->world, first->shape->name), 0, values, "");
     }
 }

@@ -1,4 +1,4 @@
-# Five hosts with Ceph, for tests/scripts/ceph.sh. pve1 relays the requests at first.
+# Five hosts with Ceph, for tests/scripts/ceph.sh. pve1 is the coordinator of the file system at first.
 networks: {lan: 1Gbit/s, storage: 10Gbit/s}
 nodes:
   pve1..pve5: {memory: 256MiB, nics: [lan, storage], disks: [{size: 64MiB, model: nvme, count: 2}]}
