@@ -353,15 +353,21 @@ static bool had_node_without_quorum(const struct survey *s, uint32_t index)
     return had_one;
 }
 
-/* Returns whether the VM's first disk is on a volume on Ceph that was offline at some time, and not healthy at `at`. */
-static bool may_lack_boot_disk(const struct survey *s, const struct scenario_vm *vm, sim_time at)
+/* Returns whether a file on the volume may have to grow: a dynamic disk, or that of a snapshot. */
+static bool has_growing_file(const struct survey *s, uint32_t volume)
 {
-    if (vm->disk_count == 0 || vm->disks[0].on.kind != SCENARIO_VOLUME ||
-        !scenario_volume_is_on_ceph(s->scenario->volumes[vm->disks[0].on.index])) {
-        return false;
+    bool has_snapshots = false, has_one = false;
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        has_snapshots |= s->scenario->timeline[i].kind == SCENARIO_SNAPSHOT;
     }
-    const struct judge_mirror *mirror = judge_mirror(s->judge, vm->disks[0].on.index);
-    return judge_mirror_offline(mirror) > 0 && judge_mirror_healthy_after(mirror, at) > 0;
+    for (uint32_t i = 0; i < s->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &s->scenario->vms[i];
+        for (const struct scenario_vm_disk *d = vm->disks; d < vm->disks + vm->disk_count; d++) {
+            has_one |= d->on.kind == SCENARIO_VOLUME && d->on.index == volume &&
+                       (has_snapshots || scenario_as_grows(d->as));
+        }
+    }
+    return has_one;
 }
 
 /* Records whether a volume changed its coordinator, whether a mirror was repaired or came back
@@ -381,7 +387,8 @@ static void survey_volume(struct survey *s, uint32_t index)
              has_retired_drive(s, volume->cluster) && has_empty_disk(s, index));
         note(s, MET_CEPH_RETURNS,
              judge_mirror_offline(mirror) > 0 && mirror->health < POOL_NO_COPY);
-        note(s, MET_CEPH_COROSYNC, had_node_without_quorum(s, volume->cluster));
+        note(s, MET_CEPH_COROSYNC,
+             had_node_without_quorum(s, volume->cluster) && has_growing_file(s, index));
         return;
     }
 
@@ -430,7 +437,6 @@ static void survey_restart(struct survey *s, const struct outage *outage, uint32
     note(s, MET_SILENCE_ACROSS_SUBNETS,
          (host_lived || outage->cause == OUTAGE_HOST_OFF) &&
              cluster->heartbeat.lease_threshold > cluster->heartbeat.threshold);
-    note(s, MET_CEPH_BOOT, may_lack_boot_disk(s, &s->scenario->vms[outage->vm], outage->ended));
     note(s, MET_MIXED_ISOLATION, host_lived && isolation > cluster->node_isolation_ns);
     note(s, MET_GROUP_TAKEN_OFFLINE,
          outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR &&

@@ -49,9 +49,8 @@ in_pool 'repair-time retired-drive' 'fault: {disk: hv2/disk1, dead: true, for: 4
 in_pool 'coordinator-time repair-time mirror-returns' 'fault: {disk: [hv2/disk*, hv3/disk*], dead: true, for: 20s}' --set 'clusters.prod.pool={disks: hv*/disk*, retire-after: 1h}'
 in_pool paused-drives 'drain: hv3'
 meets 'ceph-path ceph-stall ceph-recovery ceph-empty-disks' fuzz/ceph
-meets 'ceph-path ceph-corosync' fuzz/ceph --set 'timeline=[{at: 5s, fault: {link: pve4/lan, down: true}}]'
-meets 'ceph-path ceph-stall ceph-boot ha-timers' fuzz/ceph --set clusters.lab.pool.ceph.monitors=pve2 \
-    --set 'timeline=[{at: 5s, fault: {machine: pve2, crash: true}}]'
+meets ceph-path fuzz/ceph --set 'timeline=[{at: 5s, fault: {link: pve4/lan, down: true}}]'
+meets 'ceph-path ceph-corosync' fuzz/ceph --set 'timeline=[{at: 5s, fault: {link: pve4/lan, down: true}}]' --set vms.lone.disks.0.as=vhd
 meets 'ceph-path ceph-stall ceph-recovery ceph-blocked ceph-empty-disks ceph-returns' fuzz/ceph --set 'timeline=[{at: 5s, fault: {disk: [pve3/disk*, pve4/disk*], dead: true}}]'
 in_pool no-checksums 'fault: {disk: hv2/disk*, phantom-writes: 100%}'
 nas=(shares/controller-fails --cell protocol=smb --set clusters.prod.version=2012)
