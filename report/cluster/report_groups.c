@@ -4,8 +4,10 @@
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_mirrors.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/storage/replica_jobs.h"
+#include "language/storage/scenario_boot_disk.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
 #include "report/cluster/late_lease.h"
@@ -311,6 +313,15 @@ static void say_incident(const struct teller *teller, const struct incident *inc
     }
 }
 
+/* Returns whether the VM has begun to boot, from a disk on Ceph that is offline at the end. */
+static bool awaits_ceph(const struct teller *teller, const struct outage *outage)
+{
+    const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
+    return outage->part_ended[OUTAGE_START] != 0 &&
+           scenario_boot_disk(teller->scenario, vm) != NULL &&
+           judge_mirror(teller->judge, vm->disks[0].on.index)->health >= POOL_NO_COPY;
+}
+
 static void tell_incident(const struct teller *teller, const struct incident *incident)
 {
     const struct outage *outage = incident->longest;
@@ -342,6 +353,8 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
     } else if (outage->left_off && !outage->failed) {
         report_add(&text, "; the cluster leaves %s off", many ? "them" : "it");
+    } else if (awaits_ceph(teller, outage)) {
+        report_add(&text, "; %s cannot boot while Ceph is offline", many ? "they" : "it");
     } else if (outage->waited != NULL) {
         const char *why = wait_of(teller->scenario, outage);
         report_add(&text, "; ");

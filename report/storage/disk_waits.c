@@ -13,7 +13,9 @@
 
 #include <string.h>
 
-#define REQUEST_GAP_NS (5 * SIM_S) /* A wait may begin so long after its cause. */
+/* A wait for Ceph may begin so long after its cause: 6 s until a host is silent, and 5 s until the
+ * next request. */
+#define REQUEST_GAP_NS (11 * SIM_S)
 
 static bool covers_half(struct period vacancy, struct period wait)
 {

@@ -32,6 +32,9 @@ holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order:
 alone=(--set "$pool.disks=pve2..pve5/disk*" --set "$pool.ceph.monitors=[pve2, pve3, pve4]")
 stalls 'fault: {machine: pve1, freeze: true}' 0s 100ms "${alone[@]}"
 stalls 'fault: {link: pve1/storage, delay: 500ms}' 0s 100ms "${alone[@]}"
+# A coordinator that was replaced cannot change the file system.
+expect_exit 0 "$orrery" run $world --set 'timeline=[{at: 10s, fault: {link: pve1/lan, down: true, for: 30s}}]' \
+    --set 'expect=[{reaches: a primary refuses a blocked client}]'
 # A host that boots learns from the monitors which others are down.
 stalls 'fault: {machine: pve4, crash: true}}, {at: 12s, fault: {machine: pve2, crash: true, for: 40s}' 41s 44s
 
@@ -68,6 +71,9 @@ for ha in started ignored; do
             --set 'expect=[db.state == running, {never: db.state == running and lab/rbd.health == offline}]'
     done
 done
+
+holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.state != running' --set end.at=4min
+expect_said 'cannot boot'
 
 # Without most monitors, enough copies do not help, and nothing is marked out.
 holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline and pve1/disk1.pool-state == missing' \
