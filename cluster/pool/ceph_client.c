@@ -154,17 +154,25 @@ void ceph_link_task(struct rt *rt, void *context)
     struct ceph_link *link = &stripe->ceph->link;
     link->lanes = (struct csv_lanes){.rt = rt, .kind = &kind, .context = stripe};
 
+    /* Two attempts with one primary are RETRY_NS apart, even if the first had begun a session. */
+    rt_time not_before = 0;
     for (enum rt_error err = RT_OK; err != RT_CANCELLED;) {
-        rt_time again_at = RT_FOREVER;
-        link->member = link->epoch == 0 ? stripe->ceph->role.owner : link->member;
-        if (link->epoch == 0 && link->calls == NULL && link->member == service->self) {
-            (void)begin_session(stripe, ceph_open_epoch(stripe));
-        } else if (link->epoch == 0 && link->calls == NULL && is_wanted(stripe)) {
-            const rt_time began = rt_now(rt);
-            run_remote(rt, stripe);
-            again_at = link->member == stripe->ceph->role.owner ? began + RETRY_NS : began;
+        const bool is_idle = link->epoch == 0 && link->calls == NULL;
+        if (is_idle && link->member != stripe->ceph->role.owner) {
+            link->member = stripe->ceph->role.owner;
+            not_before = 0;
         }
-        err = again_at > rt_now(rt) ? rt_wait(rt, &service->ceph.changed, again_at) : RT_OK;
+
+        const bool connects = is_idle && link->member != service->self && is_wanted(stripe);
+        if (connects && rt_now(rt) >= not_before) {
+            not_before = rt_now(rt) + RETRY_NS;
+            run_remote(rt, stripe);
+            continue;
+        }
+        if (is_idle && link->member == service->self) {
+            (void)begin_session(stripe, ceph_open_epoch(stripe));
+        }
+        err = rt_wait(rt, &service->ceph.changed, connects ? not_before : RT_FOREVER);
     }
 }
 

@@ -146,6 +146,9 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
     csv_message_release(rt, &job->request);
     rt_free(rt, job);
     session->jobs--;
+    if (--session->stripe->ceph->jobs[session->member] == 0 && session->is_closed) {
+        ceph_changed(session->stripe->service);
+    }
     rt_signal(rt, &session->job_ended);
 }
 
@@ -165,6 +168,7 @@ RT_BLOCKS static bool take_request(struct rt *rt, struct ceph_session *session)
     }
     *job = (struct ceph_job){session, request};
     session->jobs++;
+    session->stripe->ceph->jobs[session->member]++;
     return true;
 }
 
@@ -176,6 +180,13 @@ RT_BLOCKS static void await_jobs(struct rt *rt, struct ceph_session *session, ui
         const enum rt_error err = rt_wait(rt, &session->job_ended, RT_FOREVER);
         RT_ASSERT(rt, err == RT_OK);
     }
+}
+
+/* Returns the epoch in which a new session may begin now, or 0. It waits for the requests of the
+ * member's earlier sessions, or a client that keeps reconnecting would queue them without a limit. */
+static uint64_t epoch_for(const struct ceph_session *session)
+{
+    return session->stripe->ceph->jobs[session->member] == 0 ? ceph_open_epoch(session->stripe) : 0;
 }
 
 void ceph_serve_client(struct pool_service *service, struct csv_channel *channel,
@@ -192,9 +203,9 @@ void ceph_serve_client(struct pool_service *service, struct csv_channel *channel
     stripe->ceph->sessions[session.member] = &session;
 
     const rt_time deadline = rt_now(rt) + PATIENCE_NS;
-    while (ceph_open_epoch(stripe) == 0 && !session.is_closed && ceph_wait(service, deadline)) {
+    while (epoch_for(&session) == 0 && !session.is_closed && ceph_wait(service, deadline)) {
     }
-    session.epoch = ceph_open_epoch(stripe);
+    session.epoch = epoch_for(&session);
     const struct csv_message reply = {.op = CSV_REPLY, .bytes = session.epoch};
     bool goes_on = session.epoch != 0 && !session.is_closed &&
                    csv_send(rt, channel, &reply, rt_now(rt) + POOL_STEP_NS) == RT_OK;

@@ -264,6 +264,7 @@ struct ceph_stripe {
     bool is_closing; /* The mirror takes no further requests. */
     uint32_t running;
     struct ceph_session *sessions[MEMBERS_MAX];
+    uint32_t jobs[MEMBERS_MAX]; /* each member's requests in progress, over all its sessions */
     /* These are about the whole volume, and are used only in its first stripe. */
     struct ceph_blocklist blocklist;
     uint64_t attachments;  /* how many sessions this client has begun */
