@@ -210,7 +210,7 @@ RT_BLOCKS static enum rt_error call_primary(struct pool_volume *stripe, struct c
     }
 
     struct ceph_call **at = &link->calls;
-    while (*at != &call) {
+    while (*at != NULL && *at != &call) {
         at = &(*at)->next;
     }
     *at = call.next;

@@ -70,7 +70,7 @@ Test(pool, copies_are_spread_and_stay_so)
             struct pool_copy table[SLABS * POOL_COPIES_MAX];
             struct pool_mirror mirror = {
                 .copies = copies, .sectors = UINT64_C(8) * SLABS, .table = table};
-            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0, 0};
+            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0, 0, false};
             uint64_t fitted = 0;
             for (uint32_t i = 0; i < DRIVES; i++) {
                 drives[i] = (struct pool_drive){
@@ -83,6 +83,34 @@ Test(pool, copies_are_spread_and_stay_so)
             }
             check_counts(&layout);
         }
+    }
+}
+
+Test(pool, each_slab_of_a_stripe_has_a_copy_at_home)
+{
+    enum { COPIES = 3, SECTORS = 8 };
+    struct pool_drive drives[DRIVES];
+    struct pool_copy tables[NODES][SLABS * COPIES];
+    struct pool_mirror stripes[NODES];
+    struct pool_layout layout = {drives, stripes, DRIVES, NODES, SECTORS, SECTORS, 0, 0, true};
+    uint64_t fitted = 0;
+    for (uint32_t i = 0; i < DRIVES; i++) {
+        drives[i] = (struct pool_drive){.member = i / 2, .domain = i / 2, .sectors = 800 + (8 * i)};
+    }
+    for (uint32_t i = 0; i < NODES; i++) {
+        stripes[i] = (struct pool_mirror){.copies = COPIES,
+                                          .sectors = (uint64_t)SECTORS * SLABS,
+                                          .stripe = i,
+                                          .last_stripe = NODES - 1,
+                                          .home = i,
+                                          .table = tables[i]};
+    }
+
+    cr_assert_null(pool_lay_out(&layout, &fitted));
+    for (uint64_t sector = 0; sector < pool_volume_sectors(stripes); sector += SECTORS) {
+        const struct pool_striped at = pool_find_stripe(&layout, stripes, sector);
+        const struct pool_copy *copies = pool_copies_at(&layout, &stripes[at.stripe], at.sector);
+        cr_assert(is_spread(&layout, copies, NODES) && drives[copies->drive].member == at.stripe);
     }
 }
 
