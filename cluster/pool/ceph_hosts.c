@@ -1,5 +1,6 @@
 /* cluster/pool/ceph_hosts.c - Ceph's heartbeats, and the states of hosts and monitors that follow
- * from them. The rules are those of ceph.h. A heartbeat is a datagram of one byte.
+ * from them. The rules are those of ceph.h. A heartbeat is a datagram with an enum beat and
+ * the sender's `booted_at`.
  *
  *     pool/down    a bit for each host that the leader of the monitors has marked down */
 #include "cluster/base/slices.h"
@@ -10,7 +11,8 @@
 #define HAND_OVER_NS POOL_SECOND_NS /* The longest wait for each role of a node that shuts down. */
 #define TOGETHER_NS  (2 * CEPH_BEAT_NS) /* Heartbeats show simultaneous events so far apart. */
 
-#define DOWN_KEY POOL_DB_PREFIX "down"
+#define BEAT_BYTES 9U
+#define DOWN_KEY   POOL_DB_PREFIX "down"
 
 enum beat {
     BEAT_UP = 1,
@@ -168,8 +170,12 @@ static void send_beat(const struct pool_service *service, uint32_t member)
     const rt_time now = rt_now(service->rt);
     const enum beat running =
         now < service->ceph.hosts[member].answers_until ? BEAT_UP : BEAT_UNANSWERED;
-    const uint8_t beat = (uint8_t)(now < service->ceph.leaves_until ? BEAT_LEAVING : running);
-    const struct rt_slice slice = {.bytes = &beat, .length = sizeof beat};
+    uint8_t bytes[BEAT_BYTES];
+    struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+    encode_u8(&out, (uint8_t)(now < service->ceph.leaves_until ? BEAT_LEAVING : running));
+    encode_u64(&out, service->ceph.hosts[service->self].booted_at);
+
+    const struct rt_slice slice = {.bytes = bytes, .length = sizeof bytes};
     const struct rt_address to = {service->settings->ceph->ip4[member], POOL_PORT};
     /* A failure to send is like any other loss of a datagram. */
     (void)!rt_send(service->rt, service->ceph.socket, to, &slice, 1);
@@ -185,9 +191,18 @@ static void send_beats(const struct pool_service *service)
 }
 
 /* Handles a member's heartbeat. One that has just come up gets an answer at once. */
-static void take_beat(struct pool_service *service, uint32_t member, enum beat beat)
+static void take_beat(struct pool_service *service, uint32_t member, struct decoder in)
 {
     struct ceph_host *host = &service->ceph.hosts[member];
+    const enum beat beat = (enum beat)decode_u8(&in);
+    const uint64_t booted_at = decode_u64(&in);
+    if (booted_at != host->booted_at && host->state == CEPH_UP) {
+        RT_REACHED("a host of Ceph reboots before it is missed");
+        host->state = CEPH_SILENT; /* That ends the sessions with it, which may be idle. */
+        publish(service);
+    }
+    host->booted_at = booted_at;
+
     host->answers_until = rt_now(service->rt) + CEPH_BEAT_NS + TOGETHER_NS;
     if (beat == BEAT_UNANSWERED) {
         send_beat(service, member);
@@ -217,12 +232,12 @@ RT_BLOCKS static void receive_task(struct rt *rt, void *context)
     /* The task listens for as long as the node runs. */
     while ((err = rt_receive(rt, service->ceph.socket, RT_FOREVER, &from, &slices)) !=
            RT_CANCELLED) {
-        uint8_t beat = 0;
+        uint8_t beat[BEAT_BYTES];
         const bool is_beat =
-            slices_take(rt, &slices, &beat, sizeof beat) == sizeof beat && err == RT_OK;
+            slices_take(rt, &slices, beat, sizeof beat) == sizeof beat && err == RT_OK;
         for (uint32_t i = 0; i < settings->member_count && is_beat; i++) {
             if (settings->ip4[i] == from.ip4 && i != service->self) {
-                take_beat(service, i, (enum beat)beat);
+                take_beat(service, i, (struct decoder){.bytes = beat, .length = sizeof beat});
             }
         }
     }
@@ -245,6 +260,7 @@ bool ceph_start(struct pool_service *service)
         service->ceph.hosts[i] = (struct ceph_host){
             .state = i == service->self ? CEPH_UP : CEPH_SILENT, .heard_at = rt_now(rt)};
     }
+    service->ceph.hosts[service->self].booted_at = (uint64_t)rt_wall_clock(rt);
     service->ceph.monitors_since = rt_now(rt);
     return rt_bind(rt, POOL_PORT, &service->ceph.socket) == RT_OK &&
            spawn_detached(rt, "ceph receiver", receive_task, service) &&

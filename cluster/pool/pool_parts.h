@@ -289,7 +289,8 @@ struct ceph_view {
     struct rt_socket *socket;
     struct ceph_host {
         enum { CEPH_UP, CEPH_SILENT, CEPH_DOWN } state;
-        bool was_heard; /* since this node booted */
+        bool was_heard;     /* since this node booted */
+        uint64_t booted_at; /* on its own wall clock; it only tells its boots apart */
         rt_time heard_at, down_at;
         rt_time
             answers_until; /* until when this node confirms that it gets the host's heartbeats */

@@ -35,6 +35,8 @@ stalls 'fault: {link: pve1/storage, delay: 500ms}' 0s 100ms "${alone[@]}"
 # A coordinator that was replaced cannot change the file system.
 expect_exit 0 "$orrery" run $world --set 'timeline=[{at: 10s, fault: {link: pve1/lan, down: true, for: 30s}}]' \
     --set 'expect=[{reaches: a primary refuses a blocked client}]'
+# Idle primaries notice a reboot that is shorter than the silence.
+holds 'fault: {machine: pve2, crash: true, for: 30ms}' 'lab/rbd.health == healthy' --set 'vms.db.guest.io=[]' --set end.at=20s
 # A host that boots learns from the monitors which others are down.
 stalls 'fault: {machine: pve4, crash: true}}, {at: 12s, fault: {machine: pve2, crash: true, for: 40s}' 41s 44s
 
