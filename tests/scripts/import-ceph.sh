@@ -74,6 +74,31 @@ done | paste -sd, | sed 's/.*/{"nodes": [&], "stray": []}/' >tree.json
 import 0 tree.json
 [[ $(grep -c 'disks: .{size: 1TiB, model: sas-7200}' site-imported.yaml) == 3 ]] || fail 'the OSDs of the tree are not read'
 
+# Other pools take room on the OSDs. Each of three hosts has two OSDs of 100 GiB here.
+filled() { # PERCENT
+    local i osd="\"type\": \"osd\", \"kb\": $((100 << 20)), \"kb_used\": $(($1 << 20))"
+    for i in 1 2 3; do
+        echo "{\"id\": -$i, \"name\": \"pve0$i\", \"children\": [$i, 1$i]}, {\"id\": $i, $osd}, {\"id\": 1$i, $osd}"
+    done | paste -sd, | sed 's/.*/{"nodes": [&], "stray": []}/' >filled.json
+    import 0 filled.json
+}
+cat >osd-dies.yaml <<'END'
+extends: site.yaml
+clusters: {pve: {pool: {retire-after: 5s}}}
+timeline: [{at: 10s, fault: {disk: pve01/disk1, dead: true}}]
+end: {at: 1min}
+expect: [pve/fast.health == healthy]
+END
+filled 40
+has 'other-data: {mirror: 3'
+! grep -q ceph-full site-imported.yaml || fail 'a Ceph with room for a recovery is called full'
+expect_exit 0 "$orrery" run osd-dies.yaml
+filled 80
+has 'Ceph is 80 % full'
+expect_exit 1 "$orrery" run osd-dies.yaml
+expect_said degraded
+filled 100
+
 # ceph.conf overrides the database.
 interval='s/auth_allow[a-z_]*", "value": "false/mon_osd_down_out_interval", "value": "900/'
 edited 0 config.json "$interval"

@@ -12,6 +12,9 @@
 #define REGION_KIB_MIN 64
 #define REGIONS_MAX    (INT64_C(1) << 28) /* A scenario's mirror can have so many regions. */
 
+#define VOLUME_BYTES_MAX     (63 * INVENTORY_TIB)
+#define BACKFILLFULL_PERCENT 90 /* Ceph's default backfillfull_ratio */
+
 /* ---- sizes ---- */
 
 void inventory_share_ceph_data(struct inventory *inventory)
@@ -58,6 +61,97 @@ static bool enlarge_osds(const struct inventory_ceph *ceph)
     return has_grown;
 }
 
+/* The real space of some OSDs. */
+struct space {
+    int64_t size_bytes, used_bytes;
+};
+
+/* Returns the space of a host's OSDs, or of all if `host` is NULL. */
+static struct space space_of(const struct inventory_ceph *ceph, const struct inventory_host *host)
+{
+    struct space space = {0};
+    INVENTORY_EACH(osd, osd, ceph->osds) {
+        if (host == NULL || osd->host == host) {
+            space.size_bytes += min_i64(osd->size_bytes, OSD_BYTES_MAX);
+            space.used_bytes += min_i64(osd->used_bytes, OSD_BYTES_MAX);
+        }
+    }
+    return space;
+}
+
+/* Returns whether the data would pass Ceph's limit for a recovery once so many bytes of OSDs are lost. */
+static bool is_too_full(struct space space, int64_t lost_bytes)
+{
+    return space.size_bytes > lost_bytes &&
+           space.used_bytes > (space.size_bytes - lost_bytes) / 100 * BACKFILLFULL_PERCENT;
+}
+
+/* Adds a note if Ceph would not finish the recovery from the loss of one OSD or host. */
+static void note_fullness(struct inventory *inventory, struct inventory_cluster *cluster)
+{
+    const struct space all = space_of(cluster->ceph, NULL);
+    int64_t host_count = 0;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        host_count += space_of(cluster->ceph, host).size_bytes > 0;
+    }
+
+    /* If each host has a copy, the data of a lost OSD can only go to the others of its host. */
+    bool is_full = false;
+    INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
+        const struct space own = space_of(cluster->ceph, osd->host);
+        is_full |= host_count > cluster->copies ? is_too_full(all, own.size_bytes)
+                                                : is_too_full(own, osd->size_bytes);
+    }
+    if (is_full) {
+        inventory_note(inventory, &cluster->part, TOPIC_CEPH_FULL,
+                       "that a recovery stops at OSDs that are %d %% full, and Ceph is %" PRId64
+                       " %% full already; a recovery fills them entirely here",
+                       BACKFILLFULL_PERCENT, all.used_bytes * 100 / all.size_bytes);
+    }
+}
+
+/* Adds a volume without disks for the data on the OSDs that the other volumes do not account for,
+ * such as that of CephFS. `taken_bytes` is what one copy of those volumes needs. */
+static void add_other_data(struct inventory *inventory, struct inventory_cluster *cluster,
+                           struct space real, int64_t taken_bytes)
+{
+    struct inventory_ceph_pool pool = {.size = cluster->copies, .min_size = cluster->copies};
+    int64_t bytes = real.used_bytes;
+    INVENTORY_EACH(volume, volume, cluster->volumes) {
+        bytes -= volume->size_bytes * volume->ceph.size;
+        pool.min_size = volume->ceph.size == pool.size
+                            ? min_i64(pool.min_size, volume->ceph.min_size)
+                            : pool.min_size;
+    }
+
+    /* The layout of a pool needs some spare room. Less than a percent is not worth a volume. */
+    const int64_t least_bytes = max_i64(real.size_bytes / 100 / pool.size, INVENTORY_GIB);
+    bytes = min_i64(bytes / pool.size, VOLUME_BYTES_MAX);
+    while (bytes >= least_bytes && !has_room(cluster, (taken_bytes + bytes) / 32 * 33)) {
+        bytes -= least_bytes;
+    }
+    if (bytes < least_bytes) {
+        return;
+    }
+
+    struct inventory_volume *other = inventory_add(inventory, INVENTORY_VOLUMES, "other-data");
+    other->cluster = cluster;
+    other->ceph = pool;
+    other->size_bytes = bytes - (bytes % INVENTORY_GIB);
+    inventory_note(inventory, &other->part, TOPIC_CEPH,
+                   "it stands for all else that the OSDs hold; a recovery needs room for it, but "
+                   "copies nothing");
+
+    /* Volumes get the room for a recovery in their order. Where it lacks, Ceph leaves a part of
+     * each pool degraded, so the guests' volumes must not come first. */
+    const struct inventory_list volumes = cluster->volumes;
+    cluster->volumes = (struct inventory_list){0};
+    inventory_append(inventory, &cluster->volumes, other);
+    INVENTORY_EACH(volume, volume, volumes) {
+        inventory_append(inventory, &cluster->volumes, volume);
+    }
+}
+
 void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster)
 {
     const struct inventory_ceph *ceph = cluster->ceph;
@@ -81,6 +175,9 @@ void inventory_complete_ceph(struct inventory *inventory, struct inventory_clust
         cluster->copies = max_i64(cluster->copies, volume->ceph.size);
     }
 
+    const struct space real = space_of(ceph, NULL);
+    note_fullness(inventory, cluster);
+
     const int64_t share_bytes =
         max_i64(ceph->listed_bytes, 2 * total_bytes) * cluster->copies / ceph->osds.count;
     INVENTORY_EACH(osd, osd, ceph->osds) {
@@ -91,6 +188,7 @@ void inventory_complete_ceph(struct inventory *inventory, struct inventory_clust
         inventory_note(inventory, &cluster->part, TOPIC_CEPH,
                        "larger OSDs, because the real ones lack the room for the disks here");
     }
+    add_other_data(inventory, cluster, real, total_bytes);
 }
 
 /* ---- printing ---- */

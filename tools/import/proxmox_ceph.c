@@ -276,6 +276,9 @@ static void read_osd(const struct reader *reader, const json_t *entry, const jso
         osd.size_bytes = (int64_t)(number_in(reader, place, entry, "crush_weight", WEIGHT_MAX) *
                                    (double)INVENTORY_TIB);
     }
+    osd.used_bytes = max_i64((int64_t)number_in(reader, place, entry, "bytes_used", NUMBER_MAX),
+                             (int64_t)number_in(reader, place, entry, "kb_used", NUMBER_MAX) << 10);
+    osd.used_bytes = min_i64(osd.used_bytes, min_i64(osd.size_bytes, (int64_t)NUMBER_MAX));
     const bool is_out = json_object_get(entry, "reweight") != NULL &&
                         number_in(reader, place, entry, "reweight", 1) <= 0;
 

@@ -10,6 +10,7 @@
 struct inventory_osd {
     struct inventory_host *host;
     int64_t id, size_bytes; /* The size is 0 until it is guessed. */
+    int64_t used_bytes;     /* The data of all pools on it, or 0 if that is unknown. */
     const char *model;
 };
 
@@ -32,7 +33,8 @@ void proxmox_read_ceph(struct proxmox *pve);
 
 /* Divides the data of each pool among its volumes, by the sizes of their disks, which must be placed. */
 void inventory_share_ceph_data(struct inventory *inventory);
-/* Decides the sizes of the volumes and OSDs once the disks are placed. Removes a Ceph without disks. */
+/* Decides the sizes of the volumes and OSDs once the disks are placed, and adds a volume for what
+ * else the OSDs hold. Removes a Ceph without disks. */
 void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster);
 /* Prints a host's OSDs as items of a list, the first after `before`. Returns what precedes the next. */
 const char *inventory_print_osds(FILE *out, const struct inventory_host *host, const char *before);

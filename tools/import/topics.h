@@ -49,6 +49,7 @@
     GUESS(TOPIC_VOLUME_SIZE, "volume-size", AFFECTS_STORAGE, "size", "the sizes of volumes") \
     GUESS(TOPIC_POOL, "pool", AFFECTS_REDUNDANCY, "pool", "the drives and mirrors of the pool") \
     GUESS(TOPIC_CEPH, "ceph", AFFECTS_REDUNDANCY, "pool", "the OSDs, monitors or settings of Ceph") \
+    LEFT_OUT(TOPIC_CEPH_FULL, "ceph-full", AFFECTS_REDUNDANCY, NULL, "that Ceph is too full for a recovery") \
     LEFT_OUT(TOPIC_CEPH_DETAILS, "ceph-details", AFFECTS_REDUNDANCY, NULL, "rules and settings of Ceph") \
     LEFT_OUT(TOPIC_REPLICAS, "replicas", AFFECTS_STORAGE, "replica", "the replicas of VMs") \
     GUESS(TOPIC_REPLICA_INTERVAL, "replica-interval", AFFECTS_STORAGE, "replica.every", "how often VMs are replicated") \
