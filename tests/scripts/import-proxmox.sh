@@ -106,6 +106,29 @@ virtiofs0: share|1|a device of its node
 efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 CASES
 
+# An HA resource does not fail over to a node that lacks one of its disks.
+put replication.cfg 'local: 200-0' '\ttarget ash'
+is_resource() { grep -qF "sid: '$1'" site-imported.yaml; }
+while IFS='|' read -r file sid line said; do
+    cp "$pve/nodes/$file" kept
+    sed -i "1i $line" "$pve/nodes/$file"
+    import 0 "$pve"
+    if [[ -z $said ]]; then
+        is_resource "$sid" || fail "$line keeps $sid from failing over"
+    else
+        ! is_resource "$sid" || fail "$sid fails over despite $line"
+        has "cannot fail over because it has a local $said"
+    fi
+    mv kept "$pve/nodes/$file"
+done <<'CASES'
+ash/qemu-server/100.conf|vm:100|efidisk0: local-lvm:vm-100-disk-1,size=4M|EFI
+ash/qemu-server/100.conf|vm:100|tpmstate0: tank:100/vm-100-disk-1.raw,size=4M|
+ash/qemu-server/100.conf|vm:100|scsi1: tank:100/vm-100-disk-1.raw,replicate=0,size=1G|
+birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=0,size=1G|disk that is not replicated
+birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=1,size=1G|
+CASES
+rm "$pve/replication.cfg"
+
 while IFS='|' read -r file content said; do
     mv "$pve/$file" kept
     put "$file" "$content"

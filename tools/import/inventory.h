@@ -211,8 +211,8 @@ struct inventory_vm {
     bool clustered, off, compatible, is_dynamic;
     enum inventory_answer ha; /* What the column HA of a spreadsheet says. */
     bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
-    bool
-        is_local_ha; /* It is one in the real cluster, but cannot fail over with its local disks. */
+    /* For an HA resource of the real cluster, why it cannot fail over; otherwise NULL. */
+    const char *ha_obstacle;
     bool is_container;
     int64_t used_memory_bytes; /* What it takes from a host of Proxmox VE; 0 if unknown. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;

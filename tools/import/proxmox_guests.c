@@ -135,6 +135,9 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
                        "a disabled storage bars its migration");
         inventory_set(inventory, &guest->vm->part, "migration", "none");
     }
+    const char *replicate = proxmox_text_option(inventory, disk->value, "replicate", false);
+    guest->has_unreplicated_disk |=
+        is_local && replicate != NULL && is_key(replicate, "@(0|no|off|false)");
     proxmox_mark_options(pve, PVE_DISK, disk->value, &guest->vm->part);
     add_disk(pve, guest, storage, disk_bytes(inventory, keys, disk));
 }

@@ -51,6 +51,18 @@ static void read_resource(struct proxmox *pve, const struct inventory_section *s
     proxmox_mark_keys(pve, PVE_HA, section, &guest->vm->part);
 }
 
+/* Returns which disk of the guest no other node has, as a clause, or NULL. */
+static const char *lacking_disk(const struct inventory_guest *guest)
+{
+    if (guest->vm->replica_host != NULL) {
+        return guest->has_unreplicated_disk ? "it has a local disk that is not replicated" : NULL;
+    }
+    if (guest->has_local_disk) {
+        return "it has a local disk, and no replication job";
+    }
+    return guest->has_local_firmware ? "it has a local EFI or TPM disk" : NULL;
+}
+
 /* Decides whether the guest is an HA resource here. If resources.cfg lacks it, the JSON decides. */
 static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
 {
@@ -70,10 +82,11 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
     if (guest->ha_state != NULL) {
         guest->vm->off |= strcmp(guest->ha_state, "started") != 0;
     }
-    if (guest->ha_state != NULL && guest->has_local_disk && guest->vm->replica_host == NULL) {
+    if (guest->ha_state != NULL && lacking_disk(guest) != NULL) {
+        guest->vm->ha_obstacle = lacking_disk(guest);
         inventory_note(inventory, &guest->vm->part, TOPIC_LOCAL_HA,
-                       "that it is an HA resource; it has a local disk, and no replication job");
-        guest->vm->is_local_ha = true;
+                       "that it is an HA resource, which cannot fail over because %s",
+                       guest->vm->ha_obstacle);
         guest->ha_state = NULL;
     }
     guest->vm->is_ignored = guest->ha_state == NULL;

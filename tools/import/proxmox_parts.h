@@ -18,10 +18,11 @@ struct inventory_storage {
 struct inventory_guest {
     struct inventory_vm *vm;
     int64_t id;
-    bool has_local_firmware; /* Its EFI or TPM disk lies on its node. */
-    const char *sid;         /* "vm:100" or "ct:100" */
-    const json_t *listed;    /* Its entry in the JSON, or NULL. */
-    const char *ha_state;    /* NULL unless it is an HA resource. */
+    bool has_local_firmware;    /* Its EFI or TPM disk lies on its node. */
+    bool has_unreplicated_disk; /* A local disk has `replicate=0`. */
+    const char *sid;            /* "vm:100" or "ct:100" */
+    const json_t *listed;       /* Its entry in the JSON, or NULL. */
+    const char *ha_state;       /* NULL unless it is an HA resource. */
     const char *group;
     bool has_local_disk, has_node_rule, stays_away;
 };

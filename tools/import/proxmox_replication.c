@@ -197,8 +197,8 @@ void proxmox_read_replication(struct proxmox *pve)
         if (job != NULL) {
             set_replica(pve, guest->vm, job);
         } else if (guest->has_local_firmware) {
-            inventory_note(pve->inventory, &guest->vm->part, TOPIC_FAILOVER,
-                           "its local EFI or TPM disk, which another node lacks after a failure");
+            inventory_note(pve->inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
+                           "its local EFI or TPM disk; no migration copies it here");
         }
     }
     INVENTORY_EACH(replication, job, jobs) {

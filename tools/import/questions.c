@@ -29,7 +29,7 @@ struct subject {
 
 static bool is_kept_running(const struct inventory_vm *vm)
 {
-    return vm->clustered && (!vm->is_ignored || vm->is_local_ha) && !vm->off &&
+    return vm->clustered && (!vm->is_ignored || vm->ha_obstacle != NULL) && !vm->off &&
            (vm->priority == NULL || strcmp(vm->priority, "no-auto-start") != 0);
 }
 
@@ -187,9 +187,9 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
         const bool has_ha = work_of(host) == HA_GUESTS;
         INVENTORY_EACH(vm, vm, host->vms) {
             if (has_ha ? is_kept_running(vm) : !vm->off) {
-                fprintf(out, "  - %s.state == running%s\n", vm->part.key,
-                        vm->is_local_ha ? "  # an HA resource with a local disk and no replica"
-                                        : "");
+                fprintf(out, "  - %s.state == running%s%s\n", vm->part.key,
+                        vm->ha_obstacle != NULL ? "  # an HA resource, but " : "",
+                        vm->ha_obstacle != NULL ? vm->ha_obstacle : "");
             }
         }
     }
