@@ -106,6 +106,32 @@ virtiofs0: share|1|a device of its node
 efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 CASES
 
+# A node or a guest may serve a storage or the QDevice.
+sed -i '1i ipconfig0: ip=192.0.2.50/24,ip6=2001:db8::50/64' "$pve/nodes/birch/qemu-server/102.conf"
+put nodes/ash/interfaces 'iface vmbr0 inet static' '\taddress 192.0.2.60/24'
+while IFS='|' read -r file address said; do
+    cp "$pve/$file" kept
+    sed -i "s/192.0.2.[79]$/$address/" "$pve/$file"
+    import 0 "$pve"
+    if [[ -n $said ]]; then has "$said"; else ! grep -q 'server-[io]n' site-imported.yaml || fail "$address is in the cluster"; fi
+    mv kept "$pve/$file"
+done <<'CASES'
+storage.cfg|192.0.2.12|its server is the node ash
+storage.cfg|192.0.2.60|its server is the node ash
+storage.cfg|birch.example.org|its server is the node birch
+storage.cfg|localhost|its server is a node
+storage.cfg|192.0.2.50|its server is the guest spare
+storage.cfg|2001:db8:0::50|its server is the guest spare
+storage.cfg|192.0.2.120|
+storage.cfg|ashes|
+corosync.conf|dns|its QDevice is the guest dns
+corosync.conf|192.0.2.1|no-vote: [ash]
+CASES
+# The last import has its QDevice on birch, so ash loses quorum with that node.
+expect_exit 1 "$orrery" run site-host-dies.yaml
+expect_said 'no quorum'
+rm "$pve/nodes/ash/interfaces"
+
 # An HA resource does not fail over to a node that lacks one of its disks.
 put replication.cfg 'local: 200-0' '\ttarget ash'
 is_resource() { grep -qF "sid: '$1'" site-imported.yaml; }

@@ -65,7 +65,8 @@ static const struct column_rule storage[] = {
     MARKED(TOPIC_PLACEMENT, "nodes", "", "all nodes have the storage here"),
     MARKED(TOPIC_PLACEMENT, "disable", "False", "its guests cannot migrate, but they start here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "bwlimit;options;smbversion", "", "the share has the default settings here"),
-    NO_BEARING("path;export;server;share;subdir;portal;target;namespace;fs-name;vgname;base;volume;"
+    NO_BEARING("server;portal;base", "An address changes no part, but that of a node or a guest gives a note"),
+    NO_BEARING("path;export;share;subdir;target;namespace;fs-name;vgname;volume;"
                "username;password;domain;keyring", "They are addresses and credentials"),
     NO_BEARING("format;krbd;mkdir;create-*;is_mountpoint;preallocation;sparse;saferemove;maxfiles;prune-backups;max-protected-backups",
                "They say how files are made and removed"),
@@ -83,11 +84,12 @@ static const struct column_rule datacenter[] = {
 
 static const struct column_rule corosync[] = {
     READ("cluster_name;name;nodeid;quorum_votes;ring?_addr", "The cluster, its `nodes`, their votes and their networks"),
+    READ("host", "The QDevice's network, and whether it runs on a node or in a guest"),
     MARKED(TOPIC_FAILOVER, "token*;consensus", "", "`heartbeat` decides here"),
     MARKED(TOPIC_NETWORK_SETTINGS, "knet*", "", "all links are alike here"),
     MARKED(TOPIC_NETWORK_SETTINGS, "link_mode", "passive", "all links are alike here"),
     MARKED(TOPIC_QUORUM, "algorithm;votes;tie_breaker", "ffsplit;1;lowest", "the QDevice follows the number of nodes here"),
-    NO_BEARING("version;config_version;ip_version;linknumber;ringnumber;bindnetaddr;host;port;model;tls;secauth;crypto*;"
+    NO_BEARING("version;config_version;ip_version;linknumber;ringnumber;bindnetaddr;port;model;tls;secauth;crypto*;"
                "debug;to_syslog;to_logfile;logfile;timestamp", "They are addresses, encryption and logging"),
     {0},
 };

@@ -140,9 +140,10 @@ static void read_member(struct proxmox *pve, const struct inventory_section *nod
                        "that it has %" PRId64 " votes; it has one here", votes);
     }
     for (int i = 0; i < LINKS_MAX; i++) {
-        links[i] = links[i] != NULL
-                       ? links[i]
-                       : proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i));
+        const char *address =
+            proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i));
+        links[i] = links[i] != NULL ? links[i] : address;
+        proxmox_add_node_address(pve, host, address);
     }
 }
 
@@ -365,17 +366,23 @@ static void add_links(struct proxmox *pve, const char *const links[LINKS_MAX])
     }
 }
 
-/* Puts the QDevice on the network of its one address. */
-static void connect_qdevice(struct proxmox *pve)
+/* Returns the address of the QDevice, or NULL. */
+static const char *qdevice_address(struct proxmox *pve)
 {
     const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
     const char *address = NULL;
     INVENTORY_EACH(section, section, sections) {
         address = strcmp(section->type, "net") == 0 ? proxmox_text_get(section, "host") : address;
     }
+    return address;
+}
+
+/* Puts the QDevice on the network of its one address. */
+static void connect_qdevice(struct proxmox *pve)
+{
     if (pve->cluster->witness == INVENTORY_WITNESS_SHARE) {
         inventory_append(pve->inventory, &pve->cluster->witness_networks,
-                         proxmox_route_to(pve, address, "qdevice"));
+                         proxmox_route_to(pve, qdevice_address(pve), "qdevice"));
     }
 }
 
@@ -507,6 +514,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     if (pve.hosts.count < 2) {
         dissolve_cluster(&pve);
     } else {
+        proxmox_find_servers(&pve, qdevice_address(&pve));
         proxmox_read_ceph(&pve);
         proxmox_read_ha(&pve);
         proxmox_read_backups(&pve);

@@ -174,6 +174,13 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
     struct inventory_vm *vm = guest->vm;
     vm->lists_disks = vm->lists_networks = true;
     INVENTORY_EACH(property, each, keys->properties) {
+        if (is_key(each->key, "@(net|ipconfig)+([0-9])")) {
+            proxmox_add_guest_address(pve, vm,
+                                      proxmox_text_option(inventory, each->value, "ip", false));
+            proxmox_add_guest_address(pve, vm,
+                                      proxmox_text_option(inventory, each->value, "ip6", false));
+        }
+
         if (is_key(each->key, "@(ide|sata|scsi|virtio|efidisk|tpmstate|mp)+([0-9])") ||
             is_key(each->key, "@(rootfs|cdrom)")) {
             read_disk(pve, guest, keys, each);

@@ -36,6 +36,7 @@ struct inventory_interface {
 struct inventory_subnet {
     uint8_t bytes[ADDRESS_BITS / 8];
     uint32_t prefix;
+    const char *text;                      /* It is set with `interface`. */
     struct inventory_interface *interface; /* Either this or `network` is set. */
     struct inventory_network *network;
 };
@@ -71,6 +72,15 @@ static bool overlap(const struct inventory_subnet *a, const struct inventory_sub
         }
     }
     return true;
+}
+
+bool proxmox_is_same_address(struct proxmox *pve, const char *one, const char *other)
+{
+    struct inventory_subnet a;
+    struct inventory_subnet b;
+    return parse_subnet(&pve->inventory->arena, one, &a) &&
+           parse_subnet(&pve->inventory->arena, other, &b) &&
+           memcmp(a.bytes, b.bytes, sizeof a.bytes) == 0;
 }
 
 /* ---- the file ---- */
@@ -149,6 +159,7 @@ static const char *read_option(struct reading *reading, const char *key,
             return "address needs an IP address, perhaps with the length of its prefix";
         }
         subnet->interface = own;
+        subnet->text = value;
         inventory_append(inventory, &reading->subnets, subnet);
         reading->address = subnet;
     } else if (matches(key, "netmask")) {
@@ -435,6 +446,18 @@ static bool is_like_first(const struct proxmox *pve, const struct reading *other
     return is_like;
 }
 
+/* Returns the node in whose folder a file lies, or NULL. */
+static struct inventory_host *host_of_file(struct proxmox *pve, const struct inventory_text *file)
+{
+    INVENTORY_EACH(host, host, pve->hosts) {
+        if (strcmp(file->inner, arena_print(&pve->inventory->arena, "nodes/%s/interfaces",
+                                            host->part.name)) == 0) {
+            return host;
+        }
+    }
+    return NULL;
+}
+
 void proxmox_read_interfaces(struct proxmox *pve, const char *first_link)
 {
     struct inventory *inventory = pve->inventory;
@@ -443,6 +466,11 @@ void proxmox_read_interfaces(struct proxmox *pve, const char *first_link)
             continue;
         }
         const struct reading reading = read_file(inventory, file);
+        struct inventory_host *host = host_of_file(pve, file);
+        INVENTORY_EACH(subnet, subnet, reading.subnets) {
+            proxmox_add_node_address(pve, host, subnet->text);
+        }
+
         if (pve->interfaces.count == 0) {
             pve->interfaces = reading.interfaces;
             pve->subnets = reading.subnets;

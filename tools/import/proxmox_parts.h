@@ -34,6 +34,7 @@ struct proxmox {
     struct inventory_network *lan;
     struct inventory_list hosts, storages, guests;
     struct inventory_list interfaces, subnets; /* They belong to proxmox_networks.c. */
+    struct inventory_list addresses;           /* They belong to proxmox_servers.c. */
     bool knows_nodes;                          /* `hosts` has all nodes of the cluster. */
 };
 
@@ -65,6 +66,16 @@ void proxmox_read_ha(struct proxmox *pve);
 void proxmox_drop_conflicts(struct proxmox *pve);
 void proxmox_read_backups(struct proxmox *pve);
 
+/* Records an address or a name of a node, or of a guest. `address` is borrowed, and may be NULL.
+ * `host` is NULL if the files do not tell which node has it. */
+void proxmox_add_node_address(struct proxmox *pve, struct inventory_host *host,
+                              const char *address);
+void proxmox_add_guest_address(struct proxmox *pve, struct inventory_vm *vm, const char *address);
+/* Finds the storages and the QDevice that a node or a guest serves. `qdevice` is its address, or NULL. */
+void proxmox_find_servers(struct proxmox *pve, const char *qdevice);
+
+/* Returns whether two texts begin with the same IP address, whatever their prefixes and ports. */
+bool proxmox_is_same_address(struct proxmox *pve, const char *one, const char *other);
 /* Reads /etc/network/interfaces, and adds the first network. */
 void proxmox_read_interfaces(struct proxmox *pve, const char *first_link);
 /* Returns the network that leads to an address or a subnet, which may be NULL. Unless an earlier call

@@ -25,6 +25,8 @@
     GUESS(TOPIC_HOST_CPU, "host-cpu", AFFECTS_MOVES, "cpu", "the processors of hosts") \
     GUESS(TOPIC_HOST_DISKS, "host-disks", AFFECTS_STORAGE, "disks", "the disks of hosts") \
     GUESS(TOPIC_HOST_NICS, "host-nics", AFFECTS_PATHS, "nics", "the NICs of hosts") \
+    LEFT_OUT(TOPIC_SERVER_GUEST, "server-in-guest", AFFECTS_PLACEMENT, NULL, "that a guest serves a storage or the QDevice") \
+    LEFT_OUT(TOPIC_SERVER_NODE, "server-on-node", AFFECTS_REDUNDANCY, NULL, "that a node serves a storage or the QDevice") \
     LEFT_OUT(TOPIC_HOST_STATE, "host-state", AFFECTS_PLACEMENT, NULL, "that hosts are out of service") \
     GUESS(TOPIC_MEMBERS, "members", AFFECTS_PLACEMENT, "nodes", "which hosts form a cluster") \
     GUESS(TOPIC_VERSION, "version", AFFECTS_FAILOVER, "version", "the version of the cluster") \

@@ -1,0 +1,132 @@
+/* tools/import/proxmox_servers.c - finds the storages and the QDevice that the cluster serves itself.
+ *
+ * In a scenario they are machines of their own, which no failure of a node or a guest touches. Their
+ * addresses are compared with those of nodes and guests, and none is passed on (proxmox.h, P1). */
+#include <string.h>
+#include <strings.h>
+
+#include "tools/import/proxmox_parts.h"
+
+struct inventory_address {
+    const char *text;
+    /* At most one of these is set. Without either, the address is that of an unknown node. */
+    struct inventory_host *host;
+    struct inventory_vm *vm;
+};
+
+static void add_address(struct proxmox *pve, struct inventory_address values)
+{
+    if (values.text != NULL) {
+        struct inventory_address *address = arena_alloc(&pve->inventory->arena, sizeof *address);
+        *address = values;
+        inventory_append(pve->inventory, &pve->addresses, address);
+    }
+}
+
+void proxmox_add_node_address(struct proxmox *pve, struct inventory_host *host, const char *address)
+{
+    add_address(pve, (struct inventory_address){.text = address, .host = host});
+}
+
+void proxmox_add_guest_address(struct proxmox *pve, struct inventory_vm *vm, const char *address)
+{
+    add_address(pve, (struct inventory_address){.text = address, .vm = vm});
+}
+
+/* Returns whether a server, which may have a port, has this name. A name without a domain is in any. */
+static bool has_name(const char *server, const char *name)
+{
+    const size_t length = strlen(name);
+    return strchr(name, ':') == NULL && name[strspn(name, "0123456789.")] != '\0' &&
+           strncasecmp(server, name, length) == 0 && strchr(".: ", server[length]) != NULL;
+}
+
+/* Returns the first known address that is the server's, or NULL. `server` may be NULL. */
+static const struct inventory_address *find_address(struct proxmox *pve, const char *server)
+{
+    INVENTORY_EACH(address, each, pve->addresses) {
+        if (server != NULL &&
+            (has_name(server, each->text) || proxmox_is_same_address(pve, server, each->text))) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+/* Adds a note to `part` that `what` runs on the node or in the guest that has the address. */
+static void note_server(struct inventory *inventory, struct inventory_part *part, const char *what,
+                        const struct inventory_address *address)
+{
+    if (address->vm != NULL) {
+        inventory_note(
+            inventory, part, TOPIC_SERVER_GUEST,
+            "that %s is the guest %s, and stops with it; it is a machine of its own here", what,
+            address->vm->part.name);
+    } else {
+        inventory_note(inventory, part, TOPIC_SERVER_NODE,
+                       "that %s is %s%s, and stops with it; it is a machine of its own here", what,
+                       address->host != NULL ? "the node " : "a node",
+                       address->host != NULL ? address->host->part.name : "");
+    }
+}
+
+/* Returns the address of a storage's server, or NULL. LVM has that of its `base`. */
+static const char *server_of(struct proxmox *pve, const struct inventory_section *section)
+{
+    const char *base = proxmox_text_get(section, "base");
+    const struct inventory_storage *lower =
+        base != NULL
+            ? proxmox_storage(pve, arena_copy(&pve->inventory->arena, base, strcspn(base, ":")))
+            : NULL;
+    section = lower != NULL && lower->section != NULL ? lower->section : section;
+    const char *server = proxmox_text_get(section, "server");
+    return server != NULL ? server : proxmox_text_get(section, "portal");
+}
+
+static void place_qdevice(struct proxmox *pve, const struct inventory_address *address)
+{
+    struct inventory_cluster *cluster = pve->cluster;
+    if (address->host == NULL || pve->hosts.count > 2) {
+        note_server(pve->inventory, &cluster->part, "its QDevice", address);
+        return;
+    }
+
+    /* One of two nodes has two of the three votes, so the vote of the other never decides. */
+    cluster->witness = INVENTORY_WITNESS_NONE;
+    INVENTORY_EACH(host, host, pve->hosts) {
+        host->no_vote = host != address->host;
+    }
+    inventory_note(
+        pve->inventory, &cluster->part, TOPIC_SERVER_NODE,
+        "its QDevice, which gives the node %s two of three votes; that node has the only "
+        "vote here",
+        address->host->part.name);
+}
+
+void proxmox_find_servers(struct proxmox *pve, const char *qdevice)
+{
+    INVENTORY_EACH(host, host, pve->hosts) {
+        proxmox_add_node_address(pve, host, host->part.name);
+    }
+    proxmox_add_node_address(pve, NULL, "localhost");
+    proxmox_add_node_address(pve, NULL, "127.0.0.1");
+    proxmox_add_node_address(pve, NULL, "::1");
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        proxmox_add_guest_address(pve, guest->vm, guest->vm->part.name);
+    }
+
+    INVENTORY_EACH(storage, storage, pve->storages) {
+        const struct inventory_address *address =
+            storage->volume != NULL && storage->section != NULL
+                ? find_address(pve, server_of(pve, storage->section))
+                : NULL;
+        if (address != NULL) {
+            note_server(pve->inventory, &storage->volume->part, "its server", address);
+        }
+    }
+
+    const struct inventory_address *address = find_address(pve, qdevice);
+    if (address != NULL && pve->cluster->witness == INVENTORY_WITNESS_SHARE) {
+        place_qdevice(pve, address);
+    }
+}
