@@ -106,6 +106,12 @@ virtiofs0: share|1|a device of its node
 efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 CASES
 
+# HA does not recover a resource in the state `error`, whatever resources.cfg asks for.
+sed 's/"hastate": "started"/"hastate": "error"/' resources.json >error.json
+import 0 "$pve" error.json
+has 'in the state error'
+! grep -qF "sid: 'vm:101'" site-imported.yaml || fail "a resource in the state error fails over"
+
 # A node or a guest may serve a storage or the QDevice.
 sed -i '1i ipconfig0: ip=192.0.2.50/24,ip6=2001:db8::50/64' "$pve/nodes/birch/qemu-server/102.conf"
 put nodes/ash/interfaces 'iface vmbr0 inet static' '\taddress 192.0.2.60/24'

@@ -63,11 +63,33 @@ static const char *lacking_disk(const struct inventory_guest *guest)
     return guest->has_local_firmware ? "it has a local EFI or TPM disk" : NULL;
 }
 
+/* Keeps a resource in the state `error` on its node. The HA manager neither starts, moves nor
+ * recovers it until somebody disables it. Source: next_state_error of pve-ha-manager. */
+static void keep_in_error(struct inventory *inventory, struct inventory_guest *guest)
+{
+    struct inventory_vm *vm = guest->vm;
+    inventory_note(
+        inventory, &vm->part, TOPIC_HA_ERROR,
+        "that it is an HA resource in the state error, which HA neither moves nor recovers");
+    guest->ha_state = NULL;
+    vm->is_ignored = true;
+    vm->ha_obstacle = "it is in the state error";
+    inventory_set(inventory, &vm->part, "migration", "none");
+    INVENTORY_EACH(setting, setting, vm->part.settings) {
+        setting->value = strcmp(setting->key, "starts-with-node") == 0 ? "false" : setting->value;
+    }
+}
+
 /* Decides whether the guest is an HA resource here. If resources.cfg lacks it, the JSON decides. */
 static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
 {
     struct inventory *inventory = pve->inventory;
     const char *listed = proxmox_json_text(guest->listed, "hastate");
+    if (strcmp(listed, "error") == 0) {
+        keep_in_error(inventory, guest);
+        return;
+    }
+
     if (guest->ha_state == NULL && *listed != '\0') {
         guest->ha_state = state_named(listed);
         if (guest->ha_state == NULL) {

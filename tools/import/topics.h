@@ -55,6 +55,7 @@
     LEFT_OUT(TOPIC_CEPH_DETAILS, "ceph-details", AFFECTS_REDUNDANCY, NULL, "rules and settings of Ceph") \
     LEFT_OUT(TOPIC_REPLICAS, "replicas", AFFECTS_STORAGE, "replica", "the replicas of VMs") \
     GUESS(TOPIC_REPLICA_INTERVAL, "replica-interval", AFFECTS_STORAGE, "replica.every", "how often VMs are replicated") \
+    LEFT_OUT(TOPIC_HA_ERROR, "ha-error", AFFECTS_PLACEMENT, NULL, "that HA resources are in the state error") \
     LEFT_OUT(TOPIC_LOCAL_HA, "local-ha", AFFECTS_PLACEMENT, NULL, "that guests with local disks are HA resources") \
     /* VMs. */ \
     GUESS(TOPIC_CLUSTERED, "clustered", AFFECTS_PLACEMENT, NULL, "which VMs the cluster manages") \
