@@ -74,6 +74,12 @@ done | paste -sd, | sed 's/.*/{"nodes": [&], "stray": []}/' >tree.json
 import 0 tree.json
 [[ $(grep -c 'disks: .{size: 1TiB, model: sas-7200}' site-imported.yaml) == 3 ]] || fail 'the OSDs of the tree are not read'
 
+# With the OSDs of one of three hosts out, two copies are left, and the loss of either blocks the pool.
+edited 0 tree.json 's/"id": 3,/& "reweight": 0,/'
+has 'mirror: 2, min-size: 2' 'it should have 3 copies'
+edited 0 tree.json 's/"id": [23],/& "reweight": 0,/g'
+has 'an NFS share stands in for the pool, which has more copies than hosts'
+
 # Other pools take room on the OSDs. Each of three hosts has two OSDs of 100 GiB here.
 filled() { # PERCENT
     local i osd="\"type\": \"osd\", \"kb\": $((100 << 20)), \"kb_used\": $(($1 << 20))"

@@ -494,23 +494,59 @@ static void remove_type_note(struct inventory_volume *volume)
     }
 }
 
+/* Returns why no mirror can stand for a pool, as a clause, or NULL. */
+static const char *obstacle_of(const json_t *entry, int64_t copies, int64_t host_count)
+{
+    if (has_text(entry, "type", "erasure") ||
+        json_integer_value(json_object_get(entry, "type")) == ERASURE_TYPE) {
+        return "is erasure-coded";
+    }
+    if (copies > host_count) {
+        return "has more copies than hosts with OSDs";
+    }
+    if (copies > COPIES_MAX) {
+        return "has more than four copies";
+    }
+    return copies < 2 ? "has one copy" : NULL;
+}
+
 /* Makes a mirror of a storage, unless no mirror can stand for it. Returns whether it did. */
 static bool read_storage(const struct reader *reader, const struct inventory_storage *storage)
 {
     struct inventory_volume *volume = storage->volume;
     const char *name = pool_of(reader, storage);
-    struct inventory_ceph_pool pool = {.name = name};
-    const json_t *entry = name != NULL ? read_pool(reader, name, &pool) : NULL;
-    if (pool.size < 2 || pool.size > min_i64(COPIES_MAX, count_osd_hosts(reader)) ||
-        has_text(entry, "type", "erasure") ||
-        json_integer_value(json_object_get(entry, "type")) == ERASURE_TYPE) {
+    if (name == NULL) {
         return false;
+    }
+    struct inventory_ceph_pool pool = {.name = name};
+    const json_t *entry = read_pool(reader, name, &pool);
+
+    /* With too few hosts Ceph keeps one copy on each, and goes on while it has `min_size`. */
+    const int64_t wanted_size = pool.size;
+    const int64_t host_count = count_osd_hosts(reader);
+    if (reader->osds->json != NULL && host_count >= max_i64(pool.min_size, 2)) {
+        pool.size = min_i64(pool.size, host_count);
+    }
+
+    const char *obstacle = obstacle_of(entry, pool.size, host_count);
+    remove_type_note(volume);
+    if (obstacle != NULL) {
+        inventory_note(reader->inventory, &volume->part, TOPIC_STORAGE_TYPE,
+                       "that its type is rbd and that it depends on the nodes: an NFS share stands "
+                       "in for the pool, which %s",
+                       obstacle);
+        return false;
+    }
+    if (pool.size < wanted_size) {
+        inventory_note(reader->inventory, &volume->part, TOPIC_CEPH_DETAILS,
+                       "that it is degraded: it should have %" PRId64 " copies, but only %" PRId64
+                       " hosts have an OSD that is in",
+                       wanted_size, host_count);
     }
     if (pool.used_bytes == 0) {
         pool.used_bytes = proxmox_json_number(reader->pve, storage->listed, "disk");
     }
 
-    remove_type_note(volume);
     volume->protocol = NULL;
     volume->ceph = pool;
     reader->ceph->listed_bytes = max_i64(reader->ceph->listed_bytes, volume->size_bytes);
@@ -518,7 +554,7 @@ static bool read_storage(const struct reader *reader, const struct inventory_sto
         inventory_note(reader->inventory, reader->part, TOPIC_CEPH,
                        "Ceph's default size %" PRId64 " and min_size %" PRId64
                        "; `pveceph pool ls` has the real ones",
-                       pool.size, pool.min_size);
+                       wanted_size, pool.min_size);
     } else if (number_in(reader, reader->pools->file, entry, "crush_rule", NUMBER_MAX) > 0) {
         inventory_note(reader->inventory, &volume->part, TOPIC_CEPH_DETAILS,
                        "its CRUSH rule; it uses all OSDs here, with one copy on a host");
