@@ -104,6 +104,7 @@ serial0: /dev/ttyS0|1|a device of its node
 serial0: socket|0|dongle
 virtiofs0: share|1|a device of its node
 efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
+cicustom: meta=tank:snippets/m.yml,user=local-lvm:snippets/SECRET.yml|0|its local snippet
 CASES
 
 # HA does not recover a resource in the state `error`, whatever resources.cfg asks for.

@@ -15,6 +15,7 @@ static const struct column_rule guest[] = {
     READ("template", "A template is left out"),
     READ("ide?;sata?;rootfs;cdrom;" NUMBERED("scsi") ";" NUMBERED("virtio") ";" NUMBERED("mp"), "`disks`"),
     READ("efidisk?;tpmstate?", "If it is local and not replicated, `ha: ignored` and a note"),
+    READ("cicustom", "A note, if a snippet is local"),
     READ(NUMBERED("net"), "`nics`"),
     READ("serial?;parallel?;virtiofs?;ivshmem;amd-sev;intel-tdx;" NUMBERED("hostpci") ";" NUMBERED("usb") ";" NUMBERED("dev"),
          "`migration: none`, unless it is a socket or SPICE"),
@@ -32,7 +33,8 @@ static const struct column_rule guest[] = {
     NO_BEARING("acpi;agent;arch;audio?;autostart;bios;boot;bootdisk;hotplug;keyboard;kvm;localtime;machine;numa;ostype;rng?;"
                "scsihw;smbios?;spice_enhancements;startdate;tablet;tdf;vga;vmgenid",
                "Firmware and emulated devices move with the VM"),
-    NO_BEARING("ci*;ipconfig*;nameserver;searchdomain;sshkeys;timezone;env;entrypoint", "They configure software in the guest"),
+    NO_BEARING("ipconfig*", "An address changes no part, but that of a storage or the QDevice gives a note"),
+    NO_BEARING("ci*;nameserver;searchdomain;sshkeys;timezone;env;entrypoint", "They configure software in the guest"),
     NO_BEARING("cmode;console;debug;features;swap;tty;unprivileged;lxc*", "They configure the inside of a container"),
     NO_BEARING("description;meta;parent;protection;tags;vmstatestorage", "They describe the guest or its snapshots"),
     {0},

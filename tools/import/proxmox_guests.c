@@ -155,6 +155,24 @@ static void read_nic(struct proxmox *pve, struct inventory_vm *vm, const char *v
     proxmox_mark_options(pve, PVE_NIC, value, &vm->part);
 }
 
+/* Adds a note if one of the files in a value such as "user=local:snippets/u.yml" lies on the node.
+ * Source: get_custom_cloudinit_files of qemu-server. */
+static void read_snippets(struct proxmox *pve, struct inventory_vm *vm, const char *value)
+{
+    const struct inventory_list items = proxmox_text_list(pve->inventory, value);
+    for (uint32_t i = 0; i < items.count; i++) {
+        char *name = strchr(items.items[i], '=');
+        name = name != NULL ? name + 1 : items.items[i];
+        name[strcspn(name, ":")] = '\0';
+        const struct inventory_storage *storage = proxmox_storage(pve, name);
+        if (storage == NULL || !storage->is_shared) {
+            inventory_note(
+                pve->inventory, &vm->part, TOPIC_LOCAL_FILES,
+                "that it starts only on a node that has its local snippet of cloud-init");
+        }
+    }
+}
+
 /* Returns whether the key keeps a running guest on its node. Source: check_local_resources of
  * qemu-server. */
 static bool is_device_of_node(const struct inventory_property *device)
@@ -186,6 +204,8 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
             read_disk(pve, guest, keys, each);
         } else if (is_key(each->key, "net+([0-9])")) {
             read_nic(pve, vm, each->value);
+        } else if (strcmp(each->key, "cicustom") == 0) {
+            read_snippets(pve, vm, each->value);
         } else if (is_device_of_node(each)) {
             inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
                            "a device of its node bars its migration");
