@@ -107,6 +107,13 @@ efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 cicustom: meta=tank:snippets/m.yml,user=local-lvm:snippets/SECRET.yml|0|its local snippet
 CASES
 
+# A node without local guests has the room of its local storage.
+sed '1s|^.|[{"id": "storage/ash/local-lvm", "type": "storage", "storage": "local-lvm", "node": "ash", "maxdisk": 322122547200, "disk": 5368709120},|' \
+    resources.json >local.json
+import 0 "$pve" local.json
+has 'disks: [295GiB]'
+expect_exit 0 "$orrery" run site-drain.yaml --set 'timeline=[{at: 10s, live-migrate: {vm: dns, to: ash, storage: local}}]' --set 'expect=[dns.node == ash]'
+
 # HA does not recover a resource in the state `error`, whatever resources.cfg asks for.
 sed 's/"hastate": "started"/"hastate": "error"/' resources.json >error.json
 import 0 "$pve" error.json

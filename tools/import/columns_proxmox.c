@@ -127,9 +127,9 @@ static const struct column_rule listed_node[] = {
 
 static const struct column_rule listed_storage[] = {
     READ("storage;plugintype;shared;content;maxdisk", "A share and its `size`; storage.cfg goes first"),
-    READ("disk", "On Ceph, the `used` of its disks"),
+    READ("disk", "On Ceph, the `used` of its disks. A node without local guests gets the rest of a local storage as a disk"),
     MARKED(TOPIC_PLACEMENT, "status", "available", "all nodes reach the storage here"),
-    NO_BEARING("node", "storage.cfg says which nodes have it; without that, the places of disks are a guess"),
+    READ("node", "Which node has the room of a local storage"),
     {0},
 };
 

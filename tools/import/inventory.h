@@ -165,6 +165,7 @@ struct inventory_host {
     /* What the host's VMs need: their memory at the start, their memory at their demand, the
      * memory of the largest VM, and space on the host's disks. */
     int64_t running_bytes, busy_bytes, largest_bytes, stored_bytes;
+    int64_t local_free_bytes; /* The room on its largest local storage for disks; 0 if unknown. */
 };
 
 struct inventory_ceph_pool {

@@ -140,6 +140,11 @@ static void print_host(FILE *out, const struct inventory *inventory,
         fputs(", model: nvme}", out);
         before = ", ";
     }
+    /* An empty local disk comes last, so that it changes the name of no drive of a pool. */
+    if (host->stored_bytes == 0 && host->local_free_bytes > 0) {
+        print_size(out, before, host->local_free_bytes);
+        before = ", ";
+    }
     fputs(before[0] == ',' ? "]\n" : "", out);
 }
 

@@ -391,6 +391,11 @@ void inventory_complete_storage(struct inventory *inventory)
     }
     note_idle_datastores(inventory);
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
+        host->local_free_bytes =
+            min_i64(host->local_free_bytes, STORE_BYTES_MAX) / INVENTORY_GIB * INVENTORY_GIB;
+        if (host->stored_bytes == 0 && host->local_free_bytes > 0) {
+            inventory_note(inventory, &host->part, TOPIC_HOST_DISKS, "the model of its local disk");
+        }
         if (host->stored_bytes > 0) {
             inventory_note(inventory, &host->part, TOPIC_HOST_DISKS, "disks");
             host->stored_bytes = inventory_round_up(host->stored_bytes, INVENTORY_TIB);

@@ -306,6 +306,19 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
     return storage;
 }
 
+/* Reads the free space in an entry of the JSON for a local storage that may hold disks. */
+static void read_local_room(struct proxmox *pve, const json_t *entry)
+{
+    const int64_t bytes =
+        proxmox_json_number(pve, entry, "maxdisk") - proxmox_json_number(pve, entry, "disk");
+    INVENTORY_EACH(host, host, pve->hosts) {
+        if (strcmp(host->part.name, proxmox_json_text(entry, "node")) == 0 &&
+            bytes > host->local_free_bytes) {
+            host->local_free_bytes = bytes;
+        }
+    }
+}
+
 static void read_storages(struct proxmox *pve)
 {
     struct inventory *inventory = pve->inventory;
@@ -336,6 +349,9 @@ static void read_storages(struct proxmox *pve)
                                   proxmox_json_text(entry, "content"));
         }
 
+        if (!storage->is_shared && storage->has_images && !storage->is_disabled) {
+            read_local_room(pve, entry);
+        }
         if (storage->volume != NULL) {
             proxmox_mark_fields(pve, PVE_LISTED_STORAGE, entry, &storage->volume->part);
         }
