@@ -107,6 +107,12 @@ efidisk0: local-lvm:vm-103-disk-1,size=4M|0|its local EFI
 cicustom: meta=tank:snippets/m.yml,user=local-lvm:snippets/SECRET.yml|0|its local snippet
 CASES
 
+cp "$pve/corosync.conf" kept
+put corosync.conf 'nodelist {' "$(member ash 2)" "$(member birch 1)" '}' 'quorum {' '  two_node: 1' '}'
+import 0 "$pve"
+has 'either node keeps quorum alone'
+mv kept "$pve/corosync.conf"
+
 # A node without local guests has the room of its local storage.
 sed '1s|^.|[{"id": "storage/ash/local-lvm", "type": "storage", "storage": "local-lvm", "node": "ash", "maxdisk": 322122547200, "disk": 5368709120},|' \
     resources.json >local.json

@@ -169,7 +169,7 @@ static void read_corosync(struct proxmox *pve, const char *links[LINKS_MAX])
     const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
     struct inventory_list nodes = {0};
     const char *name = NULL;
-    bool has_qdevice = false, has_options = false;
+    bool has_qdevice = false, has_options = false, has_two_node = false;
 
     INVENTORY_EACH(section, section, sections) {
         if (strcmp(section->type, "node") == 0) {
@@ -179,6 +179,7 @@ static void read_corosync(struct proxmox *pve, const char *links[LINKS_MAX])
                    ? name
                    : proxmox_text_name(inventory, proxmox_text_get(section, "cluster_name"));
         has_qdevice |= strcmp(section->type, "device") == 0;
+        has_two_node |= proxmox_text_flag(inventory, section, "two_node", false);
         has_options |= strcmp(section->type, "quorum") == 0 &&
                        section->properties.count > (proxmox_text_get(section, "provider") != NULL);
     }
@@ -207,7 +208,13 @@ static void read_corosync(struct proxmox *pve, const char *links[LINKS_MAX])
     if (has_qdevice) {
         read_qdevice(pve);
     }
-    if (has_options) {
+    /* No quorum of a scenario lets both halves of a partition go on, as two_node does. */
+    if (has_two_node && nodes.count == 2 && !has_qdevice) {
+        inventory_note(inventory, &pve->cluster->part, TOPIC_QUORUM,
+                       "the options of corosync's quorum: with two_node either node keeps quorum "
+                       "alone; it needs "
+                       "both votes here");
+    } else if (has_options) {
         inventory_note(inventory, &pve->cluster->part, TOPIC_QUORUM,
                        "the options of corosync's quorum, such as two_node; a majority "
                        "of all votes decides here");
