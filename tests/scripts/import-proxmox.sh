@@ -174,6 +174,9 @@ birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=0,size=1G|disk 
 birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=1,size=1G|
 CASES
 rm "$pve/replication.cfg"
+sed -i '1i hostpci0: 01:00' "$pve/nodes/birch/qemu-server/101.conf"
+import 0 "$pve"
+has 'fails over only to a node with the same device'
 
 while IFS='|' read -r file content said; do
     mv "$pve/$file" kept

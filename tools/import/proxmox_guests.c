@@ -105,6 +105,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
             (strcmp(volume, "cdrom") == 0 || (is_local && !is_key(volume, "*-cloudinit?(.*)")))) {
             inventory_note(inventory, &guest->vm->part, TOPIC_UNMOVABLE,
                            "a CD of its node bars its migration");
+            guest->has_local_device = true;
             inventory_set(inventory, &guest->vm->part, "migration", "none");
         }
         return;
@@ -123,6 +124,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
     if (!has_storage) {
         inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES,
                        "a device or folder of its node; it cannot migrate here");
+        guest->has_local_device = true;
         inventory_set(inventory, &guest->vm->part, "migration", "none");
         return;
     }
@@ -209,6 +211,7 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
         } else if (is_device_of_node(each)) {
             inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
                            "a device of its node bars its migration");
+            guest->has_local_device = true;
             inventory_set(inventory, &vm->part, "migration", "none");
         }
     }

@@ -250,6 +250,10 @@ static void set_resource(struct inventory *inventory, const struct inventory_gue
     struct inventory_part *part = &guest->vm->part;
     inventory_set(inventory, part, "ha.sid", arena_print(&inventory->arena, "'%s'", guest->sid));
     inventory_set(inventory, part, "ha.state", guest->ha_state);
+    if (guest->has_local_device) {
+        inventory_note(inventory, part, TOPIC_LOCAL_FILES,
+                       "that it fails over only to a node with the same device, folder or CD");
+    }
     if (guest->stays_away) {
         inventory_set(inventory, part, "ha.failback", "false");
     }

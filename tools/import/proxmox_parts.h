@@ -19,6 +19,7 @@ struct inventory_guest {
     struct inventory_vm *vm;
     int64_t id;
     bool has_local_firmware;    /* Its EFI or TPM disk lies on its node. */
+    bool has_local_device;      /* It uses a device, a folder or a CD of its node. */
     bool has_unreplicated_disk; /* A local disk has `replicate=0`. */
     const char *sid;            /* "vm:100" or "ct:100" */
     const json_t *listed;       /* Its entry in the JSON, or NULL. */

@@ -56,7 +56,7 @@
     LEFT_OUT(TOPIC_REPLICAS, "replicas", AFFECTS_STORAGE, "replica", "the replicas of VMs") \
     GUESS(TOPIC_REPLICA_INTERVAL, "replica-interval", AFFECTS_STORAGE, "replica.every", "how often VMs are replicated") \
     LEFT_OUT(TOPIC_HA_ERROR, "ha-error", AFFECTS_PLACEMENT, NULL, "that HA resources are in the state error") \
-    LEFT_OUT(TOPIC_LOCAL_FILES, "local-files", AFFECTS_PLACEMENT, NULL, "that guests need files of their node to start") \
+    LEFT_OUT(TOPIC_LOCAL_FILES, "local-files", AFFECTS_PLACEMENT, NULL, "that guests need files or devices of their node to start") \
     LEFT_OUT(TOPIC_LOCAL_HA, "local-ha", AFFECTS_PLACEMENT, NULL, "that guests with local disks are HA resources") \
     /* VMs. */ \
     GUESS(TOPIC_CLUSTERED, "clustered", AFFECTS_PLACEMENT, NULL, "which VMs the cluster manages") \
