@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
@@ -753,9 +754,29 @@ static bool spawn(struct group *group, const char *name, void (*body)(struct rt 
     return is_spawned;
 }
 
+/* Turns off a VM that must not run, although its boot keeps the worker or a migration waiting. */
+static void abort_unwanted_boot(struct group *group)
+{
+    if (group->vm == NULL || !vms_is_booting(group->record) ||
+        (group_vm_is_current(group) && should_run(group) && !group->doomed)) {
+        return;
+    }
+    RT_REACHED("a cluster aborts a boot");
+    if (!group->hold.pinned) {
+        vms_turn_off(group->record); /* boot_vm does the rest. */
+        return;
+    }
+
+    /* A container has arrived, and no worker runs while its migration holds the group. */
+    const enum group_reason reason = group->doomed ? group->doom : reason_to_stop(group);
+    group_record(group, GROUPS_STOPS, group_vm_is_current(group) ? reason : REASON_OWNER_LOST);
+    group_destroy_vm(group);
+}
+
 void group_wake(struct group *group)
 {
     group_record_news(group);
+    abort_unwanted_boot(group);
     if (group->awaits_guest && group->entry.state == GROUP_TURNED_OFF) {
         RT_REACHED("a VM is turned off while its guest shuts down");
         group->awaits_guest = false;

@@ -137,6 +137,10 @@ void vms_move(struct vms_vm *vm, enum vms_state to)
         vm->silent_since = 0;
         vm->life++;
     }
+    if (to == VMS_OFF && vm->is_booting) {
+        vm->is_booting = false;
+        vms_notify(service);
+    }
 }
 
 /* Updates the pause reasons from the hypervisor's state. A pause or resume by other software

@@ -2,8 +2,10 @@
 #include "cluster/base/format.h"
 #include "cluster/vms/vms_parts.h"
 
+#include "cluster/base/tasks.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/place.h"
+#include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
 #include "rt/reason.h"
 
@@ -112,37 +114,84 @@ RT_BLOCKS static const char *ask_veto(struct vms_vm *vm)
     return why != NULL && vm->veto->knows(vm->veto_context) ? why : NULL;
 }
 
-/* Waits until the boot disk answers a read, whatever the result. A detached disk is not read. */
-RT_BLOCKS static void await_boot_disk(const struct vms_vm *vm)
+bool vms_is_booting(const struct vms_vm *vm)
 {
-    struct storage_service *storage = vm->service->storage;
-    const struct vm_layout *layout = layout_find(storage, vm->settings->name);
-    struct rt_disk_request read = {.op = RT_DISK_READ, .sectors = 1};
-    if (layout == NULL || layout->current->slots[0] != RT_SCSI_DETACHED) {
-        /* The wait ends as that of a guest does: when the disk answers, or the VM is turned off. */
-        (void)!storage_run(storage, vm->settings->boot_disk, &read, RT_FOREVER);
-        rt_release_all(vm->service->rt, &read.slices);
-    }
+    return vm->is_booting;
 }
 
-/* Applies the layout and boots the guest. Fails like rt_vm_boot. */
-RT_BLOCKS static enum rt_error boot_guest(struct vms_vm *vm, struct rt_vm *instance)
+/* Reads a sector of the boot disk. Like a request of a guest, this task may outlast the instance. */
+RT_BLOCKS static void read_boot_disk(struct rt *rt, void *context)
+{
+    struct vms_vm *vm = context;
+    struct rt_disk_request read = {.op = RT_DISK_READ, .sectors = 1};
+    if (vm->is_booting) {
+        /* The read ends when the disk answers, or is abandoned. */
+        (void)!storage_run(vm->service->storage, vm->settings->boot_disk, &read, RT_FOREVER);
+        rt_release_all(rt, &read.slices);
+    }
+    vm->reads_boot_disk = false;
+    vms_notify(vm->service);
+}
+
+/* Returns whether the boot that began in `life` is still wanted. A cluster turns the VM off itself
+ * when the host shuts down. */
+static bool boot_goes_on(const struct vms_vm *vm, uint32_t life)
+{
+    return vm->life == life && (vm->authority->places || !vm->service->is_stopping);
+}
+
+/* Waits until the time `until` has come and no read of the boot disk is under way. Returns false as
+ * soon as the boot is no longer wanted. */
+RT_BLOCKS static bool wait_in_boot(struct vms_vm *vm, uint32_t life, rt_time until)
 {
     struct rt *rt = vm->service->rt;
-    const uint32_t life = vm->life;
-    layout_apply(vm->service->storage, vm->settings->name);
-    if (vm->settings->boot_disk == NULL) {
-        return rt_vm_boot(rt, instance);
-    }
-
-    await_boot_disk(vm);
-    if (vm->life == life && vm->settings->boot_ns > 0) {
-        (void)!rt_sleep_until(rt, rt_now(rt) + vm->settings->boot_ns);
-        if (vm->life == life) {
-            await_boot_disk(vm);
+    while (boot_goes_on(vm, life) && (vm->reads_boot_disk || rt_now(rt) < until)) {
+        if (!vms_wait(vm->service, rt_now(rt) < until ? until : RT_FOREVER)) {
+            return false;
         }
     }
-    return vm->life == life ? rt_vm_boot(rt, instance) : RT_NOT_FOUND;
+    return boot_goes_on(vm, life);
+}
+
+/* Waits for `delay_ns`, and then until the boot disk answers a new read, whatever the result. A
+ * detached disk is not read. Fails like wait_in_boot. */
+RT_BLOCKS static bool await_boot_disk(struct vms_vm *vm, uint32_t life, rt_time delay_ns)
+{
+    struct rt *rt = vm->service->rt;
+    bool goes_on = wait_in_boot(vm, life, rt_now(rt) + delay_ns);
+    const struct vm_layout *layout = layout_find(vm->service->storage, vm->settings->name);
+    if (layout != NULL && layout->current->slots[0] == RT_SCSI_DETACHED) {
+        return goes_on;
+    }
+
+    while (goes_on && !spawn_detached(rt, "vm-boot-disk", read_boot_disk, vm)) {
+        goes_on = wait_in_boot(vm, life, rt_now(rt) + VMS_S);
+    }
+    vm->reads_boot_disk |= goes_on;
+    return goes_on && wait_in_boot(vm, life, 0);
+}
+
+/* Applies the layout and boots the guest. Fails like rt_vm_boot, or with NOT_FOUND and the VM off if
+ * the boot is no longer wanted. */
+RT_BLOCKS static enum rt_error boot_guest(struct vms_vm *vm, struct rt_vm *instance)
+{
+    const struct vms_vm_settings *own = vm->settings;
+    const uint32_t life = vm->life;
+    layout_apply(vm->service->storage, own->name);
+    vm->is_booting = own->boot_disk != NULL || own->moves_by_restart;
+
+    const bool has_disk =
+        own->boot_disk == NULL || (await_boot_disk(vm, life, 0) &&
+                                   (own->boot_ns == 0 || await_boot_disk(vm, life, own->boot_ns)));
+    if (!has_disk && vm->life == life) {
+        RT_REACHED("a host shuts down while a boot waits for its disk");
+        vms_record(vm, VMS_RECORD_STOPS, VMS_STOP_TURN_OFF);
+        vms_turn_off(vm);
+    }
+
+    const enum rt_error err = has_disk ? rt_vm_boot(vm->service->rt, instance) : RT_NOT_FOUND;
+    vm->is_booting &= vm->life != life; /* The flag may belong to a later boot. */
+    return err;
 }
 
 enum rt_error vms_boot(struct vms_vm *vm, const char **why)

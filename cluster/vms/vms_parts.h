@@ -51,6 +51,8 @@ struct vms_vm {
     bool is_switching;      /* the hypervisor is pausing or resuming it */
     uint32_t switchers;     /* The tasks that are pausing or resuming the VM, or wait to. */
     uint32_t starts_for;    /* The request set by vms_start_for. */
+    bool is_booting;        /* The result of vms_is_booting. */
+    bool reads_boot_disk;   /* A task reads the boot disk, possibly for an earlier boot. */
     bool storage_lost;
     bool arrives_paused;    /* Set by vms_arrive_paused, until the instance is resumed or gone. */
     const char *saved_disk; /* The VM's entry in vms_settings.saved_disks. */

@@ -313,13 +313,29 @@ static void say_incident(const struct teller *teller, const struct incident *inc
     }
 }
 
-/* Returns whether the VM has begun to boot, from a disk on Ceph that is offline at the end. */
-static bool awaits_ceph(const struct teller *teller, const struct outage *outage)
+/* Returns whether the VM is booting from a disk on Ceph at the end. */
+static bool boots_from_ceph(const struct teller *teller, const struct outage *outage)
+{
+    return outage->part_ended[OUTAGE_START] != 0 &&
+           judge_vm(teller->judge, outage->vm)->instances > 0 &&
+           scenario_boot_disk(teller->scenario, &teller->scenario->vms[outage->vm]) != NULL;
+}
+
+/* Appends why such a boot has not ended. */
+static void add_ceph_boot(struct report_text *text, const struct teller *teller,
+                          const struct outage *outage, bool many)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
-    return outage->part_ended[OUTAGE_START] != 0 &&
-           scenario_boot_disk(teller->scenario, vm) != NULL &&
-           judge_mirror(teller->judge, vm->disks[0].on.index)->health >= POOL_NO_COPY;
+    const sim_time due = outage->part_ended[OUTAGE_START] + vm->failover.boot_ns + SIM_S;
+    if (judge_mirror(teller->judge, vm->disks[0].on.index)->health >= POOL_NO_COPY) {
+        report_add(text, "; %s cannot boot while Ceph is offline", many ? "they" : "it");
+    } else if (teller->result->simulated_ns > due) {
+        report_add(text, "; %s no answer from Ceph",
+                   many ? "they cannot boot while their nodes get"
+                        : "it cannot boot while its node gets");
+    } else {
+        report_add(text, "; %s still booting", many ? "they are" : "it is");
+    }
 }
 
 static void tell_incident(const struct teller *teller, const struct incident *incident)
@@ -353,8 +369,8 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
     } else if (outage->left_off && !outage->failed) {
         report_add(&text, "; the cluster leaves %s off", many ? "them" : "it");
-    } else if (awaits_ceph(teller, outage)) {
-        report_add(&text, "; %s cannot boot while Ceph is offline", many ? "they" : "it");
+    } else if (boots_from_ceph(teller, outage)) {
+        add_ceph_boot(&text, teller, outage, many);
     } else if (outage->waited != NULL) {
         const char *why = wait_of(teller->scenario, outage);
         report_add(&text, "; ");

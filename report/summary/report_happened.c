@@ -278,6 +278,15 @@ static bool node_runs(const struct teller *teller, uint32_t node)
     return state.known && strcmp(state.word, "running") == 0;
 }
 
+/* Returns whether the VM is a container that its target has taken over, but not yet run. */
+static bool boots_after_move(const struct teller *teller, uint32_t vm)
+{
+    const struct judge_vm *v = judge_vm(teller->judge, vm);
+    return teller->scenario->vms[vm].migration == SCENARIO_MIGRATES_BY_RESTART &&
+           v->state == JUDGE_VM_PAUSED && v->lost_with != v->node &&
+           node_runs(teller, v->lost_with);
+}
+
 /* After the commit point: both nodes run and their connection is sound, so storage holds it up. */
 static bool waits_for_storage(const struct teller *teller, const struct judge_migration *m,
                               uint32_t vm)
@@ -541,6 +550,9 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
         report_add(&text, " was lost with %s at %s", teller_node(teller, v->lost_with), figure);
     } else if (v->state == JUDGE_VM_FROZEN) {
         report_add(&text, " has been hung on %s since %s", teller_node(teller, v->node), figure);
+    } else if (boots_after_move(teller, vm)) {
+        report_add(&text, " has been down since %s, and has not finished its boot on %s", figure,
+                   teller_node(teller, v->lost_with));
     } else if (v->state == JUDGE_VM_PAUSED) {
         report_add(&text, " has been paused on %s since %s", teller_node(teller, v->node), figure);
     } else if (v->state == JUDGE_VM_OFF) {
@@ -548,8 +560,8 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
     } else {
         return;
     }
-    bool is_harmed =
-        v->node == SIM_NONE || v->state == JUDGE_VM_LOST || v->state == JUDGE_VM_FROZEN;
+    bool is_harmed = v->node == SIM_NONE || v->state == JUDGE_VM_LOST ||
+                     v->state == JUDGE_VM_FROZEN || boots_after_move(teller, vm);
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_harmed ? HARM_STILL_DOWN : HARM_NONE});
     teller_explain_by_gist(teller, name, PROPERTIES_OF_DOWNTIME);

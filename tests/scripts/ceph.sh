@@ -76,6 +76,24 @@ done
 
 holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.state != running' --set end.at=4min
 expect_said 'cannot boot'
+holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5, crash: true}' 'db.state != running' --set end.at=4min \
+    --set "$pool.ceph.monitors=[pve2, pve3, pve4]" --set $rbd.min-size=1
+expect_said 'cannot boot'
+
+# A shutdown or a power-off aborts a boot that waits for its disk, also that of a container which has moved.
+waits='power: {machine: db, do: power-off}}, {at: 11s, fault: {link: pve5/storage, down: true}}, {at: 20s, power: {machine: db, do: power-on}, outcome: any'
+moves='fault: {link: pve2/storage, down: true, for: 100s}}, {at: 40s, live-migrate: {vm: db, to: pve2}, outcome: any'
+for machine in pve5 lab; do
+    holds "$waits}, {at: 40s, shut-down: {machine: $machine}, as: stop" 'stop.outcome == succeeded' --set end.at=3min
+done
+holds "$waits}, {at: 40s, shut-down: {machine: pve5}, as: stop" 'stop.outcome == succeeded' --set end.at=3min --set vms.db.ha=ignored
+for ha in started ignored; do
+    container=(--set vms.db.migration=restart --set "vms.db.ha=$ha" --set end.at=3min)
+    holds "$moves}, {at: 60s, power: {machine: db, do: power-off}, outcome: succeeded" 'db.state == powered-down' "${container[@]}"
+    holds "$moves}, {at: 60s, shut-down: {machine: pve2}, as: stop" 'stop.outcome == succeeded' "${container[@]}"
+done
+holds "$moves" 'db.state != running' --set vms.db.migration=restart --set end.at=1min
+expect_said 'its boot on pve2'
 
 # Without most monitors, enough copies do not help, and nothing is marked out.
 holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline and pve1/disk1.pool-state == missing' \

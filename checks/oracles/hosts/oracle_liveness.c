@@ -22,6 +22,7 @@
 #include "checks/spare/spare_waits.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/replica/replica_records.h"
+#include "cluster/vms/vms_records.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_layout.h"
@@ -314,6 +315,17 @@ static void take_machine(void *context, const struct record *record)
     take_change(context, record);
 }
 
+/* Treats a container as switched off when its target shuts down, and so aborts its boot. */
+static void take_host_stops(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const uint32_t vm = scenario_find(oracle->scenario, record->text).index;
+    if (hand_over_of(oracle, vm)->phase == OWNED) {
+        check_hand_over(context, hand_over_of(oracle, vm), record->time);
+        switch_off(oracle, vm);
+    }
+}
+
 /* Treats the VM as switched off when a failover, or its cancellation, turns it off at a site. */
 static void take_replica_step(void *context, const struct record *record)
 {
@@ -454,6 +466,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_HANDOVER], take_handover),
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(vms_record_kinds[VMS_RECORD_STOPS], take_host_stops),
     READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_change),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_change),
