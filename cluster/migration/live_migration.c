@@ -410,6 +410,10 @@ RT_BLOCKS static enum rt_error stop_container(struct migration_source *m)
     if (err != RT_OK) {
         return err;
     }
+    if (m->paused) { /* It has stopped for the copy of its disks. */
+        m->give_up_at = RT_FOREVER;
+        return RT_OK;
+    }
     migration_source_step(m, LIVE_MIGRATION_STOP_COPY);
     m->paused_at = rt_now(m->service->rt);
     return migration_source_pause(m);

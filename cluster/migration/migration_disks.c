@@ -282,6 +282,19 @@ static bool plan(struct migration_source *m, struct vm_layout *vm)
     return disks->from != NULL && disks->to != NULL;
 }
 
+/* Stops a container before its disks are copied, as Proxmox VE does (PVE/LXC/Migrate.pm in
+ * pve-container). The migration's time limit still holds for the copy. */
+RT_BLOCKS static enum rt_error stop_for_copy(struct migration_source *m)
+{
+    const rt_time give_up_at = m->give_up_at;
+    RT_REACHED("a container stops before its disks are copied");
+    migration_source_step(m, LIVE_MIGRATION_STOP_COPY);
+    m->paused_at = rt_now(m->service->rt);
+    const enum rt_error err = migration_source_pause(m);
+    m->give_up_at = give_up_at;
+    return err;
+}
+
 enum rt_error migration_disks_begin(struct migration_source *m)
 {
     struct rt *rt = m->service->rt;
@@ -296,6 +309,10 @@ enum rt_error migration_disks_begin(struct migration_source *m)
     struct migration_disks *disks = m->disks;
     if (move_copies_any(&disks->move)) {
         migration_source_step(m, LIVE_MIGRATION_STORAGE);
+        const enum rt_error err = migration_restarts(m) ? stop_for_copy(m) : RT_OK;
+        if (err != RT_OK) {
+            return err;
+        }
     } else if (m->group != NULL) {
         return RT_OK;
     }

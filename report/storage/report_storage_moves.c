@@ -16,11 +16,12 @@ static void tell(const struct teller *teller)
         if (item->kind == SCENARIO_MIGRATE && move->held_ns > 0) {
             struct report_text text = {0};
             const struct scenario_vm *vm = &teller->scenario->vms[item->action.migrate.vm];
-            report_add(&text, "the disks of %s were copied to %s before its memory",
-                       vm->label.shown,
+            report_add(&text, "the disks of %s were copied to %s %s", vm->label.shown,
                        vm->cluster != SIM_NONE
                            ? item->action.migrate.storage
-                           : teller_node(teller, judge_migration(teller->judge, i)->to_node));
+                           : teller_node(teller, judge_migration(teller->judge, i)->to_node),
+                       vm->migration == SCENARIO_MIGRATES_BY_RESTART ? "while it was stopped"
+                                                                     : "before its memory");
             report_end_gist(&text);
             report_add(&text, ": %s in %s", report_size(move->copied_bytes, size),
                        report_time(move->copy_ns, time));

@@ -51,8 +51,9 @@ struct migration {
     uint32_t item;
     sim_time predicted_ns;
     sim_time save_began_at; /* It is 0 unless the migration saves the VM. */
-    bool is_owned;   /* The target has reported OWNED, which can precede the source's GIVEN. */
-    bool was_paused; /* The VM did not run when stop-copy began (V4). */
+    bool is_owned;       /* The target has reported OWNED, which can precede the source's GIVEN. */
+    bool was_paused;     /* The VM did not run when stop-copy began (V4). */
+    bool stops_for_copy; /* It is a container, which stops before its disks are copied. */
 };
 
 struct hand_over {
@@ -358,10 +359,23 @@ static struct migration *migration_of(const struct oracle_run *oracle, const str
 static void take_step(void *context, const struct record *record)
 {
     struct migration *migration = migration_of(context, record);
-    if (migration != NULL && record_says(record, MIGRATION_STEP_STOP_COPY)) {
-        hand_over_of(context, migration->order->vm)->stopping = migration;
-        migration->was_paused = !instances_any_running(context, migration->order->vm);
-    } else if (migration != NULL && record_says(record, MIGRATION_STEP_SAVE)) {
+    struct oracle_run *oracle = context;
+    if (migration == NULL) {
+        return;
+    }
+
+    const uint32_t vm = migration->order->vm;
+    if (record_says(record, MIGRATION_STEP_STORAGE)) {
+        migration->stops_for_copy =
+            oracle->scenario->vms[vm].migration == SCENARIO_MIGRATES_BY_RESTART;
+    } else if (record_says(record, MIGRATION_STEP_STOP_COPY)) {
+        hand_over_of(oracle, vm)->stopping = migration->stops_for_copy ? NULL : migration;
+        migration->was_paused = !instances_any_running(oracle, vm);
+    } else if (record_says(record, MIGRATION_STEP_DISKS) && migration->stops_for_copy &&
+               !migration->was_paused) { /* The limit leaves out the time of the copy. */
+        begin_phase(oracle, migration, oracle_index(oracle, record->origin, SCENARIO_NODE), PAUSED,
+                    record->time);
+    } else if (record_says(record, MIGRATION_STEP_SAVE)) {
         migration->save_began_at = record->time;
     }
 }
