@@ -34,6 +34,7 @@
 #define ROUNDS_OF_2008_R2 10U
 #define TAKEOVER_NS_LEAST (20 * SIM_S) /* The shortest published takeover time of a file server. */
 #define MPIO_REMOVAL_NS   (20 * SIM_S) /* The default of PDORemovePeriod. */
+#define WATCHDOG_NS       (60 * SIM_S) /* The timeout of the watchdog of Proxmox VE. */
 #define MEASURED_LINK_BPS INT64_C(10000000000) /* The fastest link on which Hyper-V was timed. */
 
 struct survey {
@@ -303,12 +304,48 @@ static bool had_partial_partition(const struct survey *s, uint32_t cluster)
     return false;
 }
 
+/* Returns whether the cluster has removed a member that was running, and has not stopped since. */
+static bool ran_on_when_removed(const struct judge_member *member)
+{
+    return member->removals > 0 && member->runs && member->stopped_at < member->isolated_at;
+}
+
+/* Returns whether the cluster has HA resources, and a node with a guest without HA was not reset
+ * although it lacked quorum for as long as a watchdog waits. */
+static bool spared_idle_node(const struct survey *s, uint32_t index)
+{
+    const struct scenario_parts *nodes = &s->scenario->clusters[index].nodes;
+    const struct judge_cluster *cluster = judge_cluster(s->judge, index);
+    const sim_time lacking_ns = cluster->quorum_known && !cluster->quorum
+                                    ? s->result->simulated_ns - cluster->quorum_since
+                                    : 0;
+    uint32_t spared = 0; /* A bit for each member. */
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const struct judge_member *member = &cluster->members[i];
+        const bool outlived_quorum = cluster->without_quorum_ns + lacking_ns >= WATCHDOG_NS &&
+                                     member->runs && member->stopped_at == 0;
+        spared |= (uint32_t)(outlived_quorum || ran_on_when_removed(member)) << i;
+    }
+
+    bool has_resource = false, has_spared_guest = false;
+    for (uint32_t i = 0; spared != 0 && i < s->scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &s->scenario->vms[i];
+        has_resource |= vm->cluster == index && vm->ha.rank > 0;
+        for (uint32_t n = 0; vm->cluster == SIM_NONE && n < nodes->count; n++) {
+            has_spared_guest |=
+                (spared >> n & 1) != 0 && judge_vm(s->judge, i)->node == nodes->items[n].index;
+        }
+    }
+    return has_resource && has_spared_guest;
+}
+
 /* Records whether the cluster quarantined a node, and whether it removed or isolated one in a run
  * with a partial partition. */
 static void survey_cluster(struct survey *s, uint32_t index)
 {
     const struct scenario_cluster *cluster = &s->scenario->clusters[index];
     s->version = cluster->version;
+    note(s, MET_HA_IDLE_WATCHDOG, spared_idle_node(s, index));
     for (const struct cluster_event *e = judge_cluster(s->judge, index)->events; e != NULL;
          e = e->next) {
         if (e->kind == CLUSTER_MEMBER) {
@@ -348,7 +385,7 @@ static bool had_node_without_quorum(const struct survey *s, uint32_t index)
     const struct judge_cluster *cluster = judge_cluster(s->judge, index);
     bool had_one = cluster->quorum_known && (!cluster->quorum || cluster->without_quorum_ns > 0);
     for (const struct judge_member *m = cluster->members; m < cluster->members + MEMBERS_MAX; m++) {
-        had_one |= m->removals > 0 && m->runs && m->stopped_at < m->isolated_at;
+        had_one |= ran_on_when_removed(m);
     }
     return had_one;
 }

@@ -209,6 +209,13 @@ static const struct difference {
                              "An HA resource restarts on a node that has crashed or was reset",
                              "a node that is back before it is fenced starts its VMs at once",
                              "a real one may first wait for its old lock, up to two minutes"},
+    [MET_HA_IDLE_WATCHDOG] =
+        {"ha-idle-watchdog", ONLY(PROXMOX),
+         "In a cluster with HA resources, a node that has only guests without HA runs on without "
+         "quorum for a minute",
+         "only a node that runs an HA resource is reset when it lacks quorum",
+         "a real one is also reset while it is the HA master, and for 10 min after its last HA "
+         "resource has left"},
     [MET_HA_OVERFILL] = {"ha-overfill", ONLY(PROXMOX),
                          "The node that Proxmox VE would choose for a VM lacks the memory",
                          "a VM goes only to a node that has the memory for it, or has `overcommit`",
@@ -297,6 +304,7 @@ static const struct longer_times bearings[CIRCUMSTANCES] = {
     [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
     [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
     [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
+    [MET_HA_IDLE_WATCHDOG] = {"@(restarts|" RECOVERY ")", 0, 0},
     [MET_HA_OVERFILL] = {"@(node|" RECOVERY ")", 0, 0},
     [MET_INSTANT_RESET] = {OUTAGE_TIMES, 1, 240 * SIM_S},
     [MET_BACKUP_LOCK] = {"@(outcome|failed)", 0, 0},
