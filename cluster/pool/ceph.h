@@ -17,7 +17,7 @@
  *  R5. An OSD that stays down is marked out, which retires it. That waits while `noout` is set, or
  *      while less than three quarters of the OSDs are in.
  *  R6. The leader of the monitors chooses the primary of each stripe. That is the stripe's home, which
- *      has a copy of each of its slabs, or else another host with current copies.
+ *      has a copy of each of its slabs unless it is small, or else another host with current copies.
  *  R7. A primary takes a member's requests only from its latest session. A client sends requests only
  *      while it has a session with each primary, in the latest epoch that it knows.
  *  R8. Before a client uses a file or the file system, the volume's blocklist names the fenced members

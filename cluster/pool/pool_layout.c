@@ -203,7 +203,8 @@ struct domain {
 
 struct node {
     uint32_t first_drive, drive_count;
-    uint64_t free_slots;
+    uint64_t slots, free_slots;
+    uint64_t home_copies; /* the copies that it got for being the home of their stripes */
     struct domain *domain;
 };
 
@@ -240,6 +241,26 @@ static bool is_emptier(const struct node *a, const struct node *b)
                                   : a->free_slots > b->free_slots;
 }
 
+/* Returns the node that is the mirror's home, and counts a copy for it. Returns `count` instead if
+ * the home is full, or has got more than its size's share of all copies so far in this way. */
+static uint32_t claim_home(const struct pool_layout *layout, struct node *nodes, uint32_t count,
+                           const struct pool_mirror *mirror)
+{
+    uint64_t slots = 0, used_slots = 0;
+    uint32_t home = count;
+    for (uint32_t i = 0; i < count; i++) {
+        slots += nodes[i].slots;
+        used_slots += nodes[i].slots - nodes[i].free_slots;
+        home = layout->drives[nodes[i].first_drive].member == mirror->home ? i : home;
+    }
+    if (home == count || nodes[home].free_slots == 0 ||
+        nodes[home].home_copies * slots > used_slots * nodes[home].slots) {
+        return count;
+    }
+    nodes[home].home_copies++;
+    return home;
+}
+
 /* Places all copies of a slab among the `count` nodes that have drives. Returns false if the
  * copies do not fit. */
 static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
@@ -259,9 +280,9 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
             }
             i = i + 1 < count ? i + 1 : 0;
         }
-        for (uint32_t i = 0; i < count && copy == 0 && layout->fills_homes; i++) {
-            const bool is_home = layout->drives[nodes[i].first_drive].member == mirror->home;
-            best = is_home && nodes[i].free_slots > 0 ? i : best;
+        if (copy == 0 && layout->fills_homes) {
+            const uint32_t home = claim_home(layout, nodes, count, mirror);
+            best = home < count ? home : best;
         }
         if (best == count) {
             return false;
@@ -304,6 +325,7 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
         }
         struct node *node = &nodes[count - 1];
         node->drive_count = i + 1 - node->first_drive;
+        node->slots += drive->slots;
         node->free_slots += drive->slots;
         node->domain->free_slots += drive->slots;
     }

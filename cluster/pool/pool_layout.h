@@ -98,7 +98,7 @@ struct pool_layout {
     /* The size of a group of regions that is repaired as a whole (pool.h P15), or 0 if each region
      * is repaired alone. A slab is whole groups. */
     uint64_t group_sectors;
-    bool fills_homes; /* each slab gets a copy on its mirror's `home`, while there is room */
+    bool fills_homes; /* each slab gets a copy on its mirror's `home`, unless that is small */
 };
 
 /* Gives each slab the fault domains, nodes and drives with the most free slots; ties are

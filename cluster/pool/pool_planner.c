@@ -125,7 +125,7 @@ static bool is_at_home(const struct pool_planner *planner, uint32_t drive)
 }
 
 /* Computes each drive's share of the mirror, in proportion to its size. The drives of its home
- * share one copy of each slab. Returns how many copies the newcomers are to get. */
+ * share one copy of each slab, or fewer if they are small. Returns how many copies the newcomers are to get. */
 static uint64_t find_shares(struct pool_planner *planner)
 {
     const struct pool_layout *layout = planner->layout;
@@ -136,7 +136,10 @@ static uint64_t find_shares(struct pool_planner *planner)
         slots[is_at_home(planner, i)] +=
             drive_set_has(&planner->plan->targets, i) ? layout->drives[i].slots : 0;
     }
-    const uint64_t copies[2] = {slabs * (mirror->copies - (slots[1] > 0)), slabs};
+    const uint64_t volume_copies = slabs * (mirror->last_stripe + 1) * mirror->copies;
+    const uint64_t by_size = slots[1] > 0 ? volume_copies * slots[1] / (slots[0] + slots[1]) : 0;
+    const uint64_t home_copies = by_size < slabs ? by_size : slabs;
+    const uint64_t copies[2] = {(slabs * mirror->copies) - home_copies, home_copies};
     for (uint32_t i = 0; i < layout->drive_count && slots[0] + slots[1] > 0; i++) {
         struct planned_drive *drive = &planner->drives[i];
         const bool at_home = is_at_home(planner, i);

@@ -114,6 +114,31 @@ Test(pool, each_slab_of_a_stripe_has_a_copy_at_home)
     }
 }
 
+Test(pool, a_small_home_gets_only_its_share)
+{
+    enum { COPIES = 3, SECTORS = 8, SMALL_SLOTS = SLABS, LARGE_SLOTS = 8 * SLABS };
+    struct pool_drive drives[NODES];
+    struct pool_copy tables[NODES][SLABS * COPIES];
+    struct pool_mirror stripes[NODES];
+    struct pool_layout layout = {drives, stripes, NODES, NODES, SECTORS, SECTORS, 0, 0, true};
+    uint64_t fitted = 0;
+    for (uint32_t i = 0; i < NODES; i++) {
+        const uint64_t slots = (2 * NODES) + (i == 0 ? SMALL_SLOTS : LARGE_SLOTS);
+        drives[i] = (struct pool_drive){.member = i, .domain = i, .sectors = slots * SECTORS};
+        stripes[i] = (struct pool_mirror){.copies = COPIES,
+                                          .sectors = (uint64_t)SECTORS * SLABS,
+                                          .stripe = i,
+                                          .last_stripe = NODES - 1,
+                                          .home = i,
+                                          .table = tables[i]};
+    }
+
+    cr_assert_null(pool_lay_out(&layout, &fitted));
+    const uint32_t share = NODES * SLABS * COPIES / (1 + (8 * (NODES - 1)));
+    cr_expect(drives[0].used_slots + 1 >= share && drives[0].used_slots <= share + 1, "%u of %u",
+              drives[0].used_slots, drives[0].slots);
+}
+
 Test(paths, equal_ones_take_turns_and_worse_ones_wait)
 {
     struct paths paths = {0};
