@@ -40,9 +40,11 @@ struct vm_facts {
     bool stopping;  /* The cluster is shutting the VM down, for `reason`. */
     enum group_reason reason;
     bool has_booted; /* It booted during the current outage, and stopped in the same instant. */
-    struct outage *outage;   /* The current outage, or NULL. */
-    struct outage *ended;    /* The outage that ended last, or NULL. */
-    struct own_move *move;   /* The latest move, or NULL. */
+    struct outage *outage; /* The current outage, or NULL. */
+    struct outage *ended;  /* The outage that ended last, or NULL. */
+    struct own_move *move; /* The latest move, or NULL. */
+    /* A move that was completed although the VM has not run since, or NULL. */
+    struct own_move *down_move;
     sim_time longest, total; /* The maximum and the sum of the finished outages. */
     uint64_t restarts, failovers, moves;
     uint32_t overfilled;        /* 1 + the node of judge_overfilled_node, or 0. */
@@ -169,6 +171,10 @@ static void end_outage(struct vm_facts *vm, sim_time now)
         const bool is_shorter_stall =
             outage->cause == OUTAGE_POST_COPY && length < vm->move->downtime;
         vm->move->downtime = is_shorter_stall ? vm->move->downtime : length;
+    }
+    if (vm->down_move != NULL) {
+        vm->down_move->downtime = length;
+        vm->down_move = NULL;
     }
     judge_changed(vm->state->judge, part_of(vm));
 }
@@ -639,6 +645,13 @@ static void take_ended(void *context, const struct record *record)
                 judge_note_downtime(state->judge, move->vm, move->downtime);
                 judge_note_retry(state->judge, move->vm, move->downtime);
             }
+
+            struct vm_facts *vm = &state->vms[move->vm];
+            if (move->completed && move->downtime == 0 && vm->outage != NULL &&
+                vm->outage->began >= move->began) {
+                move->downtime = record->time - vm->outage->began;
+                vm->down_move = move;
+            }
         }
     }
 }
@@ -881,6 +894,9 @@ static void finish(void *context, sim_time now)
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         if (downtime_lease_changes(&state->vms[i].downtime, now, 0)) {
             lose_lease(&state->vms[i]);
+        }
+        if (state->vms[i].down_move != NULL) {
+            state->vms[i].down_move->downtime = now - state->vms[i].outage->began;
         }
     }
 }
