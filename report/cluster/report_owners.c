@@ -1,5 +1,6 @@
 /* report/cluster/report_owners.c - VMs that are saved with their host, or paused for a full disk. */
 #include "checks/judge/cluster/judge_owners.h"
+#include "checks/judge/cluster/judge_proxmox.h"
 #include "cluster/vms/vms.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
@@ -86,12 +87,37 @@ static void tell_left_off(const struct teller *teller, uint32_t index)
     teller_explain_by_gist(teller, name, "state");
 }
 
+/* Reports the longest wait of a migration of the VM for a backup job, if there was one. */
+static void tell_lock(const struct teller *teller, uint32_t index)
+{
+    const char *name = teller->scenario->vms[index].label.shown;
+    const struct lock_wait *longest = NULL;
+    struct report_text text = {0};
+    char from[REPORT_FIGURE_BYTES], left[REPORT_FIGURE_BYTES];
+    for (const struct lock_wait *w = judge_lock_waits(teller->judge); w != NULL; w = w->earlier) {
+        if (w->vm == index && (longest == NULL || w->left_ns > longest->left_ns)) {
+            longest = w;
+        }
+    }
+    if (longest == NULL) {
+        return;
+    }
+
+    report_add_subject(&text, name);
+    report_add(&text, " could not migrate at %s", report_when(teller->result, longest->from, from));
+    report_end_gist(&text);
+    report_add(&text, ": a backup job had locked it for another %s",
+               report_time(longest->left_ns, left));
+    teller_say_as(teller, &text, (struct sentence_traits){.like = "locked", .name = name});
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         tell_saves(teller, i);
         tell_left_off(teller, i);
         tell_full_disk(teller, i);
+        tell_lock(teller, i);
     }
 }
 

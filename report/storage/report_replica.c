@@ -11,6 +11,8 @@
 #include "report/sections.h"
 #include "report/storage/lost_writes.h"
 
+#include <string.h>
+
 #define PARAGRAPHS_MAX 3u
 
 /* One replication leg of a VM: to its replica, or on to its extended replica. */
@@ -103,6 +105,15 @@ static enum harm harm_of(const struct way *way)
                                                                             : HARM_NONE;
 }
 
+/* Returns whether the leg's reason is that of a job's failed attempt. The cause may be gone, since a
+ * job waits for minutes before it tries again. */
+static bool awaits_retry(const struct teller *teller, const struct way *way)
+{
+    const struct judge_site *sender = &way->replica->sites[way->replica->primary];
+    return scenario_has_job(teller->scenario, way->vm) && !sender->is_off && sender->error_at > 0 &&
+           strcmp(way->status.why, sender->error) == 0;
+}
+
 /* Reports a leg with harm. Those that are alike in health and its reason can be joined. */
 static void tell_harm(const struct teller *teller, const struct way *way)
 {
@@ -110,7 +121,9 @@ static void tell_harm(const struct teller *teller, const struct way *way)
     struct report_text text = {0};
     struct report_text like = {0};
     add_lag(&text, way);
-    if (way->status.health != REPLICA_NORMAL) {
+    if (way->status.health != REPLICA_NORMAL && awaits_retry(teller, way)) {
+        report_add(&like, "; it ends %s: its last attempt failed (%s)", health, way->status.why);
+    } else if (way->status.health != REPLICA_NORMAL) {
         report_add(&like, "; it ends %s: %s", health, way->status.why);
     } else if (way->leg->is_usable) {
         report_add(&like, ", because %s; its health is normal again",

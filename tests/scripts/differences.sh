@@ -82,9 +82,14 @@ meets host-reserve versions/reserve --cell version=2022,memory=8000MiB
 meets 'smart-paging host-reserve' memory/smart-paging --set nodes.node1.version=2022
 
 meets ha-timers proxmox/host-crashes
-meets 'ha-timers ha-own-lock reset-time' proxmox/without-ha
+meets 'ha-timers ha-own-lock ha-idle-watchdog reset-time' proxmox/without-ha
 meets bulk-migration proxmox/containers --set clusters.lab.bulk-migrate=false
 meets backup-lock proxmox/backup-job
+expect_said 'a backup job had locked it'
+idle=(--set 'vms.dns.ha=ignored' --set end.at=2min --set 'expect=[dns.restarts == 0]')
+meets ha-idle-watchdog proxmox/worlds/lab "${idle[@]}" --set 'timeline=[{at: 5s, fault: {link: pve1/lan, down: true, for: 90s}}]'
+grep -q 'difference/ha-idle-watchdog' "$scratch/run.json" || fail "a node that was not reset gives no caveat"
+meets '' proxmox/worlds/lab "${idle[@]}" --set 'timeline=[{at: 5s, fault: {link: pve1/lan, down: true, for: 30s}}]'
 meets 'ha-timers ha-overfill' proxmox/overfill
 meets 'ha-timers ha-rule-moves' proxmox/rules-are-enforced
 meets '' proxmox/shutdown-policies --cell policy=migrate

@@ -97,5 +97,10 @@ sed 's/\[started, ignored\]/[ignored, started]/' "$root/scenarios/fuzz/proxmox-r
 expect_exit 0 "$orrery" run ignored.yaml --set 'end={at: 10s}' --set 'expect=[web.state == running]' \
     --set 'timeline=[{at: 15us, power: {machine: web, do: power-off}}, {at: 115us, power: {machine: web, do: power-on}}]'
 
+# A job that waits for its retry does not know that its target is back.
+"$orrery" run "$root/scenarios/proxmox/worlds/zfs.yaml" --set 'end={at: 4min}' --set 'expect=[]' \
+    --set 'timeline=[{at: 10s, fault: {machine: pve3, crash: true, for: 3min}}]' >out
+tr -s ' \n' ' ' <out | grep -q 'its last attempt failed' || fail "the report takes an old error for the present state"
+
 expect_exit 0 "$orrery" run "$root/tests/cluster/replica/given-back.yaml"
 expect_exit 0 "$orrery" run "$root/tests/cluster/replica/cancelled-move.yaml"
