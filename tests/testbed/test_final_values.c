@@ -93,6 +93,13 @@ static const struct row {
      "vms: {db: {node: hv2, memory: 8MiB, disks: [8MiB], replica: {to: hv1, every: 30s}}}\n"
      "timeline:\n" CRASH "expect: [{always: db.replica.age < 5min}]\n",
      "f", 0},
+    {"it also does so after the fault has healed", "",
+     "networks: {lan: 1Gbit/s}\n"
+     "nodes: {hv1..hv2: {memory: 1GiB, nics: [lan], disks: [4GiB]}}\n"
+     "vms: {db: {node: hv1, memory: 8MiB, disks: [8MiB], replica: {to: hv2, every: 30s}}}\n"
+     "timeline: [{at: 19s, fault: {between: hv1, and: hv2, partition: true, for: 300s}}]\n"
+     "expect: [db.replica.missed <= 9]\n",
+     "f", 0},
     {"a refused order has no time", hosts, REFUSED "expect: [move.total-time < 10s]\n", "u", 0},
     {"an unrelated fault does not excuse it", hosts,
      REFUSED "  - {at: 1s, fault: {link: hv1/lan, delay: 1ms}}\nexpect: [move.total-time < 10s]\n",

@@ -42,8 +42,7 @@ static size_t ending_bytes(const struct scenario *scenario)
     return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation));
 }
 
-/* Returns whether the cluster is reacting, or a replica has an overdue cycle. */
-static bool has_unrest(const struct judge *judge)
+static bool has_overdue_replica(const struct judge *judge)
 {
     for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
         const struct judge_replica *replica = judge_replica(judge, vm);
@@ -52,9 +51,14 @@ static bool has_unrest(const struct judge *judge)
             return true;
         }
     }
+    return false;
+}
 
+/* Returns whether the cluster is reacting, or a replica has an overdue cycle. */
+static bool has_unrest(const struct judge *judge)
+{
     struct report_text ignored = {0};
-    return unrest_find(judge, UNREST_REACTIONS, &ignored);
+    return has_overdue_replica(judge) || unrest_find(judge, UNREST_REACTIONS, &ignored);
 }
 
 /* Returns how long a run may go on if it waits at least until `from`. */
@@ -273,7 +277,8 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
 
     /* Only a finished run shows which values are open. */
     struct ending *early = try_ending(run, SIM_NEVER);
-    bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run);
+    bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run) ||
+                      has_overdue_replica(judge);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         is_pending |= early->expectations[i].is_open;
     }
