@@ -77,7 +77,10 @@ class Subject:
             raise LeftOut("it is refused, alone or with the change")
         if not output.exists():
             raise RuntimeError(f"{done.args} ended with {done.returncode}: {done.stderr}")
-        return json.loads(output.read_text(encoding="utf-8"))
+        report = json.loads(output.read_text(encoding="utf-8"))
+        if "metrics" not in report:
+            raise LeftOut("`--cell` cannot name one of its cells alone")
+        return report
 
     @cached_property
     def report(self) -> Map:
