@@ -248,8 +248,9 @@ bool guest_load_registers(struct guest_mmu *mmu, const struct guest_paging_regis
     bool pae = (registers->cr4 & CR4_PAE) != 0;
     bool four = paging && pae && (registers->efer & GUEST_EFER_LMA) != 0;
     bool no_execute = pae && (registers->efer & GUEST_EFER_NXE) != 0;
+    bool smep = (registers->cr4 & CR4_SMEP) != 0;
     uint64_t pointers[4] = {0};
-    if ((mmu->shadow != NULL && (four || no_execute)) ||
+    if ((mmu->shadow != NULL && (four || no_execute || smep)) ||
         (paging && pae && !four && !mmu->has_nested_tables &&
          !load_pointers(mmu, (uint32_t)registers->cr3, pointers))) {
         return false;
@@ -260,7 +261,8 @@ bool guest_load_registers(struct guest_mmu *mmu, const struct guest_paging_regis
                   : four  ? GUEST_FORMAT_FOUR_LEVEL
                   : pae   ? GUEST_FORMAT_PAE
                           : GUEST_FORMAT_TWO_LEVEL;
-    mmu->fetch_error = no_execute ? ERROR_FETCH : 0;
+    mmu->smep_bit = smep ? ENTRY_USER : 0;
+    mmu->fetch_error = no_execute || smep ? ERROR_FETCH : 0;
     mmu->directory = NULL;
     mmu->reserved = guest_reserved_bits(mmu, pae);
     mmu->large_bit = pae || (registers->cr4 & CR4_PSE) != 0 ? ENTRY_LARGE : 0;
@@ -400,7 +402,8 @@ static inline __attribute__((always_inline)) enum guest_mmu_answer access_paged(
     bool found = mmu->format == GUEST_FORMAT_FOUR_LEVEL && pae
                      ? guest_tables_walk_four(mmu, linear, access, user, &leaf, out)
                      : guest_tables_walk(mmu, pae, (uint32_t)linear, access, user, &leaf, out);
-    if (!pae && SIM_UNLIKELY(mmu->directory == NULL) && guest_is_ram(mmu, leaf.tables[0])) {
+    if (!pae && SIM_UNLIKELY(mmu->directory == NULL) && mmu->smep_bit == 0 &&
+        guest_is_ram(mmu, leaf.tables[0])) {
         mmu->directory = (const uint32_t *)(const void *)guest_frame_bytes(mmu, leaf.tables[0]);
     }
     out->references = count_references(mmu, &leaf, found);
@@ -635,6 +638,7 @@ struct guest_mmu *guest_mmu_copy(const struct guest_mmu *mmu, struct vm_memory *
     copy->registers = mmu->registers;
     copy->format = mmu->format;
     copy->reserved = mmu->reserved;
+    copy->smep_bit = mmu->smep_bit;
     copy->fetch_error = mmu->fetch_error;
     copy->large_bit = mmu->large_bit;
     copy->global_bit = mmu->global_bit;

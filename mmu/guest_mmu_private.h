@@ -24,7 +24,8 @@
 #define CR4_PSE       (1u << 4)
 #define CR4_PAE       (1u << 5)
 #define CR4_PGE       (1u << 7)
-#define CR4_OF_PAGING (CR4_PSE | CR4_PAE | CR4_PGE)
+#define CR4_SMEP      (1u << 20)
+#define CR4_OF_PAGING (CR4_PSE | CR4_PAE | CR4_PGE | CR4_SMEP)
 
 /* Flags of guest entries of both formats (SDM Vol. 3, "32-Bit Paging" and "PAE Paging"). */
 #define ENTRY_PRESENT    (1u << 0)
@@ -133,7 +134,8 @@ struct guest_mmu {
         uint64_t table, large, small, huge;
     } reserved;
     uint32_t large_bit, global_bit;
-    uint32_t fetch_error; /* ERROR_FETCH with execute-disable, else 0 */
+    uint32_t smep_bit;    /* ENTRY_USER with SMEP, else 0 */
+    uint32_t fetch_error; /* ERROR_FETCH with execute-disable or SMEP, else 0 */
     const uint32_t
         *directory; /* of two-level tables, once a walk has found it in RAM; NULL: not yet */
     /* By a hash of 4 MiB of linear addresses: the TLB may hold parts of a large page there. */

@@ -44,7 +44,7 @@ static inline struct guest_reserved guest_reserved_bits(const struct guest_mmu *
         if (mmu->format == GUEST_FORMAT_FOUR_LEVEL) {
             high &= ENTRY_ADDRESS | ENTRY_NO_EXECUTE;
         }
-        if (mmu->fetch_error != 0) {
+        if ((mmu->registers.efer & GUEST_EFER_NXE) != 0) {
             high &= ~ENTRY_NO_EXECUTE;
         }
         return (struct guest_reserved){high, high | 0x1fe000 | pat_large, high | pat_small,
@@ -102,6 +102,13 @@ static inline bool guest_allows(const struct guest_mmu *mmu, uint32_t rights, bo
         needed |= ENTRY_WRITE;
     }
     return (rights & needed) == needed;
+}
+
+/* Whether execute-disable or SMEP forbids a fetch from a page. `all` and `any` are its entries, combined by AND and by OR. */
+static inline bool guest_forbids_fetch(const struct guest_mmu *mmu, uint64_t all, uint64_t any,
+                                       bool user)
+{
+    return (any & ENTRY_NO_EXECUTE) != 0 || ((all & mmu->smep_bit) != 0 && !user);
 }
 
 /* The bits of a page fault's error code that describe the access. */
@@ -167,7 +174,7 @@ static inline __attribute__((always_inline)) bool guest_tables_walk(
     }
     leaf->own = (uint32_t)entry & (ENTRY_WRITE | ENTRY_USER);
     leaf->rights = leaf->way & leaf->own;
-    bool no_execute = ((above | entry) & ENTRY_NO_EXECUTE) != 0;
+    bool no_execute = guest_forbids_fetch(mmu, leaf->rights, above | entry, user);
     leaf->state |= no_execute ? TLB_NO_EXECUTE : 0;
     if (SIM_UNLIKELY(!guest_allows(mmu, leaf->rights, write, user) ||
                      (no_execute && access == GUEST_EXECUTE))) {
@@ -213,7 +220,7 @@ static inline bool guest_tables_walk_four(struct guest_mmu *mmu, uint64_t linear
         all &= entry;
         any |= entry;
     }
-    bool no_execute = (any & ENTRY_NO_EXECUTE) != 0;
+    bool no_execute = guest_forbids_fetch(mmu, all, any, user);
     leaf->rights = (uint32_t)all & (ENTRY_WRITE | ENTRY_USER);
     if (SIM_UNLIKELY(!guest_allows(mmu, leaf->rights, write, user) ||
                      (no_execute && access == GUEST_EXECUTE))) {

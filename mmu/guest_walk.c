@@ -143,15 +143,18 @@ static bool judge_rights(struct walker *walker, const struct way *way)
 {
     bool checks_write = walker->access == GUEST_WRITE &&
                         (walker->user || (walker->mmu->registers.cr0 & CR0_WP) != 0);
+    bool meets_smep = walker->access == GUEST_EXECUTE && !walker->user &&
+                      (walker->mmu->registers.cr4 & CR4_SMEP) != 0;
     for (uint32_t i = 0; i < way->count; i++) {
         uint64_t entry = way->entries[i];
+        meets_smep &= (entry & ENTRY_USER) != 0;
         if ((walker->user && (entry & ENTRY_USER) == 0) ||
             (checks_write && (entry & ENTRY_WRITE) == 0) ||
             (walker->access == GUEST_EXECUTE && (entry & ENTRY_NO_EXECUTE) != 0)) {
             return refuse(walker, ERROR_PRESENT);
         }
     }
-    return true;
+    return !meets_smep || refuse(walker, ERROR_PRESENT);
 }
 
 /* Reads from the table of level `top` down to the leaf. False: an entry ends the walk. */

@@ -5,6 +5,8 @@
 #define LEVELS_MAX 4u
 /* The low bits that an entry of PAE's pointer table reserves. */
 #define POINTER_RESERVED 0x1e6u
+/* The low bits that AMD reserves in an entry of the fourth level. */
+#define TOP_RESERVED (ENTRY_LARGE | ENTRY_GLOBAL)
 
 /* A walk through tables of any format, one entry at a time. */
 struct descent {
@@ -79,7 +81,8 @@ static SIM_INLINE bool step(struct guest_mmu *mmu, struct descent *descent, uint
 
     const bool is_pointer = level == 3 && mode->format == GUEST_FORMAT_PAE;
     const bool is_large = (level == 2 || level == 3) && (entry & mode->large_bit) != 0;
-    const uint64_t reserved = level == 1 ? mode->reserved.small
+    const uint64_t reserved = level == 1   ? mode->reserved.small
+                              : level == 4 ? mode->reserved.table | TOP_RESERVED
                               : is_pointer
                                   ? mode->reserved.table | ENTRY_NO_EXECUTE | POINTER_RESERVED
                               : !is_large  ? mode->reserved.table | mode->large_bit
@@ -123,7 +126,8 @@ static SIM_INLINE bool finish(struct guest_mmu *mmu, struct descent *descent,
 {
     const bool writes = access == GUEST_WRITE;
     if (!guest_allows(descent->mode, (uint32_t)descent->all, writes, user) ||
-        (access == GUEST_EXECUTE && (descent->any & ENTRY_NO_EXECUTE) != 0)) {
+        (access == GUEST_EXECUTE &&
+         guest_forbids_fetch(descent->mode, descent->all, descent->any, user))) {
         descent->error = ERROR_PRESENT;
         return false;
     }
@@ -159,8 +163,7 @@ static bool walk_nested_tables(struct guest_mmu *mmu, uint64_t address, enum gue
     }
 
     out->gpa.v = address;
-    out->error_code = nested->error | guest_error(mmu->host, access, true) |
-                      (access == GUEST_EXECUTE ? ERROR_FETCH : 0);
+    out->error_code = nested->error | guest_error(mmu->host, access, true);
     return false;
 }
 
@@ -189,7 +192,8 @@ static enum guest_mmu_answer walk_guest_tables(struct guest_mmu *mmu, uint64_t l
     leaf->frame = guest.next >> MMU_PAGE_SHIFT;
     leaf->rights = (uint32_t)guest.all & (ENTRY_WRITE | ENTRY_USER);
     leaf->dirty = (leaf_entry(&guest) & ENTRY_DIRTY) != 0;
-    leaf->state = guest.size | ((guest.any & ENTRY_NO_EXECUTE) != 0 ? TLB_NO_EXECUTE : 0) |
+    leaf->state = guest.size |
+                  (guest_forbids_fetch(mmu, guest.all, guest.any, user) ? TLB_NO_EXECUTE : 0) |
                   ((leaf_entry(&guest) & mmu->global_bit) != 0 ? TLB_GLOBAL : 0);
     return GUEST_MMU_READY;
 }

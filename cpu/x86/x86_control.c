@@ -98,6 +98,9 @@ bool x86_sti(struct x86 *cpu)
     (X86_CR0_PE | X86_CR0_MP | X86_CR0_EM | X86_CR0_TS | X86_CR0_ET | X86_CR0_NE | X86_CR0_WP |    \
      X86_CR0_AM | X86_CR0_NW | X86_CR0_CD | X86_CR0_PG)
 
+#define CR4_SMEP      (1u << 20)
+#define CR4_OF_PAGING (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE | CR4_SMEP)
+
 /* CR4's bits come with the features that they switch on. */
 static uint32_t cr4_defined(const struct x86 *cpu)
 {
@@ -115,6 +118,7 @@ static uint32_t cr4_defined(const struct x86 *cpu)
         {X86_HAS_FXSR, X86_CR4_OSFXSR},
         {X86_HAS_SSE, X86_CR4_OSXMMEXCPT},
         {X86_HAS_XSAVE, X86_CR4_OSXSAVE},
+        {X86_HAS_SVM, CR4_SMEP},
     };
     uint32_t defined = 0;
     for (uint32_t i = 0; i < sizeof bits / sizeof *bits; i++) {
@@ -187,7 +191,7 @@ static bool write_cr4(struct x86 *cpu, uint32_t value)
     if (!svm_allows(cpu, SVM_WRITE_CR + 4)) {
         return false;
     }
-    if ((value ^ cpu->cr4) & (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE)) {
+    if ((value ^ cpu->cr4) & CR4_OF_PAGING) {
         return set_paging(cpu, cpu->cr0, cpu->cr3, value, cpu->msr_efer);
     }
     cpu->cr4 = value;

@@ -186,6 +186,7 @@ static uint32_t text_at(const char *text, size_t at)
 /* Leaf 7, EBX */
 #define HAS_BMI1 (1u << 3)
 #define HAS_AVX2 (1u << 5)
+#define HAS_SMEP (1u << 7)
 #define HAS_BMI2 (1u << 8)
 #define HAS_SHA  (1u << 29)
 
@@ -205,6 +206,7 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model,
                          X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA | X86_HAS_SVM;
     uint32_t of_leaf_7 = (model->features & X86_HAS_BMI ? HAS_BMI1 | HAS_BMI2 : 0) |
                          (model->features & X86_HAS_AVX ? HAS_AVX2 : 0) |
+                         (model->features & X86_HAS_SVM ? HAS_SMEP : 0) |
                          (model->features & X86_HAS_SHA ? HAS_SHA : 0);
     switch (question.leaf) {
     case 0:

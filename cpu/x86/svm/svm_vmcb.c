@@ -157,6 +157,9 @@ void svm_load_others(struct x86 *cpu, const struct vmcb_state *state)
 
 /* ---- APM Vol. 2, 15.5.1, "Canonicalization and Consistency Checks" ---- */
 
+/* The port map occupies three pages, but the processor reads only one byte of the third. */
+#define PORT_MAP_USED_BYTES (VMCB_PORT_MAP_BYTES - MMU_PAGE_BYTES + 1)
+
 /* Returns whether a permission map ends below the highest physical address. */
 static bool is_legal_map(uint64_t address, uint32_t bytes)
 {
@@ -170,7 +173,7 @@ bool svm_is_legal_control(const struct x86 *cpu, const struct vmcb_control *cont
         return false;
     }
     return control->asid != 0 && (control->intercepts[SVM_VMRUN / 8] >> SVM_VMRUN % 8 & 1) != 0 &&
-           is_legal_map(control->port_map, VMCB_PORT_MAP_BYTES) &&
+           is_legal_map(control->port_map, PORT_MAP_USED_BYTES) &&
            is_legal_map(control->msr_map, VMCB_MSR_MAP_BYTES);
 }
 

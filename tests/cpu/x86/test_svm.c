@@ -183,6 +183,22 @@ Test(svm, an_illegal_control_block_runs_nothing)
     machine_close(&h.machine);
 }
 
+Test(svm, a_permission_map_has_to_end_below_the_last_address)
+{
+    const struct {
+        uint64_t port_pages, msr_pages; /* before the end of the physical addresses */
+        int64_t code;
+    } rows[] = {{3, 3, 0x78}, {2, 3, -1}, {3, 2, -1}};
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct hypervisor h;
+        OPEN(&h, halts);
+        h.vmcb.control.port_map = BIT(GUEST_ADDRESS_BITS) - rows[i].port_pages * MMU_PAGE_BYTES;
+        h.vmcb.control.msr_map = BIT(GUEST_ADDRESS_BITS) - rows[i].msr_pages * MMU_PAGE_BYTES;
+        cr_expect_eq(hypervisor_run(&h), rows[i].code, "row %zu", i);
+        machine_close(&h.machine);
+    }
+}
+
 /* ---- events ---- */
 
 GUEST(enables_interrupts, "nop; sti; nop; nop");
@@ -334,6 +350,61 @@ Test(svm, a_nested_fault_says_why)
         cr_expect_eq(hypervisor_run(&h), 0x400, "row %zu", i);
         cr_expect_eq(h.vmcb.control.exit_info1, rows[i].info, "row %zu", i);
         cr_expect_eq(h.vmcb.control.exit_info2, rows[i].page, "row %zu", i);
+        machine_close(&h.machine);
+    }
+}
+
+Test(svm, the_top_level_reserves_the_global_bit)
+{
+    struct hypervisor h;
+    OPEN(&h, halts);
+    long_machine_poke(&h.machine, HYPERVISOR_TABLES,
+                      hypervisor_peek(&h, HYPERVISOR_TABLES) | BIT(8));
+    cr_expect_eq(hypervisor_run(&h), 0x400);
+    cr_expect_eq(h.vmcb.control.exit_info1, BIT(33) | 0xf);
+    machine_close(&h.machine);
+}
+
+#define SMEP BIT(20)
+
+/* Clears the user flag of the hypervisor's code, or sets it. The guest has the same tables. */
+static void give_code_to_users(struct hypervisor *h, bool is_given)
+{
+    const uint64_t top = hypervisor_peek(h, LONG_TABLES);
+    long_machine_poke(&h->machine, LONG_TABLES, is_given ? top | 4 : top & ~UINT64_C(4));
+}
+
+Test(svm, a_nested_fault_names_a_fetch_only_if_the_host_can_forbid_one)
+{
+    for (uint32_t has_smep = 0; has_smep < 2; has_smep++) {
+        struct hypervisor h;
+        OPEN(&h, halts);
+        struct x86 *cpu = h.machine.cpu;
+        give_code_to_users(&h, false);
+        cr_assert(x86_write_efer(cpu, cpu->msr_efer & ~(uint64_t)X86_EFER_NXE));
+        cr_assert(x86_write_control(cpu, 4, cpu->cr4 | (has_smep ? SMEP : 0)));
+
+        long_machine_poke(&h.machine, HYPERVISOR_LEAF(PROGRAM_AT), 0);
+        cr_expect_eq(hypervisor_run(&h), 0x400);
+        cr_expect_eq(h.vmcb.control.exit_info1, BIT(32) | (has_smep ? 0x14 : 0x04));
+        machine_close(&h.machine);
+    }
+}
+
+Test(svm, smep_keeps_a_supervisor_from_running_the_code_of_users)
+{
+    for (uint32_t row = 0; row < 8; row++) {
+        const bool has_smep = row & 1, is_of_users = row & 2, has_nested_tables = row & 4;
+        struct hypervisor h;
+        OPEN(&h, halts);
+        hypervisor_intercept(&h, SVM_EXCEPTION + X86_PAGE);
+        give_code_to_users(&h, is_of_users);
+        h.vmcb.state.cr4 |= has_smep ? SMEP : 0;
+        h.vmcb.control.nested_paging = has_nested_tables;
+
+        const bool faults = has_smep && is_of_users;
+        cr_expect_eq(hypervisor_run(&h), faults ? 0x4e : 0x78, "row %u", row);
+        cr_expect_eq(h.vmcb.control.exit_info1, faults ? 0x11 : 0, "row %u", row);
         machine_close(&h.machine);
     }
 }
