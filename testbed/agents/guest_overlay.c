@@ -10,6 +10,7 @@ enum { LINUX_MOUNT = 165, LINUX_SWAPON = 167, LINUX_FSCONFIG = 431 };
 /* The registers of a system call's fourth and fifth argument. */
 enum { FOURTH_ARGUMENT = 10, FIFTH_ARGUMENT = 8 };
 
+#define REMOUNT       0x20U /* MS_REMOUNT */
 #define UPPER_LAYER   "upperdir"
 #define OPTIONS_BYTES 4096U
 
@@ -24,7 +25,9 @@ static uint64_t upper_layer_of(const struct x86_thread *on)
         return strcmp(text, UPPER_LAYER) == 0 ? on->general[FOURTH_ARGUMENT] : 0;
     }
 
-    const char *option = strstr(text, UPPER_LAYER "=");
+    /* A remount repeats the options of layers that exist, as systemd does for the root at a shutdown. */
+    const bool is_remount = (on->general[FOURTH_ARGUMENT] & REMOUNT) != 0;
+    const char *option = is_remount ? NULL : strstr(text, UPPER_LAYER "=");
     return option != NULL ? address + (uint64_t)(option - text) + strlen(UPPER_LAYER "=") : 0;
 }
 

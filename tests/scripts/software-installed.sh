@@ -37,6 +37,9 @@ expect_run 0 layered.yaml --set 'expect=[uses.value == 0]'
 expect_guest_caveats 'missing-module/rtnl-link-bond overlay-root/layers overlay-root/swap'
 expect_run 0 layered.yaml --set 'expect=[uses.value == 2]' --set 'timeline.uses.exec.run=sh /uses /data/it'
 expect_guest_caveats missing-module/rtnl-link-bond
+# At a shutdown, systemd remounts the root with the options that it has. That adds no layers.
+expect_run 0 layered.yaml --set 'timeline.uses.exec.run=mount -o remount,upperdir=/var/lib /; ip link add b type bond'
+expect_guest_caveats missing-module/rtnl-link-bond
 
 cat >plain.yaml <<'END'
 nodes: {node1: {memory: 1GiB, disks: [4GiB]}}
