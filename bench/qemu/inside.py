@@ -18,7 +18,7 @@ SMALL = ["100Mbit", "300Mbit", "loss-0.1", "loss-1", "multifd-2", "multifd-8"]
 
 
 def scenario_of(case: Case, image: Path) -> dict[str, Any]:
-    """Returns the template `qemu` with the case's guest, link and settings."""
+    """Returns the template `qemu` with TCG, and the case's guest, link and settings."""
     (guest,) = case.guests
     qemu = {
         # With TCG, QEMU 7.2 loses writes if the guest's memory is a multiple of 256 KiB.
@@ -37,7 +37,8 @@ def scenario_of(case: Case, image: Path) -> dict[str, Any]:
         "networks": {"lan": {"rate": f"{case.link_bps:.0f}bit/s", "delay": "20us"}},
         "images": {"host": {"files": [{"from": str(TEMPLATES / "qemu-manager.py"), "to": "/qemu-manager.py"},
                                       {"from": str(image), "to": "/guest"}]}},
-        "vms": {"host1..host2": {"memory": f"{guest.memory_mib + 256}MiB", "guest": {"services": {"qemu": qemu}}}},
+        "vms": {"host1..host2": {"memory": f"{guest.memory_mib + 256}MiB",
+                                 "guest": {"kvm": False, "services": {"qemu": qemu}}}},
         "timeline": loss,
         "expect": ["guest.migration.outcome == succeeded"],
     }

@@ -41,7 +41,7 @@ def scenario_of(case: Case, image: Path) -> dict[str, Any]:
                                            {"from": str(image), "to": "/guest"}]
     (hosts,) = scenario["vms"].values()
     hosts["memory"] = f"{guest.memory_mib + 256}MiB"
-    hosts["guest"].update(kvm=True, clock=HOST_CLOCK)
+    hosts["guest"].update(clock=HOST_CLOCK)
     hosts["guest"]["services"]["qemu"].update(qemu)
     scenario["timeline"][0]["delay"] = scenario["end"]["then"] = UNDISTURBED
     scenario["expect"] = ["guest.migration.outcome == succeeded"]

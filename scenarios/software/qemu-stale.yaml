@@ -14,6 +14,6 @@ vms:
         qemu:
           run: >
             exec python3 -S /qemu-manager.py
-            $qemu -accel tcg,tb-size=8 -nodefaults -display none -no-reboot
+            $qemu -accel $accel -nodefaults -display none -no-reboot
             -m 4104k -kernel /checker -append "pages=64 pause=0" -serial stdio
           env: {POSTCOPY_AFTER: "1", LIMIT_SECONDS: "2", PARAMETERS: '{"downtime-limit": 300}'}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=orrery.schema.json
 # A real QEMU migrates a guest that checks its memory
 #
-# Two VMs play the hosts. In each, qemu-manager.py runs Debian's QEMU and drives its monitor.
+# Two VMs play the hosts. In each, qemu-manager.py runs Debian's QEMU with KVM, and drives its monitor.
 # docs/guides/testing/qemu.md lists the manager's settings, and shows how to use your own QEMU or guest.
 #     orrery image qemu.yaml && orrery run qemu.yaml --cell mode=pre-copy
 #     orrery fuzz qemu.yaml
@@ -29,12 +29,13 @@ vms:
     nics: [lan]
     guest:
       image: host
+      kvm: true                         # The host has /dev/kvm, even if your machine has none.
       services:
         qemu:
-          # With TCG, QEMU 7.2 loses writes if the guest's memory is a multiple of 256 KiB.
+          # With `-accel tcg`, QEMU 7.2 would lose writes if the guest's memory were a multiple of 256 KiB.
           run: >
             exec python3 -S /qemu-manager.py
-            qemu-system-x86_64 -accel tcg,tb-size=8 -nodefaults -display none -no-reboot
+            qemu-system-x86_64 -accel kvm -nodefaults -display none -no-reboot
             -m 4104k -kernel /checker -append "pages=64 pause=20" -serial stdio
           ready: netstat -ltn | grep -q :7000
           env:

@@ -10,19 +10,28 @@ cd "$scratch" || exit 1
 expect_exit 0 "$orrery" new qemu
 build_images qemu.yaml
 
-# The guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
+# Under KVM the guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
 expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
-    guest.migration.outcome == succeeded, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
+    guest.migration.outcome == succeeded, guest.migration.rounds > 1, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
 
-# The same under KVM, whose log of dirty pages comes from the nested page tables.
-sed 's/-accel tcg[^ ]*/-accel kvm/; s/^      image: host$/&\n      kvm: true/' qemu.yaml >kvm.yaml
-build_images kvm.yaml
-expect_exit 0 "$orrery" run kvm.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2,
-    guest.migration.outcome == succeeded, guest.migration.rounds > 1]'
+# Another hypervisor reports its own migration, and loses writes without its final round.
+own=$root/scenarios/software/own-hypervisor.yaml
+build_images "$own"
+expect_exit 0 "$orrery" run "$own" --cell final=true --set 'expect=[guest.holder == host2, guest.migration.pages-sent == 17]'
+expect_exit 5 "$orrery" run "$own" --cell final=false
+expect_said 'memory is intact'
 
 is_long 'the other modes, and the known bugs in a second image' || exit 0
 build_images "$root/scenarios/software/qemu-order.yaml"
 expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
+
+# The template also works with TCG, and with two processors in each host and in its guest.
+sed 's/-accel kvm/-accel tcg,tb-size=8/; /^      kvm: true/d' qemu.yaml >tcg.yaml
+sed 's/-accel kvm/& -smp 2/; s/^    memory: 256MiB/&\n    vcpus: 2/' qemu.yaml >two.yaml
+build_images tcg.yaml two.yaml
+for file in tcg.yaml two.yaml; do
+    expect_exit 0 "$orrery" run $file --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.migration.rounds > 1]'
+done
 
 # Reads a timeline. The bug must fail with the words, and the control must pass with the guest on the host.
 compare() { # NAME BUG CONTROL WORDS HOST
