@@ -65,8 +65,16 @@ timeline:
     as: move
     exec:
       vm: host1
-      run: virsh -q "migrate-setmaxdowntime guest 20; migrate --live --p2p $options guest qemu+tcp://host2/system"
-      timeout: 2min
+      run: |
+        migrate='migrate --live --p2p guest qemu+tcp://host2/system'
+        virsh -q "migrate-setmaxdowntime guest 20; $$migrate $options" && exit
+        # libvirt leaves it to its user to resume a post-copy whose connection has broken.
+        while { virsh domstate guest --reason || echo post-copy; } | grep -q post-copy; do
+            virsh -q "$$migrate --postcopy --postcopy-resume" && exit
+            sleep 5
+        done
+        exit 1
+      timeout: 10min
 end: {when: writes.end, at-most: 15min}
 expect: [writes.lost == 0]
 report: [guest.migration.outcome, guest.migration.downtime, guest.migration.total-time]
