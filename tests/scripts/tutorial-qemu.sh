@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the tutorial in which a real QEMU migrates under faults.
+# Follows the tutorial in which a real QEMU with KVM migrates under faults.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/tutorial.sh
@@ -16,7 +16,7 @@ grep -q '>The migration of guest from host1 to host2 took' migration.html || fai
 mkdir "$scratch/readme" && cd "$scratch/readme" || exit 1
 expect_exit 5 bash -ec "$(grep -E '^orrery (image|fuzz) ' "$root/README.md")"
 # shellcheck disable=SC2016 # the backquotes are Markdown
-mapfile -t quoted < <(sed -n '/^FAIL /,/^```/{/^```/!p}' "$root/README.md")
+mapfile -t quoted < <(sed -n '/^orrery fuzz /,$p' "$root/README.md" | sed -n '/^FAIL /,/^```/{/^```/q;p}')
 [[ ${#quoted[@]} -gt 0 ]] || fail 'README.md quotes no finding'
 for line in "${quoted[@]}"; do
     expect_quoted "$line"
