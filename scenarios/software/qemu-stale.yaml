@@ -4,12 +4,14 @@ extends: hunt/qemu.yaml
 name: post-copy brings the pages that the guest wrote during pre-copy
 vary:
   mode: {pre-copy: null, multifd: null}
+  accel: {kvm: null}
   qemu: {sid: /usr/local/bin/qemu-system-x86_64, backports: /usr/bin/qemu-system-x86_64}
 images:
   host: {debian: [qemu-system-x86/bookworm-backports, python3]}
 vms:
   host1..host2:
     guest:
+      kvm: false
       services:
         qemu:
           run: >

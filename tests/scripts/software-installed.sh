@@ -38,7 +38,7 @@ expect_guest_caveats 'missing-module/rtnl-link-bond overlay-root/layers overlay-
 expect_run 0 layered.yaml --set 'expect=[uses.value == 2]' --set 'timeline.uses.exec.run=sh /uses /data/it'
 expect_guest_caveats missing-module/rtnl-link-bond
 # At a shutdown, systemd remounts the root with the options that it has. That adds no layers.
-expect_run 0 layered.yaml --set 'timeline.uses.exec.run=mount -o remount,upperdir=/var/lib /; ip link add b type bond'
+expect_run 0 layered.yaml --set 'timeline.uses.exec.run=mount -t overlay -o remount,upperdir=/var/lib overlay /; ip link add b type bond'
 expect_guest_caveats missing-module/rtnl-link-bond
 
 cat >plain.yaml <<'END'
