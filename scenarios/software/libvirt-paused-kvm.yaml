@@ -1,4 +1,5 @@
 # This is libvirt-paused.yaml under KVM, with the guest's disk on the SAN.
+# Here the guest goes on at the source after half a minute, so both cells should pass.
 extends: ../templates/kvm.yaml
 name: libvirt leaves a KVM guest paused
 vary:
