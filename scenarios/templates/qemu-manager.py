@@ -105,6 +105,7 @@ class Qemu:
         self.answers: dict[int, dict] = {}
         self.commands = self.signs_of_life = 0
         self.runs = self.has_run = self.has_ended = self.is_killed = False
+        self.is_receiving = "-incoming" in options  # Such a QEMU exits if its migration fails.
         self.monitor, its_monitor = socket.socketpair()
         output, its_output = socket.socketpair()
         with its_monitor, its_output:
@@ -173,6 +174,7 @@ class Qemu:
         elif event == "MIGRATION" and (self.status, message["data"]["status"]) != ("postcopy-paused", "setup"):
             # QEMU 7.2 says "setup" after migrate-recover, although it stays paused.
             self.status = message["data"]["status"]
+            self.is_receiving &= self.status != "completed"
             self.events.append(self.status)
             print(f"migration: {self.status}")
         elif event == "MIGRATION_PASS" and message["data"]["pass"] > 1:
@@ -193,10 +195,13 @@ class Qemu:
 
     def on_exit(self) -> None:
         code = os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
+        has_guest = self.has_run and not self.is_receiving and (self.runs or self.status != "completed")
         self.has_ended = True
         self.set_running(False)
         if code < 0 and not self.is_killed:
             check(False, f"QEMU does not crash in the migration state {self.status}", signal.Signals(-code).name)
+        elif has_guest and not self.is_killed:
+            check(False, "QEMU does not exit while it has the guest", f"status {code} after: {self.complaint}")
 
 
 # ---- the source ----

@@ -25,6 +25,16 @@ is_long 'the other modes, and the known bugs in a second image' || exit 0
 build_images "$root/scenarios/software/qemu-order.yaml"
 expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
 
+# A QEMU that exits has lost the guest, unless its service or its host ends with it.
+during_pre_copy() { # STATUS ACTION
+    printf '%s\n' 'extends: qemu.yaml' "timeline: [{when: guest.migration.step == pre-copy, delay: 50ms, $2}]" 'end: {then: 1s}' >ends.yaml
+    expect_exit "$1" "$orrery" run ends.yaml --cell mode=pre-copy
+}
+during_pre_copy 5 'exec: {vm: host1, run: pidof qemu-system-x86_64 | xargs kill}'
+expect_said 'QEMU does not exit while it has the guest'
+during_pre_copy 0 'fault: {machine: host1, service: qemu, kill: true, for: 100ms}'
+during_pre_copy 0 'fault: {connection: {from: host1, to: host2, port: 4444}, tcp-reset: true, for: 1ms}'
+
 # The template also works with TCG, and with two processors in each host and in its guest.
 sed 's/-accel kvm/-accel tcg,tb-size=8/; /^      kvm: true/d' qemu.yaml >tcg.yaml
 sed 's/-accel kvm/& -smp 2/; s/^    memory: 256MiB/&\n    vcpus: 2/' qemu.yaml >two.yaml
