@@ -302,15 +302,20 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
                           "the first disk of a guest with an image is /data, and needs 16MiB");
     }
 
-    if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
+    if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MODULES_MEMORY_MIN &&
+        guest->has_kvm) {
+        diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
+                          "a guest with `kvm` needs at least 128MiB");
+    } else if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MEMORY_MIN) {
         diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                           "a guest with an image needs at least 96MiB");
     } else if (vm->startup_bytes != QUANTITY_ABSENT && vm->startup_bytes < MODULES_MEMORY_MIN &&
                guest->image != NULL && scenario_image_has_modules(guest->image)) {
         diagnostics_error(diagnostics, loader_place(vm->source, "memory"),
                           "a guest whose image has %s needs at least 128MiB",
-                          guest->image->is_as_installed ? "`as-installed`"
-                                                        : "`modules` or the generic kernel");
+                          guest->image->is_as_installed
+                              ? "`as-installed`"
+                              : "`modules`, the generic kernel or another guest with `kvm`");
     }
 }
 
