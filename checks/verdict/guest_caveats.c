@@ -56,7 +56,8 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
                    is_as_installed ? "" : "`as-installed` and ");
         return CAVEAT_OVERLAY_ROOT;
     case GUEST_CRASHED_DOMAIN:
-        report_add(clause, "%s panicked or reset itself on %s (see `survives`)", seen->name, vm);
+        report_add(clause, "%s panicked, reset itself or lost its QEMU on %s (see `survives`)",
+                   seen->name, vm);
         return CAVEAT_CRASHED_DOMAIN;
     case GUEST_ONLY_SERVES:
     case GUEST_HAS_CLIENT:

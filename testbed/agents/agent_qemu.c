@@ -22,7 +22,11 @@ struct agent_qemu {
     struct agent_domain *domain; /* NULL until it has told its name, and after its end. */
     json_int_t memory_bytes;
     bool runs;
-    bool has_state; /* It has run the guest, or waited for it. Otherwise it would boot it. */
+    bool has_state;    /* It has run the guest, or waited for it. Otherwise it would boot it. */
+    bool is_shut_down; /* It has announced its end, which is therefore no crash. */
+    /* Its service, or NULL, and the `kills` of that when the guest last began to run. */
+    const struct agent_service *service;
+    uint32_t kills;
 };
 
 /* A resource that has a `domain`, and its migration. */
@@ -31,6 +35,7 @@ struct agent_domain {
     const struct agent_qemu *destination; /* May be NULL. */
     json_int_t port;                      /* On which the destination listens, or 0. */
     bool has_run;
+    bool is_destroyed; /* A QEMU has ended while it ran the guest, which has not run since. */
     struct observed_migration {
         const struct agent_qemu *source; /* NULL unless a migration is in progress. */
         enum reported_step step;
@@ -259,7 +264,10 @@ static void set_running(struct agent_qemu *qemu, bool runs, const json_t *servic
 
     if (!qemu->has_state && domain->has_run) {
         report_failure(qemu, "was booted anew", false);
+    } else if (runs && domain->is_destroyed) {
+        report_failure(qemu, "ended with its QEMU and went on from an older state", false);
     }
+    domain->is_destroyed &= !runs;
     qemu->has_state = domain->has_run = true;
     qemu->runs = runs;
     if (runs) {
@@ -276,6 +284,8 @@ static void set_running(struct agent_qemu *qemu, bool runs, const json_t *servic
     }
     const bool has_service = json_is_integer(service) &&
                              (uint64_t)json_integer_value(service) < agent->vm->guest.program_count;
+    qemu->service = has_service ? &agent->services[json_integer_value(service)] : NULL;
+    qemu->kills = has_service ? qemu->service->kills : 0;
     const int64_t values[] = {domain - agent->all->domains, runs,
                               has_service ? json_integer_value(service) : -1};
     agents_say(agent->all, GUEST_RESOURCE, agent->origin, values, domain->resource->name);
@@ -311,10 +321,25 @@ static void forget(struct agent_qemu *qemu)
     *qemu = (struct agent_qemu){0};
 }
 
+/* Notes that a QEMU has ended while its guest ran. The oracle `survival` learns of that only when the
+ * guest runs again, because a host that shuts down, or a service that is killed, ends after its QEMU. */
+static void note_destruction(const struct agent_qemu *qemu)
+{
+    const struct scenario_resource *resource = qemu->domain->resource;
+    const bool is_killed = qemu->service != NULL && qemu->service->kills != qemu->kills;
+    qemu->domain->is_destroyed = true;
+    if (resource->survives_ns <= 0 && !qemu->is_shut_down && !is_killed) {
+        agent_observe(qemu->agent, GUEST_CRASHED_DOMAIN, resource->name);
+    }
+}
+
 static void hear_end(struct agent_qemu *qemu)
 {
     struct agent_domain *domain = qemu->domain;
     log_event(qemu, "ended", "");
+    if (qemu->runs) {
+        note_destruction(qemu);
+    }
     set_running(qemu, false, NULL);
     if (qemu == domain->move.source && domain->move.has_arrived && domain->destination != NULL) {
         end_migration(domain, "succeeded", "");
@@ -336,6 +361,7 @@ static void hear_event(struct agent_qemu *qemu, const json_t *line, const json_t
     if (!is(event, "MIGRATION_PASS")) {
         log_event(qemu, event, agent_text_of(data, is_status ? "status" : "reason"));
     }
+    qemu->is_shut_down = is(event, "SHUTDOWN") || (qemu->is_shut_down && !is(event, "RESUME"));
     if (is_status) {
         hear_status(qemu, agent_text_of(data, "status"));
     } else if (is(event, "STOP") || is(event, "SUSPEND")) {

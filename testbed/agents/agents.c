@@ -251,8 +251,10 @@ static void note_taken(struct agent *agent, const struct agent_order *order, str
     } else if (order->verb == AGENT_CONFIGURE) {
         container_partitions_note_taken(agent);
     } else if (order->verb == AGENT_HOLD) {
-        agent->services[order->number].holds &= ~(uint32_t)AGENT_KILLED;
-        agent->services[order->number].is_told = true;
+        struct agent_service *service = &agent->services[order->number];
+        service->kills += (service->holds & AGENT_KILLED) != 0;
+        service->holds &= ~(uint32_t)AGENT_KILLED;
+        service->is_told = true;
     } else if (order->verb == AGENT_CANCEL) {
         agent->cancelled_count--;
     } else if (order->verb == AGENT_FEED) {

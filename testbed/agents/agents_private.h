@@ -24,6 +24,7 @@
 
 struct agent_service {
     uint32_t holds;
+    uint32_t kills;    /* How many orders to kill the service the guest has received. */
     bool is_told;      /* The guest has received the current `holds`. */
     bool waits;        /* The service waits for other services before its first start. */
     bool is_probed;    /* The service has started, and its `ready` has not yet succeeded. */

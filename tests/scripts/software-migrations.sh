@@ -24,7 +24,7 @@ mistakes() {
 }
 END
 cat >root/qmp <<'END'
-says() { orrery-report "{\"orrery_qemu\": 0, \"says\": $1}"; }
+says() { orrery-report "{\"orrery_qemu\": 0, \"service\": ${service:-null}, \"says\": $1}"; }
 answer() { says "{\"id\": $1, \"return\": {$2}}"; }
 event() { line="{\"event\": \"$1\", \"data\": {$2}}" && says "$line"; }
 sent() { answer "$line" "\"ram\": {\"normal\": $1, \"transferred\": $(($1 * 4096))}"; }
@@ -133,14 +133,38 @@ vary:
     panics: event GUEST_PANICKED
     resets: event RESET '"reason":"guest-reset"'
     boots: says null; . /qmp; event RESUME
+    reverts: says null; . /qmp; awaits; event RESUME
+    restores: event STOP; says null; . /qmp; awaits; event RESUME
+    crashes: says null
+    quits: event SHUTDOWN; says null
     sleeps: event SUSPEND
     wakes: event SUSPEND; event WAKEUP
 END
-for row in 'panics inner panicked' 'resets inner reset itself' 'boots inner was booted anew' 'sleeps inner stopped'; do
+for row in 'panics inner panicked' 'resets inner reset itself' 'boots inner was booted anew' 'sleeps inner stopped' \
+    'reverts inner ended with its QEMU'; do
     expect_exit 5 "$orrery" run crashes.yaml --cell "then=${row%% *}"
     expect_said "${row#* }"
 done
-expect_exit 0 "$orrery" run crashes.yaml --cell then=wakes
-sed -i 's/, survives: 500ms//' crashes.yaml
-expect_exit 0 "$orrery" run crashes.yaml --cell then=panics
-expect_said 'inner panicked or reset itself'
+for cell in wakes restores; do
+    expect_exit 0 "$orrery" run crashes.yaml --cell then=$cell
+done
+
+# A QEMU may end with a service that a fault kills.
+cat >killed.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline:
+  - {when: each(a*.ready), exec: {vm: a1, run: service=0; . /qmp; event RESUME}, as: runs}
+  - {when: runs.end, fault: {machine: a1, kill: true, for: 1ms}}
+  - {when: runs.end, delay: 10ms, exec: {vm: a1, run: . /qmp; says null; . /qmp; awaits; event RESUME}}
+END
+expect_exit 0 "$orrery" run killed.yaml
+
+sed -i 's/, survives: 500ms//' crashes.yaml killed.yaml
+for cell in panics crashes; do
+    expect_exit 0 "$orrery" run crashes.yaml --cell then=$cell
+    expect_said 'inner panicked, reset itself or'
+done
+expect_exit 0 "$orrery" run crashes.yaml --cell then=quits
+! grep -q panicked out || fail "an announced end counts as a crash: $(<out)"
+expect_exit 0 "$orrery" run killed.yaml --strict

@@ -7,7 +7,8 @@
  *      may stay down, because the source has to go on without it.
  *  U3. If a host dies, or a fault kills the service of its hold, nothing is required until the next hold.
  *  U4. An interruption whose time is not up at the end leaves the oracle undecided.
- *  U5. A guest that panics, is reset or is booted anew has not survived, unless U3 holds. */
+ *  U5. A guest that panics, is reset or is booted anew has not survived, unless U3 holds. Nor has
+ *      one whose QEMU ended while it ran: it either goes on from an older state, or fails U2. */
 #include "base/min_max.h"
 #include "checks/judge/servers/holders.h"
 #include "checks/oracles/trackers/settling.h"
