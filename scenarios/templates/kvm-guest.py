@@ -15,7 +15,8 @@ import sys
 
 PAGES = 4096
 WORDS_PER_PAGE = 512
-LOG_BYTES = 256 * 1024
+BLOCK_BYTES = 4096  # Linux writes whole pages of its cache.
+SEARCH_BYTES = 64 * BLOCK_BYTES
 
 
 class Memory:
@@ -35,21 +36,31 @@ class Memory:
 
 
 class Log:
-    """Keeps lines at the beginning of the raw disk, followed by zeros."""
+    """Keeps each line in a block of its own on the raw disk, so that no later write repairs a lost one."""
 
     def __init__(self) -> None:
         self.disk = os.open("/dev/vda", os.O_RDWR | os.O_DSYNC)
-        self.end = len(self.read())
+        self.size = os.lseek(self.disk, 0, os.SEEK_END)
+        self.end = 0
+        self.read()
 
     def read(self) -> bytes:
+        """Returns all lines, and moves the end behind the last. It skips holes, and stops SEARCH_BYTES after the end."""
         os.posix_fadvise(self.disk, 0, 0, os.POSIX_FADV_DONTNEED)
-        return os.pread(self.disk, LOG_BYTES, 0).partition(b"\0")[0]
+        lines, offset = b"", 0
+        while offset < min(self.end + SEARCH_BYTES, self.size):
+            line = os.pread(self.disk, BLOCK_BYTES, offset).partition(b"\0")[0]
+            offset += BLOCK_BYTES
+            if line:
+                lines += line
+                self.end = max(self.end, offset)
+        return lines
 
     def append(self, value: bytes) -> bool:
-        """Returns whether the value is stored. Lines have 16 bytes, so none lies in two sectors."""
-        if self.end == LOG_BYTES:
+        """Returns whether the value is stored."""
+        if self.end == self.size:
             return False
-        self.end += os.pwrite(self.disk, value.rjust(15) + b"\n", self.end)
+        self.end += os.pwrite(self.disk, (value + b"\n").ljust(BLOCK_BYTES, b"\0"), self.end)
         return True
 
 
@@ -60,7 +71,7 @@ def answer(line: bytes, memory: Memory, log: Log) -> bytes:
             return b"OK\n" if log.append(value) else b"the log is full\n"
         case [b"list"]:
             memory.visit(PAGES)
-            return log.read().replace(b" ", b"")
+            return log.read()
         case [b"echo", text]:
             return text + b"\n"
     return b"unknown request\n"

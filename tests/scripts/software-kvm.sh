@@ -26,3 +26,12 @@ END
 expect_exit 0 "$orrery" run crash.yaml --cell mode=pre-copy
 expect_exit 1 "$orrery" run crash.yaml --cell mode=unsafe-cache
 expect_said writes.lost
+
+# No later write repairs a block that the disk has lost, and the values behind it are still found.
+cat >hole.yaml <<'END'
+extends: kvm.yaml
+timeline:
+  - {when: guest.migration.step == stop-copy, exec: {vm: host1, run: dd if=/dev/zero of=/dev/sda bs=4096 count=1 oflag=direct}}
+END
+expect_exit 1 "$orrery" run hole.yaml --cell mode=pre-copy
+expect_said 'writes lost 1 of'
