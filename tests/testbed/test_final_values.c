@@ -66,6 +66,17 @@ static const struct row {
      "timeline: [{at: 10s, fault: {machine: array, crash: true}}]\n"
      "expect: [db.group == online]\n",
      "f", 0},
+    {"it waits for a fault that a frozen VM notices late", "",
+     "networks: {lan: 1Gbit/s}\n"
+     "nodes: {hv1: {memory: 1GiB, nics: [lan]}}\n"
+     "sans: {array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}\n"
+     "vms: {db: {node: hv1, memory: 8MiB, disks: [{size: 64MiB, place: array/vms}],\n"
+     "           guest: {ledgers: [{every: 3s}]}}}\n"
+     "timeline:\n"
+     "  - {at: 17s, fault: {machine: db, freeze: true, for: 300s}}\n"
+     "  - {at: 19s, fault: {machine: array, crash: true}}\n"
+     "expect: [db.io.failed == 0]\n",
+     "f", 0},
     {"it stays if no result changes", cluster, CRASH "expect: [web.restarts == 0, prod.quorum]\n",
      "pp", 20},
     {"it stays if the harm is expected", cluster,

@@ -152,17 +152,35 @@ static sim_time detection_time(const struct judge *judge)
     return longest;
 }
 
+/* Returns when the last freeze of a machine ended, or 0. A frozen machine notices no fault. */
+static sim_time last_thaw(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    sim_time latest = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const sim_time ended_at = judge_item(judge, i)->ended_at;
+        if (item->kind == SCENARIO_FAULT && ended_at != SIM_NEVER &&
+            item->action.fault.value[FAULT_FREEZE] != QUANTITY_ABSENT) {
+            latest = max_i64(latest, ended_at);
+        }
+    }
+    return latest;
+}
+
 sim_time unrest_noticed_by(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
     const sim_time detection_ns = detection_time(judge);
+    const sim_time thawed_at = last_thaw(judge);
     sim_time latest = 0;
     for (uint32_t i = 0; detection_ns > 0 && i < scenario->item_count; i++) {
         /* An item such as `crash` ends at once, and leaves its machine off. */
         const struct judge_item *item = judge_item(judge, i);
         if (item_role_of(&scenario->timeline[i]) == ITEM_BREAKS && item->started_at != SIM_NEVER &&
             (item->ended_at == SIM_NEVER || item->ended_at == item->started_at)) {
-            latest = max_i64(latest, item->started_at + detection_ns + SETTLED_NS);
+            latest =
+                max_i64(latest, max_i64(item->started_at, thawed_at) + detection_ns + SETTLED_NS);
         }
     }
     return latest;
