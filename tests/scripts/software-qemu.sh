@@ -9,7 +9,7 @@ export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" || exit 1
 expect_exit 0 "$orrery" new qemu
 for memory in 64MiB 96MiB; do
-    expect_exit 2 "$orrery" check qemu.yaml --cell mode=pre-copy --set vms.host1.memory=$memory
+    expect_exit 2 "$orrery" check qemu.yaml --cell mode=pre-copy --set vms.host1..host2.memory=$memory
     expect_said "a guest with \`kvm\` needs at least 128MiB"
 done
 build_images qemu.yaml
