@@ -171,9 +171,10 @@ RT_BLOCKS static bool await_boot_disk(struct vms_vm *vm, uint32_t life, rt_time 
     return goes_on && wait_in_boot(vm, life, 0);
 }
 
-/* Applies the layout and boots the guest. Fails like rt_vm_boot, or with NOT_FOUND and the VM off if
- * the boot is no longer wanted. */
-RT_BLOCKS static enum rt_error boot_guest(struct vms_vm *vm, struct rt_vm *instance)
+/* Applies the layout, and waits until the guest can boot. Returns false, with the VM off, if the boot
+ * is no longer wanted. The caller makes the call rt_vm_boot itself, because scenarios name a call by
+ * the function that makes it, and then calls end_boot. */
+RT_BLOCKS static bool begin_boot(struct vms_vm *vm)
 {
     const struct vms_vm_settings *own = vm->settings;
     const uint32_t life = vm->life;
@@ -188,10 +189,13 @@ RT_BLOCKS static enum rt_error boot_guest(struct vms_vm *vm, struct rt_vm *insta
         vms_record(vm, VMS_RECORD_STOPS, VMS_STOP_TURN_OFF);
         vms_turn_off(vm);
     }
+    return has_disk;
+}
 
-    const enum rt_error err = has_disk ? rt_vm_boot(vm->service->rt, instance) : RT_NOT_FOUND;
-    vm->is_booting &= vm->life != life; /* The flag may belong to a later boot. */
-    return err;
+/* Ends the boot that began in `life`. The flag may belong to a later one by now. */
+static void end_boot(struct vms_vm *vm, uint32_t life)
+{
+    vm->is_booting &= vm->life != life;
 }
 
 enum rt_error vms_boot(struct vms_vm *vm, const char **why)
@@ -231,7 +235,10 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     }
 
     RT_ASSERT(rt, vm->state == VMS_STARTING && vm->instance == instance); /* V7 */
-    if (boot_guest(vm, instance) != RT_OK) {
+    const uint32_t boot_life = vm->life;
+    const bool has_booted = begin_boot(vm) && rt_vm_boot(rt, instance) == RT_OK;
+    end_boot(vm, boot_life);
+    if (!has_booted) {
         vms_destroy(vm, instance);
         *why = TURNED_OFF;
         return RT_CANCELLED;
@@ -269,7 +276,9 @@ enum rt_error vms_run(struct vms_vm *vm, struct rt_vm *instance)
         vm->copier->runs(vm->veto_context);
     }
     if (vm->state == VMS_ARRIVING && vm->settings->moves_by_restart && vms_has(vm, VMS_ARRIVAL)) {
-        err = boot_guest(vm, instance);
+        const uint32_t boot_life = vm->life;
+        err = begin_boot(vm) ? rt_vm_boot(vm->service->rt, instance) : RT_NOT_FOUND;
+        end_boot(vm, boot_life);
     } else if (vm->state == VMS_ARRIVING) { /* vms_look counts a pause as an administrator's. */
         err = vm->arrives_paused ? rt_vm_pause(vm->service->rt, instance)
                                  : rt_vm_resume(vm->service->rt, instance);
