@@ -65,7 +65,7 @@ class Guest:
 
 
 def send_round(guest: Guest, peer: socket.socket, pages: list[int], is_running: bool) -> list[int]:
-    """Sends pages, and returns those that the guest has written meanwhile."""
+    """Sends pages, and returns those that are dirty afterwards."""
     for page in pages:
         peer.sendall(bytes([page]) + guest.memory[page * PAGE_BYTES:(page + 1) * PAGE_BYTES])
         if is_running:
