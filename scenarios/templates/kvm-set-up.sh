@@ -15,9 +15,16 @@ echo "packing the guest: Debian's kernel, its drivers, BusyBox and Python"
 mkdir -p /tmp/root/dev /tmp/guest
 cp kvm-guest.py /.orrery/busybox /tmp/root/
 cd /tmp/root
-drivers='virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net'
-for driver in $drivers; do
-    cp "$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko")" .
+# Newer kernels have some of these built in, and compress the others.
+drivers=''
+for driver in virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net; do
+    file=$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko*")
+    case $file in
+    '') continue ;;
+    *.xz) ./busybox xzcat "$file" >"$driver.ko" ;;
+    *) cp "$file" . ;;
+    esac
+    drivers="$drivers $driver"
 done
 # shellcheck disable=SC2046
 cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/os.py \
