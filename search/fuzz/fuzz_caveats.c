@@ -212,3 +212,18 @@ void fuzz_caveats_print(const struct verdict_list *list, FILE *out,
         print(out, line.bytes);
     }
 }
+
+void fuzz_caveats_print_symptoms(const struct verdict_list *list, FILE *out,
+                                 void (*print)(FILE *out, const char *text))
+{
+    for (const struct verdict_result *each = caveats_next(list, NULL); each != NULL;
+         each = caveats_next(list, each)) {
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        if (kind == CAVEAT_NEEDS_RESTART || kind == CAVEAT_WRONG_ANSWERS ||
+            kind == CAVEAT_EXCUSED_LOSS) {
+            struct report_text line = {0};
+            report_add(&line, "caveat: %s", each->reason);
+            print(out, line.bytes);
+        }
+    }
+}

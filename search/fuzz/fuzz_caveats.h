@@ -22,5 +22,9 @@ void fuzz_caveats_add_results(struct verdict_list *list, const struct fuzz *fuzz
  * faults share a line, and so do orders. */
 void fuzz_caveats_print(const struct verdict_list *list, FILE *out,
                         void (*print)(FILE *out, const char *text));
+/* Does so only for the caveats that tell of misbehaving servers. These may be further bugs, and
+ * matter beside a finding too. */
+void fuzz_caveats_print_symptoms(const struct verdict_list *list, FILE *out,
+                                 void (*print)(FILE *out, const char *text));
 
 #endif

@@ -404,7 +404,9 @@ void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *sub
 {
     struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
     const struct verdict_result *told = print_headline(subject, &results);
-    if (verdict_of(&results.list) != RUN_FAIL) { /* A new finding matters more. */
+    if (verdict_of(&results.list) == RUN_FAIL) {
+        fuzz_caveats_print_symptoms(&results.list, stdout, print_line);
+    } else {
         fuzz_caveats_print(&results.list, stdout, print_line);
     }
     fuzz_output_doubts(&results.list, told, stdout, print_line);

@@ -134,4 +134,9 @@ end: {when: w.end, at-most: 20s}
 YAML
     expect_exit 0 "${fuzz[@]}" full.yaml --runs 8 --faults clock --max-faults 1 --json r.json
     expect_exit 0 jq -e "[.scenarios[0].caveats[] | select(.name == \"needs-restart/w\")] | length == $count" r.json
+
+    # A finding does not hide this caveat.
+    expect_exit 1 "${fuzz[@]}" full.yaml --runs 12 --faults machine --max-faults 1 --set 'expect=[w.acknowledged >= 14]'
+    printed=$(grep -c 'caveat: after a full disk' "$scratch/out")
+    expect_exit 0 test "$printed" = "$count"
 done <<<$'310 1\n110 0'
