@@ -410,7 +410,7 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, flush-errors: 100%, for: <1us|2ms>}; fault: {machine: $H, crash: true, "
      "for: 1ms}"},
     {"disk-full-at-call", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
-     "fault: {machine: $T, disk-full: true, call-fails: true, calls: all, error: "
+     "fault: {machine: $T, disk-full: true, call-fails: true, calls: <write|write|all>, error: "
      "<ENOSPC|short-write>, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
     {"guest-clock", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, clock-<offset|offset|strobe>: <|-><300ms|3s|20s>, for: $D}"},
@@ -420,8 +420,9 @@ const struct catalog_row catalog[] = {
     {"guest-disk-errors", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, <read|write|write|write|flush>-errors: <30|100|100>%, for: $D}; fault: "
      "{machine: $T, reboot: true, for: 1ms}"},
+    /* A full disk mostly still has room for a name. A creation that fails hides the write behind it. */
     {"guest-disk-full", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
-     "fault: {machine: $T, disk-full: true, call-fails: true, calls: all, error: "
+     "fault: {machine: $T, disk-full: true, call-fails: true, calls: <write|write|all>, error: "
      "<ENOSPC|short-write>, for: $D};~ fault: {machine: $T, $B: true, for: 1ms}"},
     {"file-damage", FAMILY_CORRUPTION, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 4,
      "fault: {machine: $T, <damage|truncate>: '*', for: 200ms};! "
@@ -506,8 +507,7 @@ const struct catalog_row catalog[] = {
     {"torn-write-at-sync", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {machine: $T, write-back: some-sectors, for: 30ms};! fault: {machine: $H, crash: "
      "true, for: $D}"},
-    {"write-back-at-sync", FAMILY_CORRUPTION, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN,
-     0,
+    {"write-back-at-sync", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {machine: $T, write-back: <journal|some-files|some-pages>, for: 30ms};! fault: "
      "{machine: $H, crash: true, for: $D}"},
 };

@@ -16,15 +16,14 @@ static const char *draw_error(struct planner *p, enum file_operation operation)
                : "io-error-at-call";
 }
 
-/* A commit between an append and its sync leaves zeros at the end of the file. ext4 can do that, but
- * only while the writer stalls, and servers such as Redis then ask for a repair as for any corrupt log. */
+/* Returns the row that writes something back before a power cut, or NULL for the power cut alone.
+ * Just before a sync, a commit of the journal leaves zeros in place of the last append. */
 static const char *draw_write_back(struct planner *p, enum guest_effect effect)
 {
-    if (effect != EFFECT_SYNC) {
-        return "write-back-at-call";
+    if (one_in(p, 2)) {
+        return effect == EFFECT_SYNC ? "torn-write-at-sync" : "write-back-at-call";
     }
-    return plan_rules_allow(p->rules, FAMILY_CORRUPTION) && !one_in(p, 4) ? "write-back-at-sync"
-                                                                          : "torn-write-at-sync";
+    return effect == EFFECT_SYNC && one_in(p, 2) ? "write-back-at-sync" : NULL;
 }
 
 const char *planner_draw_file_fault(struct planner *p, const struct injection_point *point,
@@ -37,5 +36,5 @@ const char *planner_draw_file_fault(struct planner *p, const struct injection_po
     if (kind == GUEST_FAULT_ERROR) {
         return draw_error(p, file_operation_of(point->guest_call));
     }
-    return kind == GUEST_FAULT_POWER_CUT && one_in(p, 2) ? draw_write_back(p, point->effect) : NULL;
+    return kind == GUEST_FAULT_POWER_CUT ? draw_write_back(p, point->effect) : NULL;
 }
