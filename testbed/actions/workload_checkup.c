@@ -419,7 +419,8 @@ static bool has_missed_recovery(const struct workload_checkup *c, struct report_
     char figure[REPORT_FIGURE_BYTES];
     const char *since =
         c->as->recovers_ns != QUANTITY_ABSENT
-            ? judge_missed_recovery(c->judge, c->item->number, c->as->recovers_ns).since
+            ? judge_missed_recovery(c->judge, c->item->number, c->as->recovers_ns, RECOVERY_IN_TIME)
+                  .since
             : NULL;
     if (since != NULL) {
         report_add(what, "no server accepted a change of %s within %s after %s",

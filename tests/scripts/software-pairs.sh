@@ -46,6 +46,13 @@ expect_exit 5 "$orrery" run findings/*/plan.yaml
 write true "add: 'echo {value} >v{value}', list: cat v*, recovers-within: 3s"
 expect_exit 0 "${search[@]}" --faults disk --runs 1
 
+# ---- this one recovers by itself after four seconds, which is too late for a limit of two ----
+write 'until [ -e /run/stuck ]; do sleep 0.1; done; sleep 4; rm /run/stuck' "$stuck" \
+    '{at: 1s, fault: {machine: db, disk-full: true, call-fails: true, calls: all, error: ENOSPC, for: 500ms}}'
+expect_exit 5 "$orrery" run it.yaml --set "$key.for=8s" --set "$key.recovers-within=2s"
+expect_said 'no server accepted a change of w within'
+expect_exit 0 "$orrery" run it.yaml --set "$key.for=8s" --set "$key.recovers-within=5s"
+
 # ---- only a fault with `outcome: any` may miss its call ----
 missed='{at: 1s, fault: {machine: db, kill: true, for: 1ms}}
   - {call: {machine: db, name: rename, object: /nothing}, fault: {machine: db, kill: true, for: 1ms}'

@@ -57,28 +57,55 @@ static struct period undisturbed_around(const struct judge *judge, uint32_t faul
     return period;
 }
 
-static bool keeps_failing(const struct op_history *history, struct period quiet, sim_time limit_ns)
+/* Returns whether the operation is a change within the period, whose result says if the servers work. */
+static bool is_evidence(const struct operation *each, struct period quiet)
 {
-    bool has_failed_late = false;
+    /* A compare-and-set also fails at a server that works. */
+    const bool says_nothing = each->is.f == OPERATION_CAS && each->is.type != OPERATION_OK;
+    return each->changes && !says_nothing && each->is.at >= quiet.from &&
+           each->completed != HISTORY_NEVER && each->completed_at < quiet.until;
+}
+
+/* Returns the change that was acknowledged first in the period, or NULL. */
+static const struct operation *first_success(const struct op_history *history, struct period quiet)
+{
+    const struct operation *first = NULL;
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *each = &history->operations[i];
-        /* A compare-and-set also fails at a server that works. */
-        const bool says_nothing = each->is.f == OPERATION_CAS && each->is.type != OPERATION_OK;
-        if (!each->changes || says_nothing || each->is.at < quiet.from ||
-            each->completed == HISTORY_NEVER || each->completed_at >= quiet.until) {
-            continue;
+        if (is_evidence(each, quiet) && each->is.type == OPERATION_OK &&
+            (first == NULL || each->completed_at < first->completed_at)) {
+            first = each;
         }
-
-        if (each->is.type == OPERATION_OK) {
-            return false;
-        }
-        has_failed_late |= each->completed_at >= quiet.from + limit_ns;
     }
-    return has_failed_late;
+    return first;
+}
+
+static bool has_missed(const struct op_history *history, struct period quiet, sim_time limit_ns,
+                       enum recovery_demand demand)
+{
+    const struct operation *success = first_success(history, quiet);
+    if (success != NULL && demand == RECOVERY_AT_ALL) {
+        return false;
+    }
+    if (success != NULL && success->completed_at - success->is.at > limit_ns) {
+        return true;
+    }
+
+    /* If the servers did recover, a change that began in time may merely have timed out later. */
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *each = &history->operations[i];
+        const sim_time failed_at = success != NULL ? each->is.at : each->completed_at;
+        if (is_evidence(each, quiet) && each->is.type != OPERATION_OK &&
+            failed_at >= quiet.from + limit_ns &&
+            (success == NULL || failed_at < success->completed_at)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct missed_recovery judge_missed_recovery(const struct judge *judge, uint32_t workload,
-                                             sim_time limit_ns)
+                                             sim_time limit_ns, enum recovery_demand demand)
 {
     const struct scenario *scenario = judge_scenario(judge);
     const struct op_history *history = &judge_workload(judge, workload)->history;
@@ -91,7 +118,7 @@ struct missed_recovery judge_missed_recovery(const struct judge *judge, uint32_t
 
         const struct period alone = undisturbed_around(judge, i);
         if (op_history_tally(history, alone.from, fault->started_at, NULL).changes_ok > 0 &&
-            keeps_failing(history, (struct period){fault->ended_at, alone.until}, limit_ns)) {
+            has_missed(history, (struct period){fault->ended_at, alone.until}, limit_ns, demand)) {
             return (struct missed_recovery){since, i, alone.until};
         }
     }

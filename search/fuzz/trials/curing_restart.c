@@ -29,7 +29,8 @@ struct curing_restart curing_restart_find(const struct scenario *scenario,
             continue;
         }
 
-        const struct missed_recovery missed = judge_missed_recovery(judge, i, RECOVERY_GRACE_NS);
+        const struct missed_recovery missed =
+            judge_missed_recovery(judge, i, RECOVERY_GRACE_NS, RECOVERY_AT_ALL);
         if (missed.since != NULL && ends_by_restart(scenario, judge, missed) &&
             op_history_tally(&workload->history, missed.until, SIM_NEVER, NULL).changes_ok > 0) {
             snprintf(found.workload, sizeof found.workload, "%s", scenario->timeline[i].given);
