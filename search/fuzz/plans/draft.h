@@ -67,6 +67,8 @@ enum call_fault_kind {
     CALL_FAULT_KINDS
 };
 
+#define POWER_CUTS_AT_SYNC 3U /* The number of variants of a power cut just before a sync. */
+
 /* The kinds of fault that can be injected at a call inside a guest. */
 enum guest_fault_kind {
     GUEST_FAULT_KILL,
@@ -122,6 +124,7 @@ struct draft {
     enum call_fault_kind fault_kind;
     enum segment_fault_kind segment_fault_kind; /* Used instead at a segment. */
     enum guest_fault_kind guest_fault_kind;     /* Used instead in a world with servers. */
+    uint32_t variant;        /* Of that fault; it grows by one with each try at a kind of point. */
     enum server_shape shape; /* The step adds the faults of this shape instead of random ones. */
     uint32_t
         rival; /* Unless this is 0, the shape takes this rival for the leader; the first is 1. */

@@ -16,6 +16,8 @@
 #define CALL_DELAY_COUNT  4U
 /* A preemption's start time seeds its own draws, so it varies by this much. */
 #define PREEMPTION_START_SPREAD_US 1000U
+#define WORK_ON_NS_MAX             (5 * SIM_S)
+#define VARIANTS_DRAWN             6U /* A multiple of the number of variants of each fault. */
 
 /* Returns the name of the catalog row that implements the fault kind at a call with this effect. */
 static const char *draw_row_name(struct planner *p, enum guest_fault_kind kind,
@@ -40,9 +42,9 @@ static const char *draw_row_name(struct planner *p, enum guest_fault_kind kind,
 
 /* Draws a fault of this kind at the injection point. */
 static struct injection draw_call_fault(struct planner *p, const struct injection_point *point,
-                                        enum guest_fault_kind kind)
+                                        enum guest_fault_kind kind, uint32_t variant)
 {
-    const char *row = planner_draw_file_fault(p, point, kind);
+    const char *row = planner_draw_file_fault(p, point, kind, variant);
     row = row != NULL ? row : draw_row_name(p, kind, point->effect);
     struct injection next = {
         .row = catalog_named(row), .target = point->machine, .start.at = point->at};
@@ -58,22 +60,20 @@ static struct injection draw_call_fault(struct planner *p, const struct injectio
     if (kind == GUEST_FAULT_PAUSE) { /* A pause reveals most when it outlasts a timeout. */
         sim_time other = planner_draw_duration(p);
         next.duration = max_i64(next.duration, other);
+    } else if (kind == GUEST_FAULT_ERROR && point->effect == EFFECT_SYNC) {
+        /* An ignored failure of a sync loses data only when the server has discarded its other copy,
+         * as at a later checkpoint. So the reboot waits for the length of the window besides. */
+        next.duration += min_i64(p->rules->servers.end - p->rules->servers.begin, WORK_ON_NS_MAX);
     } else if (kind != GUEST_FAULT_ERROR && starts_output && !one_in(p, 3)) {
         next.start.delay = CALL_DELAY_NS_MIN << draw(p, CALL_DELAY_COUNT);
     }
     return next;
 }
 
-static void try_fault_kind(struct planner *p, const struct injection_point *point,
-                           enum guest_fault_kind kind)
-{
-    planner_try_injection(p, draw_call_fault(p, point, kind));
-}
-
 void planner_try_optional_call_fault(struct planner *p, const struct injection_point *point,
                                      enum guest_fault_kind kind, sim_time duration)
 {
-    struct injection next = draw_call_fault(p, point, kind);
+    struct injection next = draw_call_fault(p, point, kind, draw(p, VARIANTS_DRAWN));
     next.start.call = arena_print(&p->sketch->arena, "%s, outcome: any", next.start.call);
     if (kind != GUEST_FAULT_PAUSE) {
         next.duration = duration;
@@ -144,9 +144,8 @@ void planner_add_guest_call_fault(struct planner *p, const struct draft *draft)
         }
     } else {
         for (uint32_t i = 0; i < GUEST_FAULT_KINDS && p->plan.count == before; i++) {
-            try_fault_kind(
-                p, &draft->point,
-                (enum guest_fault_kind)((draft->guest_fault_kind + i) % GUEST_FAULT_KINDS));
+            const enum guest_fault_kind kind = (draft->guest_fault_kind + i) % GUEST_FAULT_KINDS;
+            planner_try_injection(p, draw_call_fault(p, &draft->point, kind, draft->variant));
         }
     }
     p->plan.has_targeted_fault = p->plan.count > before;

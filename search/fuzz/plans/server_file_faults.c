@@ -18,16 +18,18 @@ static const char *draw_error(struct planner *p, enum file_operation operation)
 
 /* Returns the row that writes something back before a power cut, or NULL for the power cut alone.
  * Just before a sync, a commit of the journal leaves zeros in place of the last append. */
-static const char *draw_write_back(struct planner *p, enum guest_effect effect)
+static const char *write_back_row(enum guest_effect effect, uint32_t variant)
 {
-    if (one_in(p, 2)) {
-        return effect == EFFECT_SYNC ? "torn-write-at-sync" : "write-back-at-call";
+    static const char *const at_sync[POWER_CUTS_AT_SYNC] = {"write-back-at-sync",
+                                                            "torn-write-at-sync", NULL};
+    if (effect == EFFECT_SYNC) {
+        return at_sync[variant % POWER_CUTS_AT_SYNC];
     }
-    return effect == EFFECT_SYNC && one_in(p, 2) ? "write-back-at-sync" : NULL;
+    return variant % 2 == 0 ? "write-back-at-call" : NULL;
 }
 
 const char *planner_draw_file_fault(struct planner *p, const struct injection_point *point,
-                                    enum guest_fault_kind kind)
+                                    enum guest_fault_kind kind, uint32_t variant)
 {
     if ((point->effect != EFFECT_CHANGE && point->effect != EFFECT_SYNC) ||
         !servers_keeps_data(p->scenario, point->machine)) {
@@ -36,5 +38,5 @@ const char *planner_draw_file_fault(struct planner *p, const struct injection_po
     if (kind == GUEST_FAULT_ERROR) {
         return draw_error(p, file_operation_of(point->guest_call));
     }
-    return kind == GUEST_FAULT_POWER_CUT ? draw_write_back(p, point->effect) : NULL;
+    return kind == GUEST_FAULT_POWER_CUT ? write_back_row(point->effect, variant) : NULL;
 }

@@ -10,8 +10,8 @@
 #include "search/fuzz/plans/planner.h"
 
 /* Returns the name of such a row for a fault of this kind at the point, or NULL if the fault is to be
- * one of the disk or the machine. */
+ * one of the disk or the machine. Successive values of `variant` cycle through the rows of a power cut. */
 const char *planner_draw_file_fault(struct planner *p, const struct injection_point *point,
-                                    enum guest_fault_kind kind);
+                                    enum guest_fault_kind kind, uint32_t variant);
 
 #endif

@@ -36,6 +36,8 @@ struct point_kind {
     struct point_kind *next;
     struct point_kind *family; /* The first kind with the same call and object. */
     bool is_recovery;          /* The kind was seen only after a fault. */
+    bool syncs_data;           /* It syncs a file that a service was seen to change. */
+    uint32_t number;           /* In the order of discovery. */
     uint32_t tries[GUEST_FAULT_KINDS], family_tries[GUEST_FAULT_KINDS];
     uint64_t times_seen, times_targeted;
     struct sample {
@@ -98,8 +100,8 @@ static struct point_kind *find_or_add_kind(struct server_rounds *r,
         }
     }
     if (r->kind_count < KINDS_MAX) {
-        r->kind_count++;
         *link = arena_alloc(r->arena, sizeof **link);
+        (*link)->number = r->kind_count++;
         (*link)->family = family != NULL ? family : *link;
         (*link)->is_recovery = true;
     }
@@ -165,6 +167,21 @@ void server_rounds_add_point(struct server_rounds *rounds, const struct draft *t
     kind->times_seen++;
 }
 
+/* Marks the kinds that sync a file for which some kind makes changes. */
+static void mark_data_syncs(struct server_rounds *r)
+{
+    for (struct point_kind *kind = r->kinds; kind != NULL; kind = kind->next) {
+        const struct injection_point *sync = &kind->samples[0].point;
+        for (const struct point_kind *other = r->kinds;
+             other != NULL && sync->effect == EFFECT_SYNC && !kind->syncs_data;
+             other = other->next) {
+            const struct injection_point *change = &other->samples[0].point;
+            kind->syncs_data =
+                change->effect == EFFECT_CHANGE && strcmp(change->kind, sync->kind) == 0;
+        }
+    }
+}
+
 /* Returns the rank of a fault kind at a kind of point, with a random factor. A lower rank is
  * tried sooner, but 0 is never tried. */
 static uint64_t draw_rank(struct server_rounds *r, const struct point_kind *kind,
@@ -174,7 +191,14 @@ static uint64_t draw_rank(struct server_rounds *r, const struct point_kind *kind
     uint32_t priority = priorities[kind->samples[0].point.effect][fault_kind];
     uint32_t tries =
         (RANK_TRIES_WEIGHT * kind->tries[fault_kind]) + kind->family->family_tries[fault_kind];
-    return jitter * priority * (1 + tries);
+
+    /* Few points are syncs of data, and these faults have most to destroy there. */
+    const bool is_urgent = kind->syncs_data &&
+                           (fault_kind == GUEST_FAULT_ERROR || fault_kind == GUEST_FAULT_POWER_CUT);
+    if (is_urgent && fault_kind == GUEST_FAULT_POWER_CUT) {
+        tries /= POWER_CUTS_AT_SYNC;
+    }
+    return jitter * priority * (1 + tries) * (is_urgent ? 1 : 2);
 }
 
 /* Writes the draft of the best next targeted fault to `out` (R2). `is_recovery` selects the
@@ -205,7 +229,7 @@ static bool choose_targeted_fault(struct server_rounds *r, bool is_recovery, str
 
     const struct sample *sample =
         &best->samples[best->times_targeted++ % MIN(best->times_seen, SAMPLES)];
-    best->tries[out->guest_fault_kind]++;
+    out->variant = best->number + best->tries[out->guest_fault_kind]++;
     best->family->family_tries[out->guest_fault_kind]++;
     out->parent = sample->tracing_run;
     out->point = sample->point;
@@ -311,6 +335,7 @@ static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_
 {
     uint32_t traced = 0;
     struct draft draft;
+    mark_data_syncs(r);
     segment_targets_begin_round(r->segments, count, traced_max > 0);
     for (; segment_targets_next(r->segments, &draft); count--) {
         add_draft(r, draft);
