@@ -29,6 +29,8 @@ control 60  zoo/set.yaml               bug=none
 control 60  zoo/set.yaml               bug=none-by-rename
 control 60  zoo/lease.yaml             bug=none
 control 60  zoo/race.yaml              bug=none-in-memory --faults=network,message
+bug     600 redis.yaml                 sync=everysec
+control 600 redis.yaml                 sync=always
 bug     600 etcd-14370.yaml            etcd=etcd-3.4.16
 control 600 etcd-14370.yaml            etcd=etcd
 bug     600 mariadb.yaml               level=repeatable-read
@@ -177,6 +179,11 @@ qemu-resumes.yaml       reset=late        reset=early     qemu-11.1.3
 qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
 libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
+influxdb-wal.yaml       error=short-write error=ENOSPC    .
+influxdb-series.yaml    files=unsynced    files=synced    .
+beanstalkd-fsync.yaml   fails=log         fails=nothing   .
+tarantool-snapshot.yaml fails=snapshot    fails=nothing   .
+tarantool-limbo.yaml    pending=insert    pending=nothing .
 ocfs2-append.yaml       size=stale        size=fresh      .
 patroni/patroni-hba.yaml hba=unsynced     hba=synced      .
 galera/galera-transfer.yaml files=unsynced files=synced   .
