@@ -76,7 +76,7 @@ END
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
     [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]='a new value'
-    [rabbitmq-autoheal]=writes.lost)
+    [rabbitmq-autoheal]=writes.lost [redis]=writes.lost)
 
 install_releases() { # FILE
     local release
@@ -179,6 +179,7 @@ qemu-resumes.yaml       reset=late        reset=early     qemu-11.1.3
 qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
 libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
+libvirt-postcopy.yaml   step=post-copy    step=pre-copy   .
 influxdb-wal.yaml       error=short-write error=ENOSPC    .
 influxdb-series.yaml    files=unsynced    files=synced    .
 beanstalkd-fsync.yaml   fails=log         fails=nothing   .
