@@ -15,13 +15,13 @@
 enum { LOCK_SH = 1, LOCK_EX = 2, LOCK_UN = 8 };
 enum { AF_UNIX = 1, SOCK_DGRAM = 2, SIGNAL_POWER_OFF = 38 /* SIGRTMIN+4 of glibc */ };
 
-/* The journal forwards its lines to this socket. */
+/* The journal forwards its lines to the first socket, and a syslog daemon reads the second (U5). */
 static const struct {
     uint16_t family;
     char path[32];
-} address = {AF_UNIX, "/run/systemd/journal/syslog"};
+} address = {AF_UNIX, "/run/orrery-journal"}, syslog_address = {AF_UNIX, "/run/orrery-syslog"};
 
-static long journal = -1;
+static long journal = -1, to_syslog = -1;
 static bool are_watched;
 static const char *names[AGENT_SERVICES_MAX];
 
@@ -74,6 +74,7 @@ bool units_boot(bool only_watches)
     are_watched = only_watches;
     set_hold(HOLD_OF_BOOT, are_watched);
 
+    to_syslog = SYSTEM(SYS_SOCKET, AF_UNIX, SOCK_DGRAM | O_NONBLOCK | O_CLOEXEC);
     journal = SYSTEM(SYS_SOCKET, AF_UNIX, SOCK_DGRAM | O_NONBLOCK | O_CLOEXEC);
     const long child =
         SYSTEM(SYS_BIND, journal, &address, sizeof address) == 0 ? SYSTEM(SYS_FORK) : -1;
@@ -165,6 +166,10 @@ bool units_hear(struct unit_news *news)
         if (length == sizeof *news && news->number < AGENT_SERVICES_MAX &&
             names[news->number] != NULL) {
             return true;
+        }
+        if (are_watched &&
+            SYSTEM(SYS_CONNECT, to_syslog, &syslog_address, sizeof syslog_address) == 0) {
+            SYSTEM(SYS_WRITE, to_syslog, line, length);
         }
         forward(line);
     }

@@ -12,6 +12,8 @@
  *  U4. With `as-installed`, units are only *watched*. systemd boots to default.target by itself, and
  *      basic.target waits until the agent has its orders. The agent asks for no unit. A start that
  *      it does not allow is delayed instead of skipped, except before basic.target.
+ *  U5. That socket takes the place of syslog's. With `as-installed`, the agent passes the journal's
+ *      lines on to the socket of syslog.socket, which systemd.sh moves aside.
  *
  * Spec: systemd.service(5), and $SERVICE_RESULT in systemd.exec(5). */
 #ifndef ORRERY_GUESTS_AGENT_UNITS_H

@@ -20,6 +20,16 @@
 #define NAME_PREFIX  "prepared-1-" /* Change it with what a preparation does to its hosts. */
 #define LENGTH_BYTES 8U
 
+/* Returns a text that changes with what a preparation does to this kind of host alone. Disks
+ * of Debian 13 without it were prepared under a clock that systemd had advanced. */
+static const char *revision_of(const struct scenario *scenario, uint32_t vm)
+{
+    const bool has_new_systemd = scenario_prepares_vm(scenario, vm) &&
+                                 scenario->vms[vm].guest.has_systemd &&
+                                 scenario->vms[vm].guest.image->release == SCENARIO_TRIXIE;
+    return has_new_systemd ? " 2" : "";
+}
+
 const char *prepared_store_link(struct arena *arena, const struct scenario *scenario, char *why,
                                 size_t capacity)
 {
@@ -48,7 +58,7 @@ const char *prepared_store_link(struct arena *arena, const struct scenario *scen
             !image_store_boot(scenario, scenario->vms[i].guest.image, &boot, why, capacity)) {
             return NULL;
         }
-        tag = arena_print(arena, "%s\n%s", tag, boot.digest);
+        tag = arena_print(arena, "%s\n%s%s", tag, boot.digest, revision_of(scenario, i));
     }
 
     struct download_parts downloads;

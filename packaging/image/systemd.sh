@@ -98,13 +98,46 @@ unmount_file() { # NAME
         mount --bind "/.orrery/$1" "/etc/$1"
 }
 
+# Prints how many nanoseconds the wall clock is ahead of the monotonic one.
+print_clock_offset() {
+    awk '$0 == " clock 1:" { is_wall = 1 } is_wall && $1 == ".offset:" { print $2; exit }' /proc/timer_list
+}
+
+# Runs as a generator, just after systemd has set the clock, and undoes that. It removes itself, because a reload would run it again.
+restore_clock() { # OFFSET
+    rm "$0"
+    step=$(($1 - $(print_clock_offset)))
+    [ $step = 0 ] || /bin/date -s "$(awk "BEGIN { printf \"%+.6f\", $step / 1e9 }") seconds" >/dev/null
+}
+
 # systemd and its timesyncd would set the clock to the day on which they were built, and so turn it back at each reboot.
+# Debian 12's systemd takes the time of clock-epoch instead. Newer ones, which have an executor, take the later of the two.
 keep_clock() {
     : >/.orrery/clock-epoch
     [ -L /usr/lib/clock-epoch ] || ln -sf /.orrery/clock-epoch /usr/lib/ || :
+    if [ -e /usr/lib/systemd/systemd-executor ]; then
+        set -- /run/systemd/system-environment-generators/00-orrery-clock
+        mkdir -p "${1%/*}"
+        printf '%s\n' '#!/.orrery/busybox sh' '. /.orrery/systemd' "PATH=/.orrery/bin restore_clock $(print_clock_offset)" >"$1"
+        chmod 755 "$1"
+    fi
+
     set -- /run/systemd/system/systemd-timesyncd.service.d
     mkdir -p "$1"
     printf '%s\n' '[Unit]' 'ConditionPathExists=!/.orrery' >"$1/orrery.conf"
+}
+
+# Gives the agent the journal's lines, and a syslog daemon of an installed host their copies (U5).
+# rsyslog accepts only a socket that was bound to the usual path, so systemd binds it there before it is moved.
+divert_syslog() {
+    set -- /run/systemd/journal/syslog /run/systemd/system/syslog.socket
+    ln -s /run/orrery-journal "$1"
+    if [ -z "$as_installed" ]; then
+        ln -sf /dev/null "$2"
+    else
+        mkdir -p "$2.d"
+        printf '%s\n' '[Socket]' "ExecStartPost=/.orrery/busybox sh -c 'PATH=/.orrery/bin; mv $1 /run/orrery-syslog && ln -s /run/orrery-journal $1'" >"$2.d/orrery.conf"
+    fi
 }
 
 systemd_prepare() {
@@ -117,8 +150,9 @@ systemd_prepare() {
     unmount_file hostname
     chmod 755 /run
     mkdir -p /run/systemd/system /run/systemd/journal /run/systemd/journald.conf.d /run/systemd/network
-    # Nobody logs in at the console, the agent has the socket of syslog, and the NICs keep their names.
-    for file in system/getty.target system/syslog.socket network/99-default.link; do
+    divert_syslog
+    # Nobody logs in at the console, and the NICs keep their names.
+    for file in system/getty.target network/99-default.link; do
         ln -sf /dev/null /run/systemd/$file
     done
     printf '%s\n' '[Journal]' Storage=volatile ForwardToSyslog=yes ReadKMsg=no RateLimitBurst=0 >/run/systemd/journald.conf.d/orrery.conf

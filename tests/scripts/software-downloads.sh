@@ -24,6 +24,7 @@ timeline:
     exec:
       vm: db
       run: |
+        date +%F | grep 2026-01-01 && test -z "\$(find /opt /usr/share/widget -newerct tomorrow)" &&
         cat /usr/share/widget /usr/share/gadget && tail -n 1 /opt/tool | grep 200000 && ! test -s /etc/resolv.conf &&
         cmp /etc/ssl/certs/ca-certificates.crt /.orrery/image/root/etc/ssl/certs/ca-certificates.crt && ! find /etc/apt | grep orrery
 end: {when: look.end, at-most: 1min}
