@@ -46,11 +46,12 @@ static void add_service(struct verdict_list *list, const struct run_evidence *ru
         result.is_required = !own->guest.programs[number].is_ready_optional || service->ends > 0 ||
                              service->probed_at == 0;
     } else if (is_undisturbed && service->ends > 0 && service->status != 0 &&
-               service->state != AGENT_READY && !own->guest.programs[number].may_crash) {
-        report_add(&reason,
-                   "it ended with status %" PRId64
-                   " without any fault, and was not ready at the end",
-                   service->status);
+               !judge_service_is_up(run->judge, vm, number) &&
+               !own->guest.programs[number].may_crash) {
+        report_add(&reason, "it ended with status %" PRId64 " without any fault, and %s",
+                   service->status,
+                   service->state == AGENT_READY ? "may be in a loop of restarts"
+                                                 : "was not ready at the end");
     } else {
         result.state = VERDICT_HELD;
         result.seen = 1;

@@ -184,7 +184,7 @@ static void tell_service(const struct teller *teller, const struct server_cause 
         return;
     }
 
-    if (service->state == AGENT_READY) {
+    if (judge_service_is_up(teller->judge, index, number)) {
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_INTERRUPTION});
     } else {
         say_stuck(teller, &text);

@@ -62,6 +62,30 @@ build_images plain.yaml
 expect_run 0 plain.yaml
 expect_guest_caveats ''
 
+# ---- a loop of restarts does not pass, at whichever moment the run ends ----
+cat >loop.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [4GiB]}}
+images: {it: {folder: root}}
+vms:
+  db:
+    node: node1
+    memory: 128MiB
+    guest:
+      image: it
+      services: {it: {run: "echo >>/run/n; [ $$(wc -l </run/n) -gt $$LAST ] && sleep 99; sleep 2; exit 1", env: {LAST: 99}}}
+END
+expect_loop() { # STATUS FAILURES END [ITEM]
+    expect_run "$1" loop.yaml --strict --set "vms.db.guest.services.it.env.LAST=$2" --set "end={at: $3}" --set "timeline=[${4-}]" \
+        --set "expect=[node1.state == running]"
+}
+expect_loop 0 3 20s
+for end in 12s 13s 14s; do
+    expect_loop 4 99 $end
+    expect_said 'without any fault'
+done
+expect_loop 4 99 13s '{at: 1s, fault: {machine: db, stutter: 1us, for: 100ms}}'
+expect_said still-down
+
 is_long 'units that systemd alone starts, and preparations' || exit 0
 
 # ---- the runs after a preparation have its caveats ----
@@ -98,13 +122,13 @@ mkdir /var/lib/share && echo 7 >/var/lib/share/file && echo '/var/lib/share *(ro
 END
 cat >host.yaml <<'END'
 extends: lacks.yaml
-images: {it: {debian: [nftables, nfs-kernel-server], as-installed: true}}
+images: {it: {debian: [nftables, nfs-kernel-server, rsyslog], as-installed: true}}
 vms: {db: {memory: 256MiB}}
 prepare: {script: units.sh}
 END
 cat >units.yaml <<'END'
 extends: host.yaml
-vms: {db: {guest: {services: {slow: {unit: slow, setup: sleep 1}, wall: {unit: wall, setup: "true"}, nfs: {unit: nfs-server}}}}}
+vms: {db: {guest: {services: {slow: {unit: slow, setup: sleep 1}, wall: {unit: wall, setup: "true"}, nfs: {unit: nfs-server}, log: {unit: rsyslog}}}}}
 timeline:
   - {when: db.ready, delay: 1s, as: brief, fault: {machine: db, kill: true, for: 100ms}}
   - {when: brief.end and db.ready, as: back, exec: {vm: db, run: sleep 1}}
@@ -112,7 +136,7 @@ timeline:
   - {when: long.start, delay: 3s, as: held, exec: {vm: db, run: "! systemctl is-active slow user"}}
   - {when: long.end and db.ready, as: starts, exec: {vm: db, run: sleep 1; wc -l </run/starts}}
   - {when: starts.end, as: cut, fault: {machine: db, reboot: true, for: 100ms}}
-  - {when: cut.end and db.ready, as: last, exec: {vm: db, run: "nft list table inet wall >&2 && mount -o vers=3,nolock db:/var/lib/share /mnt && cat /mnt/file"}}
+  - {when: cut.end and db.ready, as: last, exec: {vm: db, run: "logger -p auth.info probe && sleep 1 && grep -q probe /var/log/auth.log && nft list table inet wall >&2 && mount -o vers=3,nolock db:/var/lib/share /mnt && cat /mnt/file"}}
 end: {when: last.end}
 expect: [back.start > brief.start + 2s, held.status == 0, starts.value == 3, last.value == 7]
 END

@@ -62,6 +62,17 @@ static bool goes_on_unready(const struct judge *judge, const struct scenario_pro
             service->probed_at - service->started_at >= SCENARIO_UNHEALTHY_NS);
 }
 
+bool judge_service_is_up(const struct judge *judge, uint32_t vm, uint32_t number)
+{
+    enum { LIVES_OF_A_LOOP = 3 };
+    const struct judge_inside *inside = judge_inside(judge, vm);
+    const struct judge_service *service = &inside->services[number];
+    const bool may_be_in_loop = service->like_lives >= LIVES_OF_A_LOOP && service->status != 0 &&
+                                !service->has_finished && service->ended_at > inside->boots_at &&
+                                judge_now(judge) - service->started_at <= 2 * service->last_life_ns;
+    return service->state == AGENT_READY && !may_be_in_loop;
+}
+
 bool judge_is_ready(const struct judge *judge, uint32_t vm)
 {
     const struct judge_inside *inside = judge_inside(judge, vm);
@@ -183,6 +194,14 @@ static void note_return(struct judge *judge, const struct record *record,
     }
 }
 
+static void note_life(struct judge_service *service, sim_time life_ns)
+{
+    const bool is_like_last =
+        life_ns <= 2 * service->last_life_ns && service->last_life_ns <= 2 * life_ns;
+    service->like_lives = is_like_last ? service->like_lives + 1 : 1;
+    service->last_life_ns = life_ns;
+}
+
 /* Adds an event for a service's new state, and updates its facts. A service that is done counts as
  * ready; one that has ended keeps its status and last output. */
 static void take_service(void *context, const struct record *record)
@@ -219,6 +238,7 @@ static void take_service(void *context, const struct record *record)
         service->ends += said->state == AGENT_ENDED;
         service->status = said->status;
         service->ended_at = record->time;
+        note_life(service, record->time - service->started_at);
         service->last_words = service->output;
     } else if (said->state == AGENT_STARTED) {
         service->output.count = 0;

@@ -24,6 +24,9 @@ struct judge_service {
     int64_t status; /* The exit status of its last run, or of its failed setup. */
     uint32_t ends;  /* How often the service exited by itself. */
     sim_time ended_at, ready_until;
+    /* For how long it had run at its last exit, and how many lives in a row were about that long. */
+    sim_time last_life_ns;
+    uint32_t like_lives;
     /* The longest time from a stop of the service or its VM until it was ready again. */
     sim_time longest_return_ns;
     struct judge_lines output;
@@ -113,5 +116,8 @@ const struct judge_assertion *judge_assertions(const struct judge *judge);
 const struct judge_happening *judge_happenings(const struct judge *judge);
 /* Returns whether the VM has booted, is not off, and has all its services ready. */
 bool judge_is_ready(const struct judge *judge, uint32_t vm);
+/* Returns whether a service is ready and not in a loop of restarts. One that has failed again and
+ * again has to outlast its last life by far, so that the moment of the question does not matter. */
+bool judge_service_is_up(const struct judge *judge, uint32_t vm, uint32_t number);
 
 #endif
