@@ -42,10 +42,11 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         return CAVEAT_DROPPED_FRAMES;
     case GUEST_MISSED_MODULE:
     case GUEST_PREPARED_WITHOUT_MODULE:
-        report_add(clause, "%s could not load %s%s%s (see %s of its image)", vm,
+        report_add(clause, "%s could not load %s%s%s (see %s)", vm,
                    seen->name[0] != '\0' ? "the kernel module " : "a kernel module", seen->name,
                    seen->what == GUEST_MISSED_MODULE ? "" : " in its preparation",
-                   is_as_installed ? "`kernel`" : "`modules` and `as-installed`");
+                   is_as_installed ? "its /etc/modprobe.d, and `kernel` of its image"
+                                   : "`modules` and `as-installed` of its image");
         return CAVEAT_MISSING_MODULE;
     case GUEST_MET_OVERLAY:
     case GUEST_PREPARED_ON_OVERLAY:

@@ -165,8 +165,7 @@ struct scenario *scenario_tree_load_edited(const struct scenario_tree *tree, uin
         assumptions_settle(scenario, diagnostics);
         finding_origin_check(scenario, diagnostics);
     }
-    if (scenario->prepare.source != NULL && tree->good &&
-        diagnostics_reports(diagnostics) == errors_before) {
+    if (scenario->prepare.source != NULL && diagnostics_reports(diagnostics) == errors_before) {
         scenario->prepare.description = preparation_description(arena, scenario);
     }
     if (tree->files != NULL && diagnostics_reports(diagnostics) == errors_before) {

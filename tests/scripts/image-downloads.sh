@@ -61,6 +61,10 @@ stops|hosts: all, tasks: [{ping: , wen: a}]|'wen' is no keyword
 passes|hosts: all, tasks: [{include_role: {name: new}}]|warning: roles/new
 passes|hosts: replicas, tasks: [{ours: , with_items: !unsafe a}, {import_tasks: "{{ a }}"}]|'replicas' is not among the `groups`
 END
+scenario 'vars: {}' 'debian: [sudo], release: trixie'
+echo '- {hosts: all, tasks: [{include: more.yml}]}' >site.yml
+expect_exit 2 "$orrery" image it.yaml
+expect_said "'include' is gone from the Ansible of Debian 13"
 
 # ---- what is fetched; the image is no folder, so each command ends there at the latest ----
 start_vendor

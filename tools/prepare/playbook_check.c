@@ -237,6 +237,11 @@ static void check_task(struct checker *checker, struct place place,
         within.is_certain &= !text_begins_with(key, "include");
         if (playbook_word_is_in(key, "block rescue always")) {
             check_list(checker, place, each, check_task);
+        } else if (strcmp(key, "include") == 0 && checker->is_image_plain &&
+                   checker->image->release == SCENARIO_TRIXIE) {
+            report_name(checker, place, item, each->key,
+                        "is gone from the Ansible of Debian 13; give the controlling guest an "
+                        "image with `release: bookworm`");
         } else if (playbook_word_is_in(key, "import_tasks include_tasks include")) {
             check_import(checker, within, each, check_task);
         } else if (playbook_word_is_in(key, "import_role include_role")) {

@@ -103,10 +103,10 @@ static const char *repository_line(struct arena *arena, const char *url)
         component = arena_copy(arena, slash + 1, (size_t)(binary - slash - 1));
         end = slash;
     }
-    return arena_print(
-        arena,
-        "repositories: [{url: \"%.*s\", suite: %.*s, components: [%s], key: URL-OF-ITS-KEY}]",
-        (int)(dists - url), url, (int)(end - suite), suite, component);
+    const bool is_of_debian = strstr(url, ".debian.org/") != NULL;
+    return arena_print(arena, "repositories: [{url: \"%.*s\", suite: %.*s, components: [%s]%s}]",
+                       (int)(dists - url), url, (int)(end - suite), suite, component,
+                       is_of_debian ? "" : ", key: URL-OF-ITS-KEY");
 }
 
 const char *served_files_missing_line(struct arena *arena, const struct served_file *files,

@@ -508,9 +508,8 @@ const struct catalog_row catalog[] = {
      "fault: {machine: $T, write-back: some-sectors, for: 30ms};! fault: {machine: $H, crash: "
      "true, for: $D}"},
     {"write-back-at-sync", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
-     "fault: {machine: $T, write-back: <journal|journal|some-files|some-pages>, for: 30ms};! "
-     "fault: "
-     "{machine: $H, crash: true, for: $D}"},
+     "fault: {machine: $T, write-back: <journal|journal|some-files|some-pages>, for: 30ms};"
+     "! fault: {machine: $H, crash: true, for: $D}"},
 };
 
 const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];
