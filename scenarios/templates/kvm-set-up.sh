@@ -12,32 +12,8 @@ unused='ssh rpcbind rpcbind.socket rpc-statd rpc-statd-notify nfs-blkmap systemd
 systemctl -q --no-reload mask $unused libvirtd libvirtd.socket libvirtd-ro.socket libvirtd-admin.socket
 
 echo "packing the guest: Debian's kernel, its drivers, BusyBox and Python"
-mkdir -p /tmp/root/dev /tmp/guest
-cp kvm-guest.py /.orrery/busybox /tmp/root/
-cd /tmp/root
-# Newer kernels have some of these built in, and compress the others.
-drivers=''
-for driver in virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net; do
-    file=$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko*")
-    case $file in
-    '') continue ;;
-    *.xz) ./busybox xzcat "$file" >"$driver.ko" ;;
-    *) cp "$file" . ;;
-    esac
-    drivers="$drivers $driver"
-done
-# shellcheck disable=SC2046
-cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/os.py \
-    /usr/lib/python3.*/encodings/__init__.py /usr/lib/python3.*/encodings/aliases.py /usr/lib/python3.*/encodings/utf_8.py .
-cat >init <<END
-#!/busybox sh
-/busybox mount -t devtmpfs dev /dev
-for driver in $drivers; do /busybox insmod /\$driver.ko; done
-/busybox ifconfig eth0 10.0.1.200 netmask 255.255.255.0
-PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py
-END
-chmod +x init
-find . | ./busybox cpio -o -H newc >/tmp/guest/initrd
+mkdir /tmp/guest
+sh kvm-pack-guest.sh kvm-guest.py >/tmp/guest/initrd
 
 cat >/tmp/guest/domain.xml <<END
 <domain type="kvm">

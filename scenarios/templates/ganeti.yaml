@@ -1,0 +1,75 @@
+# yaml-language-server: $schema=orrery.schema.json
+# Ganeti migrates an instance on DRBD under KVM, and fails it over
+#
+# Three VMs play the cluster, which ganeti-playbook.yml sets up once. The instance, which kvm-pack-guest.sh builds, runs
+# kvm-guest.py and stores what a client sends it. ganeti-operator.sh does what Ganeti leaves to its operator.
+# docs/guides/testing/ganeti.md explains the rest.
+#     orrery image ganeti.yaml && orrery run ganeti.yaml
+#     orrery fuzz ganeti.yaml --cell event=migration
+name: Ganeti keeps what its instance has acknowledged ($event)
+vary:                                       # What happens, and for how long the client writes.
+  - event: migration
+    for: 10s
+    item: {when: writes.start, delay: 1s, exec: {vm: master, timeout: 10min,
+           run: "gnt-instance migrate --force guest || { rm -f /run/mirrored; exit 1; }"}}
+  - event: host-dies
+    for: 1min
+    item: {when: writes.start, delay: 1s, fault: {machine: node1, crash: true, for: 1min}}
+networks:
+  lan: {rate: 1Gbit/s, subnet: 10.0.1.0/24}
+nodes:
+  node1..node4: {memory: 4GiB, nics: [lan], disks: [40GiB]}
+images:
+  host:
+    as-installed: true
+    debian: [ganeti, ganeti-os-noop, drbd-utils, qemu-system-x86, cron, linux-image-cloud-amd64, tiny-initramfs]
+  client: {release: trixie, debian: [ansible-core]}
+prepare:
+  from: client
+  playbook: ganeti-playbook.yml
+  groups: {masters: master, hosts: host*}
+  files: [kvm-guest.py]
+  timeout: 1h
+resources:
+  guest: {domain: guest, survives: 2min}    # It never runs twice or crashes, and is lost only with its host.
+vms:
+  host1..host2:
+    node: node1..node2
+    starts-with-node: true
+    memory: 768MiB
+    nics: [lan]
+    disks: [1GiB, 21GiB]                    # Ganeti demands a volume group of 20 GiB.
+    guest:
+      image: host
+      kvm: true
+      reboot-time: 10s
+      services: {ganeti: {unit: ganeti}}
+      healthy: {run: "grep 'cs:Connected.*UpToDate/UpToDate' /proc/drbd", timeout: 3min}
+  master:
+    node: node3
+    starts-with-node: true
+    memory: 512MiB
+    nics: [lan]
+    disks: [1GiB, 21GiB]
+    guest:
+      image: host
+      fence-agent: {delay: 1s, targets: host*}
+      services:
+        ganeti: {unit: ganeti}
+        operator: {run: sh /ganeti-operator.sh, waits-for: [{vm: master, service: ganeti}], ready: test -e /run/mirrored}
+  client: {node: node4, memory: 384MiB, nics: [lan], guest: {image: client}}
+timeline:
+  - when: master.ready and client.ready
+    as: writes
+    workload:
+      vm: client
+      open: nc 10.0.1.200 7000
+      add: add {value} 16
+      list: list
+      every: 250ms
+      for: $for
+      checkup-timeout: 3min
+  - $item
+end: {when: writes.end, at-most: 15min}
+expect: [writes.lost == 0]
+report: [guest.holder, guest.migration.outcome, guest.migration.downtime, writes.longest-gap]

@@ -1,0 +1,36 @@
+#!/bin/sh
+# Packs the initial RAM disk of the guest that runs kvm-guest.py, from the programs and the kernel of this VM's image.
+# usage: kvm-pack-guest.sh PROGRAM >initrd
+set -eu
+
+root=$(mktemp -d)
+mkdir "$root/dev"
+cp "$1" "$root/kvm-guest.py"
+cp /.orrery/busybox "$root"
+cd "$root"
+
+# Newer kernels have some of these built in, and compress the others.
+drivers=''
+for driver in virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net; do
+    file=$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko*")
+    case $file in
+    '') continue ;;
+    *.xz) ./busybox xzcat "$file" >"$driver.ko" ;;
+    *) cp "$file" . ;;
+    esac
+    drivers="$drivers $driver"
+done
+
+# shellcheck disable=SC2046
+cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/os.py \
+    /usr/lib/python3.*/encodings/__init__.py /usr/lib/python3.*/encodings/aliases.py /usr/lib/python3.*/encodings/utf_8.py .
+
+cat >init <<END
+#!/busybox sh
+/busybox mount -t devtmpfs dev /dev
+for driver in $drivers; do /busybox insmod /\$driver.ko; done
+/busybox ifconfig eth0 10.0.1.200 netmask 255.255.255.0
+PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py
+END
+chmod +x init
+find . | ./busybox cpio -o -H newc

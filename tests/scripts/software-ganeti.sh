@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# The template `ganeti` migrates its instance, and fails it over while its host is down. Its checks see a block that the mirror has lost.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+is_long 'an image with Ganeti' || exit 0
+
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" || exit 1
+expect_exit 0 "$orrery" new ganeti
+build_images ganeti.yaml
+expect_exit 0 "$orrery" run ganeti.yaml --strict --cell event=migration \
+    --set 'expect=[writes.lost == 0, guest.holder == host2, guest.migration.outcome == succeeded, writes.longest-gap < 2s]'
+expect_exit 0 "$orrery" run ganeti.yaml --cell event=host-dies \
+    --set 'expect=[writes.lost == 0, guest.holder == host2, guest.longest-gap < 1min]'
+
+cat >hole.yaml <<'END'
+extends: ganeti.yaml
+timeline:
+  - {when: guest.holder == host2, delay: 2s, exec: {vm: host2, run: dd if=/dev/zero of=/dev/drbd0 bs=4096 count=1 oflag=direct}}
+END
+expect_exit 1 "$orrery" run hole.yaml --cell event=migration
+expect_said 'writes lost 1 of'
