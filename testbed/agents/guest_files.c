@@ -337,6 +337,17 @@ static void simplify(char *path)
     *end = '\0';
 }
 
+/* Replaces the two links by which distributions lead from the disk into /run, which is in memory.
+ * No other link in a path is followed. */
+static void follow_usual_links(char *path)
+{
+    if (path_below(path, "/var/run") != NULL) {
+        memmove(path, path + strlen("/var"), strlen(path) + 1 - strlen("/var"));
+    } else if (path_below(path, "/var/lock") != NULL) {
+        memmove(path, "/run", strlen("/run"));
+    }
+}
+
 static uint64_t argument(const struct x86_thread *on, uint8_t position)
 {
     static const uint8_t registers[] = {X86_EDI, X86_ESI, X86_EDX, X86_R8 + 2, X86_R8, X86_R8 + 1};
@@ -351,6 +362,7 @@ static bool read_path(const struct running_thread *thread, uint8_t descriptor, u
         thread, descriptor > 0 ? (int32_t)argument(thread->on, descriptor) : LINUX_AT_FDCWD,
         argument(thread->on, path), out);
     simplify(out);
+    follow_usual_links(out);
     return is_whole;
 }
 

@@ -57,6 +57,20 @@ for each in files:fs=ext4,wait=300ms files:fs=xfs,wait=300ms files:fs=ext4,wait=
     grep -qE '/(overwritten|mapped) .*finds it missing' <<<"$listed" && fail "$each: a file that exists is called missing: $listed"
 done
 
+# What a program creates in /var/run or /var/lock was never to reach the disk.
+cat >links.yaml <<'END'
+extends: world.yaml
+timeline:
+  - when: db.ready
+    as: make
+    exec: {vm: db, run: "mkdir -p /var /run/lock && ln -s /run /run/lock /var && sync && mkdir /var/run/a /var/lock/b /var/runs"}
+  - {when: make.end, fault: {machine: db, reboot: true, for: 100ms}, as: cut}
+end: {when: cut.end and db.ready, at-most: 1min}
+expect: [make.status == 0]
+END
+expect_exit 0 "$orrery" run links.yaml --verbose
+[[ $(awk '$2 == "s" && $3 == "db" && $4 ~ /^\// { print $4 }' out) == /var/runs ]] || fail "the wrong names are called unsynced: $(<out)"
+
 # A sync at which the thread is held begins twice. It has synced nothing until it returns.
 cat >held.yaml <<'END'
 extends: world.yaml
