@@ -240,7 +240,9 @@ static void add_caller(struct report_text *text, const struct scenario *scenario
                        int64_t service, const char *program)
 {
     const char *name = service >= 0 ? scenario->vms[vm].guest.programs[service].name : NULL;
-    if (name == NULL) {
+    if (name == NULL && program[0] != '\0' && scenario->vms[vm].guest.has_systemd) {
+        report_add(text, "%s", program); /* It may belong to a command, or to any other unit. */
+    } else if (name == NULL) {
         report_add(text, "%s%sa command", program, program[0] != '\0' ? " of " : "");
     } else if (program[0] == '\0' || strcmp(program, name) == 0) {
         report_add(text, "%s", name);

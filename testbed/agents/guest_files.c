@@ -341,10 +341,15 @@ static void simplify(char *path)
  * No other link in a path is followed. */
 static void follow_usual_links(char *path)
 {
-    if (path_below(path, "/var/run") != NULL) {
-        memmove(path, path + strlen("/var"), strlen(path) + 1 - strlen("/var"));
-    } else if (path_below(path, "/var/lock") != NULL) {
-        memmove(path, "/run", strlen("/run"));
+    static const struct {
+        const char *link, *target;
+    } links[] = {{"/var/run", "/run"}, {"/var/lock", "/run/lock"}};
+    for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
+        const char *rest = path_below(path, links[i].link);
+        if (rest != NULL) { /* No target is longer than its link. */
+            memmove(mempcpy(path, links[i].target, strlen(links[i].target)), rest,
+                    strlen(rest) + 1);
+        }
     }
 }
 
