@@ -180,6 +180,7 @@ qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
 libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 libvirt-postcopy.yaml   step=post-copy    step=pre-copy   .
+ganeti-mirror.yaml      event=reset-during event=reset-after .
 influxdb-wal.yaml       error=short-write error=ENOSPC    .
 influxdb-series.yaml    files=unsynced    files=synced    .
 beanstalkd-fsync.yaml   fails=log         fails=nothing   .

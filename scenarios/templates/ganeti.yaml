@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=orrery.schema.json
-# Ganeti migrates an instance on DRBD under KVM, and fails it over
+# Ganeti migrates and fails over an instance on DRBD
 #
 # Three VMs play the cluster, which ganeti-playbook.yml sets up once. The instance, which kvm-pack-guest.sh builds, runs
 # kvm-guest.py and stores what a client sends it. ganeti-operator.sh does what Ganeti leaves to its operator.
@@ -43,7 +43,6 @@ vms:
       image: host
       kvm: true
       reboot-time: 10s
-      services: {ganeti: {unit: ganeti}}
       healthy: {run: "grep 'cs:Connected.*UpToDate/UpToDate' /proc/drbd", timeout: 3min}
   master:
     node: node3
@@ -55,8 +54,7 @@ vms:
       image: host
       fence-agent: {delay: 1s, targets: host*}
       services:
-        ganeti: {unit: ganeti}
-        operator: {run: sh /ganeti-operator.sh, waits-for: [{vm: master, service: ganeti}], ready: test -e /run/mirrored}
+        operator: {run: systemctl is-system-running --wait; sh /ganeti-operator.sh, ready: test -e /run/mirrored}
   client: {node: node4, memory: 384MiB, nics: [lan], guest: {image: client}}
 timeline:
   - when: master.ready and client.ready
