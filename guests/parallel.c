@@ -229,6 +229,7 @@ void guest_main(void)
     if (processors > PROCESSORS_MAX) {
         refuse("this program needs a board with ACPI\n");
     }
+
     busy = guest_argument("busy", processors);
     pages = guest_argument("pages", 16);
     rounds = guest_argument("rounds", 10);
@@ -240,17 +241,21 @@ void guest_main(void)
     if (pages > ((end < WINDOW ? end : WINDOW) - memory) / GUEST_PAGE_BYTES / busy) {
         refuse("there is not enough memory\n");
     }
+
     code[0] = 0xb8;
     code[5] = 0xc3;
     guest_out8(0x21, 0xff); /* Mask all interrupts of the 8259. */
     guest_copy((void *)START_UP_AT, start_up, (uint32_t)(start_up_end - start_up));
+
     enter_tables();
     apic_write(APIC_COMMAND, TO_OTHERS | INIT);
     apic_write(APIC_COMMAND, TO_OTHERS | START_UP | START_UP_AT / GUEST_PAGE_BYTES);
     await(&started, processors - 1);
+
     guest_line("processors", processors);
     work(0);
     await(&arrived, busy);
+
     guest_line("ticks", ticks);
     guest_text("digest ");
     guest_hex(digest);

@@ -78,6 +78,7 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
             verdict = is_accepted(verdict) || !speaks ? NOT_HERE : verdict;
         }
     }
+
     /* A VM can run without its journal, and must not be taken for gone. Its generation is
      * unknown. */
     if (verdict.status == REPLICA_HTTP_OTHER_NODE && connection->request.op == REPLICA_OP_STATUS &&
@@ -86,6 +87,7 @@ RT_BLOCKS static enum rt_error answer(struct connection *connection, struct verd
         message.running = true;
         verdict = ACCEPTED;
     }
+
     message.status = verdict.status;
     format_text(message.reason, sizeof message.reason, "%s", reason_sentence(verdict.reason));
     message.cause = reason_cause(verdict.reason);
@@ -418,6 +420,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
     if (!is_accepted(verdict)) {
         return verdict;
     }
+
     RT_ASSERT(site->rt, site_lock_is_held(&site->disks_lock));
     RT_ASSERT(site->rt, site->state.role == SITE_REPLICA);                     /* R5 */
     RT_ASSERT(site->rt, connection->request.base == site->state.in.latest.id); /* R4 */
@@ -425,6 +428,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
     for (uint32_t k = 0; k < connection->count; k++) {
         drop_lacking_pages(site, &batch[k]);
     }
+
     enum rt_error err = RT_OK;
     /* A smaller chunk is the last of a cycle. */
     if (is_direct(site) || batch->count >= BATCH_PAGES / 4) {
@@ -438,6 +442,7 @@ RT_BLOCKS static struct verdict store_chunk(struct connection *connection)
         } while (err == RT_NO_SPACE && site_points_make_room(site));
     }
     (void)rt_copy_pass(site->rt); /* The copy's pause overlaps with receiving the next chunk. */
+
     if (err == RT_NO_SPACE && site->state.in.is_own) {
         return give_up_own_disks(site);
     }
@@ -591,6 +596,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     struct replica_life life = site_life_of(site, request);
     life.site = site->vm->site;
     enum rt_error err = state->role == SITE_REPLICA ? site_work(site) : RT_OK;
+
     if (is_overtaken(site, life)) {
         RT_REACHED("an unplanned failover has overtaken a planned one");
         return CONFLICT(REASON(OVERTAKEN, "an unplanned failover came first"));
@@ -605,6 +611,7 @@ RT_BLOCKS static struct verdict serve_take_over(struct connection *connection)
     if (state->role != SITE_REPLICA || request->cut == 0 || request->cut != state->in.merged) {
         return CONFLICT(REASON(INTERRUPTED, "it does not have the last changes"));
     }
+
     site_step(site, REPLICA_STEP_TAKE_OVER);
     site->relation->takeovers++;
     state->life = life;

@@ -181,6 +181,7 @@ static void serve(void)
     static struct pollfd waits[SOURCES + (2 * CHILDREN_MAX)];
     const uint64_t signals = UINT64_C(1) << (SIGCHLD - 1);
     int64_t off_at = SERVICES_NEVER;
+
     SYSTEM(SYS_SIGPROCMASK, SIG_SETMASK, &signals, NULL, sizeof signals);
     waits[SIGNALS] = (struct pollfd){
         (int)SYSTEM(SYS_SIGNALFD4, -1, &signals, sizeof signals, O_CLOEXEC), POLLIN, 0};
@@ -189,6 +190,7 @@ static void serve(void)
     waits[POWER_BUTTON] = open_source("/dev/input/event0");
     waits[SDK_FILES] = (struct pollfd){sdk_files_open(), POLLIN, 0};
     waits[JOURNAL] = (struct pollfd){units_socket(), POLLIN, 0};
+
     const int64_t wall_clock = clock_ns(CLOCK_REALTIME);
     channel_send(CHANNEL_BOOTED, 0, &wall_clock, sizeof wall_clock);
     take_orders();
@@ -196,10 +198,12 @@ static void serve(void)
         (void)services_go_on(now_ms()); /* It allows the units that need not wait. */
         units_start_rest();
     }
+
     while (off_at == SERVICES_NEVER || (services_end() && now_ms() < off_at)) {
         int64_t now = now_ms(), refill_at = faults_go_on(now), due = services_go_on(now);
         due = due < refill_at ? due : refill_at;
         await(waits, due < off_at ? due : off_at);
+
         if (waits[SDK_LINES].revents != 0) {
             (void)say_lines(waits[SDK_LINES].fd);
         }
@@ -215,6 +219,7 @@ static void serve(void)
         if (has_news(&waits[DOORBELL])) {
             take_orders();
         }
+
         const bool is_pressed = has_news(&waits[POWER_BUTTON]);
         if (is_pressed && units_socket() >= 0) {
             (void)services_end();

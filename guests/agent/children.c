@@ -113,6 +113,7 @@ struct child *child_start(enum channel_call output, uint32_t number, struct proc
             return NULL;
         }
     }
+
     int in[2] = {-1, -1}, out[2] = {-1, -1}, errors[2] = {-1, -1};
     bool has_pipes = SYSTEM(SYS_PIPE2, out, O_CLOEXEC) == 0 &&
                      (output != CHANNEL_OUTPUT ||
@@ -127,6 +128,7 @@ struct child *child_start(enum channel_call output, uint32_t number, struct proc
                             process->is_job && !process->is_repeated,
                             process->is_hook};
     child->pid = has_pipes ? start_process(child, process, descriptors) : -1;
+
     SYSTEM(SYS_CLOSE, in[0]);
     SYSTEM(SYS_FCNTL, child->input, F_SETFL, O_NONBLOCK);
     for (uint32_t i = 0; i < 2; i++) {

@@ -228,6 +228,7 @@ static void become(const struct process *process)
     const char *group = text_cut(join(user, given, "", ""), ':');
     const char *name = "", *folder = is_container(process) ? "/" : "/tmp";
     long uid = *user != '\0' ? number_of(user) : 0, gid = 0;
+
     for (char *line = read_file("/etc/passwd", file), *fields[FIELDS]; *line != '\0';) {
         line = split_line(line, fields);
         if (uid < 0 ? text_is(fields[NAME], user) : number_of(fields[UID]) == uid) {
@@ -238,6 +239,7 @@ static void become(const struct process *process)
             break;
         }
     }
+
     join_groups(name, gid, group);
     SYSTEM(SYS_FCHOWN, 1, uid, -1); /* so that /dev/stdout can be opened */
     SYSTEM(SYS_FCHOWN, 2, uid, -1);
@@ -247,6 +249,7 @@ static void become(const struct process *process)
     if (uid < 0 || SYSTEM(SYS_SETUID, uid) != 0) {
         give_up(PROCESS_CANNOT_RUN, "the image has no user ", user);
     }
+
     set_variable(join(home, "HOME=", folder, ""));
     if (!is_container(process)) {
         set_variable(join(login, "USER=", name, ""));
@@ -484,8 +487,10 @@ void process_run(const struct process *process, const char *variable)
         give_up(PROCESS_CANNOT_RUN, "cannot make the container's mounts; ",
                 "one inside a read-only mount needs its mount point there");
     }
+
     enter_folder(process);
     become(process);
+
     inherit_variables();
     set_variables(image);
     set_variables(process->settings);
@@ -495,6 +500,7 @@ void process_run(const struct process *process, const char *variable)
     if (!is_container(process)) {
         offer_python_module();
     }
+
     if (*process->command != '\0') {
         run_shell(process);
     }
@@ -507,6 +513,7 @@ void process_run(const struct process *process, const char *variable)
     if (setting_find(process->settings, AGENT_HAS_INIT) != NULL) {
         leave_init_behind();
     }
+
     bool is_own = add_words(process->settings, AGENT_ENTRYPOINT);
     (void)add_words(is_own ? "" : image, AGENT_ENTRYPOINT);
     is_own |= add_words(process->settings, AGENT_ARGUMENT);

@@ -163,6 +163,7 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
     service->unit_state = service->is_set_up ? STOPPED : service->unit_state;
     service->is_ready = false;
     control_group_set(number, "cgroup.kill", "1");
+
     if (!service->is_set_up && !was_killed) {
         service->is_set_up = status == 0;
         service->start_at = status == 0 ? now : SERVICES_NEVER;
@@ -171,6 +172,7 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
         }
         return;
     }
+
     if (service->probe != NULL) {
         child_kill(service->probe);
     }
@@ -178,6 +180,7 @@ static void hear_end(uint32_t number, uint32_t status, int64_t now)
         finish(number);
         return;
     }
+
     tell(number, was_killed ? AGENT_WAS_KILLED : AGENT_ENDED, status);
     if (was_killed || now - service->started_at > RESTART_MS_MAX) {
         service->restart_ms = RESTART_MS_MIN;

@@ -346,6 +346,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
     /* The total seconds of items with a condition, which mostly wait for each other. */
     int64_t conditional_s = 0;
     int64_t data_ms = 0;
+
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
         const struct scenario_item *item = &scenario->timeline[i];
         if (item->of_checkup) {
@@ -354,6 +355,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         if (item->when == NULL && item->at_ns > until) {
             continue;
         }
+
         struct item_work item_work = estimate_item(scenario, &all_vms, item);
         item_work.repaired_mib = with_repairs ? item_work.repaired_mib : 0;
         const int64_t seconds = item_work.seconds + (item_work.moved_mib / link_mib_per_s) +
@@ -363,6 +365,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         } else {
             timed_end_s = max_i64(timed_end_s, seconds + whole_seconds(item->at_ns));
         }
+
         data_ms += ((item_work.moved_mib * MOVED_MIB_US) + (item_work.copied_mib * COPIED_MIB_US) +
                     (item_work.repaired_mib * REPAIRED_MIB_US)) /
                    1000;
@@ -374,6 +377,7 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         work.moves_disks |= item->kind == SCENARIO_MOVE_STORAGE;
         work.copies |= scale_item_copies(scenario, item);
     }
+
     const int64_t needed_s =
         1 + timed_end_s + conditional_s + whole_seconds(scenario_end_tail_ns(end));
     work.seconds = min_i64(run_seconds(end, needed_s), 1 + whole_seconds(until));

@@ -378,6 +378,7 @@ static void offer(const struct uncovered *s, const struct kind *kind, struct sug
     char figure[REPORT_FIGURE_BYTES];
     uint32_t count = 0;
     int64_t most = 0;
+
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const uint32_t harms = s->harms[vm] & kind->harms;
         const enum caveat_kind caveat =
@@ -394,6 +395,7 @@ static void offer(const struct uncovered *s, const struct kind *kind, struct sug
     if (worst == NULL) {
         return;
     }
+
     report_add(&out->sentence, "%s the %s of %s",
                out->count == 0 ? "no expectation asks about" : " or", kind->words,
                count == 1 ? worst->label.shown : report_plural(count, "VM", "VMs", figure));

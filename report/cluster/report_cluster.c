@@ -357,6 +357,7 @@ static void tell_forced(struct report_text *text, const struct subject *subject,
     uint32_t named = 0;
     uint64_t lost = 0;
     char figure[REPORT_FIGURE_BYTES];
+
     for (const struct cluster_change *change = subject->facts->changes;
          change != NULL && change->index > (uint64_t)event->said.forced.last_index;
          change = change->earlier) {
@@ -372,6 +373,7 @@ static void tell_forced(struct report_text *text, const struct subject *subject,
         }
         lost++;
     }
+
     report_add(text, "the forced quorum on %s discarded %s of the cluster database",
                name_of(subject, event->member),
                lost == 0 ? "no change" : report_plural(lost, "change", "changes", figure));
@@ -426,6 +428,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
     const struct cluster_event *formed = next_event(subject->facts->events, CLUSTER_QUORUM, true);
     struct report_text text = {0};
     enum harm harm = HARM_NONE;
+
     report_add_subject(&text, subject->cluster->label.shown);
     if (formed == NULL) {
         report_add(&text, " never had quorum");
@@ -441,6 +444,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
         teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
         teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
     }
+
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         struct report_text last = {0};
         uint32_t count = 0, unlike = 0;
@@ -453,6 +457,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
             if (text.length == 0) {
                 continue;
             }
+
             bool of_node = event->kind == CLUSTER_MEMBER || event->kind == CLUSTER_UNFENCED;
             const char *name = of_node ? name_of(subject, key_of(event)) : "";
             const struct report_text like = likeness(subject, i, event);
@@ -469,6 +474,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
                 }
             }
         }
+
         if (unlike > TOLD_MAX) {
             text = (struct report_text){0};
             report_add_subject(&text, subject->cluster->label.shown);

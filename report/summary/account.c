@@ -195,6 +195,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
     const struct run_result *result = account->result;
     const struct sentences *all = &account->sentences;
     const struct leading_failure lead = leading_failure_of(result);
+
     if (lead.finding != NULL && lead.oracle == ORACLES && lead.expectation == SIM_NONE) {
         add_text(account, HEADING_ALARM, lead.finding);
     }
@@ -205,6 +206,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
     if (result->verdict == RUN_UNKNOWN) {
         report_results_tell(result, add_script_alarm, account);
     }
+
     for (uint32_t i = 0; i < unmet->count; i++) {
         add_expectation(account, unmet->indices[i]);
         for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
@@ -213,6 +215,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
             }
         }
     }
+
     add_heading(account, HEADING_ALARM);
     if (result->verdict == RUN_FAIL && has_few_faults(all)) {
         add_heading(account, HEADING_FAULTS);
@@ -221,6 +224,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
         add_sentence(account, &all->items[0]);
     }
     add_heading(account, HEADING_PROBLEMS);
+
     /* A failover that lost data is the first result of the orders. */
     for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
         if (each->topic == TOPIC_ORDER && each->traits.harm == HARM_LOST_DATA) {
@@ -230,6 +234,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
     for (enum account_heading heading = HEADING_ORDERS; heading < HEADINGS; heading++) {
         add_heading(account, heading);
     }
+
     if (result->verdict == RUN_FAIL) {
         report_results_tell(result, add_script_remark, account);
     }

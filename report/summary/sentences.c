@@ -40,6 +40,7 @@ void sentences_add(struct sentences *all, const struct report_text *text,
         SIM_ASSERT(items != NULL);
         all->items = items;
     }
+
     struct arena *arena = &all->arena;
     const char *whole = arena_print(arena, "%s", text->bytes);
     const char *subject = arena_copy(arena, whole, text->subject_length);
@@ -48,6 +49,7 @@ void sentences_add(struct sentences *all, const struct report_text *text,
     traits.name = has_own_figures ? arena_print(arena, "%s", traits.name) : subject;
     traits.like =
         has_own_figures ? arena_print(arena, "%s", traits.like) : whole + text->subject_length;
+
     all->items[all->count] =
         (struct sentence){.text = whole,
                           .traits = traits,
@@ -59,6 +61,7 @@ void sentences_add(struct sentences *all, const struct report_text *text,
                                    has_gist && text->subject_length == 0},
                           .has_own_figures = has_own_figures};
     all->count++;
+
     if (all->item != NULL) {
         sentences_explain(all, all->item, "*");
     }

@@ -239,6 +239,7 @@ static bool collect_result(void *context, uint32_t index, const struct job_end *
     if (is_interrupted(v) || end->after_signal) {
         return false;
     }
+
     if (end->status != 0 || end->length != failure_result_bytes(selection->failures)) {
         add_finding(v, CHECK_UNKNOWN, part,
                     WORDS(v, "could not be tried: the trial ended with the status %d", end->status),
@@ -246,6 +247,7 @@ static bool collect_result(void *context, uint32_t index, const struct job_end *
             ->detail = WORDS(v, "%s", end->said);
         return true;
     }
+
     failure_case->result =
         memcpy(arena_alloc(&v->validation->arena, end->length), end->output, end->length);
     if (failure_case->result->violation[0] != '\0') {
@@ -261,6 +263,7 @@ static bool collect_result(void *context, uint32_t index, const struct job_end *
                     "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
                     "share's `timeout`, lower `path-timeout`, or make the share `continuous`.");
     }
+
     if (failure_leaves_down(selection->failures, failure_case)) {
         selection->fatal_count++;
     }
@@ -319,10 +322,12 @@ static void try_failures(struct validator *v)
         check_skip(v, "there is no VM that could notice");
         return;
     }
+
     failures.cases = arena_alloc(arena, failures.count * sizeof *failures.cases);
     for (uint32_t i = 0; i < failures.count; i++) {
         failures.cases[i].failure = &listed[i];
     }
+
     failures.is_brief =
         v->only == NULL &&
         trial_cost(v->scenario) * estimate_trial_count(v->scenario, listed, failures.count) >
@@ -331,9 +336,11 @@ static void try_failures(struct validator *v)
         v->validation->scale =
             failures.is_brief ? scale_of_brief_trials(&failures) : scale_of_trials(v->scenario);
     }
+
     if (!failure_trial_start(&failures)) {
         return;
     }
+
     struct selection selection = select_cases(&failures);
     v->progress.trial_count = selection.count;
     show_progress(v);

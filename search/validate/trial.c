@@ -92,6 +92,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
 {
     const struct derivation *derivation = context;
     const struct trial_plan *plan = &derivation->plan;
+
     setup_keep_steps(root, plan->last_step);
     if (plan->load != TRIAL_IDLE) {
         trial_keep_load(derivation->v, plan->load, arena, root, diagnostics);
@@ -105,6 +106,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
     if (plan->growth != NULL) {
         trial_grow(derivation->v, plan->growth, arena, root, diagnostics);
     }
+
     /* Trials without the file's VMs, or with a test VM, have their own small sizes and are not
      * scaled. With idle guests, a scale saves little time and makes the headroom less accurate. */
     if (plan->last_step < STEP_VMS || plan->vm != NULL ||
@@ -114,6 +116,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
         yaml_set(arena, diagnostics, root,
                  arena_print(arena, "scale=%lld", (long long)derivation->v->validation->scale));
     }
+
     /* Only VMs need volumes, and formatting them takes time. */
     if (plan->last_step == STEP_CLUSTER) {
         setup_remove_key(root, "clusters", "volumes");
@@ -125,10 +128,12 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
     setup_remove_key(root, "clusters", "backup-jobs");
     setup_remove_key(root, "clusters", "balance");
     setup_remove_key(root, "clusters", "joins-later");
+
     yaml_set(arena, diagnostics, root, "end={at: 8760h}");
     if (plan->vm != NULL) {
         yaml_set(arena, diagnostics, root, arena_print(arena, "vms." TEST_VM "={%s}", plan->vm));
     }
+
     if (plan->action == NULL && plan->items == NULL) {
         return;
     }

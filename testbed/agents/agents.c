@@ -550,15 +550,18 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     bool is_news = what == CHANNEL_SERVICE || what == CHANNEL_ENDED;
     bool of_service = what == CHANNEL_SERVICE || what == CHANNEL_LOG || what == CHANNEL_PROBE ||
                       what == CHANNEL_UNIT_NAME;
+
     if (what == CHANNEL_LOG && number == CHANNEL_OF_GUEST) {
         agent_hear_journal(agent, bytes, length);
         return true;
     }
+
     memcpy(&news, bytes, sizeof news);
     if ((is_news && (length != sizeof news || news.state >= AGENT_STATES)) ||
         (of_service && number >= agent->vm->guest.program_count)) {
         return false;
     }
+
     if (what == CHANNEL_SAY) {
         agent_hear_message(agent, bytes, length, number == CHANNEL_FROM_FILE);
     } else if (what == CHANNEL_BOOTED) {

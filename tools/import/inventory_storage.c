@@ -369,12 +369,14 @@ void inventory_complete_storage(struct inventory *inventory)
             inventory_append(inventory, &volume->cluster->volumes, volume);
         }
     }
+
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         complete_disks(inventory, vm);
         drop_shared_disks(inventory, vm_at, owners);
         place_disks(inventory, vm);
     }
     json_decref(owners);
+
     inventory_share_ceph_data(inventory);
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
         guess_data(inventory, vm);
@@ -382,6 +384,7 @@ void inventory_complete_storage(struct inventory *inventory)
     INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
         complete_volume(inventory, volume);
     }
+
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         if (cluster->ceph != NULL) {
             inventory_complete_ceph(inventory, cluster);
@@ -390,6 +393,7 @@ void inventory_complete_storage(struct inventory *inventory)
         }
     }
     note_idle_datastores(inventory);
+
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         host->local_free_bytes =
             min_i64(host->local_free_bytes, STORE_BYTES_MAX) / INVENTORY_GIB * INVENTORY_GIB;

@@ -133,6 +133,7 @@ static void run_storm(uint32_t seed, uint32_t nodes, const char *keys)
     bool stop = false;
     bool has_array = strstr(keys, "array") != NULL;
     uint64_t dice = seed * UINT64_C(0x9e3779b97f4a7c15);
+
     for (uint32_t i = 0; i < FAULTS; i++) {
         add_fault(&timeline, &dice, nodes, has_array ? "array" : "share");
     }
@@ -145,6 +146,7 @@ static void run_storm(uint32_t seed, uint32_t nodes, const char *keys)
                                    FINALLY("each(n*.quorum)"),
                                    NULL};
     cluster_run_make(&run, &c);
+
     for (uint32_t second = 1; second < STORM_SECONDS; second++) {
         run_go(run.run, second * SIM_S);
         for (uint32_t i = 0; i < nodes; i++) {
@@ -155,6 +157,7 @@ static void run_storm(uint32_t seed, uint32_t nodes, const char *keys)
     }
     stop = true;
     run_go(run.run, (has_array ? 89 : 59) * SIM_S);
+
     uint32_t least = 0;
     uint32_t most = 0;
     for (uint32_t i = 0; i < nodes; i++) {

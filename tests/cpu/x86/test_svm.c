@@ -170,6 +170,7 @@ Test(svm, an_illegal_control_block_runs_nothing)
         FLIP(control.injected_event, 0x80000320),
     };
     struct hypervisor h;
+
     OPEN(&h, halts);
     const struct vmcb legal = h.vmcb;
     for (size_t i = 0; i < COUNT(rows); i++) {

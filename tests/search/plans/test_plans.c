@@ -68,6 +68,7 @@ static bool loads_in(const struct scenario *world, uint32_t row)
             injection.start.call =
                 arena_print(&sketch.arena, "segment: %s", injection.start.connection);
         }
+
         const char *text = injection_text(&injection, world, &sketch);
         struct scenario *plan = text != NULL && sketch_inject(&sketch, text) != NULL
                                     ? sketch_load(&sketch, NULL)
