@@ -123,7 +123,11 @@
          "A fault fails a system call, with Linux's numbers. A short write has the error 0.",      \
          .text = "what")                                                                           \
     KIND(GUEST_PAGES_HARVESTED, page_harvested, "page.harvested", FIELD(instance, NUMBER),         \
-         "A real hypervisor has begun a new round for a nested guest.", .detail = true)
+         "A real hypervisor has begun a new round for a nested guest.", .detail = true)          \
+    KIND(GUEST_RESOURCE_HANGS, guest_resource_hangs, "guest.resource-hangs",                       \
+         FIELD(resource, NUMBER) FIELD(hangs, FLAG),                                               \
+         "A QEMU that runs a guest with `survives` has stopped answering, or answers again.",      \
+         .text = "name")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

@@ -8,7 +8,9 @@
  *      N numbers the connection, and S is the service that QEMU belongs to, or null. LINE is null
  *      when QEMU has ended.
  *  Q3. The relay asks for the name, the memory and the status first, with these words as ids. After
- *      each event of a migration it sends `query-migrate`, with that event as the id. */
+ *      each event of a migration it sends `query-migrate`, with that event as the id.
+ *  Q4. The relay also sends a query every five seconds, and keeps its answer to itself. LINE is false
+ *      if QEMU has said nothing when the next one is due, and true when it speaks again. */
 #ifndef ORRERY_GUESTS_OBSERVER_H
 #define ORRERY_GUESTS_OBSERVER_H
 

@@ -4,22 +4,28 @@
 #include "guests/observer/observer.h"
 
 #define LINE_BYTES 8192U /* A longer line is dropped; those that the observer needs are short. */
+#define PROBE_ID   "\"id\": \"probe\""
 
 enum {
     CALL_ACCEPT = 43,
     CALL_BIND = 49,
     CALL_LISTEN = 50,
     CALL_GETSOCKOPT = 55,
-    CALL_SET_SCHEDULER = 144
+    CALL_SET_SCHEDULER = 144,
+    CALL_TIMERFD_CREATE = 283,
+    CALL_TIMERFD_SETTIME = 286
 };
 enum { UNIX_FAMILY = 1, STREAM = 1, SOCKET_LEVEL = 1, PEER_CREDENTIALS = 17, FIFO_POLICY = 1 };
+enum { MONOTONIC_CLOCK = 1, PROBE_SECONDS = 5 };
 #define CALL(number, ...) SYSTEM((enum system_call)(number), __VA_ARGS__)
 
 static struct monitor {
     uint32_t pid, length;
+    enum { HAS_SPOKEN, IS_PROBED, IS_SILENT } state;
     char line[LINE_BYTES];
 } monitors[OBSERVER_QEMUS_MAX];
-static struct pollfd waits[OBSERVER_QEMUS_MAX + 1]; /* The last one listens. */
+enum { LISTENER = OBSERVER_QEMUS_MAX, TIMER, WAITS }; /* The monitors come before these. */
+static struct pollfd waits[WAITS];
 static char message[LINE_BYTES + 128];
 
 static bool contains(const char *text, const char *part)
@@ -78,15 +84,42 @@ static void read_monitor(uint32_t number)
         SYSTEM(SYS_CLOSE, waits[number].fd);
         waits[number].fd = -1;
     }
+    if (count <= 0) {
+        return;
+    }
+
+    if (monitor->state == IS_SILENT) {
+        pass_on(number, "true");
+    }
+    monitor->state = HAS_SPOKEN;
+
     for (long i = 0; i < count; i++) {
         if (monitor->length < LINE_BYTES) {
             monitor->line[monitor->length++] = bytes[i];
         }
         if (bytes[i] == '\n' && monitor->length < LINE_BYTES) {
             monitor->line[monitor->length] = '\0';
-            pass_on(number, monitor->line);
+            if (!contains(monitor->line, PROBE_ID)) {
+                pass_on(number, monitor->line);
+            }
         }
         monitor->length = bytes[i] == '\n' ? 0 : monitor->length;
+    }
+}
+
+/* Asks each QEMU for a sign of life, and reports those that have not given the last one (Q4). */
+static void probe_monitors(void)
+{
+    uint64_t expirations = 0;
+    SYSTEM(SYS_READ, waits[TIMER].fd, &expirations, sizeof expirations);
+    for (uint32_t i = 0; i < OBSERVER_QEMUS_MAX; i++) {
+        if (waits[i].fd >= 0 && monitors[i].state == HAS_SPOKEN) {
+            monitors[i].state = IS_PROBED;
+            write_text(waits[i].fd, "{\"execute\": \"query-name\", " PROBE_ID "}");
+        } else if (waits[i].fd >= 0 && monitors[i].state == IS_PROBED) {
+            monitors[i].state = IS_SILENT;
+            pass_on(i, "false");
+        }
     }
 }
 
@@ -107,6 +140,7 @@ static void accept_monitor(long listener)
     }
     waits[number].fd = (int)fd;
     monitors[number].length = 0;
+    monitors[number].state = HAS_SPOKEN;
     SYSTEM(SYS_FCNTL, fd, F_SETFL, O_NONBLOCK);
     CALL(CALL_GETSOCKOPT, fd, SOCKET_LEVEL, PEER_CREDENTIALS, &monitors[number].pid, &length);
     write_text(fd, "{\"execute\": \"qmp_capabilities\"}"
@@ -139,25 +173,36 @@ _Noreturn void relay_main(char **stack)
         uint16_t family;
         char path[sizeof OBSERVER_SOCKET];
     } address = {UNIX_FAMILY, OBSERVER_SOCKET};
+    /* This is an itimerspec: the interval and the first expiry, in seconds and nanoseconds. */
+    static const int64_t period[] = {PROBE_SECONDS, 0, PROBE_SECONDS, 0};
     const long listener = SYSTEM(SYS_SOCKET, UNIX_FAMILY, STREAM);
+    const long timer = CALL(CALL_TIMERFD_CREATE, MONOTONIC_CLOCK, 0);
     if (CALL(CALL_BIND, listener, &address, sizeof address) < 0 ||
         CALL(CALL_LISTEN, listener, OBSERVER_QEMUS_MAX) < 0 ||
-        SYSTEM(SYS_CHMOD, OBSERVER_SOCKET, 0666) < 0) {
+        SYSTEM(SYS_CHMOD, OBSERVER_SOCKET, 0666) < 0 ||
+        CALL(CALL_TIMERFD_SETTIME, timer, 0, period, NULL) < 0) {
         exit_with(1);
     }
+
     stack[1][0] = '@'; /* A shutdown of systemd does not wait for a process with such a name. */
     detach();
-    for (uint32_t i = 0; i <= OBSERVER_QEMUS_MAX; i++) {
-        waits[i] = (struct pollfd){i < OBSERVER_QEMUS_MAX ? -1 : (int)listener, POLLIN, 0};
+    for (uint32_t i = 0; i < WAITS; i++) {
+        waits[i] = (struct pollfd){-1, POLLIN, 0};
     }
+    waits[LISTENER].fd = (int)listener;
+    waits[TIMER].fd = (int)timer;
+
     for (;;) {
-        SYSTEM(SYS_POLL, waits, OBSERVER_QEMUS_MAX + 1, -1);
+        SYSTEM(SYS_POLL, waits, WAITS, -1);
         for (uint32_t i = 0; i < OBSERVER_QEMUS_MAX; i++) {
             if (waits[i].revents != 0) {
                 read_monitor(i);
             }
         }
-        if (waits[OBSERVER_QEMUS_MAX].revents != 0) {
+        if (waits[TIMER].revents != 0) {
+            probe_monitors();
+        }
+        if (waits[LISTENER].revents != 0) {
             accept_monitor(listener);
         }
     }

@@ -46,6 +46,8 @@ const struct record_words guests_rows[] = {
     {"guest.refused", NULL, STEP(STEP_MINOR, "{part} wrote {text}")},
     {"guest.resource", NULL, STEP(STEP_MAJOR, "{part} {holds?holds|releases} {text}")},
     {"guest.resource-fails", NULL, STEP(STEP_MAJOR, "A guest of {part} {text}")},
+    {"guest.resource-hangs", NULL,
+     STEP(STEP_MAJOR, "The QEMU of {text} in {part} {hangs?stops answering|answers again}")},
     {"guest.resource-refused", NULL, STEP(STEP_MAJOR, "{part} reports {text}")},
     {"guest.service", NULL,
      STEPS({"state=1", STEP_MAJOR, "The setup of {text} in {part} ends with status {status}"},

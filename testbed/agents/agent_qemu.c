@@ -353,6 +353,19 @@ static void hear_end(struct agent_qemu *qemu)
     forget(qemu);
 }
 
+/* Notes that a QEMU has stopped answering, or answers again (Q4). It keeps its hold, because the
+ * guest's processors may go on while QEMU's main loop hangs. */
+static void hear_liveness(const struct agent_qemu *qemu, bool answers)
+{
+    struct agent *agent = qemu->agent;
+    const struct scenario_resource *resource = qemu->domain->resource;
+    log_event(qemu, answers ? "answers again" : "does not answer", "");
+    if (qemu->runs && resource->survives_ns > 0) {
+        agents_say(agent->all, GUEST_RESOURCE_HANGS, agent->origin,
+                   (const int64_t[]){qemu->domain - agent->all->domains, !answers}, resource->name);
+    }
+}
+
 static void hear_event(struct agent_qemu *qemu, const json_t *line, const json_t *service)
 {
     const char *event = agent_text_of(line, "event");
@@ -421,6 +434,8 @@ void agent_hear_qemu(struct agent *agent, const json_t *message)
         }
     } else if (json_is_null(line)) {
         hear_end(qemu);
+    } else if (json_is_boolean(line)) {
+        hear_liveness(qemu, json_is_true(line));
     } else {
         (json_object_get(line, "event") != NULL ? hear_event : hear_answer)(
             qemu, line, json_object_get(message, "service"));

@@ -17,3 +17,17 @@ jq -se '(map(.migration_bytes) | add) > (map(.clients_bytes) | add)' out >/dev/n
 expect_exit 5 "$orrery" run "$both" --cell disk=shareable
 expect_said one-holder
 expect_exit 0 "$orrery" run "$both" --cell disk=exclusive --set 'expect=[move.status == 1, guest.holder == host2]'
+
+# A QEMU that no longer answers has not survived, unless it goes on in time.
+cat >hangs.yaml <<'END'
+extends: libvirt.yaml
+resources: {guest: {survives: 30s}}
+timeline:
+  - {when: move.end, exec: {vm: host2, run: kill -STOP $$(pidof qemu-system-x86_64)}, as: stops}
+  - {when: stops.end, delay: $pause, exec: {vm: host2, run: kill -CONT $$(pidof qemu-system-x86_64)}}
+vary: {pause: [20s, 50s]}
+end: {after-last: 1min}
+END
+expect_exit 0 "$orrery" run hangs.yaml --cell disk=exclusive,pause=20s
+expect_exit 5 "$orrery" run hangs.yaml --cell disk=exclusive,pause=50s
+expect_said 'guest hung with its QEMU'

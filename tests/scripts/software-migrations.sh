@@ -139,13 +139,16 @@ vary:
     quits: event SHUTDOWN; says null
     sleeps: event SUSPEND
     wakes: event SUSPEND; event WAKEUP
+    hangs: says false
+    recovers: says false; says true
+    hangs-and-ends: says false; says null
 END
 for row in 'panics inner panicked' 'resets inner reset itself' 'boots inner was booted anew' 'sleeps inner stopped' \
-    'reverts inner ended with its QEMU'; do
+    'reverts inner ended with its QEMU' 'hangs inner hung with its QEMU' 'hangs-and-ends inner stopped'; do
     expect_exit 5 "$orrery" run crashes.yaml --cell "then=${row%% *}"
     expect_said "${row#* }"
 done
-for cell in wakes restores; do
+for cell in wakes restores recovers; do
     expect_exit 0 "$orrery" run crashes.yaml --cell then=$cell
 done
 
@@ -159,6 +162,25 @@ timeline:
   - {when: runs.end, delay: 10ms, exec: {vm: a1, run: . /qmp; says null; . /qmp; awaits; event RESUME}}
 END
 expect_exit 0 "$orrery" run killed.yaml
+
+# Only the QEMU that runs the guest has to answer, and its silence does not outlast its host.
+cat >silent.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline:
+  - {when: each(a*.ready), exec: {vm: a1, run: . /qmp; event RESUME}, as: runs}
+  - {when: runs.end, exec: {vm: a2, run: . /qmp; awaits; says false}}
+END
+expect_exit 0 "$orrery" run silent.yaml
+cat >silent.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline:
+  - {when: each(a*.ready), exec: {vm: a1, run: service=0; . /qmp; event RESUME; says false}, as: hangs}
+  - {when: hangs.end, fault: {machine: a1, kill: true, for: 1ms}}
+  - {when: hangs.end, delay: 10ms, exec: {vm: a2, run: . /qmp; event RESUME}}
+END
+expect_exit 0 "$orrery" run silent.yaml
 
 sed -i 's/, survives: 500ms//' crashes.yaml killed.yaml
 for cell in panics crashes; do

@@ -1,7 +1,8 @@
 /* checks/oracles/hosts/oracle_survival.c - a resource with `survives` is lost only with its host.
  *
- *  U1. A resource is *interrupted* while no VM holds it, or while its post-copy is in the step
- *      `recover`. Its *host* is the VM that holds it or held it last. In post-copy both ends are hosts.
+ *  U1. A resource is *interrupted* while no VM holds it, while the QEMU that runs it does not answer,
+ *      or while its post-copy is in the step `recover`. Its *host* is the VM that holds it or held it
+ *      last. In post-copy both ends are hosts.
  *  U2. An interruption may last for the time of `survives`. That time begins anew after each fault,
  *      and does not run while a fault lasts or a machine is down. The destination of a migration
  *      may stay down, because the source has to go on without it.
@@ -24,7 +25,7 @@
 struct survivor {
     uint32_t host;   /* SIM_NONE until the resource is held. */
     int64_t service; /* The service of the host's hold, or -1. */
-    bool is_held, has_lost_host;
+    bool is_held, hangs, has_lost_host;
     sim_time interrupted_at; /* SIM_NEVER unless it is interrupted. */
     /* Its last migration. */
     int64_t request;
@@ -82,6 +83,16 @@ static sim_time deadline_of(const struct oracle_run *oracle, uint32_t resource)
            oracle->scenario->resources[resource].survives_ns;
 }
 
+/* Returns the words for what has interrupted the resource. */
+static const char *interruption_of(const struct survivor *own)
+{
+    if (!own->is_held) {
+        return "stopped";
+    }
+    return own->hangs && own->step != REPORTED_RECOVER ? "hung with its QEMU"
+                                                       : "stalled in post-copy";
+}
+
 /* Fails the oracle for a deadline that has passed. It is called before anything moves a deadline. */
 static void check_deadlines(struct oracle_run *oracle, sim_time now)
 {
@@ -95,8 +106,7 @@ static void check_deadlines(struct oracle_run *oracle, sim_time now)
             oracle_check(
                 oracle, deadline, false,
                 "%s %s at %s and was not back after %s without faults, although %s did not die",
-                resource->name, own->is_held ? "stalled in post-copy" : "stopped",
-                report_moment(own->interrupted_at, since),
+                resource->name, interruption_of(own), report_moment(own->interrupted_at, since),
                 report_time(resource->survives_ns, limit), oracle_vm_name(oracle, own->host));
         }
     }
@@ -105,7 +115,7 @@ static void check_deadlines(struct oracle_run *oracle, sim_time now)
 static void update_interruption(struct survivor *own, sim_time now)
 {
     const bool is_interrupted =
-        own->host != SIM_NONE && (!own->is_held || own->step == REPORTED_RECOVER);
+        own->host != SIM_NONE && (!own->is_held || own->hangs || own->step == REPORTED_RECOVER);
     own->interrupted_at = is_interrupted ? min_i64(own->interrupted_at, now) : SIM_NEVER;
 }
 
@@ -116,6 +126,7 @@ static void take_change(void *context, struct holder_change change)
     struct oracle_run *oracle = context;
     const struct state *state = state_of(oracle);
     struct survivor *own = &state->survivors[change.resource];
+    const uint32_t former_host = own->host;
     check_deadlines(oracle, change.at);
     own->is_held = change.holders > 0;
     if (own->is_held) {
@@ -124,6 +135,7 @@ static void take_change(void *context, struct holder_change change)
         own->has_two_hosts &= own->step != REPORTED_DONE;
         own->has_lost_host &= own->has_two_hosts;
     }
+    own->hangs &= own->is_held && own->host == former_host;
     update_interruption(own, change.at);
 }
 
@@ -165,6 +177,19 @@ static void take_failure(void *context, const struct record *record)
         oracle_check(oracle, record->time, false, "%s %s, although %s did not die",
                      oracle->scenario->resources[said->resource].name, record->text,
                      oracle_vm_name(oracle, own->host));
+    }
+}
+
+static void take_hang(void *context, const struct record *record)
+{
+    const struct guest_resource_hangs_fields *said = record_fields(record);
+    struct oracle_run *oracle = context;
+    struct survivor *own = &state_of(oracle)->survivors[said->resource];
+    if (own->host == oracle_index(oracle, record->origin, SCENARIO_VM) &&
+        !settling_of(oracle)->is_over) {
+        check_deadlines(oracle, record->time);
+        own->hangs = said->hangs;
+        update_interruption(own, record->time);
     }
 }
 
@@ -232,6 +257,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_FAULT_STOPS], take_disturbance),
     READS(run_record_kinds[RUN_MACHINE], take_disturbance),
     READS(guest_record_kinds[GUEST_RESOURCE_FAILS], take_failure),
+    READS(guest_record_kinds[GUEST_RESOURCE_HANGS], take_hang),
     READS(guest_record_kinds[GUEST_MIGRATION], take_migration),
     READS_INTO(migration_record_kinds[MIGRATION_STEP], find_survivor, take_step),
     READS_INTO(migration_record_kinds[MIGRATION_ENDED], find_survivor, take_end),
