@@ -8,6 +8,7 @@ an empty folder takes the place of every image, so nothing is downloaded. With -
 sabotage, beginning at another one for each scenario. It prints a line for each sabotage that goes unnoticed.
 """
 import argparse
+import copy
 import json
 import pathlib
 import re
@@ -22,6 +23,7 @@ COMMANDS = ("add", "list", "write", "read", "cas", "run", "final", "open")
 PLACEHOLDERS = {"add": " # {value}", "write": " # {value}", "cas": " # {old} {value}"}
 FOREVER = "sleep 100000"
 NOT_PASSED = (1, 4, 5)
+VARIABLE = re.compile(r"\$\$|\$\{?([\w-]+)\}?")
 
 
 def get(node: yaml.Node | None, key: str) -> yaml.Node | None:
@@ -176,26 +178,34 @@ def chain_of(file: pathlib.Path) -> dict[pathlib.Path, str]:
     return texts if base is None else texts | chain_of((file.parent / base.value).resolve())
 
 
-def fill_in(node: yaml.Node, values: dict[str, str]) -> None:
-    if isinstance(node, yaml.ScalarNode):
-        node.value = re.sub(r"\$\$|\$\{?([\w-]+)\}?", lambda use: values.get(use[1], use[0]), node.value)
-    for member in members(node):
-        fill_in(member, values)
+def fill_in(node: yaml.Node, values: dict[str, yaml.Node]) -> yaml.Node:
+    """Returns the node with values for its variables. A variable that stands alone may become a map or a list."""
+    if isinstance(node, yaml.MappingNode):
+        node.value = [(name, fill_in(value, values)) for name, value in node.value]
+    elif isinstance(node, yaml.SequenceNode):
+        node.value = [fill_in(item, values) for item in node.value]
+    elif (alone := VARIABLE.fullmatch(node.value)) and isinstance(values.get(alone[1]), yaml.CollectionNode):
+        return copy.deepcopy(values[alone[1]])
+    else:
+        node.value = VARIABLE.sub(lambda use: values[use[1]].value if use[1] in values else use[0], node.value)
+    return node
 
 
-def last_value(variable: yaml.Node) -> str:
+def last_value(variable: yaml.Node) -> yaml.Node:
     """Takes a list, a map or a range such as 1..4."""
-    return members(variable)[-1].value if members(variable) else variable.value.split("..")[-1].split()[0]
+    if members(variable):
+        return members(variable)[-1]
+    return yaml.ScalarNode(variable.tag, variable.value.split("..")[-1].split()[0])
 
 
 def last_cell(texts: dict[pathlib.Path, str]) -> dict[pathlib.Path, yaml.Node]:
     """Returns the files with the last value of each variable, which is the one that ought to pass."""
     roots = {path: yaml.compose(text) for path, text in texts.items()}
-    values: dict[str, str] = {}
+    values: dict[str, yaml.Node] = {}
     for root in reversed(roots.values()):
         vary = get(root, "vary")
         if isinstance(vary, yaml.SequenceNode):
-            values |= {name.value: each.value for name, each in vary.value[-1].value}
+            values |= {name.value: each for name, each in vary.value[-1].value}
         elif vary:
             values |= {name.value: last_value(each) for name, each in vary.value}
         drop(root, "vary")
