@@ -187,6 +187,7 @@ beanstalkd-fsync.yaml   fails=log         fails=nothing   .
 tarantool-snapshot.yaml fails=snapshot    fails=nothing   .
 tarantool-limbo.yaml    pending=insert    pending=nothing .
 ocfs2-append.yaml       size=stale        size=fresh      .
+ocfs2-stall.yaml        stall=early       stall=late      .
 patroni/patroni-hba.yaml hba=unsynced     hba=synced      .
 galera/galera-transfer.yaml files=unsynced files=synced   .
 rabbitmq/rabbitmq-config.yaml config=unsynced config=synced .
