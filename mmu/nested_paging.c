@@ -75,7 +75,7 @@ static SIM_INLINE bool step(struct guest_mmu *mmu, struct descent *descent, uint
 {
     const struct guest_mmu *mode = descent->mode;
     const bool is_wide = mode->format != GUEST_FORMAT_TWO_LEVEL;
-    const uint32_t index = (entry_address(descent) & PAGE_MASK) >> (is_wide ? 3 : 2);
+    const uint32_t index = (uint32_t)(entry_address(descent) & PAGE_MASK) >> (is_wide ? 3 : 2);
     const uint32_t shift = index_shift(descent), level = descent->level--;
     const uint64_t entry = guest_entry(guest_table(mmu, frame), index, is_wide);
 
