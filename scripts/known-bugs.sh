@@ -75,7 +75,7 @@ END
 # In these files, only a finding with this text is the bug.
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
-    [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]='a new value'
+    [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost
     [rabbitmq-autoheal]=writes.lost [redis]=writes.lost)
 
 install_releases() { # FILE
