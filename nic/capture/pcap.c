@@ -21,6 +21,8 @@ struct capture {
     struct link *sent;
     bool ppp;
     uint64_t frames, bytes;
+    sim_time lead;          /* How long before a moment its part of `bytes_max` can be used. */
+    struct capture_gap gap; /* The present gap; it has no frames while the file is written. */
     pcap_t *pcap;
     pcap_dumper_t *dumper;
     char *path;
@@ -109,16 +111,56 @@ static void capture_insert_tag(const struct frame *frame, uint8_t *bytes, uint32
     *length += VLAN_TAG_BYTES;
 }
 
+static uint64_t capture_part_bytes(const struct pcap_options *options)
+{
+    return options->bytes_max / (options->moments.count + 1);
+}
+
+/* Returns the size up to which the file may grow at this time. */
+static uint64_t capture_allowance(const struct capture *capture, sim_time at)
+{
+    const struct pcap_options *options = &capture->options;
+    uint64_t parts = 1;
+    for (uint32_t i = 0; i < options->moments.count; i++) {
+        if (at >= options->moments.at[i] - capture->lead) {
+            parts++;
+        }
+    }
+    return parts * capture_part_bytes(options);
+}
+
+static void capture_widen_gap(struct capture *capture, sim_time at)
+{
+    if (capture->gap.frames == 0) {
+        capture->gap.first_at = at;
+    }
+    capture->gap.last_at = at;
+    capture->gap.frames++;
+}
+
+static void capture_end_gap(struct capture *capture)
+{
+    if (capture->gap.frames > 0 && capture->options.on_gap != NULL) {
+        capture->options.on_gap(capture->options.context, strrchr(capture->path, '/') + 1,
+                                capture->gap);
+    }
+    capture->gap.frames = 0;
+}
+
 static void capture_frame(void *context, const struct frame *frame, sim_time at, bool delivered)
 {
     struct capture *capture = context;
     const struct pcap_options *options = &capture->options;
     if (!delivered || at < options->from || at >= options->until ||
         (options->frames_max != 0 && capture->frames == options->frames_max) ||
-        (options->bytes_max != 0 && capture->bytes >= options->bytes_max) ||
         (capture->ppp && frame->ether_type != ETHER_IPV4) || capture->write_errno != 0) {
         return;
     }
+    if (options->bytes_max != 0 && capture->bytes >= capture_allowance(capture, at)) {
+        capture_widen_gap(capture, at);
+        return;
+    }
+    capture_end_gap(capture);
     uint8_t bytes[FRAME_BYTES_MAX + VLAN_TAG_BYTES];
     const uint8_t *packet = bytes;
     uint32_t length = frame_bytes(capture->net, frame, bytes);
@@ -154,12 +196,16 @@ static void capture_received(void *context, const struct frame *frame, sim_time 
 void capture_tap(struct capture *capture, struct link *sent, struct link *received)
 {
     capture->sent = sent;
+    /* At full rate in both directions, the frames before a moment fill half of its part. */
+    uint64_t lead_bits = capture_part_bytes(&capture->options) * 8 / 4;
+    capture->lead = (sim_time)(lead_bits * (uint64_t)SIM_S / link_rate(sent));
     link_set_sender_tap(sent, capture_frame, capture);
     link_set_tap(received, capture_received, capture);
 }
 
 bool capture_close(struct capture *capture, char *why, size_t why_capacity)
 {
+    capture_end_gap(capture);
     if (pcap_dump_flush(capture->dumper) != 0 && capture->write_errno == 0) {
         capture->write_errno = errno != 0 ? errno : EIO;
     }

@@ -11,12 +11,32 @@
 
 #include "nic/link/link.h"
 
+#define CAPTURE_MOMENTS_MAX 3U
+
+/* Instants whose frames a limited capture should have, in any order. */
+struct capture_moments {
+    sim_time at[CAPTURE_MOMENTS_MAX];
+    uint32_t count;
+};
+
+/* Consecutive frames that `bytes_max` has kept out of a file. */
+struct capture_gap {
+    sim_time first_at, last_at;
+    uint64_t frames;
+};
+
 struct pcap_options {
     const char *directory;
     const char *link_glob; /* of fnmatch(3); NULL: all */
     sim_time from, until;  /* frames with from <= time < until; SIM_NEVER for no end */
     uint64_t frames_max;   /* for each file; 0: no limit */
     uint64_t bytes_max;    /* a file ends with the frame that reaches this size; 0: no limit */
+    /* The start and each moment get an equal part of `bytes_max`. A moment's part can be used from
+     * shortly before the moment on, and what one part leaves unused goes to the next. */
+    struct capture_moments moments;
+    /* Is told each gap once the gap has ended, with the file's name; may be NULL. */
+    void (*on_gap)(void *context, const char *file, struct capture_gap gap);
+    void *context;
 };
 
 struct capture;

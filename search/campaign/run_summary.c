@@ -9,6 +9,7 @@
 #include "report/summary/leading_failure.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/html_output.h"
+#include "search/campaign/kept_captures.h"
 #include "search/campaign/output_write.h"
 #include "sim/assert.h"
 #include "testbed/run/observers/guest_log.h"
@@ -105,22 +106,30 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
 
 struct kept_report {
     const struct run_result *result;
-    bool (*print)(FILE *out, const struct run_result *result);
+    const struct kept_captures *captures;
 };
 
-static bool print_kept(const void *context, FILE *out)
+static bool print_kept_text(const void *context, FILE *out)
 {
     const struct kept_report *report = context;
-    return report->print(out, report->result);
+    bool good = report_print(out, report->result, false);
+    kept_captures_print(report->captures, out);
+    return good;
+}
+
+static bool print_kept_json(const void *context, FILE *out)
+{
+    const struct kept_report *report = context;
+    return report_json(out, report->result);
 }
 
 /* One of the two reports into a file of the artifacts. */
-static bool keep(const struct run_result *result, const char *folder, const char *name,
-                 bool (*print)(FILE *out, const struct run_result *result))
+static bool keep(const struct kept_report *report, const char *folder, const char *name,
+                 bool (*print)(const void *context, FILE *out))
 {
     char path[PATH_MAX];
     snprintf(path, sizeof path, "%s/%s", folder, name);
-    return output_write(path, print_kept, &(struct kept_report){result, print});
+    return output_write(path, print, report);
 }
 
 static bool print_plain(FILE *out, const struct run_result *result)
@@ -176,6 +185,8 @@ static void write_summary(const struct run_summary_options *options,
         .events = result->events,
         .simulated_ns = result->simulated_ns,
         .downtime_ns = longest_downtime(result),
+        .moments =
+            kept_captures_moments(result, failures.count > 0 ? failures.items[0].at : SIM_NEVER),
         .has_hash = true,
         .has_needs = options->script != NULL && options->script->need_count > 0,
         .results = result->results.items,
@@ -296,6 +307,7 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     char recording[PATH_MAX], captures[PATH_MAX], page[PATH_MAX];
     struct run_options wanted = options->run;
     struct html_output html = {.path = options->html};
+    struct kept_captures kept_captures = {0};
     if (options->artifacts != NULL) {
         snprintf(recording, sizeof recording, "%s/run.orr", options->artifacts);
         snprintf(captures, sizeof captures, "%s/pcap", options->artifacts);
@@ -303,9 +315,7 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
         wanted.record = recording;
         html.path = page;
         wanted.pcap.directory = captures;
-        wanted.pcap.frames_max = RUN_SUMMARY_ARTIFACT_FRAMES;
-        uint32_t links = wanted.scenario->link_count;
-        wanted.pcap.bytes_max = RUN_SUMMARY_ARTIFACT_BYTES / (links > 0 ? links : 1);
+        kept_captures_prepare(&kept_captures, &wanted, options->moments);
     }
     html_output_prepare(&html, &wanted);
     signal(SIGXFSZ, SIG_IGN);
@@ -320,6 +330,7 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
            run_auto_follow(&exact, &wanted, run_result_of(run))) {
         run_free(run);
         html_output_discard(&html);
+        kept_captures_close(&kept_captures);
         run = play(options, &wanted, &log, &good);
     }
     if (run == NULL) {
@@ -332,10 +343,12 @@ int run_summary_make(const struct run_summary_options *options, FILE *out)
     }
     struct run_result shown = led_by(result, options->finding);
     if (options->artifacts != NULL) {
-        good = keep(&shown, options->artifacts, "report.txt", print_plain) && good;
-        good = keep(&shown, options->artifacts, "report.json", report_json) && good;
+        const struct kept_report report = {.result = &shown, .captures = &kept_captures};
+        good = keep(&report, options->artifacts, "report.txt", print_kept_text) && good;
+        good = keep(&report, options->artifacts, "report.json", print_kept_json) && good;
         good = keep_log(&log, options->artifacts) && good;
     }
+    kept_captures_close(&kept_captures);
     good = html_output_write(&html, &shown) && good;
     if (shown.results.items != result->results.items) {
         verdict_list_close(&shown.results);

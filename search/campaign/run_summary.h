@@ -7,17 +7,13 @@
 #ifndef ORRERY_CLI_RUN_SUMMARY_H
 #define ORRERY_CLI_RUN_SUMMARY_H
 
+#include "nic/capture/pcap.h"
 #include "report/caveats/scale_note.h"
 #include "search/campaign/failure.h"
 #include "search/campaign/run_progress.h"
 #include "testbed/run/state_cache.h"
 
 #define RUN_SUMMARY_TEXT_BYTES 512u
-
-/* Frames of each link that a failing run's captures hold at most. */
-#define RUN_SUMMARY_ARTIFACT_FRAMES 50000u
-/* The size of all of them together; each link gets an equal share. */
-#define RUN_SUMMARY_ARTIFACT_BYTES (32u << 20)
 
 struct run_summary_options {
     struct run_options run; /* what is run and which of its outputs are written */
@@ -26,6 +22,7 @@ struct run_summary_options {
         *artifacts; /* folder, which is there, for recording, captures and reports; NULL: none */
     /* The signature of the failure with which the artifacts begin; NULL for the first. */
     const char *finding;
+    struct capture_moments moments; /* Those of an earlier run, for the captures of `artifacts`. */
     enum state_cache_role cache_role; /* That of a new run, unless it has `artifacts`. */
     const char *html;                 /* the page to write, or NULL */
     bool json;                        /* hand the JSON document on */
@@ -49,8 +46,9 @@ struct run_summary {
     uint64_t draws, events;
     sim_time simulated_ns;
     sim_time downtime_ns; /* the longest of its migrations; SIM_NEVER where none paused a VM */
-    bool has_hash;        /* false: it ended before there was one */
-    bool has_needs;       /* its script needed what is not simulated */
+    struct capture_moments moments; /* kept_captures_moments */
+    bool has_hash;                  /* false: it ended before there was one */
+    bool has_needs;                 /* its script needed what is not simulated */
     char hash[17];
     char failed_by[16];
     char message

@@ -172,7 +172,11 @@ int test_child_run(const struct test_child_options *options, FILE *out)
         return sweep(options, &(struct sweep_command){.run = &run, .repeat = repeat}, out);
     }
     const struct run_summary_options whole_run = {
-        .run = run, .artifacts = options->artifacts, .metrics = options->metrics};
+        .run = run,
+        .artifacts = options->artifacts,
+        .moments = options->moments,
+        .metrics = options->metrics,
+    };
     return is_finding(&input) && options->findings.run != NULL
                ? options->findings.run(&options->findings, &whole_run, out)
                : run_summary_make(&whole_run, out);

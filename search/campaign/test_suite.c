@@ -230,6 +230,7 @@ static int work(void *context, uint32_t index, FILE *out)
             .is_strict = suite->options.is_strict,
             .scale = suite->options.scale,
             .artifacts = job->repeat ? run->artifacts : NULL,
+            .moments = run->moments,
             .metrics = suite->options.metrics,
             .findings = findings,
             .part = job->part,
@@ -443,6 +444,7 @@ static void take_run(struct test_suite *suite, struct test_run *run, const struc
         run->events = summary.events;
         run->simulated_ns = summary.simulated_ns;
         run->downtime_ns = summary.downtime_ns;
+        run->moments = summary.moments;
         if (summary.json_length > 0) {
             run->metrics = print_text("%s", summary.json);
         }

@@ -60,6 +60,7 @@ struct test_run {
     char failed_by[16]; /* "expectation", "oracle", "service", "tolerance", or "" */
     uint64_t draws, events;
     sim_time simulated_ns, downtime_ns;
+    struct capture_moments moments; /* for the captures of its repeat */
     double cpu_seconds, wall_seconds;
     char *message; /* what was wrong, in one line; NULL where it passed */
     char *report;  /* whole, of one that did not pass; NULL where there is none */

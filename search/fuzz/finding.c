@@ -7,6 +7,7 @@
 #include "base/text_file.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/campaign/command_status.h"
+#include "search/campaign/kept_captures.h"
 #include "search/campaign/output_write.h"
 #include "search/campaign/repeat_command.h"
 #include "search/fuzz/plans/inputs.h"
@@ -483,13 +484,15 @@ static struct trial_verdict record_run(struct fuzz *fuzz, const struct fuzz_subj
                                        struct trial_verdict *verdict)
 {
     struct rerun found = {.finding = finding};
-    struct trial_batch recorded = {.sketch = sketch,
-                                   .count = 1,
-                                   .done = look_for_failure,
-                                   .context = &found,
-                                   .artifacts = finding->folder,
-                                   .finding = verdict->failure.signature,
-                                   .repeat = finding->repeat};
+    struct trial_batch recorded = {
+        .sketch = sketch,
+        .count = 1,
+        .done = look_for_failure,
+        .context = &found,
+        .artifacts = finding->folder,
+        .finding = verdict->failure.signature,
+        .moments = kept_captures_with_failure(verdict->moments, verdict->failure.at),
+        .repeat = finding->repeat};
     booted_close(&fuzz->runner);
     const struct trial_verdict rerun = trial_run(&fuzz->runner, &recorded);
     if (found.has_failure && found.verdict.failure.onset > 0 && verdict->failure.at == SIM_NEVER) {

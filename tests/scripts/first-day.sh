@@ -110,6 +110,33 @@ expect: [copy1.duration < 1ms]
 YAML
 expect_exit 1 "$orrery" test busy.yaml --artifacts failed
 [[ $(cat failed/busy.yaml/pcap/* | wc -c) -lt $((33 << 20)) ]] || fail "captures: $(du -sh failed)"
+grep -q '^  pcap/c1-lan.pcap lacks .* frames from ' failed/busy.yaml/report.txt || fail 'the kept report does not say where the captures are cut'
+
+# Kept captures have the frames just before a late fault, and those just before a late failure.
+cat >late.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+clients: {c1..c2: {nics: [lan]}}
+timeline:
+  - {at: 0s, tcp-bulk: {from: c1, to: c2, bytes: 200MiB}, as: copy}
+  - {at: 500ms, fault: {link: c2/lan, down: true, for: 10ms}}
+expect: [copy.duration < 1s]
+YAML
+expect_exit 1 "$orrery" test late.yaml --artifacts failed
+"$PYTHON" - failed/late.yaml <<'PYTHON' || fail 'the kept captures lack frames that the report does not name, or the fault or the end'
+import re
+import struct
+import sys
+
+data, offset, times = open(f'{sys.argv[1]}/pcap/c1-lan.pcap', 'rb').read(), 24, []
+while offset < len(data):
+    seconds, nanoseconds, length = struct.unpack_from('<III', data, offset)
+    times.append(seconds - 1262304000 + nanoseconds / 1e9)
+    offset += 16 + length
+report = open(f'{sys.argv[1]}/report.txt').read()
+gaps = [(float(a), float(b)) for a, b in re.findall(r'c1-lan.pcap lacks .* from (\S+) s to (\S+) s', report)]
+assert any(0.499 < time < 0.5 for time in times) and times[-1] > 1.7, times[-1]
+assert len(gaps) == 2 and not any(a + 0.001 < time < b for a, b in gaps for time in times), gaps
+PYTHON
 
 # The HTML page shows the memory after every round, or says which rounds it leaves out.
 while IFS='|' read -r rounds said; do

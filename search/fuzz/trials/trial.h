@@ -44,6 +44,7 @@ struct trial_verdict {
     struct event_study study; /* Set only by a draft with `studies_event`. */
     uint64_t started_items;   /* A bit for each of the first injected items that has started. */
     sim_time simulated_ns;
+    struct capture_moments moments; /* The instants that the captures of a finding should have. */
     /* The time from the last start or end of an injected item to the run's end. */
     sim_time undisturbed_ns;
     bool healed;          /* The injected items ended in time and left nothing to repair by hand. */
@@ -140,7 +141,8 @@ struct trial_batch {
     const char *record; /* a file for the recording alone, or NULL */
     const char *artifacts; /* a folder for the recording and the reports, or NULL */
     const char *finding;   /* The signature of the failure with which those begin, or NULL. */
-    const char *repeat;    /* The command to reproduce the run, as shown in the reports. */
+    struct capture_moments moments; /* Those of an earlier run, for the captures in `artifacts`. */
+    const char *repeat;             /* The command to reproduce the run, as shown in the reports. */
 };
 
 /* Runs the batch's variants, and blocks until they are done. Returns the last verdict that was

@@ -578,6 +578,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
         .begun = has_ending ? NULL : checkpoint_branch(&child->checkpoint, scenario),
         .artifacts = batch->artifacts,
         .finding = batch->finding,
+        .moments = batch->moments,
         .cache_role = cache_role_of(batch),
         .add = write_verdict,
         .watch = variant.draft != NULL ? attach_observer : NULL,
@@ -729,6 +730,7 @@ static void set_outcome(struct trial *trial, const struct run_summary *summary)
     trial->result_count = summary->result_count;
     trial->failures = summary->failures;
     trial->failure_count = summary->failure_count;
+    verdict->moments = summary->moments;
     verdict->status = summary->failure_count > 0 ? COMMAND_UNKNOWN : summary->status;
     snprintf(verdict->doubt, sizeof verdict->doubt, "%.*s", (int)sizeof verdict->doubt - 1,
              doubt_of(verdict, summary).bytes);
