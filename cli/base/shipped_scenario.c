@@ -26,10 +26,15 @@ char *shipped_scenario(char *argument)
     return installed("scenarios/*.yaml", argument);
 }
 
-char *shipped_scenario_or_folder(char *argument)
+char *shipped_scenario_or_folder(char *argument, const char **replaced)
 {
     bool may_lead_up = strstr(argument, "/..") != NULL;
-    return may_lead_up ? shipped_scenario(argument) : installed("scenarios/*[!./]*", argument);
+    char *path =
+        may_lead_up ? shipped_scenario(argument) : installed("scenarios/*[!./]*", argument);
+    if (path != argument && *replaced == NULL) {
+        *replaced = argument;
+    }
+    return path;
 }
 
 char *shipped_example(char *argument)

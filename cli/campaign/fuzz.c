@@ -1,5 +1,6 @@
 /* cli/campaign/fuzz.c - `orrery fuzz PATH...`: injects random faults, and shrinks the plans that fail. */
 #include "search/fuzz/fuzz.h"
+#include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
@@ -9,6 +10,7 @@
 #include "cli/script/script_fuzz.h"
 #include "language/schema/schema_finding.h"
 #include "search/campaign/output_write.h"
+#include "search/campaign/test_print.h"
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/plans/budget.h"
 #include "sim/assert.h"
@@ -28,7 +30,8 @@ struct fuzz_arguments {
     struct command_line_scale scale;
     struct fuzz_results results;
     struct script_fuzz script;
-    uint64_t plan; /* The number of the plan to print, or 0 to search. */
+    uint64_t plan;       /* The number of the plan to print, or 0 to search. */
+    const char *shipped; /* The first argument that stands for shipped examples, or NULL. */
     bool bad_path;
 };
 
@@ -243,7 +246,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         a->plan = parse_count(state, "plan", arg, 1, INT64_MAX);
         return 0;
     case ARGP_KEY_ARG:
-        arg = shipped_scenario_or_folder(arg);
+        arg = shipped_scenario_or_folder(arg, &a->shipped);
         a->bad_path |= !scenario_files_add(&a->files, arg);
         return 0;
     case ARGP_KEY_END:
@@ -313,6 +316,9 @@ static int search(struct fuzz_arguments *a)
     fuzz->options.is_strict = a->results.is_strict;
     fuzz_results_enable_saves(&a->results, fuzz);
     command_line_catch_signals(on_signal);
+    if (a->shipped != NULL) {
+        terminal_complain(TEST_PRINT_SHIPPED, a->shipped);
+    }
     fuzz_run(fuzz, fuzz_results_quiet(&a->results) ? NULL : fuzz_output_subject);
     return fuzz_results_write(&a->results, fuzz);
 }

@@ -26,7 +26,8 @@ struct test_arguments {
     struct tolerance *tolerances;
     uint32_t tolerance_count;
     bool tap;
-    bool bad_path; /* one of the arguments is not there */
+    bool bad_path;       /* one of the arguments is not there */
+    const char *shipped; /* the first argument that stands for shipped examples, or NULL */
 };
 
 enum {
@@ -190,7 +191,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         take_tolerance(state, a, arg);
         return 0;
     case ARGP_KEY_ARG:
-        arg = shipped_scenario_or_folder(arg);
+        arg = shipped_scenario_or_folder(arg, &a->shipped);
         if (!scenario_files_add(&a->files, arg)) {
             a->bad_path = true;
         }
@@ -322,6 +323,7 @@ static int test_all(struct test_arguments *a)
                     is_standard_output(a->write_baseline);
     struct test_print print = {.out = is_taken ? stderr : stdout,
                                .tap = a->tap,
+                               .shipped = a->shipped,
                                .color = !a->tap && command_line_wants_color(),
                                .progress = isatty(STDERR_FILENO) != 0};
     struct test_baseline *baseline = NULL;

@@ -268,6 +268,23 @@ static void print_points(struct test_print *print, const struct test_suite *suit
 
 /* ---- as it goes ------------------------------------------------------------------------------------------------------------------ */
 
+/* Prints a line if shipped examples run in the place of the user's files; in TAP, a comment. */
+static void print_shipped(const struct test_print *print)
+{
+    if (print->shipped == NULL) {
+        return;
+    }
+    struct report_text text = {0};
+    report_add(&text, TEST_PRINT_SHIPPED, print->shipped);
+    if (print->tap) {
+        fputs("# ", print->out);
+        print_escaped(print->out, text.bytes);
+        fputc('\n', print->out);
+    } else {
+        terminal_print(print->out, "%-9s%s\n", "NOTE", text.bytes);
+    }
+}
+
 void test_print_begin(struct test_print *print, const struct test_suite *suite)
 {
     print->began = wall_clock_seconds();
@@ -281,6 +298,7 @@ void test_print_begin(struct test_print *print, const struct test_suite *suite)
         /* Harnesses for version 14 accept 13, but prove fails a stream that says 14. */
         fputs("TAP version 13\n", print->out);
     }
+    print_shipped(print);
 }
 
 void test_print_item(void *context, struct test_suite *suite, uint32_t item)
@@ -499,9 +517,11 @@ void test_print_end(struct test_print *print, const struct test_suite *suite,
         } else {
             fprintf(print->out, "1..%u\n", print->points);
         }
+        print_shipped(print);
         return;
     }
     print_failures(print, suite);
     print_sum(print, suite, signal_number);
     scale_note_print(print->out, suite->scale, NULL);
+    print_shipped(print);
 }

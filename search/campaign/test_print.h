@@ -14,9 +14,12 @@
 
 /* Failures that are printed whole; of more, the names. */
 #define TEST_PRINT_WHOLE 40u
+/* Says that an argument stands for shipped examples. */
+#define TEST_PRINT_SHIPPED "%s is among Orrery's shipped examples; this folder has no scenarios/"
 
 struct test_print {
     FILE *out;
+    const char *shipped; /* the first argument that stands for shipped examples, or NULL */
     bool tap;
     bool color;
     bool progress; /* standard error is a terminal: a line that overwrites itself */

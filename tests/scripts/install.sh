@@ -25,7 +25,13 @@ if [[ -n $orrery ]]; then
     mkdir "$scratch/destination/usr/share/orrery/scenarios/few"
     echo '{nodes: {node1: {memory: 1GiB}}, vms: {a: {node: node1, memory: 1MiB}}, end: {at: 1s}, timeline: [{at: 0s, power: {machine: a, do: power-on}}]}' >"$scratch/destination/usr/share/orrery/scenarios/few/one.yaml"
     expect_exit 0 ../destination/usr/bin/orrery test scenarios/few
+    [[ $(sed -n '1p; $p' "$scratch/out" | grep -c 'shipped examples') == 2 ]] || fail 'the first or last line does not say whose files ran'
+    expect_exit 0 ../destination/usr/bin/orrery test scenarios/few/one.yaml --tap
+    [[ $(sed -n '2p; $p' "$scratch/out" | grep -c '^# .*shipped examples') == 2 ]] || fail 'TAP does not say whose files ran'
+    expect_exit 0 ../destination/usr/bin/orrery test ../destination/usr/share/orrery/scenarios/few
+    ! grep -q 'shipped examples' "$scratch/out" || fail 'a folder that was named by its path is said to be replaced'
     expect_exit 0 ../destination/usr/bin/orrery fuzz scenarios/few/ --runs 5 --artifacts "$scratch/findings"
+    expect_said "Orrery's shipped examples"
     for folder in scenarios scenarios/ scenarios// scenarios/. scenarios/few/.. scenarios/none; do
         expect_exit 2 ../destination/usr/bin/orrery test $folder
     done
