@@ -13,7 +13,7 @@ import textwrap
 import traceback
 
 from caches import caches_in_use
-from catalog import SLOW_TESTS, TOOLS, all_steps, completed, of_tiers
+from catalog import SLOW_TESTS, all_steps, completed, of_tiers
 from costs import check_table, store_costs
 from quick import quick_steps, turn_off_lto
 from results import last_results
@@ -84,11 +84,7 @@ def choose(options: argparse.Namespace, steps: dict[str, Step]) -> list[Step]:
 def left_out_by(tiers: tuple[str, ...], steps: dict[str, Step]) -> list[str]:
     lines = []
     if "test" in tiers and "more" not in tiers:
-        by_need: dict[str, list[str]] = {}
-        for step in of_tiers(steps, ("more",)):
-            by_need.setdefault(next((TOOLS[need] for need in step.row.needs if need in TOOLS), "time"), []).append(step.name)
-        lines.append("SKIP these steps, by what they need; make test-more installs the tools and runs them:")
-        lines += [f"  {need}: {', '.join(names)}" for need, names in sorted(by_need.items())]
+        lines.append(f"SKIP {len(of_tiers(steps, ('more',)))} steps of make test-more; scripts/run-tests.sh --more --list names them")
     if "long" not in tiers and tiers != ("test",):
         names = "; ".join(step.name for step in of_tiers(steps, ("long",)))
         lines.append(f"SKIP but for make test-long: sweeps at full size; the tests of {SLOW_TESTS} with sanitizers; {names}")

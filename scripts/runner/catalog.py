@@ -22,7 +22,7 @@ BUILT_NEEDS = {
     "planted": [ARCHIVE, PLANTED],
     "planted-suites": [ARCHIVE, PLANTED, Product("build planted suites", "planted")],
 }
-# Its other words, with what `make test` says about a step that it leaves out for them.
+# Its other words, which keep a step out of `make test`, with their names for messages.
 TOOLS = {
     "chromium": "Chromium", "clang": "clang", "grub": "GRUB", "linux": "Linux images", "powershell": "PowerShell",
     "real-time": "real time", "samba": "Samba and NFS", "tools": "other tools", "tshark": "tshark",
