@@ -1,0 +1,38 @@
+# Builds the Debian packages for a tag such as v1.2.3, and publishes them as a release.
+name: Release
+on:
+  push:
+    tags: ['v*']
+permissions:
+  contents: write
+jobs:
+  release:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: debian:12
+    steps:
+      - name: Install git, make and gh
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends ca-certificates gh git make
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Build the packages
+        run: make deb dist CI=1
+      - name: Check that the tag names their version
+        run: test "v$(dpkg-deb --field build/orrery_*.deb Version)" = "$GITHUB_REF_NAME"
+      - name: Install them, and run a scenario
+        run: |
+          apt-get install --yes --no-install-recommends ./build/*.deb
+          env -C / orrery run scenarios/live-migration.yaml
+      - name: Publish
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          cd build
+          sha256sum -- *.deb orrery-*.tar.gz >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --title "Orrery ${GITHUB_REF_NAME#v}" \
+            --notes 'These packages are built on Debian 12.' -- *.deb orrery-*.tar.gz SHA256SUMS
