@@ -18,7 +18,7 @@ SCRIPTS = Path(__file__).resolve().parent
 # These names are allowed at the top of the tree, besides the folders of scripts/folders.txt.
 TOP_NAMES = {
     ".ci", ".clang-format", ".clang-tidy", ".gitattributes", ".github", ".gitignore",
-    "CONTRIBUTING.md", "LICENSE", "Makefile", "README.md",
+    "CONTRIBUTING.md", "LICENSE", "Makefile", "README.md", "action.yml",
     "bench", "docs", "packaging", "scenarios", "scripts", "tests",
 }
 # Matches the files that compilers, editors and `patch` leave behind, in any folder.

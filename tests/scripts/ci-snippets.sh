@@ -18,17 +18,17 @@ blocks = re.findall(r'^```(\w*)\n(.*?)^```$', page, re.M | re.S)
 text = {'type': 'string', 'minLength': 1}
 # Of the schemas of both: what these snippets use, and nothing besides.
 step = {'oneOf': [{'required': ['uses']}, {'required': ['run']}], 'additionalProperties': False,
-        'properties': {'name': text, 'uses': {'type': 'string', 'pattern': r'^[\w-]+/[\w-]+@v\d+$'}, 'run': text, 'if': text,
+        'properties': {'name': text, 'uses': {'type': 'string', 'pattern': r'^([\w-]+/[\w-]+@v\d+|OWNER/orrery@main)$'}, 'run': text, 'if': text,
                        'with': {'type': 'object', 'additionalProperties': {'type': ['string', 'number', 'boolean']}}}}
 github = {'required': ['on', 'jobs'], 'additionalProperties': False, 'properties': {
     'name': text, 'on': {'items': {'enum': ['push', 'pull_request', 'schedule', 'workflow_dispatch']}},
     'jobs': {'additionalProperties': {'required': ['runs-on', 'steps'], 'additionalProperties': False, 'properties': {
-        'runs-on': text, 'steps': {'type': 'array', 'minItems': 1, 'items': step},
+        'runs-on': text, 'needs': text, 'steps': {'type': 'array', 'minItems': 1, 'items': step},
         'strategy': {'additionalProperties': False, 'properties': {'fail-fast': {'type': 'boolean'}, 'matrix': {
             'additionalProperties': {'type': 'array'}}}}}}}}}
 script = {'type': 'array', 'minItems': 1, 'items': text}
 gitlab = {'additionalProperties': {'required': ['script'], 'additionalProperties': False, 'properties': {
-    'image': text, 'parallel': {'type': 'integer', 'minimum': 2, 'maximum': 200}, 'before_script': script, 'script': script,
+    'stage': {'enum': ['build', 'test']}, 'image': text, 'parallel': {'type': 'integer', 'minimum': 2, 'maximum': 200}, 'script': script,
     'artifacts': {'additionalProperties': False, 'properties': {
         'when': {'enum': ['on_success', 'on_failure', 'always']}, 'paths': {'type': 'array', 'items': text},
         'reports': {'additionalProperties': False, 'properties': {'junit': text}}}}}}}
@@ -41,15 +41,14 @@ for language, content in blocks:
         if 'jobs' in document:
             kinds['github'] += 1
             jsonschema.validate(document, github)
+            open('workflow.yml', 'w', encoding='utf-8').write(content)
             for job in document['jobs'].values():
                 shells += [step['run'] for step in job['steps'] if 'run' in step]
-                for variable in re.findall(r'\$\{\{ *matrix\.(\w+) *\}\}', content):
-                    assert variable in job['strategy']['matrix'], variable
         else:
             kinds['gitlab'] += 1
             jsonschema.validate(document, gitlab)
             for job in document.values():
-                shells.append('\n'.join(job.get('before_script', []) + job['script']))
+                shells.append('\n'.join(job['script']))
     elif language == 'groovy':
         kinds['jenkins'] += 1
         bare = re.sub(r"'[^'\n]*'", "''", content)
@@ -73,9 +72,9 @@ assert kinds == {'github': 1, 'gitlab': 1, 'jenkins': 1, 'shell': 3}, kinds
 # What is said within a line is to be typed, too.
 shells += [code for code in re.findall(r'`(orrery test [^`]*)`', page)]
 for index, shell in enumerate(shells):
-    open(f'shell-{index:02}', 'w', encoding='utf-8').write(re.sub(r'\$\{\{ *matrix\.shard *\}\}', '2', shell) + '\n')
+    open(f'shell-{index:02}', 'w', encoding='utf-8').write(shell + '\n')
 PYTHON
-[[ $(ls shell-* | wc -l) -ge 9 ]] || fail "docs/guides/testing/ci.md has $(ls shell-* | wc -l) shells"
+[[ $(ls shell-* | wc -l) -ge 8 ]] || fail "docs/guides/testing/ci.md has $(ls shell-* | wc -l) shells"
 
 # What fetches and builds is stood in for, but make must know what it is asked for.
 mkdir bin
@@ -91,8 +90,7 @@ FAKE
 chmod +x bin/*
 for shell in shell-*; do
     rm -rf work
-    mkdir -p work/scenarios work/orrery/build
-    ln -s "$orrery" work/orrery/build/orrery
+    mkdir -p work/scenarios
     for name in ping bulk lossy-link there-and-back; do
         cp "$root/tests/data/golden/$name.yaml" work/scenarios/
     done
@@ -102,6 +100,29 @@ for shell in shell-*; do
             bash -eo pipefail "../$shell" >../said 2>&1 </dev/null
     ) || fail "$shell exits $?: $(head -n 3 "$shell" | tr '\n' '|') $(tail -n 3 said | tr '\n' '|')"
     grep -q -- '--junit results.xml' "$shell" && [[ ! -s work/results.xml ]] && fail "$shell writes no results.xml"
+done
+
+# The action builds in the first job, and the shard finds the program in the cache.
+job() { # JOB
+    env -C work "$PYTHON" "$root/tests/lib/tools/hosted_job.py" run "$scratch/cache" ../workflow.yml "$1"
+}
+expect_exit 0 job build
+expect_said 'step: Build Orrery'
+! grep -q 'step: Run' out || fail 'the job that only builds runs scenarios'
+rm -f work/results.xml
+expect_exit 0 job test
+! grep -q 'step: Build' out || fail 'the shard builds Orrery again'
+grep -q '<testcase' work/results.xml || fail 'the action writes no results'
+
+# The action and each recipe fail with their scenario, also in a shell without pipefail.
+mv work/scenarios passing
+mkdir work/scenarios
+sed 's/ping.received == .*/ping.received == 99/' passing/ping.yaml >work/scenarios/ping.yaml
+expect_exit 1 job test
+[[ -s work/failed/scenarios/ping.yaml/report.txt ]] || fail "the action keeps no report: $(find work/failed)"
+for shell in $(grep -l 'orrery test' shell-*); do
+    (cd work && PATH="$scratch/bin:${orrery%/*}:$PATH" CI_NODE_INDEX=1 CI_NODE_TOTAL=4 sh -e "../$shell" >../said 2>&1 </dev/null)
+    [[ $? == 1 ]] || fail "a failure is lost by: $(grep 'orrery test' "$shell")"
 done
 
 # A pipeline that takes unknown for good.

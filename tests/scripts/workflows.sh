@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests that the hosted workflows are valid, and the manual uses the same versions of actions as they do.
+# Tests that the hosted workflows and the action are valid, and the manual uses the same versions of actions as they do.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 
@@ -7,7 +7,10 @@ grep -oE 'uses: [^ ]+@v[0-9]+' docs/guides/testing/ci.md | while read -r action;
     grep -qF "$action" .github/workflows/*.yml || fail "docs/guides/testing/ci.md has '$action', but no workflow has"
 done
 
+awk '/^```/ { inside = 0 } inside; /^```yaml/ && !blocks++ { inside = 1 }' docs/guides/testing/ci.md >"$scratch/manual.yml"
+"$PYTHON" tests/lib/tools/hosted_job.py workflow >"$scratch/action.yml" || fail 'action.yml cannot be read'
+
 PATH=$PATH:$root/build/actionlint/bin
 type -P actionlint >/dev/null || skip 'there is no actionlint; conda-forge has it'
 
-expect_exit 0 actionlint .github/workflows/*.yml
+expect_exit 0 actionlint .github/workflows/*.yml "$scratch/manual.yml" "$scratch/action.yml"

@@ -1,0 +1,86 @@
+#!/usr/bin/env bash
+# Does the work of one step of action.yml, in a job of GitHub Actions.
+#
+# usage: packaging/action.sh prepare|build|images|test
+#
+# The action's inputs come as variables, so that no shell evaluates them.
+set -euo pipefail
+tree=$(realpath "${BASH_SOURCE[0]%/*}/..")
+program_folder=$RUNNER_TEMP/orrery/program
+images_folder=$RUNNER_TEMP/orrery/images
+
+digest() {
+    sha256sum | cut -c 1-32
+}
+
+# Splits a text at spaces and lines into the array `words`. Quotes keep a word together, as in a shell.
+split_words() { # TEXT
+    xargs --no-run-if-empty printf '%s\0' <<<"$1" >"$RUNNER_TEMP/orrery/words"
+    mapfile -d '' words <"$RUNNER_TEMP/orrery/words"
+}
+
+# Prints the program's key in the cache, which changes with the system and with every file that Orrery is built or installed from.
+program_key() {
+    local folders
+    mapfile -t folders < <("$tree/scripts/folders.sh" program layer model)
+    printf 'orrery-program-'
+    {
+        uname -m
+        cat /etc/os-release
+        cd "$tree"
+        find Makefile docs guests packaging scenarios scripts "${folders[@]}" -type f ! -name '*.pyc' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
+    } | digest
+}
+
+# Prints how the keys of the images begin. Jobs that name other scenarios have caches of their own.
+images_prefix() {
+    echo "orrery-images-$(digest <<<"$IMAGES")-"
+}
+
+step_prepare() {
+    local groups=(run)
+    if [[ -n $IMAGES ]]; then
+        groups+=(image)
+        echo "ORRERY_IMAGES=$images_folder" >>"$GITHUB_ENV"
+    fi
+    YES=1 VIZ=0 "$tree/scripts/deps.sh" "${groups[@]}"
+
+    echo "$program_folder/bin" >>"$GITHUB_PATH"
+    {
+        echo "program-folder=$program_folder"
+        echo "program-key=$(program_key)"
+        echo "images-folder=$images_folder"
+        echo "images-prefix=$(images_prefix)"
+    } >>"$GITHUB_OUTPUT"
+}
+
+step_build() {
+    make -C "$tree" install-program VIZ=0 "PREFIX=$program_folder"
+}
+
+# Builds the images, removes those that the scenarios no longer name, and derives the key from the names of the cache's files.
+step_images() {
+    split_words "$IMAGES"
+    orrery image "${words[@]}"
+    orrery image --prune=0 "${words[@]}"
+
+    mkdir -p "$images_folder"
+    echo "key=$(images_prefix)$(find "$images_folder" -printf '%P %l\n' | LC_ALL=C sort | digest)" >>"$GITHUB_OUTPUT"
+}
+
+step_test() {
+    split_words "$SCENARIOS $OPTIONS"
+    orrery test "${words[@]}" --strict --junit "$JUNIT" --artifacts "$ARTIFACTS"
+}
+
+mkdir -p "$RUNNER_TEMP/orrery"
+case ${1:-} in
+prepare) step_prepare ;;
+build) step_build ;;
+images) step_images ;;
+test) step_test ;;
+*)
+    echo 'usage: packaging/action.sh prepare|build|images|test' >&2
+    exit 2
+    ;;
+esac
