@@ -34,12 +34,15 @@ CC := gcc
 endif
 # Precompiled headers are for gcc without a compiler cache. A build that has them keeps them.
 PCH    ?= $(if $(filter-out gcc,$(CC))$(if $(wildcard $B/headers),,$(CCACHE_DIR)),0,1)
+# gcc compiles several cold files at once, unless the build is for sanitizers or a debugger.
+UNITS  ?= $(if $(filter-out gcc-00,$(CC)-$(SAN)$G),0,1)
 
 # All cores, unless the caller says how many; a make inside a make takes its jobs from the outer one.
 ifeq ($(MAKELEVEL),0)
 MAKEFLAGS += -j$(shell nproc)
 endif
-MAKEFLAGS += --no-print-directory
+# Trying make's own rules on every source and header would take two seconds.
+MAKEFLAGS += --no-print-directory --no-builtin-rules
 
 LIBS    := -lyaml -ljansson -lpcap -luv -lmd -lcsv -lminizip -lexpat -lz -lm
 
@@ -47,6 +50,7 @@ LIBS    := -lyaml -ljansson -lpcap -luv -lmd -lcsv -lminizip -lexpat -lz -lm
 include scripts/make/flags.mk               # flags for the compiler and the linker
 include scripts/make/sources.mk             # the lists of sources and objects
 include scripts/make/optimisation.mk        # hot, warm and cold files; LTO and PGO
+include scripts/make/units.mk               # several cold files in one compilation
 include scripts/make/headers.mk             # precompiled headers
 include scripts/make/progress.mk            # what a recipe prints
 include scripts/make/programs.mk            # objects, libraries and programs

@@ -15,6 +15,7 @@ READERS_viz      := viz/% records/% base/%
 # A file must not define a name that they have. The build with clang still finds out whether it includes what it uses.
 define PRECOMPILE # NAME FILES
 $(1)_OBJECTS := $$(patsubst %.c,$B/%.o,$$(filter-out $$(WARM_FILES),$$(filter $(2),$$(LIB_SOURCES) $$(CLI_SOURCES))))
+$(1)_OBJECTS += $$($(1)_OBJECTS:.o=.unit.o)
 $$($(1)_OBJECTS): $B/headers/$(1).h.gch
 $$($(1)_OBJECTS): private PRECOMPILED := -include $B/headers/$(1).h
 endef

@@ -47,7 +47,7 @@ PROGRAM_LIBRARY := $B/$(if $(HOT),program.a,liborrery.a)
 
 # Operations of the interpreter end by jumping to the next one (cpu/x86/x86_op.h): a frame pointer would cost each of them as much as what it does.
 # Packing their few stores into vectors costs more than it saves.
-$B/cpu/x86/%.o: CFLAGS += -fomit-frame-pointer -foptimize-sibling-calls -fno-tree-slp-vectorize
+$B/cpu/x86/%.o: private CFLAGS += -fomit-frame-pointer -foptimize-sibling-calls -fno-tree-slp-vectorize
 # With sanitizers its thousand generated functions would take minutes to optimise.
 ifeq ($(SAN),1)
 $B/cpu/x86/x86_sequences.o $B/cpu/x86/long/x86_long_sequences.o: LEVEL = -O0

@@ -26,8 +26,13 @@ $B/%.o: %.c $B/options.stamp
 
 # The objects of sources that are gone.
 ORPHANS = $(filter-out $(LIB_OBJECTS) $(WINDOW_OBJECTS),$(foreach folder,$(FOLDERS),$(wildcard $B/$(folder)/*.o $B/$(folder)/*/*.o $B/$(folder)/*/*/*.o)))
+# The other objects wait for the hot files, so that the long step for hot.o runs beside them and not alone at the end.
+# With a profile that order is impossible, because the profile needs the whole program.
+hot-objects: $(if $(HOT_GUIDE),,$(HOT_OBJECTS))
+$(OTHER_OBJECTS): | hot-objects
+.PHONY: hot-objects
 $B/liborrery.a: $(LIB_OBJECTS)
-$B/program.a: $(OTHER_OBJECTS) $(HOT)
+$B/program.a: $(HOT) $(OTHER_OBJECTS)
 $B/liborrery.a $B/program.a: $B/names.stamp
 	$(call say,AR)
 	@rm -f $@ $(ORPHANS)

@@ -16,5 +16,5 @@ tell  = $(if $(filter CC,$(1)),:,printf $(call LINE,$(1),\n))
 endif
 say   = @$(tell)
 # Which of the program's objects this one is, in the order in which they are made.
-IN_ORDER := $(subst $() ,:,$(strip $(CLI_OBJECTS) $(OTHER_OBJECTS) $(COUNTING) $(HOT_OBJECTS)))
+IN_ORDER := $(subst $() ,:,$(strip $(CLI_OBJECTS) $(if $(COUNTING),$(OTHER_OBJECTS) $(COUNTING) $(HOT_OBJECTS),$(HOT_OBJECTS) $(OTHER_OBJECTS))))
 progress  = $(if $(findstring :$@:,:$(IN_ORDER):), ($(words $(subst :, ,$(firstword $(subst :$@:, ,first:$(IN_ORDER):)))) of $(words $(subst :, ,$(IN_ORDER)))))

@@ -10,7 +10,7 @@ for list in WARM_FILES HOT_FOLDERS READERS_viz HEADERS_viz; do
 done
 
 mkdir -p "$scratch/tree/sim" "$scratch/tree/cli" "$scratch/tree/tests/sums"
-cp --parents Makefile scripts/make/*.mk scripts/folders.{sh,txt} "$scratch/tree/"
+cp --parents Makefile scripts/make/*.mk scripts/folders.{sh,txt} scripts/{group-units.awk,compile-unit.sh} "$scratch/tree/"
 cd "$scratch/tree" || exit 1
 echo 'int sim_one(void);' >sim/one.h
 printf '#include "sim/one.h"\nint sim_one(void)\n{\n    return 1;\n}\n' >sim/one.c
@@ -96,6 +96,46 @@ made ' RUN ' 1 'the profile is of older sources'
 expect_exit 0 make V=files LTO=0
 made ' CC ' 0 'without link-time optimisation'
 made ' LINK ' 1 'without link-time optimisation'
+
+# Cold files are compiled in units, and mean what they mean alone.
+mkdir -p tools
+for name in a b c; do
+    printf '#define STEP %d\nstatic int count_%s;\nint tools_%s(void);\nint tools_%s(void)\n{\n    return count_%s += STEP;\n}\n' \
+        "'$name" $name $name $name $name >tools/$name.c
+done
+sed -i 's/count_c/count_a/' tools/c.c
+printf 'const char *tools_file(void);\nconst char *tools_file(void)\n{\n    return __FILE__;\n}\n' >>tools/b.c
+cat >cli/main.c <<'C'
+#include <stdio.h>
+int tools_a(void), tools_b(void), tools_c(void);
+const char *tools_file(void);
+int main(void)
+{
+    int a = tools_a(), b = tools_b();
+    return printf("%d %d %d %s\n", a, b, tools_c(), tools_file()) < 0;
+}
+C
+units() { # CASE COMPILED OUTPUT
+    expect_exit 0 make V=files LTO=0 WERROR=1
+    made ' CC ' "$2" "$1"
+    [[ $(build/orrery) == "$3" ]] || fail "$1: the program prints $(build/orrery)"
+}
+units 'a unit, and a file with a private name of that unit' 3 '97 98 99 tools/b.c'
+[[ -e build/tools/a.unit.o && ! -s build/tools/a.unit.log ]] || fail "no unit was compiled: $(cat build/tools/a.unit.log)"
+units 'no file of the unit changed' 0 '97 98 99 tools/b.c'
+printf 'static int tools_c(void)\n{\n    return 7;\n}\nint tools_seven(void);\nint tools_seven(void)\n{\n    return tools_c();\n}\n' >>tools/a.c
+sed -i '1i int tools_c(void);
+    s/return count_b += STEP/return count_b += STEP + tools_c()/' tools/b.c
+change tools/a.c
+units 'a private function has the name of a public one' 1 '97 197 198 tools/b.c'
+sed -i 's/return 7/return 8/' tools/a.c
+change tools/a.c
+units 'a file of that unit changed' 1 '97 197 198 tools/b.c'
+echo 'static int never_used;' >>tools/b.c
+change tools/b.c
+expect_exit 2 make LTO=0 WERROR=1
+expect_said 'tools/b.c:'
+sed -i '/never_used/d' tools/b.c
 
 # A warning is an error, and a failed make says so.
 echo 'int unused_parameter(int x) { return 0; }' >sim/three.c
