@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
 # Tests that the fuzzer still finds the bugs of tests/data/blind that it once missed, and for which
-# it was extended.
+# it was extended, and that the patch of every stored bug still applies.
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip "there is no program"
+
+while read -r file; do
+    patch -p1 --force --silent --dry-run --input "$file" >/dev/null || fail "$file no longer applies; write its mistake into today's code again"
+done < <(find tests/data/blind -name patch)
 
 while read -r bug world sign; do
     expect_exit 0 env B="$B" "$PYTHON" scripts/fuzz-blind.py "tests/data/blind/$bug" --world "$world"
