@@ -54,11 +54,15 @@ RT_BLOCKS static enum rt_error count(struct rt *rt, struct rt_socket *socket,
     uint8_t bytes[8];
     const struct rt_slice message = {.bytes = bytes, .length = sizeof bytes};
     enum rt_error err = save(rt, ++*value);
+    if (err != RT_OK) {
+        return err;
+    }
+
     put_be64(bytes, (uint64_t)*value);
-    for (uint32_t i = 1; i < settings->peer_count && err == RT_OK; i++) {
+    for (uint32_t i = 1; i < settings->peer_count; i++) {
         (void)!rt_send(rt, socket, (struct rt_address){settings->peers[i], PORT}, &message, 1);
     }
-    return err == RT_OK ? rt_sleep_until(rt, rt_now(rt) + TICK_NS) : err;
+    return rt_sleep_until(rt, rt_now(rt) + TICK_NS);
 }
 
 RT_BLOCKS static enum rt_error follow(struct rt *rt, struct rt_socket *socket, int64_t *value)
@@ -84,7 +88,9 @@ RT_BLOCKS static enum rt_error follow(struct rt *rt, struct rt_socket *socket, i
 RT_BLOCKS static enum rt_error start(struct rt *rt, struct rt_socket **socket, int64_t *value)
 {
     enum rt_error err = load(rt, value);
-    err = err == RT_OK ? rt_bind(rt, PORT, socket) : err;
+    if (err == RT_OK) {
+        err = rt_bind(rt, PORT, socket);
+    }
     if (err == RT_OK) {
         rt_record(rt, &records[STARTED], value, "");
     }
@@ -97,9 +103,13 @@ static void run(struct rt *rt, const struct rt_service_settings *settings)
     int64_t value = 0;
     enum rt_error err = RT_OK;
     while (err == RT_OK) {
-        err = socket == NULL        ? start(rt, &socket, &value)
-              : settings->self == 0 ? count(rt, socket, settings, &value)
-                                    : follow(rt, socket, &value);
+        if (socket == NULL) {
+            err = start(rt, &socket, &value);
+        } else if (settings->self == 0) {
+            err = count(rt, socket, settings, &value);
+        } else {
+            err = follow(rt, socket, &value);
+        }
         if (err == RT_NO_MEMORY || err == RT_NO_SPACE || err == RT_MEDIUM) { /* these may pass */
             err = rt_sleep_until(rt, rt_now(rt) + TICK_NS);
         }
