@@ -12,6 +12,10 @@
 #include "checks/judge/readings.h"
 #include "checks/oracles/oracles.h"
 
+/* No clock runs faster or slower than true time by more than this factor. It follows from
+ * SIM_MACHINE_DRIFT_PPB_MAX. */
+#define CLOCK_FACTOR_MAX 2
+
 /* An oracle, or a tracker, in one run. */
 struct oracle_run {
     const struct scenario *scenario;

@@ -13,8 +13,6 @@
 #include "records/run_records.h"
 
 #define PPB_PER_PPM 1000
-/* No clock runs slower than true time by more than this factor. */
-#define CLOCK_FACTOR_MAX 2
 
 /* The lease of one node. The oracle's state is an array of these, indexed by node. */
 struct lease_history {

@@ -26,9 +26,6 @@
 
 #define PROPAGATION_NS SIM_S /* The time allowed for every member to learn that a VM is off. */
 
-/* No clock runs faster or slower than true time by more than this factor. */
-#define CLOCK_FACTOR_MAX 2
-
 struct vm_times {
     sim_time saved_at, offline_at; /* Both are reset to 0 when the VM runs again. */
 };

@@ -14,9 +14,6 @@
 #include "records/run_records.h"
 #include "vm/vm_records.h"
 
-/* No clock runs faster than true time by more than this factor. */
-#define CLOCK_FACTOR_MAX 2
-
 struct move {
     struct move *next;
     int64_t request;

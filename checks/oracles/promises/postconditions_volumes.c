@@ -15,9 +15,6 @@
 #include "records/action_end.h"
 #include "records/run_records.h"
 
-/* No clock runs faster than true time by more than this factor. */
-#define CLOCK_FACTOR_MAX 2
-
 struct volume {
     int64_t epoch;
     uint32_t node; /* The coordinator of that epoch. */
