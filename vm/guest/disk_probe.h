@@ -1,20 +1,26 @@
-/* vm/guest/disk_probe.h - finds the outages that the few samples of a scaled run would miss.
+/* vm/guest/disk_probe.h - sends extra disk requests in a scaled run, so that short outages are seen.
  *
- * After anything that may begin an outage, each load and ledger issues test requests of one page
- * for some seconds. They are single (sim/kernel/weights.h), count only towards stalls and
- * failures, and are not saved with the guest.
+ * A run that is scaled by N issues only one in N requests of a guest's disk load; these are the
+ * load's *samples*. For example, a load of 100 requests a second that is scaled by 1,000 has a sample
+ * every 10 s, and would usually miss an outage of 2 s. So whatever may begin an outage, such as a
+ * fault or an order, raises an *alarm*. Each load and ledger then issues *test requests* of one page
+ * for some seconds.
  *
- *  B1. Test requests come no more often than the load's own requests at full size.
- *  B2. A test request writes only where the load's samples have written or will write next. So
- *      dynamic disks, the logs of replicas and the marks of mirrors are ahead by at most the
- *      number of hung writes plus one.
- *  B3. A failed test request is followed by another, until one succeeds.
- *  B4. In a quiet load, individual requests decide when a stall begins. So its test requests are
- *      exactly the requests of the full-size run: reads and writes at the same instants, and as
- *      many at once. After a fault or an order they continue at least up to a write, and after a
- *      fault for half a minute.
- *  B5. A load writes once before its VM migrates. At full size it has written recently, so that the
- *      pause has to store the tables of a growing disk and the log of a replica. */
+ * A test request stands only for itself, and not for N requests (sim/kernel/weights.h). It counts
+ * towards stalls and failures, but not towards throughput. It is not saved with the guest.
+ *
+ *  B1. Test requests come no more often than the load's own requests would in an unscaled run.
+ *  B2. A test request writes only where the load's samples have written or will write next. So test
+ *      requests hardly make dynamic disks, the logs of replicas or the marks of mirrors grow sooner:
+ *      by one write, and by one more for each write that hangs.
+ *  B3. A failed test request is followed by another, until a request succeeds.
+ *  B4. A *quiet* load has at most four requests a second, so the instant of one request decides when
+ *      a stall begins. The test requests of a quiet load are therefore exactly the requests of the
+ *      unscaled run: the same reads and writes at the same instants, and as many at once. After a fault
+ *      or an order they continue at least up to the next write, and after a fault for half a minute.
+ *  B5. A load writes once before its VM migrates. In an unscaled run the load would have written
+ *      recently, so the migration's pause has to store the tables of a growing disk and the log of a
+ *      replica. */
 #ifndef ORRERY_VM_DISK_PROBE_H
 #define ORRERY_VM_DISK_PROBE_H
 
@@ -25,11 +31,13 @@
 struct disk_alarm;
 struct disk_alarm *disk_alarm_new(struct sim *sim, uint32_t origin);
 void disk_alarm_free(struct disk_alarm *alarm); /* accepts NULL */
+
+/* The reason for an alarm. */
 enum disk_omen {
-    OMEN_CHANGE, /* the cluster has changed: a few test requests suffice */
-    OMEN_ORDER,  /* the first test requests follow each other closely */
+    OMEN_CHANGE, /* The cluster has changed. A few test requests suffice. */
+    OMEN_ORDER,  /* The first test requests follow each other closely. */
     OMEN_FAULT,
-    OMEN_PARTIAL_FAULT, /* the fault may affect a small part of a disk, which reads search for */
+    OMEN_PARTIAL_FAULT, /* The fault may affect only a small part of a disk. Reads search for it. */
 };
 /* Raises the alarm. The call only schedules an event, and issues no request itself. */
 void disk_alarm_raise(struct disk_alarm *alarm, enum disk_omen omen);
@@ -45,7 +53,8 @@ struct disk_probe_options {
     uint64_t content; /* The high bits of the pattern pages that it writes. */
     sim_time gap_ns;  /* The least time between two test requests (B1). */
     uint32_t depth;   /* The most requests at once: 1, except for a quiet load (B4). */
-    bool is_on_call;  /* Only disk_probe_call triggers it, not its creation or an alarm. */
+    bool
+        is_on_call; /* Test requests come only from disk_probe_call, and not at the start or from alarms. */
     /* Sets the location of a test request, and may change its `op` and supply its data.
      * `ordinal` differs in each call. Returns false if the load issues no requests now. */
     bool (*aim)(void *context, struct disk_request *request, uint64_t ordinal);
