@@ -14,12 +14,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* What Ansible looks for beside an inventory, a playbook and an ansible.cfg, as patterns of fnmatch(3). */
 #define BESIDE_INVENTORY "@(group_vars|host_vars)"
 #define BESIDE_PLAYBOOK                                                                            \
     "@(ansible.cfg|roles|collections|group_vars|host_vars|templates|files|vars|defaults|tasks|"    \
     "handlers|library|module_utils|*_plugins)"
 #define BESIDE_CONFIGURATION "@(ansible.cfg|roles|collections)"
-#define PROJECT_DEPTH_MAX    2U
+/* How many folders above the playbook the ansible.cfg may lie. */
+#define PROJECT_DEPTH_MAX 2U
 /* Within a folder, these files are searched for paths, unless they or a folder above them are UNREAD. */
 #define READ_FILES "@(*.y?(a)ml|*.j2|*.json|*.ini|*.?(ba)sh|+([a-z0-9_-]))"
 #define UNREAD     "@(.*|changelogs|docs|molecule|test?(s)|galaxy.yml|FILES.json|MANIFEST.json)"
@@ -29,15 +31,16 @@ struct path_list {
     uint32_t count;
 };
 
+/* The state of the search for further inputs in the inputs that are known. */
 struct search {
     struct arena *arena;
     struct prepare_inputs *inputs;
     bool is_playbook;
-    const char *file;          /* The file whose words are being read. */
-    bool is_in_folder;         /* That file is no input of its own. */
-    struct path_list distant;  /* What is named, but lies outside the project. */
-    struct path_list replaced; /* The links in whose place the guest gets their targets. */
-    struct path_list unfollowed;
+    const char *file;            /* The file whose words are being read. */
+    bool is_in_folder;           /* That file was found inside a folder that is an input. */
+    struct path_list distant;    /* Paths that a file names, but that lie outside the project. */
+    struct path_list replaced;   /* The links in whose place the guest gets their targets. */
+    struct path_list unfollowed; /* The links whose targets the guest does not get. */
 };
 
 /* ---- the list of inputs ---- */
@@ -103,6 +106,7 @@ static const char *add_given(struct arena *arena, const struct scenario *scenari
     return whole;
 }
 
+/* Adds the entries of the folder of `file` that match a pattern. */
 static void add_beside(struct arena *arena, struct prepare_inputs *inputs, const char *file,
                        const char *pattern)
 {
@@ -112,8 +116,8 @@ static void add_beside(struct arena *arena, struct prepare_inputs *inputs, const
     }
 }
 
-/* Returns the ansible.cfg of a playbook, or NULL. Like Ansible, it does not trust a folder above in
- * which everybody may write. It does not leave a Git repository. */
+/* Returns the nearest ansible.cfg in or above the playbook's folder, or NULL. The search stops at the top
+ * of a Git repository, and below a folder in which everybody may write, which Ansible distrusts too. */
 static const char *find_configuration(struct arena *arena, const char *playbook)
 {
     const char *folder = playbook;
@@ -144,45 +148,83 @@ static bool is_beside(struct arena *arena, const char *file, const char *path)
 
 static void find_key_of_scenario(void *context, const struct named_path *named)
 {
-    *(bool *)context |= fnmatch("@(prepare|extends):*", named->line, FNM_EXTMATCH) == 0;
+    bool *has_key = context;
+    if (fnmatch("@(prepare|extends):*", named->line, FNM_EXTMATCH) == 0) {
+        *has_key = true;
+    }
 }
 
-/* Returns whether a file is a scenario with a preparation, or a finding. A pattern takes neither. */
+/* Returns whether a file is a scenario with a preparation, or a finding. */
 static bool is_scenario(const char *path)
 {
-    bool is = false;
-    named_paths_in_file(&(struct named_path_reader){.take = find_key_of_scenario, .context = &is},
-                        path);
-    return is;
+    bool has_key = false;
+    struct named_path_reader reader = {.take = find_key_of_scenario, .context = &has_key};
+    named_paths_in_file(&reader, path);
+    return has_key;
 }
 
-/* Adds a path that exists, and that the current file names. */
+/* Returns whether a word probably matches this path only by chance. The root, a folder around the
+ * naming file or the program, and a log are never inputs. A scenario is an input only if one of the
+ * given files names it in full. */
+static bool is_chance_match(const struct search *search, const struct named_path *named,
+                            const char *path)
+{
+    const bool is_folder_above = strcmp(path, "/") == 0 ||
+                                 host_folder_within(path, search->file) != NULL ||
+                                 host_folder_within(path, search->inputs->program) != NULL;
+    if (is_folder_above || fnmatch("*.log", path, 0) == 0) {
+        return true;
+    }
+    return (named->kind == NAMED_PATTERN || search->is_in_folder) && is_scenario(path);
+}
+
+/* Returns whether a path lies below the folder of the naming file, the program, the inventory or the
+ * ansible.cfg. */
+static bool is_in_project(const struct search *search, struct arena *scratch, const char *path)
+{
+    const struct prepare_inputs *inputs = search->inputs;
+    return is_beside(scratch, search->file, path) || is_beside(scratch, inputs->program, path) ||
+           is_beside(scratch, inputs->inventory, path) ||
+           is_beside(scratch, inputs->configuration, path);
+}
+
+/* Adds an existing path that the current file names. An imported playbook brings what lies beside it. */
 static void add_named(struct search *search, const struct named_path *named, const char *path)
 {
-    struct prepare_inputs *inputs = search->inputs;
-    const bool imports = strstr(named->line, "import_playbook:") != NULL;
-    if (strcmp(path, "/") == 0 || host_folder_within(path, search->file) != NULL ||
-        host_folder_within(path, inputs->program) != NULL || fnmatch("*.log", path, 0) == 0 ||
-        (is_held(inputs, path) && !imports) ||
-        ((named->kind == NAMED_PATTERN || search->is_in_folder) && is_scenario(path))) {
+    const bool is_imported_playbook = strstr(named->line, "import_playbook:") != NULL;
+    if (is_held(search->inputs, path) && !is_imported_playbook) {
+        return;
+    }
+    if (is_chance_match(search, named, path)) {
         return;
     }
 
-    path = arena_print(search->arena, "%s", path);
-    if (!is_beside(named->scratch, search->file, path) &&
-        !is_beside(named->scratch, inputs->program, path) &&
-        !is_beside(named->scratch, inputs->inventory, path) &&
-        !is_beside(named->scratch, inputs->configuration, path)) {
-        (void)note(&search->distant, path);
+    const char *kept_path = arena_print(search->arena, "%s", path);
+    if (!is_in_project(search, named->scratch, kept_path)) {
+        (void)note(&search->distant, kept_path);
         return;
     }
-    add(inputs, path);
-    if (imports) {
-        add_beside(search->arena, inputs, path, BESIDE_PLAYBOOK);
+    add(search->inputs, kept_path);
+    if (is_imported_playbook) {
+        add_beside(search->arena, search->inputs, kept_path, BESIDE_PLAYBOOK);
     }
 }
 
-/* Adds what a word names in a folder. Returns whether there is any such thing. */
+/* Returns a pattern of glob(3) that matches exactly this text. */
+static const char *escaped_for_glob(struct arena *arena, const char *text)
+{
+    char *escaped = arena_alloc(arena, (2 * strlen(text)) + 1);
+    size_t length = 0;
+    for (const char *character = text; *character != '\0'; character++) {
+        if (strchr("*?[\\", *character) != NULL) {
+            escaped[length++] = '\\';
+        }
+        escaped[length++] = *character;
+    }
+    return escaped;
+}
+
+/* Adds the paths that a word names, taken relative to a folder. Returns whether any path exists. */
 static bool add_matches(struct search *search, const struct named_path *named, const char *folder)
 {
     struct arena *scratch = named->scratch;
@@ -195,12 +237,9 @@ static bool add_matches(struct search *search, const struct named_path *named, c
         return exists;
     }
 
-    char *escaped = arena_alloc(scratch, (2 * strlen(folder)) + 1);
-    for (char *end = escaped; *folder != '\0'; *end++ = *folder++) {
-        end = stpcpy(end, strchr("*?[\\", *folder) != NULL ? "\\" : "");
-    }
+    const char *pattern = host_folder_join(scratch, escaped_for_glob(scratch, folder), named->text);
     glob_t found = {0};
-    const bool exists = glob(host_folder_join(scratch, escaped, named->text), 0, NULL, &found) == 0;
+    const bool exists = glob(pattern, 0, NULL, &found) == 0;
     for (size_t i = 0; exists && i < found.gl_pathc; i++) {
         if (access(found.gl_pathv[i], F_OK) == 0) {
             add_named(search, named, found.gl_pathv[i]);
@@ -210,41 +249,64 @@ static bool add_matches(struct search *search, const struct named_path *named, c
     return exists;
 }
 
-/* Adds what a word of the current file names. It looks where Ansible would: beside the file, in its role,
- * and beside the playbook. */
+/* Returns whether a plain word is the name of a role that lies directly beside the playbook. */
+static bool names_role(const struct search *search, const struct named_path *named,
+                       const char *program_folder)
+{
+    const bool may_name_role = !search->is_in_folder || strstr(named->line, "role") != NULL;
+    return search->is_playbook && may_name_role &&
+           is_folder(arena_print(named->scratch, "%s/%s/tasks", program_folder, named->text));
+}
+
+/* Adds what a word names beside the current file, or else in the folders of that file's role. Returns
+ * whether any path exists. */
+static bool add_near_file(struct search *search, const struct named_path *named)
+{
+    static const char *const role_folders[] = {"../../files", "../../templates", "../../vars",
+                                               "../.."};
+    if (add_matches(search, named, host_folder_join(named->scratch, search->file, ".."))) {
+        return true;
+    }
+    if (!search->is_playbook || !search->is_in_folder) {
+        return false;
+    }
+
+    for (size_t i = 0; i < sizeof role_folders / sizeof *role_folders; i++) {
+        if (add_matches(search, named,
+                        host_folder_join(named->scratch, search->file, role_folders[i]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds what a word of the current file names. The word is looked for where Ansible would look: near the
+ * file, beside the playbook, and beside the inventory. */
 static void take_named(void *context, const struct named_path *named)
 {
-    static const char *const near_file[] = {"..", "../../files", "../../templates", "../../vars",
-                                            "../.."};
     struct search *search = context;
-    struct arena *scratch = named->scratch;
-    const char *home = host_folder_join(scratch, search->inputs->program, "..");
-    const char *inventory = search->inputs->inventory;
-    if (named->kind == NAMED_WORD) { /* It may be a role beside the playbook. */
-        if (search->is_playbook && (!search->is_in_folder || strstr(named->line, "role") != NULL) &&
-            is_folder(arena_print(scratch, "%s/%s/tasks", home, named->text))) {
-            (void)add_matches(search, named, home);
+    const char *program_folder = host_folder_join(named->scratch, search->inputs->program, "..");
+    if (named->kind == NAMED_WORD) {
+        if (names_role(search, named, program_folder)) {
+            (void)add_matches(search, named, program_folder);
         }
         return;
     }
 
-    const size_t count =
-        search->is_in_folder && search->is_playbook ? sizeof near_file / sizeof *near_file : 1;
-    bool is_found = false;
-    for (size_t i = 0; i < count && !is_found; i++) {
-        is_found =
-            add_matches(search, named, host_folder_join(scratch, search->file, near_file[i]));
+    const bool is_near_file = add_near_file(search, named);
+    if (!is_near_file || named->is_anchored) {
+        (void)add_matches(search, named, program_folder);
     }
-    if (!is_found || named->is_anchored) {
-        (void)add_matches(search, named, home);
-    }
+
+    const char *inventory = search->inputs->inventory;
     if (inventory != NULL && strstr(named->line, "inventory_dir") != NULL) {
-        (void)add_matches(search, named,
-                          is_folder(inventory) ? inventory
-                                               : host_folder_join(scratch, inventory, ".."));
+        const char *folder =
+            is_folder(inventory) ? inventory : host_folder_join(named->scratch, inventory, "..");
+        (void)add_matches(search, named, folder);
     }
 }
 
+/* Adds what the words of a file name. */
 static void read_file(struct search *search, const char *path, bool is_in_folder)
 {
     const char *configuration = search->inputs->configuration;
@@ -280,8 +342,9 @@ static void read_values(struct search *search, const struct yaml_node *node)
 
 /* ---- folders and their links ---- */
 
-/* Sees to it that a link within a folder leads to the same in the guest as here. Returns whether its
- * target takes its place. */
+/* Makes a link within a folder lead to the same content in the guest as on this machine. The target of a
+ * relative link becomes an input. Any other link is replaced by its target if that is possible, and
+ * the function then returns true. */
 static bool follow_link(struct search *search, const char *path, struct host_link link)
 {
     if (link.real == NULL || (link.lexical != NULL && is_held(search->inputs, link.lexical))) {
@@ -345,24 +408,33 @@ static void read_inputs(struct search *search, const struct scenario_prepare *pr
     }
 }
 
-/* Makes a link an input of its own, because those are followed: each folder around it is replaced by its
- * entries. Returns false and changes nothing if they are too many, or one has to stay a link. */
+/* Returns whether a path is a link whose target cannot take its place. */
+static bool has_to_stay_link(struct arena *arena, const char *path)
+{
+    const struct host_link link = host_link_read(arena, path);
+    return link.text != NULL && (link.real == NULL || link.leads_above || link.is_of_system);
+}
+
+/* Makes a link an input of its own, because only such a link is replaced by its target. For that, each
+ * folder around the link is replaced by the folder's entries. Returns false and changes nothing if the
+ * entries are too many, or if one of them has to stay a link. */
 static bool split_down_to(struct arena *arena, struct prepare_inputs *inputs, const char *link)
 {
     struct prepare_inputs split = *inputs;
-    for (uint32_t i;
-         (i = holder_of(&split, link)) < split.count && strcmp(split.paths[i], link) != 0;) {
-        const char **entry = host_folder_paths(arena, split.paths[i], HOST_LINKS_ALL_ENTRIES);
-        split.paths[i] = split.paths[--split.count];
-        for (; *entry != NULL; entry++) {
-            const struct host_link other = host_link_read(arena, *entry);
+    uint32_t holder = holder_of(&split, link);
+    while (holder < split.count && strcmp(split.paths[holder], link) != 0) {
+        const char **entries =
+            host_folder_paths(arena, split.paths[holder], HOST_LINKS_ALL_ENTRIES);
+        split.count--;
+        split.paths[holder] = split.paths[split.count];
+
+        for (const char **entry = entries; *entry != NULL; entry++) {
             add(&split, *entry);
-            if (split.count == PREPARE_INPUTS_MAX ||
-                (other.text != NULL &&
-                 (other.real == NULL || other.leads_above || other.is_of_system))) {
+            if (split.count == PREPARE_INPUTS_MAX || has_to_stay_link(arena, *entry)) {
                 return false;
             }
         }
+        holder = holder_of(&split, link);
     }
 
     split.paths[split.count] = NULL;
@@ -394,18 +466,26 @@ static const char **warnings_of(const struct search *search)
     return all;
 }
 
-/* Removes the inputs that lie within a later one, and finds the folder that holds the rest. */
-static void settle(struct prepare_inputs *inputs)
+/* Returns the length of the deepest folder that holds all inputs, with its last slash. */
+static size_t common_folder_length(const struct prepare_inputs *inputs)
+{
+    const char *program = inputs->program;
+    size_t length = (size_t)(basename(program) - program);
+    for (uint32_t i = 0; i < inputs->count; i++) {
+        while (program[length - 1] != '/' || strncmp(inputs->paths[i], program, length) != 0) {
+            length--;
+        }
+    }
+    return length;
+}
+
+/* Removes each input that lies within a later input. This also reverses the list. */
+static void remove_nested(struct prepare_inputs *inputs)
 {
     const struct prepare_inputs all = *inputs;
     inputs->count = 0;
-    inputs->root_length = (size_t)(basename(all.program) - all.program);
-    for (uint32_t i = all.count; i-- > 0;) {
-        add(inputs, all.paths[i]);
-        while (all.program[inputs->root_length - 1] != '/' ||
-               strncmp(all.paths[i], all.program, inputs->root_length) != 0) {
-            inputs->root_length--;
-        }
+    for (uint32_t i = all.count; i > 0; i--) {
+        add(inputs, all.paths[i - 1]);
     }
     inputs->paths[inputs->count] = NULL;
 }
@@ -450,7 +530,8 @@ bool prepare_inputs_find(struct arena *arena, const struct scenario *scenario,
         return false;
     }
 
-    settle(out);
+    out->root_length = common_folder_length(out);
+    remove_nested(out);
     for (uint32_t i = 0; i < search.replaced.count; i++) {
         if (!split_down_to(arena, out, search.replaced.paths[i])) {
             (void)note(&search.unfollowed, search.replaced.paths[i]);
