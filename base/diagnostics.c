@@ -8,6 +8,7 @@
 #include "base/arena.h"
 #include "base/follow_on_errors.h"
 #include "base/lookalike.h"
+#include "base/url_mask.h"
 #include "base/utf8.h"
 #include "sim/assert.h"
 
@@ -107,6 +108,7 @@ static const char *clean_copy(struct arena *arena, const char *text)
             copy[at] = '?';
         }
     }
+    url_mask(copy, length);
     return copy;
 }
 
@@ -118,7 +120,9 @@ uint32_t diagnostics_add_source(struct diagnostics *diagnostics, enum source_kin
     struct source *source = arena_alloc(&diagnostics->arena, sizeof(*source));
     source->kind = kind;
     source->name = clean_copy(&diagnostics->arena, name);
-    source->text = arena_copy(&diagnostics->arena, text, length);
+    char *masked = arena_copy(&diagnostics->arena, text, length);
+    url_mask(masked, length);
+    source->text = masked;
     source->length = length;
     *diagnostics->last_source = source;
     diagnostics->last_source = &source->next;
@@ -397,6 +401,7 @@ __attribute__((format(printf, 3, 0))) static void problem_add(struct diagnostics
     SIM_ASSERT(problem.place.source < diagnostics->source_count);
     char message[4096];
     vsnprintf(message, sizeof(message), format, list);
+    url_mask(message, strlen(message));
     diagnostics->reports += !problem.is_warning;
     problem.unknown = diagnostics->unknown;
     problem.rule = diagnostics->basis == BASIS_RULES && !problem.is_warning ? format : NULL;
