@@ -6,6 +6,7 @@
 #include "cli/base/scenario_arguments.h"
 #include "cli/base/shipped_scenario.h"
 #include "cli/run/image_script.h"
+#include "language/files/cache_mark.h"
 #include "language/files/cache_space.h"
 #include "language/files/download_store.h"
 #include "language/files/host_links.h"
@@ -24,6 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #define WHY_BYTES  1024U
 #define DAY_S      86400
@@ -211,6 +213,18 @@ static enum part_state check_part(struct builder *builder, const struct image_pa
     return state;
 }
 
+/* Marks the cache before a part is written to it. Warns once if its folder has other files. */
+static void begin_build(struct builder *builder)
+{
+    if (!builder->has_built && !cache_mark_claim(&builder->arena)) {
+        terminal_complain(
+            "warning: %s has other files, so Orrery removes nothing from it and saves "
+            "no boots there; set ORRERY_IMAGES to a folder of its own",
+            image_store_folder(&builder->arena));
+    }
+    builder->has_built = true;
+}
+
 /* Builds a part if it is missing, damaged or to be updated, at most once for each part. `words`
  * name it for the user. Prints a message and returns false on failure. */
 static bool provide_part(struct builder *builder, const struct image_part *part, const char *words)
@@ -229,7 +243,7 @@ static bool provide_part(struct builder *builder, const struct image_part *part,
     /* A build keeps a folder that already has the name of its result. If that one is damaged, it
      * takes a second build. */
     for (int build = 0; build < 2 && (state == PART_MISSING || state == PART_DAMAGED); build++) {
-        builder->has_built = true;
+        begin_build(builder);
         terminal_print(stderr, "building %s ...\n", words);
         if ((part->made_from != NULL &&
              !provide_part(builder, part->made_from, "Debian's whole kernel")) ||
@@ -332,7 +346,7 @@ static bool provide_downloads(struct builder *builder, const struct scenario *sc
 /* Runs the scenario's preparation. Prints a message and returns false on failure. */
 static bool prepare(struct builder *builder, const struct scenario *scenario, const char *link)
 {
-    builder->has_built = true;
+    begin_build(builder);
     terminal_print(stderr, "running the preparation of %s ...\n", scenario->file);
     struct scenario *preparation = prepare_scenario(&builder->arena, scenario);
     if (preparation == NULL) {
@@ -496,6 +510,14 @@ static bool prune_cache(struct builder *builder)
 {
     long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 1 : PRUNE_DAYS;
     uint32_t recent = 0;
+    const char *cache = image_store_folder(&builder->arena);
+    if (access(cache, F_OK) == 0 && !cache_mark_is_own(&builder->arena)) {
+        terminal_complain("warning: nothing was removed, because %s lacks the file " CACHE_MARK_OWN
+                          ", which marks a folder as Orrery's cache",
+                          cache);
+        return true;
+    }
+
     for (const struct image_cache_part *part = image_cache_list(&builder->arena); part != NULL;
          part = part->next) {
         if (!is_new(builder, basename(part->folder))) {

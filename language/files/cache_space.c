@@ -2,6 +2,7 @@
 
 #include "base/host_folder.h"
 #include "base/min_max.h"
+#include "language/files/cache_mark.h"
 #include "language/files/image_store.h"
 
 #include <errno.h>
@@ -198,6 +199,9 @@ struct cache_usage cache_space_usage(void)
 /* Removes a file, unless another process already has. */
 static void remove_file(struct listing *listing, const struct derived_file *file)
 {
+    if (!cache_mark_is_own(&listing->arena)) {
+        return;
+    }
     if (unlinkat(listing->folder_fds[file->folder], basename(file->path), 0) == 0 ||
         errno == ENOENT) {
         listing->bytes -= file->bytes;
@@ -235,10 +239,13 @@ bool cache_space_make_room(enum cache_folder folder, uint64_t bytes)
     struct stat status;
     arena_init(&arena);
     const char *path = cache_space_folder(&arena, folder);
-    (void)mkdir(path, 0777);
+    const bool is_own = cache_mark_is_own(&arena);
+    if (is_own) {
+        (void)mkdir(path, 0777);
+    }
     /* Nothing is written behind a link, because it would never be removed. */
     const bool is_usable =
-        lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && access(path, W_OK) == 0;
+        is_own && lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && access(path, W_OK) == 0;
     arena_close(&arena);
 
     return is_usable && evict(in_whole_blocks(bytes));

@@ -8,6 +8,7 @@
  *      sources may be gone.
  *  L4. A derived file is a regular file of this user that lies directly in one of the three folders,
  *      and is named like a key or like a writer's temporary file. No link within the cache is followed.
+ *      None is written or removed unless the cache is Orrery's own (cache_mark.h).
  *  L5. There is no lock. A reader keeps a removed file through its mapping, and a writer whose temporary
  *      file is removed stores nothing. Concurrent writers may exceed the limit until they have finished. */
 #ifndef ORRERY_LANGUAGE_CACHE_SPACE_H

@@ -1,6 +1,8 @@
 #include "language/files/image_cache.h"
 
 #include "base/host_folder.h"
+#include "base/url_mask.h"
+#include "language/files/cache_mark.h"
 #include "language/files/derived_store.h"
 
 #include <errno.h>
@@ -14,11 +16,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define HEX_4  "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
-#define HEX_16 HEX_4 HEX_4 HEX_4 HEX_4
-#define NAMES                                                                                      \
-    "@(kernel|linux|modules|base|debian|oci|folder|files|inputs|prepared|download|repository|"     \
-    "packages)-[0-9]*"
+#define HEX_4       "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
+#define HEX_16      HEX_4 HEX_4 HEX_4 HEX_4
 #define ABANDONED_S 86400
 
 static const char **paths_in(struct arena *arena, const char *folder, const char *pattern)
@@ -50,13 +49,16 @@ static const char *source_of(struct arena *arena, const char *folder, ino_t inod
             source = arena_copy(arena, basename(*names), strcspn(basename(*names), "-"));
         }
     }
-    return source;
+
+    char *masked = arena_print(arena, "%s", source); /* Earlier releases have noted whole URLs. */
+    url_mask(masked, strlen(masked));
+    return masked;
 }
 
 const struct image_cache_part *image_cache_list(struct arena *arena)
 {
     const struct image_cache_part *first = NULL, **end = &first;
-    const char **names = paths_in(arena, "names", NAMES);
+    const char **names = paths_in(arena, "names", CACHE_PART_NAMES);
     for (const char **path = paths_in(arena, "parts", HEX_16 HEX_16); *path != NULL; path++) {
         struct stat folder;
         if (lstat(*path, &folder) != 0 || !S_ISDIR(folder.st_mode)) {
@@ -104,6 +106,11 @@ bool image_cache_find(struct arena *arena, const struct scenario_image *image,
 /* Removes a folder of the cache atomically (K2), or a link without what it leads to. */
 static bool remove_whole(struct arena *arena, const char *path)
 {
+    if (!cache_mark_is_own(arena)) {
+        errno = EPERM;
+        return false;
+    }
+
     const char *aside =
         arena_print(arena, "%s/building.%.6s", image_store_folder(arena), basename(path));
     (void)host_folder_remove(aside);
@@ -140,8 +147,9 @@ static enum part_state remove_if_damaged(struct arena *arena, const char *link,
         derived_store_forget(folder);
     }
     if (!remove_whole(arena, removes_part ? own : link)) {
+        const char *reason = strerror(errno);
         snprintf(why, capacity, "%s is damaged, and cannot be replaced: %s", folder,
-                 strerror(errno));
+                 cache_mark_is_own(arena) ? reason : "the cache lacks the file " CACHE_MARK_OWN);
         return PART_UNREADABLE;
     }
     return PART_DAMAGED;
@@ -167,8 +175,12 @@ enum part_state image_cache_remove_damaged(struct arena *arena, const char *link
 void image_cache_tidy(struct arena *arena)
 {
     struct stat file;
+    if (!cache_mark_is_own(arena)) {
+        return;
+    }
+
     derived_store_clear();
-    for (const char **path = paths_in(arena, "names", NAMES); *path != NULL; path++) {
+    for (const char **path = paths_in(arena, "names", CACHE_PART_NAMES); *path != NULL; path++) {
         if (stat(*path, &file) != 0 && errno == ENOENT) {
             (void)unlink(*path);
         }

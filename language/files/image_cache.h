@@ -1,7 +1,8 @@
 /* language/files/image_cache.h - lists and removes the content of the cache of
  * image_store.h.
  *
- *  K1. Only entries with a name that Orrery generates are removed, and no link is followed.
+ *  K1. Only entries with a name that Orrery generates are removed, and only from a cache that is
+ *      Orrery's own (cache_mark.h). No link is followed.
  *  K2. A part disappears from its path atomically. A process that has mapped the part keeps
  *      running. */
 #ifndef ORRERY_LANGUAGE_IMAGE_CACHE_H

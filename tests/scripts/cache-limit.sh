@@ -86,3 +86,25 @@ ORRERY_CACHE_LIMIT=0B run
 expect_exit 0 "${program[@]}" image --prune
 [[ $(find outside images/{boots,states,"$key"}) == "$before" ]] || fail "files of others have changed: $(find outside images/states)"
 [[ $(find images/{parts,names}) == "$parts" ]] || fail 'an image was removed'
+
+# ---- nothing is removed from a folder that had other files, however those are named ----
+theirs=(project/{states/"$key",parts/"$key$key"/disk,building.photos/out})
+mkdir -p "${theirs[@]%/*}" && touch "${theirs[@]}" && touch -d 2020-01-01 project/{parts/*,building.photos}
+remove_all() { # FOLDER
+    ORRERY_IMAGES=$1 ORRERY_CACHE_LIMIT=0B expect_exit 0 "${program[@]}" image it.yaml
+    ORRERY_IMAGES=$1 expect_exit 0 "${program[@]}" image --prune=0
+}
+ORRERY_IMAGES=project expect_exit 0 "${program[@]}" image --prune=0
+expect_said 'nothing was removed'
+ORRERY_IMAGES=project expect_exit 2 "${program[@]}" image it.yaml # It builds the root, and lacks the kernel.
+expect_said 'project has other files'
+ln -s "$(realpath images/names/kernel-1)" project/names/kernel-1
+ORRERY_IMAGES=project run
+remove_all project
+expect_exit 0 ls "${theirs[@]}"
+[[ ! -e project/boots ]] || fail 'a boot is saved where nothing limits it'
+
+# ---- a cache of a release without marks is taken over, also if it has a stray file ----
+rm -r images/{orrery-cache,boots,states} && mkdir images/states && touch images/{notes.txt,states/"$key"}
+remove_all images
+[[ -z $(find images/{parts,states} -mindepth 1) && -e images/notes.txt ]] || fail "pruning an older cache leaves $(find images)"

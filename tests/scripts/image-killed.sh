@@ -40,6 +40,6 @@ for target in INT: TERM: HUP: KILL: INT:- KILL:-; do
     for process in "$keeper" "$(<daemon)" "$(<installer)"; do
         has_ended "$process" || { fail "$target leaves $(ps -o args= -p "$process")" && kill -KILL "$process"; }
     done
-    left=$(find tmp images -mindepth 1 ! -name names ! -name parts)
+    left=$(find tmp images -mindepth 1 ! -name names ! -name parts ! -name orrery-cache)
     [[ -z $left ]] || fail "$target leaves $left"
 done

@@ -171,9 +171,9 @@ kill $! && wait $!
 (($(find cache/ -path '*/states/*' | wc -l) <= 1)) || fail "an interrupted run has kept $(ls "$states")"
 
 # Pruning removes states and the files of killed writers, and nothing else.
-mkdir -p other/{boots,states} && touch other/{boots,states}/0123456789abcdef{,.12,.txt,-copy,01}
+mkdir -p other/{boots,states} && touch other/orrery-cache other/{boots,states}/0123456789abcdef{,.12,.txt,-copy,01}
 expect_exit 0 env ORRERY_IMAGES=other "$orrery" image --prune
-[[ $(find other -type f | wc -l) == 6 && -e other/states/0123456789abcdef.txt ]] || fail "pruning has left $(find other -type f)"
+[[ $(find other/*/ -type f | wc -l) == 6 && -e other/states/0123456789abcdef.txt ]] || fail "pruning has left $(find other -type f)"
 
 rm -rf "$states"
 is_long 'further states of the cache, and further runs' || exit 0

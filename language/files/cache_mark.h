@@ -1,0 +1,28 @@
+/* language/files/cache_mark.h - tells whether the folder of the cache (image_store.h) is Orrery's own.
+ *
+ * $ORRERY_IMAGES may name any folder, and a user's file may have a name like those of the cache.
+ *
+ *  M1. Files are removed only from a folder that has the file CACHE_MARK_OWN.
+ *  M2. A folder gets that mark if it is empty, or if it has a part under a name that Orrery generates.
+ *      The caches of releases without marks are of the second kind.
+ *  M3. Any other folder gets CACHE_MARK_SHARED before the first build, so that it never passes for such
+ *      a cache. It keeps images, but no files of sealed_store.h, because nothing would limit those. */
+#ifndef ORRERY_LANGUAGE_CACHE_MARK_H
+#define ORRERY_LANGUAGE_CACHE_MARK_H
+
+#include "base/arena.h"
+
+#define CACHE_MARK_OWN    "orrery-cache" /* packaging/image/packages.sh knows this name. */
+#define CACHE_MARK_SHARED "orrery-removes-nothing"
+/* An extended pattern of fnmatch(3) for the entries of CACHE/names. */
+#define CACHE_PART_NAMES                                                                           \
+    "@(kernel|linux|modules|base|debian|oci|folder|files|inputs|prepared|download|repository|"     \
+    "packages)-[0-9]*"
+
+/* Returns whether files may be removed from the cache (M1). It marks a folder that M2 describes. */
+bool cache_mark_is_own(struct arena *arena);
+/* Creates the folder of the cache, and gives it one of the marks. Call it before a part is written.
+ * Returns false if the folder is shared with other files (M3). The build reports any other failure. */
+bool cache_mark_claim(struct arena *arena);
+
+#endif
