@@ -92,6 +92,7 @@ struct schema_key {
         has_twin; /* another row has its name: a map fills the one of SCHEMA_PARTS, and all else the other */
     bool
         within; /* of parts: each stands in a part of its own, and is called by both names, as `array/vms` */
+    bool is_url;  /* This text is a URL that `orrery image` fetches (files/hidden_query.h). */
     bool nests;   /* The values of this SCHEMA_TEXT_MAP may be any YAML. */
     bool repeats; /* a number, named `count`: the loader makes so many of this item of a list */
 

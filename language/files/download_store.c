@@ -1,6 +1,7 @@
 #include "language/files/download_store.h"
 
 #include "base/text_ends.h"
+#include "base/url_mask.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -41,14 +42,25 @@ static const char *local_file(struct lister *lister, const char *given)
     return arena_print(lister->arena, "%s", real);
 }
 
-/* The arguments are those of image_store_fetched_part. */
-static struct download_part *add_part(struct lister *lister, const char *kind,
-                                      const char *const *words, const char *file)
+static const char *masked_url(struct arena *arena, const char *url)
+{
+    char *masked = arena_print(arena, "%s", url);
+    url_mask(masked, strlen(masked));
+    return masked;
+}
+
+/* Other builds use the part by `option`, unless that is NULL. */
+static struct download_part *add_part(struct lister *lister, struct image_fetch fetch,
+                                      const char *option)
 {
     struct download_part *added = &lister->parts->all[lister->parts->count++];
-    if (!image_store_fetched_part(lister->arena, kind, words, file, &added->part)) {
-        lister->error = arena_print(lister->arena, "%s: %s", or_empty(file), strerror(errno));
-        added->part.name = "";
+    if (!image_store_fetched_part(lister->arena, fetch, &added->part)) {
+        lister->error = arena_print(lister->arena, "%s: %s", or_empty(fetch.file), strerror(errno));
+        added->part.name = added->part.older_name = "";
+    }
+    if (option != NULL) {
+        added->option = arena_print(lister->arena, "%s=%s", option, added->part.name);
+        added->older_option = arena_print(lister->arena, "%s=%s", option, added->part.older_name);
     }
     return added;
 }
@@ -60,10 +72,12 @@ static void add_downloads(struct lister *lister, const struct scenario_download 
         const char *file = local_file(lister, all[i].from);
         const char *words[] = {or_empty(all[i].url), or_empty(all[i].mirror), or_empty(file),
                                or_empty(all[i].sha256), NULL};
-        struct download_part *added = add_part(lister, "download", words, file);
-        added->words = arena_print(lister->arena, "the copy of %s",
-                                   all[i].url != NULL ? all[i].url : all[i].from);
-        added->option = arena_print(lister->arena, "--deb=%s", added->part.name);
+        struct download_part *added = add_part(
+            lister, (struct image_fetch){"download", words, .file = file, .served_url = all[i].url},
+            "--deb");
+        added->words =
+            arena_print(lister->arena, "the copy of %s",
+                        all[i].url != NULL ? masked_url(lister->arena, all[i].url) : all[i].from);
     }
 }
 
@@ -84,11 +98,14 @@ static void add_repository(struct lister *lister, const struct scenario_reposito
                            or_empty(file),
                            repository->suite,
                            components,
+                           repository->fingerprint, /* Without one, the list ends here. */
                            NULL};
-    struct download_part *added = add_part(lister, "repository", words, file);
-    added->words = arena_print(lister->arena, "the copy of the repository %s %s", repository->url,
-                               repository->suite);
-    added->option = arena_print(lister->arena, "--repository=%s", added->part.name);
+    struct download_part *added = add_part(
+        lister,
+        (struct image_fetch){"repository", words, .file = file, .served_url = repository->key},
+        "--repository");
+    added->words = arena_print(lister->arena, "the copy of the repository %s %s",
+                               masked_url(lister->arena, repository->url), repository->suite);
 }
 
 /* Adds the repositories of an image, and then its files. */
@@ -100,11 +117,36 @@ static void add_sources(struct lister *lister, const struct scenario_image *imag
     add_downloads(lister, image->debs, image->deb_count);
 }
 
-/* Adds the packages for an image, whose own repositories are at `sources`. Those of `prepare` begin the list. */
+/* Returns the words of the packages for an image, with the present names of other parts or with their
+ * older ones. The image's own repositories are at `sources`. Those of `prepare` begin the list. */
+static const char **package_words(const struct lister *lister, const struct scenario_image *image,
+                                  const struct image_part *root,
+                                  const struct download_part *sources, bool is_older)
+{
+    const struct scenario_prepare *prepare = &lister->scenario->prepare;
+    const struct download_part *own = lister->parts->all;
+    const size_t most = (size_t)lister->parts->count + prepare->package_count + 3;
+    const char **words = (const char **)arena_alloc(lister->arena, most * sizeof *words),
+               **end = words;
+    *end++ = is_older && root->older_name != NULL ? root->older_name : root->name;
+    if (image->release == SCENARIO_TRIXIE) {
+        *end++ = DOWNLOAD_STORE_TRIXIE;
+    }
+    for (uint32_t i = 0; i < prepare->repository_count; i++) {
+        *end++ = is_older ? own[i].older_option : own[i].option;
+    }
+    for (uint32_t i = 0; i < image->repository_count; i++) {
+        *end++ = is_older ? sources[i].older_option : sources[i].option;
+    }
+    for (uint32_t i = 0; i < prepare->package_count; i++) {
+        *end++ = prepare->packages[i].text;
+    }
+    return words;
+}
+
 static void add_packages(struct lister *lister, const struct scenario_image *image,
                          const struct download_part *sources)
 {
-    const struct scenario_prepare *prepare = &lister->scenario->prepare;
     struct image_part parts[IMAGE_PARTS];
     char why[PATH_MAX];
     if (!image_store_parts(lister->arena, lister->scenario, image, parts, why, sizeof why)) {
@@ -112,24 +154,11 @@ static void add_packages(struct lister *lister, const struct scenario_image *ima
         return;
     }
 
-    const size_t most = (size_t)lister->parts->count + prepare->package_count + 3;
-    const char **words = (const char **)arena_alloc(lister->arena, most * sizeof *words),
-               **end = words;
-    *end++ = parts[IMAGE_ROOT].name;
-    if (image->release == SCENARIO_TRIXIE) {
-        *end++ = DOWNLOAD_STORE_TRIXIE;
-    }
-    for (uint32_t i = 0; i < prepare->repository_count; i++) {
-        *end++ = lister->parts->all[i].option;
-    }
-    for (uint32_t i = 0; i < image->repository_count; i++) {
-        *end++ = sources[i].option;
-    }
-    for (uint32_t i = 0; i < prepare->package_count; i++) {
-        *end++ = prepare->packages[i].text;
-    }
-
-    struct download_part *added = add_part(lister, "packages", words, NULL);
+    const struct image_fetch fetch = {
+        .kind = "packages",
+        .words = package_words(lister, image, &parts[IMAGE_ROOT], sources, false),
+        .older_words = package_words(lister, image, &parts[IMAGE_ROOT], sources, true)};
+    struct download_part *added = add_part(lister, fetch, NULL);
     added->words = arena_print(lister->arena, "the copy of the packages for %s", image->name);
     added->image = image;
 }

@@ -3,8 +3,9 @@
  * Such a part has *entries*. Its file `disk` has their bytes, and `versions` a line "OFFSET LENGTH KEY"
  * for each. packaging/image/downloads.sh writes them:
  *
- *     download     the file, whose key is its URL
- *     repository   the key and the signed lists by their URLs; `source` and `key` for later builds
+ *     download     the file, whose key is its URL, with a hidden query (hidden_query.h)
+ *     repository   the key and the signed lists by their URLs; `source`, `key` and, if the
+ *                  key is pinned, `fingerprint` for later builds
  *     packages     the files of `prepare.packages` for one image, by their URLs; and for each package
  *                  `index:NAME`, which lists for apt those of its files that are Debian's */
 #ifndef ORRERY_LANGUAGE_DOWNLOAD_STORE_H
@@ -20,6 +21,7 @@ struct download_part {
     struct image_part part;
     const char *words;                  /* What it is, for the user. */
     const char *option;                 /* The word by which another build uses it, or NULL. */
+    const char *older_option;           /* The same word with the part's `older_name`. */
     const struct scenario_image *image; /* The image that packages are for, or NULL. */
     /* Only download_store_open sets these. */
     const char *digest;

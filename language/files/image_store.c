@@ -3,6 +3,7 @@
 #include "base/program.h"
 #include "base/shell_word.h"
 #include "language/files/download_store.h"
+#include "language/files/hidden_query.h"
 #include "language/files/image_content.h"
 #include "language/files/image_packed.h"
 #include "language/files/image_scripts.h"
@@ -201,25 +202,56 @@ static uint32_t count_words(const char *const *words)
     return count;
 }
 
-bool image_store_fetched_part(struct arena *arena, const char *kind, const char *const *words,
-                              const char *file, struct image_part *out)
+/* Gives a part its name if the cache has it only under `older_name`. In a cache that cannot be written,
+ * the part is used under that name. */
+static void take_over_older_name(struct arena *arena, struct image_part *part,
+                                 const char *older_name)
+{
+    char target[PATH_MAX] = "";
+    const char *older =
+        arena_print(arena, "%s/names/%s", part->arguments[ARGUMENT_CACHE], older_name);
+    part->older_name = older_name;
+    if (strcmp(older_name, part->name) == 0 || access(part->link, F_OK) == 0 ||
+        access(older, F_OK) != 0 || readlink(older, target, sizeof target - 1) < 0) {
+        return;
+    }
+    if (symlink(target, part->link) != 0 && errno != EEXIST) {
+        part->link = older;
+    }
+}
+
+static const char *fetched_name(struct arena *arena, const char *kind, const char *text)
 {
     char sum[SHA256_DIGEST_STRING_LENGTH];
-    if (file != NULL && SHA256File(file, sum) == NULL) {
+    return arena_print(arena, "%s-%u-%.32s", kind, FORMAT,
+                       SHA256Data((const uint8_t *)text, strlen(text), sum));
+}
+
+bool image_store_fetched_part(struct arena *arena, struct image_fetch fetch, struct image_part *out)
+{
+    char sum[SHA256_DIGEST_STRING_LENGTH];
+    if (fetch.file != NULL && SHA256File(fetch.file, sum) == NULL) {
         return false;
     }
 
-    const char *text = "";
-    *out = new_part(arena, kind, count_words(words));
-    for (uint32_t i = 0; words[i] != NULL; i++) {
-        out->arguments[ARGUMENT_SOURCES + i] = words[i];
-        text = arena_print(arena, "%s%s\n", text, words[i] == file ? sum : words[i]);
+    const char *text = "", *older_text = "";
+    const char *const *older_words = fetch.older_words != NULL ? fetch.older_words : fetch.words;
+    *out = new_part(arena, fetch.kind, count_words(fetch.words));
+    for (uint32_t i = 0; fetch.words[i] != NULL; i++) {
+        const bool is_file = fetch.words[i] == fetch.file;
+        out->arguments[ARGUMENT_SOURCES + i] = fetch.words[i];
+        text = arena_print(arena, "%s%s\n", text,
+                           is_file ? sum : hidden_query_url(arena, fetch.words[i]));
+        older_text = arena_print(arena, "%s%s\n", older_text, is_file ? sum : older_words[i]);
     }
+    if (fetch.served_url != NULL) {
+        out->arguments[ARGUMENT_TAG] = hidden_query_url(arena, fetch.served_url);
+    }
+
     out->main_file = PART_VERSIONS;
     out->is_fetched = true;
-    set_name(arena, out,
-             arena_print(arena, "%s-%u-%.32s", kind, FORMAT,
-                         SHA256Data((const uint8_t *)text, strlen(text), sum)));
+    set_name(arena, out, fetched_name(arena, fetch.kind, text));
+    take_over_older_name(arena, out, fetched_name(arena, fetch.kind, older_text));
     return true;
 }
 
@@ -280,6 +312,11 @@ static bool debian_part(struct arena *arena, const struct scenario *scenario,
         (void)utimensat(AT_FDCWD, sources.all[i].part.link, NULL, 0);
     }
     *out = packages_part(arena, "debian", words, count);
+
+    for (uint32_t i = 0; i < sources.count; i++) {
+        words[count - sources.count + i].text = sources.all[i].older_option;
+    }
+    take_over_older_name(arena, out, packages_part(arena, "debian", words, count).name);
     return true;
 }
 

@@ -5,6 +5,7 @@
  *
  *     CACHE/parts/DIGEST/   `vmlinux` and `initrd`, or `disk` with ext4; `versions`, and for people `source` and `user`
  *     CACHE/names/NAME      a link to one of those
+ *     CACHE/orrery-cache    cache_mark.h
  *     CACHE/checked/KEY     part_files.h
  *     CACHE/boots/KEY       derived_store.h
  *     CACHE/states/KEY      derived_store.h
@@ -40,6 +41,8 @@ struct image_part {
     const char **arguments;
     /* The path of the part in an earlier format that is still usable, or NULL. */
     const char *older_link;
+    /* The name that releases without hidden queries gave a fetched part (hidden_query.h). */
+    const char *older_name;
     const struct image_part *made_from; /* A part that has to be built first, or NULL. */
     enum part_file main_file;           /* A file that every part of this kind has. */
     bool is_fetched;                    /* Building the part downloads from Debian's mirror. */
@@ -55,11 +58,17 @@ SIM_CHECKED bool image_store_parts(struct arena *arena, const struct scenario *s
                                    const struct scenario_image *image,
                                    struct image_part parts[IMAGE_PARTS], char *why,
                                    size_t capacity);
-/* Describes a fetched part that is named by `words`, which are also its arguments and end with NULL.
- * The word `file`, unless it is NULL, is a path that counts by its content. Returns false and sets errno
- * if that cannot be read. */
-SIM_CHECKED bool image_store_fetched_part(struct arena *arena, const char *kind,
-                                          const char *const *words, const char *file,
+
+struct image_fetch {
+    const char *kind;
+    const char *const *words; /* They name the part and are its arguments. They end with NULL. */
+    const char *const *older_words; /* They make its `older_name`, or are NULL if `words` do. */
+    const char *file;               /* A word that is a path and counts by its content, or NULL. */
+    const char *served_url;         /* The URL of the file or key that it holds, or NULL. */
+};
+
+/* Describes a fetched part. Returns false and sets errno if its `file` cannot be read. */
+SIM_CHECKED bool image_store_fetched_part(struct arena *arena, struct image_fetch fetch,
                                           struct image_part *out);
 /* Describes a part with the image's files, and one more folder with `inputs`. Those are absolute paths, end
  * with NULL, and lose their first `root_length` bytes there. Fails like image_store_parts. */

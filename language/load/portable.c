@@ -1,6 +1,7 @@
 #include "language/load/portable.h"
 
 #include "base/utf8.h"
+#include "language/files/hidden_query.h"
 #include "language/schema.h"
 #include "language/yaml/name_range.h"
 #include "language/yaml/yaml_print.h"
@@ -109,7 +110,13 @@ static void move_path(const struct move *move, struct yaml_node *node)
     free(text);
 }
 
-/* Rewrites every path in `node`, which is the value of `key`. */
+static void hide_query(const struct move *move, struct yaml_node *node)
+{
+    node->text = hidden_query_url(move->arena, node->text);
+    node->length = (uint32_t)strlen(node->text);
+}
+
+/* Rewrites every path and URL in `node`, which is the value of `key`. */
 static void move_paths(const struct move *move, const struct schema_key *key,
                        struct yaml_node *node)
 {
@@ -118,6 +125,9 @@ static void move_paths(const struct move *move, const struct schema_key *key,
     }
     if (key->type == SCHEMA_PATH) {
         move_path(move, node);
+    }
+    if (key->is_url) {
+        hide_query(move, node);
     }
     if (key->map == NULL) {
         return;

@@ -1,7 +1,8 @@
 /* language/load/portable.h - a loaded scenario as one file that can be stored elsewhere.
  *
  * The file incorporates the files that the scenario extends, `--set`, and the values of the
- * cell. It keeps the author's ranges and shorthands. */
+ * cell. It keeps the author's ranges and shorthands. The queries of the URLs that `orrery image` fetches
+ * are hidden (language/files/hidden_query.h). */
 #ifndef ORRERY_LANGUAGE_PORTABLE_H
 #define ORRERY_LANGUAGE_PORTABLE_H
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "language/expression/expression.h"
+#include "language/files/hidden_query.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/versions.h"
@@ -17,6 +18,7 @@ struct printer {
     const struct scenario *scenario;
     FILE *out;
     bool shows_versions; /* It also prints the omitted maps that a version of Windows fills. */
+    bool shows_queries;  /* It prints URLs as they are written. */
     bool same_line;      /* behind the dash of a list: the next key goes there */
 };
 
@@ -253,6 +255,14 @@ static void print_parts_list(const struct printer *printer, const struct scenari
     }
 }
 
+static void print_hidden_url(FILE *out, const char *url)
+{
+    struct arena arena;
+    arena_init(&arena);
+    print_text(out, hidden_query_url(&arena, url));
+    arena_close(&arena);
+}
+
 static void print_scalar(const struct printer *printer, const struct schema_key *key,
                          const void *member)
 {
@@ -262,7 +272,11 @@ static void print_scalar(const struct printer *printer, const struct schema_key 
     case SCHEMA_TEXT:
     case SCHEMA_NAME:
     case SCHEMA_PATH:
-        print_text(printer->out, *(const char *const *)member);
+        if (key->is_url && !printer->shows_queries) {
+            print_hidden_url(printer->out, *(const char *const *)member);
+        } else {
+            print_text(printer->out, *(const char *const *)member);
+        }
         break;
     case SCHEMA_FLAG:
         fputs(*(const bool *)member ? "true" : "false", printer->out);
@@ -435,7 +449,8 @@ static void print_map(struct printer *printer, const struct schema_map *map, con
 
 void resolved_print(const struct scenario *scenario, FILE *out)
 {
-    struct printer printer = {.scenario = scenario, .out = out, .shows_versions = true};
+    struct printer printer = {
+        .scenario = scenario, .out = out, .shows_versions = true, .shows_queries = true};
     print_map(&printer, &schema_scenario, scenario, 0);
 }
 

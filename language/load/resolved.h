@@ -2,7 +2,8 @@
  *
  *  V1. What is printed loads, and to an equal scenario (property test over all shipped scenarios).
  *  V2. Parts stand in their own order (S1), keys in that of the schema; ranges and aliases are gone, choices are decided.
- *  V3. A recording stores this text; `orrery run RECORDING` loads it again. */
+ *  V3. A recording stores this text; `orrery run RECORDING` loads it again.
+ *  V4. The stored text hides the queries of URLs (language/files/hidden_query.h). */
 #ifndef ORRERY_TESTBED_RESOLVED_H
 #define ORRERY_TESTBED_RESOLVED_H
 

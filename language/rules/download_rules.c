@@ -7,9 +7,11 @@
 #include <fnmatch.h>
 #include <string.h>
 
-#define LETTERS       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
-#define URL_BYTES_MAX 2000U
-#define SHA256_DIGITS 64U
+#define LETTERS            "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
+#define URL_BYTES_MAX      2000U
+#define SHA256_DIGITS      64U
+#define FINGERPRINT_DIGITS 40U
+#define HEX_DIGITS         "0123456789abcdefABCDEF"
 
 static bool consists_of(const char *text, const char *letters)
 {
@@ -90,11 +92,20 @@ static void check_download(const struct scenario_download *file, bool needs_url,
 
     check_url(file->source, "url", file->url, diagnostics);
     check_url(file->source, "mirror", file->mirror, diagnostics);
-    if (file->sha256 != NULL && (strlen(file->sha256) != SHA256_DIGITS ||
-                                 !consists_of(file->sha256, "0123456789abcdefABCDEF"))) {
+    if (file->sha256 != NULL &&
+        (strlen(file->sha256) != SHA256_DIGITS || !consists_of(file->sha256, HEX_DIGITS))) {
         diagnostics_error(diagnostics, loader_place(file->source, "sha256"),
                           "sha256: expected 64 hexadecimal digits");
     }
+}
+
+static bool is_fingerprint(const char *text)
+{
+    size_t digits = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        digits += *at != ' ';
+    }
+    return digits == FINGERPRINT_DIGITS && consists_of(text, HEX_DIGITS " ");
 }
 
 static void check_repository(const struct scenario_repository *repository,
@@ -109,6 +120,11 @@ static void check_repository(const struct scenario_repository *repository,
     check_url(source, "url", repository->url, diagnostics);
     check_url(source, "mirror", repository->mirror, diagnostics);
     check_url(source, "key", repository->key, diagnostics);
+    if (repository->fingerprint != NULL && !is_fingerprint(repository->fingerprint)) {
+        diagnostics_error(
+            diagnostics, loader_place(source, "fingerprint"),
+            "fingerprint: expected 40 hexadecimal digits, as `gpg --show-keys` prints them");
+    }
     if (!consists_of(repository->suite, LETTERS "+~/")) {
         diagnostics_error(diagnostics, loader_place(source, "suite"),
                           "suite: expected one word, as in bookworm or ./");

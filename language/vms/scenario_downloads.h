@@ -16,7 +16,7 @@ struct scenario_download {
 struct scenario_repository {
     const struct yaml_node *source;
     const char *url, *suite;
-    const char *mirror, *key, *key_file; /* Each may be NULL. */
+    const char *mirror, *key, *key_file, *fingerprint; /* Each may be NULL. */
     struct scenario_word *components;
     uint32_t component_count;
 };

@@ -169,7 +169,7 @@ fi
 { mkdir -p "$cache"/{names,parts} && mkdir -m 700 "$work" && mkdir "$out"; } || fail "cannot write to $cache"
 if [[ $source == @(kernel|linux|debian|packages|repository|download) ]]; then
     [[ $source == @(repository|download) ]] || need_network "Debian's packages"
-    [[ $source != download && $* != *--deb=* ]] || chmod 700 "$out"
+    [[ $source != download && $* != *@(--deb=|\?)* ]] || chmod 700 "$out"
     # apt and mmdebstrap write there as other users, who may not be able to reach the cache.
     mkdir -m 1777 "$temporary" || fail "cannot write to ${temporary%/*}"
     export TMPDIR=$temporary
@@ -190,5 +190,5 @@ else
     as_root build_disk "$@" || exit 1
 fi
 [[ $content == "$name" || $content == *-"$(content_of "$@")" ]] || fail "$* changed during the build; build it again"
-[[ $source != inputs ]] || tag=
-store_part "$out" "$source $*${tag:+ $tag}" "$content" "$name"
+[[ $source != @(inputs|download|repository) ]] || tag=
+store_part "$out" "$(mask_urls <<<"$source $*${tag:+ $tag}")" "$content" "$name"

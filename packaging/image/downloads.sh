@@ -23,67 +23,112 @@ need_network() { # URL
     [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch $1"
 }
 
-# Copies a file if one is given, and otherwise fetches the URL.
-obtain() { # FILE URL TARGET
-    if [[ -n $1 ]]; then
-        [[ -f $1 ]] || fail "$1 is no file"
-        cat -- "$1" >"$3" || exit 1
-        return
-    fi
-
-    need_network "$2"
+# Fetches a URL. If that fails, it returns 1 and leaves curl's message in $work/log.
+try_fetch() { # URL TARGET
+    # language/files/hidden_query.h has the first form, and messages have the second.
+    [[ ! $1 =~ \?(hidden-[0-9a-f]{32}|\*+)$ ]] ||
+        fail "cannot fetch $1, because its query is hidden. Build the scenario that has the whole URL, or write the query in."
+    need_network "$1"
     need curl curl
-    curl --disable --silent --show-error --fail --globoff --location --proto =http,https --proto-redir "=https,${2%%:*}" \
-        --connect-timeout 30 --speed-time 60 --url "$2" >"$3" 2>"$work/log" ||
-        fail "cannot fetch $2: $(head -n 1 "$work/log" | tr -cd '[:print:]'). Nothing was kept."
+    curl --disable --silent --show-error --fail --globoff --location --proto =http,https --proto-redir "=https,${1%%:*}" \
+        --connect-timeout 30 --speed-time 60 --url "$1" >"$2" 2>"$work/log"
 }
 
+why_not_fetched() { # URL
+    echo "cannot fetch $1: $(head -n 1 "$work/log" | tr -cd '[:print:]')"
+}
+
+fetch() { # URL TARGET
+    try_fetch "$@" || fail "$(why_not_fetched "$1"). Nothing was kept."
+}
+
+copy_file() { # FILE TARGET
+    [[ -f $1 ]] || fail "$1 is no file"
+    cat -- "$1" >"$2" || exit 1
+}
+
+# $tag is the URL by which guests ask for the file.
 build_download() { # URL MIRROR FILE SHA256
-    local sum
-    obtain "$3" "${2:-$1}" "$work/file"
+    local origin=${3:-${2:-$1}} sum
+    if [[ -n $3 ]]; then
+        copy_file "$3" "$work/file"
+    else
+        fetch "$origin" "$work/file"
+    fi
+
     sum=$(sha256sum <"$work/file" | cut -d ' ' -f 1)
-    [[ -z $4 || ${4,,} == "$sum" ]] || fail "${3:-${2:-$1}} has a wrong checksum: its sha256 is $sum, and the scenario says $4. Nothing was kept."
+    [[ -z $4 || ${4,,} == "$sum" ]] || fail "$origin has a wrong checksum: its sha256 is $sum, and the scenario says $4. Nothing was kept."
     [[ -n $3$4 ]] || step "sha256: $sum"
-    add_entry "${1:-file}" "$work/file"
+    [[ -n $4 || $origin != http:* ]] || warn "$origin came by plain HTTP, so anybody on the way could have changed it; give its \`sha256\`"
+    add_entry "${tag:-file}" "$work/file"
 }
 
 # ---- repositories ----
 
 # Adds a line to apt's sources. apt reads the key as another user, and tells its format by its name.
-add_source() { # KEY-FILE URL SUITE-AND-COMPONENTS
-    local suffix=.gpg key
+# With a fingerprint, apt accepts only that key of the file (sources.list(5), Signed-By).
+add_source() { # KEY-FILE FINGERPRINT URL SUITE-AND-COMPONENTS
+    local suffix=.gpg key line
     ! grep -q 'BEGIN PGP PUBLIC KEY' "$1" || suffix=.asc
     key=$TMPDIR/$(sha256sum <"$1" | cut -c 1-16)$suffix
     cat "$1" >"$key" && chmod 644 "$key" || exit 1
-    echo "deb [signed-by=${key// /%20}] $2 $3" >>"$work/apt/sources.list"
+
+    # apt refuses two lists of keys for one suite of one URL, so further components of Debian's mirror keep its keys.
+    line=$(grep -sv "signed-by=$TMPDIR" "$work/apt/sources.list" | grep -F -e "] ${3%/} ${4%% *} " -e "] ${3%/}/ ${4%% *} ") ||
+        line="deb [signed-by=${key// /%20}${2:+,$2}]"
+    echo "${line%%]*}] $3 $4" >>"$work/apt/sources.list"
 }
 
-refuse_repository() { # URL
+refuse_repository() { # URL FINGERPRINT
     local what='cannot be fetched'
     ! grep -qE 'Hash Sum mismatch|unexpected size' "$work/log" || what='has a list of packages with a wrong checksum'
-    ! grep -qiE 'signature|signed' "$work/log" || what='has no valid signature by its key'
-    grep -E '^[EW]:' "$work/log" | head -n 6 | tr -cd '[:print:]\n' >&2
+    ! grep -qiE 'signature|signed' "$work/log" || what="has no valid signature by its key${2:+ with the fingerprint $2}"
+    grep -E '^[EW]:' "$work/log" | head -n 6 | tr -cd '[:print:]\n' | mask_urls >&2
     fail "the repository $1 $what. Nothing was kept."
 }
 
-# Keeps the key and the signed lists of a repository, after apt has verified them.
-build_repository() { # URL MIRROR KEY-URL KEY-FILE SUITE COMPONENT...
-    local url=${1%/} origin=${2:-$1} folder=dists/$5/ file path apt_options
-    [[ $5 != */ ]] || folder=$5
-    need_network "$origin"
-    [[ -n $3$4 ]] || set -- "${@:1:3}" "$keyring" "${@:5}"
-    obtain "$4" "${3/#"$url"\//"${origin%/}/"}" "$work/key"
-
-    set_up_apt
-    add_source "$work/key" "$origin" "${*:5}"
-    if ! ask_apt update --error-on=any >"$work/log" 2>&1 || grep -q '^W: Skipping acquire' "$work/log"; then
-        refuse_repository "$1"
+# Writes $work/key. A mirror could sign its lists with any key that it supplies, so it is asked only if the key's own URL fails.
+fetch_key() { # KEY-URL URL-AT-THE-MIRROR FINGERPRINT
+    local why
+    if try_fetch "$1" "$work/key"; then
+        [[ -n $3 || $1 != http:* ]] ||
+            warn "the key $1 came by plain HTTP, so anybody on the way could have changed it; give its \`fingerprint\`"
+        return
     fi
 
-    echo "$url ${origin%/} ${*:5}" >"$work/line"
+    why=$(why_not_fetched "$1")
+    [[ $2 != "$1" ]] || fail "$why. Nothing was kept."
+    try_fetch "$2" "$work/key" || fail "$why; $(why_not_fetched "$2"). Nothing was kept."
+    [[ -n $3 ]] || warn "$why. The key comes from the mirror, $2, which so vouches for its own packages; give the key's \`fingerprint\`"
+}
+
+# Keeps the key and the signed lists of a repository, after apt has verified them. $tag is the URL by which guests ask for the key.
+build_repository() { # URL MIRROR KEY-URL KEY-FILE SUITE COMPONENTS [FINGERPRINT]
+    local url=${1%/} origin=${2:-$1} folder=dists/$5/ fingerprint=${7:-} file path apt_options
+    [[ $5 != */ ]] || folder=$5
+    fingerprint=$(tr -d ' ' <<<"${fingerprint^^}")
+    need_network "$origin"
+    if [[ -n $4 || -z $3 ]]; then
+        copy_file "${4:-$keyring}" "$work/key"
+    else
+        fetch_key "$3" "${3/#"$url"\//"${origin%/}/"}" "$fingerprint"
+    fi
+
+    set_up_apt
+    apt_options+=('Dir::Etc::Trusted "/dev/null";') # The apt of Debian 13 falls back on trusted.gpg in spite of signed-by.
+    add_source "$work/key" "$fingerprint" "$origin" "$5 $6"
+    if ! ask_apt update --error-on=any >"$work/log" 2>&1 || grep -q '^W: Skipping acquire' "$work/log"; then
+        refuse_repository "$1" "$fingerprint"
+    fi
+
+    echo "$url ${origin%/} $5 $6" >"$work/line"
     add_entry source "$work/line"
     add_entry key "$work/key"
-    [[ -z $3 ]] || add_entry "$3" "$work/key"
+    if [[ -n $fingerprint ]]; then
+        echo "$fingerprint" >"$work/line"
+        add_entry fingerprint "$work/line"
+    fi
+    [[ -z $3 ]] || add_entry "$tag" "$work/key"
     for file in "$work"/apt/lists/*_{InRelease,Release,Release.gpg}; do
         [[ ! -e $file ]] || add_entry "$url/$folder${file##*_}" "$file"
     done
@@ -99,7 +144,7 @@ add_repositories() {
     ((${#repositories[@]} > 0)) || return 0
     for each in "${repositories[@]}"; do
         read -r _ origin rest < <(print_entry "$each" source) && print_entry "$each" key >"$work/key" || exit 1
-        add_source "$work/key" "$origin" "$rest"
+        add_source "$work/key" "$(print_entry "$each" fingerprint)" "$origin" "$rest"
     done
     update_lists
 }

@@ -5,9 +5,22 @@
 architecture=i386 # a caller may change it
 keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 
-fail() { # MESSAGE
+# Copies its input without the user information and the queries of URLs, which may hold tokens. apt names its lists after URLs.
+mask_urls() {
+    sed -E 's#://[^/?[:space:]]*@#://***@#g; s#((://|/lists/)[^?[:space:]]*\?)[^[:space:]]*[^[:space:]:.,]#\1***#g'
+}
+
+complain() { # MESSAGE
     local name=${0##*/}
-    echo "${name%.sh}: $*" >&2
+    mask_urls <<<"${name%.sh}: $*" >&2
+}
+
+warn() { # MESSAGE
+    complain "warning: $*"
+}
+
+fail() { # MESSAGE
+    complain "$@"
     exit 1
 }
 

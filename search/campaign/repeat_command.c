@@ -2,12 +2,22 @@
 
 #include "base/program.h"
 #include "base/shell_word.h"
+#include "language/files/hidden_query.h"
 #include "language/scale/scale.h"
 #include "sim/assert.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+static void put_assignment(FILE *out, const char *assignment)
+{
+    struct arena arena;
+    arena_init(&arena);
+    fputs(" --set ", out);
+    shell_word_put(out, hidden_query_assignment(&arena, assignment));
+    arena_close(&arena);
+}
 
 char *repeat_command_new(const struct repeat_options *options)
 {
@@ -34,8 +44,7 @@ char *repeat_command_new(const struct repeat_options *options)
             fputs(" --scale ", out);
             shell_word_put(out, options->set[i] + 6);
         } else if (strncmp(options->set[i], "seed=", 5) != 0) {
-            fputs(" --set ", out);
-            shell_word_put(out, options->set[i]);
+            put_assignment(out, options->set[i]);
         }
     }
     if (options->scale == SCALE_AUTO) {

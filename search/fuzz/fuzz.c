@@ -3,6 +3,7 @@
 
 #include "base/terminal.h"
 #include "base/utf8.h"
+#include "language/files/hidden_query.h"
 #include "language/files/image_store.h"
 #include "language/files/prepared_store.h"
 #include "language/load/cells.h"
@@ -64,7 +65,8 @@ static struct fuzz_series *new_series(struct fuzz *fuzz, const struct plan_rules
         text = arena_print(&fuzz->arena, "%s" SERVER_PLANS_EDITION, text);
     }
     for (uint32_t i = 0; i < options->load.set_count; i++) {
-        text = arena_print(&fuzz->arena, "%s %s", text, options->load.set[i]);
+        text = arena_print(&fuzz->arena, "%s %s", text,
+                           hidden_query_assignment(&fuzz->arena, options->load.set[i]));
     }
     for (const char *const *word = fuzz->runner.script_words; word != NULL && *word != NULL;
          word++) {

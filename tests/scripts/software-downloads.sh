@@ -10,7 +10,8 @@ export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" || exit 1
 start_vendor
 
-repository="{url: 'https://apt.example.org/debian', mirror: '$vendor/apt', suite: stable, key: 'https://example.org/key', key-file: www/key.asc}"
+repository="{url: 'https://apt.example.org/debian', mirror: '$vendor/apt', suite: stable, key: 'https://example.org/key', key-file: www/key.asc,
+  fingerprint: '$(fingerprint_of www/key.asc)'}"
 scenario() { # RELEASE IMAGE HAS-SYSTEMD KEYS-OF-PREPARE
     cat >"$1.yaml" <<END
 networks: {lan: 1Gbit/s}
@@ -33,7 +34,7 @@ END
 }
 
 # The image has the vendor's packages.
-scenario bookworm "debian: [widget, gnupg], debs: [www/gadget.deb], repositories: [$repository]" false "downloads: ['$vendor/tool.tar.gz']"
+scenario bookworm "debian: [widget, gnupg], debs: [www/gadget.deb], repositories: [$repository]" false "downloads: ['$vendor/tool.tar.gz?token=SECRET']"
 cat >bookworm.yml <<END
 - hosts: all
   gather_facts: false
@@ -41,7 +42,7 @@ cat >bookworm.yml <<END
     - apt_key: {url: "https://example.org/key"}
     - apt_repository: {repo: "deb https://apt.example.org/debian/ stable main"}
     - shell: apt-cache policy widget | grep apt.example.org
-    - unarchive: {src: "$vendor/tool.tar.gz", dest: /opt, remote_src: true}
+    - unarchive: {src: "$vendor/tool.tar.gz?token=SECRET", dest: /opt, remote_src: true}
 END
 
 # The playbook installs them, and one of Debian's, while a server of its own has port 80.

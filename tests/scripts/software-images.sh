@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `orrery image` on folders and archives, its mirrors, and its cache.
+# `orrery image` on folders, packages and archives, and its cache.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/stand-in.sh
@@ -100,21 +100,36 @@ PATH=$scratch/editor:$PATH expect_refusal 'folder: copy' 'changed during the bui
 expect_refusal 'folder: absent' 'absent: No such file'
 expect_refusal 'debian: [redis-server]' ORRERY_OFFLINE
 
-# ---- mirrors: apt reads the sources of other systems, and fetches nothing ----
-mkdir -p apt/{parts,lists} && touch apt/keyring && printf '# near\nhttp://near.test/debian\tpriority:1\n' >apt/mirrors
-printf 'Dir::%s "%s";\n' Etc::SourceList /dev/null Etc::SourceParts "$scratch/apt/parts" State::Lists "$scratch/apt/lists" Cache "$scratch/apt" >apt/conf
-sources_on() { # KEYRING [URI SUITES]...
-    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\n\n' "${@:2}" >apt/parts/it.sources
-    APT_CONFIG=$scratch/apt/conf bash -c '. "$0" && keyring=$1 && debian_sources' "$root/packaging/linux/debian.sh" "$1"
-}
-if has_program apt-get; then
-    expect_exit 0 sources_on apt/keyring http://vendor.test/ trixie "mirror+file://$scratch/apt/mirrors" 'trixie trixie-updates' http://safe.test/ trixie-security
-    expect_said 'http://near.test/debian bookworm main'
-    expect_said 'http://safe.test/ bookworm-security main'
-    expect_exit 0 sources_on apt/keyring http://ubuntu.test/ 'noble noble-security' http://vendor.test/ stable
-    ! grep -q '\.test' out || fail "on Ubuntu the sources are $(<out)"
-    expect_exit 1 sources_on absent http://ubuntu.test/ noble
-    expect_said 'install the package debian-archive-keyring'
+# ---- the token of a URL stays in its scenario, and what is written without it still finds the image ----
+mkdir -p package/DEBIAN && printf '%s\n' 'Package: own' 'Version: 1' 'Architecture: all' 'Maintainer: Nobody' 'Description: test' >package/DEBIAN/control
+if has_program dpkg-deb; then
+    dpkg-deb --build package own.deb >/dev/null
+    url='https://example.org/own.deb?token=SECRET'
+    echo "{extends: world.yaml, images: {plain: {folder: null, debian: [db], debs: [{url: '$url', from: own.deb}]}}, vms: {other: null},
+        end: {at: 200ms}, expect: [db.node == node2]}" >token.yaml
+    mkdir shown
+    PATH=$scratch/bin:$PATH ORRERY_OFFLINE=0 expect_exit 0 "$orrery" image token.yaml --list
+    mv out shown/image
+    expect_exit 1 "$orrery" run token.yaml --record shown/run.orr --json shown/json --set "images.plain.debs=[{url: '$url', from: own.deb}]"
+    hash=$(grep -o 'hash .*' out) && mv out shown/run
+    expect_exit 1 "$orrery" run shown/run.orr --html shown/page.html
+    expect_said "$hash"
+    expect_exit 0 "$orrery" check --resolved token.yaml
+    expect_said "$url"
+    "$orrery" fuzz token.yaml --jobs 1 --runs 2 --no-shrink --artifacts shown/findings --json shown/search --set "images.plain.debs.0.url=$url" >shown/fuzz 2>&1
+    expect_exit 1 "$orrery" run shown/findings/*/plan.yaml
+    expect_exit 0 "$orrery" pack shown/run.orr -o token.zip
+    expect_exit 0 "$orrery" unpack token.zip -o shown/pack
+    grep -q 'own.deb?hidden-' shown/page.html || fail 'the scenario of the recording has no hidden query'
+    ! grep -rla SECRET shown images || fail 'these files have a token'
+
+    # An earlier release made its names from the whole URL.
+    download=$(readlink images/names/download-*) disk=$(readlink images/names/debian-* | head -n 1)
+    ln -s "$download" images/names/download-1-9d43b316056767bd06facabde679ec56 && ln -s "$disk" images/names/debian-1-6a667ed0e3759d36
+    echo "{extends: token.yaml, images: {plain: {debs: [{url: '$url'}]}}}" >older.yaml
+    expect_exit 1 "$orrery" run older.yaml --record older.orr
+    expect_exit 1 "$orrery" run older.orr
+    expect_exit 0 "$orrery" image older.yaml
 fi
 
 # ---- the cache ----

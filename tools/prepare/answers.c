@@ -5,6 +5,7 @@
 #include "base/terminal.h"
 #include "base/text_ends.h"
 #include "base/text_file.h"
+#include "base/url_mask.h"
 #include "language/files/prepare_inputs.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/agents/agent_questions.h"
@@ -81,8 +82,10 @@ static struct boot_file size_of(struct answers *answers, const char *url, bool i
         return text_answer(arena_print(&answers->scratch, "%" PRIu64, file.length));
     }
 
+    char *masked = arena_print(&answers->scratch, "%s", url);
+    url_mask(masked, strlen(masked));
     const char *line =
-        served_files_missing_line(&answers->scratch, answers->files, url, is_for_apt);
+        served_files_missing_line(&answers->scratch, answers->files, masked, is_for_apt);
     if (line == NULL) {
         return text_answer("");
     }

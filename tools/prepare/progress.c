@@ -1,6 +1,7 @@
 #include "tools/prepare/progress.h"
 
 #include "base/terminal.h"
+#include "base/url_mask.h"
 #include "checks/judge/judge.h"
 #include "language/vms/scenario_vms.h"
 #include "records/guest_observations.h"
@@ -13,6 +14,8 @@
 #include <string.h>
 
 #define LINE_BYTES      (RECORD_TEXT_MAX + 1)
+#define CUT_BYTES       ((size_t)16 * LINE_BYTES)
+#define PIECE_BYTES_MIN 237U /* A shorter text ends its line (testbed/agents/agent_output.c). */
 #define LAST_LINES      8U
 #define PLAYS_BYTES_MAX 2048U
 
@@ -72,6 +75,7 @@ struct progress {
     struct checkpoints *checkpoints;
     struct host *hosts; /* One for each VM. */
     char step[LINE_BYTES], previous_line[LINE_BYTES];
+    char cut_line[CUT_BYTES]; /* The pieces so far of a long line. */
     /* Ansible goes on with the other hosts, so the last failed task need not be the last one. */
     char failed_task[LINE_BYTES];
     char play[LINE_BYTES];
@@ -126,11 +130,30 @@ static void follow_plays(struct progress *progress, const char *line)
     }
 }
 
+/* Copies a line, or a piece of a long one, with its URLs masked. A URL may begin in an earlier piece. */
+static void copy_masked(struct progress *progress, const char *piece, char out[LINE_BYTES])
+{
+    char *whole = progress->cut_line;
+    size_t before = strlen(whole);
+    if (before > CUT_BYTES - LINE_BYTES) {
+        before -= CUT_BYTES / 2;
+        memmove(whole, whole + (CUT_BYTES / 2), before);
+    }
+
+    snprintf(whole + before, LINE_BYTES, "%s", piece);
+    const size_t length = strlen(whole + before);
+    url_mask(whole, before + length);
+    memcpy(out, whole + before, length + 1);
+    if (length < PIECE_BYTES_MIN) {
+        whole[0] = '\0';
+    }
+}
+
 static void hear_program(struct progress *progress, const struct record *record)
 {
     const bool is_playbook = progress->request->scenario->prepare.playbook != NULL;
     char line[LINE_BYTES], joined[2 * LINE_BYTES];
-    snprintf(line, sizeof line, "%s", record->text);
+    copy_masked(progress, record->text, line);
     if (is_playbook && matches("[A-Z]* [*][*][*]*", line)) {
         *strstr(line, " ***") = '\0';
     }
@@ -166,7 +189,9 @@ static void on_line(void *context, const struct record *record)
     const struct scenario_part part = writer_of(progress, record);
     if (part.kind == SCENARIO_VM) {
         struct host *host = &progress->hosts[part.index];
-        snprintf(host->lines[host->line_count++ % LAST_LINES], LINE_BYTES, "%s", record->text);
+        char *line = host->lines[host->line_count++ % LAST_LINES];
+        snprintf(line, LINE_BYTES, "%s", record->text);
+        url_mask(line, strlen(line));
     } else if (!progress->has_exited) {
         hear_program(progress, record);
     }

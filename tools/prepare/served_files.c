@@ -1,6 +1,7 @@
 #include "tools/prepare/served_files.h"
 
 #include "base/text_ends.h"
+#include "language/files/hidden_query.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -34,6 +35,7 @@ static const char *plain_path(struct arena *arena, const char *path)
 
 static struct served_file parse_url(struct arena *arena, const char *url)
 {
+    url = hidden_query_url(arena, url);
     const char *slashes = strstr(url, "://"),
                *start = slashes != NULL ? slashes + strlen("://") : url;
     const size_t length = strcspn(start, ":/");

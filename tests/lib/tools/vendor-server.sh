@@ -13,6 +13,10 @@ sum_of() { # FILE
     sha256sum <"$1" | cut -d ' ' -f 1
 }
 
+fingerprint_of() { # KEY-FILE
+    gpg --homedir "$scratch/gnupg" --with-colons --show-keys "$1" 2>/dev/null | awk -F : '$1 == "fpr" { print $10; exit }'
+}
+
 # The key stranger.asc has signed nothing.
 make_repository() {
     local suite=www/apt/dists/stable list=main/binary-amd64/Packages file=pool/widget_1.0+a~b_amd64.deb each

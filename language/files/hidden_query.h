@@ -1,0 +1,18 @@
+/* language/files/hidden_query.h - the form in which Orrery stores a URL that `orrery image` fetches.
+ *
+ *     https://example.org/a.deb?token=SECRET   becomes   https://example.org/a.deb?hidden-DIGEST
+ *
+ *  Q1. Recordings, findings, saved sessions and the cache have only this form, because a query may hold a token.
+ *  Q2. Both forms name the same part of the cache, so a recording finds its images.
+ *  Q3. Only the first form can be fetched. */
+#ifndef ORRERY_LANGUAGE_HIDDEN_QUERY_H
+#define ORRERY_LANGUAGE_HIDDEN_QUERY_H
+
+#include "base/arena.h"
+
+/* Returns a URL with its query hidden. A URL without a query, or with a hidden one, is returned as it is. */
+const char *hidden_query_url(struct arena *arena, const char *url);
+/* Does the same for the URLs in the PATH=VALUE of a `--set` that concerns downloads. */
+const char *hidden_query_assignment(struct arena *arena, const char *assignment);
+
+#endif
