@@ -52,7 +52,7 @@ give_up() { # MESSAGE
         fail "Debian's packages need root, or user namespaces and a range for $(id -un) in /etc/subuid and /etc/subgid"
     fi
     check_keys "$work/log"
-    grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 >&2
+    grep -E '^(E|W|dpkg):|Depends:' "$work/log" | uniq | head -n 12 | mask_urls >&2
     fail "$1"
 }
 
@@ -81,22 +81,18 @@ update_lists() {
     tar -cf "$work/lists.tar" -C "$work/apt/lists" --owner=0 --group=0 --numeric-owner --exclude=./{partial,auxfiles,lock} . || exit 1
 }
 
-# Turns the sources of Debian 12 into those of $release. A third party's source for Debian 12 may lack that, and is left out.
-sources_of_release() {
-    local others
-    others=$(apt_sources | awk '$4 !~ /^Debian/ { printf " %s ", $1 }')
-    awk -v others="$others" -v release="$release" '!index(others, " " $2 " ") { sub(/^bookworm/, release, $(NF - 1)); print }'
-}
-
 # Fetches the lists of packages once, so that all later steps see the same state of the mirror.
 fetch_lists() { # PACKAGE...
     local sources
     step "fetching the lists of packages"
     set_up_apt
-    sources=$(debian_sources) || exit 1
-    [[ $* != */"$release"-backports* ]] || sources+=$'\n'$(backports_source "$sources")
-    [[ $release == bookworm ]] || sources=$(sources_of_release <<<"$sources")
-    echo "$sources" >"$work/apt/sources.list"
+    if [[ $* == */"$release"-backports* ]]; then
+        sources=$(debian_sources backports) || exit 1
+        sources+=$'\n'$(backports_source "$sources")
+    else
+        sources=$(debian_sources) || exit 1
+    fi
+    awk -v release="$release" 'NF { sub(/^bookworm/, release, $(NF - 1)); print }' <<<"$sources" >"$work/apt/sources.list"
     update_lists
 }
 
@@ -128,6 +124,7 @@ take_base() { # NAME
     part=$(realpath -e "$cache/names/$1" 2>/dev/null) && [[ $part == "$(realpath "$cache")"/parts/* ]] || return
     { ln -f "$part/base.tar" "$work/base.tar" || cp "$part/base.tar" "$work/base.tar"; } 2>/dev/null
     if [[ $({ b2sum -l 128 <"$work/base.tar"; } 2>/dev/null) != "${part##*/} "* ]]; then
+        [[ -e $cache/orrery-cache ]] || fail "$part is damaged, and cannot be replaced: the cache lacks the file orrery-cache"
         step "the base system in the cache is damaged"
         mv -T "$part" "$(mktemp -d "$work/damaged.XXXXXX")"
         rm -f "$work/base.tar"
@@ -159,23 +156,27 @@ provide_base() {
 # ---- the image ----
 
 # The image has no apt. A hook runs the host's, with the settings of mmdebstrap, and that runs dpkg within the image.
+# apt counts a rebuilt base package as a downgrade, even if it has the same version.
 install_packages() { # PACKAGE...
     step "installing $*"
     # shellcheck disable=SC2016
     ORRERY_PACKAGES=$* bootstrap debian.tar --variant=custom --setup-hook='tar-in base.tar /' --setup-hook='mkdir -p "$1/dev"' \
         --customize-hook='copy-in debs /tmp' \
         --customize-hook='root=$1 && set -- "$root"/tmp/debs/* && { [ -e "$1" ] || shift; } &&
-            set -f && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --yes -o Dpkg::Use-Pty=false \
+            set -f && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --yes --allow-downgrades -o Dpkg::Use-Pty=false \
             -o DPkg::Chroot-Directory="$root" -o Dir::Bin::dpkg=env -o DPkg::Options::=--unset=TMPDIR -o DPkg::Options::=dpkg \
             -o DPkg::Install::Recursive::force=true install -- $ORRERY_PACKAGES "$@" && rm -r "$root/tmp/debs"'
 }
 
+# apt takes the mirror's file in place of a local one that has the same version and size, as a slightly changed package may.
+# So each copy gets a further member, which dpkg ignores (deb(5)).
 copy_debs() {
     local each
     mkdir "$work/debs" || exit 1
     for each in "${debs[@]}"; do
         print_entry "$each" >"$work/debs/$each.deb" || exit 1
         dpkg-deb --info "$work/debs/$each.deb" >/dev/null 2>&1 || fail "$(awk '{ print $2 }' "$cache/names/$each/source") is no Debian package"
+        printf '%-16s%-12s%-6s%-6s%-8s%-10s`\n%4096s' _padding 0 0 0 644 4096 '' >>"$work/debs/$each.deb" || exit 1
     done
 }
 

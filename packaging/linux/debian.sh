@@ -25,54 +25,144 @@ fail() { # MESSAGE
 }
 
 apt_in() { # FOLDER PROGRAM [ARGUMENT...]
-    local folder=$1 program=$2 sources=()
+    local folder=$1 program=$2
     shift 2
-    [[ ! -e $folder/sources.list ]] || sources=(-o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=/dev/null)
     "$program" -qq -o APT::Architecture="$architecture" -o APT::Architectures="$architecture" -o APT::Sandbox::User=root -o Acquire::Languages=none \
         -o Acquire::Retries=3 -o Dir::State="$folder/state" -o Dir::State::Lists="$folder/lists" -o Dir::State::status="$folder/status" \
-        -o Dir::Cache="$folder/cache" "${sources[@]}" "$@"
+        -o Dir::Cache="$folder/cache" -o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=/dev/null "$@"
 }
 
-# Prints "URI RELEASE COMPONENT LABEL" for each source of this system's apt. A list of mirrors stands for its first.
+# ---- sources ----
+#
+# This system's apt may have a vendor's source with the name of Debian's release, and may trust that vendor's key. So a source
+# counts as Debian's only if a key of $keyring has signed its lists, whichever host serves them.
+
+# Prints "URI SUITE COMPONENT ORIGIN" for each source of this system's apt. A list of mirrors stands for its first.
+# apt knows an origin only after `apt-get update`. It leaves out the other sources unless it gets --no-release-info.
 apt_sources() { # [OPTION]
     local uri rest
     # shellcheck disable=SC2016
-    apt-get indextargets "$@" --format '$(REPO_URI) $(RELEASE) $(COMPONENT) $(LABEL)' 'Created-By: Packages' 2>/dev/null | while read -r uri rest; do
+    apt-get indextargets "$@" --format '$(REPO_URI) $(RELEASE) $(COMPONENT) $(ORIGIN)' 'Created-By: Packages' 2>/dev/null | while read -r uri rest; do
         [[ $uri != mirror+file:* ]] || { uri=${uri%/} && uri=$(awk '/^[a-z]/ { print $1; exit }' "${uri#*:}"); }
         echo "$uri $rest"
     done
 }
 
-has_debian_12() {
-    apt_sources --no-release-info | grep ' bookworm main ' >/dev/null && ! apt_sources | grep -E ' (trixie|forky|sid) main Debian$| Ubuntu$' >/dev/null
-}
+# Prints "URI SUITE COMPONENT" for each source that may have Debian 12. The mirrors of another Debian have that release, too.
+# A source whose lists name another origin is left out, so that no vendor is asked.
+candidate_sources() { # [backports]
+    local known all
+    known=$(apt_sources)
+    all=$(apt_sources --no-release-info | awk 'NR == FNR { if ($4 !~ /^Debian/) vendor[$1, $2]; next }
+        !(($1, $2) in vendor) { print $1, $2, $3 }' <(echo "$known") -)
 
-# Prints a sources.list for Debian 12. The mirrors of another Debian have that release, too.
-debian_sources() {
-    local found
-    if has_debian_12; then
-        apt_sources --no-release-info | awk '$2 ~ /^bookworm(-updates|-security)?$/ && $3 ~ /^[a-z-]+$/ { print "deb", $1, $2, $3 }' | sort -u
+    if grep -q ' bookworm main$' <<<"$all" && ! grep -qE ' (trixie|forky|sid) main Debian$| Ubuntu$' <<<"$known"; then
+        grep -E " bookworm(-updates|-security)? (main|contrib|non-free|non-free-firmware)\$${1:+| bookworm-backports main\$}" <<<"$all" | sort -u
         return
     fi
-    [[ -r $keyring ]] || fail "there is no $keyring, which has the keys of Debian's packages; install the package debian-archive-keyring"
-    # Labels are known only after `apt-get update`. Without them, a mirror that also has updates is Debian's.
-    found=$(apt_sources | grep -E ' main Debian(-Security)?$') ||
-        found=$(apt_sources --no-release-info | grep -E ' (bullseye|trixie|forky|sid|((old)?stable|testing)-[a-z]+)(-updates|-security)? main ' | sort -srk 2,2)
-    awk -v line="deb [signed-by=$keyring]" '{ kind = $2 ~ /-security$/ } !(kind in first) { first[kind] = $1 }
-        END { print line, first[0], "bookworm main"; if (1 in first) print line, first[1], "bookworm-security main" }' \
-        <<<"${found:-http://deb.debian.org/debian-security -security}"$'\nhttp://deb.debian.org/debian'
+
+    # Many vendors call their suite `stable`, so that name alone says nothing.
+    { grep ' main Debian' <<<"$known" || grep -E ' ((bullseye|trixie|forky|sid)(-updates|-security)?|((old)?stable|testing)-[a-z]+) main$' <<<"$all"; } |
+        awk '{ line = $1 " bookworm" ($2 ~ /-security$/ ? "-security" : "") " main" } !seen[line]++ { print line }'
 }
 
-# Prints the line of a sources.list for Debian 12's backports: this system's own, or else one for Debian's mirror among SOURCES.
+# Fetches only the signed file Release of a source, and prints its origin. Returns 1 if apt refuses the signature, and 2 after another failure.
+fetch_origin() { # OPTIONS URI SUITE [SETTING-OF-APT]
+    local folder status=0
+    folder=$(mktemp -d) && mkdir -p "$folder"/{state,lists/partial,cache} && : >"$folder/status" || return 2
+    echo "deb $1 $2 $3 main" >"$folder/sources.list"
+    printf '%s;\n' '#clear APT::Update' '#clear Acquire::IndexTargets' 'APT::Update::Error-Mode "any"' \
+        'Acquire::AllowInsecureRepositories "false"' "${@:4}" >"$folder/conf"
+    if LC_ALL=C apt_in "$folder" apt-get -c "$folder/conf" update >"$folder/log" 2>&1 </dev/null; then
+        grep -hsm 1 '^Origin:' "$folder"/lists/*Release | cut -d ' ' -f 2-
+    elif grep -qE 'is not signed|GPG error|signature verification' "$folder/log"; then
+        status=1
+    else
+        status=2
+    fi
+    rm -rf "$folder"
+    return $status
+}
+
+# Prints the lines of a sources.list for those candidates that Debian has signed. A candidate that cannot be fetched stays
+# if no other has its suite, so that the build fails instead of lacking updates.
+signed_by_debian() { # CANDIDATES
+    local uri suite component signed=' '
+    local -A status=()
+    while read -r uri suite _; do
+        [[ -n $uri && -z ${status[$uri $suite]:-} ]] || continue
+        # The apt of Debian 13 falls back on trusted.gpg in spite of signed-by.
+        fetch_origin "[signed-by=$keyring]" "$uri" "$suite" 'Dir::Etc::Trusted "/dev/null"' >/dev/null
+        status[$uri $suite]=$?
+        [[ ${status[$uri $suite]} != 0 ]] || signed+="$suite "
+    done <<<"$1"
+
+    while read -r uri suite component; do
+        case ${status[$uri $suite]:-1}$signed in
+        1* | 2*" $suite "*) ;;
+        *) echo "deb [signed-by=$keyring] $uri $suite $component" ;;
+        esac
+    done <<<"$1"
+}
+
+# Prints the options by which this system's apt trusts a source, in brackets, or nothing if it has none.
+trust_options() { # URI SUITE
+    local entry
+    # shellcheck disable=SC2016
+    entry=$(apt-get indextargets --no-release-info --format '$(SOURCESENTRY)' "Repo-URI: $1" "Release: $2" | head -n 1)
+    if [[ $entry == *.sources:* ]]; then
+        grep -v '^#' "${entry%:*}" | awk -v RS= -v number="${entry##*:}" 'NR == number'
+    elif [[ -n $entry ]]; then
+        sed -n "${entry##*:}s/#.*//; ${entry##*:}p" "${entry%:*}"
+    fi | grep -oiE 'signed-by[=:] */[^] ]+|trusted[=:] *yes' | sed -E 's/^([^=:]*)[=:] */\L\1=/' | paste -sd ' ' | sed 's/..*/[&]/'
+}
+
+# Prints the lines for those candidates that this system's apt trusts, and that name Debian as their origin.
+# A mirror that its owner has signed anew is of this kind, but so is a vendor that claims to be Debian.
+said_to_be_debian() { # CANDIDATES
+    local uri suite component options
+    while read -r uri suite component; do
+        options=$(trust_options "$uri" "$suite")
+        if [[ -n $uri && $(fetch_origin "$options" "$uri" "$suite") == Debian* ]]; then
+            echo "deb ${options:+$options }$uri $suite $component"
+        fi
+    done <<<"$1"
+}
+
+# Prints a sources.list for Debian 12. With a word, it includes this system's source of the backports.
+# shellcheck disable=SC2120
+debian_sources() { # [backports]
+    local candidates sources uri suite
+    [[ -r $keyring ]] || fail "there is no $keyring, which has the keys of Debian's packages; install the package debian-archive-keyring"
+    candidates=$(candidate_sources "$@")
+    sources=$(signed_by_debian "$candidates")
+
+    if ! grep -q ' bookworm main$' <<<"$sources"; then
+        sources=$(said_to_be_debian "$candidates")
+        uri=$(awk '/ bookworm main$/ { printf " %s", $(NF - 2) }' <<<"$sources")
+        if [[ -n $uri ]]; then
+            warn "Debian has signed no source of this machine's apt, so the packages come from what names Debian as its origin:$uri"
+        else
+            sources=$(printf "deb [signed-by=$keyring] http://deb.debian.org/%s main\n" 'debian bookworm' 'debian-security bookworm-security')
+        fi
+    fi
+
+    cut -d ' ' -f 1,2 <<<"$candidates" | uniq | while read -r uri suite; do
+        [[ -z $uri || $sources == *" $uri $suite "* ]] || warn "the source $uri $suite is left out, because apt finds no signature of Debian there"
+    done
+    echo "$sources"
+}
+
+# Prints the line of a sources.list for Debian 12's backports, unless SOURCES has one. A mirror with updates is likely to be complete.
 backports_source() { # SOURCES
-    local own
-    own=$(apt_sources --no-release-info | awk '$2 == "bookworm-backports" && $3 == "main" { print "deb", $1, $2, $3 }')
     awk 'NF > 3 && $NF == "main" {
             suite = $(NF - 1)
-            rank = suite ~ /-backports$/ ? 4 : suite ~ /-updates$/ ? 3 : suite == "bookworm" ? 1 + ($(NF - 2) ~ /debian\.org/) : 0
+            rank = (suite == "bookworm") + 2 * (suite ~ /-updates$/) + 3 * (suite ~ /-backports$/)
             if (rank > best) { best = rank; $(NF - 1) = "bookworm-backports"; line = $0 }
-        } END { print line }' <<<"$own"$'\n'"$1"
+        } END { if (best < 3) print line }' <<<"$1"
 }
+
+# ---- packages ----
 
 check_keys() { # LOG-OF-APT
     ! grep -qE 'NO_PUBKEY|Missing key' "$1" || echo "apt lacks a key; those of Debian 12 are in the package debian-archive-keyring, from version 2023.3 on" >&2
@@ -89,13 +179,16 @@ fetch_packages() { # FOLDER FLAVOUR PACKAGE...
     rm -rf "$folder"
     mkdir -p "$folder"/{state,lists/partial,cache/archives/partial,files,root} || exit 1
     : >"$folder/status"
-    has_debian_12 || debian_sources >"$folder/sources.list"
+    debian_sources >"$folder/sources.list"
     apt_in "$folder" apt-get update >"$folder/log" 2>&1 || echo "some package lists could not be fetched" >&2
-    cat "$folder/log" >&2
+    mask_urls <"$folder/log" >&2
     check_keys "$folder/log"
     kernel=$(apt_in "$folder" apt-cache depends --important "linux-image-$flavour" | sed -n 's/.*Depends: \(linux-image-[^ ]*\)$/\1/p' | head -n 1)
     [[ -n $kernel ]] || fail "apt does not find linux-image-$flavour of Debian 12"
-    (cd "$folder/files" && apt_in "$folder" apt-get download "$kernel" "$@" >&2) || fail "apt could not fetch $kernel $*"
+    if ! (cd "$folder/files" && apt_in "$folder" apt-get download "$kernel" "$@") >"$folder/log" 2>&1; then
+        mask_urls <"$folder/log" >&2
+        fail "apt could not fetch $kernel $*"
+    fi
     for package in "$folder"/files/*.deb; do
         dpkg-deb --fsys-tarfile "$package" | tar -x -C "$folder/root" --no-same-owner || fail "cannot unpack $package"
     done

@@ -33,6 +33,7 @@ downloads: [{url: "https://example.org/a", sha256: abc}]||64 hexadecimal digits
 repositories: [{url: "https://example.org", suite: a main}]||expected one word
 repositories: [{url: "https://example.org", suite: ./, components: [main]}]||has none
 repositories: [{url: "https://example.org", suite: a, key: a.asc}]||a local file is a `key-file`
+repositories: [{url: "https://example.org", suite: a, fingerprint: ACCC4CF8}]||40 hexadecimal digits
 repositories: [~]||url
 packages: [--purge]||is no name of a Debian package
 packages: [sudo]|folder: .|no host has an image with `debian`
@@ -40,6 +41,13 @@ skip: [~]||skip
 |debian: [sudo/bookworm-backports], release: trixie|NAME/trixie-backports
 |debian: [sudo], debs: ["https://example.org/a.deb"]|a URL is written
 END
+
+for keys in 'downloads: ["https://me:SECRET@example.org/a"]' 'downloads: ["https://example.org/a?SECRET", ~]' 'hosts: "https://SECRET@example.org"'; do
+    scenario "$keys"
+    expect_exit 2 "$orrery" check it.yaml
+    expect_said example.org
+    ! grep -q SECRET out || fail "an error shows a token: $(<out)"
+done
 
 # ---- the playbook; one that passes gets as far as Debian's packages ----
 scenario 'groups: {replica: db}'
@@ -85,7 +93,7 @@ expect_fetch "repositories: [{$repository, key-file: www/key.asc, mirror: '$vend
 
 sound="repositories: [{$repository, key: '$vendor/key.asc'}], downloads: [{url: '$vendor/tool.tar.gz', sha256: '$(sum_of www/tool.tar.gz)'}]"
 expect_fetch "$sound" 'is no folder' 2
-rm -r www/*
+mkdir saved && mv www/* saved
 expect_fetch "$sound" 'is no folder' 2
 
 # ---- the sources of an image are kept while it is in use ----
@@ -95,3 +103,48 @@ expect_exit 0 "$orrery" check it.yaml
 expect_exit 0 "$orrery" image --prune
 grep -q 'removed .*tool.tar.gz' out || fail 'a download that nothing uses was kept'
 ! grep -q 'removed .*/apt' out || fail 'the repository of an image in use was removed'
+
+# ---- a key comes from its own URL; the mirror has signed its lists with another key, which it offers in place of the vendor's ----
+cp -r saved/* www && cp -r www/apt www/mirror && cp www/key.asc www/mirror/ && cp www/key.asc www/mirror/gone.asc
+cp www/stranger.asc www/apt/key.asc && cp www/key.asc www/apt/right.asc && cat www/{stranger,key}.asc >www/apt/both.asc
+signer=$(fingerprint_of www/key.asc) stranger=$(fingerprint_of www/stranger.asc)
+while IFS='|' read -r keys said warning; do
+    rm -rf cache
+    scenario "$keys" 'folder: site.yml'
+    ORRERY_OFFLINE=0 expect_exit 2 "$orrery" image it.yaml
+    expect_said "$said"
+    if [[ -n $warning ]]; then
+        grep -q "warning: .*$warning" out || fail "$keys does not warn: $(<out)"
+    else
+        ! grep warning out || fail "$keys has a warning"
+    fi
+    ! grep -rsa SECRET out cache || fail "$keys shows a token"
+done <<END
+repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/key.asc'}]|has no valid signature|plain HTTP
+repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/right.asc?SECRET'}]|is no folder|plain HTTP
+repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/gone.asc?SECRET'}]|is no folder|comes from the mirror
+repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/gone.asc', fingerprint: '$(fold -w 4 <<<"${signer,,}" | xargs)'}]|is no folder|
+repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/gone.asc', fingerprint: '$stranger'}]|with the fingerprint $stranger|
+repositories: [{$repository, key: '$vendor/apt/both.asc', fingerprint: '$stranger'}]|with the fingerprint $stranger|
+repositories: [{$repository, key-file: www/key.asc, fingerprint: '$stranger'}]|with the fingerprint $stranger|
+repositories: [{url: '$vendor/none?SECRET', suite: stable, key-file: www/key.asc}]|Nothing was kept|
+downloads: ['$vendor/gadget.deb?a=b&token=SECRET']|is no folder|plain HTTP
+downloads: [{url: '$vendor/gadget.deb?SECRET', sha256: '$(sum_of www/gadget.deb)'}]|is no folder|
+downloads: [{url: 'https://example.org/a', mirror: '$vendor/none?SECRET'}]|cannot fetch $vendor/none?***:|
+downloads: ['$vendor/gadget.deb?hidden-0123456789abcdef0123456789abcdef']|its query is hidden|
+END
+
+# ---- rebuilt base packages replace Debian's: one of a lower version, and one with the version and the size of the mirror's ----
+is_long 'an image with rebuilt base packages' || exit 0
+export ORRERY_IMAGES=$root/build/images ORRERY_OFFLINE=0
+apt-get download hostname >/dev/null 2>&1 || skip 'apt cannot fetch a package'
+dpkg-deb --raw-extract hostname_*.deb same && rm -r same/usr/share/* && echo same >same/usr/share/same && dpkg-deb --build same same.deb >/dev/null
+size=$(($(stat -c %s hostname_*.deb) - $(stat -c %s same.deb) - 60))
+printf '%-48s%-10s`\n%*s' _filler $size $size '' >>same.deb
+make_package ncurses-bin lower.deb
+echo 'images: {it: {debian: [ncurses-bin], debs: [same.deb, lower.deb]}}' >it.yaml
+build_images it.yaml
+part=$(find "$ORRERY_IMAGES/names/" -name 'debian-*' -newer it.yaml -exec grep -q '^debian ncurses-bin --deb' {}/source \; -print -quit)
+for name in same ncurses-bin; do
+    [[ $(PATH=$PATH:/sbin debugfs -R "cat root/usr/share/$name" "$part/disk" 2>/dev/null) == "$name" ]] || fail "the image lacks the rebuilt $name"
+done

@@ -17,8 +17,8 @@ expect_refusal 'folder: root, kernel: generik' "did you mean 'generic'"
 expect_refusal 'debian: [curl/backports]' NAME/bookworm-backports
 
 # shellcheck disable=SC2016
-expect_exit 0 bash -c '. "$0"; apt_sources() { :; }; backports_source "$1"' "$root/packaging/linux/debian.sh" \
-    "$(printf 'deb http://%s main\n' 'a-vendor.test/ bookworm' 'mirror.test/ bookworm'{,-updates} 'safe.test/ bookworm-security')"
+expect_exit 0 bash -c '. "$0"; backports_source "$1"' "$root/packaging/linux/debian.sh" \
+    "$(printf 'deb http://%s main\n' 'a-part.test/ bookworm' 'mirror.test/ bookworm'{,-updates} 'safe.test/ bookworm-security')"
 expect_said 'deb http://mirror.test/ bookworm-backports main'
 
 is_long 'guests that load modules, which needs the whole generic kernel' || exit 0
