@@ -84,19 +84,27 @@ static const struct {
     {"lost-in-a-row", "lost-in-a-row"},
 };
 
+const char *judge_peak_of(const struct property_row *property)
+{
+    for (size_t i = 0; i < sizeof peaks / sizeof *peaks; i++) {
+        if (property_is(property, peaks[i].name)) {
+            return peaks[i].peak;
+        }
+    }
+    return NULL;
+}
+
 /* Returns the trusted highest value that the property had, or an unknown value. */
 static struct expression_value resolve_peak(void *judge,
                                             const struct expression_reference *reference)
 {
-    for (size_t i = 0; i < sizeof peaks / sizeof *peaks; i++) {
-        if (property_is(reference->property, peaks[i].name)) {
-            struct expression_reference peak = *reference;
-            peak.property =
-                property_find(property_class(judge_scenario(judge), peak.part), peaks[i].peak);
-            return peak.property != NULL ? resolve_trusted(judge, &peak) : value_unknown();
-        }
+    const char *name = judge_peak_of(reference->property);
+    if (name == NULL) {
+        return value_unknown();
     }
-    return value_unknown();
+    struct expression_reference peak = *reference;
+    peak.property = property_find(property_class(judge_scenario(judge), peak.part), name);
+    return peak.property != NULL ? resolve_trusted(judge, &peak) : value_unknown();
 }
 
 static struct expression_value resolve_peak_alone(void *judge,

@@ -87,7 +87,7 @@ static bool name_matches(const struct property_row *property, const char *patter
     return fnmatch(pattern, property->name, 0) == 0;
 }
 
-static bool is_sampled_count(const struct property_row *property)
+bool judge_is_sampled_count(const struct property_row *property)
 {
     for (size_t i = 0; i < sizeof sampled_counts / sizeof *sampled_counts; i++) {
         if (name_matches(property, sampled_counts[i])) {
@@ -99,7 +99,7 @@ static bool is_sampled_count(const struct property_row *property)
 
 /* Returns the class of figures whose error bound applies to the property, chosen by its name or
  * else by its type and unit. */
-static enum scale_figure figure_of(const struct property_row *property)
+enum scale_figure judge_figure_of(const struct property_row *property)
 {
     if (name_matches(property, "*lost")) { /* The time that a failover loses is a replica's age. */
         return property->unit == QUANTITY_TIME ? FIGURE_COPY : FIGURE_NO_ESTIMATE;
@@ -160,7 +160,8 @@ static bool includes_copy(const struct judge *judge, struct scenario_part part,
 {
     if (part.kind == SCENARIO_ACTION && property->type != PROPERTY_INSTANT) {
         const struct scenario_item *item = &judge->scenario->timeline[part.index];
-        if (figure_of(property) == FIGURE_MIGRATION && may_wait_for_backup(judge, part.index)) {
+        if (judge_figure_of(property) == FIGURE_MIGRATION &&
+            may_wait_for_backup(judge, part.index)) {
             return true;
         }
         return scale_item_copies(judge->scenario, item) &&
@@ -255,7 +256,7 @@ static int64_t ping_error(const struct judge *judge, struct scenario_part part,
 static int64_t sampling_error(const struct judge *judge, struct scenario_part part,
                               const struct property_row *property, int64_t value)
 {
-    if (is_sampled_count(property)) {
+    if (judge_is_sampled_count(property)) {
         return max_i64(value - 1, 0); /* The exact count is at least 1. */
     }
     if (part.kind != SCENARIO_VM) {
@@ -280,7 +281,8 @@ static int64_t sampling_error(const struct judge *judge, struct scenario_part pa
         const int64_t factor = scenario_has_mirrors(judge->scenario) ? 2 : 1;
         return factor * value / integer_sqrt(disks->latency.count);
     }
-    return figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
+    return judge_figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value)
+                                                      : 0;
 }
 
 static int64_t vm_property_value(const struct judge *judge, struct scenario_part vm,
@@ -388,7 +390,7 @@ static void add_earlier_waiting(const struct judge *judge, uint32_t index, struc
 static struct spent_time spent_time(const struct judge *judge, struct scenario_part part,
                                     const struct property_row *property, sim_time ns)
 {
-    struct spent_time spent = {.figure = figure_of(property)};
+    struct spent_time spent = {.figure = judge_figure_of(property)};
     if (part.kind == SCENARIO_VM && spent.figure == FIGURE_DOWNTIME) {
         return vm_downtime(judge, part, property, ns);
     }
@@ -458,7 +460,7 @@ struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_pa
         value.number = (value.number * scale_of(judge->scenario) / 2) + 1;
     }
 
-    struct spent_time spent = {.figure = figure_of(property)};
+    struct spent_time spent = {.figure = judge_figure_of(property)};
     if (spent.figure == FIGURE_MIGRATION || spent.figure == FIGURE_DOWNTIME) {
         if (value.number == 0) { /* The migration or downtime has not happened. */
             return (struct judge_bounded){value, FIGURE_EXACT};

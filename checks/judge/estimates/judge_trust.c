@@ -60,8 +60,8 @@ static const struct {
     {VM, "io.latency.p50", ESTIMATE_MEDIAN_LATENCY},
 };
 
-static enum scale_kind listed_kind(const struct scenario *scenario, struct scenario_part part,
-                                   const struct property_row *property)
+enum scale_kind judge_listed_kind(const struct scenario *scenario, struct scenario_part part,
+                                  const struct property_row *property)
 {
     /* Traffic has properties with the names of those of orders. */
     if (part.kind == SCENARIO_ACTION && !item_is_order(&scenario->timeline[part.index])) {
@@ -82,7 +82,7 @@ static enum scale_kind listed_kind(const struct scenario *scenario, struct scena
 bool judge_is_lost_data(const struct judge *judge, struct scenario_part part,
                         const struct property_row *property)
 {
-    return listed_kind(judge->scenario, part, property) == ESTIMATE_LOST_DATA;
+    return judge_listed_kind(judge->scenario, part, property) == ESTIMATE_LOST_DATA;
 }
 
 /* Returns the kind of an order's duration, by the error bound that applies to it. */
@@ -126,7 +126,7 @@ static enum scale_kind kind_of(const struct judge *judge, struct scenario_part p
                                const struct property_row *property,
                                const struct judge_bounded *estimate)
 {
-    const enum scale_kind kind = listed_kind(judge->scenario, part, property);
+    const enum scale_kind kind = judge_listed_kind(judge->scenario, part, property);
     const bool is_zero = estimate->value.number == 0;
     if (kind != ESTIMATE_LOST_DATA && estimate->value.above == EXPRESSION_NO_ESTIMATE) {
         return ESTIMATE_OTHER;

@@ -14,6 +14,8 @@ struct judge_figure {
     bool is_trusted;
 };
 
+enum scale_kind judge_listed_kind(const struct scenario *scenario, struct scenario_part part,
+                                  const struct property_row *property);
 /* Returns the present estimate of a property. The run must be scaled. */
 struct judge_figure judge_figure(const struct judge *judge, struct scenario_part part,
                                  const struct property_row *property);
