@@ -6,12 +6,15 @@
  *
  *  T1. A property's value is unknown until what it speaks of has happened.
  *  T3. A distribution has the percentiles of rows `NAME.p50` and so on, and every other on demand.
- *  T2. An instant is known from the moment it happened: as a condition it means "has happened". */
+ *  T2. An instant is known from the moment it happened: as a condition it means "has happened".
+ *  T4. Each row says which lack it measures, and how it scales. tests/language/test_metrics.c refuses a row that does not. */
 #ifndef ORRERY_TESTBED_PROPERTY_TABLE_H
 #define ORRERY_TESTBED_PROPERTY_TABLE_H
 
 #include "base/quantity.h"
 #include "language/finality.h"
+#include "language/gauge.h"
+#include "language/property_scaling.h"
 #include "language/scenario.h"
 
 enum property_type {
@@ -38,6 +41,23 @@ struct property_row {
     const struct property_set *set; /* filled in by property_at; NULL: judge_value.c answers */
     bool names_vm;                  /* A PROPERTY_NODE whose value is the name of a VM instead. */
     bool yields; /* a glob that reads it leaves the part out, unless no other part is left */
+    /* What it measures: MEASURES or NO_LACK. */
+    enum lack lack;
+    enum gauge gauge;
+    /* How a scaled run estimates it: SCALED or UNTRUSTED. */
+    enum scale_figure figure;
+    enum scale_sampling sampling;
+    enum scale_kind trust;
+    /* The property whose final value is the highest that this one had. Without it, no estimate
+     * settles a `never` or `always` about this one. */
+    const char *peak;
+    /* Its value if nothing is broken and nothing has failed. A condition that is false for this
+     * value expects a harm (expression/expected_harm.h). A word that measures a lack needs one. */
+    struct {
+        bool is_known;
+        const char *word;
+        int64_t number;
+    } healthy;
 };
 
 struct judge;
@@ -68,19 +88,34 @@ extern const struct property_set *const property_sets[];
 #define PROPERTY_OF_ANY_ACTION    PROPERTY_OF(SCENARIO_ACTIONS_MAX)
 
 /* For writing rows. A quantity does not compile without a rule of finality.h. */
-#define IN_UNIT(quantity, rule) .type = PROPERTY_QUANTITY, .unit = (quantity), .finality = (rule)
-#define IN_WORDS(list)          .type = PROPERTY_WORD, .words = (list)
-#define PROPERTY_PERCENTILE(class, name, percent, ppm, what)                                       \
+#define IN_UNIT(quantity, rule)      .type = PROPERTY_QUANTITY, .unit = (quantity), .finality = (rule)
+#define IN_WORDS(list)               .type = PROPERTY_WORD, .words = (list)
+#define MEASURES(what, how)          .lack = (what), .gauge = (how)
+#define NO_LACK                      MEASURES(LACK_NONE, GAUGE_NONE)
+#define SCALED(group, samples, kind) .figure = (group), .sampling = (samples), .trust = (kind)
+#define UNTRUSTED(group)             SCALED(group, SAMPLING_NONE, ESTIMATE_OTHER)
+#define HEALTHY_WORD(text)           .healthy = {.is_known = true, .word = (text)}
+#define HEALTHY_NUMBER(value)        .healthy = {.is_known = true, .number = (value)}
+/* The rows of a distribution: its median, and the higher percentiles. The last arguments are their columns of T4. */
+#define PROPERTY_MEDIAN_PPM 500000
+#define PROPERTY_PERCENTILE(class, name, percent, ppm, what, ...)                                  \
     {                                                                                              \
-        class, name ".p" percent, IN_UNIT(QUANTITY_TIME, FINAL_WORK),                              \
+        class, name ".p" percent, IN_UNIT(QUANTITY_TIME, FINAL_WORK), __VA_ARGS__,                 \
             .percentile_ppm = (ppm),                                                               \
             .meaning = percent " % of the " what " took at most this long."                        \
     }
-#define PROPERTY_PERCENTILES(class, name, what)                                                    \
-    PROPERTY_PERCENTILE(class, name, "50", 500000, what),                                          \
-        PROPERTY_PERCENTILE(class, name, "90", 900000, what),                                      \
-        PROPERTY_PERCENTILE(class, name, "99", 990000, what),                                      \
-        PROPERTY_PERCENTILE(class, name, "99.9", 999000, what)
+#define PROPERTY_MEDIAN(class, name, what, ...)                                                    \
+    PROPERTY_PERCENTILE(class, name, "50", PROPERTY_MEDIAN_PPM, what, __VA_ARGS__)
+#define PROPERTY_PERCENTILES(class, name, what, ...)                                               \
+    PROPERTY_PERCENTILE(class, name, "90", 900000, what, __VA_ARGS__),                             \
+        PROPERTY_PERCENTILE(class, name, "99", 990000, what, __VA_ARGS__),                         \
+        PROPERTY_PERCENTILE(class, name, "99.9", 999000, what, __VA_ARGS__)
+
+/* Returns whether the row's lack and gauge are in a set of gauge.h. */
+static inline bool property_measures(const struct property_row *row, uint64_t measures)
+{
+    return (MEASURE(row->lack, row->gauge) & measures) != 0;
+}
 
 /* All rows: those of property_table.c, of features, of actions. */
 uint32_t property_count(void);

@@ -101,8 +101,12 @@ static struct property_row *declare(const struct rt_record_kind *kind, struct pr
 {
     const struct property_row count = {PROPERTY_CLASS(SCENARIO_NODE) |
                                            PROPERTY_CLASS(SCENARIO_CLIENT),
-                                       kind->name, IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
-                                       .meaning = kind->meaning, .id = (int)(kind_count * SLOTS)};
+                                       kind->name,
+                                       IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+                                       NO_LACK,
+                                       UNTRUSTED(FIGURE_NO_ESTIMATE),
+                                       .meaning = kind->meaning,
+                                       .id = (int)(kind_count * SLOTS)};
     readings[kind_count] = (struct reading)READS(*kind, take);
     kinds[kind_count++] = kind;
     *row++ = count;

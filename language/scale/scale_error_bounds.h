@@ -8,29 +8,8 @@
 #ifndef ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 #define ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 
+#include "language/property_scaling.h"
 #include "language/scenario.h"
-
-enum scale_figure {
-    FIGURE_EXACT,
-    FIGURE_NO_ESTIMATE, /* A figure that the scaled run cannot estimate. */
-    FIGURE_MIGRATION,
-    FIGURE_DOWNTIME, /* A downtime, or the latency of a client. */
-    FIGURE_COPY,
-    FIGURE_CYCLE,    /* The duration of a replication cycle. */
-    FIGURE_FAILOVER, /* The downtime of an unplanned failover to a replica. */
-    FIGURE_RESTART,  /* An outage that ends with a boot, and whose length timers decide. */
-    FIGURE_STALL,
-    FIGURE_OUTAGE, /* A stall or pause that is longer than the error bound of stalls. */
-    FIGURE_MEDIAN,
-    FIGURE_PAGES,
-    FIGURE_MEMORY_BYTES,
-    FIGURE_DISK_BYTES,
-    FIGURE_REQUESTS,
-    FIGURE_SPACE,
-    FIGURE_ROUNDS,
-    FIGURE_RATE,
-    SCALE_FIGURE_COUNT
-};
 
 struct scale_error_bound {
     int64_t percent;

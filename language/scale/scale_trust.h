@@ -16,6 +16,7 @@
 #ifndef ORRERY_LANGUAGE_SCALE_TRUST_H
 #define ORRERY_LANGUAGE_SCALE_TRUST_H
 
+#include "language/property_scaling.h"
 #include "language/scenario.h"
 
 /* What happened in a run; checks/judge/estimates/judge_class.h decides it. */
@@ -26,40 +27,6 @@ enum scale_class {
     CLASS_IRREGULAR, /* Any other run without faults. */
     CLASS_FAULTY,
     SCALE_CLASS_COUNT
-};
-
-enum scale_kind {
-    ESTIMATE_OTHER, /* A figure for which no evidence is collected. */
-    ESTIMATE_LOST_DATA,
-    ESTIMATE_OUTCOME,
-    ESTIMATE_MOVES,
-    ESTIMATE_VM_STATE,
-    ESTIMATE_NO_RESTART,
-    ESTIMATE_RESTARTS,
-    ESTIMATE_PLACEMENT,
-    ESTIMATE_KEPT_APART,
-    ESTIMATE_HEALTH,
-    ESTIMATE_REPLICA_NORMAL,
-    ESTIMATE_MIGRATION_TIME,
-    ESTIMATE_MIGRATION_BYTES,
-    ESTIMATE_DRAIN_TIME,
-    ESTIMATE_COPY_TIME,
-    ESTIMATE_CYCLE_TIME,
-    ESTIMATE_ORDER_TIME,
-    ESTIMATE_INSTANT,
-    ESTIMATE_NO_DOWNTIME,
-    ESTIMATE_PAUSE,
-    ESTIMATE_RESTART_DOWNTIME,
-    ESTIMATE_FAILOVER_DOWNTIME,
-    ESTIMATE_PING_GAP,
-    ESTIMATE_REPLICA_AGE,
-    ESTIMATE_REPLICA_BACKLOG,
-    ESTIMATE_SHORT_STALL,
-    ESTIMATE_LONG_STALL,
-    ESTIMATE_REQUESTS,
-    ESTIMATE_NO_FAILED_REQUESTS,
-    ESTIMATE_MEDIAN_LATENCY,
-    SCALE_KIND_COUNT
 };
 
 /* How far exact figures lie below and above their estimates, in percent of the error bound. */

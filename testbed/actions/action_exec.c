@@ -256,14 +256,21 @@ static void close_jobs(struct timeline_item *item)
 static const struct property_row rows[] = {
     {.name = "status",
      IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
+     NO_LACK,
+     UNTRUSTED(FIGURE_EXACT),
+     HEALTHY_NUMBER(0),
      .meaning = "Its exit status; 128 and the number of a signal that ended it. With several "
                 "VMs, the first status that is not 0."},
     {.name = "value",
      IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
+     NO_LACK,
+     UNTRUSTED(FIGURE_EXACT),
      .meaning = "The whole number that it printed, if it printed one and nothing else, and the "
                 "same in each VM."},
     {.name = "duration",
      IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
+     NO_LACK,
+     SCALED(FIGURE_MIGRATION, SAMPLING_NONE, ESTIMATE_MIGRATION_TIME),
      .yields = true,
      .meaning = "The time from its start to its end. A pattern that also matches other orders "
                 "leaves it out."},

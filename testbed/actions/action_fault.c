@@ -75,6 +75,8 @@ static struct expression_value fault_value(const struct judge *judge, struct sce
 static const struct property_row rows[] = {
     {.name = "hits",
      IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
+     NO_LACK,
+     SCALED(FIGURE_EXACT, SAMPLING_EVENTS, ESTIMATE_OTHER),
      .meaning = "Frames affected; for a machine or switch, the number of times it was hit; for a "
                 "VM's `call-fails`, the calls. Rate, "
                 "delay, jitter and table faults are counted when they end."},

@@ -306,13 +306,21 @@ static struct expression_value order_value(const struct judge *judge, struct sce
                                             : value_between(item->started_at, item->ended_at);
 }
 
-#define OUTCOME_ROW .name = "outcome", IN_WORDS(outcomes), .meaning = "How it ended."
-#define CAUSE_ROW   .name = "cause", IN_WORDS(cause_words), .meaning = "Why it did not succeed."
+#define OUTCOME_ROW                                                                                \
+    .name = "outcome", IN_WORDS(outcomes), NO_LACK,                                                \
+    SCALED(FIGURE_EXACT, SAMPLING_NONE, ESTIMATE_OUTCOME), HEALTHY_WORD("succeeded"),              \
+    .meaning = "How it ended."
+#define CAUSE_ROW                                                                                  \
+    .name = "cause", IN_WORDS(cause_words), NO_LACK,                                               \
+    SCALED(FIGURE_EXACT, SAMPLING_NONE, ESTIMATE_OUTCOME), HEALTHY_WORD("none"),                   \
+    .meaning = "Why it did not succeed."
 
 static const struct property_row rows[] = {
     {OUTCOME_ROW},
     {.name = "duration",
      IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
+     NO_LACK,
+     SCALED(FIGURE_MIGRATION, SAMPLING_NONE, ESTIMATE_MIGRATION_TIME),
      .meaning = "The time from its start to its end."},
     {CAUSE_ROW},
     {0},
@@ -321,6 +329,8 @@ static const struct property_row result_rows[] = {
     {OUTCOME_ROW},
     {.name = "duration",
      IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL),
+     NO_LACK,
+     SCALED(FIGURE_MIGRATION, SAMPLING_NONE, ESTIMATE_MIGRATION_TIME),
      .yields = true,
      .meaning = "The time from its start to its end. A pattern that also matches other orders "
                 "leaves it out."},

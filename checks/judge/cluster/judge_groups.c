@@ -743,24 +743,32 @@ static const char *const group_states[] = {"online", "pending", "offline", "fail
 #define VM PROPERTY_CLASS(SCENARIO_VM)
 
 static const struct property_row rows[] = {
-    {VM, "away", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), .grows = true, .id = AWAY,
+    {VM, "away", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), MEASURES(LACK_RUNNING, GAUGE_TIME),
+     SCALED(FIGURE_DOWNTIME, SAMPLING_NONE, ESTIMATE_PAUSE), .peak = "away", .grows = true,
+     .id = AWAY,
      .meaning = "Its longest downtime from any cause, including one that still lasts. Like the "
                 "next four, it is known in scenarios with a cluster or a replica."},
-    {VM, "away-total", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), .grows = true, .id = AWAY_TOTAL,
+    {VM, "away-total", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), MEASURES(LACK_RUNNING, GAUGE_TIME),
+     UNTRUSTED(FIGURE_DOWNTIME), .grows = true, .id = AWAY_TOTAL,
      .meaning = "The sum of its downtimes."},
-    {VM, "restarts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = RESTARTS,
+    {VM, "restarts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), MEASURES(LACK_RUNNING, GAUGE_BOOTS),
+     SCALED(FIGURE_EXACT, SAMPLING_NONE, ESTIMATE_RESTARTS), .peak = "restarts", .id = RESTARTS,
      .meaning = "How often it booted again, on any node."},
-    {VM, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = FAILOVERS,
+    {VM, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), MEASURES(LACK_RUNNING, GAUGE_BOOTS),
+     SCALED(FIGURE_EXACT, SAMPLING_NONE, ESTIMATE_RESTARTS), .peak = "failovers", .id = FAILOVERS,
      .meaning =
          "How many of its restarts were on another node, but for the migrations of a container."},
-    {VM, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = MOVES,
+    {VM, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), NO_LACK, UNTRUSTED(FIGURE_EXACT),
+     .id = MOVES,
      .meaning =
          "How often it went on at another node with its memory, or migrated as a container."},
-    {VM, "owner", .type = PROPERTY_NODE, .id = OWNER,
+    {VM, "owner", .type = PROPERTY_NODE, NO_LACK, UNTRUSTED(FIGURE_EXACT), .id = OWNER,
      .meaning = "The node to which its cluster has given it, whether or not it runs."},
-    {VM, "group", IN_WORDS(group_states), .id = GROUP,
+    {VM, "group", IN_WORDS(group_states), MEASURES(LACK_RUNNING, GAUGE_STATE),
+     UNTRUSTED(FIGURE_EXACT), HEALTHY_WORD("online"), .id = GROUP,
      .meaning = "Its state in its cluster: `pending` while it should run and does not."},
-    {PROPERTY_CLASS(SCENARIO_NODE), "paused", .type = PROPERTY_FLAG, .id = PAUSED,
+    {PROPERTY_CLASS(SCENARIO_NODE), "paused", .type = PROPERTY_FLAG, NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = PAUSED,
      .meaning = "Whether its cluster gives it no VMs, after a `drain` or `pause-node`."},
     {0},
 };

@@ -85,7 +85,8 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
 }
 
 static const struct property_row rows[] = {
-    {PROPERTY_CLASS(SCENARIO_NODE), "overfilled", .type = PROPERTY_FLAG,
+    {PROPERTY_CLASS(SCENARIO_NODE), "overfilled", .type = PROPERTY_FLAG, NO_LACK,
+     UNTRUSTED(FIGURE_EXACT),
      .meaning =
          "With `overcommit`: whether it and its guests have ever used more than its memory."},
     {0},

@@ -42,7 +42,7 @@ static struct expression_value resolve_without_losses(void *judge,
                                                       const struct expression_reference *reference)
 {
     struct expression_value value = judge_resolve(judge, reference);
-    value.known = value.known && !judge_is_lost_data(judge, reference->part, reference->property);
+    value.known = value.known && reference->property->trust != ESTIMATE_LOST_DATA;
     return value;
 }
 
@@ -68,37 +68,11 @@ static enum judge_doubt doubt_about_end(const struct judge *judge,
 
 /* ---- the course of the run ---- */
 
-/* The properties whose highest value during the run is a figure at its end. */
-static const struct {
-    const char *name, *peak;
-} peaks[] = {
-    {"replica.age", "replica.age.max"},
-    {"replica.age.max", "replica.age.max"},
-    {"paused-for", "longest-pause"},
-    {"longest-pause", "longest-pause"},
-    {"away", "away"},
-    {"restarts", "restarts"},
-    {"failovers", "failovers"},
-    {"io.failed", "io.failed"},
-    {"io.longest-stall", "io.longest-stall"},
-    {"lost-in-a-row", "lost-in-a-row"},
-};
-
-const char *judge_peak_of(const struct property_row *property)
-{
-    for (size_t i = 0; i < sizeof peaks / sizeof *peaks; i++) {
-        if (property_is(property, peaks[i].name)) {
-            return peaks[i].peak;
-        }
-    }
-    return NULL;
-}
-
 /* Returns the trusted highest value that the property had, or an unknown value. */
 static struct expression_value resolve_peak(void *judge,
                                             const struct expression_reference *reference)
 {
-    const char *name = judge_peak_of(reference->property);
+    const char *name = reference->property->peak;
     if (name == NULL) {
         return value_unknown();
     }
@@ -175,11 +149,10 @@ static enum judge_doubt doubt_about_constant(const struct judge *judge,
     return judge_evaluate_by(judge, expect->holds, resolver) == seen ? DOUBT_NONE : DOUBT_TOO_CLOSE;
 }
 
-static bool reads_lost_data(const struct judge *judge, const struct expression *condition)
+static bool reads_lost_data(const struct expression *condition)
 {
     for (uint32_t i = 0; condition != NULL && i < condition->reference_count; i++) {
-        const struct expression_reference *reference = &condition->references[i];
-        if (judge_is_lost_data(judge, reference->part, reference->property)) {
+        if (condition->references[i].property->trust == ESTIMATE_LOST_DATA) {
             return true;
         }
     }
@@ -189,10 +162,9 @@ static bool reads_lost_data(const struct judge *judge, const struct expression *
 static enum judge_doubt doubt_about_course(const struct judge *judge,
                                            const struct scenario_expect *expect, enum truth held)
 {
-    bool is_of_losses =
-        reads_lost_data(judge, expect->holds) || reads_lost_data(judge, expect->after);
+    bool is_of_losses = reads_lost_data(expect->holds) || reads_lost_data(expect->after);
     for (uint32_t i = 0; i < expect->step_count; i++) {
-        is_of_losses |= reads_lost_data(judge, expect->steps[i].holds);
+        is_of_losses |= reads_lost_data(expect->steps[i].holds);
     }
     if (is_of_losses) {
         return DOUBT_LOST_DATA;

@@ -17,7 +17,6 @@ enum judge_doubt {
 /* Returns the doubt about an expectation. `held` is the estimate's verdict, true or false. */
 enum judge_doubt judge_doubt(const struct judge *judge, const struct scenario_expect *expect,
                              enum truth held);
-const char *judge_peak_of(const struct property_row *property);
 /* Returns whether the same figures would settle all expectations with the margins of `scale`. */
 bool judge_would_settle_at(const struct judge *judge, int64_t scale);
 

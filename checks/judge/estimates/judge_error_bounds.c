@@ -13,15 +13,13 @@
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 
 /* A VM's downtime is taken for that of one of its failovers if the two differ by less than this. */
 #define SAME_OUTAGE_NS SIM_S
-#define MEDIAN_PPM     500000
 /* Three standard errors of the median's rank in one sample. They shrink with the square root of
  * the number of samples. */
-#define MEDIAN_RANK_ERROR_PPM (3 * MEDIAN_PPM)
+#define MEDIAN_RANK_ERROR_PPM (3 * PROPERTY_MEDIAN_PPM)
 /* A latency counts as saturated if more than one in this many samples met a saturated resource. */
 #define SATURATED_ONE_IN 4
 /* The migrations of a drain share links, and TCP divides those unevenly. */
@@ -32,91 +30,6 @@
 #define BUSY_PERCENT_MAX 80
 /* A stall may wait for the disk work of so many hand-overs. */
 #define STALL_HAND_OVERS 8
-
-/* Maps property names to kinds of figure. The first matching pattern applies; if none matches,
- * the property's unit decides. */
-static const struct {
-    const char *pattern;
-    enum scale_figure figure;
-} figure_patterns[] = {
-    {"memory", FIGURE_EXACT},
-    {"disk-size", FIGURE_EXACT},
-    {"io.longest-stall", FIGURE_STALL},
-    {"io.latency.p50", FIGURE_MEDIAN},
-    {"io.latency.*", FIGURE_NO_ESTIMATE},
-    {"io.done", FIGURE_REQUESTS},
-    {"ledger.records", FIGURE_REQUESTS},
-    {"replica.first-copy.duration", FIGURE_COPY},
-    {"replica.resync.duration", FIGURE_CYCLE},
-    {"replica.latency.*", FIGURE_CYCLE},
-    {"replica.*age*", FIGURE_COPY},
-    {"*lost-records", FIGURE_NO_ESTIMATE},
-    {"lost-bytes", FIGURE_NO_ESTIMATE},
-    {"snapshots.merge-time", FIGURE_COPY},
-    {"repair.time", FIGURE_COPY},
-    {"longest-takeover", FIGURE_STALL},
-    {"storage.hold-time", FIGURE_STALL},
-    {"*downtime", FIGURE_DOWNTIME},
-    {"paused-for", FIGURE_DOWNTIME},
-    {"longest-pause", FIGURE_DOWNTIME},
-    {"longest-gap", FIGURE_DOWNTIME},
-    {"rtt.*", FIGURE_DOWNTIME},
-    {"latency.*", FIGURE_DOWNTIME},
-    {"away*", FIGURE_DOWNTIME},
-    {"*rounds", FIGURE_ROUNDS},
-    {"*pages*", FIGURE_PAGES},
-    {"bytes-*", FIGURE_MEMORY_BYTES},
-    {"size", FIGURE_SPACE},
-    {"free", FIGURE_SPACE},
-    {"snapshots.space*", FIGURE_SPACE},
-    {"pool-allocated", FIGURE_NO_ESTIMATE},
-    {"*.storage", FIGURE_NO_ESTIMATE},
-    {"*.cluster", FIGURE_NO_ESTIMATE},
-    {"frames", FIGURE_NO_ESTIMATE},
-    {"drops", FIGURE_NO_ESTIMATE},
-    {"queue-max", FIGURE_NO_ESTIMATE},
-    {"busiest-second", FIGURE_NO_ESTIMATE},
-    {"retransmissions", FIGURE_NO_ESTIMATE},
-    {"growth-waits", FIGURE_NO_ESTIMATE},
-};
-/* Counts for which a scaled run can only determine whether they are 0. */
-static const char *const sampled_counts[] = {"io.failed", "hits"};
-
-static bool name_matches(const struct property_row *property, const char *pattern)
-{
-    return fnmatch(pattern, property->name, 0) == 0;
-}
-
-bool judge_is_sampled_count(const struct property_row *property)
-{
-    for (size_t i = 0; i < sizeof sampled_counts / sizeof *sampled_counts; i++) {
-        if (name_matches(property, sampled_counts[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns the class of figures whose error bound applies to the property, chosen by its name or
- * else by its type and unit. */
-enum scale_figure judge_figure_of(const struct property_row *property)
-{
-    if (name_matches(property, "*lost")) { /* The time that a failover loses is a replica's age. */
-        return property->unit == QUANTITY_TIME ? FIGURE_COPY : FIGURE_NO_ESTIMATE;
-    }
-    for (size_t i = 0; i < sizeof figure_patterns / sizeof *figure_patterns; i++) {
-        if (name_matches(property, figure_patterns[i].pattern)) {
-            return figure_patterns[i].figure;
-        }
-    }
-    if (property->type == PROPERTY_INSTANT || property->unit == QUANTITY_TIME) {
-        return FIGURE_MIGRATION;
-    }
-    if (property->unit == QUANTITY_SIZE) {
-        return FIGURE_DISK_BYTES;
-    }
-    return property->unit == QUANTITY_COUNT ? FIGURE_EXACT : FIGURE_RATE;
-}
 
 static bool has_repair_begun(const struct judge *judge)
 {
@@ -160,8 +73,7 @@ static bool includes_copy(const struct judge *judge, struct scenario_part part,
 {
     if (part.kind == SCENARIO_ACTION && property->type != PROPERTY_INSTANT) {
         const struct scenario_item *item = &judge->scenario->timeline[part.index];
-        if (judge_figure_of(property) == FIGURE_MIGRATION &&
-            may_wait_for_backup(judge, part.index)) {
+        if (property->figure == FIGURE_MIGRATION && may_wait_for_backup(judge, part.index)) {
             return true;
         }
         return scale_item_copies(judge->scenario, item) &&
@@ -218,12 +130,12 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     const struct judge_disks *disks = judge_disks(judge, vm.index);
     const int64_t rank_error_ppm = MEDIAN_RANK_ERROR_PPM / integer_sqrt(disks->latency.count);
     int64_t error = 0;
-    if (judge_is_saturated(judge, vm, property) || rank_error_ppm > MEDIAN_PPM) {
+    if (judge_is_saturated(judge, vm, property) || rank_error_ppm > PROPERTY_MEDIAN_PPM) {
         return EXPRESSION_NO_ESTIMATE;
     }
     for (int64_t side = -1; side <= 1; side += 2) {
         struct property_row rank = *property;
-        rank.percentile_ppm = (uint32_t)(MEDIAN_PPM + (side * (rank_error_ppm - 1)));
+        rank.percentile_ppm = (uint32_t)(PROPERTY_MEDIAN_PPM + (side * (rank_error_ppm - 1)));
         const int64_t deviation = llabs(judge_value(judge, vm, &rank).number - value);
         error = max_i64(error, deviation);
     }
@@ -233,22 +145,49 @@ static int64_t median_error(const struct judge *judge, struct scenario_part vm,
     return error + (disks->instant_reads > 0 ? request.whole_ns : request.service_ns);
 }
 
-/* Returns by how much a shift of a pause against the requests of a ping can change its gaps. */
-static int64_t ping_error(const struct judge *judge, struct scenario_part part,
-                          const struct property_row *property, int64_t value)
+/* Returns the interval of a ping. */
+static sim_time ping_interval_ns(const struct judge *judge, struct scenario_part ping)
 {
-    if (part.kind != SCENARIO_ACTION ||
-        judge->scenario->timeline[part.index].kind != SCENARIO_PING) {
-        return 0;
+    return judge->scenario->timeline[ping.index].action.ping.every_ns;
+}
+
+/* Returns by how much a shift of a pause can change the number of pings that it covers. */
+static int64_t ping_count_error(const struct judge *judge, struct scenario_part ping, int64_t count)
+{
+    const sim_time every_ns = ping_interval_ns(judge, ping);
+    const sim_time error_ns =
+        hand_over_error_ns(judge, ping) +
+        scale_error_bound_at(judge->margins.by_figure[FIGURE_DOWNTIME], count * every_ns);
+    return 1 + (error_ns / every_ns);
+}
+
+/* Returns the error of the bytes that a VM has read, or has written. The split into reads and
+ * writes is random, so its error shrinks with more samples. */
+static int64_t direction_error(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    const int64_t total_bytes = (int64_t)(disks->read_bytes + disks->written_bytes);
+    return 2 * total_bytes / integer_sqrt(disks->latency.count);
+}
+
+/* Returns the error of the number of records in a VM's ledgers, which are written in batches. */
+static int64_t batch_error(const struct judge *judge, uint32_t vm)
+{
+    const struct scenario_guest *guest = &judge->scenario->vms[vm].guest;
+    int64_t records = 0;
+    for (uint32_t i = 0; i < guest->ledger_count; i++) {
+        records += guest->ledgers[i].batch * scale_of(judge->scenario);
     }
-    const sim_time every_ns = judge->scenario->timeline[part.index].action.ping.every_ns;
-    if (property_is(property, "lost-in-a-row")) {
-        const sim_time error_ns =
-            hand_over_error_ns(judge, part) +
-            scale_error_bound_at(judge->margins.by_figure[FIGURE_DOWNTIME], value * every_ns);
-        return 1 + (error_ns / every_ns);
-    }
-    return property_is(property, "longest-gap") ? every_ns : 0;
+    return 2 * records; /* One batch is written at the start, at any scale. */
+}
+
+/* Returns the error of a VM's number of requests, which only saturated storage causes. */
+static int64_t request_count_error(const struct judge *judge, uint32_t vm, int64_t count)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    /* The error is doubled with mirrors, whose reads and writes differ widely. */
+    const int64_t factor = scenario_has_mirrors(judge->scenario) ? 2 : 1;
+    return disks->saturated > 0 ? factor * count / integer_sqrt(disks->latency.count) : 0;
 }
 
 /* Returns the error that results from having few samples, or EXPRESSION_NO_ESTIMATE. It is added
@@ -256,33 +195,26 @@ static int64_t ping_error(const struct judge *judge, struct scenario_part part,
 static int64_t sampling_error(const struct judge *judge, struct scenario_part part,
                               const struct property_row *property, int64_t value)
 {
-    if (judge_is_sampled_count(property)) {
+    switch (property->sampling) {
+    case SAMPLING_EVENTS:
         return max_i64(value - 1, 0); /* The exact count is at least 1. */
+    case SAMPLING_DIRECTION:
+        return direction_error(judge, part.index);
+    case SAMPLING_BATCHES:
+        return batch_error(judge, part.index);
+    case SAMPLING_REQUESTS:
+        return request_count_error(judge, part.index, value);
+    case SAMPLING_LATENCY:
+        return property->figure == FIGURE_MEDIAN ? median_error(judge, part, property, value) : 0;
+    case SAMPLING_PING_COUNT:
+        return ping_count_error(judge, part, value);
+    case SAMPLING_PING_GAP:
+        return ping_interval_ns(judge, part);
+    case SAMPLING_UNSTATED:
+    case SAMPLING_NONE:
+        break;
     }
-    if (part.kind != SCENARIO_VM) {
-        return ping_error(judge, part, property, value);
-    }
-    const struct judge_disks *disks = judge_disks(judge, part.index);
-    if (property_is(property, "io.read") || property_is(property, "io.written")) {
-        /* The split into reads and writes is random, so its error shrinks with more samples. */
-        const int64_t total_bytes = (int64_t)(disks->read_bytes + disks->written_bytes);
-        return 2 * total_bytes / integer_sqrt(disks->latency.count);
-    }
-    if (property_is(property, "ledger.records")) { /* Records are written in batches. */
-        const struct scenario_guest *guest = &judge->scenario->vms[part.index].guest;
-        int64_t records = 0;
-        for (uint32_t i = 0; i < guest->ledger_count; i++) {
-            records += guest->ledgers[i].batch * scale_of(judge->scenario);
-        }
-        return 2 * records; /* One batch is written at the start, at any scale. */
-    }
-    if (property_is(property, "io.done") && disks->saturated > 0) {
-        /* The error is doubled with mirrors, whose reads and writes differ widely. */
-        const int64_t factor = scenario_has_mirrors(judge->scenario) ? 2 : 1;
-        return factor * value / integer_sqrt(disks->latency.count);
-    }
-    return judge_figure_of(property) == FIGURE_MEDIAN ? median_error(judge, part, property, value)
-                                                      : 0;
+    return 0;
 }
 
 static int64_t vm_property_value(const struct judge *judge, struct scenario_part vm,
@@ -318,7 +250,7 @@ static struct spent_time failover_downtime(const struct scenario_vm *vm,
 static struct spent_time vm_downtime(const struct judge *judge, struct scenario_part vm,
                                      const struct property_row *property, sim_time ns)
 {
-    const bool includes_boots = name_matches(property, "away*");
+    const bool includes_boots = property->finality == OPEN_DOWN;
     const struct judge_replica *replica = includes_boots ? judge_replica(judge, vm.index) : NULL;
     if (replica != NULL && replica->failover != NULL) {
         const struct judge_failover *failover = replica->failover;
@@ -390,7 +322,7 @@ static void add_earlier_waiting(const struct judge *judge, uint32_t index, struc
 static struct spent_time spent_time(const struct judge *judge, struct scenario_part part,
                                     const struct property_row *property, sim_time ns)
 {
-    struct spent_time spent = {.figure = judge_figure_of(property)};
+    struct spent_time spent = {.figure = property->figure};
     if (part.kind == SCENARIO_VM && spent.figure == FIGURE_DOWNTIME) {
         return vm_downtime(judge, part, property, ns);
     }
@@ -460,7 +392,7 @@ struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_pa
         value.number = (value.number * scale_of(judge->scenario) / 2) + 1;
     }
 
-    struct spent_time spent = {.figure = judge_figure_of(property)};
+    struct spent_time spent = {.figure = property->figure};
     if (spent.figure == FIGURE_MIGRATION || spent.figure == FIGURE_DOWNTIME) {
         if (value.number == 0) { /* The migration or downtime has not happened. */
             return (struct judge_bounded){value, FIGURE_EXACT};
@@ -528,6 +460,5 @@ bool judge_met_saturation(const struct judge *judge, uint32_t vm)
 bool judge_is_saturated(const struct judge *judge, struct scenario_part part,
                         const struct property_row *property)
 {
-    return part.kind == SCENARIO_VM && name_matches(property, "io.latency.*") &&
-           judge_met_saturation(judge, part.index);
+    return property->sampling == SAMPLING_LATENCY && judge_met_saturation(judge, part.index);
 }

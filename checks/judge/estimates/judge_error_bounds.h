@@ -10,8 +10,6 @@ struct judge_bounded {
     enum scale_figure figure;      /* The class of figures whose error bound it has. */
 };
 
-enum scale_figure judge_figure_of(const struct property_row *property);
-bool judge_is_sampled_count(const struct property_row *property);
 /* Returns the present estimate of a property. The run must be scaled. */
 struct judge_bounded judge_bounded(const struct judge *judge, struct scenario_part part,
                                    const struct property_row *property);

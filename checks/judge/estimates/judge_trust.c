@@ -4,85 +4,25 @@
 #include "checks/judge/estimates/judge_class.h"
 #include "checks/judge/estimates/judge_error_bounds.h"
 #include "checks/judge/judge_private.h"
-#include "checks/judge/values.h"
 #include "language/scale/scale.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 
-#include <fnmatch.h>
 #include <string.h>
-
-#define VM     PROPERTY_CLASS(SCENARIO_VM)
-#define ACTION PROPERTY_CLASS(SCENARIO_ACTION)
-#define VOLUME PROPERTY_CLASS(SCENARIO_VOLUME)
 
 /* A replica that is older than so many of its intervals has fallen behind. */
 #define BACKLOG_INTERVALS 3
 
-/* The properties that have a kind. The first matching row applies, and kind_of then tells some
- * kinds apart by the estimate. */
-static const struct {
-    uint64_t parts;
-    const char *pattern;
-    enum scale_kind kind;
-} kinds[] = {
-    {VM | ACTION, "*lost-records", ESTIMATE_LOST_DATA},
-    {VM, "ledger.missing", ESTIMATE_LOST_DATA},
-    {VM, "ledger.damaged", ESTIMATE_LOST_DATA},
-    {ACTION, "lost-bytes", ESTIMATE_LOST_DATA},
-    {ACTION, "outcome", ESTIMATE_OUTCOME},
-    {ACTION, "cause", ESTIMATE_OUTCOME},
-    {ACTION, "moved", ESTIMATE_MOVES},
-    {ACTION, "failed", ESTIMATE_OUTCOME},
-    {ACTION, "patched", ESTIMATE_OUTCOME},
-    {ACTION, "start", ESTIMATE_INSTANT},
-    {ACTION, "end", ESTIMATE_INSTANT},
-    {ACTION, "total-time", ESTIMATE_MIGRATION_TIME},
-    {ACTION, "duration", ESTIMATE_MIGRATION_TIME},
-    {ACTION, "bytes-sent", ESTIMATE_MIGRATION_BYTES},
-    {VM | ACTION, "downtime", ESTIMATE_PAUSE},
-    {VM | ACTION, "longest-pause", ESTIMATE_PAUSE},
-    {VM, "away", ESTIMATE_PAUSE},
-    {VM, "state", ESTIMATE_VM_STATE},
-    {VM, "restarts", ESTIMATE_RESTARTS},
-    {VM, "failovers", ESTIMATE_RESTARTS},
-    {VM, "node", ESTIMATE_PLACEMENT},
-    {VM, "replica.health", ESTIMATE_HEALTH},
-    {VM, "replica.state", ESTIMATE_HEALTH},
-    {VOLUME, "health", ESTIMATE_HEALTH},
-    {VM, "replica.age.max", ESTIMATE_REPLICA_AGE},
-    {VM, "replica.lost", ESTIMATE_REPLICA_AGE},
-    {ACTION, "lost", ESTIMATE_REPLICA_AGE},
-    {VM, "replica.resync.duration", ESTIMATE_CYCLE_TIME},
-    {VM, "io.longest-stall", ESTIMATE_SHORT_STALL},
-    {VM, "io.done", ESTIMATE_REQUESTS},
-    {VM, "io.failed", ESTIMATE_NO_FAILED_REQUESTS},
-    {VM, "io.latency.p50", ESTIMATE_MEDIAN_LATENCY},
-};
-
-enum scale_kind judge_listed_kind(const struct scenario *scenario, struct scenario_part part,
-                                  const struct property_row *property)
+/* Returns the kind in the property's row; kind_of then tells some kinds apart by the estimate. Other
+ * items share rows with orders, such as `end`, but the evidence has only orders and the gaps of pings. */
+static enum scale_kind listed_kind(const struct scenario *scenario, struct scenario_part part,
+                                   const struct property_row *property)
 {
-    /* Traffic has properties with the names of those of orders. */
-    if (part.kind == SCENARIO_ACTION && !item_is_order(&scenario->timeline[part.index])) {
-        const bool is_ping = scenario->timeline[part.index].kind == SCENARIO_PING;
-        const bool is_gap =
-            property_is(property, "longest-gap") || property_is(property, "lost-in-a-row");
-        return is_ping && is_gap ? ESTIMATE_PING_GAP : ESTIMATE_OTHER;
+    if (property->trust != ESTIMATE_PING_GAP && part.kind == SCENARIO_ACTION &&
+        !item_is_order(&scenario->timeline[part.index])) {
+        return ESTIMATE_OTHER;
     }
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        if ((kinds[i].parts & PROPERTY_CLASS(part.kind)) != 0 &&
-            fnmatch(kinds[i].pattern, property->name, 0) == 0) {
-            return kinds[i].kind;
-        }
-    }
-    return ESTIMATE_OTHER;
-}
-
-bool judge_is_lost_data(const struct judge *judge, struct scenario_part part,
-                        const struct property_row *property)
-{
-    return judge_listed_kind(judge->scenario, part, property) == ESTIMATE_LOST_DATA;
+    return property->trust;
 }
 
 /* Returns the kind of an order's duration, by the error bound that applies to it. */
@@ -126,7 +66,7 @@ static enum scale_kind kind_of(const struct judge *judge, struct scenario_part p
                                const struct property_row *property,
                                const struct judge_bounded *estimate)
 {
-    const enum scale_kind kind = judge_listed_kind(judge->scenario, part, property);
+    const enum scale_kind kind = listed_kind(judge->scenario, part, property);
     const bool is_zero = estimate->value.number == 0;
     if (kind != ESTIMATE_LOST_DATA && estimate->value.above == EXPRESSION_NO_ESTIMATE) {
         return ESTIMATE_OTHER;

@@ -14,15 +14,10 @@ struct judge_figure {
     bool is_trusted;
 };
 
-enum scale_kind judge_listed_kind(const struct scenario *scenario, struct scenario_part part,
-                                  const struct property_row *property);
 /* Returns the present estimate of a property. The run must be scaled. */
 struct judge_figure judge_figure(const struct judge *judge, struct scenario_part part,
                                  const struct property_row *property);
 /* Returns whether figures of this kind are trusted in this run. */
 bool judge_trusts(const struct judge *judge, enum scale_kind kind);
-/* Returns whether the property counts lost data, of which a scaled run has only a sample. */
-bool judge_is_lost_data(const struct judge *judge, struct scenario_part part,
-                        const struct property_row *property);
 
 #endif

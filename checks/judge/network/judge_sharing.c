@@ -108,22 +108,24 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
 
 #define LINK PROPERTY_CLASS(SCENARIO_LINK)
 /* clang-format off */
-#define CLASS_ROWS(name, traffic) \
+#define CLASS_ROWS(name, traffic, group) \
     {LINK, "share." name, IN_UNIT(QUANTITY_SHARE, FINAL_WORK), .id = (traffic), \
+     NO_LACK, UNTRUSTED(group), \
      .meaning = "The part of the bytes sent that the class `" name "` had, while it competed " \
                 "with another class or was at a maximum."}, \
     {LINK, "bandwidth." name, IN_UNIT(QUANTITY_RATE, FINAL_WORK), .id = (traffic), \
+     NO_LACK, UNTRUSTED(group), \
      .meaning = "The rate of `" name "` on the wire in that time."}
 /* clang-format on */
 
 static const struct property_row rows[] = {
-    CLASS_ROWS("management", QOS_MANAGEMENT),
-    CLASS_ROWS("migration", QOS_MIGRATION),
-    CLASS_ROWS("storage", QOS_STORAGE),
-    CLASS_ROWS("cluster", QOS_CLUSTER),
-    CLASS_ROWS("replica", QOS_REPLICA),
-    CLASS_ROWS("vms", QOS_VMS),
-    {LINK, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
+    CLASS_ROWS("management", QOS_MANAGEMENT, FIGURE_RATE),
+    CLASS_ROWS("migration", QOS_MIGRATION, FIGURE_RATE),
+    CLASS_ROWS("storage", QOS_STORAGE, FIGURE_NO_ESTIMATE),
+    CLASS_ROWS("cluster", QOS_CLUSTER, FIGURE_NO_ESTIMATE),
+    CLASS_ROWS("replica", QOS_REPLICA, FIGURE_RATE),
+    CLASS_ROWS("vms", QOS_VMS, FIGURE_RATE),
+    {LINK, "failovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), NO_LACK, UNTRUSTED(FIGURE_EXACT),
      .meaning = "How often its team found it down and went on with the other NICs."},
     {0},
 };

@@ -221,20 +221,22 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
 
 static const struct property_row rows[] = {
     {PROPERTY_CLASS(SCENARIO_VM), "resets", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = FENCING_RESET,
+     MEASURES(LACK_RUNNING, GAUGE_BOOTS), UNTRUSTED(FIGURE_EXACT), .id = FENCING_RESET,
      .meaning = "Of a guest with `reset`, `reboot-time`, `watchdog` or `fence-agent`: how often it "
                 "reset itself or its watchdog reset it."},
     {PROPERTY_CLASS(SCENARIO_VM), "watchdog-resets", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = FENCING_WATCHDOG, .meaning = "How often its `watchdog` reset it."},
+     MEASURES(LACK_RUNNING, GAUGE_BOOTS), UNTRUSTED(FIGURE_EXACT), .id = FENCING_WATCHDOG,
+     .meaning = "How often its `watchdog` reset it."},
     {PROPERTY_CLASS(SCENARIO_VM), "fenced", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = FENCING_FENCED,
+     MEASURES(LACK_RUNNING, GAUGE_BOOTS), UNTRUSTED(FIGURE_EXACT), .id = FENCING_FENCED,
      .meaning = "Of a target of a `fence-agent`: how often one switched it off or rebooted it."},
     {PROPERTY_CLASS(SCENARIO_VM), "fenced-mutually", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = FENCING_MUTUAL,
+     MEASURES(LACK_RUNNING, GAUGE_EVENTS), UNTRUSTED(FIGURE_EXACT), .id = FENCING_MUTUAL,
      .meaning = "How often it and another VM fenced each other, with both requests in progress at "
                 "the same time."},
-    {PROPERTY_CLASS(SCENARIO_VM), "fence-failures", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = FENCING_FAILED, .meaning = "How often a fence agent's request to switch it failed."},
+    {PROPERTY_CLASS(SCENARIO_VM), "fence-failures", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = FENCING_FAILED,
+     .meaning = "How often a fence agent's request to switch it failed."},
     {0},
 };
 

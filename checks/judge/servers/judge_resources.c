@@ -90,15 +90,18 @@ enum { HELD, HOLDERS, HOLDER, MOVES, LONGEST_GAP };
 #define RESOURCE PROPERTY_CLASS(SCENARIO_RESOURCE)
 
 static const struct property_row rows[] = {
-    {RESOURCE, "held", .type = PROPERTY_FLAG, .id = HELD, .meaning = "Some VM holds it."},
-    {RESOURCE, "holders", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = HOLDERS,
-     .meaning = "How many VMs hold it."},
-    {RESOURCE, "holder", .type = PROPERTY_NODE, .names_vm = true, .id = HOLDER,
+    {RESOURCE, "held", .type = PROPERTY_FLAG, MEASURES(LACK_RUNNING, GAUGE_STATE),
+     UNTRUSTED(FIGURE_EXACT), HEALTHY_NUMBER(1), .id = HELD, .meaning = "Some VM holds it."},
+    {RESOURCE, "holders", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), NO_LACK, UNTRUSTED(FIGURE_EXACT),
+     .id = HOLDERS, .meaning = "How many VMs hold it."},
+    {RESOURCE, "holder", .type = PROPERTY_NODE, NO_LACK, UNTRUSTED(FIGURE_EXACT), .names_vm = true,
+     .id = HOLDER,
      .meaning =
          "The VM that holds it; of several, the one that took it first. Unknown while none does."},
-    {RESOURCE, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), .id = MOVES,
-     .meaning = "How often another VM has become its holder."},
-    {RESOURCE, "longest-gap", IN_UNIT(QUANTITY_TIME, OPEN_VACANT), .id = LONGEST_GAP,
+    {RESOURCE, "moves", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS), NO_LACK, UNTRUSTED(FIGURE_EXACT),
+     .id = MOVES, .meaning = "How often another VM has become its holder."},
+    {RESOURCE, "longest-gap", IN_UNIT(QUANTITY_TIME, OPEN_VACANT),
+     MEASURES(LACK_RUNNING, GAUGE_TIME), UNTRUSTED(FIGURE_DOWNTIME), .id = LONGEST_GAP,
      .meaning = "The longest time without a holder since it was first held, also one that lasts "
                 "until the end."},
     {0},

@@ -480,10 +480,11 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
 enum { READY, SERVICE_ENDS };
 
 static const struct property_row rows[] = {
-    {PROPERTY_CLASS(SCENARIO_VM), "ready", .type = PROPERTY_FLAG, .id = READY,
+    {PROPERTY_CLASS(SCENARIO_VM), "ready", .type = PROPERTY_FLAG,
+     MEASURES(LACK_SERVICES, GAUGE_STATE), UNTRUSTED(FIGURE_EXACT), HEALTHY_NUMBER(1), .id = READY,
      .meaning = "Of a guest with an image: it has booted, and all its services are ready."},
     {PROPERTY_CLASS(SCENARIO_VM), "services.ended", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = SERVICE_ENDS,
+     MEASURES(LACK_SERVICES, GAUGE_EVENTS), UNTRUSTED(FIGURE_EXACT), .id = SERVICE_ENDS,
      .meaning = "How often one of its services ended without a fault having killed it."},
     {0},
 };

@@ -66,10 +66,11 @@ static const struct reading readings[] = {
 };
 
 static const struct property_row rows[] = {
-    {PROPERTY_OF(SCENARIO_BACKUP), "copied", IN_UNIT(QUANTITY_SIZE, FINAL_STATE),
+    {PROPERTY_OF(SCENARIO_BACKUP), "copied", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), NO_LACK,
+     UNTRUSTED(FIGURE_DISK_BYTES),
      .meaning = "What it has copied, once it has succeeded. Known if it has a repository, or its "
                 "volume has incremental backups."},
-    {PROPERTY_OF(SCENARIO_BACKUP), "kind", IN_WORDS(kinds),
+    {PROPERTY_OF(SCENARIO_BACKUP), "kind", IN_WORDS(kinds), NO_LACK, UNTRUSTED(FIGURE_EXACT),
      .meaning = "Whether it has copied all data or only the changes. Known like `copied`."},
     {0},
 };

@@ -3,67 +3,30 @@
 
 #include "checks/judge/judge_private.h"
 #include "checks/judge/values.h"
-#include "language/timeline/action.h"
 #include "language/timeline/scenario_expect.h"
 
-#include <string.h>
-
-/* The properties that report on the integrity of data. */
-static const struct {
-    enum scenario_action_kind action; /* SCENARIO_ACTION_UNSET for a property of a VM. */
-    const char *name;
-} integrity_properties[] = {
-    {SCENARIO_ACTION_UNSET, "ledger.missing"},
-    {SCENARIO_ACTION_UNSET, "ledger.damaged"},
-    {SCENARIO_ACTION_UNSET, "replica.lost"},
-    {SCENARIO_ACTION_UNSET, "replica.lost-records"},
-    {SCENARIO_FAIL_OVER, "lost"},
-    {SCENARIO_FAIL_OVER, "lost-bytes"},
-    {SCENARIO_FAIL_OVER, "lost-records"},
-    {SCENARIO_WORKLOAD, "lost"},
-    {SCENARIO_WORKLOAD, "stale"},
-    {SCENARIO_WORKLOAD, "invented"},
-    {SCENARIO_WORKLOAD, "duplicated"},
-    {SCENARIO_WORKLOAD, "vanished"},
-    {SCENARIO_WORKLOAD, "linearizable"},
-    {SCENARIO_WORKLOAD, "isolated"},
-    {SCENARIO_WORKLOAD, "counted"},
-    {SCENARIO_WORKLOAD, "balanced"},
-};
-
-/* Returns the value that such a property has while all data is intact: true, or zero. */
+/* Returns the value that a property of lost data has while all data is intact: true, or zero. */
 static int64_t intact_value(const struct property_row *property)
 {
     return property->type == PROPERTY_FLAG ? 1 : 0;
 }
 
-static bool is_about_integrity(const struct judge *judge,
-                               const struct expression_reference *reference)
+static bool is_about_integrity(const struct expression_reference *reference)
 {
-    struct scenario_part part = reference->part;
-    const enum scenario_action_kind action = part.kind == SCENARIO_ACTION
-                                                 ? judge->scenario->timeline[part.index].kind
-                                                 : SCENARIO_ACTION_UNSET;
-    for (size_t i = 0; i < sizeof integrity_properties / sizeof integrity_properties[0]; i++) {
-        if (integrity_properties[i].action == action &&
-            property_is(reference->property, integrity_properties[i].name)) {
-            return true;
-        }
-    }
-    return false;
+    return property_measures(reference->property, MEASURE(LACK_DATA, GAUGE_LOSS));
 }
 
 static struct expression_value resolve_only_integrity(void *judge,
                                                       const struct expression_reference *reference)
 {
-    return is_about_integrity(judge, reference) ? judge_resolve(judge, reference) : value_unknown();
+    return is_about_integrity(reference) ? judge_resolve(judge, reference) : value_unknown();
 }
 
 static struct expression_value resolve_without_loss(void *judge,
                                                     const struct expression_reference *reference)
 {
     struct expression_value value = judge_resolve(judge, reference);
-    if (is_about_integrity(judge, reference)) {
+    if (is_about_integrity(reference)) {
         value.number = intact_value(reference->property);
     }
     return value;

@@ -60,23 +60,24 @@ static const struct reading readings[] = {
 enum property { PATHS, READ_COMMANDS, WRITE_COMMANDS, CONFLICTS, LONGEST_GAP, WRITE_GAP };
 
 static const struct property_row rows[] = {
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.paths", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = PATHS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.paths", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = PATHS,
      .meaning = "At the end: the most portals through which its guest has used one LUN."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.reads", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
-     .id = READ_COMMANDS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.reads", IN_UNIT(QUANTITY_COUNT, FINAL_WORK), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = READ_COMMANDS,
      .meaning = "At the end: its guest's READ commands that arrays have completed."},
-    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.writes", IN_UNIT(QUANTITY_COUNT, FINAL_WORK),
-     .id = WRITE_COMMANDS,
+    {PROPERTY_CLASS(SCENARIO_VM), "iscsi.writes", IN_UNIT(QUANTITY_COUNT, FINAL_WORK), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = WRITE_COMMANDS,
      .meaning = "At the end: its guest's WRITE commands that arrays have completed."},
     {PROPERTY_CLASS(SCENARIO_VM), "iscsi.conflicts", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = CONFLICTS,
+     MEASURES(LACK_DISKS, GAUGE_EVENTS), UNTRUSTED(FIGURE_EXACT), .id = CONFLICTS,
      .meaning = "At the end: its guest's commands that ended with RESERVATION CONFLICT."},
     {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-gap", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
-     .id = LONGEST_GAP,
+     MEASURES(LACK_DISKS, GAUGE_TIME), UNTRUSTED(FIGURE_MIGRATION), .id = LONGEST_GAP,
      .meaning = "At the end: the longest time, after its first, in which a LUN completed no "
                 "command of its guest on any path."},
     {PROPERTY_CLASS(SCENARIO_VM), "iscsi.longest-write-gap", IN_UNIT(QUANTITY_TIME, OPEN_STALLED),
-     .id = WRITE_GAP,
+     MEASURES(LACK_DISKS, GAUGE_TIME), UNTRUSTED(FIGURE_MIGRATION), .id = WRITE_GAP,
      .meaning = "At the end: the same for WRITE commands, such as those of a disk heartbeat."},
     {0},
 };

@@ -158,28 +158,36 @@ enum { COPIED, RECOPIED, MIRRORED, ROUNDS, HOLD_TIME, SCSI_DISKS, DISK_SIZE, VM_
 
 /* clang-format off */
 #define MOVE_ROWS(classes) \
-    {classes, "storage.copied", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), .id = COPIED, \
+    {classes, "storage.copied", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), \
+     NO_LACK, UNTRUSTED(FIGURE_DISK_BYTES), .id = COPIED, \
      .meaning = "Disk data copied so far, in all rounds."}, \
-    {classes, "storage.recopied", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), .id = RECOPIED, \
+    {classes, "storage.recopied", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), \
+     NO_LACK, UNTRUSTED(FIGURE_DISK_BYTES), .id = RECOPIED, \
      .meaning = "The part of that which was copied because the guest had changed it."}, \
-    {classes, "storage.mirrored", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), .id = MIRRORED, \
+    {classes, "storage.mirrored", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), \
+     NO_LACK, UNTRUSTED(FIGURE_DISK_BYTES), .id = MIRRORED, \
      .meaning = "The guest's writes that went to both places."}, \
-    {classes, "storage.rounds", IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED), .id = ROUNDS, \
+    {classes, "storage.rounds", IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED), \
+     NO_LACK, UNTRUSTED(FIGURE_ROUNDS), .id = ROUNDS, \
      .meaning = "Rounds finished for the disk that needed the most."}, \
-    {classes, "storage.hold-time", IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL), .id = HOLD_TIME, \
+    {classes, "storage.hold-time", IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL), \
+     MEASURES(LACK_DISKS, GAUGE_MOVE_TIME), UNTRUSTED(FIGURE_STALL), .id = HOLD_TIME, \
      .meaning = "How long the VM's disk requests were held for the switch."}
 /* clang-format on */
 
 static const struct property_row move_rows[] = {MOVE_ROWS(0), {0}};
 static const struct property_row rows[] = {
     MOVE_ROWS(PROPERTY_OF(SCENARIO_MIGRATE)),
-    {PROPERTY_CLASS(SCENARIO_VM), "scsi-disks", IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
-     .id = SCSI_DISKS, .meaning = "SCSI disks that are attached, if it has any SCSI disk."},
-    {PROPERTY_CLASS(SCENARIO_VM), "disk-size", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), .id = DISK_SIZE,
+    {PROPERTY_CLASS(SCENARIO_VM), "scsi-disks", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = SCSI_DISKS,
+     .meaning = "SCSI disks that are attached, if it has any SCSI disk."},
+    {PROPERTY_CLASS(SCENARIO_VM), "disk-size", IN_UNIT(QUANTITY_SIZE, FINAL_STATE), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = DISK_SIZE,
      .meaning = "The size of its attached disks together, as its guest last saw them."},
     {PROPERTY_CLASS(SCENARIO_DISK) | PROPERTY_CLASS(SCENARIO_LUN) |
          PROPERTY_CLASS(SCENARIO_VOLUME) | PROPERTY_CLASS(SCENARIO_SHARE),
-     "vm-disks", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), .id = VM_DISKS,
+     "vm-disks", IN_UNIT(QUANTITY_COUNT, FINAL_STATE), NO_LACK, UNTRUSTED(FIGURE_EXACT),
+     .id = VM_DISKS,
      .meaning =
          "Disks of VMs that are stored there, in a scenario that adds, removes or moves disks."},
     {0},

@@ -108,12 +108,15 @@ static const char *const states[] = {"offline", "online", NULL};
 enum property { STATE, TAKEOVERS, LOST_HANDLES };
 
 static const struct property_row rows[] = {
-    {PROPERTY_CLASS(SCENARIO_SHARE), "state", IN_WORDS(states), .id = STATE,
+    {PROPERTY_CLASS(SCENARIO_SHARE), "state", IN_WORDS(states), MEASURES(LACK_DISKS, GAUGE_STATE),
+     UNTRUSTED(FIGURE_EXACT), HEALTHY_WORD("online"), .id = STATE,
      .meaning = "Whether a controller serves it."},
     {PROPERTY_CLASS(SCENARIO_SHARE), "takeovers", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = TAKEOVERS, .meaning = "How often it has gone to the other controller."},
+     MEASURES(LACK_DISKS, GAUGE_EVENTS), UNTRUSTED(FIGURE_EXACT), .id = TAKEOVERS,
+     .meaning = "How often it has gone to the other controller."},
     {PROPERTY_CLASS(SCENARIO_VM), "io.lost-handles", IN_UNIT(QUANTITY_COUNT, FINAL_EVENTS),
-     .id = LOST_HANDLES, .meaning = "How often an SMB server had forgotten one of its open files."},
+     MEASURES(LACK_DISKS, GAUGE_EVENTS), UNTRUSTED(FIGURE_EXACT), .id = LOST_HANDLES,
+     .meaning = "How often an SMB server had forgotten one of its open files."},
     {0},
 };
 
