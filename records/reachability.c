@@ -5,102 +5,18 @@
 
 #include <stdlib.h>
 
-/* A kind that the switch lacks is an error, also where other warnings are not. */
-#pragma GCC diagnostic error "-Wswitch"
+/* The column `cuts` of records/fault_kinds.h. A kind cuts ways if it can stop all frames on a link,
+ * in a NIC, in a switch or between routers, or send the frames for a VM to another place. */
+#define CUTS_WAYS true
+/* It keeps them if frames still arrive or are lost only for an instant, if it touches only TCP, or
+ * if it leaves the network alone. If it stops a VM, that is downtime. */
+#define KEEPS_WAYS                                  false
+#define CUTS_OF_ROW(kind, targets, ways, cuts, ...) [kind] = (cuts),
 
 bool reachability_depends_on(enum fault_kind kind)
 {
-    switch (kind) {
-    /* These can stop all frames on a link, in a NIC, in a switch or between routers. */
-    case FAULT_DOWN:
-    case FAULT_FLAP:
-    case FAULT_LOSS:
-    case FAULT_BURSTS:
-    case FAULT_CORRUPT:
-    case FAULT_BLACK_HOLE:
-    case FAULT_PARTITION:
-    case FAULT_RING:
-    case FAULT_STALL:
-    case FAULT_HANG:
-    case FAULT_CRASH:
-    case FAULT_REBOOT:
-    /* These can send the frames for a VM to another place. */
-    case FAULT_CLAIMS:
-    case FAULT_STALE:
-    case FAULT_LOSE_ANNOUNCEMENTS:
-        return true;
-    /* With these, frames still arrive, or are lost only for an instant. */
-    case FAULT_DELAY:
-    case FAULT_RATE:
-    case FAULT_QUEUE:
-    case FAULT_DUPLICATE:
-    case FAULT_CORRUPT_REPAIRED:
-    case FAULT_REORDER:
-    case FAULT_JITTER:
-    case FAULT_RESET:
-    case FAULT_FORGET:
-    case FAULT_TABLE:
-    case FAULT_REPEAT_ANNOUNCEMENTS:
-    /* These touch only TCP. */
-    case FAULT_TCP_RESET:
-    case FAULT_TCP_BLIND_RESET:
-    case FAULT_TCP_HALF_OPEN:
-    case FAULT_TCP_REFUSE:
-    case FAULT_TCP_HANG:
-    case FAULT_TCP_DROP:
-    case FAULT_TCP_STALL:
-    /* These leave the network alone. If they stop a VM, that is downtime. */
-    case FAULT_FREEZE:
-    case FAULT_CLOCK_STEP:
-    case FAULT_CLOCK_OFFSET:
-    case FAULT_CLOCK_DRIFT:
-    case FAULT_CLOCK_STROBE:
-    case FAULT_STEAL:
-    case FAULT_SLOW:
-    case FAULT_DISK_LATENCY:
-    case FAULT_DISK_STALL:
-    case FAULT_DISK_THROTTLE:
-    case FAULT_READ_ERRORS:
-    case FAULT_WRITE_ERRORS:
-    case FAULT_FLUSH_ERRORS:
-    case FAULT_ROT:
-    case FAULT_TORN_WRITES:
-    case FAULT_PHANTOM_WRITES:
-    case FAULT_MISDIRECTED_WRITES:
-    case FAULT_STALE_READS:
-    case FAULT_LYING_FLUSHES:
-    case FAULT_BUSY:
-    case FAULT_TASK_SET_FULL:
-    case FAULT_LOST_REPLIES:
-    case FAULT_FAIL_OVER:
-    case FAULT_TARGET_RESET:
-    case FAULT_MEMORY_PRESSURE:
-    case FAULT_FAILED_ALLOCATIONS:
-    case FAULT_MEMORY_ERROR:
-    case FAULT_SERVICE_CRASH:
-    case FAULT_CALL_FAILS:
-    case FAULT_CALL_HANGS:
-    case FAULT_STORE_ERRORS:
-    case FAULT_STORE_FULL:
-    case FAULT_STORE_LATENCY:
-    case FAULT_DISK_DEAD:
-    case FAULT_KILL:
-    case FAULT_PAUSE:
-    case FAULT_CUT_OFF:
-    case FAULT_STUTTER:
-    case FAULT_DISK_FULL:
-    case FAULT_DAMAGE:
-    case FAULT_TRUNCATE:
-    case FAULT_WRITE_BACK:
-    case FAULT_PREEMPT:
-    case FAULT_WATCHDOG_FAILS:
-    case FAULT_FENCE_DELAY:
-    case FAULT_FENCE_FAILS:
-    case FAULT_FENCE_LIES:
-    case FAULT_KINDS:
-        break;
-    }
-    return false;
+    static const bool cuts[FAULT_KINDS] = {FAULT_KINDS_LIST(CUTS_OF_ROW)};
+    return kind < FAULT_KINDS && cuts[kind];
 }
 
 /* ---- cuts ---- */

@@ -16,8 +16,7 @@
 #include "records/fault_kinds.h"
 #include "sim/types.h"
 
-/* Returns whether a fault of this kind can cut a way. Its switch has no default, so a new kind does
- * not compile until it is listed there. */
+/* Returns whether a fault of this kind can cut a way. */
 bool reachability_depends_on(enum fault_kind kind);
 
 struct reachability_period {

@@ -16,7 +16,8 @@ enum fault_counter {
     COUNTS_CARRIERS, /* Teams and routers that watch the links. Lost frames are records. */
     COUNTS_MACHINES, /* Targets that have power. */
     COUNTS_SERVICES, /* Services that have processes. */
-    /* These count what the targets have handled while the fault lasted. */
+    /* These count what the targets have handled while the fault lasted. A delay counts
+     * frames too, because its hits lack the frames that arrive after its end. */
     COUNTS_FRAMES,
     COUNTS_DISK_REQUESTS,
     COUNTS_FAILED_ALLOCATIONS,
@@ -28,7 +29,7 @@ struct fault_meeting {
     const char *noun; /* It completes "the fault affected no". */
 };
 
-/* Its switch has no default, so a new kind does not compile until it is listed there. */
+/* Returns the column `meeting` of the kind's row. */
 struct fault_meeting fault_meeting_of(enum fault_kind kind);
 
 #endif

@@ -1,7 +1,7 @@
 /* language/timeline/fault_table.h - the kinds of faults: one row each.
  *
  * A fault of the timeline names its target (`link:` or `machine:`) and one or more kinds with a value each. To add a kind:
- * one word in enum fault_kind, one row in fault_table.c (the language, its schema and its reference follow from the row), and
+ * one row in records/fault_kinds.h (the language, its schema and its reference follow from the row), and
  * one case where the target applies it (testbed's fault driver).
  *
  *  F1. The value of a kind is an int64_t in the unit of its row; of a kind without a unit, and of one whose row is a map, it is 1.
@@ -48,11 +48,21 @@ enum fault_way {
     FAULT_OF_FENCING = 1 << 24, /* of the device by which fence agents switch a VM */
 };
 
+/* What a fault may do to a VM (checks/oracles/trackers/tolerable.h). Each effect includes those
+ * before it, and excuses more harm. A kind that acts only within a guest has EFFECT_DELAYS. */
+enum fault_effect { EFFECT_DELAYS, EFFECT_FAILS_REQUESTS, EFFECT_LOSES_MEMORY };
+
+/* What a fault can do to an order (checks/oracles/promises/stated_outcomes.c). Each value includes
+ * those before it. */
+enum fault_hindrance { HINDRANCE_NONE, HINDRANCE_DELAYS, HINDRANCE_INTERRUPTS };
+
 struct fault_row {
     const struct schema_key
         *key;         /* word, unit, range and meaning: its row in the scenario's schema */
     uint32_t targets; /* a set of enum fault_target */
     uint32_t ways;    /* a set of enum fault_way */
+    enum fault_effect effect;
+    enum fault_hindrance hindrance;
 };
 
 extern const struct fault_row fault_table[FAULT_KINDS];

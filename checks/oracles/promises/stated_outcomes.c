@@ -19,6 +19,7 @@
 #include "cluster/groups/groups_records.h"
 #include "language/rules/fault_rules.h"
 #include "language/timeline/action.h"
+#include "language/timeline/fault_table.h"
 #include "language/timeline/item.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
@@ -27,54 +28,26 @@
 #define BRIEF_FAULTS_NS   (SIM_S / 2)
 #define BRIEF_RECOVERY_NS (5 * SIM_S)
 
-/* What a fault can do to an order. Each value includes those before it. */
-enum hindrance { HARMLESS, DELAYS, INTERRUPTS };
-
 struct state {
     uint32_t first_addition; /* A timeline index; 0 if no item states an outcome. */
     sim_time *started_at;    /* For each item. */
     /* The worst of the added faults so far, and the sum of those that are not harmless. */
-    enum hindrance hindrance;
+    enum fault_hindrance hindrance;
     struct severity severity;
     bool has_diverged;
 };
 
-static enum hindrance hindrance_of_kind(enum fault_kind kind)
-{
-    switch (kind) {
-    case FAULT_DUPLICATE:
-    case FAULT_FORGET:
-    case FAULT_REPEAT_ANNOUNCEMENTS:
-    case FAULT_TCP_BLIND_RESET:
-    case FAULT_CLOCK_STEP:
-    case FAULT_CLOCK_OFFSET:
-    case FAULT_CLOCK_STROBE:
-        return HARMLESS;
-    case FAULT_DELAY:
-    case FAULT_JITTER:
-    case FAULT_REORDER:
-    case FAULT_SLOW:
-    case FAULT_STEAL:
-    case FAULT_DISK_LATENCY:
-    case FAULT_DISK_STALL:
-    case FAULT_STORE_LATENCY:
-    case FAULT_CALL_HANGS:
-        return DELAYS;
-    default:
-        return INTERRUPTS;
-    }
-}
-
 static void add_fault(const struct oracle_run *oracle, const struct scenario_item *item)
 {
     struct state *state = oracle->state;
-    enum hindrance worst = HARMLESS;
+    enum fault_hindrance worst = HINDRANCE_NONE;
     for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
-        if (item->action.fault.value[kind] != QUANTITY_ABSENT && hindrance_of_kind(kind) > worst) {
-            worst = hindrance_of_kind(kind);
+        if (item->action.fault.value[kind] != QUANTITY_ABSENT &&
+            fault_table[kind].hindrance > worst) {
+            worst = fault_table[kind].hindrance;
         }
     }
-    if (worst != HARMLESS) {
+    if (worst != HINDRANCE_NONE) {
         severity_add_fault(&state->severity, oracle->scenario, item);
     }
     /* An array or a switch that was off for an instant still has to start again. */
@@ -96,7 +69,7 @@ static bool has_recovered(const struct oracle_run *oracle, sim_time since)
     const struct state *state = oracle->state;
     const struct settling *settling = settling_of(oracle);
     const sim_time recovery_ns = are_faults_brief(state) ? BRIEF_RECOVERY_NS : IMPACT_GRACE_NS;
-    return state->hindrance == HARMLESS ||
+    return state->hindrance == HINDRANCE_NONE ||
            (settling_has_healed(settling) && settling->disturbed_at + recovery_ns < since);
 }
 
@@ -105,10 +78,10 @@ static bool may_be_hindered(const struct oracle_run *oracle, uint32_t index, uin
 {
     const struct state *state = oracle->state;
     const struct scenario_item *item = &oracle->scenario->timeline[index];
-    if (state->hindrance == HARMLESS) {
+    if (state->hindrance == HINDRANCE_NONE) {
         return false;
     }
-    if (state->hindrance == DELAYS && are_faults_brief(state) &&
+    if (state->hindrance == HINDRANCE_DELAYS && are_faults_brief(state) &&
         cause_rows[cause].class == CLASS_FAULT) {
         return false; /* H3 */
     }
@@ -128,7 +101,7 @@ static void take_start(void *context, const struct record *record)
     if (index < state->first_addition) {
         state->started_at[index] = record->time;
         /* An order that a fault has delayed may now meet this item. */
-        state->has_diverged = settling_of(oracle)->orders > 0 && state->hindrance != HARMLESS;
+        state->has_diverged = settling_of(oracle)->orders > 0 && state->hindrance != HINDRANCE_NONE;
     } else if (item->kind == SCENARIO_FAULT) {
         add_fault(oracle, item);
     } else {
@@ -158,7 +131,7 @@ static void take_end(void *context, const struct record *record)
     /* An order without a VM, such as a drain, may have chosen other nodes. */
     const bool has_same_effect = has_recovered(oracle, state->started_at[index]) ||
                                  (are_faults_brief(state) && item_named_vm(item) != SIM_NONE);
-    state->has_diverged = state->hindrance != HARMLESS && !(is_met && has_same_effect);
+    state->has_diverged = state->hindrance != HINDRANCE_NONE && !(is_met && has_same_effect);
 }
 
 /* Notes that an instance has begun or ended. If an order is in progress, take_end decides. */
@@ -166,14 +139,14 @@ static void take_instance(void *context, const struct record *record)
 {
     struct state *state = ((const struct oracle_run *)context)->state;
     (void)record;
-    state->has_diverged |= state->hindrance != HARMLESS && settling_of(context)->orders == 0;
+    state->has_diverged |= state->hindrance != HINDRANCE_NONE && settling_of(context)->orders == 0;
 }
 
 static void take_automatic_move(void *context, const struct record *record)
 {
     struct state *state = ((const struct oracle_run *)context)->state;
     (void)record;
-    state->has_diverged |= state->hindrance != HARMLESS;
+    state->has_diverged |= state->hindrance != HINDRANCE_NONE;
 }
 
 static void *open_state(struct oracle_run *oracle)

@@ -34,9 +34,6 @@
 /* A path timeout is long unless it fits into `disk-timeout` this many times. */
 #define PATH_ATTEMPTS_MIN 3
 
-/* What a fault may do to a VM. Each effect includes those before it. */
-enum effect { EFFECT_DELAYS, EFFECT_FAILS_REQUESTS, EFFECT_LOSES_MEMORY };
-
 static bool belongs_to_array(const struct scenario *scenario, struct scenario_part part)
 {
     part = part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine : part;
@@ -66,40 +63,21 @@ static bool is_network_call(enum call_name call)
            call_table[call].error == RT_UNREACHABLE;
 }
 
-/* Returns the worst effect that the fault kind `kind` of this item may have on a VM. */
-static enum effect worst_effect(const struct scenario *scenario, const struct scenario_item *item,
-                                enum fault_kind kind)
+/* Returns the worst effect that the fault kind `kind` of this item may have on a VM. That is
+ * the effect in its row, unless the item only interrupts a network or an array. */
+static enum fault_effect worst_effect(const struct scenario *scenario,
+                                      const struct scenario_item *item, enum fault_kind kind)
 {
     const struct scenario_fault *fault = &item->action.fault;
-    switch (kind) {
-    case FAULT_CRASH:
-    case FAULT_REBOOT:
-        return fault->target == SCENARIO_FAULT_SWITCH || concerns_only_arrays(scenario, fault)
-                   ? EFFECT_DELAYS
-                   : EFFECT_LOSES_MEMORY;
-    case FAULT_CORRUPT_REPAIRED:
-    case FAULT_MEMORY_ERROR:
-    case FAULT_SERVICE_CRASH:
-        return EFFECT_LOSES_MEMORY;
-    case FAULT_CALL_FAILS:
-        return fault->machine.kind != SCENARIO_VM &&
-                       is_network_call((enum call_name)item->call.name)
-                   ? EFFECT_DELAYS
-                   : EFFECT_FAILS_REQUESTS;
-    case FAULT_CLAIMS:
-    case FAULT_CLOCK_DRIFT:
-    case FAULT_READ_ERRORS:
-    case FAULT_WRITE_ERRORS:
-    case FAULT_FLUSH_ERRORS:
-    case FAULT_DISK_DEAD:
-    case FAULT_FAILED_ALLOCATIONS:
-    case FAULT_MEMORY_PRESSURE:
-    case FAULT_STORE_ERRORS:
-    case FAULT_STORE_FULL:
-        return EFFECT_FAILS_REQUESTS;
-    default:
-        return fault_kind_is(kind, FAULT_LIES) ? EFFECT_LOSES_MEMORY : EFFECT_DELAYS;
+    if ((kind == FAULT_CRASH || kind == FAULT_REBOOT) &&
+        (fault->target == SCENARIO_FAULT_SWITCH || concerns_only_arrays(scenario, fault))) {
+        return EFFECT_DELAYS;
     }
+    if (kind == FAULT_CALL_FAILS && fault->machine.kind != SCENARIO_VM &&
+        is_network_call((enum call_name)item->call.name)) {
+        return EFFECT_DELAYS;
+    }
+    return fault_table[kind].effect;
 }
 
 /* Returns how long the fault can delay a message or a request. Added latency counts too, because
@@ -127,9 +105,9 @@ void severity_add_fault(struct severity *severity, const struct scenario *scenar
 {
     const struct scenario_fault *fault = &item->action.fault;
     for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
-        enum effect effect = fault->value[kind] != QUANTITY_ABSENT
-                                 ? worst_effect(scenario, item, kind)
-                                 : EFFECT_DELAYS;
+        enum fault_effect effect = fault->value[kind] != QUANTITY_ABSENT
+                                       ? worst_effect(scenario, item, kind)
+                                       : EFFECT_DELAYS;
         severity->may_fail_requests |= effect >= EFFECT_FAILS_REQUESTS;
         severity->may_lose_memory |= effect >= EFFECT_LOSES_MEMORY;
     }
