@@ -271,49 +271,49 @@ static const struct difference {
                        "real storage stalls and recovers in other ways"},
 };
 
-#define MOVE_TIMES   "@(downtime|total-time|duration)"
-#define OUTAGE_TIMES "@(away*|longest-gap)"
-#define STALL_TIMES  "io.@(longest-stall|latency.*)"
-#define RECOVERY     "@(away*|state|group|longest-gap)"
+#define MOVE_PAUSES  MEASURE(LACK_RUNNING, GAUGE_MOVE_TIME)
+#define OUTAGE_TIMES MEASURE_OUTAGE(GAUGE_TIME)
+#define STALL_TIMES  (MEASURE(LACK_DISKS, GAUGE_TIME) | MEASURE(LACK_DISKS, GAUGE_LATENCY))
+#define RECOVERY     (OUTAGE_TIMES | MEASURE_OUTAGE(GAUGE_STATE) | MEASURE(LACK_DISKS, GAUGE_STATE))
 
 /* What the differences can make worse. With a factor, they bear only on a limit that the longer
  * times would break; where the error was not measured, the factor is 2. Without one, they bear on
  * any limit of these properties. The other differences give no caveat. */
 static const struct longer_times bearings[CIRCUMSTANCES] = {
-    [MET_PARTITION] = {"membership", 0, 0},
-    [MET_START_ON_LAST_OWNER] = {"@(node|owner)", 0, 0},
-    [MET_TEN_ROUNDS] = {"@(downtime|longest-pause)", 2, 0},
-    [MET_FAST_STREAM] = {MOVE_TIMES, 2, 0},
-    [MET_LIVE_MIGRATION] = {"@(downtime|longest-pause)", 2, 0},
-    [MET_RDMA] = {MOVE_TIMES, 3, 0},
-    [MET_REDIRECTION] = {"io.latency.!(max)", 2, 0},
-    [MET_STORAGE_LOST] = {RECOVERY, 0, 0},
-    [MET_NEW_COORDINATOR] = {"@(longest-takeover|" STALL_TIMES ")", 2, 0},
-    [MET_REPAIR] = {"repair.time", 0, 0},
-    [MET_MIRROR_RETURNS] = {"@(health|" RECOVERY ")", 0, 0},
-    [MET_CEPH_PATH] = {"io.@(latency.*|done|read|written)", 0, 0},
-    [MET_CEPH_STALL] = {STALL_TIMES, 1, 6 * SIM_S}, /* osd_heartbeat_interval */
-    [MET_CEPH_RECOVERY] = {"@(health|repair.time)", 0, 0},
-    [MET_CEPH_BLOCKED] = {"@(health|" STALL_TIMES ")", 0, 0},
-    [MET_CEPH_EMPTY_DISKS] = {"@(health|copies*|repair*|outcome|duration|" STALL_TIMES ")", 0, 0},
-    [MET_CEPH_COROSYNC] = {STALL_TIMES, 0, 0},
-    [MET_CEPH_RETURNS] = {STALL_TIMES, 2, 0}, /* docs/concepts/accuracy.md */
-    [MET_TAKEOVER] = {STALL_TIMES, 1, 20 * SIM_S},
-    [MET_ARRAY_WITHOUT_PATH] = {"@(io.pauses|io.failed|restarts|" RECOVERY ")", 0, 0},
-    [MET_ARRAY_HAND_OVER] = {STALL_TIMES, 1, 20 * SIM_S},
-    [MET_REPLICATING_HOST_SHUT_DOWN] = {"replica.@(age*|missed|health|lost*)", 0, 0},
-    [MET_HA_TIMERS] = {OUTAGE_TIMES, 1, 80 * SIM_S},
-    [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, 1, 120 * SIM_S},
-    [MET_HA_IDLE_WATCHDOG] = {"@(restarts|" RECOVERY ")", 0, 0},
-    [MET_HA_OVERFILL] = {"@(node|" RECOVERY ")", 0, 0},
-    [MET_INSTANT_RESET] = {OUTAGE_TIMES, 1, 240 * SIM_S},
-    [MET_BACKUP_LOCK] = {"@(outcome|failed)", 0, 0},
-    [MET_HA_STUCK_SHUTDOWN] = {"@(outcome|duration)", 0, 0},
-    [MET_HA_STORAGE_LOST] = {"@(node|io.failed|" RECOVERY ")", 0, 0},
-    [MET_HA_NO_NODE] = {RECOVERY, 0, 0},
-    [MET_HA_DEVICE] = {"@(node|" RECOVERY ")", 0, 0},
-    [MET_JOB_PLACEMENT] = {"@(node|duration|" RECOVERY ")", 0, 0},
-    [MET_HA_VOLUME] = {STALL_TIMES, 2, 0},
+    [MET_PARTITION] = {0, "membership", 0, 0},
+    [MET_START_ON_LAST_OWNER] = {0, "@(node|owner)", 0, 0},
+    [MET_TEN_ROUNDS] = {MOVE_PAUSES, "longest-pause", 2, 0},
+    [MET_FAST_STREAM] = {MOVE_PAUSES, "@(total-time|duration)", 2, 0},
+    [MET_LIVE_MIGRATION] = {MOVE_PAUSES, "longest-pause", 2, 0},
+    [MET_RDMA] = {MOVE_PAUSES, "@(total-time|duration)", 3, 0},
+    [MET_REDIRECTION] = {0, "io.latency.!(max)", 2, 0},
+    [MET_STORAGE_LOST] = {RECOVERY, NULL, 0, 0},
+    [MET_NEW_COORDINATOR] = {STALL_TIMES, NULL, 2, 0},
+    [MET_REPAIR] = {0, "repair.time", 0, 0},
+    [MET_MIRROR_RETURNS] = {RECOVERY, "health", 0, 0},
+    [MET_CEPH_PATH] = {0, "io.@(latency.*|done|read|written)", 0, 0},
+    [MET_CEPH_STALL] = {STALL_TIMES, NULL, 1, 6 * SIM_S}, /* osd_heartbeat_interval */
+    [MET_CEPH_RECOVERY] = {0, "@(health|repair.time)", 0, 0},
+    [MET_CEPH_BLOCKED] = {STALL_TIMES, "health", 0, 0},
+    [MET_CEPH_EMPTY_DISKS] = {STALL_TIMES, "@(health|copies*|repair*|outcome|duration)", 0, 0},
+    [MET_CEPH_COROSYNC] = {STALL_TIMES, NULL, 0, 0},
+    [MET_CEPH_RETURNS] = {STALL_TIMES, NULL, 2, 0}, /* docs/concepts/accuracy.md */
+    [MET_TAKEOVER] = {STALL_TIMES, NULL, 1, 20 * SIM_S},
+    [MET_ARRAY_WITHOUT_PATH] = {RECOVERY, "@(io.pauses|io.failed|restarts)", 0, 0},
+    [MET_ARRAY_HAND_OVER] = {STALL_TIMES, NULL, 1, 20 * SIM_S},
+    [MET_REPLICATING_HOST_SHUT_DOWN] = {0, "replica.@(age*|missed|health|lost*)", 0, 0},
+    [MET_HA_TIMERS] = {OUTAGE_TIMES, NULL, 1, 80 * SIM_S},
+    [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, NULL, 1, 120 * SIM_S},
+    [MET_HA_IDLE_WATCHDOG] = {RECOVERY, "restarts", 0, 0},
+    [MET_HA_OVERFILL] = {RECOVERY, "node", 0, 0},
+    [MET_INSTANT_RESET] = {OUTAGE_TIMES, NULL, 1, 240 * SIM_S},
+    [MET_BACKUP_LOCK] = {0, "@(outcome|failed)", 0, 0},
+    [MET_HA_STUCK_SHUTDOWN] = {0, "@(outcome|duration)", 0, 0},
+    [MET_HA_STORAGE_LOST] = {RECOVERY, "@(node|io.failed)", 0, 0},
+    [MET_HA_NO_NODE] = {RECOVERY, NULL, 0, 0},
+    [MET_HA_DEVICE] = {RECOVERY, "node", 0, 0},
+    [MET_JOB_PLACEMENT] = {RECOVERY, "@(node|duration)", 0, 0},
+    [MET_HA_VOLUME] = {STALL_TIMES, NULL, 2, 0},
 };
 
 static bool is_met(const struct circumstances *met, uint32_t row)
@@ -340,8 +340,8 @@ static bool bears_on_verdict(const struct run_result *result, const struct cover
     if (bearing.factor > 0) {
         return covers_are_tight(result->scenario, result->judge, bearing);
     }
-    for (uint32_t i = 0; bearing.properties != NULL && i < covers->count; i++) {
-        if (covers->items[i].limits && cover_is_about(&covers->items[i], bearing.properties)) {
+    for (uint32_t i = 0; i < covers->count; i++) {
+        if (covers->items[i].limits && longer_times_include(bearing, covers->items[i].property)) {
             return true;
         }
     }

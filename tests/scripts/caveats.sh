@@ -209,6 +209,7 @@ gives early-end "$move" 'db.node == hv2' "${rule[@]}" --set 'end={when: move.end
 proxmox=(--set clusters.prod.version=proxmox --set end.at=5min)
 gives difference/ha-timers "$crash" 'db.away < 4min' "${proxmox[@]}"
 gives '' "$crash" 'db.away < 10min' "${proxmox[@]}"
+gives difference/ha-timers "$crash" 'db.longest-pause < 4min' "${proxmox[@]}"
 
 # ---- the keys ----
 echo "{extends: world.yaml, timeline: [$loss], accept: [still-down/*1]}" >it.yaml

@@ -228,6 +228,13 @@ bool covers_expect(const struct covers *covers, struct scenario_part part, const
 
 /* ---- limits with little room ---- */
 
+bool longer_times_include(struct longer_times times, const struct property_row *property)
+{
+    return property_measures(property, times.measures) ||
+           (times.properties != NULL &&
+            fnmatch(times.properties, property->name, FNM_EXTMATCH) == 0);
+}
+
 struct stretch {
     const struct judge *judge;
     struct longer_times times;
@@ -239,7 +246,7 @@ static struct expression_value resolve_longer(void *context,
     const struct stretch *stretch = context;
     struct expression_value value = actual_value(stretch->judge, reference);
     if (value.known && value.number > 0 && value.number < FAR_GREATER &&
-        fnmatch(stretch->times.properties, reference->property->name, FNM_EXTMATCH) == 0) {
+        longer_times_include(stretch->times, reference->property)) {
         value.number = (value.number * stretch->times.factor) + stretch->times.added_ns;
     }
     return value;
@@ -249,7 +256,7 @@ bool covers_are_tight(const struct scenario *scenario, const struct judge *judge
                       struct longer_times times)
 {
     struct stretch longer = {judge, times};
-    struct stretch same = {judge, {.properties = ""}};
+    struct stretch same = {.judge = judge};
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct scenario_expect *expect = &scenario->expect[i];
         if (expect->holds != NULL &&

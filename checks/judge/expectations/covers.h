@@ -37,12 +37,16 @@ bool covers_have(const struct covers *covers, struct scenario_part part, const c
 /* Returns whether it has one that expects a harm (K1). */
 bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties);
 
-/* The times whose names match the extended glob `properties`, made longer. */
+/* Times that are made longer: those that measure one of `measures` (language/gauge.h), and those whose
+ * names match the extended glob `properties`, which may be NULL. */
 struct longer_times {
+    uint64_t measures;
     const char *properties;
     int64_t factor;
     sim_time added_ns;
 };
+/* Returns whether the property is one of the times. */
+bool longer_times_include(struct longer_times times, const struct property_row *property);
 /* Returns whether the longer times would break an expectation. A time of 0 remains 0. */
 bool covers_are_tight(const struct scenario *scenario, const struct judge *judge,
                       struct longer_times times);
