@@ -4,6 +4,7 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "base/text_ends.h"
+#include "language/property_table.h"
 #include "language/yaml/name_range.h"
 #include "report/report_docs.h"
 #include "sim/assert.h"
@@ -116,20 +117,31 @@ static bool exceeds_tolerance(const struct move *move, const struct tolerance *t
 
 /* ---- ranking ---- */
 
-/* Returns whether the metric measures something that the users of a cluster would notice. */
+/* Returns whether the users of a cluster would notice what the property measures. That is so for a
+ * lack, and for the result of an order or of a vote. */
+static bool is_noticed(const struct property_row *row)
+{
+    static const char *const properties[] = {"outcome", "failed", "total-time", "quorum",
+                                             "without-quorum"};
+    bool is = row->lack != LACK_NONE && row->gauge != GAUGE_EVENTS && row->gauge != GAUGE_LATENCY;
+    for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++) {
+        is |= strcmp(row->name, properties[i]) == 0;
+    }
+    return is;
+}
+
+/* Returns whether the metric ends with the name of such a property. A baseline does not say to which
+ * class its part belongs. */
 static bool is_outcome(const char *metric)
 {
-    static const char *const patterns[] = {
-        "*.away",           "*.away-total", "*.downtime*", "*.longest-*", "*.paused-for",
-        "*.without-quorum", "*.lost*",      "*-lost",      "*.missing",   "*.damaged",
-        "*.failed",         "*.total-time", "*.outcome",   "*.state",     "*.quorum",
-        "*.failovers",      "*.restarts",
-    };
     char base_name[NAME_BYTES];
     (void)split_unit(metric, base_name);
-    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
-        if (text_glob_matches(patterns[i], base_name)) {
-            return true;
+    for (const char *point = strchr(base_name, '.'); point != NULL;
+         point = strchr(point + 1, '.')) {
+        for (uint32_t i = 0; i < property_count(); i++) {
+            if (strcmp(property_at(i)->name, point + 1) == 0 && is_noticed(property_at(i))) {
+                return true;
+            }
         }
     }
     return false;
