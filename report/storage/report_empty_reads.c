@@ -40,7 +40,7 @@ bool empty_work_reads_nothing(const struct run_result *result, struct scenario_p
  * depends on that load, or nothing else happens. */
 static bool is_about_load(const struct run_result *result)
 {
-    static const char *const figures[] = {"io.latency*", "io.done", "io.read", "busy"};
+    static const char *const figures[] = {"io.latency*", "io.done", "io.read"};
     bool is_read = result->scenario->item_count == 0;
     for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
         is_read |= any_expectation_reads(result->scenario, ANY_PART, figures[i]);

@@ -12,6 +12,7 @@ check-paths:                                ## every file that the build optimis
 	@$(if $(STALE_PATHS),$(error no file matches $(STALE_PATHS)),:)
 check-tidy:                                 ## no stray files, and no forms of code that have a replacement
 	@scripts/check-tidy.py
+	@scripts/check-metric-names.py
 check-walls: all                            ## what node software calls and keeps, and what the program is linked with
 	@scripts/check-walls.sh $B
 FORMATTED = $(shell git ls-files --cached --others --exclude-standard '*.c' '*.h' ':!bench/peers')

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests that the tree has no stray file and no banned form, and scripts/check-tidy.py finds each
-# kind of both.
+# kind of both. Tests the same for names of metrics and scripts/check-metric-names.py.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 tree=$scratch/tree
@@ -57,3 +57,21 @@ expect_exit 1 "$PYTHON" scripts/check-tidy.py "$tree"
 for file in "${strays[@]}"; do
     expect_said "$file: a stray file"
 done
+
+# Each row has a line of code, and the part of it that matches no metric, if any.
+expect_exit 0 "$PYTHON" scripts/check-metric-names.py
+expect_silent
+tree=$scratch/names
+plant checks/a.h 'bool asks(int part, const char *properties); struct shared { int a; const char *property; };'
+while IFS='#' read -r code dead; do
+    plant report/a.c "$code"
+    expect_exit $((${#dead} > 0)) "$PYTHON" scripts/check-metric-names.py "$tree"
+    [[ -z $dead ]] || expect_said "report/a.c:2: \`$dead\` matches no metric"
+done <<'CASES'
+asks(find(a, "other"), "?(replica.)@(health|age*)"); /* asks(a, "gone") */#
+asks(a, is_short ? "away" : "absent");#absent
+asks(a, "io.@(failed|" "lost*|queue)");#queue
+static const struct { const char *word, *property; } rows[] = {{"a", "away"}, {"b", "aways"}};#aways
+static const struct shared rows[] = {[1] = {0, "ledger.lost*"}};#ledger.lost*
+static const char *const properties[] = {"lost", "found"};#found
+CASES
