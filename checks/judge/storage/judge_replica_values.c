@@ -52,7 +52,8 @@ const struct property_row judge_replica_rows[] = {
     {VM, "replica.age", IN_UNIT(QUANTITY_TIME, FINAL_STATE), MEASURES(LACK_DATA, GAUGE_STATE),
      UNTRUSTED(FIGURE_COPY), .peak = "replica.age.max", .grows = true, .id = AGE,
      .meaning =
-         "The age of the latest state that the replica has: what a failover would lose now."},
+         "The age of the latest state that the replica has. It also grows while the VM is down, "
+         "so a failover can lose less; `replica.lost` says how much."},
     {VM, "replica.age.max", IN_UNIT(QUANTITY_TIME, OPEN_OVERDUE), MEASURES(LACK_DATA, GAUGE_TIME),
      SCALED(FIGURE_COPY, SAMPLING_NONE, ESTIMATE_REPLICA_AGE), .peak = "replica.age.max",
      .id = AGE_MAX, .meaning = "The highest age so far."},
