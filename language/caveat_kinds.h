@@ -69,6 +69,7 @@
     ROW(CAVEAT_OTHER_CELLS, "other-cells", "none", "`orrery validate` tested one of several cells, or a run one value of `ranges` or one point of its sweep.") \
     ROW(CAVEAT_UNTRIED_FAULTS, "untried-faults", "a family of faults", "The search tried no fault of this family, although the world allows it.") \
     /* The model. */ \
+    ROW(CAVEAT_DOUBTFUL_ESTIMATE, "doubtful-estimate", "none", "In a run with a number for `scale`, an expectation held by a figure that is not trusted, or that is too close to its limit.") \
     ROW(CAVEAT_GUESS, "guess", "an entry of `assumptions`", "The scenario guesses something that bears on the run, and nobody has corrected or confirmed it.") \
     ROW(CAVEAT_DIFFERENCE, "difference", "a known difference", "The run met a known difference from the real product, which could break one of its expectations.") \
     /* The list ends here. */

@@ -6,6 +6,7 @@
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/oracles/oracles.h"
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/estimate_caveat.h"
 #include "language/files/boot_files.h"
 #include "language/files/image_store.h"
 #include "language/files/replay_files.h"
@@ -722,6 +723,14 @@ void run_judge_end(struct run *run)
     judge_finish(run->judge, now);
 }
 
+static void add_doubtful_estimate(struct run *run)
+{
+    if (run->result.verdict == RUN_PASS || caveats_decide(&run->result.results)) {
+        estimate_caveat_add(&run->result.results, run->judge);
+        run_result_conclude(&run->result);
+    }
+}
+
 static void add_early_end(struct run *run)
 {
     if (run->after_end.length > 0 &&
@@ -771,6 +780,7 @@ bool run_finish(struct run *run, char *why, size_t why_capacity)
     run_hash_text(&hash, run->result.hash_text);
     run_result_decide(&run->result);
     add_early_end(run);
+    add_doubtful_estimate(run);
     if (run->writer != NULL) {
         run_judgements_record(world, &run->result);
     }

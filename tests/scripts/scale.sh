@@ -43,6 +43,10 @@ judged() { # VERDICT WORDS EXPECTATION
 judged 0 '^running$' 'db.state == running'
 judged 0 '^running$' 'db.state == running or db.io.latency.p99 < 1s'
 judged 0 'not trusted' 'db.io.latency.p99 < 1s'
+grep -q 'no trusted figure of the estimate settles' "$scratch/run.json" || fail 'the mark gives no caveat'
+judged 4 'not trusted' 'db.io.latency.p99 < 1s' --strict
+judged 0 'not trusted' 'db.io.latency.p99 < 1s' --strict --set 'accept=[doubtful-estimate]'
+judged 0 '^running$' 'db.state == running' --strict
 judged 1 'not trusted' 'db.io.latency.p99 > 1s'
 judged 0 'never happened: not trusted' '{never: db.io.done > 12100}'
 judged 0 'not trusted' 'db.state == running' --set 'timeline=[{at: 1s, prefer: {vm: db, owners: [node3]}}]' # which the evidence lacks
