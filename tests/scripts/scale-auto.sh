@@ -63,6 +63,11 @@ decides 'db.state == running' db.state true
 decides 'rescue.downtime < 1h' rescue.downtime_ns true
 decides "rescue.downtime <= $(jq '.metrics["rescue.downtime_ns"]' exact.json)ns" rescue.downtime_ns false
 
+# A pause that has waited for time-outs of TCP proves no breach, because the exact run may lack them.
+expect_exit 4 "$orrery" run "$root/tests/data/scale/time-out-in-pause.yaml" --scale auto \
+    --set estimate-scale=32 --set exact-limit=0s
+expect_said 'too close to call'
+
 # A short run needs no estimate.
 sed -i '/^estimate-scale/d' asked.yaml
 expect_exit 0 "$orrery" run asked.yaml

@@ -21,6 +21,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "nic/net_records.h"
 #include "vm/vm_records.h"
 
 #include <string.h>
@@ -34,6 +35,7 @@ struct state {
     const char *irregularity; /* The first that a record has shown, or NULL. */
     bool had_busy_cores, had_moves;
     bool had_replica_copies; /* A first copy or a resynchronisation has begun on a network. */
+    sim_time *timeout_waits; /* For each VM, the result of judge_timeout_wait_ns. */
     struct judge_class found;
 };
 
@@ -120,6 +122,38 @@ static void take_runs(void *context, const struct record *record)
          vm->arrived_at == record->time &&
              !share_a_network(&scenario->nodes[vm->node], &scenario->nodes[vm->left_node]),
          "a VM moved across a line");
+}
+
+/* Notes a time-out of TCP for each VM that stands paused on its node. */
+static void take_timeout(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct judge *judge = state->judge;
+    const struct scenario_part part = judge_part_of(state->judge, record->origin);
+    if (scale_of(judge->scenario) == 1 || part.kind != SCENARIO_NODE) {
+        return;
+    }
+    for (uint32_t i = 0; i < judge->scenario->vm_count; i++) {
+        const struct judge_vm *vm = judge_vm(judge, i);
+        if (vm->node == part.index && vm->state == JUDGE_VM_PAUSED &&
+            vm->still_since != SIM_NEVER) {
+            state->timeout_waits[i] =
+                max_i64(state->timeout_waits[i], record->time - vm->still_since);
+        }
+    }
+}
+
+sim_time judge_timeout_wait_ns(const struct judge *judge, struct scenario_part part)
+{
+    const struct state *state = judge_facts(judge, &facts_class);
+    if (part.kind == SCENARIO_VM) {
+        return state->timeout_waits[part.index];
+    }
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < judge->scenario->vm_count; i++) {
+        longest = max_i64(longest, state->timeout_waits[i]);
+    }
+    return longest;
 }
 
 /* ---- what the finished run shows ---- */
@@ -305,10 +339,10 @@ const struct judge_class *judge_class(const struct judge *judge)
 
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
-    (void)scenario;
     struct state *state = arena_alloc(arena, sizeof *state);
     *state = (struct state){.judge = judge,
                             .found = {.name = CLASS_UNFINISHED, .why = "it has not ended"}};
+    state->timeout_waits = arena_alloc(arena, (scenario->vm_count + 1) * sizeof(sim_time));
     return state;
 }
 
@@ -319,6 +353,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(net_record_kinds[NET_TCP_TIMEOUT], take_timeout),
     {0},
 };
 static const struct property_row rows[] = {{0}};

@@ -29,6 +29,9 @@ struct judge_class {
 
 /* Returns the class of a scaled run, which is CLASS_UNFINISHED until the run is over. */
 const struct judge_class *judge_class(const struct judge *judge);
+/* Returns for how long a pause of the part may have waited for time-outs of TCP. Chance decides which
+ * frames are lost, so the exact run may lack that wait. For an item it is the longest of any VM. */
+sim_time judge_timeout_wait_ns(const struct judge *judge, struct scenario_part part);
 /* Returns whether a fault has begun so far. */
 bool judge_has_had_faults(const struct judge *judge);
 

@@ -135,8 +135,12 @@ struct judge_figure judge_figure(const struct judge *judge, struct scenario_part
         const int64_t step = figure.kind == ESTIMATE_REPLICA_AGE && part.kind == SCENARIO_VM
                                  ? judge->scenario->vms[part.index].replica.second.every_ns
                                  : judge_sharing_error_ns(judge, part, property);
-        figure.value.below = min_i64(margin_of(figure.bound, margins.below_percent) + step,
-                                     figure.value.number - least);
+        const bool has_pause =
+            figure.kind == ESTIMATE_PAUSE || property->sampling == SAMPLING_PING_GAP;
+        const sim_time chance_ns = has_pause ? judge_timeout_wait_ns(judge, part) : 0;
+        figure.value.below =
+            min_i64(margin_of(figure.bound, margins.below_percent) + step + chance_ns,
+                    figure.value.number - least);
         figure.value.above = margin_of(figure.bound, margins.above_percent) + step;
     }
     return figure;
