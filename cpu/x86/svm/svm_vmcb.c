@@ -182,17 +182,18 @@ static bool code_has(const struct vmcb_state *state, uint32_t attributes)
     return (svm_unpack_segment(&state->segments[X86_CS]).attributes & attributes) == attributes;
 }
 
+/* APM Vol. 2, 15.5, "Canonicalization and Consistency Checks". The check of CR3 names no mode. */
 static bool is_legal_state(const struct x86 *cpu, const struct vmcb_state *state)
 {
     const uint64_t efer_bits = x86_efer_bits(cpu) | X86_EFER_LMA | EFER_IGNORED;
     if (asks_for_long_mode(state) &&
-        (!can_have_long_mode(state) || state->cr3 >> GUEST_ADDRESS_BITS != 0 ||
-         code_has(state, X86_SEGMENT_LONG | X86_SEGMENT_BIG))) {
+        (!can_have_long_mode(state) || code_has(state, X86_SEGMENT_LONG | X86_SEGMENT_BIG))) {
         return false;
     }
     return (state->efer & X86_EFER_SVME) != 0 && (state->efer & ~efer_bits) == 0 &&
            (state->cr0 & (X86_CR0_CD | X86_CR0_NW)) != X86_CR0_NW &&
            (state->cr0 | state->dr6 | state->dr7) <= UINT32_MAX &&
+           state->cr3 >> GUEST_ADDRESS_BITS == 0 &&
            state->cr4 == x86_control_forced(cpu, 4, (uint32_t)state->cr4);
 }
 

@@ -300,6 +300,26 @@ static void leave_long_mode(struct hypervisor *h, uint32_t cr0, uint32_t cr4)
     long_machine_poke(&h->machine, 0x51000, 0x83);
 }
 
+Test(svm, high_bits_of_cr3_are_illegal_in_each_mode)
+{
+    const uint32_t paged = X86_CR0_PE | X86_CR0_PG;
+    const uint32_t modes[][2] = {
+        {0, 0}, {X86_CR0_PE, 0}, {paged, X86_CR4_PSE}, {paged, X86_CR4_PAE}};
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        struct hypervisor h;
+        OPEN(&h, halts);
+        leave_long_mode(&h, modes[i][0], modes[i][1]);
+        const struct vmcb legal = h.vmcb;
+        for (uint32_t bit = GUEST_ADDRESS_BITS; bit < 64; bit++) {
+            h.vmcb.state.cr3 |= BIT(bit);
+            cr_expect_eq(hypervisor_run(&h), -1, "mode %zu, bit %u", i, bit);
+            h.vmcb = legal;
+        }
+        cr_expect_eq(hypervisor_run(&h), 0x78, "mode %zu", i);
+        machine_close(&h.machine);
+    }
+}
+
 Test(svm, nested_tables_apply_in_each_mode)
 {
     const uint32_t paged = X86_CR0_PE | X86_CR0_PG;
