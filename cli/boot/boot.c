@@ -59,7 +59,10 @@ enum {
 
 struct boot_arguments {
     struct boot_options boot;
-    const char *image, *initrd, *symbols; /* files; of a program its name */
+    const char *image, *symbols; /* files; of a program its name */
+    const char *initrd_paths[BOOT_INITRDS_MAX];
+    struct boot_file initrds[BOOT_INITRDS_MAX];
+    uint32_t initrd_count;
     const char *disk_paths[BOARD_DISKS_MAX];
     uint32_t disk_count;
     bool given[OPTION_SYMBOLS + 1], has_folder;
@@ -80,13 +83,13 @@ static const struct argp_option options[] = {
     {"multiboot", OPTION_MULTIBOOT, "FILE", 0, "a Multiboot image", 0},
     {"rom", OPTION_ROM, "FILE", 0, "a ROM of up to 256 KiB, where the processor starts", 0},
     {"disk", OPTION_DISK, "FILE", 0,
-     "a raw disk, VHD or VHDX, which is not modified; the guest boots from it unless another image "
-     "is "
-     "given",
+     "a raw disk, VHD or VHDX, which is not modified; the guest boots from its first disk unless "
+     "another image is given",
      0},
     {"program", OPTION_PROGRAM, "NAME", 0,
      "a program that comes with Orrery: checker, dirtier, parallel, responder, watcher, work", 0},
-    {"initrd", OPTION_INITRD, "FILE", 0, "the kernel's initial RAM disk, or the image's module", 0},
+    {"initrd", OPTION_INITRD, "FILE", 0,
+     "the kernel's initial RAM disk, or the image's module; up to 8", 0},
     {"append", OPTION_APPEND, "TEXT", 0, "the command line", 0},
     {"symbols", OPTION_SYMBOLS, "FILE", 0,
      "symbols for crash reports: a System.map or an ELF file (default: the System.map beside the "
@@ -203,14 +206,20 @@ static error_t take_option(int key, const char *arg, struct argp_state *state)
         take_image(state, a, BOOT_ROM, arg);
         return 0;
     case OPTION_DISK:
-        a->disk_paths[0] = arg;
-        a->disk_count = 1;
+        if (a->disk_count == BOARD_DISKS_MAX) {
+            argp_error(state, "the VM has more than %u disks; run it in a scenario",
+                       BOARD_DISKS_MAX);
+        }
+        a->disk_paths[a->disk_count++] = arg;
         return 0;
     case OPTION_PROGRAM:
         take_program(state, a, arg);
         return 0;
     case OPTION_INITRD:
-        a->initrd = arg;
+        if (a->initrd_count == BOOT_INITRDS_MAX) {
+            argp_error(state, "--initrd %s: a guest can have %u", arg, BOOT_INITRDS_MAX);
+        }
+        a->initrd_paths[a->initrd_count++] = arg;
         return 0;
     case OPTION_APPEND:
         a->boot.command_line = arg;
@@ -268,13 +277,7 @@ static void take_from_folder(void *context, const char *name, const char *value)
         return;
     }
     a->given[key] = key == OPTION_CPU;
-    if (key != OPTION_DISK) {
-        take_option(key, value, state);
-    } else if (a->disk_count < BOARD_DISKS_MAX) {
-        a->disk_paths[a->disk_count++] = value;
-    } else {
-        argp_error(state, "the VM has more than %u disks; run it in a scenario", BOARD_DISKS_MAX);
-    }
+    take_option(key, value, state);
 }
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
@@ -358,6 +361,19 @@ static bool map_file(const char *path, struct boot_file *out)
         close(fd);
     }
     return is_open;
+}
+
+static bool map_initrds(struct boot_arguments *a)
+{
+    for (uint32_t i = 0; i < a->initrd_count; i++) {
+        if (!map_file(a->initrd_paths[i], &a->initrds[i])) {
+            return false;
+        }
+    }
+    a->boot.initrd = a->initrds[0];
+    a->boot.further_initrds = a->initrds + 1;
+    a->boot.further_initrd_count = a->initrd_count > 0 ? a->initrd_count - 1 : 0;
+    return true;
 }
 
 /* ---- the run ---------------------------------------------------------------------------------------------------------------------- */
@@ -665,9 +681,8 @@ int cmd_boot(int argc, char **argv)
     };
     arena_init(&a.arena);
     if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0 ||
-        (a.boot.image.bytes == NULL && !map_file(a.image, &a.boot.image)) ||
-        (a.initrd != NULL && !map_file(a.initrd, &a.boot.initrd)) || !choose_model(&a) ||
-        !map_symbols(&a)) {
+        (a.boot.image.bytes == NULL && !map_file(a.image, &a.boot.image)) || !map_initrds(&a) ||
+        !choose_model(&a) || !map_symbols(&a)) {
         arena_close(&a.arena);
         return COMMAND_WRONG_INPUT;
     }

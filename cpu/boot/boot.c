@@ -12,10 +12,10 @@
 #define ROM_FIRST 0xc0000u
 #define ROM_END   0x100000u
 
-#define FIRMWARE_RUNS_AT 0xe0000u /* BIOS_AT of guests/bios/bios.h */
-
-#define POINTER_AT         0xf0000u
-#define POINTER_IN_DATA_AT (BOOT_LOW_BYTES + 0x200u)
+#define BIOS_AREA_AT           0xe0000u
+#define POINTER_AT             0xf0000u
+#define POINTER_IN_FIRMWARE_AT 0xfffc0u /* guests/bios/bios.ld leaves it free */
+#define POINTER_IN_DATA_AT     (BOOT_LOW_BYTES + 0x200u)
 
 static uint32_t rom_at(const struct boot_options *options)
 {
@@ -27,12 +27,16 @@ static bool kernel_needs_firmware(const struct boot_options *options)
     return options->kind == BOOT_LINUX && boot_linux_needs_firmware(&options->image);
 }
 
+static bool starts_in_firmware(const struct boot_options *options)
+{
+    return kernel_needs_firmware(options) || options->image.bytes == boot_firmware().bytes;
+}
+
 bool boot_is_in_firmware(struct board *board, const struct boot_options *options)
 {
     struct x86_registers registers;
     x86_get_registers(board_processor(board), &registers);
-    return (kernel_needs_firmware(options) || options->image.bytes == boot_firmware().bytes) &&
-           registers.segments[X86_CS].base == FIRMWARE_RUNS_AT;
+    return starts_in_firmware(options) && registers.segments[X86_CS].base == BOOT_FIRMWARE_AT;
 }
 
 void boot_protect(struct board *board, const struct boot_options *options)
@@ -69,6 +73,17 @@ static bool boot_rom(struct board *board, const struct boot_options *options, ch
     return true;
 }
 
+uint32_t boot_initrds(const struct boot_options *options, struct boot_file out[BOOT_INITRDS_MAX])
+{
+    const uint32_t count = 1 + options->further_initrd_count;
+    SIM_ASSERT(count <= BOOT_INITRDS_MAX);
+    out[0] = options->initrd;
+    for (uint32_t i = 1; i < count; i++) {
+        out[i] = options->further_initrds[i - 1];
+    }
+    return count == 1 && out[0].length == 0 ? 0 : count;
+}
+
 bool boot_needs_64_bits(const struct boot_options *options)
 {
     return options->kind != BOOT_ROM &&
@@ -99,22 +114,27 @@ static bool load_image(struct board *board, const struct boot_options *options, 
            (!kernel_needs_firmware(options) || boot_rom(board, &firmware, why));
 }
 
-/* Software looks for their pointer in the BIOS's area, and in its extended data. A ROM that covers
- * their place has to bring its own. */
+/* Software looks for their pointer in the BIOS's extended data and from E0000h to FFFFFh (ACPI, "Finding the RSDP on IA-PC Systems"). A paravirtual dom0
+ * of Xen reaches only the second place. A ROM that covers the place of the tables has to bring its own. */
 static void leave_acpi_tables(struct board *board, const struct boot_options *options)
 {
     struct acpi_tables tables;
-    bool has_rom = options->kind == BOOT_ROM || kernel_needs_firmware(options);
     if (!board_acpi_tables(board, &tables) ||
         (options->kind == BOOT_ROM && rom_at(options) < ACPI_TABLES_AT + ACPI_TABLES_BYTES)) {
         return;
     }
-    bool written = guest_mmu_dma_write(board_memory(board), (struct gpa){ACPI_TABLES_AT},
-                                       tables.bytes, sizeof tables.bytes) &&
-                   guest_mmu_dma_write(board_memory(board),
-                                       (struct gpa){has_rom ? POINTER_IN_DATA_AT : POINTER_AT},
-                                       tables.pointer, sizeof tables.pointer);
-    SIM_ASSERT(written);
+    boot_write(board, ACPI_TABLES_AT, tables.bytes, sizeof tables.bytes);
+    if (options->kind != BOOT_ROM && !starts_in_firmware(options)) {
+        boot_write(board, POINTER_AT, tables.pointer, sizeof tables.pointer);
+        return;
+    }
+
+    boot_write(board, POINTER_IN_DATA_AT, tables.pointer, sizeof tables.pointer);
+    if (starts_in_firmware(options)) {
+        boot_write(board, POINTER_IN_FIRMWARE_AT, tables.pointer, sizeof tables.pointer);
+    } else if (rom_at(options) >= BIOS_AREA_AT + sizeof tables.pointer) {
+        boot_write(board, BIOS_AREA_AT, tables.pointer, sizeof tables.pointer);
+    }
 }
 
 void boot_write_smbios(struct board *board, const struct boot_options *options)
@@ -144,6 +164,15 @@ struct boot_file boot_program(const char *name)
         SIM_ASSERT(program->name != NULL);
     }
     return (struct boot_file){program->bytes, program->length};
+}
+
+bool boot_is_program(const struct boot_file *file)
+{
+    const struct guest_program *program = guest_programs;
+    while (program->name != NULL && program->bytes != file->bytes) {
+        program++;
+    }
+    return program->name != NULL;
 }
 
 struct boot_file boot_firmware(void)

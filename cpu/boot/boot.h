@@ -3,7 +3,8 @@
  *   Linux       a bzImage, entered by the 32-bit boot protocol (Documentation/arch/x86/boot.rst); an ELF vmlinux, entered at its own address with the same
  *               boot parameters, which saves its decompression; one for x86-64 in 64-bit mode. Both get a seed for their random numbers
  *               An image of protocol 2.00 to 2.09 (MEMDISK, iPXE) is entered in real mode, by the firmware
- *   Multiboot   version 1 (the Multiboot Specification 0.6.96), ELF or with its own addresses; one module. Arguments follow the word "kernel"
+ *   Multiboot   version 1 (the Multiboot Specification 0.6.96), ELF or with its own addresses. Arguments follow the word "kernel". An image that
+ *               returns to real mode can call the firmware
  *   ROM         an image of up to 256 KiB at the end of the first megabyte, read-only; the processor starts at its reset vector. The board shows it under
  *               4 GiB, too
  *
@@ -17,6 +18,7 @@
 #include "sim/pages/content_hash.h"
 
 #define BOOT_WHY_BYTES       160u
+#define BOOT_INITRDS_MAX     8u
 #define BOOT_READ_ONLY_DISKS BOARD_DISKS_MAX
 
 struct boot_file {
@@ -32,6 +34,9 @@ struct boot_options {
     struct boot_file image;
     struct boot_file
         initrd; /* Linux's initial RAM disk, or the module of a Multiboot image; length 0: none */
+    /* Further modules, or archives that Linux finds behind the first in one RAM disk. */
+    const struct boot_file *further_initrds;
+    uint32_t further_initrd_count;
     const char *command_line; /* NULL: empty */
     uint32_t rom_at;          /* 0: so that it ends at 1 MiB */
     /* Names for addresses (cpu/boot/symbols.h), which loading does not look at; length 0: those of the image. */

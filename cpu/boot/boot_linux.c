@@ -119,25 +119,38 @@ static bool add_vmlinux(struct boot_plan *plan, const struct boot_file *file,
     return !elf_is_64(file) || boot_plan_reserve_tables(plan);
 }
 
-/* As high as the kernel allows, so that it is out of the way of what is unpacked. */
-static bool add_ramdisk(struct boot_plan *plan, const struct boot_file *file,
+/* As high as the kernel allows, so that it is out of the way of what is unpacked. Several files follow each other, each at a multiple of four bytes, where
+ * Linux looks for the next archive. */
+static bool add_ramdisk(struct boot_plan *plan, const struct boot_options *options,
                         struct linux_image *image)
 {
-    if (file->length == 0) {
+    struct boot_file files[BOOT_INITRDS_MAX];
+    uint64_t rooms[BOOT_INITRDS_MAX], length = 0;
+    uint32_t count = boot_initrds(options, files);
+    for (uint32_t i = 0; i < count; i++) {
+        rooms[i] = i + 1 < count ? (files[i].length + 3) / 4 * 4 : files[i].length;
+        length += rooms[i];
+    }
+    if (length == 0) {
         return true;
     }
     uint64_t last = get_le32(image->parameters + RAMDISK_LAST);
     uint64_t top = last + 1 < plan->ram_bytes ? last + 1 : plan->ram_bytes;
-    uint64_t at = file->length < top ? (top - file->length) & ~(uint64_t)(MMU_PAGE_BYTES - 1) : 0;
+    uint64_t at = length < top ? (top - length) & ~(uint64_t)(MMU_PAGE_BYTES - 1) : 0;
     if (at < image->end) {
         at = (image->end + MMU_PAGE_BYTES - 1) & ~(uint64_t)(MMU_PAGE_BYTES - 1);
-        if (at + file->length <= plan->ram_bytes) {
+        if (at + length <= plan->ram_bytes) {
             return boot_refuse(plan->why, "the kernel cannot reach an initrd of this size");
         }
     }
     put_le32(image->parameters + RAMDISK, (uint32_t)at);
-    put_le32(image->parameters + RAMDISK_BYTES, (uint32_t)file->length);
-    return boot_plan_add(plan, "the initrd", at, file->bytes, file->length, file->length);
+    put_le32(image->parameters + RAMDISK_BYTES, (uint32_t)length);
+    for (uint32_t i = 0; i < count; at += rooms[i++]) {
+        if (!boot_plan_add(plan, "the initrd", at, files[i].bytes, files[i].length, rooms[i])) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool add_command_line(struct boot_plan *plan, const char *text, uint32_t at,
@@ -216,7 +229,7 @@ static bool load_for_firmware(struct board *board, struct boot_plan *plan,
     put_le32(image.parameters + COMMAND_LINE_BYTES, COMMAND_LINE_USUAL);
     if (!boot_plan_add(plan, "the kernel", is_high ? BOOT_HIGH : LOW_KERNEL_AT,
                        file->bytes + setup_bytes, length, length) ||
-        !add_ramdisk(plan, &options->initrd, &image) ||
+        !add_ramdisk(plan, options, &image) ||
         !add_command_line(plan, command_line, at + STACK_TOP, &image) ||
         !boot_plan_add(plan, "the kernel", at, setup, setup_bytes, setup_bytes) ||
         !boot_plan_add(plan, "the kernel", HANDOVER_AT, handover, sizeof handover,
@@ -254,7 +267,7 @@ bool boot_linux(struct board *board, const struct boot_options *options, char *w
     }
     if (!(boot_is_elf(&options->image) ? add_vmlinux(&plan, &options->image, &image)
                                        : add_bzimage(&plan, &options->image, &image)) ||
-        !add_ramdisk(&plan, &options->initrd, &image) ||
+        !add_ramdisk(&plan, options, &image) ||
         !boot_plan_reserve(&plan, PARAMETERS_BYTES + strlen(command_line) + 1, &at) ||
         !boot_plan_reserve_gdt(&plan) || !add_seed(&plan, board, &image) ||
         !add_command_line(&plan, command_line, at + PARAMETERS_BYTES, &image) ||

@@ -25,10 +25,12 @@ enum {
     MAP_ENTRY_BYTES = 24,
     MODULE_BYTES = 16,
     /* The map ends here. A fifth range takes the place of the fields for a frame buffer. */
-    MODULE_OFFSET = INFORMATION_BYTES + 4 * MAP_ENTRY_BYTES,
-    TEXT_OFFSET = MODULE_OFFSET + MODULE_BYTES,
+    MAP_END_OFFSET = INFORMATION_BYTES + 4 * MAP_ENTRY_BYTES,
+    EMPTY_TEXT_OFFSET = MAP_END_OFFSET,
+    TEXT_OFFSET = EMPTY_TEXT_OFFSET + 16,
     TEXT_BYTES = 4096 - TEXT_OFFSET,
     NAME_OFFSET = 4096,
+    MODULES_OFFSET = NAME_OFFSET + 16,
 };
 #define HAS_MEMORY       (1u << 0)
 #define HAS_COMMAND_LINE (1u << 2)
@@ -36,12 +38,13 @@ enum {
 #define HAS_MAP          (1u << 6)
 #define HAS_LOADER_NAME  (1u << 9)
 
-#define HANDLER_SEGMENT 0xf000u
-#define HANDLER_OFFSET  0xfea5u
+#define HANDLER_SEGMENT     0xf000u
+#define HANDLER_OFFSET      0xfea5u
+#define LATE_ENTRIES_OFFSET 0xff00u /* in the firmware: guests/bios/bios.ld */
 
 struct information {
     uint32_t at;
-    uint8_t bytes[NAME_OFFSET + sizeof LOADER_NAME];
+    uint8_t bytes[MODULES_OFFSET + BOOT_INITRDS_MAX * MODULE_BYTES];
 };
 
 /* NULL: there is none. */
@@ -94,6 +97,9 @@ static bool add_image(struct boot_plan *plan, const struct boot_file *file, uint
             return boot_refuse(plan->why,
                                "the image is for Multiboot 2; boot it from a disk with GRUB");
         }
+        if (file->length >= 2 && memcmp(file->bytes, "\x1f\x8b", 2) == 0) {
+            return boot_refuse(plan->why, "the image is compressed; unpack it with gunzip");
+        }
         return boot_refuse(plan->why, "the image has no Multiboot header");
     }
     uint32_t flags = get_le32(header + 4);
@@ -112,7 +118,7 @@ static bool add_image(struct boot_plan *plan, const struct boot_file *file, uint
 static void fill_map(const struct boot_plan *plan, struct information *information)
 {
     struct boot_range ranges[BOOT_RANGES];
-    uint32_t count = boot_plan_map(plan, ranges), offset = MODULE_OFFSET - count * MAP_ENTRY_BYTES;
+    uint32_t count = boot_plan_map(plan, ranges), offset = MAP_END_OFFSET - count * MAP_ENTRY_BYTES;
     put_le32(information->bytes + 4, BOOT_LOW_BYTES >> 10);
     put_le32(information->bytes + 8, (uint32_t)(ranges[BOOT_RANGE_EXTENDED].bytes >> 10));
     put_le32(information->bytes + 44, count * MAP_ENTRY_BYTES);
@@ -126,21 +132,29 @@ static void fill_map(const struct boot_plan *plan, struct information *informati
     }
 }
 
-static bool add_module(struct boot_plan *plan, const struct boot_file *module,
-                       struct information *information)
+/* A single module has the command line as its string. Several have empty strings, because Xen would pass the first one on to dom0. */
+static bool add_modules(struct boot_plan *plan, const struct boot_options *options,
+                        struct information *information)
 {
-    if (module->length == 0) {
+    struct boot_file modules[BOOT_INITRDS_MAX];
+    uint32_t count = boot_initrds(options, modules);
+    if (count == 0) {
         return true;
     }
-    uint64_t at = boot_plan_end(plan);
-    uint8_t *entry = information->bytes + MODULE_OFFSET;
-    put_le32(information->bytes + 20, 1);
-    put_le32(information->bytes + 24, information->at + MODULE_OFFSET);
-    put_le32(entry, (uint32_t)at);
-    put_le32(entry + 4, (uint32_t)(at + module->length));
-    put_le32(entry + 8, information->at + TEXT_OFFSET);
     put_le32(information->bytes, get_le32(information->bytes) | HAS_MODULES);
-    return boot_plan_add(plan, "the module", at, module->bytes, module->length, module->length);
+    put_le32(information->bytes + 20, count);
+    put_le32(information->bytes + 24, information->at + MODULES_OFFSET);
+    for (uint32_t i = 0; i < count; i++) {
+        uint64_t at = boot_plan_end(plan), length = modules[i].length;
+        uint8_t *entry = information->bytes + MODULES_OFFSET + i * MODULE_BYTES;
+        put_le32(entry, (uint32_t)at);
+        put_le32(entry + 4, (uint32_t)(at + length));
+        put_le32(entry + 8, information->at + (count == 1 ? TEXT_OFFSET : EMPTY_TEXT_OFFSET));
+        if (!boot_plan_add(plan, "the module", at, modules[i].bytes, length, length)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Kernels expect the name of their image before its arguments, as other loaders write it. */
@@ -175,6 +189,25 @@ static void leave_handlers(struct board *board)
     SIM_ASSERT(written);
 }
 
+/* Section 3.2 leaves the BIOS usable. The firmware has not run, so its vectors lead to entries that set it up at the first call (guests/bios/entry.s).
+ * Orrery's own programs never call it, and a migration would only have more pages to send. */
+static void leave_firmware(struct board *board, const struct boot_plan *plan,
+                           const struct boot_file *image)
+{
+    const struct boot_file firmware = boot_firmware();
+    if (boot_is_program(image) || plan->ram_bytes < BOOT_HIGH ||
+        !boot_plan_is_free(plan, BOOT_FIRMWARE_AT, firmware.length)) {
+        return;
+    }
+    boot_write(board, BOOT_FIRMWARE_AT, firmware.bytes, firmware.length);
+    for (const uint8_t *entry = firmware.bytes + LATE_ENTRIES_OFFSET; get_le16(entry) != 0;
+         entry += 4) {
+        uint8_t pointer[4];
+        put_le32(pointer, BOOT_FIRMWARE_AT << 12 | get_le16(entry + 2));
+        boot_write(board, get_le16(entry) * sizeof pointer, pointer, sizeof pointer);
+    }
+}
+
 bool boot_multiboot(struct board *board, const struct boot_options *options, char *why)
 {
     struct boot_plan plan;
@@ -185,7 +218,7 @@ bool boot_multiboot(struct board *board, const struct boot_options *options, cha
     if (!add_image(&plan, &options->image, &entry) ||
         !boot_plan_reserve(&plan, sizeof information.bytes, &information.at) ||
         !boot_plan_reserve(&plan, STACK_BYTES, &stack_at) || !boot_plan_reserve_gdt(&plan) ||
-        !add_module(&plan, &options->initrd, &information) ||
+        !add_modules(&plan, options, &information) ||
         !add_command_line(&plan, options->command_line != NULL ? options->command_line : "",
                           &information) ||
         !boot_plan_add(&plan, "the image", information.at, information.bytes,
@@ -198,6 +231,7 @@ bool boot_multiboot(struct board *board, const struct boot_options *options, cha
     if (board_has_acpi(board)) {
         leave_handlers(board);
     }
+    leave_firmware(board, &plan, &options->image);
     boot_enter(&plan, board, entry,
                (const uint32_t[8]){[X86_EAX] = LOADER_MAGIC,
                                    [X86_EBX] = information.at,

@@ -66,7 +66,7 @@ uint64_t boot_plan_end(const struct boot_plan *plan)
     return (end + MMU_PAGE_BYTES - 1) & ~(uint64_t)(MMU_PAGE_BYTES - 1);
 }
 
-static bool is_free(const struct boot_plan *plan, uint64_t at, uint64_t length)
+bool boot_plan_is_free(const struct boot_plan *plan, uint64_t at, uint64_t length)
 {
     bool taken = false;
     for (const struct boot_piece *piece = plan->pieces; piece < plan->pieces + plan->piece_count;
@@ -84,7 +84,8 @@ bool boot_plan_reserve(struct boot_plan *plan, uint64_t length, uint32_t *at)
 {
     SIM_ASSERT(plan->reserved_count < BOOT_RESERVED);
     uint64_t place = *at;
-    for (uint64_t page = MMU_PAGE_BYTES; !is_free(plan, place, length); page += MMU_PAGE_BYTES) {
+    for (uint64_t page = MMU_PAGE_BYTES; !boot_plan_is_free(plan, place, length);
+         page += MMU_PAGE_BYTES) {
         place = page + length <= BOOT_LOW_BYTES ? page : boot_plan_end(plan);
     }
     if (place + length > plan->ram_bytes) {
@@ -95,7 +96,7 @@ bool boot_plan_reserve(struct boot_plan *plan, uint64_t length, uint32_t *at)
     return true;
 }
 
-static void write_bytes(struct board *board, uint64_t at, const void *bytes, uint64_t length)
+void boot_write(struct board *board, uint64_t at, const void *bytes, uint64_t length)
 {
     bool written = guest_mmu_dma_write(board_memory(board), (struct gpa){at}, bytes, length);
     SIM_ASSERT(written);
@@ -106,10 +107,10 @@ void boot_plan_write(const struct boot_plan *plan, struct board *board)
     static const uint8_t zeros[MMU_PAGE_BYTES];
     for (uint32_t i = 0; i < plan->piece_count; i++) {
         const struct boot_piece *piece = &plan->pieces[i];
-        write_bytes(board, piece->at, piece->bytes, piece->length);
+        boot_write(board, piece->at, piece->bytes, piece->length);
         for (uint64_t at = piece->length; at < piece->memory_length; at += sizeof zeros) {
             uint64_t rest = piece->memory_length - at;
-            write_bytes(board, piece->at + at, zeros, rest < sizeof zeros ? rest : sizeof zeros);
+            boot_write(board, piece->at + at, zeros, rest < sizeof zeros ? rest : sizeof zeros);
         }
     }
 }
@@ -239,7 +240,7 @@ static void leave_tables(struct board *board, uint32_t at)
     for (uint32_t i = 0; i < DIRECTORIES * MMU_LARGE_PAGES; i++) {
         put_le64(tables + 2 * MMU_PAGE_BYTES + 8 * i, i * MMU_LARGE_BYTES | LARGE_ENTRY);
     }
-    write_bytes(board, at, tables, sizeof tables);
+    boot_write(board, at, tables, sizeof tables);
 }
 
 static void leave_bios_data(struct board *board)
@@ -247,9 +248,9 @@ static void leave_bios_data(struct board *board)
     static const uint8_t segment[2] = {BOOT_LOW_BYTES >> 4 & 0xff, BOOT_LOW_BYTES >> 12};
     static const uint8_t low_kib[2] = {BOOT_LOW_BYTES >> 10 & 0xff, BOOT_LOW_BYTES >> 18};
     static const uint8_t serial_ports[4] = {0xf8, 3, 0xf8, 2};
-    write_bytes(board, BIOS_SERIAL_PORTS_AT, serial_ports, sizeof serial_ports);
-    write_bytes(board, BIOS_DATA_SEGMENT_AT, segment, sizeof segment);
-    write_bytes(board, BIOS_LOW_KIB_AT, low_kib, sizeof low_kib);
+    boot_write(board, BIOS_SERIAL_PORTS_AT, serial_ports, sizeof serial_ports);
+    boot_write(board, BIOS_DATA_SEGMENT_AT, segment, sizeof segment);
+    boot_write(board, BIOS_LOW_KIB_AT, low_kib, sizeof low_kib);
 }
 
 void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
@@ -266,7 +267,7 @@ void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
     }
     leave_bios_data(board);
     boot_plan_write(plan, board);
-    write_bytes(board, plan->gdt_at, bytes, sizeof bytes);
+    boot_write(board, plan->gdt_at, bytes, sizeof bytes);
     x86_reset(board_processor(board));
     x86_get_registers(board_processor(board), &registers);
     for (uint32_t i = 0; i < 8; i++) {

@@ -8,10 +8,11 @@
 
 #include "cpu/boot/boot.h"
 
-#define BOOT_PIECES    40u
-#define BOOT_RESERVED  4u
-#define BOOT_LOW_BYTES 0x9fc00u /* of the first 640 KiB, what the BIOS leaves */
-#define BOOT_HIGH      0x100000u
+#define BOOT_PIECES      40u
+#define BOOT_RESERVED    4u
+#define BOOT_LOW_BYTES   0x9fc00u /* of the first 640 KiB, what the BIOS leaves */
+#define BOOT_HIGH        0x100000u
+#define BOOT_FIRMWARE_AT 0xe0000u /* where it runs: BIOS_AT of guests/bios/bios.h */
 
 struct boot_plan {
     uint64_t ram_bytes;  /* below the devices */
@@ -36,9 +37,13 @@ SIM_CHECKED bool boot_plan_add(struct boot_plan *plan, const char *what, uint64_
                                const uint8_t *bytes, uint64_t length, uint64_t memory_length);
 /* Finds free memory: at `*at` if nothing is there, else at the lowest free page below 640 KiB, else behind all. */
 SIM_CHECKED bool boot_plan_reserve(struct boot_plan *plan, uint64_t length, uint32_t *at);
+/* Whether nothing has been added or reserved there. */
+bool boot_plan_is_free(const struct boot_plan *plan, uint64_t at, uint64_t length);
 /* Behind the last piece so far, at a page. */
 uint64_t boot_plan_end(const struct boot_plan *plan);
 void boot_plan_write(const struct boot_plan *plan, struct board *board);
+/* Writes to memory that has to exist. */
+void boot_write(struct board *board, uint64_t at, const void *bytes, uint64_t length);
 /* Says why, and returns false. */
 SIM_CHECKED bool boot_refuse(char *why, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -67,6 +72,11 @@ SIM_CHECKED bool boot_plan_reserve_tables(struct boot_plan *plan);
 void boot_enter(const struct boot_plan *plan, struct board *board, uint32_t eip,
                 const uint32_t general[8]);
 
+/* The initrds of the options, which are the modules of a Multiboot image. Returns how many there are. */
+uint32_t boot_initrds(const struct boot_options *options, struct boot_file out[BOOT_INITRDS_MAX]);
+
+/* Whether it is one of cpu/boot/guest_programs.h. */
+bool boot_is_program(const struct boot_file *file);
 bool boot_is_multiboot(const struct boot_file *file);
 /* A kernel of a boot protocol before 2.10. boot_linux leaves it in memory for the firmware. */
 bool boot_linux_needs_firmware(const struct boot_file *file);

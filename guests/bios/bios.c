@@ -390,11 +390,16 @@ static void set_data(void)
     far_put(BIOS_DATA, 0x84, &last_row, 1);
 }
 
+void bios_open(void)
+{
+    console_open();
+    disk_open();
+    set_data();
+}
+
 void bios_begin(void)
 {
     set_vectors();
     set_chips();
-    console_open();
-    disk_open();
-    set_data();
+    bios_open();
 }

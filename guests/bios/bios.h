@@ -99,6 +99,8 @@ void bios_flatten_fs(void);
 
 /* ---- called by entry.s ---- */
 void bios_begin(void);
+/* The part of bios_begin that the services need. After the boot of a Multiboot image it runs alone, at the first call. */
+void bios_open(void);
 /* True: to be called again after the next interrupt (F1). */
 bool bios_service(void);
 

@@ -39,8 +39,17 @@ begin:
     calll bios_begin
     int $0x19
 
-# Every vector leads to one of these; the table is for bios_begin.
+# Every vector leads to one of these; the table is for bios_begin. A loader that starts a kernel
+# without running the firmware takes its vectors from the table in the section .late instead.
+    .macro LATE number, entry
+    .section .late, "a"
+    .word \number, 3f
+    .text
+3:  call open_once
+    jmp \entry
+    .endm
     .macro SERVICE number
+    LATE \number, 2f
     .section .rodata
     .word \number, 2f
     .text
@@ -63,8 +72,39 @@ bios_entries:
     .word 0x08, timer
     .word 0x15, system
     .word 0, 0
+    LATE 0x15, system
+    .section .late
+    .word 0x08, timer
+    .word 0x1c, bios_nothing
+    .word 0, 0
 
     .text
+# Runs bios_open at the first call through the table in .late, and keeps all registers but the flags.
+open_once:
+    btsw $0, %cs:is_open
+    jc 1f
+    movl %esp, %cs:caller + ESP
+    movw %ss, %cs:caller + SS
+    pushw %cs
+    popw %ss
+    movl $stack_top, %esp
+    pushal
+    pushw %ds
+    pushw %es
+    pushl %fs
+    movw %ss, %ax
+    movw %ax, %ds
+    movw %ax, %es
+    cld
+    calll bios_open
+    popl %fs
+    popw %es
+    popw %ds
+    popal
+    movw %cs:caller + SS, %ss
+    movl %cs:caller + ESP, %esp
+1:  ret
+
 service:
     popw %cs:caller + INTERRUPT
     popw %cs:caller + IP
@@ -197,6 +237,8 @@ bios_nothing:
 timer_eax:
     .skip 4
 timer_ds:
+    .skip 2
+is_open:
     .skip 2
 again:
     .skip 1

@@ -6,6 +6,7 @@ cd "$scratch" || exit 1
 head -c 2000 /dev/zero >zeros
 : >empty
 mkdir folder
+gzip -k zeros
 
 while IFS='|' read -r arguments said; do
     # shellcheck disable=SC2086 # several words
@@ -22,6 +23,10 @@ zeros|'zeros': is it a --kernel, a --multiboot image, a --rom or a --disk?
 --kernel zeros|zeros: the kernel is neither a bzImage nor an ELF file
 --multiboot zeros|zeros: the image has no Multiboot header
 --multiboot zeros --initrd never|never: No such file or directory
+--multiboot zeros --initrd never --initrd zeros|never: No such file or directory
+--multiboot zeros -i 1 -i 2 -i 3 -i 4 -i 5 -i 6 -i 7 -i 8 -i 9|--initrd 9: a guest can have 8
+--multiboot zeros.gz|zeros.gz: the image is compressed; unpack it with gunzip
+--disk never --disk zeros|never: No such file or directory
 --kernel zeros --rom zeros|one image at a time; zeros is a second
 --program worc|there is no program 'worc'; did you mean 'work'?
 --program work --cpu intel/pentium4|there is no processor 'intel/pentium4'; did you mean

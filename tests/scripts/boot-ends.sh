@@ -30,6 +30,11 @@ done <<'PLACES'
 0x100 0x9f000
 PLACES
 
+# Each --initrd is a module.
+assemble modules 0x100000 <<<'mov 20(%ebx), %al; out %al, $0xf4'
+expect_exit 1 "$orrery" boot --multiboot modules --initrd image --initrd modules --initrd image
+expect_said 'the guest wrote 3 to port 0xF4'
+
 ask='mov $0x80000000, %eax; cpuid'
 assemble cpuid 0x100000 <<<"$ask; hlt"
 assemble efer 0x100000 <<<'mov $0xc0000080, %ecx; rdmsr'

@@ -219,6 +219,43 @@ Test(boot, multiboot_elf_gets_memory_map_and_module)
     close(&f);
 }
 
+Test(boot, several_initrds_all_arrive)
+{
+    static const uint8_t first[5] = {1, 1, 1, 1, 1}, last[4] = {2, 2, 2, 2};
+    const struct boot_file further[] = {{NULL, 0}, {last, sizeof last}};
+    for (int is_linux = 0; is_linux < 2; is_linux++) {
+        struct fixture f;
+        make(&f, 32 * MIB);
+        if (is_linux) {
+            put_bzimage(&f);
+        } else {
+            put_elf(&f, 0x400000, 0x400000, 0x400004);
+            put_multiboot(f.image + 0x100, 3);
+        }
+        f.options.initrd = (struct boot_file){first, sizeof first};
+        f.options.further_initrds = further;
+        f.options.further_initrd_count = 2;
+        cr_assert(boot_load(f.board, &f.options, f.why), "%s", f.why);
+        uint32_t at = (uint32_t)registers_of(&f).general[is_linux ? X86_ESI : X86_EBX];
+        if (is_linux) {
+            uint32_t ramdisk = peek(&f, at + 0x218);
+            cr_expect_eq(peek(&f, at + 0x21c), 12);
+            cr_expect_eq(peek(&f, ramdisk + 4), 1);
+            cr_expect_eq(peek(&f, ramdisk + 8), 0x02020202);
+        } else {
+            uint32_t table = peek(&f, at + 24);
+            cr_expect_eq(peek(&f, at + 20), 3);
+            cr_expect_eq(peek(&f, peek(&f, table)), 0x01010101);
+            cr_expect_eq(peek(&f, table + 16), peek(&f, table + 20), "an empty module");
+            cr_expect_eq(peek(&f, table + 32), 0x403000);
+            cr_expect_eq(peek(&f, table + 36), 0x403004);
+            cr_expect_eq(peek(&f, 0x403000), 0x02020202);
+            cr_expect_eq(peek(&f, peek(&f, table + 8)) & 0xff, 0, "an empty string");
+        }
+        close(&f);
+    }
+}
+
 Test(boot, multiboot_addresses_go_before_the_file_s_kind)
 {
     struct fixture f;

@@ -1,6 +1,8 @@
 /* Tests ACPI's tables and sleep states, and the ports that test images query. */
 #include "rig.h"
 
+#include "cpu/boot/boot.h"
+
 #include <criterion/criterion.h>
 #include <string.h>
 
@@ -28,11 +30,11 @@ static bool is_table(struct rig *rig, uint32_t address, const char *signature)
     return is_sound(rig, address, signature, rig_load(rig, address + 4));
 }
 
-/* Finds an ACPI table as an operating system does, through the root pointer in the extended BIOS
- * data area or the BIOS area. Returns the table's address, or 0 if it is missing. */
+/* Finds an ACPI table as an operating system does, through the root pointer in the BIOS area,
+ * which is the only place that a paravirtual dom0 of Xen can read. Returns the table's address, or 0 if it is missing. */
 static uint32_t find_table(struct rig *rig, const char *signature)
 {
-    for (uint32_t at = 0x9fc00; at < 0x100000; at = at + 16 == 0xa0000 ? 0xe0000 : at + 16) {
+    for (uint32_t at = 0xe0000; at < 0x100000; at += 16) {
         if (!is_sound(rig, at, "RSD PTR ", 20)) {
             continue;
         }
@@ -82,6 +84,19 @@ Test(acpi, tables_name_the_processors_with_and_without_firmware)
         }
         rig_close(&rig);
     }
+}
+
+Test(acpi, a_small_rom_has_the_root_pointer_in_both_places)
+{
+    static const uint8_t rom[4096];
+    const struct boot_options options = {.kind = BOOT_ROM, .image = {rom, sizeof rom}};
+    char why[BOOT_WHY_BYTES];
+    struct rig rig;
+    rig_open(&rig, (struct rig_options){.kind = BOARD_ACPI, .processors = 2});
+    cr_assert(boot_load(rig.board, &options, why), "%s", why);
+    cr_expect_eq(count_processors(&rig), 2);
+    cr_expect(is_sound(&rig, 0x9fe00, "RSD PTR ", 20));
+    rig_close(&rig);
 }
 
 Test(acpi, the_clock_wakes_a_suspended_board_at_its_waking_vector)

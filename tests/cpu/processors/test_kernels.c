@@ -77,6 +77,34 @@ Test(kernels, the_timer_wakes_a_kernel_that_has_returned_to_real_mode)
     rig_close(&rig);
 }
 
+Test(kernels, a_kernel_that_has_returned_to_real_mode_can_call_the_firmware)
+{
+    /* clang-format off */
+    static const struct {
+        const char *name, *code;
+        size_t bytes;
+        uint8_t al;
+    } rows[] = {
+        {"INT 12h: low memory",         CODE("\xcd\x12"),                                     639 & 0xff},
+        {"INT 11h: equipment",          CODE("\xcd\x11"),                                     0x22},
+        {"INT 10h: video mode",         CODE("\xb4\x0f\xcd\x10"),                             3},
+        {"INT 15h: is A20 open?",       CODE("\xb8\x02\x24\xcd\x15"),                         1},
+        {"the first call keeps BL",     CODE("\xb3\x5a\xcd\x12\x88\xd8"),                     0x5a},
+        {"only the first call sets up", CODE("\xcd\x12\xc6\x06\x13\x04\x09\xcd\x12"),         9},
+    };
+    /* clang-format on */
+    for (size_t i = 0; i < 2 * sizeof rows / sizeof *rows; i++) {
+        struct rig rig;
+        rig_open(&rig, (struct rig_options){.kind = i % 2 == 0 ? BOARD_LEGACY : BOARD_ACPI,
+                                            .processors = 1});
+        boot_code(&rig, rows[i / 2].code, rows[i / 2].bytes);
+        go_on_in_real_mode(&rig);
+        cr_expect_eq(rig_run(&rig, 20 * SIM_MS), BOARD_OFF, "%s", rows[i / 2].name);
+        cr_expect_eq(rig.exit_value, rows[i / 2].al, "%s", rows[i / 2].name);
+        rig_close(&rig);
+    }
+}
+
 /* On a real board the first NMI is being handled when the others arrive, and only one of the
  * others stays pending. */
 Test(kernels, two_nmis_outlast_the_wait_for_a_turn)
