@@ -4,8 +4,11 @@
  * that comes from an earlier moment, from another place, or from nowhere is found within a sweep.
  *
  * Arguments: pages=1024, sweeps=0 (0: for ever), pause=0 (timer ticks of 10 ms between sweeps). Prints "sweep N" after each that was right. The first wrong
- * page ends the guest: "page P: expected HEX, found HEX", exit 1. */
-#include "guests/guest.h"
+ * page ends the guest: "page P: expected HEX, found HEX", exit 1.
+ *
+ * With mixed=1 it runs the workload of checker/mixed.c instead, which is made for testing live migration. `pages` of its pages then hold data at a time, and
+ * there is no `pause`. */
+#include "guests/checker/checker.h"
 
 #define WORDS 1024u /* of a page */
 
@@ -20,17 +23,9 @@ static void check(const uint32_t *words, uint32_t sweep, uint32_t page)
 {
     for (uint32_t i = 0; i < WORDS; i++) {
         uint32_t wanted = expected(sweep, page, i);
-        if (words[i] == wanted) {
-            continue;
+        if (words[i] != wanted) {
+            checker_fail(page, wanted, words[i]);
         }
-        guest_text("page ");
-        guest_number(page);
-        guest_text(": expected ");
-        guest_hex(wanted);
-        guest_text(", found ");
-        guest_hex(words[i]);
-        guest_text("\n");
-        guest_exit(1);
     }
 }
 
@@ -38,12 +33,17 @@ void guest_main(void)
 {
     uint32_t pages = guest_argument("pages", 1024), sweeps = guest_argument("sweeps", 0);
     uint32_t pause = guest_argument("pause", 0);
+    if (guest_argument("mixed", 0) != 0) {
+        checker_run_mixed(pages, sweeps);
+        return;
+    }
     if (pages > guest_free_pages()) {
         guest_line("not enough memory for pages:", pages);
         return;
     }
     guest_timer(100);
-    for (uint32_t sweep = 0; sweep <= sweeps || sweeps == 0; sweep++) {
+    for (uint32_t sweep = 0; sweep <= sweeps || sweeps == 0; sweep = checker_step() + 1) {
+        checker_set_step(sweep);
         for (uint32_t page = 0; page < pages; page++) {
             uint32_t *words = (uint32_t *)(uintptr_t)(guest_free() + page * GUEST_PAGE_BYTES);
             if (sweep > 0) {

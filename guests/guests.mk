@@ -17,6 +17,7 @@ $(GUEST_WORK)/%: guests/%.c $(GUEST_PARTS) guests/guest.ld $(wildcard guests/*.h
 	@mkdir -p $(@D)
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
+$(GUEST_WORK)/checker: $(wildcard guests/checker/*)
 $(GUEST_WORK)/responder: $(wildcard guests/responder/*)
 # What `orrery bench cpu-*` runs is a ROM of 64 KiB, and compiled as it is elsewhere: its speed is compared.
 SPEED_FLAGS := -m32 -march=i386 -mtune=generic -O2 -Wall -I. -ffreestanding -nostdlib -static -no-pie -fno-pic -fno-stack-protector \

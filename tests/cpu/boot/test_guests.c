@@ -160,6 +160,62 @@ Test(guests, checker_finds_no_stale_page_after_moves_and_one_that_is_planted)
     end(&guest);
 }
 
+/* Runs the guest for a while, and then gives a range of pages their earlier content back. */
+static void lose_writes(struct guest *guest, uint32_t first_page, uint32_t page_count,
+                        sim_time for_ns)
+{
+    const struct gpa at = {(uint64_t)first_page * MMU_PAGE_BYTES};
+    const size_t bytes = (size_t)page_count * MMU_PAGE_BYTES;
+    uint8_t *earlier = malloc(bytes);
+    cr_assert(guest_mmu_dma_read(board_memory(guest->board), at, earlier, bytes));
+    run(guest, board_now(guest->board) + for_ns, 0);
+    cr_assert_not(guest->ended, "%s", guest->text);
+    cr_assert(guest_mmu_dma_write(board_memory(guest->board), at, earlier, bytes));
+    free(earlier);
+    run(guest, board_now(guest->board) + SECOND, 0);
+}
+
+Test(guests, checker_notices_that_all_memory_has_gone_back_in_time)
+{
+    static const char *const workloads[] = {"pages=8 pause=20", "mixed=1 pages=64"};
+    for (uint32_t i = 0; i < 8; i++) {
+        struct guest guest;
+        begin(&guest, "checker", workloads[i > 0]);
+        run(&guest, 300 * SIM_MS, 0);
+        lose_writes(&guest, 0, RAM_PAGES, (i > 0 ? 20 : 250) * SIM_MS + i * 1300 * SIM_US);
+        cr_expect_eq(guest.result, 1, "row %u: %s", i, guest.text);
+        cr_expect_neq(strstr(guest.text, ": expected "), NULL, "row %u: %s", i, guest.text);
+        end(&guest);
+    }
+}
+
+Test(guests, mixed_checker_survives_moves_and_names_a_lost_page)
+{
+    struct guest guest;
+    begin(&guest, "checker", "mixed=1 pages=8 sweeps=2");
+    run(&guest, 2 * SECOND, 97 * SIM_MS);
+    cr_assert_str_eq(guest.text, "sweep 1\nsweep 2\ndone\n");
+    end(&guest);
+
+    /* Each of the last four pages changes in its own way within an odd number of steps. */
+    for (uint32_t page = RAM_PAGES - 4; page < RAM_PAGES; page++) {
+        char wanted[32];
+        snprintf(wanted, sizeof wanted, "page %u: expected ", page);
+        begin(&guest, "checker", "mixed=1 pages=8");
+        run(&guest, 300 * SIM_MS, 0);
+        lose_writes(&guest, page, 1, 30 * SIM_MS);
+        cr_expect_neq(strstr(guest.text, wanted), NULL, "%s: %s", wanted, guest.text);
+        end(&guest);
+    }
+
+    /* The pages in the middle are written seldom. */
+    begin(&guest, "checker", "mixed=1 pages=8");
+    run(&guest, 300 * SIM_MS, 0);
+    lose_writes(&guest, 1000, 1000, 300 * SIM_MS);
+    cr_expect_neq(strstr(guest.text, "page 1"), NULL, "%s", guest.text);
+    end(&guest);
+}
+
 Test(guests, dirtier_keeps_its_rate_through_its_own_tables)
 {
     struct guest guest;
