@@ -31,15 +31,14 @@ done
 
 echo 'defining the guest'
 ssh host1 virsh -q define /dev/stdin <<END
-<domain type="qemu">
+<domain type="kvm">
   <name>guest</name>
   <memory unit="MiB">5</memory>
   <os>
     <type arch="x86_64" machine="pc">hvm</type>
-    <kernel>/dirtier</kernel>
-    <cmdline>pages=256 rate=300 seconds=5</cmdline>
+    <kernel>/checker</kernel>
+    <cmdline>mixed=1 pages=256</cmdline>
   </os>
-  <features><tcg><tb-cache unit="MiB">8</tb-cache></tcg></features>
   <devices>
     <serial type="file"><source path="/run/guest.log"/></serial>
     <controller type="usb" model="none"/>

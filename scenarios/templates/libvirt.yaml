@@ -18,7 +18,9 @@ images:
   host:
     debian: [systemd-sysv, dbus, udev, openssh-server, libvirt-daemon-system, libvirt-clients, qemu-system-x86, nfs-kernel-server]
     modules: [nfsv4, nfsd]
-    files: [{program: dirtier, to: /dirtier}]   # The guest, which writes to its memory for five seconds.
+    files:
+      - {program: checker, to: /checker}   # The guest, which keeps writing and checking its memory.
+      - {from: libvirt-check-guest.sh, to: /libvirt-check-guest.sh}
 prepare: {from: filer, script: libvirt-set-up.sh}
 resources:
   guest: {domain: guest, survives: 2min}   # It never runs twice, and is lost only with its host.
@@ -39,9 +41,10 @@ vms:
     disks: [1GiB]
     guest:
       image: host
+      kvm: true                         # The host has /dev/kvm, even if your machine has none.
       services:
         libvirtd: {unit: libvirtd, ready: virsh -q list}
-      healthy: virsh -q list && ls /var/lib/libvirt/images
+      healthy: virsh -q list && ls /var/lib/libvirt/images && sh /libvirt-check-guest.sh
 timeline:
   - when: each(host*.ready)
     exec:

@@ -14,6 +14,7 @@ that has restarted has no guest. The settings are environment variables, which d
 import ctypes
 import json
 import os
+import re
 import select
 import signal
 import socket
@@ -31,6 +32,7 @@ TRUST_COMPLETED = json.loads(os.getenv("TRUST_COMPLETED", "false"))
 STALL_S = float(os.getenv("STALL_SECONDS", "2"))
 LIMIT_S = float(os.getenv("LIMIT_SECONDS", "60"))
 ALIVE = os.getenv("ALIVE", "")
+COUNTER = os.getenv("COUNTER", "")
 FORBIDDEN = [rule.split(" => ") for name, rule in os.environ.items() if name.startswith("NEVER")]
 
 MANAGER_PORT, MIGRATION_PORT = 7000, 4444
@@ -104,6 +106,7 @@ class Qemu:
         self.complaint = ""  # Its last error or line of output.
         self.answers: dict[int, dict] = {}
         self.commands = self.signs_of_life = 0
+        self.first_count = self.last_count = -1  # The numbers of COUNTER in its output; -1 before the first.
         self.runs = self.has_run = self.has_ended = self.is_killed = False
         self.is_receiving = "-incoming" in options  # Such a QEMU exits if its migration fails.
         self.monitor, its_monitor = socket.socketpair()
@@ -189,6 +192,10 @@ class Qemu:
         print(line)
         self.complaint = line
         self.signs_of_life += ALIVE in line
+        if COUNTER and (count := re.search(COUNTER, line)):
+            self.last_count = int(count[1])
+            if self.first_count < 0:
+                self.first_count = self.last_count
         for rule in FORBIDDEN:
             if rule[0] in line:
                 check(False, rule[-1], line)
@@ -231,7 +238,7 @@ class Migration:
 
     def call(self, verb: str, seconds: float = LIMIT_S) -> str:
         """Repeats a request until the destination's manager answers. Returns the answer, or "silent"."""
-        request = f"{verb} {self.port} {os.urandom(8).hex()}"
+        request = f"{verb} {self.port} {self.qemu.last_count} {os.urandom(8).hex()}"
         answers: dict[str, str] = {}
         readers[self.peer] = lambda: answers.update(json.loads(self.peer.recv(512)))
         while seconds > 0 and request not in answers:
@@ -416,7 +423,7 @@ class Host:
         self.qemu.require("migrate-incoming", {"uri": f"tcp:0.0.0.0:{MIGRATION_PORT}"})
         return "listening"
 
-    def serve(self, verb: str, port: str) -> str:
+    def serve(self, verb: str, port: str, source_count: str) -> str:
         """Carries out a request of the source's manager, and returns the state of this side.
 
         It is "absent" after a restart, "failed" if QEMU has ended, and "running" if the guest runs before all of it has "arrived".
@@ -433,6 +440,9 @@ class Host:
             qemu.wait(lambda: qemu.runs or qemu.status != "completed", LOCAL_S)
         elif verb == "verify":  # The second line follows a whole sweep at this host.
             check(qemu.shows_life(2), "the guest goes on at the destination after a migration", qemu.status)
+            if qemu.first_count >= 0:
+                check(qemu.first_count > int(source_count), "the guest counts on from where it was at the source",
+                      f"{source_count} at the source, then {qemu.first_count}")
         elif verb == "discard" and not qemu.has_run:
             qemu.kill()
         elif verb == "recover":
@@ -472,7 +482,7 @@ class Host:
         data, sender = self.requests.recvfrom(512)
         request = data.decode()
         if request not in self.answers:
-            self.answers[request] = self.serve(*request.split()[:2])
+            self.answers[request] = self.serve(*request.split()[:3])
         self.requests.sendto(json.dumps({request: self.answers[request]}).encode(), sender)
 
     def on_order(self) -> None:

@@ -36,12 +36,13 @@ vms:
           run: >
             exec python3 -S /qemu-manager.py
             qemu-system-x86_64 -accel kvm -nodefaults -display none -no-reboot
-            -m 4104k -kernel /checker -append "pages=64 pause=20" -serial stdio
+            -m 4104k -kernel /checker -append "mixed=1 pages=64" -serial stdio
           ready: netstat -ltn | grep -q :7000
           env:
             CAPABILITIES: $mode
             PARAMETERS: '{"downtime-limit": 30}'
             ALIVE: sweep
+            COUNTER: sweep ([0-9]+)
             NEVER_STALE: ", found => the guest's memory is intact"
         # A job runs only once, so a host that reboots does not start a second guest.
         boot:

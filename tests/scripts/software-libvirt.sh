@@ -18,6 +18,26 @@ expect_exit 5 "$orrery" run "$both" --cell disk=shareable
 expect_said one-holder
 expect_exit 0 "$orrery" run "$both" --cell disk=exclusive --set 'expect=[move.status == 1, guest.holder == host2]'
 
+# The guest names a page if KVM's log of dirty pages is empty.
+expect_exit 0 gcc -shared -fPIC -O1 -o loses-writes.so "$root/tests/data/software/loses-writes.c"
+cat >planted.yaml <<'END'
+extends: libvirt.yaml
+vary: {bug: [none, empty-log]}
+images:
+  host:
+    files:
+      - {program: checker, to: /checker}
+      - {from: libvirt-check-guest.sh, to: /libvirt-check-guest.sh}
+      - {from: loses-writes.so, to: /loses-writes.so}
+      - {to: /etc/ld.so.preload, text: /loses-writes.so}
+vms:
+  host1..host2: {guest: {services: {libvirtd: {setup: echo $bug >/run/bug}}}}
+END
+build_images planted.yaml
+expect_exit 0 "$orrery" run planted.yaml --cell disk=exclusive,bug=none --set 'expect=[guest.holder == host2]'
+expect_exit 5 "$orrery" run planted.yaml --cell disk=exclusive,bug=empty-log
+grep -qE 'FAILED +.* is intact +"page [0-9]+: expected ' out || fail "no page is named: $(<out)"
+
 # A QEMU that no longer answers has not survived, unless it goes on in time.
 cat >hangs.yaml <<'END'
 extends: libvirt.yaml

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The template `qemu` migrates in each mode, and one set of faults tells each of QEMU's known bugs from its control.
+# The template `qemu` migrates in each mode, and its guest names a page that a planted bug has lost.
+# One set of faults tells each of QEMU's known bugs from its control.
 # The guest that runs twice is the subject of tutorial-qemu.sh.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
@@ -18,6 +19,39 @@ build_images qemu.yaml
 expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
     guest.migration.outcome == succeeded, guest.migration.rounds > 1, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
 
+# loses-writes.c plants all bugs but one in QEMU, and omit-flush.py plants `no-flush` in KVM.
+expect_exit 0 gcc -shared -fPIC -O1 -o loses-writes.so "$root/tests/data/software/loses-writes.c"
+cp "$root/tests/data/software/omit-flush.py" .
+cat >planted.yaml <<'END'
+extends: qemu.yaml
+vary: {bug: [none, empty-log, no-flush, last-word, zero-page, last-log, last-round, ring-entry]}
+images:
+  host:
+    files:
+      - {from: qemu-manager.py, to: /qemu-manager.py}
+      - {program: checker, to: /checker}
+      - {from: loses-writes.so, to: /loses-writes.so}
+      - {from: omit-flush.py, to: /omit-flush.py}
+vms:
+  host1..host2:
+    guest:
+      services:
+        qemu:
+          env: {LD_PRELOAD: /loses-writes.so}
+          setup: |
+            echo $bug >/run/bug
+            [ $bug = no-flush ] || exit 0
+            cd /lib/modules/*/kernel/arch/x86/kvm && python3 -S /omit-flush.py kvm.ko /run/kvm.ko &&
+                rmmod kvm_amd kvm && insmod /run/kvm.ko && insmod kvm-amd.ko
+END
+build_images planted.yaml
+expect_lost_page() { # FILE BUG SEED
+    expect_exit 5 "$orrery" run "$1" --cell "mode=pre-copy,bug=$2" --seed "$3"
+    grep -qE 'FAILED +.*memory is intact +"page [0-9]+: expected ' out || fail "$*: no page is named: $(<out)"
+}
+expect_lost_page planted.yaml empty-log 1
+expect_lost_page planted.yaml zero-page 1
+
 # Another hypervisor reports its own migration, and loses writes without its final round.
 own=$root/scenarios/software/own-hypervisor.yaml
 build_images "$own"
@@ -25,7 +59,29 @@ expect_exit 0 "$orrery" run "$own" --cell final=true --set 'expect=[guest.holder
 expect_exit 5 "$orrery" run "$own" --cell final=false
 expect_said 'memory is intact'
 
-is_long 'the other modes, and the known bugs in a second image' || exit 0
+is_long 'the other planted bugs and modes, and the known bugs in a second image' || exit 0
+sed 's/-accel kvm/&,dirty-ring-size=1024/' qemu.yaml >qemu-ring.yaml
+sed 's/^extends: qemu/&-ring/' planted.yaml >ring.yaml
+for seed in 1 2 3; do
+    for bug in empty-log no-flush last-word zero-page last-log last-round; do
+        expect_lost_page planted.yaml $bug $seed
+    done
+    expect_lost_page ring.yaml ring-entry $seed
+    for file in planted.yaml ring.yaml; do
+        expect_exit 0 "$orrery" run $file --cell mode=pre-copy,bug=none --seed $seed --set 'expect=[guest.holder == host2]'
+    done
+done
+
+# The guest of earlier templates also notices the empty log.
+sed 's/mixed=1 pages=64/pages=64 pause=20/' qemu.yaml >qemu-plain.yaml
+sed 's/^extends: qemu/&-plain/' planted.yaml >plain.yaml
+expect_lost_page plain.yaml empty-log 1
+
+# The manager fails a guest whose number does not rise. Here it reads only the first digit, which is 1 from sweep 10 to 19.
+sed 's/COUNTER: .*/COUNTER: sweep ([0-9])/; s/{when: each(host\*.ready),/& delay: 2s,/' qemu.yaml >counter.yaml
+expect_exit 5 "$orrery" run counter.yaml --cell mode=pre-copy
+expect_said '1 at the source, then 1'
+
 build_images "$root/scenarios/software/qemu-order.yaml"
 expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
 
