@@ -30,6 +30,10 @@ static void check_cluster(struct scenario *scenario, uint32_t index,
         if (!calendar_parse_schedule(job->schedule_text, &job->schedule)) {
             diagnostics_error(diagnostics, loader_place(job->source, "schedule"),
                               "'schedule' needs a form such as '22:00' or 'mon..fri 2,21:30'");
+        } else if (job->schedule.is_utc) {
+            diagnostics_error(diagnostics, loader_place(job->source, "schedule"),
+                              "a scenario has no time zones; give 'schedule' in the time of the "
+                              "window, without 'UTC'");
         }
         if (job->node != SIM_NONE && scenario->nodes[job->node].cluster != index) {
             diagnostics_error(diagnostics, loader_place(job->source, "node"),

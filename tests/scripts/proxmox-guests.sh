@@ -26,7 +26,7 @@ put corosync.conf 'nodelist { # SECRET' 'node {\nname: a\nnodeid: 1 # SECRET\nri
     'node {\nring0_addr: b\nnodeid: 2\n}' 'node {\nname: c\nnodeid: 3\n}' '}'
 put datacenter.cfg 'migration: network=192.0.2.128/26'
 put storage.cfg 'nfs: nas' '\tserver 192.0.2.70' '\tcontent images' '\tcontent iso' '' 'drbd: linstor' '' 'nfs: old' '\tdisable'
-put jobs.cfg 'vzdump: one' '\tschedule tue 22:00' '\tall 1' '\texclude 101' '\tcomment SECRET' '' 'vzdump: 5f1c:2' '\tschedule daily' '\tenabled 0' '\tall 1'
+put jobs.cfg 'vzdump: one' '\tschedule tue 22:00 UTC' '\tall 1' '\texclude 101' '\tcomment SECRET' '' 'vzdump: 5f1c:2' '\tschedule daily' '\tenabled 0' '\tall 1'
 put nodes/a/qemu-server/100.conf 'name: db' 'memory: 64' 'onboot: 1' 'scsi0: volume=nas:100/d.raw,size=1G' 'net0: virtio,bridge=vmbr0'
 put nodes/a/lxc/101.conf 'hostname: dns' 'memory: 2048' 'onboot: 1' 'rootfs: nas:101/d.raw,size=1G'
 node='"type": "node", "status": "online", "maxmem": 1073741824, "mem": 209715200'
@@ -39,6 +39,7 @@ END
 import 0
 has site-imported.yaml 'used-memory: 50MiB' 'used-memory: 30MiB' 'reserve: 120MiB' 'overcommit: true' 'boot-time: 3min' 'migration: restart' \
     'bulk-migrate: true' 'migration: none migration-networks: [migration]' "schedule: 'tue 22:00' time-per-vm: 2min vms: [db] networks:"
+has site-imported.yaml 'the time zone UTC of the backup job in line 1'
 ! grep -qi vhd site-imported.yaml || fail "a disk of Proxmox VE is a VHD"
 printf '%s\n' 'extends: site-imported.yaml' 'name: Ash & Co' "window-start: '22:00'" "window-date: '2027-03-09'" >site.yaml
 for question in drain host-dies; do
@@ -129,6 +130,9 @@ done <<'CASES'
 1|wed..mon 21:59
 1|*-10 21:59
 1|monthly
+0|2000..2199-*-* 21:59/0
+1|2091-03-09 21:59
+2|21:59 UTC
 2|24:00
 2|*/0
 2|mon..

@@ -68,6 +68,9 @@ done <<'END'
 72h mon..fri 22:00
 168h sun 01:00
 24h daily
+24h daily UTC
+168h 2100-1-1 02:00 UTC
+24h *-*-* 02:00 UTC
 855min 8..17:0/15
 END
 expect_said 'gaps of 15 to 855 min'
@@ -80,7 +83,7 @@ gives 'rate: 10500kB/s' 'target b\n\trate 10.5'
 expect_exit 0 "$orrery" run site.yaml --set 'timeline=[{at: 5s, drain: a}]' --set 'end={at: 1min}' \
     --set 'expect=[db.node == b and db.restarts == 0]'
 
-for line in 'schedule */' 'schedule 25:00' 'schedule often' 'rate fast'; do
+for line in 'schedule */' 'schedule 25:00' 'schedule often' 'schedule UTC' 'rate fast'; do
     import 2 "target b\n\t$line"
     expect_said 'replication.cfg:4'
 done

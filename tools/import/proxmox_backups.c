@@ -65,6 +65,13 @@ static void read_job(struct proxmox *pve, const struct inventory_section *sectio
 
     inventory_append(inventory, &pve->cluster->backups, job);
     inventory_note(inventory, cluster, TOPIC_BACKUP_TIME, "time-per-vm of its backup jobs");
+    if (schedule.is_utc) {
+        job->schedule = arena_copy(&inventory->arena, job->schedule, schedule.length);
+        inventory_note(inventory, cluster, TOPIC_BACKUP_JOBS,
+                       "the time zone UTC of the backup job in line %u of jobs.cfg; its times "
+                       "count as local here",
+                       section->line);
+    }
     if (mode != NULL && strcmp(mode, "snapshot") != 0) {
         inventory_note(inventory, cluster, TOPIC_BACKUP_JOBS,
                        "that a backup job stops or suspends its guests; they run on here");

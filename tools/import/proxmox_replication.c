@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/import/calendar_event.h"
+#include "base/calendar.h"
 #include "tools/import/proxmox_parts.h"
 
 #define USUAL_SCHEDULE "*/15"
@@ -58,7 +58,10 @@ static struct inventory_replication *read_job(struct proxmox *pve,
     if (proxmox_text_get(section, "target") == NULL) {
         proxmox_text_refuse(inventory, section, "target", "needs a node");
     }
-    if (!calendar_event_gaps(schedule != NULL ? schedule : USUAL_SCHEDULE, &job->gaps)) {
+    struct calendar_schedule parsed;
+    if (calendar_parse_schedule(schedule != NULL ? schedule : USUAL_SCHEDULE, &parsed)) {
+        job->gaps = calendar_measure_gaps(&parsed);
+    } else {
         proxmox_text_refuse(inventory, section, "schedule", "needs a calendar event such as */15");
     }
 
