@@ -37,6 +37,17 @@ for line in 1 2 3 4 5 6 7 8 10; do
 done
 ! grep -q 'quiet.ps1:9: ' out.xml || fail "a parameter that Windows lacks too counts as a need"
 
+# Each file that is not UTF-8 is named. Bytes of Windows-1252 in its code make the verdict unknown.
+printf '# Pr\xfcfung\n. $PSScriptRoot/part.ps1\nImport-Module $PSScriptRoot/tools.psm1\nGet-Office\n& $PSScriptRoot/wide.ps1\n' >ansi.ps1
+printf '\nGet-VM \x96Name web1\n' >part.ps1
+printf 'function Get-Office { "B\xfcro" }\n' >tools.psm1
+printf '\xff\xfe"\0\xfc\0"\0' >wide.ps1
+expect_exit 4 "$orrery" script c.yaml ansi.ps1 --json out.json
+expect_said 'the encoding of ansi.ps1 is not UTF-8, which affects only its comments'
+expect_said 'part.ps1:2: its encoding is not UTF-8'
+expect_said 'tools.psm1:1: its encoding is not UTF-8'
+! grep -q wide.ps1 out.json || fail "a script in UTF-16 counts as misread"
+
 echo 'Get-Date -Format HH:mm; throw "the check has failed"' >throws.ps1
 expect_exit 1 "$orrery" script c.yaml throws.ps1 --start 90min --junit out.xml
 expect_said '23:30'

@@ -43,7 +43,8 @@ public static class Needs
     /// Returns whether a statement on the call stack contains this text.
     public static bool IsWritten(string text) => Runspace.DefaultRunspace.Debugger.GetCallStack().Any(frame => frame.Position.Text.Contains(text));
 
-    internal static string Plain(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '\ufffd' : c));
+    /// Replaces the characters of utf8_is_control (base/utf8.h).
+    internal static string Plain(string text) => Regex.Replace(text, @"[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]", "\ufffd");
 
     static void Write(string kind, string text)
     {

@@ -43,10 +43,12 @@ function Watch-Lookup([Management.Automation.CommandInvocationIntrinsics] $Invok
         if ($command -and $command.Name -in 'Write-Host', 'Read-Host', 'Write-Warning', 'Write-Error') {
             Sync-Output
         } elseif ($command -is [Management.Automation.ExternalScriptInfo]) {
+            [Orrery.Encodings]::Examine($command.Path)
             if ([Orrery.Needs]::IsScripts($command.Path)) { try { [Orrery.Substitutes]::Adapt($command.ScriptBlock.Ast) } catch { <# PowerShell reports it. #> } }
         } elseif ($command -and $script:refused -contains $command.Name -and $command.ModuleName) {
             $args[1].CommandScriptBlock = New-Refusal $command.Name "$($command.Name) is not simulated"
         } elseif ($command -is [Management.Automation.FunctionInfo]) {
+            [Orrery.Encodings]::Examine($command.ScriptBlock.File) # The function may come from a module.
             if (-not "$($command.ScriptBlock.File)".StartsWith($env:ORRERY_SCRIPT_HOME)) { [Orrery.Substitutes]::Adapt($command.ScriptBlock.Ast) }
         } elseif ($command -is [Management.Automation.ApplicationInfo]) {
             $args[1].CommandScriptBlock = New-Refusal $command.Name "the program $($command.Name) is not run"
