@@ -222,3 +222,25 @@ done <<'END'
 {a: {image: a, volumes_from: [b]}}|no other active service
 {a: {image: a, secrets: [b]}}|`secrets` has no 'b'
 END
+
+# What only the scenario forbids is an error of the services that cause it.
+refuses() { # WORDS
+    expect_exit 2 isolated "$orrery" new --from bad.yaml
+    expect_said "bad.yaml: $1"
+    ! grep -qE 'scenario:[0-9]' "$scratch/out" || fail "an error has a line of the scenario: $(<"$scratch/out")"
+}
+sharing() { # COUNT IMAGE
+    echo 'services:'
+    for ((i = 1; i <= $1; i++)); do echo "  s$i: {image: ${2/N/$i}, volumes: [data:/data]}"; done
+}
+echo 'services: {a: {image: a, depends_on: [b.c]}, b.c: {image: a, depends_on: [a]}, z: {image: a}}' >bad.yaml
+refuses 'services.b.c: '
+sharing 33 a >bad.yaml
+refuses 'the VM of the services that share volumes (s1, s2, '
+expect_said 'at most 32 services'
+sharing 14 aN >bad.yaml
+refuses 'the VM of the services that share volumes (s1, s2, '
+for volumes in '' data:/data; do
+    { sharing 2 a && printf '  large: {image: a, volumes: [%s], environment: {A: x%070000d}}\n  z: {image: a}\n' "$volumes" 0; } >bad.yaml
+    refuses 'services.large: '
+done

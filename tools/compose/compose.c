@@ -1,7 +1,6 @@
 #include "tools/compose/compose.h"
 
 #include "base/host_folder.h"
-#include "language/scenario_load.h"
 #include "tools/compose/compose_writer.h"
 
 #include <fnmatch.h>
@@ -122,25 +121,6 @@ static const char *write_scenario(struct compose_writer *writer,
         texts[3], write_timeline(writer, texts[4]));
 }
 
-/* Loads the generated scenario, and fails the import if it is invalid (C2). */
-static void check_scenario(struct compose_reader *reader, const char *text)
-{
-    struct diagnostics *diagnostics = diagnostics_new();
-    diagnostics_mute_warnings(diagnostics);
-    struct scenario *scenario =
-        scenario_load_text("the scenario", text, strlen(text), NULL, diagnostics);
-    struct compose_text said;
-    compose_text_open(&said);
-    diagnostics_print(diagnostics, said.out);
-    const char *errors = compose_text_close(reader->arena, &said);
-    if (scenario == NULL) {
-        compose_fail(reader, "it makes no valid scenario: %.*s", (int)strcspn(errors, "\n"),
-                     errors);
-    }
-    scenario_free(scenario);
-    diagnostics_free(diagnostics);
-}
-
 struct compose_result compose_import(struct arena *arena, const struct compose_request *request)
 {
     char path[PATH_MAX];
@@ -161,6 +141,7 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
         .written = compose_own(&reader, json_object()),
         .groups = compose_own(&reader, json_object()),
         .omissions = compose_own(&reader, json_object()),
+        .origins = compose_own(&reader, json_object()),
         .warnings = "",
         .archives = compose_own(&reader, json_object()),
     };
@@ -169,7 +150,7 @@ struct compose_result compose_import(struct arena *arena, const struct compose_r
     if (writer.vm_count == 0) {
         compose_fail(&reader, "expected a Compose file with active `services`");
     }
-    check_scenario(&reader, text);
+    compose_check_scenario(&writer, text);
 
     compose_reader_close(&reader);
     return (struct compose_result){reader.error == NULL ? text : NULL, reader.error,

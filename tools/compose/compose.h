@@ -6,6 +6,7 @@
  *
  *  C1. Each key of the project is used, or named in the scenario's `assumptions`.
  *  C2. A scenario that is returned has been loaded without an error.
+ *  C3. An error names a place in the project, and never one in the scenario that is not written.
  *
  * The reference is what `docker-compose config` prints: tests/scripts/software-compose.sh. */
 #ifndef ORRERY_TOOLS_COMPOSE_H

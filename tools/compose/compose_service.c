@@ -544,6 +544,7 @@ static json_t *begin_container(struct compose_writer *writer, const char *name, 
         return NULL;
     }
     writer->vm = vm_name(writer, name, replica);
+    json_object_set_new(writer->origins, writer->vm, json_sprintf("services.%s", name));
     return compose_own(writer->reader, json_deep_copy(service));
 }
 
@@ -572,6 +573,7 @@ static void end_vm(struct compose_writer *writer, struct vm *vm, const char *nam
 {
     const char *name = vm->mounts.vm, *files = compose_text_close(writer->arena, &vm->mounts.files);
     const char *host = compose_new_name(writer, arena_print(writer->arena, "%s-host", name));
+    json_object_set(writer->origins, host, json_object_get(writer->origins, name));
     const uint32_t disk_gib = DISK_GIB * (vm->container_count > 1 ? SHARED_DISK_FACTOR : 1);
     FILE *out = writer->vms.out;
     fprintf(writer->images.out, "%s%s", files[0] != '\0' ? "    files:\n" : "", files);
@@ -655,6 +657,8 @@ static void write_group(struct compose_writer *writer, const char *group)
         fprintf(writer->images.out, "  \"%s\":\n    oci: \"%s.tar\"\n", group,
                 compose_member(writer->archives, image));
     }
+    json_object_set_new(writer->origins, group,
+                        json_sprintf("the VM of the services that share volumes (%s)", members));
     end_vm(writer, &vm, "");
 
     if (vm.container_count > 1) {

@@ -22,6 +22,7 @@ struct compose_writer {
     struct compose_subnet {
         uint32_t address, prefix; /* The prefix is 0 if the project names no address. */
     } subnet;
+    json_t *origins; /* Maps the name of each node, VM and container to its place in the project. */
     json_t *archives; /* Maps each container image to the name of its archive. */
     json_t *names; /* The names in use. A host name that the user chose has its service as value. */
     json_t *vm_names;    /* The names made up for VMs, by "REPLICA SERVICE". */
@@ -53,6 +54,11 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
 void compose_leave_out(struct compose_writer *writer, const char *what, const char *why);
 /* Returns the key `assumptions` with all that was left out, or "" if nothing was. */
 const char *compose_assumptions(struct compose_writer *writer);
+
+/* ---- compose_check.c ---- */
+
+/* Loads the scenario, and fails the import if it is invalid (C2, C3). */
+void compose_check_scenario(struct compose_writer *writer, const char *text);
 
 /* ---- compose_names.c ---- */
 
