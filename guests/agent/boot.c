@@ -14,6 +14,9 @@
 #define VARIABLES_MAX 64U /* Linux gives its first process fewer. */
 #define STICKY        01000U
 
+#define LOWER  "lowerdir=/.orrery/added/root:/.orrery/image/root"
+#define LAYERS LOWER ",upperdir=" KEPT "/root,workdir=" KEPT "/work"
+
 enum { MS_BIND = 0x1000, MS_MOVE = 0x2000, MS_REC = 0x4000, MS_SILENT = 0x8000 };
 
 /* The settings, as far as the agent reads them (testbed/agents/agent_settings.c). */
@@ -211,16 +214,20 @@ static bool mount_plain_root(void)
 }
 
 /* Mounts an overlay whose changes lie on the disk. Names and sizes that nobody syncs stay in memory
- * for as long as data do, so that a power cut shows a missing fsync. */
+ * for as long as data do, so that a power cut shows a missing fsync.
+ *
+ * With `redirect_dir=on`, the folders of the image can be renamed, as on an installed system. A
+ * container gets EXDEV for that, as under Docker, and only follows the renames that its disk has.
+ * Spec: Linux, Documentation/filesystems/overlayfs.rst, "renaming directories". */
 static bool mount_layered_root(void)
 {
+    const char *options =
+        vm.has_container ? LAYERS ",redirect_dir=follow" : LAYERS ",redirect_dir=on";
     if (!mount_disk(DISK, "noinit_itable,commit=30")) {
         return false;
     }
     if (make_folder(KEPT) && make_folder(KEPT "/root") && make_folder(KEPT "/work") &&
-        mount("overlay", "/new", "overlay", 0,
-              "lowerdir=/.orrery/added/root:/.orrery/image/root,upperdir=" KEPT
-              "/root,workdir=" KEPT "/work")) {
+        mount("overlay", "/new", "overlay", 0, options)) {
         return true;
     }
     SYSTEM(SYS_UMOUNT, DISK);

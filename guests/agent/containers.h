@@ -4,7 +4,7 @@
  *                                       └── container1 ── eth0 of service 1 ─┘  guest's folders
  *
  * The namespaces for mounts, network, host name and IPC last from the boot until the guest stops. So a
- * service that starts again keeps its files and its address, and its peers get resets meanwhile. */
+ * service that starts again keeps its files on the disk and its address, and its peers get resets meanwhile. */
 #ifndef ORRERY_GUESTS_AGENT_CONTAINERS_H
 #define ORRERY_GUESTS_AGENT_CONTAINERS_H
 

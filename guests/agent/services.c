@@ -1,6 +1,7 @@
 #include "guests/agent/services.h"
 
 #include "guests/agent/containers.h"
+#include "guests/agent/volatile_state.h"
 
 #define RESTART_MS_MIN 250
 #define RESTART_MS_MAX 8000
@@ -16,6 +17,7 @@ struct service {
     struct child *main, *probe;
     const char *hook; /* The hook that runs or is due, or NULL if all of this start have run. */
     bool is_set_up, is_ready;
+    bool has_run;          /* Its main command has been started in this boot. */
     bool has_passed_hooks; /* All its hooks have once succeeded, so a failure may come of that. */
     bool is_unit, is_watched, has_finished;
     bool is_inquiring; /* `probe` is an inquiry. */
@@ -137,6 +139,11 @@ static void start(uint32_t number, int64_t now)
         }
         return;
     }
+
+    if (service->has_run) {
+        volatile_state_remove(service->settings);
+    }
+    service->has_run = service->is_set_up;
 
     struct process process = {.user = service->user,
                               .command = service->is_set_up ? service->run : service->setup,

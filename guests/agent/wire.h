@@ -112,6 +112,8 @@ enum agent_setting {
     AGENT_HAS_INIT = 'i', /* The container's program is a child of its first process. */
     AGENT_HOOK = 'P',     /* A command that follows each start: USER, a line break, COMMAND. */
     AGENT_HAS_PASSED_HOOKS = 'p', /* Its hooks have succeeded in an earlier boot. */
+    AGENT_VOLATILE =
+        'T', /* A folder in memory that is emptied before the container starts again. */
 };
 
 enum agent_hold {

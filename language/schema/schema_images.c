@@ -379,7 +379,7 @@ static const struct schema_key mount_keys[] = {
     {.name = "from",
      AT(scenario_mount, from),
      .type = SCHEMA_TEXT,
-     .derived = "it is an empty folder in memory",
+     .derived = "it is a folder in memory, which is empty at each start",
      .meaning = "Its absolute path in the guest. If nothing is there, a folder is made."},
     {.name = "read-only",
      AT(scenario_mount, is_read_only),
@@ -581,7 +581,9 @@ const struct schema_map schema_tmpfs = {
     .bytes = sizeof(struct scenario_word),
     KEYS(writable_keys),
     .shorthand = "folder",
-    .meaning = "A folder that is empty after each boot.",
+    .meaning = "A folder that is empty after each boot. If the guest's only service is a "
+               "container, it is also "
+               "emptied before that starts again.",
 };
 
 static const struct schema_key alias_keys[] = {

@@ -46,9 +46,9 @@ mount_image() { # DEVICE FOLDER
     mount -t ext4 -o ro,noatime "$1" "/.orrery/$2"
 }
 
-mount_overlay() { # LOWER FOLDER-FOR-CHANGES TARGET
+mount_overlay() { # LOWER FOLDER-FOR-CHANGES TARGET [OPTION]
     mkdir -p "$2/root" "$2/work"
-    mount -t overlay -o "lowerdir=$1,upperdir=$2/root,workdir=$2/work" overlay "$3"
+    mount -t overlay -o "lowerdir=$1,upperdir=$2/root,workdir=$2/work${4:+,$4}" overlay "$3"
 }
 
 # Within the image: adds what it lacks, and prints the mounts of every guest with their targets.
@@ -125,7 +125,7 @@ mount_modules() { # DEVICE
     mount_image "$1" all-modules
     rm -r /.orrery/lib/modules/*
     mount -t tmpfs memory /.orrery/lib/modules
-    mount_overlay /.orrery/all-modules /.orrery/lib/modules /.orrery/lib/modules
+    mount_overlay /.orrery/all-modules /.orrery/lib/modules /.orrery/lib/modules redirect_dir=on
     grep -h '^[^#]' /.orrery/lib/modules/*/modules.devname | while read -r _ node numbers; do
         mkdir -p "$(dirname "/dev/$node")"
         set -- "${numbers#?}"
@@ -144,7 +144,7 @@ prepare_image() {
     { read -r _ && read -r _ free_kib _; } </proc/meminfo
     add_missing /new $((free_kib * 1024 / 3)) >/.orrery/mounts
     set -- /.orrery/image/root/tmp
-    [ -L "$1" ] || [ ! -d "$1" ] || [ -z "$(ls -A "$1")" ] || mount_overlay "$1" /.orrery/tmp /.orrery/tmp
+    [ -L "$1" ] || [ ! -d "$1" ] || [ -z "$(ls -A "$1")" ] || mount_overlay "$1" /.orrery/tmp /.orrery/tmp redirect_dir=on
     chmod 1777 /.orrery/tmp /.orrery/run
     ln -s /.orrery/agent /.orrery/bin/orrery-report
     ln -s /.orrery/agent /.orrery/no-modules

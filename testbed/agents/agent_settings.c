@@ -124,6 +124,27 @@ static void print_setting(const struct setting_printer *printer, enum agent_sett
     fputc('\0', printer->out);
 }
 
+/* Prints the folders in memory that belong to a container alone. Those of the guest do so only if it
+ * has no other service. */
+static void print_volatile_folders(const struct scenario_guest *guest,
+                                   const struct scenario_program *container, FILE *out)
+{
+    const bool is_isolated = container->image != NULL;
+    if (!is_isolated && guest->program_count > 1) {
+        return;
+    }
+
+    fprintf(out, "%c/dev/shm%c%c/dev/mqueue%c", AGENT_VOLATILE, '\0', AGENT_VOLATILE, '\0');
+    for (uint32_t i = 0; !is_isolated && i < guest->tmpfs_count; i++) {
+        fprintf(out, "%c%s%c", AGENT_VOLATILE, guest->tmpfs[i].text, '\0');
+    }
+    for (uint32_t i = 0; i < container->mount_count; i++) {
+        if (container->mounts[i].from == NULL) {
+            fprintf(out, "%c%s%c", AGENT_VOLATILE, container->mounts[i].to, '\0');
+        }
+    }
+}
+
 static void print_service_settings(const struct agent *agent, uint32_t service,
                                    const struct setting_printer *printer)
 {
@@ -171,6 +192,7 @@ static void print_service_settings(const struct agent *agent, uint32_t service,
     }
     if (scenario_program_is_container(program)) {
         print_setting(printer, AGENT_IS_CONTAINER, "", "");
+        print_volatile_folders(&agent->vm->guest, program, out);
     }
     if (program->restart == SCENARIO_RESTARTS_ON_FAILURE) {
         bool has = (agent->reached[SCENARIO_HAS_FINISHED] >> service & 1U) != 0;

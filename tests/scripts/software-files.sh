@@ -78,6 +78,24 @@ check_idle_faults() {
 }
 check_idle_faults
 
+# ---- folders of the image can be renamed, and stay so after a power cut ----
+
+mkdir -p moved/{var/lib/db,tmp/old} && cp -r root/bin moved && echo 7 | tee moved/var/lib/db/file >moved/tmp/old/file
+cat >moved.yaml <<'END'
+extends: world.yaml
+images: {toy: {folder: moved}}
+timeline:
+  - {when: db.ready, as: moves, exec: {vm: db, run: "try rename /tmp/old /tmp/new 0 -1 && try rename /var/lib/db /var/aside 0 -1 && sync /var"}}
+  - {when: moves.end, as: writes, exec: {vm: db, run: echo 8 >/var/aside/unsynced}}
+  - {when: writes.end, as: cut, fault: {machine: node1, crash: true, for: 1ms}}
+  - {when: cut.end and db.ready, as: kept, exec: {vm: db, run: test ! -e /var/lib/db && cat /var/aside/file}}
+expect: [moves.status == 0, kept.value == 7]
+END
+build_images moved.yaml
+expect_exit 0 "$orrery" run moved.yaml --record moved.orr
+expect_exit 0 "$orrery" export moved.orr --jsonl -
+expect_said /var/aside/unsynced
+
 # ---- what a power cut keeps of two new files, and of four overwritten pages far into an old one ----
 
 cat >root/bin/change <<'END'

@@ -162,6 +162,45 @@ sed -i 's, /out/etc/file,,' made.yaml
 expect_exit 4 "$orrery" run made.yaml
 expect_said "container's mounts"
 
+# A container that starts again finds nothing in memory, whether or not it is isolated. Its volumes, also those inside
+# a tmpfs, and the memory of its neighbour keep their files.
+cat >make-ipc.c <<'END'
+#include <sys/msg.h>
+#include <sys/sem.h>
+#include <sys/shm.h>
+int main(void)
+{
+    const int new = IPC_CREAT | IPC_EXCL | 0600;
+    return shmget(1, 4096, new) < 0 || semget(1, 1, new) < 0 || msgget(1, new) < 0;
+}
+END
+gcc -static -o conf/make-ipc make-ipc.c || exit 1
+cat >conf/start.sh <<'END'
+found=$(find /store /dev/shm /dev/mqueue -mindepth 1 ! -name starts | xargs)
+[ "$found $(stat -c %a /store)" = '/store/in /store/in/volume 1777' ] && /conf/make-ipc && echo >>/store/in/volume/starts
+mkdir -p /store/a/b && touch /store/.x /store/in/x /dev/shm/x /dev/mqueue/x $(seq -f /store/a/b/%g 100) && chmod 700 /store
+exec sleep 1000
+END
+cat >restarts.yaml <<'END'
+services:
+  alone: &it {image: client, command: [sh, /conf/start.sh], restart: always, tmpfs: /store, volumes: [./conf:/conf:ro, own:/store/in/volume]}
+  isolated: {<<: *it, volumes: [./conf:/conf:ro, common:/store/in/volume]}
+  neighbour: {image: client, command: [sh, -c, 'touch /dev/shm/x; while sleep 0.1; do [ -e /dev/shm/x ] || rm /common/starts; done'], volumes: [common:/common]}
+END
+expect_exit 0 "$orrery" new --from restarts.yaml -o again.yaml
+sed -i '/^end:/,$d; s/oci: "[a-z]*.tar"/oci: client.tar/; s/memory: \(512\|1024\)MiB/memory: 128MiB/' again.yaml
+cat >>again.yaml <<'END'
+end: {after-last: 0s, at-most: 20s}
+timeline:
+  - {when: alone.ready and shared.ready, delay: 300ms, as: first, fault: {machine: alone, kill: true, for: 10ms}}
+  - {when: first.start, fault: {machine: shared, service: isolated, kill: true, for: 10ms}}
+  - {when: first.end, delay: 1s, as: one, exec: {vm: alone, run: wc -l </store/in/volume/starts}}
+  - {when: first.end, delay: 1s, as: other, exec: {vm: shared, run: cat /volumes/*/starts | wc -l}}
+expect: [one.value == 2, other.value == 2]
+END
+expect_exit 0 "$orrery" image again.yaml
+expect_exit 0 "$orrery" run again.yaml
+
 cat >memory.yaml <<'END'
 nodes: {node1: {memory: 1GiB, disks: [1GiB]}}
 images: {it: {oci: server.tar}}
