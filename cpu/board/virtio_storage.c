@@ -83,17 +83,26 @@ void virtio_storage_done(struct virtio *device, struct board_disk_request *asked
 
 /* ---- requests ---- */
 
-/* Appends a snapshot of the write data, which follows the request header, to `data`. */
+/* Gives a write a snapshot of its data, which follows the request header, and their addresses. */
 static void take_data(const struct virtio_storage *storage, const struct virtqueue_chain *chain,
-                      uint64_t bytes, struct rope *data)
+                      struct board_disk_request *write)
 {
     struct guest_mmu *memory = storage->device.board->memory;
+    uint64_t bytes = (uint64_t)write->sectors * VIRTIO_SECTOR_BYTES;
     uint32_t skip = storage->request_bytes;
     for (uint32_t i = 0; i < chain->readable; i++) {
         struct virtqueue_piece piece = behind(chain->pieces[i], &skip);
         piece.bytes = piece.bytes < bytes ? piece.bytes : (uint32_t)bytes;
         bytes -= piece.bytes;
-        dma_to_rope(memory, piece.gpa, piece.bytes, data);
+        if (piece.bytes == 0) {
+            continue;
+        }
+
+        if (write->data.bytes == 0) {
+            write->first_address = piece.gpa.v;
+        }
+        write->last_address = piece.gpa.v + piece.bytes - 1;
+        dma_to_rope(memory, piece.gpa, piece.bytes, &write->data);
     }
 }
 
@@ -124,7 +133,7 @@ void virtio_storage_submit(struct virtio_storage *storage, const struct virtqueu
     asked->slot = storage->device.slot;
     rope_init(&asked->data);
     if (asked->op == BOARD_WRITE) {
-        take_data(storage, chain, (uint64_t)asked->sectors * VIRTIO_SECTOR_BYTES, &asked->data);
+        take_data(storage, chain, asked);
     }
     board->ports->disk(board->context, disk, asked);
 }

@@ -40,7 +40,9 @@ struct board_disk_request {
     enum board_disk_op op;
     uint64_t sector;
     uint32_t sectors;
-    struct rope data;   /* The data to write. For a read, the owner appends `sectors` sectors. */
+    struct rope data; /* The data to write. For a read, the owner appends `sectors` sectors. */
+    /* The guest-physical addresses of a write's first and last byte, or 0. Only virtio sets them. */
+    uint64_t first_address, last_address;
     bool fua;           /* The write must be durable before it completes. */
     bool failed;        /* to be set before board_disk_done */
     uint32_t tag, slot; /* Private to the board. */

@@ -9,7 +9,9 @@
 #include "records/run_records.h"
 #include "sim/assert.h"
 #include "sim/chance.h"
+#include "testbed/agents/failing_calls.h"
 #include "testbed/agents/linux_volume.h"
+#include "vm/pc/pc_channel.h"
 
 #include <inttypes.h>
 
@@ -97,11 +99,11 @@ bool agent_has_dirty_data(struct agent *agent, const struct guest_mmu *memory,
                               agent->vm->disks[0].bus == SCENARIO_SCSI ? "sda" : "vda");
 }
 
-bool agent_disk_refuses(struct agent *agent, enum disk_op op)
+bool agent_disk_refuses(struct agent *agent, const struct pc_disk_access *access)
 {
+    const enum disk_op op = access->op;
     SIM_ASSERT(op <= DISK_FLUSH);
-    if (op == DISK_WRITE && agent->refuses_next_write) {
-        agent->refuses_next_write = false;
+    if (op == DISK_WRITE && failing_calls_refuse_write(agent, access)) {
         agent_disk_failed(agent, 0);
         return true;
     }
@@ -119,7 +121,6 @@ void agent_heal_disk(struct agent *agent, uint32_t service)
 {
     agent->met_full_disk &= service != SIM_NONE ? ~(1U << service) : 0;
     agent->has_disk_error &= service != SIM_NONE;
-    agent->refuses_next_write &= service != SIM_NONE;
     record_disk_disruption(agent);
 }
 

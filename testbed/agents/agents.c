@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/agents/container_partitions.h"
+#include "testbed/agents/failing_calls.h"
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_modules.h"
@@ -674,6 +675,7 @@ static void on_boot(void *context)
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;
 
     agent_heal_disk(agent, SIM_NONE);
+    failing_calls_boot(agent);
     agent_end_migrations(agent, SIM_NONE);
     agent_forget_qemus(agent);
     agent_forget_processes(agent);
@@ -701,9 +703,9 @@ static void on_boot(void *context)
     }
 }
 
-static bool on_disk_request(void *context, enum disk_op op)
+static bool on_disk_request(void *context, const struct pc_disk_access *access)
 {
-    return agent_disk_refuses(((struct link_end *)context)->agent, op);
+    return agent_disk_refuses(((struct link_end *)context)->agent, access);
 }
 
 static void on_disk_asked(void *context, enum disk_op op)

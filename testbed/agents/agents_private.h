@@ -66,8 +66,7 @@ struct agent {
     uint32_t met_full_disk;
     uint64_t calls_without_room;
     struct failing_calls *failing; /* NULL until a fault fails calls. */
-    bool refuses_next_write;
-    sim_time holds_until;    /* No held thread goes on before this time. */
+    sim_time holds_until;          /* No held thread goes on before this time. */
     uint32_t disk_disrupted; /* The set of services affected by disk faults, as last recorded. */
     bool is_booting;
     uint32_t watchdog_aborts; /* How many of them systemd has announced, and not yet reported. */
@@ -123,9 +122,10 @@ void agent_observe(struct agent *agent, enum guest_observation what, const char 
 /* Closes a flooded channel, and records which limit was exceeded (A2). */
 void agent_close(struct agent *agent, const char *what);
 
+struct pc_disk_access;
 /* Returns whether an injected fault fails this disk request. This and the next two functions
  * implement the disk callbacks of struct pc_channel. */
-bool agent_disk_refuses(struct agent *agent, enum disk_op op);
+bool agent_disk_refuses(struct agent *agent, const struct pc_disk_access *access);
 void agent_disk_asked(struct agent *agent, enum disk_op op);
 void agent_disk_failed(struct agent *agent, uint64_t cause);
 /* Records that a fault has met a file, if its command in the guest has succeeded. */

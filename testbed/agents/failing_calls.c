@@ -4,12 +4,13 @@
 #include "language/timeline/scenario_timeline.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/linux_change.h"
+#include "vm/pc/pc_channel.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 
-#define TRAPS_MAX     64U /* A processor has at most one trap, and only for some microseconds. */
+#define TRAPS_MAX     64U /* The most selected calls that can be under way. */
 #define CUT_FILES_MAX 16U
 /* Failures are rapid after so many in a row, each within this time of the one before. */
 #define RAPID_COUNT 32U
@@ -20,7 +21,7 @@ struct call_fault {
     const struct scenario_item *item;
     uint64_t cause;
     sim_time from, until;
-    int64_t hits;
+    int64_t hits;                      /* This includes the syncs that wait for their write. */
     uint64_t cut_files[CUT_FILES_MAX]; /* The inode numbers of the files that had a short write. */
     uint32_t cut_count;
 };
@@ -28,15 +29,19 @@ struct call_fault {
 struct trapped_call {
     struct guest_call is;
     struct linux_file file; /* Zero for a call on a path. */
-    uint64_t stack;
+    uint64_t task;
+    uint64_t stack; /* The thread's kernel stack, or 0 if the slot is free. */
     uint32_t service;
     sim_time at;
+    struct call_fault *awaits_write; /* For a sync that waits for its write (C4), the fault. */
+    bool is_refused; /* The disk has refused that write, which began at `refused_at`. */
+    struct gpa refused_at;
 };
 
 struct failing_calls {
     struct call_fault *faults; /* The latest comes first. Those that have ended stay (C5). */
     struct trapped_call traps[TRAPS_MAX];
-    uint32_t trap_count, rapid_count;
+    uint32_t next_slot, open_count, rapid_count;
     sim_time failed_at;
 };
 
@@ -121,22 +126,71 @@ bool failing_calls_are_rapid(const struct agent *agent)
            now_of(agent) - agent->failing->failed_at < RAPID_NS;
 }
 
+/* ---- the calls that are under way ---- */
+
+/* Frees a slot. A sync whose write the disk has not got is no hit. */
+static void close_call(struct failing_calls *all, struct trapped_call *call)
+{
+    if (call->awaits_write != NULL && !call->is_refused) {
+        call->awaits_write->hits--;
+    }
+    all->open_count -= call->stack != 0;
+    call->awaits_write = NULL;
+    call->stack = 0;
+}
+
+/* Returns the next slot in turn that no sync waits in. If there is none, a sync is given up. */
+static uint32_t take_slot(struct failing_calls *all)
+{
+    uint32_t slot = all->next_slot++ % TRAPS_MAX;
+    for (uint32_t i = 1; i < TRAPS_MAX && all->traps[slot].awaits_write != NULL; i++) {
+        slot = all->next_slot++ % TRAPS_MAX;
+    }
+    close_call(all, &all->traps[slot]);
+    return slot;
+}
+
+void failing_calls_see_user_mode(struct agent *agent, const struct x86_thread *on)
+{
+    struct failing_calls *all = agent->failing;
+    if (all == NULL || all->open_count == 0) {
+        return;
+    }
+
+    const struct running_thread thread = linux_thread_on(agent_kernel(agent, on->memory), on);
+    const uint64_t stack = linux_thread_stack(&thread);
+    for (struct trapped_call *call = all->traps; call < all->traps + TRAPS_MAX; call++) {
+        if (call->stack == stack) {
+            close_call(all, call);
+        }
+    }
+}
+
+void failing_calls_boot(struct agent *agent)
+{
+    for (uint32_t i = 0; agent->failing != NULL && i < TRAPS_MAX; i++) {
+        close_call(agent->failing, &agent->failing->traps[i]);
+    }
+}
+
 void failing_calls_set_trap(struct agent *agent, const struct running_thread *thread,
                             const struct guest_call *call, sim_time at)
 {
     struct failing_calls *all = agent->failing;
     const enum file_operation operation = file_operation_of(call->name);
-    struct trapped_call trapped = {.is = *call, .service = linux_thread_service(thread), .at = at};
+    struct trapped_call trapped = {
+        .is = *call, .task = thread->task, .service = linux_thread_service(thread), .at = at};
     if (call->effect == EFFECT_NONE || strstr(call->object, "/.orrery/") != NULL ||
         next_fault(all->faults, &trapped) == NULL ||
         (operation < FILE_OP_CREATE && !linux_change_file(thread, &trapped.file))) {
         return;
     }
 
-    const uint32_t slot = all->trap_count++ % TRAPS_MAX;
+    const uint32_t slot = take_slot(all);
     linux_change_set_trap(thread, operation, slot);
     trapped.stack = thread->on->orders->detour.stack;
     all->traps[slot] = trapped;
+    all->open_count += trapped.stack != 0;
 }
 
 /* ---- failures ---- */
@@ -156,47 +210,60 @@ static bool is_first_cut(struct call_fault *fault, uint64_t inode)
     return true;
 }
 
-/* Makes the call fail, and returns the fields of its record. */
-static struct guest_call_fails_fields fail(struct agent *agent, struct call_fault *fault,
+/* Makes the call fail at its trap, and returns the fields of its record. */
+static struct guest_call_fails_fields fail(struct call_fault *fault,
                                            const struct trapped_call *call,
                                            const struct linux_change *change)
 {
     const enum call_error error = fault_call_error(&fault->item->action.fault);
-    const struct linux_inode inode = call->file.inode;
-    struct guest_call_fails_fields result = {.call = call->is.name - CALL_NAMES};
     if (error == CALL_ERROR_SHORT_WRITE && change->short_bytes > 0 &&
-        is_first_cut(fault, inode.number)) {
+        is_first_cut(fault, call->file.inode.number)) {
         linux_change_shorten(change);
-        result.written = (int64_t)change->short_bytes;
-        return result;
+        return (struct guest_call_fails_fields){.written = (int64_t)change->short_bytes};
     }
 
-    result.error = error == CALL_ERROR_IO ? LINUX_EIO : LINUX_ENOSPC;
-    if (file_operation_class(change->operation) == CALLS_SYNC &&
-        agent_has_dirty_data(agent, change->on->memory, &inode)) {
-        agent->refuses_next_write = true; /* C4 */
-    } else {
-        linux_change_refuse(change, result.error);
-    }
-    return result;
+    const int64_t number = error == CALL_ERROR_IO ? LINUX_EIO : LINUX_ENOSPC;
+    linux_change_refuse(change, number);
+    return (struct guest_call_fails_fields){.error = number};
 }
 
-static void record_failure(const struct agent *agent, uint64_t cause, const struct guest_call *call,
-                           struct guest_call_fails_fields result)
+static void record_failure(struct agent *agent, const struct call_fault *fault,
+                           const struct trapped_call *call, struct guest_call_fails_fields result)
 {
+    struct failing_calls *all = agent->failing;
+    all->rapid_count = now_of(agent) - all->failed_at < RAPID_NS ? all->rapid_count + 1 : 0;
+    all->failed_at = now_of(agent);
+
     char what[2 * GUEST_OBJECT_BYTES], clean[RECORD_TEXT_MAX + 1];
-    snprintf(what, sizeof what, "%s of %s", call_word(call->name), call->object);
+    snprintf(what, sizeof what, "%s of %s", call_word(call->is.name), call->is.object);
     recorder_record(agent->all->recorder, agent->all->record_base + GUEST_CALL_FAILS, agent->origin,
-                    cause, (const int64_t[]){result.call, result.error, result.written},
+                    fault->cause,
+                    (const int64_t[]){call->is.name - CALL_NAMES, result.error, result.written},
                     agent_clean(what, strlen(what), clean));
+    agent_call_failed(agent, call->service);
+}
+
+/* Returns whether the call is a sync that can fail by a write (C4). Of several syncs of one file only
+ * the first does, because the file may need only one write. */
+static bool can_fail_by_write(struct agent *agent, const struct trapped_call *call,
+                              const struct linux_change *change)
+{
+    const struct trapped_call *traps = agent->failing->traps;
+    for (const struct trapped_call *other = traps; other < traps + TRAPS_MAX; other++) {
+        if (other->awaits_write != NULL && other->file.inode.address == call->file.inode.address) {
+            return false;
+        }
+    }
+    return file_operation_class(change->operation) == CALLS_SYNC &&
+           change->kernel->symbols[LINUX_PAGE_ARRAY] != 0 &&
+           agent_has_dirty_data(agent, change->on->memory, &call->file.inode);
 }
 
 void failing_calls_see_trap(struct agent *agent, const struct x86_thread *on)
 {
-    struct failing_calls *all = agent->failing;
-    const struct trapped_call *call = &all->traps[on->orders->detour.arguments[0]];
+    struct trapped_call *call = &agent->failing->traps[on->orders->detour.arguments[0]];
     if (call->stack != on->orders->detour.stack) {
-        return; /* Other processors have used up the slots meanwhile. */
+        return; /* The call has ended on another processor, or has lost its slot. */
     }
     const struct linux_kernel *kernel = agent_kernel(agent, on->memory);
     if (linux_change_move_trap(kernel, on)) {
@@ -205,7 +272,7 @@ void failing_calls_see_trap(struct agent *agent, const struct x86_thread *on)
 
     const struct linux_change change =
         linux_change_at_trap(kernel, on, file_operation_of(call->is.name), call->file.inode);
-    struct call_fault *fault = next_fault(all->faults, call);
+    struct call_fault *fault = next_fault(agent->failing->faults, call);
     while (fault != NULL && !change.needs_space &&
            fault_call_error(&fault->item->action.fault) != CALL_ERROR_IO) {
         fault = next_fault(fault->next, call);
@@ -215,8 +282,49 @@ void failing_calls_see_trap(struct agent *agent, const struct x86_thread *on)
     }
 
     fault->hits++;
-    all->rapid_count = now_of(agent) - all->failed_at < RAPID_NS ? all->rapid_count + 1 : 0;
-    all->failed_at = now_of(agent);
-    record_failure(agent, fault->cause, &call->is, fail(agent, fault, call, &change));
-    agent_call_failed(agent, call->service);
+    if (can_fail_by_write(agent, call, &change)) {
+        call->awaits_write = fault;
+    } else {
+        record_failure(agent, fault, call, fail(fault, call, &change));
+        close_call(agent->failing, call);
+    }
+}
+
+/* Returns whether a write is the one by which a sync fails. Linux may merge the writes of several files
+ * into one request, so both of its ends are looked at. Its SCSI driver repeats a write that has failed. */
+static bool fails_by(const struct linux_kernel *kernel, const struct trapped_call *sync,
+                     const struct pc_disk_access *write)
+{
+    return (!sync->is_refused || sync->refused_at.v == write->first.v) &&
+           linux_volume_caches(kernel, write->memory, sync->file.inode, write->first) &&
+           linux_volume_caches(kernel, write->memory, sync->file.inode, write->last);
+}
+
+bool failing_calls_refuse_write(struct agent *agent, const struct pc_disk_access *write)
+{
+    struct failing_calls *all = agent->failing;
+    if (all == NULL || all->open_count == 0) {
+        return false;
+    }
+
+    const struct linux_kernel *kernel = agent_kernel(agent, write->memory);
+    for (struct trapped_call *call = all->traps; call < all->traps + TRAPS_MAX; call++) {
+        if (call->awaits_write == NULL || !fails_by(kernel, call, write)) {
+            continue;
+        }
+        if (linux_kernel_word(write->memory, call->task + kernel->fields[TASK_STACK]) !=
+            call->stack) {
+            close_call(all, call); /* The thread was killed, and so has never returned. */
+            continue;
+        }
+
+        if (!call->is_refused) {
+            record_failure(agent, call->awaits_write, call,
+                           (struct guest_call_fails_fields){.error = LINUX_EIO});
+        }
+        call->is_refused = true;
+        call->refused_at = write->first;
+        return true;
+    }
+    return false;
 }

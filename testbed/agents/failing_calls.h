@@ -6,15 +6,17 @@
  *  C1. Only calls for a file system on a disk fail, and none for the agent's files.
  *  C2. ENOSPC needs a call that makes a file longer than its preallocated space, or adds a name.
  *  C3. A call that fails has changed nothing, and a short write has stored what it reports.
- *  C4. A sync of dirty pages on the first disk fails because the disk refuses a write. So the
- *      kernel itself decides what becomes of those pages.
- *  C5. A held call belongs to the time at which it was first made. */
+ *  C4. A sync of dirty pages on the first disk fails because the disk refuses a write of that file's
+ *      pages. So the kernel itself decides what becomes of them. Only that refusal makes it a hit.
+ *  C5. A held call belongs to the time at which it was first made.
+ *  C6. Neither a trap nor a refusal outlasts its call, on any processor. */
 #ifndef ORRERY_TESTBED_FAILING_CALLS_H
 #define ORRERY_TESTBED_FAILING_CALLS_H
 
 #include "testbed/agents/linux_thread.h"
 
 struct agent;
+struct pc_disk_access;
 struct scenario_item;
 
 /* Start and end the `call-fails` of a borrowed item. `cause` is the id of the fault's record. */
@@ -32,6 +34,12 @@ void failing_calls_set_trap(struct agent *agent, const struct running_thread *th
                             const struct guest_call *call, sim_time at);
 /* Handles X86_TAP_TRAPPED. */
 void failing_calls_see_trap(struct agent *agent, const struct x86_thread *on);
+/* Handles any other event of the tap, which shows that the thread's previous call has ended. */
+void failing_calls_see_user_mode(struct agent *agent, const struct x86_thread *on);
+/* Returns whether the disk has to refuse this write, and then records the sync that fails by it. */
+bool failing_calls_refuse_write(struct agent *agent, const struct pc_disk_access *write);
+/* Forgets the calls of the guest's previous boot. */
+void failing_calls_boot(struct agent *agent);
 
 /* Returns how many calls of the VM have found no room while a `disk-full` lasted. */
 uint64_t failing_calls_without_room(const struct agents *agents, uint32_t vm);

@@ -310,6 +310,7 @@ static void on_event(void *context, enum x86_tap_event event, const struct x86_t
         return;
     }
     track_files(agent, event, on);
+    failing_calls_see_user_mode(agent, on);
     if (event == X86_TAP_SYSCALL) {
         see_call(agent, on);
     } else if (event == X86_TAP_RETURN) {

@@ -48,12 +48,12 @@ void linux_change_set_trap(const struct running_thread *thread, enum file_operat
     const struct linux_kernel *kernel = thread->kernel;
     const uint64_t function = kernel->symbols[functions[operation]];
 
-    thread->on->orders->detour = (struct x86_detour){
-        .trap = function != 0 ? X86_TRAP_SET : X86_TRAP_NONE,
-        .stack = linux_kernel_word(thread->on->memory, thread->task + kernel->fields[TASK_STACK]),
-        .stack_bytes = LINUX_STACK_BYTES,
-        .function = function,
-        .arguments = {tag}};
+    thread->on->orders->detour =
+        (struct x86_detour){.trap = function != 0 ? X86_TRAP_SET : X86_TRAP_NONE,
+                            .stack = linux_thread_stack(thread),
+                            .stack_bytes = LINUX_STACK_BYTES,
+                            .function = function,
+                            .arguments = {tag}};
 }
 
 /* Linux asks whether a file may be created before it knows that the file is missing. Only then does it

@@ -31,6 +31,7 @@ static const char *const symbol_names[LINUX_SYMBOLS] = {
     [LINUX_MAY_CREATE] = "security_inode_create",
     [LINUX_MAY_MAKE_FOLDER] = "security_inode_mkdir",
     [LINUX_MAY_RENAME] = "security_inode_rename",
+    [LINUX_PAGE_ARRAY] = "vmemmap_base",
 };
 
 static const char *const field_paths[LINUX_FIELDS] = {
@@ -106,6 +107,9 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [XARRAY_SHIFT] = "xa_node.shift",
     [XARRAY_SLOTS] = "xa_node.slots",
     [XARRAY_MARKS] = "xa_node.marks",
+    [INODE_CACHE] = "inode.i_data",
+    [PAGE_CACHE] = "page.mapping",
+    [PAGE_HEAD] = "page.compound_head",
     [EXT4_JOURNAL] = "ext4_sb_info.s_journal",
     [JOURNAL_RUNNING] = "journal_s.j_running_transaction",
     [JOURNAL_NEXT] = "journal_s.j_transaction_sequence",

@@ -27,7 +27,7 @@ enum linux_symbol {
     LINUX_SLEEP,
     LINUX_BTF,
     LINUX_BTF_END,
-    /* The functions of linux_change.h, whose addresses are 0 if the kernel lacks them. */
+    /* The symbols for failing calls, whose addresses are 0 if the kernel lacks them. */
     LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE = LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE_VECTOR,
@@ -38,6 +38,7 @@ enum linux_symbol {
     LINUX_MAY_CREATE,
     LINUX_MAY_MAKE_FOLDER,
     LINUX_MAY_RENAME,
+    LINUX_PAGE_ARRAY,
     LINUX_SYMBOLS
 };
 
@@ -114,6 +115,9 @@ enum linux_field {
     XARRAY_SHIFT,
     XARRAY_SLOTS,
     XARRAY_MARKS,
+    INODE_CACHE,
+    PAGE_CACHE,
+    PAGE_HEAD,
     /* The offsets from here on are SIM_NONE if the kernel lacks them, as when ext4 is a module. */
     LINUX_REQUIRED_FIELDS,
     EXT4_JOURNAL = LINUX_REQUIRED_FIELDS,

@@ -43,6 +43,11 @@ struct running_thread linux_thread_on(const struct linux_kernel *kernel,
     return thread;
 }
 
+uint64_t linux_thread_stack(const struct running_thread *thread)
+{
+    return field_of(thread, thread->task, TASK_STACK);
+}
+
 const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES])
 {
     return text_at(thread, thread->task + thread->kernel->fields[TASK_NAME], out, LINUX_NAME_BYTES);
@@ -371,7 +376,7 @@ void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns)
     if (guest_transfer(thread->on->memory, &store) == sizeof flags) {
         thread->on->orders->detour = (struct x86_detour){
             .vector = RESCHEDULE_VECTOR,
-            .stack = field_of(thread, thread->task, TASK_STACK),
+            .stack = linux_thread_stack(thread),
             .stack_bytes = LINUX_STACK_BYTES,
             .function = kernel->symbols[LINUX_SCHEDULE],
             .substitute = kernel->symbols[LINUX_SLEEP],

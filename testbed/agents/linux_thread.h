@@ -23,6 +23,8 @@ struct running_thread {
 
 struct running_thread linux_thread_on(const struct linux_kernel *kernel,
                                       const struct x86_thread *on);
+/* Returns the lowest address of the thread's kernel stack. */
+uint64_t linux_thread_stack(const struct running_thread *thread);
 const char *linux_thread_name(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);
 /* Writes the name of the thread's process. Returns false for a thread of the kernel. */
 bool linux_thread_program(const struct running_thread *thread, char out[LINUX_NAME_BYTES]);

@@ -8,6 +8,7 @@
 /* The flag of a file's page cache that says that some page has PAGECACHE_TAG_DIRTY. */
 #define HAS_DIRTY_PAGE    (UINT32_C(1) << 27)
 #define NAME_BYTES        257U /* A slash, the longest name and a terminator. */
+#define STRUCT_PAGE_BYTES 64U
 #define XARRAY_NODE_TAG   2U
 #define XARRAY_SLOT_COUNT 64U
 #define XARRAY_STEPS_MAX  64U /* This bounds the walk through arbitrary memory. */
@@ -50,6 +51,19 @@ struct linux_journal linux_volume_journal(const struct linux_kernel *kernel,
         .open = is_running ? next - 1 : next,
         .newest = next - 1,
         .committed = (uint32_t)linux_kernel_word(memory, journal + fields[JOURNAL_COMMITTED])};
+}
+
+/* Of a folio with several pages, only the first names its file. The others point to that, plus 1. */
+bool linux_volume_caches(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                         struct linux_inode inode, struct gpa address)
+{
+    const uint32_t *fields = kernel->fields;
+    const uint64_t page = linux_kernel_word(memory, kernel->symbols[LINUX_PAGE_ARRAY]) +
+                          (address.v / MMU_PAGE_BYTES * STRUCT_PAGE_BYTES);
+    const uint64_t head = linux_kernel_word(memory, page + fields[PAGE_HEAD]);
+    const uint64_t first = head % 2 != 0 ? head - 1 : page;
+    return linux_kernel_word(memory, first + fields[PAGE_CACHE]) ==
+           inode.address + fields[INODE_CACHE];
 }
 
 bool linux_volume_is_on(const struct linux_kernel *kernel, const struct guest_mmu *memory,

@@ -30,6 +30,9 @@ const char *linux_volume_path(const struct linux_kernel *kernel, const struct gu
 /* Writes the indices of the first dirty pages of an inode that `is_dirty`, and returns their number. */
 uint32_t linux_volume_dirty_pages(const struct linux_kernel *kernel, const struct guest_mmu *memory,
                                   struct linux_inode inode, uint64_t *out, uint32_t capacity);
+/* Returns whether a guest-physical address lies in the page cache of the inode. */
+bool linux_volume_caches(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                         struct linux_inode inode, struct gpa address);
 /* Returns whether the volume lies on this device, such as "vda". */
 bool linux_volume_is_on(const struct linux_kernel *kernel, const struct guest_mmu *memory,
                         uint64_t volume, const char *device);

@@ -78,6 +78,26 @@ check_idle_faults() {
 }
 check_idle_faults
 
+# A sync fails by a write of its own file, while another service and the journal write on another processor.
+cat >neighbours.yaml <<'END'
+extends: world.yaml
+vms:
+  db:
+    vcpus: 2
+    guest:
+      services:
+        a: 'while sleep 0.005; do echo x >>a.log; sync a.log 2>&- || echo >>/run/a; done'
+        b: 'while :; do echo x >>b.log; sync b.log || echo >>/run/b; done'
+timeline:
+  - {when: db.ready, delay: 30ms, as: f, fault: {machine: db, call-fails: true, calls: sync, service: a, for: 400ms}}
+  - {when: f.end, delay: 50ms, as: own, exec: {vm: db, run: wc -l </run/a}}
+  - {when: own.end, as: other, exec: {vm: db, run: test ! -e /run/b}}
+expect: [f.hits >= 4, own.value == f.hits, other.status == 0]
+END
+expect_exit 0 "$orrery" run neighbours.yaml
+# Linux repeats a failed write to a SCSI disk.
+expect_exit 0 "$orrery" run neighbours.yaml --set 'vms.db.disks=[{size: 300MiB, bus: scsi}]' --set timeline.0.fault.times=4
+
 # ---- folders of the image can be renamed, and stay so after a power cut ----
 
 mkdir -p moved/{var/lib/db,tmp/old} && cp -r root/bin moved && echo 7 | tee moved/var/lib/db/file >moved/tmp/old/file
@@ -176,4 +196,5 @@ sed -i 's/image: toy/&, file-system: xfs/' world.yaml
 build_images world.yaml
 expect_exit 0 "$orrery" run calls.yaml --json calls.json
 check_idle_faults
+expect_exit 0 "$orrery" run neighbours.yaml
 check_cuts

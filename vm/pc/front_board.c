@@ -265,8 +265,9 @@ static void on_disk(void *context, uint32_t disk, struct board_disk_request *ask
 {
     struct board_front *front = context;
     struct state_writer data = {0};
-    struct message event = {TELL_DISK, .numbers = {disk, asked->tag, asked->op, asked->sector,
-                                                   asked->sectors, asked->fua}};
+    struct message event = {TELL_DISK,
+                            .numbers = {disk, asked->tag, asked->op, asked->sector, asked->sectors,
+                                        asked->fua, asked->first_address, asked->last_address}};
     SIM_ASSERT(disk < front->options.disk_count);
     front_put_rope(front, &asked->data, &data, &event);
     (void)tell(front, &event);

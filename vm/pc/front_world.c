@@ -250,7 +250,9 @@ static void deliver_disk(struct board_front *front, const struct message *event)
                                      .op = (enum board_disk_op)n[2],
                                      .sector = n[3],
                                      .sectors = (uint32_t)n[4],
-                                     .fua = n[5] != 0},
+                                     .fua = n[5] != 0,
+                                     .first_address = n[6],
+                                     .last_address = n[7]},
                                     front->shown};
     front->shown = shown;
     rope_init(&shown->request.data);

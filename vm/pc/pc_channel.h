@@ -17,6 +17,13 @@ struct pc_call {
     uint64_t address, length; /* The caller's buffer, not yet validated. */
 };
 
+/* A disk request of the guest. For a write, the addresses are those of its first and last byte. */
+struct pc_disk_access {
+    enum disk_op op;
+    const struct guest_mmu *memory;
+    struct gpa first, last;
+};
+
 /* Shared by the instances of a VM. */
 struct pc_channel {
     void (*boots)(void *context);
@@ -28,7 +35,7 @@ struct pc_channel {
     bool *rings;
     void *context;
     /* Called for each disk request, which fails at once if this returns true. May be NULL. */
-    bool (*disk_refuses)(void *context, enum disk_op op);
+    bool (*disk_refuses)(void *context, const struct pc_disk_access *access);
     /* Called when the disk itself has failed a request. May be NULL. */
     void (*disk_failed)(void *context);
     /* Called within a slice when the guest makes a request, which goes to the disk after the

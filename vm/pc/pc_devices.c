@@ -189,8 +189,10 @@ static bool is_refused(struct pc *pc, struct pc_disk_request *request)
     const struct pc_channel *channel = pc->with.spec->channel;
     struct board_disk_request *asked = request->asked;
     uint32_t disk = request->disk;
+    const struct pc_disk_access access = {
+        request->io.op, front_memory(pc->front), {asked->first_address}, {asked->last_address}};
     if (channel == NULL || channel->disk_refuses == NULL ||
-        !channel->disk_refuses(channel->context, request->io.op)) {
+        !channel->disk_refuses(channel->context, &access)) {
         return false;
     }
     asked->failed = true;
