@@ -24,7 +24,7 @@ uint32_t utf8_decode(const char *text, size_t length, size_t *taken);
 /* Returns whether UTF-8 can encode `code`, which must be within Unicode and not a surrogate. */
 bool utf8_is_character(uint32_t code);
 /* Returns whether a character controls the display instead of being shown: C0, DEL, C1, and the
- * characters that break the line or override the direction of writing. */
+ * characters that break the line or steer the direction of writing (Bidi_Control). */
 bool utf8_is_control(uint32_t character);
 /* Returns the character of a UTF-16 surrogate pair, or UTF8_INVALID. */
 uint32_t utf8_join_surrogates(uint32_t high, uint32_t low);

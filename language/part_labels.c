@@ -66,14 +66,6 @@ const char *part_shown(const struct scenario *scenario, struct scenario_part par
     return label != NULL ? label->shown : scenario_part_name(scenario, part);
 }
 
-/* Returns whether a character would disturb the display: the replacement character, a control
- * from 0x7f on, or a mark that breaks the line or changes the text direction. */
-static bool disturbs(uint32_t code)
-{
-    return code == UTF8_REPLACEMENT || (code >= 0x7f && code < 0xa0) ||
-           (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069);
-}
-
 /* Returns a copy of `text` in which each run of blanks and control characters is one space, with
  * no space at either end. */
 static const char *on_one_line(struct arena *arena, const char *text)
@@ -83,7 +75,7 @@ static const char *on_one_line(struct arena *arena, const char *text)
     bool gap = false;
     for (size_t at = 0, taken; at < length; at += taken) {
         uint32_t code = utf8_read(text + at, length - at, &taken);
-        if (code <= ' ' || disturbs(code)) {
+        if (code <= ' ' || code == UTF8_REPLACEMENT) {
             gap = used > 0;
             continue;
         }

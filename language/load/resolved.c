@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/utf8.h"
 #include "language/expression/expression.h"
 #include "language/files/hidden_query.h"
 #include "language/hosts/scenario_clusters.h"
@@ -144,29 +145,16 @@ static bool is_filled_by_windows(const struct scenario *scenario, const struct s
 
 /* ---- values -------------------------------------------------------------------------------------------------------- */
 
-/* The character at `at`, well-formed as all text of a tree is; its bytes in `*length`. */
-static uint32_t decode_utf8(const unsigned char *at, uint32_t *length)
-{
-    *length = at[0] < 0x80 ? 1 : at[0] < 0xe0 ? 2 : at[0] < 0xf0 ? 3 : 4;
-    uint32_t code = *length == 1 ? at[0] : at[0] & (0xffu >> (*length + 1));
-    for (uint32_t i = 1; i < *length; i++) {
-        SIM_ASSERT((at[i] & 0xc0) == 0x80);
-        code = code << 6 | (at[i] & 0x3f);
-    }
-    return code;
-}
-
-/* YAML 1.2.2 section 5.1, "Character Set": what may stand there as it is; and not a line break of YAML 1.1 (section 4.2). */
+/* Returns whether YAML allows a character in a quoted text (YAML 1.2.2 section 5.1, "Character Set"),
+ * and a terminal would show it. */
 static bool stands_unescaped(uint32_t code)
 {
-    bool printable =
-        (code >= 0x20 && code <= 0x7e) || (code >= 0xa0 && code <= 0xfffd) || code >= 0x10000;
-    bool line_break = code == 0x2028 || code == 0x2029;
-    return printable && !line_break && code != 0xfeff && code != '"' && code != '\\';
+    const bool is_allowed = code <= 0xfffd || code >= 0x10000;
+    return is_allowed && !utf8_is_control(code) && code != 0xfeff && code != '"' && code != '\\';
 }
 
 /* A dollar that would call a name of `vary` is written twice. */
-static bool is_doubled(const unsigned char *at)
+static bool is_doubled(const char *at)
 {
     bool letter = (at[1] >= 'a' && at[1] <= 'z') || (at[1] >= 'A' && at[1] <= 'Z');
     return at[0] == '$' && (letter || at[1] == '{' || at[1] == '$');
@@ -174,10 +162,11 @@ static bool is_doubled(const unsigned char *at)
 
 static void print_styled(FILE *out, const char *text, bool quoted)
 {
-    uint32_t length;
+    const char *end = text + strlen(text);
+    size_t length = 0;
     fputs(quoted ? "\"" : "", out);
-    for (const unsigned char *at = (const unsigned char *)text; *at != '\0'; at += length) {
-        uint32_t code = decode_utf8(at, &length);
+    for (const char *at = text; at < end; at += length) {
+        const uint32_t code = utf8_decode(at, (size_t)(end - at), &length);
         if (is_doubled(at)) {
             fputs("$$", out);
         } else if (!quoted || stands_unescaped(code)) {

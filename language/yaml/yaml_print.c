@@ -1,6 +1,7 @@
 /* language/yaml/yaml_print.c - chooses the layout; libyaml's emitter does the quoting. */
 #include "language/yaml/yaml_print.h"
 
+#include "base/utf8.h"
 #include "sim/assert.h"
 
 #include <stdio.h>
@@ -32,8 +33,40 @@ static bool is_one_line(const struct yaml_node *node, size_t depth)
     return (2 * depth) + width_of(node) <= COLUMNS;
 }
 
+/* Returns whether a character is one of those controls that libyaml does not escape. */
+static bool is_unescaped_control(uint32_t character)
+{
+    return character > 0xa0 && utf8_is_control(character);
+}
+
+static bool has_unescaped_control(const char *text)
+{
+    for (size_t length = strlen(text), taken = 0; length > 0; text += taken, length -= taken) {
+        if (is_unescaped_control(utf8_decode(text, length, &taken))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes libyaml's output, which has whole characters, and escapes those controls. add_scalar has put
+ * them into double quotes. */
+static int write_escaped(void *out, unsigned char *bytes, size_t length)
+{
+    for (size_t at = 0, taken = 0; at < length; at += taken) {
+        const uint32_t character = utf8_decode((const char *)bytes + at, length - at, &taken);
+        if (is_unescaped_control(character)) {
+            fprintf(out, "\\u%04X", character);
+        } else {
+            fwrite(bytes + at, 1, taken, out);
+        }
+    }
+    return 1;
+}
+
 static int add_scalar(yaml_document_t *document, const char *text, bool plain)
 {
+    plain = plain && !has_unescaped_control(text);
     return yaml_document_add_scalar(document, NULL, (const yaml_char_t *)text, -1,
                                     plain ? YAML_PLAIN_SCALAR_STYLE
                                           : YAML_DOUBLE_QUOTED_SCALAR_STYLE);
@@ -75,7 +108,7 @@ const char *yaml_print(struct arena *arena, const struct yaml_node *root)
                 yaml_emitter_initialize(&emitter);
     SIM_ASSERT(good);
     add_node(&document, root, 0);
-    yaml_emitter_set_output_file(&emitter, out);
+    yaml_emitter_set_output(&emitter, write_escaped, out);
     yaml_emitter_set_unicode(&emitter, 1);
     yaml_emitter_set_width(&emitter, -1);
     good = yaml_emitter_dump(&emitter, &document) && yaml_emitter_close(&emitter);

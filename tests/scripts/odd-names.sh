@@ -27,7 +27,7 @@ echo 'nodes: [' >"$odd.broken"
 
 is_clean() { # ARGUMENT...
     "$orrery" "$@" >"$scratch/out" 2>&1 </dev/null
-    ! LC_ALL=C grep -qaE $'[\e\r]|^LINE|\xc2\x9b|\xe2\x80\xae' "$scratch/out" ||
+    ! LC_ALL=C grep -qaE $'[\e\r]|^LINE|\xc2\x9b|\xe2\x80[\x8f\xae]|\xe2\x81\xa7|\xd8\x9c' "$scratch/out" ||
         fail "$1 ${2@Q} prints $(grep -a -m 1 -B 1 LINE "$scratch/out" | cat -v | tr '\n' '|')"
 }
 for file in "$odd/$odd.yaml" "$odd.broken" "$odd.cells" "$odd.absent" "$odd"; do
@@ -65,7 +65,7 @@ is_clean vhd info child.vhd
 # Control characters in a scenario's name reach no table or document on standard output.
 cat >named.yaml <<'YAML'
 extends: plain.yaml
-name: "n\e[31m\r\x9b1m\u202e\x7f"
+name: "n\e[31m\r\x9b1m\u202e\u200f\u2067\u061c\x7f"
 YAML
 { cat named.yaml && echo 'vary: {seed: [1, 2]}' && echo 'seed: $seed'; } >named.cells
 expect_exit 1 "$orrery" run named.cells
@@ -80,6 +80,8 @@ export named.orr --perfetto -
 explain named.orr
 diff named.orr plain.yaml
 check named.yaml
+check named.yaml --resolved
+check named.orr --resolved
 run named.yaml --verbose
 run named.yaml --json -
 run named.yaml --html -
@@ -88,8 +90,19 @@ test named.yaml --tap
 test named.yaml --json -
 test named.yaml --junit -
 fuzz named.yaml --runs 1 --no-shrink --json -
+fuzz named.yaml --plan 1
 validate named.yaml
 COMMANDS
+
+# The scenarios that are printed keep such a name.
+"$orrery" check --resolved named.yaml >resolved.yaml
+"$orrery" run resolved.yaml --json resolved.json &>/dev/null
+"$orrery" run named.yaml --json named.json &>/dev/null
+[[ $(jq -e .name resolved.json) == "$(jq .name named.json)" && $(jq .name named.json) != null ]] || fail 'the resolved scenario has another name'
+
+printf 'extends: plain.yaml\norganisation: a\xe2\x80\xaeb\n' >unquoted.yaml
+is_clean fuzz unquoted.yaml --plan 1
+expect_said 'organisation: "a\u202Eb"'
 
 # The printed command still finds such a file.
 for file in "$odd/$odd.yaml" $'feed\n'; do
