@@ -124,7 +124,7 @@ int cmd_node(int argc, char **argv)
         .doc = "Runs a service that you linked with Orrery's library on this host, and prints its "
                "records. The addresses are those of all hosts that run it."};
     struct node node = {.self = 1, .settings.arguments = ""};
-    if (argp_parse(&parser, argc, argv, 0, NULL, &node) != 0) {
+    if (command_parse(&parser, argc, argv, &node) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     node.settings.peers = node.peers;

@@ -53,7 +53,7 @@ static const struct argp parser = {
 int cmd_schema(int argc, char **argv)
 {
     schema_printer *print = NULL;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &print) != 0) {
+    if (command_parse(&parser, argc, argv, &print) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     (print != NULL ? print : schema_json_print)(stdout);

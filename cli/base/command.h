@@ -13,6 +13,11 @@
 /* The commit that the program was built from; the build writes it. */
 extern const char orrery_commit[];
 
+struct argp;
+/* Works like argp_parse. Its messages show the control characters of arguments, other than line feeds,
+ * as base/terminal.h does. */
+int command_parse(const struct argp *parser, int argc, char **argv, void *input);
+
 int cmd_boot(int argc, char **argv);
 int cmd_check(int argc, char **argv);
 int cmd_run(int argc, char **argv);

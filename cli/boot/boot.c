@@ -680,7 +680,7 @@ int cmd_boot(int argc, char **argv)
         .until_ns = NO_INSTANT,
     };
     arena_init(&a.arena);
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0 ||
+    if (command_parse(&parser, argc, argv, &a) != 0 ||
         (a.boot.image.bytes == NULL && !map_file(a.image, &a.boot.image)) || !map_initrds(&a) ||
         !choose_model(&a) || !map_symbols(&a)) {
         arena_close(&a.arena);

@@ -247,7 +247,7 @@ int cmd_bench(int argc, char **argv)
     struct bench_arguments arguments = {.runs = RUNS_DEFAULT};
     int status = COMMAND_WRONG_INPUT;
     arguments.rows = calloc((size_t)argc + count, sizeof *arguments.rows);
-    if (arguments.rows != NULL && argp_parse(&parser, argc, argv, 0, NULL, &arguments) == 0 &&
+    if (arguments.rows != NULL && command_parse(&parser, argc, argv, &arguments) == 0 &&
         !arguments.unknown) {
         bool all = arguments.row_count == 0;
         for (uint32_t i = 0; all && i < count; i++) {

@@ -345,7 +345,7 @@ int cmd_fuzz(int argc, char **argv)
         (const struct argp_child[]){fuzz_results_parsers[0], {&script_fuzz_parser, 0, "", 4}, {0}};
     argc = script_fuzz_take_arguments(&a.script, argc, argv);
 
-    if (argp_parse(&whole, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
+    if (command_parse(&whole, argc, argv, &a) == 0 && !a.bad_path) {
         scenario_files_sort(&a.files);
         if (script_fuzz_open(&a.script, &a.fuzz.runner) && fuzz_load(&a.fuzz, &a.files) &&
             (a.resume == NULL || fuzz_results_resume(&a.results, &a.fuzz, a.resume))) {

@@ -115,7 +115,7 @@ int cmd_merge(int argc, char **argv)
 {
     struct merge_arguments a = {0};
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 &&
+    if (command_parse(&parser, argc, argv, &a) == 0 &&
         fuzz_results_open(&a.results, &(struct scenario_files){0})) {
         sig_atomic_t no_signal = 0;
         struct fuzz fuzz = {.options = {.shard_count = 1, .baseline = a.results.baseline},

@@ -108,7 +108,7 @@ int cmd_pack(int argc, char **argv)
     struct arena arena;
     struct stat file;
     char size[REPORT_FIGURE_BYTES];
-    if (argp_parse(&pack_parser, argc, argv, 0, NULL, &arguments) != 0) {
+    if (command_parse(&pack_parser, argc, argv, &arguments) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     arena_init(&arena);
@@ -134,7 +134,7 @@ int cmd_unpack(int argc, char **argv)
     struct arguments arguments = {0};
     struct pack_label label;
     struct arena arena;
-    if (argp_parse(&unpack_parser, argc, argv, 0, NULL, &arguments) != 0) {
+    if (command_parse(&unpack_parser, argc, argv, &arguments) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     arena_init(&arena);

@@ -362,7 +362,7 @@ int cmd_test(int argc, char **argv)
                                .tolerances = calloc((size_t)argc, sizeof *a.tolerances)};
     SIM_ASSERT(a.tolerances != NULL);
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 && !a.bad_path) {
+    if (command_parse(&parser, argc, argv, &a) == 0 && !a.bad_path) {
         scenario_files_sort(&a.files);
         if (outputs_are_good(&a)) {
             status = test_all(&a);

@@ -476,7 +476,7 @@ int cmd_debug(int argc, char **argv)
     struct finding_files files;
     struct run_input input;
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &d) == 0) {
+    if (command_parse(&parser, argc, argv, &d) == 0) {
         d.file = finding_files_find(d.file, true, &files) && files.failing[0] != '\0'
                      ? files.failing
                      : d.file;

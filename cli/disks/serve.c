@@ -323,7 +323,7 @@ int cmd_serve(int argc, char **argv)
         argv[1] = name;
         return serve_share(argc - 1, argv + 1);
     }
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0) {
+    if (command_parse(&parser, argc, argv, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     if (a.server.portal_count == 0) {

@@ -256,7 +256,7 @@ int serve_share(int argc, char **argv)
     server.nfs.portals = server.nfs_portals;
     server.nfs.has_too_many_files = warn_of_open_files;
     server.nfs.context = &server;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &server) != 0) {
+    if (command_parse(&parser, argc, argv, &server) != 0) {
         return COMMAND_WRONG_INPUT;
     }
 

@@ -331,8 +331,8 @@ int vhd_command_convert(int argc, char **argv)
             "behind.",
     };
     struct pair_arguments a = {0};
-    return argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 ? host_node_run(convert, &a)
-                                                             : COMMAND_WRONG_INPUT;
+    return command_parse(&parser, argc, argv, &a) == 0 ? host_node_run(convert, &a)
+                                                       : COMMAND_WRONG_INPUT;
 }
 
 /* ---- compare ---------------------------------------------------------------------------------------------------------------------------------------------- */
@@ -465,6 +465,6 @@ int vhd_command_compare(int argc, char **argv)
                "difference.\vExit status: 0 equal, 1 different, 2 one could not be read.",
     };
     struct pair_arguments a = {0};
-    return argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 ? host_node_run(compare, &a)
-                                                             : COMMAND_WRONG_INPUT;
+    return command_parse(&parser, argc, argv, &a) == 0 ? host_node_run(compare, &a)
+                                                       : COMMAND_WRONG_INPUT;
 }

@@ -231,6 +231,6 @@ static int create(struct rt *rt, const struct posix_stop *stop, void *context)
 int vhd_command_create(int argc, char **argv)
 {
     struct create_arguments a = {0};
-    return argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 ? host_node_run(create, &a)
-                                                             : COMMAND_WRONG_INPUT;
+    return command_parse(&parser, argc, argv, &a) == 0 ? host_node_run(create, &a)
+                                                       : COMMAND_WRONG_INPUT;
 }

@@ -264,8 +264,8 @@ static int open_and_change(struct rt *rt, const struct posix_stop *stop, void *c
 
 static int run(const struct argp *parser, int argc, char **argv, struct edit *edit)
 {
-    return argp_parse(parser, argc, argv, 0, NULL, edit) == 0 ? host_node_run(open_and_change, edit)
-                                                              : COMMAND_WRONG_INPUT;
+    return command_parse(parser, argc, argv, edit) == 0 ? host_node_run(open_and_change, edit)
+                                                        : COMMAND_WRONG_INPUT;
 }
 
 int vhd_command_resize(int argc, char **argv)

@@ -59,8 +59,8 @@ static int run_parser(const struct argp *parser, int argc, char **argv,
                       int (*body)(struct rt *, const struct posix_stop *, void *))
 {
     struct look_arguments a = {0};
-    return argp_parse(parser, argc, argv, 0, NULL, &a) == 0 ? host_node_run(body, &a)
-                                                            : COMMAND_WRONG_INPUT;
+    return command_parse(parser, argc, argv, &a) == 0 ? host_node_run(body, &a)
+                                                      : COMMAND_WRONG_INPUT;
 }
 
 /* Takes the document. */

@@ -222,7 +222,7 @@ int cmd_check(int argc, char **argv)
     if (arguments.set == NULL) {
         return COMMAND_WRONG_INPUT;
     }
-    if (argp_parse(&parser, argc, argv, 0, NULL, &arguments) != 0) {
+    if (command_parse(&parser, argc, argv, &arguments) != 0) {
         free(arguments.set);
         return COMMAND_WRONG_INPUT;
     }

@@ -129,7 +129,7 @@ int cmd_diff(int argc, char **argv)
     struct diff_arguments arguments = {0};
     struct run_input inputs[DIFF_SIDES];
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &arguments) != 0) {
+    if (command_parse(&parser, argc, argv, &arguments) != 0) {
         return status;
     }
     /* Both are looked at, so that all errors are said at once. */

@@ -124,7 +124,7 @@ int cmd_explain(int argc, char **argv)
 {
     struct explain_arguments arguments = {0};
     struct finding_files files;
-    if (argp_parse(&parser, argc, argv, 0, NULL, &arguments) != 0) {
+    if (command_parse(&parser, argc, argv, &arguments) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     if (finding_files_find(arguments.run, true, &files)) {

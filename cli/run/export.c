@@ -296,7 +296,7 @@ static int export_recording(struct export_arguments *a)
 int cmd_export(int argc, char **argv)
 {
     struct export_arguments a = {.options = {.until = SIM_NEVER}};
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0) {
+    if (command_parse(&parser, argc, argv, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     return export_recording(&a);

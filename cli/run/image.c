@@ -629,7 +629,7 @@ int cmd_image(int argc, char **argv)
 {
     struct builder builder = {.done = ""};
     arena_init(&builder.arena);
-    bool good = argp_parse(&parser, argc, argv, 0, NULL, &builder) == 0;
+    bool good = command_parse(&parser, argc, argv, &builder) == 0;
     for (int i = 0; good && i < builder.file_count; i++) {
         good = build_file(&builder, builder.files[i]);
     }

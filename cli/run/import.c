@@ -97,7 +97,7 @@ static int write_template(const char *path)
 int cmd_import(int argc, char **argv)
 {
     struct import_arguments a = {.from.write_inventory = import_files_write};
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0) {
+    if (command_parse(&parser, argc, argv, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     return a.writes_template ? write_template(a.output != NULL ? a.output : "vms.csv")

@@ -238,7 +238,7 @@ int cmd_new(int argc, char **argv)
 {
     struct new_arguments a = {0};
     char own[64];
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) != 0) {
+    if (command_parse(&parser, argc, argv, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }
     if (a.from.count > 0) {

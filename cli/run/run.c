@@ -936,7 +936,7 @@ int cmd_run(int argc, char **argv)
     };
     int status = COMMAND_WRONG_INPUT;
     SIM_ASSERT(a.cell != NULL && a.volumes != NULL && a.exports != NULL);
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 && earlier_report_read(&a.since)) {
+    if (command_parse(&parser, argc, argv, &a) == 0 && earlier_report_read(&a.since)) {
         status = run_chosen_template(&a);
     }
     scenario_arguments_close(&a.scenario);

@@ -289,8 +289,7 @@ int cmd_validate(int argc, char **argv)
     struct validate_arguments arguments = {0};
     arena_init(&arguments.arena);
     arguments.set = (const char **)arena_alloc(&arguments.arena, (size_t)argc * sizeof(char *));
-    bool good =
-        argp_parse(&parser, argc, argv, 0, NULL, &arguments) == 0 && outputs_are_good(&arguments);
+    bool good = command_parse(&parser, argc, argv, &arguments) == 0 && outputs_are_good(&arguments);
     int status = good ? validate_file(&arguments) : COMMAND_WRONG_INPUT;
     arena_close(&arguments.arena);
     return status;

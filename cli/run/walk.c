@@ -447,7 +447,7 @@ int cmd_walk(int argc, char **argv)
     int status = COMMAND_WRONG_INPUT;
     a.set = calloc((size_t)argc + 1, sizeof *a.set);
     SIM_ASSERT(a.set != NULL);
-    if (argp_parse(&parser, argc, argv, 0, NULL, &a) == 0) {
+    if (command_parse(&parser, argc, argv, &a) == 0) {
         if (a.end != NULL) {
             a.set[a.set_count++] = a.end;
         }

@@ -118,7 +118,7 @@ int cmd_script(int argc, char **argv)
     struct arguments a = {.script.arguments = (char **)calloc((size_t)argc, sizeof(char *))};
     SIM_ASSERT(a.script.arguments != NULL);
     int status = COMMAND_WRONG_INPUT;
-    if (argp_parse(&parser, take_script_arguments(&a, argc, argv), argv, 0, NULL, &a) == 0 &&
+    if (command_parse(&parser, take_script_arguments(&a, argc, argv), argv, &a) == 0 &&
         script_find(&a.script) && spares_script(&a)) {
         status = script_run(&a.script, &a.session);
     }

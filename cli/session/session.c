@@ -239,7 +239,7 @@ int cmd_session(int argc, char **argv)
 {
     struct session_arguments a = {0};
     int status =
-        argp_parse(&parser, argc, argv, 0, NULL, &a) == 0 ? session_serve(&a) : COMMAND_WRONG_INPUT;
+        command_parse(&parser, argc, argv, &a) == 0 ? session_serve(&a) : COMMAND_WRONG_INPUT;
     scenario_arguments_close(&a.scenario);
     return status;
 }

@@ -104,6 +104,13 @@ printf 'extends: plain.yaml\norganisation: a\xe2\x80\xaeb\n' >unquoted.yaml
 is_clean fuzz unquoted.yaml --plan 1
 expect_said 'organisation: "a\u202Eb"'
 
+# The messages about wrong arguments have no control characters either.
+word=${odd//$'\n'/}
+is_clean run "--$word"
+is_clean run plain.yaml --seed "$word"
+is_clean check plain.yaml "$word"
+expect_said 'is a second'
+
 # The printed command still finds such a file.
 for file in "$odd/$odd.yaml" $'feed\n'; do
     cp plain.yaml "$file"
