@@ -22,7 +22,6 @@ INDEX = Path("docs/README.md")
 REPORTS = Path("docs/guides/runs/example-reports.md")
 # These pages list further pages, which the menu shows below them.
 SUBINDEXES = {
-    Path("docs/defects/README.md"): "docs/defects",
     Path("docs/internals/README.md"): "docs/internals",
     Path("docs/reference/scenario.md"): "docs/reference/scenario",
     Path("docs/reference/formats.md"): "docs/reference/formats",
