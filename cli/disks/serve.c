@@ -285,7 +285,7 @@ static const struct argp parser = {
            "Examples:\n"
            "  orrery serve san --lun disk.img,size=10GiB\n"
            "  orrery serve san --listen 0.0.0.0 --lun disk.img --chap alice:alice.secret\n\n"
-           "docs/guides/tools/serve.md says how to log in from open-iscsi, qemu and libiscsi.\n"
+           "docs/guides/tools/disk-tools.md shows logins from open-iscsi, qemu and libiscsi.\n"
            "'orrery serve share --help' has the options for serving a folder.\n\n"
            "Exit status: 130 or 143 when a signal ended it, 2 when it could not begin.",
 };

@@ -165,7 +165,7 @@ static const struct argp parser = {
            "Examples:\n"
            "  orrery serve share vms --smb 127.0.0.1:4450\n"
            "  orrery serve share vms --nfs 127.0.0.1 --read-only\n\n"
-           "docs/guides/tools/serve.md says how to connect from smbclient, libnfs and QEMU.\n\n"
+           "docs/guides/tools/disk-tools.md has examples for smbclient, libnfs and QEMU.\n\n"
            "Exit status: 130 or 143 when a signal ended it, 2 when it could not begin.",
 };
 
