@@ -11,7 +11,7 @@
  *  M3. Any other layer without a name is deleted. It is removed when it has no child, and its child
  *      is merged into it when it has one.
  *
- * docs/reference/formats/vm-folder.md has the encoding. */
+ * docs/reference/formats/disks.md has the encoding. */
 #ifndef ORRERY_CLUSTER_SNAPSHOTS_MANIFEST_H
 #define ORRERY_CLUSTER_SNAPSHOTS_MANIFEST_H
 

@@ -1,4 +1,4 @@
-/* language/files/vm_folder.h - reads an exported VM (docs/reference/formats/vm-folder.md). */
+/* language/files/vm_folder.h - reads an exported VM (docs/reference/formats/disks.md). */
 #ifndef ORRERY_LANGUAGE_VM_FOLDER_H
 #define ORRERY_LANGUAGE_VM_FOLDER_H
 
