@@ -9,7 +9,7 @@
 # Skip commands that need a display, a terminal or the reader's files, or that run until stopped.
 left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch-night\.yaml'
 
-pages=(docs/guides/runs/outputs.md docs/guides/testing/pc.md docs/guides/cluster/snapshots.md)
+pages=(docs/guides/runs/outputs.md docs/guides/testing/pc.md docs/guides/cluster/disks-snapshots-backup.md)
 if is_long 'the other pages'; then
     pages+=(docs/tutorials/lessons.md docs/guides/{testing/servers,runs/debug,cluster/powershell,runs/real-processes}.md)
 fi
