@@ -250,7 +250,7 @@ static struct inventory_host *replica_host_of(struct inventory *inventory, const
         host = inventory_add(inventory, INVENTORY_HOSTS, name);
     }
     inventory_note(inventory, &host->part, TOPIC_NETWORK_LAYOUT,
-                   "replicas reach it over the LAN; see docs/guides/cluster/sites.md for a line");
+                   "replicas reach it over the LAN; see docs/guides/cluster/networks.md for a line");
     return host;
 }
 
