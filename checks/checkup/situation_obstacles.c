@@ -172,7 +172,8 @@ bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
 
 /* Returns whether a clustered VM has a disk on a share for which it would wait indefinitely.
  * Only SMB with a `share-pause-limit` gives up on a share and lets the VM fail over
- * (docs/guides/cluster/shares.md). It also waits for Ceph, where no node redirects for another. */
+ * (docs/guides/cluster/shared-storage.md). It also waits for Ceph, where no node redirects for
+ * another. */
 static bool waits_for_share(const struct situation *s, uint32_t vm)
 {
     uint32_t cluster = s->vms[vm].at_site->cluster;
