@@ -226,7 +226,7 @@ static const struct argp parser = {
            "line. Simulated time stands still between them; real time does not. The scenario's "
            "timeline and "
            "expectations stay in force, and the session replaces its end. 'orrery ctl --help' "
-           "lists the methods, and docs/guides/runs/session.md explains them.\n\n"
+           "lists the methods, and docs/guides/runs/sessions.md explains them.\n\n"
            "Example:\n"
            "  orrery session cluster.yaml --socket s --save night.yaml &\n"
            "  orrery ctl s do 'drain: node1'\n"

@@ -1,4 +1,4 @@
-/* testbed/real/real.h - a scenario as real processes: `orrery run --real` (docs/guides/runs/real-processes.md).
+/* testbed/real/real.h - a scenario as real processes: `orrery run --real` (docs/guides/runs/sessions.md).
  *
  *     supervisor ── keeper ──┬── node        node software over POSIX; guests on a kernel that follows the clock
  *      timeline,    process 1├── controller  the iSCSI target on sparse files
