@@ -249,8 +249,9 @@ static struct inventory_host *replica_host_of(struct inventory *inventory, const
     if (host == NULL) {
         host = inventory_add(inventory, INVENTORY_HOSTS, name);
     }
-    inventory_note(inventory, &host->part, TOPIC_NETWORK_LAYOUT,
-                   "replicas reach it over the LAN; see docs/guides/cluster/networks.md for a line");
+    inventory_note(
+        inventory, &host->part, TOPIC_NETWORK_LAYOUT,
+        "replicas reach it over the LAN; see docs/guides/cluster/networks.md for a line");
     return host;
 }
 
