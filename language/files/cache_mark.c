@@ -13,12 +13,14 @@ static bool has_entry(struct arena *arena, const char *cache, const char *name)
     return access(arena_print(arena, "%s/%s", cache, name), F_OK) == 0;
 }
 
+/* Returns whether CACHE/names has a link to a folder, under a name that Orrery generates. */
 static bool has_named_part(struct arena *arena, const char *cache)
 {
     const char **name =
         host_folder_paths(arena, arena_print(arena, "%s/names", cache), CACHE_PART_NAMES);
-    for (struct stat part; *name != NULL; name++) {
-        if (stat(*name, &part) == 0 && S_ISDIR(part.st_mode)) {
+    for (struct stat link, part; *name != NULL; name++) {
+        if (lstat(*name, &link) == 0 && S_ISLNK(link.st_mode) && stat(*name, &part) == 0 &&
+            S_ISDIR(part.st_mode)) {
             return true;
         }
     }

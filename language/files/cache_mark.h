@@ -3,7 +3,7 @@
  * $ORRERY_IMAGES may name any folder, and a user's file may have a name like those of the cache.
  *
  *  M1. Files are removed only from a folder that has the file CACHE_MARK_OWN.
- *  M2. A folder gets that mark if it is empty, or if it has a part under a name that Orrery generates.
+ *  M2. A folder gets that mark if it is empty, or if it has a link to a part under a name that Orrery generates.
  *      The caches of releases without marks are of the second kind.
  *  M3. Any other folder gets CACHE_MARK_SHARED before the first build, so that it never passes for such
  *      a cache. It keeps images, but no files of sealed_store.h, because nothing would limit those. */
@@ -17,7 +17,7 @@
 /* An extended pattern of fnmatch(3) for the entries of CACHE/names. */
 #define CACHE_PART_NAMES                                                                           \
     "@(kernel|linux|modules|base|debian|oci|folder|files|inputs|prepared|download|repository|"     \
-    "packages)-[0-9]*"
+    "packages)-[0-9]?(-*)"
 
 /* Returns whether files may be removed from the cache (M1). It marks a folder that M2 describes. */
 bool cache_mark_is_own(struct arena *arena);

@@ -88,8 +88,8 @@ expect_exit 0 "${program[@]}" image --prune
 [[ $(find images/{parts,names}) == "$parts" ]] || fail 'an image was removed'
 
 # ---- nothing is removed from a folder that had other files, however those are named ----
-theirs=(project/{states/"$key",parts/"$key$key"/disk,building.photos/out})
-mkdir -p "${theirs[@]%/*}" && touch "${theirs[@]}" && touch -d 2020-01-01 project/{parts/*,building.photos}
+theirs=(project/{states/"$key",parts/"$key$key"/disk,building.photos/out,names/base-1/notes})
+mkdir -p "${theirs[@]%/*}" && ln -s base-1 project/names/debian-12 && touch "${theirs[@]}" && touch -d 2020-01-01 project/{parts/*,building.photos}
 remove_all() { # FOLDER
     ORRERY_IMAGES=$1 ORRERY_CACHE_LIMIT=0B expect_exit 0 "${program[@]}" image it.yaml
     ORRERY_IMAGES=$1 expect_exit 0 "${program[@]}" image --prune=0
