@@ -2,7 +2,7 @@
  *
  *     https://example.org/a.deb?token=SECRET   becomes   https://example.org/a.deb?hidden-DIGEST
  *
- *  Q1. Recordings, findings, saved sessions and the cache have only this form, because a query may hold a token.
+ *  Q1. Recordings, findings, packs and the cache have only this form, because a query may hold a token.
  *  Q2. Both forms name the same part of the cache, so a recording finds its images.
  *  Q3. Only the first form can be fetched. */
 #ifndef ORRERY_LANGUAGE_HIDDEN_QUERY_H

@@ -18,6 +18,7 @@ struct move {
     const char *folder;
     bool stays;         /* The destination is the scenario's own folder. */
     const char *prefix; /* A prefix for absolute paths, or NULL. */
+    bool keeps_queries; /* URLs stay as they are written. */
 };
 
 /* Shortens a range of one name, such as `node1..node1`, to `node1`. Variables can produce such
@@ -126,7 +127,7 @@ static void move_paths(const struct move *move, const struct schema_key *key,
     if (key->type == SCHEMA_PATH) {
         move_path(move, node);
     }
-    if (key->is_url) {
+    if (key->is_url && !move->keeps_queries) {
         hide_query(move, node);
     }
     if (key->map == NULL) {
@@ -149,15 +150,28 @@ static struct yaml_node *moved_tree(const struct move *move)
     return root;
 }
 
-struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
-                                const char *folder)
+static struct move move_to(struct arena *arena, const struct scenario *scenario, const char *folder)
 {
-    const struct move move = {
+    return (struct move){
         .arena = arena,
         .scenario = scenario,
         .folder = folder != NULL ? canonical_folder(arena, folder) : NULL,
         .stays = folder != NULL && strcmp(folder, scenario->directory) == 0,
     };
+}
+
+struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
+                                const char *folder)
+{
+    const struct move move = move_to(arena, scenario, folder);
+    return moved_tree(&move);
+}
+
+struct yaml_node *portable_tree_with_queries(struct arena *arena, const struct scenario *scenario,
+                                             const char *folder)
+{
+    struct move move = move_to(arena, scenario, folder);
+    move.keeps_queries = true;
     return moved_tree(&move);
 }
 

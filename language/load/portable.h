@@ -12,6 +12,9 @@
  * rewritten to work from `folder`, or are absolute if `folder` is NULL. */
 struct yaml_node *portable_tree(struct arena *arena, const struct scenario *scenario,
                                 const char *folder);
+/* Works like portable_tree, but hides no query. It is for a file that may replace the user's scenario. */
+struct yaml_node *portable_tree_with_queries(struct arena *arena, const struct scenario *scenario,
+                                             const char *folder);
 /* Works like portable_tree, but makes paths absolute and puts `prefix` before them. */
 struct yaml_node *portable_tree_below(struct arena *arena, const struct scenario *scenario,
                                       const char *prefix);

@@ -116,6 +116,10 @@ if has_program dpkg-deb; then
     expect_said "$hash"
     expect_exit 0 "$orrery" check --resolved token.yaml
     expect_said "$url"
+    cp token.yaml replaced.yaml
+    "$orrery" session replaced.yaml --record shown/session.orr >out 2>&1 \
+        <<<'{"jsonrpc": "2.0", "id": 1, "method": "save", "params": {"path": "replaced.yaml", "replace": true}}'
+    { ! grep -q extends replaced.yaml && grep -qF "$url" replaced.yaml; } || fail "a session that replaces its scenario loses the query: $(<out)"
     "$orrery" fuzz token.yaml --jobs 1 --runs 2 --no-shrink --artifacts shown/findings --json shown/search --set "images.plain.debs.0.url=$url" >shown/fuzz 2>&1
     expect_exit 1 "$orrery" run shown/findings/*/plan.yaml
     expect_exit 0 "$orrery" pack shown/run.orr -o token.zip

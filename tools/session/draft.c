@@ -112,7 +112,7 @@ struct draft *draft_new(const struct scenario *scenario, bool ignore_files, stru
     draft->first_moves = json_object();
     struct arena arena;
     arena_init(&arena);
-    struct yaml_node *root = portable_tree(&arena, scenario, scenario->directory);
+    struct yaml_node *root = portable_tree_with_queries(&arena, scenario, scenario->directory);
     /* The name may have come from the file's name. */
     put(&arena, root, "name", json_string(scenario->name));
     const char *text = portable_text(&arena, root);
@@ -456,8 +456,8 @@ bool draft_save(const struct draft *draft, sim_time end, const char *path, bool 
         return false;
     }
     char *folder = scenario_tree_directory(path);
-    const char *text =
-        portable_text(&scenario->arena, portable_tree(&scenario->arena, scenario, folder));
+    const char *text = portable_text(
+        &scenario->arena, portable_tree_with_queries(&scenario->arena, scenario, folder));
     bool good = is_loadable(path, folder, text, why);
     int error = good ? whole_file_write(path, true, print_saved, text) : 0;
     if (error != 0) {
