@@ -20,14 +20,15 @@ print_entry() { # NAME [KEY]
 }
 
 need_network() { # URL
+    # language/files/hidden_query.h has the first form, and messages have the second.
+    [[ ! $1 =~ \?(hidden-[0-9a-f]{32}|\*+)$ ]] ||
+        fail "cannot fetch $1, because its query is hidden: findings, recordings and messages leave out the text after the question mark," \
+            "which may be a token. Run \`orrery image\` on the original scenario, or write the whole URL into this one."
     [[ ${ORRERY_OFFLINE:-0} != 1 ]] || fail "ORRERY_OFFLINE=1 forbids to fetch $1"
 }
 
 # Fetches a URL. If that fails, it returns 1 and leaves curl's message in $work/log.
 try_fetch() { # URL TARGET
-    # language/files/hidden_query.h has the first form, and messages have the second.
-    [[ ! $1 =~ \?(hidden-[0-9a-f]{32}|\*+)$ ]] ||
-        fail "cannot fetch $1, because its query is hidden. Build the scenario that has the whole URL, or write the query in."
     need_network "$1"
     need curl curl
     curl --disable --silent --show-error --fail --globoff --location --proto =http,https --proto-redir "=https,${1%%:*}" \

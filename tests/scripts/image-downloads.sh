@@ -132,6 +132,7 @@ downloads: ['$vendor/gadget.deb?a=b&token=SECRET']|is no folder|plain HTTP
 downloads: [{url: '$vendor/gadget.deb?SECRET', sha256: '$(sum_of www/gadget.deb)'}]|is no folder|
 downloads: [{url: 'https://example.org/a', mirror: '$vendor/none?SECRET'}]|cannot fetch $vendor/none?***:|
 downloads: ['$vendor/gadget.deb?hidden-0123456789abcdef0123456789abcdef']|its query is hidden|
+repositories: [{url: '$vendor/apt?hidden-0123456789abcdef0123456789abcdef', suite: stable, key-file: www/key.asc}]|its query is hidden|
 END
 
 # ---- rebuilt base packages replace Debian's: one of a lower version, and one with the version and the size of the mirror's ----
