@@ -247,12 +247,25 @@ static sim_time left_off_by_host_at(const struct situation *s, uint32_t vm)
                    config->starts_with_node ? JUDGE_NOT_YET : health->lost_host_at);
 }
 
+/* Lets a VM with `always-starts` be on since the last boot of each node, where it may have lived. */
+static void add_starts_with_nodes(struct ordered *ordered, const struct situation *s, uint32_t vm)
+{
+    const struct scenario_vm *config = s->vms[vm].at_site;
+    for (uint32_t node = 0; node < s->scenario->node_count; node++) {
+        if (config->starts_with_node && config->always_starts && s->health->booted_at[node] > 0) {
+            add_instant(ordered, (struct subject){ASPECT_POWER, vm, 0}, MAY_BECOME(POWER_IS_ON),
+                        s->health->booted_at[node]);
+        }
+    }
+}
+
 static void add_decisions(struct ordered *ordered, const struct situation *s, uint32_t vm)
 {
     const struct subject power = {ASPECT_POWER, vm, 0}, host = {ASPECT_HOST, vm, 0};
     const struct judge_vm_health *health = &s->health->vms[vm];
     if (s->vms[vm].at_site->cluster == SIM_NONE) {
         add_instant(ordered, power, MAY_BECOME(POWER_IS_OFF), left_off_by_host_at(s, vm));
+        add_starts_with_nodes(ordered, s, vm);
         /* A guest without HA may lie on Ceph, whose volume treats it like the cluster's own VMs. */
         if (may_be_left_off_by_volume(s, vm)) {
             add_instant(ordered, power, MAY_BECOME(POWER_IS_OFF), health->gone_at);

@@ -707,5 +707,5 @@ bool spare_admits(const struct spare *spare, const struct spare_allocation *allo
         free_bytes -= allocations[i].bytes;
     }
     return spare_has_networks(spare, vm, node) && bytes <= free_bytes &&
-           (vm->guest.machine != SCENARIO_PC || pc_rules_lacks(&vm->guest, host) == NULL);
+           pc_rules_lacks(&vm->guest, host) == NULL;
 }

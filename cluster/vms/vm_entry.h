@@ -1,8 +1,8 @@
 /* cluster/vms/vm_entry.h - the entry that a host stores for an unclustered VM, and its encoding.
  *
  *  E1. Without an entry a VM is as the settings say. Nothing is done with it before its entry is read.
- *  E2. A host that boots starts the VMs that start with it, live here, and are on. It starts none that
- *      lives elsewhere, whoever asks.
+ *  E2. A host that boots starts the VMs that start with it, live here, and are on or always start. It
+ *      starts none that lives elsewhere, whoever asks.
  *  E3. Changes are written behind. An order for power ends only when they are durable, if a boot would act
  *      on them: the VM starts with its host, or has a replica.
  *  E4. The journal of migrations decides where a VM lives. The entry is updated once for each

@@ -76,6 +76,7 @@ struct vms_vm_settings {
     const char *boot_disk;
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
+    bool always_starts;     /* It starts with its host even if it was off. */
     bool boots_slowly;      /* A boot takes time, so a start with the host needs a task. */
     uint64_t saved_sectors; /* The size of the area for the VM's saved state. */
     /* The initial values, which hold until a stored entry overrides them. */

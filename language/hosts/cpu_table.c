@@ -58,6 +58,26 @@ const char *cpu_table_refuses_vm(enum scenario_cpu booted_on, enum scenario_cpu 
     return booted_on > moves_to && !compatible ? "an older processor" : NULL;
 }
 
+/* Source: "QEMU CPU Types" in the manual of Proxmox VE. */
+bool cpu_table_has_type(enum scenario_cpu cpu, int type)
+{
+    static const struct {
+        enum scenario_cpu intel, amd;
+    } oldest[SCENARIO_TYPE_GENERATION] = {
+        [SCENARIO_TYPE_HOST] = {SCENARIO_CPU_CORE2, SCENARIO_CPU_K8},
+        [SCENARIO_TYPE_V1] = {SCENARIO_CPU_CORE2, SCENARIO_CPU_K8},
+        [SCENARIO_TYPE_V2] = {SCENARIO_CPU_NEHALEM, SCENARIO_CPU_K10},
+        [SCENARIO_TYPE_V2_AES] = {SCENARIO_CPU_WESTMERE, SCENARIO_CPU_ZEN},
+        [SCENARIO_TYPE_V3] = {SCENARIO_CPU_HASWELL, SCENARIO_CPU_ZEN},
+        [SCENARIO_TYPE_V4] = {SCENARIO_CPU_SKYLAKE, SCENARIO_CPU_ZEN4},
+    };
+    if (type >= SCENARIO_TYPE_GENERATION) {
+        return cpu_table_refuses_vm((enum scenario_cpu)(type - SCENARIO_TYPE_GENERATION), cpu,
+                                    false) == NULL;
+    }
+    return cpu >= (scenario_cpu_is_intel(cpu) ? oldest[type].intel : oldest[type].amd);
+}
+
 const char *cpu_table_pc_model(enum scenario_cpu cpu)
 {
     if (!scenario_cpu_is_intel(cpu)) {

@@ -48,6 +48,16 @@ enum scenario_cpu {
     SCENARIO_CPU_ZEN5,
     SCENARIO_CPUS
 };
+/* The processor that a model guest sees. The type of generation G is SCENARIO_TYPE_GENERATION + G. */
+enum scenario_cpu_type {
+    SCENARIO_TYPE_HOST,
+    SCENARIO_TYPE_V1,
+    SCENARIO_TYPE_V2,
+    SCENARIO_TYPE_V2_AES,
+    SCENARIO_TYPE_V3,
+    SCENARIO_TYPE_V4,
+    SCENARIO_TYPE_GENERATION
+};
 enum scenario_paging { SCENARIO_PAGING_AUTO, SCENARIO_EPT, SCENARIO_NPT, SCENARIO_SHADOW };
 enum scenario_dirty_log {
     SCENARIO_DIRTY_LOG_AUTO,

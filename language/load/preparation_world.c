@@ -21,7 +21,7 @@ static const struct key_path keys_of_runs[] = {
     {{"!(sites|networks|lines|nodes|clients|sans|file-servers|clusters|images|vms|prepare)"}},
     {{"@(nodes|sans|file-servers)", "*", "disks", "", "@(lazy-cache|keeps)"}},
     {{"images", "*", "@(digest|resume)"}},
-    {{"vms", "*", "@(starts-with-node|label)"}},
+    {{"vms", "*", "@(starts-with-node|always-starts|label)"}},
     {{"vms", "*", "guest",
       "@(services|healthy|units-may-crash|console|reset|reboot-time|commit-interval)"}},
 };

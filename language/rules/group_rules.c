@@ -48,7 +48,7 @@ enum obstacle group_rules_obstacle(const struct scenario *scenario, uint32_t vm,
     if (storage_out_of_reach(scenario, vm, node) != NULL) {
         return OBSTACLE_STORAGE;
     }
-    bool lacks = own->guest.machine == SCENARIO_PC && pc_rules_lacks(&own->guest, host) != NULL;
+    bool lacks = pc_rules_lacks(&own->guest, host) != NULL;
     return lacks ? OBSTACLE_PROCESSOR : OBSTACLE_NONE;
 }
 

@@ -8,7 +8,8 @@
 /* Of a command line with its addresses filled in. */
 #define PC_COMMAND_LINE_BYTES 2048u
 
-/* The first feature that the guest was shown and the processor lacks; NULL: it runs there. */
+/* Returns the first feature that the guest sees and the node's processor lacks, or NULL if the guest
+ * can boot there. It accepts any guest, not only a PC. */
 const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scenario_node *node);
 
 void pc_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics);

@@ -216,6 +216,31 @@ static const struct schema_choice like_choices[] = {
     {"boot", SCENARIO_LIKE_BOOT, "the boot of a small Linux, 256 MiB"},
     {0}};
 
+static const struct schema_choice cpu_type_choices[] = {
+    {"host", SCENARIO_TYPE_HOST, "that of the node on which it boots"},
+    {"x86-64-v1", SCENARIO_TYPE_V1, "every node has it; QEMU's `kvm64`"},
+    {"x86-64-v2", SCENARIO_TYPE_V2, "from `intel/nehalem` and `amd/k10` on"},
+    {"x86-64-v2-aes", SCENARIO_TYPE_V2_AES, "from `intel/westmere` and `amd/zen` on"},
+    {"x86-64-v3", SCENARIO_TYPE_V3, "from `intel/haswell` and `amd/zen` on"},
+    {"x86-64-v4", SCENARIO_TYPE_V4, "from `intel/skylake` and `amd/zen4` on"},
+    {"intel/core2", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_CORE2, "QEMU's `Conroe`"},
+    {"intel/nehalem", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_NEHALEM, "QEMU's `Nehalem`"},
+    {"intel/westmere", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_WESTMERE, "QEMU's `Westmere`"},
+    {"intel/haswell", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_HASWELL, "QEMU's `Haswell`"},
+    {"intel/broadwell", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_BROADWELL, "QEMU's `Broadwell`"},
+    {"intel/skylake", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_SKYLAKE, "QEMU's `Skylake-Server`"},
+    {"intel/cascadelake", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_CASCADE_LAKE,
+     "QEMU's `Cascadelake-Server`"},
+    {"intel/icelake", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ICE_LAKE, "QEMU's `Icelake-Server`"},
+    {"intel/sapphirerapids", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_SAPPHIRE_RAPIDS,
+     "QEMU's `SapphireRapids`"},
+    {"amd/zen", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ZEN, "QEMU's `EPYC`"},
+    {"amd/zen2", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ZEN2, "QEMU's `EPYC-Rome`"},
+    {"amd/zen3", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ZEN3, "QEMU's `EPYC-Milan`"},
+    {"amd/zen4", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ZEN4, "QEMU's `EPYC-Genoa`"},
+    {"amd/zen5", SCENARIO_TYPE_GENERATION + SCENARIO_CPU_ZEN5, "QEMU's `EPYC-Turin`"},
+    {0}};
+
 static const struct schema_key guest_keys[] = {
     {.name = "machine",
      AT(scenario_guest, machine),
@@ -335,6 +360,15 @@ static const struct schema_key guest_keys[] = {
      .undrawn = UNDRAWN_GUEST,
      .meaning = "Processor compatibility mode: hides features that older processors of the same "
                 "maker lack, so that the VM can migrate to them."},
+    {.name = "cpu-type",
+     AT(scenario_guest, cpu_type),
+     .type = SCHEMA_CHOICE,
+     .choices = cpu_type_choices,
+     .default_text = "host",
+     .undrawn = UNDRAWN_GUEST,
+     .meaning = "The processor that a model guest sees, as QEMU's CPU type. Unless that is `host`, "
+                "the VM starts on and migrates to exactly the nodes that have the type. A node has "
+                "its own generation, and the older ones of its maker."},
     {.name = "clock",
      AT(scenario_guest, clock_hz),
      .type = SCHEMA_QUANTITY,
@@ -787,6 +821,13 @@ static const struct schema_key vm_keys[] = {
      .drawn_often = true,
      .meaning = "Outside a cluster: whether it boots when its node gets power again, if it was "
                 "running there."},
+    {.name = "always-starts",
+     AT(scenario_vm, always_starts),
+     .type = SCHEMA_FLAG,
+     .default_text = "false",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "With `starts-with-node`: it boots with its node even if it was switched off, as "
+                "with `onboot` of Proxmox VE."},
     {.name = "stop-action",
      AT(scenario_vm, stop_action),
      .type = SCHEMA_CHOICE,

@@ -150,6 +150,7 @@ struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
     bool compatible;
+    int cpu_type; /* An enum scenario_cpu_type. */
     /* The settings of a PC. */
     int cpu; /* The processor model, as an index for x86_model_at. */
     int64_t clock_hz;
@@ -209,6 +210,12 @@ struct scenario_guest {
     struct scenario_ledger *ledgers;
     uint32_t ledger_count;
 };
+
+/* Returns whether the guest sees the same processor on every node that can run it. */
+static inline bool scenario_has_fixed_cpu(const struct scenario_guest *guest)
+{
+    return guest->machine == SCENARIO_PC || guest->cpu_type != SCENARIO_TYPE_HOST;
+}
 
 /* The form in which a disk of a VM is stored on its place. */
 enum scenario_disk_as {
@@ -310,7 +317,8 @@ struct scenario_vm {
     uint32_t cluster; /* The cluster that keeps the VM running, or SIM_NONE. */
     bool running;     /* The VM runs at the start. */
     bool starts_with_node;
-    int stop_action; /* enum vms_stop_action */
+    bool always_starts; /* It starts with its node even if it was off. */
+    int stop_action;    /* enum vms_stop_action */
     enum { SCENARIO_FULL_FAILS, SCENARIO_FULL_PAUSES } when_full;
     bool has_backup_service;
     enum {

@@ -4,6 +4,7 @@ hard-guests: true
 ranges:
   policy: [migrate, conditional]
   boot: [5s, 30s]
+  always: [false, true]
 window-start: '22:00'
 networks: {lan: 1Gbit/s, migration: 1Gbit/s, storage: 1Gbit/s}
 nodes:
@@ -23,7 +24,7 @@ clusters:
     ha: {shutdown-policy: $policy, lock-timeout: 20s, round: 2s}
 vms:
   db: {cluster: lab, node: pve3, memory: 1MiB}
-  test: {cluster: lab, node: pve3, memory: 1MiB, ha: ignored, starts-with-node: true}
+  test: {cluster: lab, node: pve3, memory: 1MiB, ha: ignored, starts-with-node: true, always-starts: $always}
   dns:
     cluster: lab
     node: pve3

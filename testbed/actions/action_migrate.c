@@ -248,6 +248,15 @@ static void check_processor(const struct scenario *scenario, const struct scenar
         }
         return;
     }
+    if (vm->guest.cpu_type != SCENARIO_TYPE_HOST) {
+        if (!cpu_table_has_type(to->cpu, vm->guest.cpu_type)) {
+            complaint_about(to)(
+                diagnostics, loader_place(migrate->source, "to"),
+                "'%s' cannot run on '%s', whose processor (%s) lacks its `cpu-type`", vm->name,
+                to->name, scenario_cpu_word(to->cpu));
+        }
+        return;
+    }
     const struct scenario_node *from = &scenario->nodes[vm->node];
     const char *refused = cpu_table_refuses_vm(from->cpu, to->cpu, vm->guest.compatible);
     /* A VM that is relocated boots again, on the processor of its new node. */

@@ -90,7 +90,7 @@ static void look_at_processor(struct world_machine *node, void *data)
 const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t node)
 {
     const struct scenario_node *nodes = world->scenario->nodes;
-    if (world->scenario->vms[vm].guest.machine == SCENARIO_PC) {
+    if (scenario_has_fixed_cpu(&world->scenario->vms[vm].guest)) {
         return pc_rules_lacks(&world->scenario->vms[vm].guest, &nodes[node]) != NULL
                    ? "an older processor"
                    : NULL;

@@ -3,6 +3,7 @@
 #include "cpu/board/rtc.h"
 #include "cpu/x86/x86_model.h"
 #include "language/files/boot_files.h"
+#include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/pc_rules.h"
 #include "language/storage/scenario_boot_disk.h"
@@ -156,6 +157,20 @@ const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const s
     return &pc->spec;
 }
 
+/* Returns the `fit_processors` of a guest. Bit 0 stands for hosts that are all alike, and so have
+ * the type like the VM's first host. */
+static uint64_t fit_processors(const struct scenario_guest *guest)
+{
+    if (guest->cpu_type == SCENARIO_TYPE_HOST) {
+        return 0;
+    }
+    uint64_t fit = 1;
+    for (enum scenario_cpu cpu = 0; cpu < SCENARIO_CPUS; cpu++) {
+        fit |= (uint64_t)cpu_table_has_type(cpu, guest->cpu_type) << (1 + cpu);
+    }
+    return fit;
+}
+
 /* ---- one VM ---------------------------------------------------------------------------------------------------------------------- */
 
 /* Loads and services of all VMs lie one after the other in two arrays. */
@@ -171,6 +186,7 @@ static void fill_spec(struct world *world, uint32_t index, struct guest_load **l
     spec->origin = world_origin_of(world, vm->name);
     spec->vcpus = (uint32_t)vm->vcpus;
     spec->hides_features = guest->compatible;
+    spec->fit_processors = fit_processors(guest);
     spec->boot_ns = scenario_boot_disk(world->scenario, vm) == NULL ? vm->failover.boot_ns : 0;
     fill_nics(world, spec, vm);
     spec->guest.number = index;

@@ -53,6 +53,8 @@ struct vm_spec {
     bool has_scsi;                    /* it has disks, and may have controllers at some time */
     uint32_t scsi_controllers;        /* at first */
     bool hides_features; /* a model guest that sees only what all processors of a maker have */
+    /* For a model guest with a fixed CPU type, a bit for each host's `processor` that has it; else 0. */
+    uint64_t fit_processors;
 };
 
 enum vm_look {

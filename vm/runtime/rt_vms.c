@@ -221,10 +221,14 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
     return spec != NULL && spec->guest.page_count == pages && spec->vcpus == vcpus ? spec : NULL;
 }
 
-/* A model guest uses what the processor had on which it booted. A PC sees the same model everywhere. */
+/* A model guest uses its CPU type, or else what the processor had on which it booted. A PC sees the
+ * same model everywhere. */
 static bool lacks_features(const struct vm_host *host, const struct vm_spec *spec,
                            uint32_t booted_on)
 {
+    if (spec->fit_processors != 0) {
+        return (spec->fit_processors >> host->processor & 1U) == 0;
+    }
     uint64_t refused =
         host->foreign_processors | (spec->hides_features ? 0 : host->newer_processors);
     return spec->pc == NULL && (refused >> booted_on & 1U) != 0;

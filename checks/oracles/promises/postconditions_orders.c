@@ -3,7 +3,7 @@
  *
  *  S1. A VM that was switched off stays off, and a VM that was paused stays paused. In a cluster
  *      the order ends when it is in the database, and the VM may run until its owner has seen
- *      the change.
+ *      the change. A VM with `always-starts` stays off only until its node boots.
  *  S2. A node that was resumed, also by a return, is not left paused.
  *  S3. A VM of a cluster runs only on its possible owners.
  *  S4. Files are where their orders have left them (postconditions_files.h). */
@@ -19,20 +19,23 @@
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "records/action_end.h"
+#include "records/power_state.h"
 #include "records/run_records.h"
 #include "vm/vm_records.h"
 
 struct vm_promises {
     /* The order that keeps the VM stopped (S1), or NULL if the VM may run. */
     const struct scenario_item *stopped_by;
-    uint32_t orders;    /* The number of orders in progress that may start the VM. */
-    bool has_overlap;   /* Several such orders have overlapped. */
+    sim_time ordered_at; /* When the last order began that may start or stop the VM. */
+    uint32_t orders;     /* The number of orders in progress that may start the VM. */
+    bool has_overlap;    /* Several such orders have overlapped. */
     bool is_dependency; /* A VM that depends on this VM was switched on, so S1 no longer applies. */
     bool owner_knows;   /* The VM's owner has learned that the VM is to be off. */
 };
 
 struct node_promises {
     const struct scenario_item *resumed_by;
+    sim_time booted_at;
     uint32_t pausing; /* The number of orders in progress that may pause the node. */
     uint32_t resuming;
     /* An order that may pause the node began while the node was being resumed. */
@@ -88,9 +91,10 @@ static void judge_owner(struct oracle_run *oracle, const struct instance *instan
 /* ---- stopped VMs (S1) ---- */
 
 /* Lifts S1 at the start of an order that may start or stop the VM. */
-static void start_for_vm(struct vm_promises *vm, const struct scenario_item *item)
+static void start_for_vm(struct vm_promises *vm, const struct scenario_item *item, sim_time now)
 {
     if (!action_has(item, ACTION_KEEPS_VMS_RUNNING)) {
+        vm->ordered_at = now;
         vm->stopped_by = NULL;
         if (!is_power_order(item, SCENARIO_POWER_OFF)) {
             vm->owner_knows = false;
@@ -130,6 +134,24 @@ static void end_for_vm(struct vm_promises *vm, const struct scenario_item *item,
     }
 }
 
+/* Returns whether the instance's node has booted since the VM's last order, and starts it then. */
+static bool starts_by_boot(const struct oracle_run *oracle, const struct instance *instance)
+{
+    const struct state *state = oracle->state;
+    const struct scenario_vm *vm = scenario_vm_on(oracle->scenario, instance->vm, instance->node);
+    return vm->cluster == SIM_NONE && vm->starts_with_node && vm->always_starts &&
+           state->nodes[instance->node].booted_at > state->vms[instance->vm].ordered_at;
+}
+
+static void take_power(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const uint32_t node = oracle_index(oracle, record->origin, SCENARIO_NODE);
+    if (node != SIM_NONE && power_state_of(record) == POWER_STATE_ON) {
+        ((const struct state *)oracle->state)->nodes[node].booted_at = record->time;
+    }
+}
+
 /* Checks S1 and S3 for an instance that begins to run. */
 static void take_runs(void *context, const struct record *record)
 {
@@ -152,6 +174,7 @@ static void take_runs(void *context, const struct record *record)
         return; /* The owner has yet to stop the VM. */
     }
     if ((!is_paused || instance->ran) && !may_be_undone(oracle) &&
+        !starts_by_boot(oracle, instance) &&
         !oracle_skip_if(oracle, SKIP_OWN_SOFTWARE,
                         impact_is_under_user_service(oracle, instance->vm))) {
         oracle_check(oracle, record->time, false, "%s runs on %s again, although '%s' has %s",
@@ -224,7 +247,7 @@ static void take_start(void *context, const struct record *record)
     }
     postconditions_files_start(files_of(context), context, item);
     if (item_named_vm(item) != SIM_NONE) {
-        start_for_vm(vm_promises_of(context, item_named_vm(item)), item);
+        start_for_vm(vm_promises_of(context, item_named_vm(item)), item, record->time);
         if (!action_has(item, ACTION_KEEPS_VMS_RUNNING) &&
             !is_power_order(item, SCENARIO_POWER_OFF)) {
             exempt_dependencies(context, item_named_vm(item));
@@ -331,6 +354,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_ENDS], take_end),
     READS(run_record_kinds[RUN_FAULT_STARTS], take_fault),
     READS(run_record_kinds[RUN_FAULT_STOPS], take_fault),
+    READS(run_record_kinds[RUN_MACHINE], take_power),
     READS(vm_record_kinds[VM_RUNS], take_runs),
     READS(groups_record_kinds[GROUPS_OFFLINE], take_offline),
     READS(run_record_kinds[RUN_NODE_TOTALS], take_totals),

@@ -64,7 +64,7 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .migrates_only_quick = vm->migration == SCENARIO_MIGRATES_QUICK,
         .never_migrates = vm->migration == SCENARIO_MIGRATES_NEVER,
         .any_processor =
-            vm->guest.machine == SCENARIO_PC || vm->migration == SCENARIO_MIGRATES_BY_RESTART,
+            scenario_has_fixed_cpu(&vm->guest) || vm->migration == SCENARIO_MIGRATES_BY_RESTART,
         .any_generation = vm->guest.compatible,
     };
 

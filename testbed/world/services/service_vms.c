@@ -81,6 +81,7 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
         *own = describe(world, vm, &world->vm_specs[spec]);
         own->stop_action = is_test ? VMS_STOP_TURN_OFF : own->stop_action;
         own->starts_with_host = vm->starts_with_node && !is_test && there->cluster == SIM_NONE;
+        own->always_starts = own->starts_with_host && vm->always_starts;
         own->has_replica = vm->replica.site_count > 0 && !is_test;
         own->first_host =
             !is_test && scenario_has_job(world->scenario, index) ? vm->node : there->node;
