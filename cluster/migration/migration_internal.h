@@ -78,6 +78,7 @@ struct migration_source {
     uint64_t peek_at_pages;          /* when so many have been sent, `again` is old */
     uint64_t left_pages;             /* of this round */
     enum migration_decision early;   /* what ended a round half-way */
+    enum migration_decision ending;  /* what ended pre-copy */
     uint64_t next_word;              /* of `dirty`: where the next round begins */
     rt_time round_began_at;
     uint64_t rate_bps;            /* 0: as fast as it goes */
@@ -98,7 +99,8 @@ struct migration_source {
         bool has_left;    /* The VM is the target's, whatever the outcome. */
         uint64_t *unsent; /* A bitmap of the pages that the background copy has yet to send. */
         uint64_t next_word;
-        rt_time heard_at; /* The last sign of life from the target. */
+        rt_time silence_ns; /* the policy's time-out, which the hand-over shortens */
+        rt_time heard_at;   /* The last sign of life from the target. */
     } postcopy;
     /* by way of a LUN (cluster/migration/quick_migration.h) */
     struct saved_vm saved;

@@ -21,9 +21,9 @@ __extension__ typedef unsigned __int128 wide;
 /* libvirt gives up after six keep-alive intervals of 5 s. QEMU waits for disk requests until they
  * end, which open-iscsi's replacement_timeout bounds. */
 #define KVM_HOST                                                                                   \
-    THROTTLE, RAMP, RECOVERY, .continuous = true, .sync_every_ns = 5 * S,                          \
-                              .silence_timeout_ns = 30 * S, .disk_wait_ns = 120 * S,               \
-                              .disk_timeout_ns = 120 * S, .moves_paused = true
+    THROTTLE, RAMP, .continuous = true, .sync_every_ns = 5 * S, .silence_timeout_ns = 30 * S,      \
+                    .disk_wait_ns = 120 * S, .disk_timeout_ns = 120 * S, .moves_paused = true,     \
+                    .lifts_cap = true
 
 struct migration_policy migration_policy_named(enum migration_policy_name name)
 {
@@ -38,6 +38,7 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                             /* One sending thread; fitted to Quintela 2022. KubeVirt has several. */
                             .page_cost_ns = 2000,
                             .zero_page_cost_ns = 80,
+                            RECOVERY,
                             KVM_HOST},
         [MIGRATION_XEN] = {.rounds_max = 29,
                            .pages_few = 50,
@@ -65,6 +66,8 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                                 .limit_counts_disks = true,
                                 .outgoing_max = 2,
                                 .cluster_max = 5,
+                                /* virt-handler destroys a domain whose post-copy has failed. */
+                                .recovery_limit_ns = MIGRATION_NO_RECOVERY_NS,
                                 KVM_HOST},
         /* QEMU with auto-converge. Its one thread never reaches Proxmox's limit of 16 GiB/s. */
         [MIGRATION_PROXMOX] = {.pause_threshold_ns = 100 * MS,
@@ -74,6 +77,7 @@ struct migration_policy migration_policy_named(enum migration_policy_name name)
                                .doubles_after = 6,
                                .page_cost_ns = 2000,
                                .zero_page_cost_ns = 80,
+                               RECOVERY,
                                KVM_HOST},
     };
     return named[name];
@@ -447,7 +451,16 @@ uint64_t migration_policy_top_bps(const struct migration_policy *policy)
 
 uint64_t migration_policy_final_bps(const struct migration_policy *policy)
 {
-    return capped(policy, policy->rate_final_bps);
+    return policy->lifts_cap ? policy->rate_final_bps : capped(policy, policy->rate_final_bps);
+}
+
+/* To force a switch, KubeVirt suspends the guest and lets QEMU's pre-copy go on, under its cap. */
+uint64_t migration_policy_pause_bps(const struct migration_policy *policy,
+                                    enum migration_decision decision)
+{
+    const bool is_forced =
+        migration_decision_is_remedied(decision) && !migration_policy_post_copies(policy, decision);
+    return is_forced ? capped(policy, policy->rate_final_bps) : migration_policy_final_bps(policy);
 }
 
 rt_time migration_policy_pace_ns(uint64_t rate_bps, uint64_t bytes)

@@ -48,6 +48,8 @@
 #define MIGRATION_THRESHOLD_NS_MAX INT64_C(2000000000000)
 /* Of a silent connection and of the VM's disks, where a product's own time-out is not known. */
 #define MIGRATION_TIMEOUT_NS INT64_C(5000000000)
+/* With this recovery limit a post-copy is never resumed. Its connection lasts for the silence time-out. */
+#define MIGRATION_NO_RECOVERY_NS 1
 
 enum migration_policy_name {
     MIGRATION_HYPER_V,
@@ -83,6 +85,7 @@ struct migration_policy {
     uint64_t rate_start_bps, rate_step_bps, rate_max_bps; /* next = dirty rate + step */
     uint64_t rate_final_bps;                              /* after the pause */
     uint64_t cap_bps; /* `bandwidth`: no rate is above; 0: no cap */
+    bool lifts_cap;   /* The cap ends with pre-copy, as QEMU's max-bandwidth does. */
     enum migration_remedy remedy;
     uint32_t trigger_percent; /* twice so much written as sent: it does not converge */
     uint32_t throttle_first_percent, throttle_step_percent, throttle_percent_max;
@@ -232,8 +235,11 @@ enum migration_act migration_policy_act(const struct migration_policy *policy,
 /* Before the next round: its rate, and what the round before had sent. */
 void migration_policy_next_round(const struct migration_policy *policy,
                                  struct migration_progress *progress);
-/* The rate after the pause; 0: unlimited. */
+/* The rate after a pre-copy that has converged, and that of post-copy; 0: unlimited. */
 uint64_t migration_policy_final_bps(const struct migration_policy *policy);
+/* Returns the rate in the pause that follows a decision; 0: unlimited. */
+uint64_t migration_policy_pause_bps(const struct migration_policy *policy,
+                                    enum migration_decision decision);
 /* The highest rate while the VM runs; 0: unlimited. */
 uint64_t migration_policy_top_bps(const struct migration_policy *policy);
 /* How long `bytes` take at a rate; 0 for none. */

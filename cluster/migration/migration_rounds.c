@@ -394,6 +394,7 @@ enum rt_error migration_rounds_copy(struct migration_source *m)
             record_rule(m, decision);
         }
         if (act == MIGRATION_ACT_SWITCH) {
+            m->ending = decision;
             m->postcopy.is_chosen = migration_policy_post_copies(&m->order.policy, decision);
             return RT_OK;
         }
@@ -422,7 +423,7 @@ static bool has_steady_rate(const struct migration_source *m)
 {
     const uint64_t bytes = m->sent.bytes + (m->sent.bytes / 16) + (UINT64_C(4) * RT_PAGE_BYTES);
     return 2 * m->sent.zero_pages <= m->sent.pages &&
-           m->rate_bps == migration_policy_final_bps(&m->order.policy) &&
+           m->rate_bps == migration_policy_pause_bps(&m->order.policy, m->ending) &&
            m->progress.took_ns <= migration_policy_pace_ns(m->progress.goodput_bps, bytes);
 }
 
@@ -447,7 +448,7 @@ enum rt_error migration_rounds_send_rest(struct migration_source *m, uint64_t *p
     begin_round(m);
     rt_free(m->service->rt, m->again); /* nothing is written any more */
     m->again = NULL;
-    m->rate_bps = migration_policy_final_bps(&m->order.policy);
+    m->rate_bps = migration_policy_pause_bps(&m->order.policy, m->ending);
     m->pace_at = 0;
     if (!RT_PLANTED(no_final_harvest)) {
         err = harvest(m, pages);

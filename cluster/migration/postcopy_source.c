@@ -86,6 +86,7 @@ enum rt_error postcopy_source_announce(struct migration_source *m)
     if (!m->postcopy.is_used) {
         return RT_OK;
     }
+    m->postcopy.silence_ns = m->order.policy.silence_timeout_ns;
     const enum rt_error err =
         migration_say(rt, m->stream, MIGRATION_POST_COPY, m->id,
                       (uint64_t)m->order.policy.recovery_limit_ns, m->give_up_at);
@@ -251,6 +252,11 @@ RT_BLOCKS static enum rt_error answer(struct server *server,
         return RT_NOT_FOUND;
     }
 
+    if (m->order.policy.recovery_limit_ns == MIGRATION_NO_RECOVERY_NS) {
+        rt_set_patience(server->rt, server->stream, m->postcopy.silence_ns);
+        rt_delay_keep_alive(server->rt, server->stream, m->postcopy.silence_ns);
+    }
+
     switch (message->type) {
     case MIGRATION_FETCH:
         return copy_in_background(server);
@@ -315,7 +321,13 @@ static const char *reason_to_give_up(const struct migration_source *m)
                              arbiter->is_down(arbiter->context, m->order.target.name))) {
         return REASON(NODE_LOST, "the cluster lost the VM or its target during post-copy");
     }
-    return limit_ns > 0 && rt_now(m->service->rt) - m->postcopy.heard_at >= limit_ns
+    const rt_time silent_ns = rt_now(m->service->rt) - m->postcopy.heard_at;
+    if (limit_ns == MIGRATION_NO_RECOVERY_NS) {
+        return silent_ns >= m->postcopy.silence_ns
+                   ? REASON(UNREACHABLE, "the connection broke during post-copy")
+                   : NULL;
+    }
+    return limit_ns > 0 && silent_ns >= limit_ns
                ? REASON(UNREACHABLE, "post-copy was interrupted for longer than `recovery-limit`")
                : NULL;
 }

@@ -30,6 +30,7 @@ struct postcopy_target {
     struct vms_operation operation;
     bool is_clustered;
     rt_time recovery_limit_ns;
+    rt_time silence_ns; /* the source's time-out */
 
     struct channel background, faults;
     struct migration_sent received; /* since the last record */
@@ -65,6 +66,7 @@ enum rt_error postcopy_target_open(struct migration_incoming *incoming,
         .kind = VMS_ARRIVAL, .doing = REASON(BUSY, "the VM is in post-copy, and lacks pages")};
     target->is_clustered = incoming->group != NULL;
     target->recovery_limit_ns = (rt_time)message->argument;
+    target->silence_ns = incoming->timeouts.silence_ns;
     target->pages = incoming->pages;
     incoming->postcopy = target;
     return RT_OK;
@@ -186,6 +188,11 @@ RT_BLOCKS static enum rt_error receive(struct rt *rt, struct channel *channel,
     return err;
 }
 
+static bool may_recover(const struct postcopy_target *target)
+{
+    return target->recovery_limit_ns != MIGRATION_NO_RECOVERY_NS;
+}
+
 /* Sends a message to the source, and connects first if necessary. */
 RT_BLOCKS static enum rt_error ask(struct rt *rt, struct channel *channel,
                                    enum migration_message_type type, uint64_t argument)
@@ -198,7 +205,12 @@ RT_BLOCKS static enum rt_error ask(struct rt *rt, struct channel *channel,
             channel->connect_ns = migration_ask_longer(channel->connect_ns);
             return err;
         }
-        rt_set_patience(rt, channel->stream, target->service->settings.stall_limit_ns);
+        if (may_recover(target)) {
+            rt_set_patience(rt, channel->stream, target->service->settings.stall_limit_ns);
+        } else {
+            rt_set_patience(rt, channel->stream, target->silence_ns);
+            rt_delay_keep_alive(rt, channel->stream, target->silence_ns);
+        }
     }
     return migration_say(rt, channel->stream, type, target->entry.id, argument, RT_FOREVER);
 }
@@ -239,9 +251,9 @@ RT_BLOCKS static void fetch_in_background(struct rt *rt, void *context)
         if (err != RT_OK && err != RT_CANCELLED && err != RT_NOT_FOUND) {
             set_interrupted(target, true);
             disconnect(rt, channel);
-            err = RT_PLANTED(post_copy_never_recovers)
-                      ? err
-                      : rt_sleep_until(rt, rt_now(rt) + target->service->settings.retry_ns);
+            if (may_recover(target) && !RT_PLANTED(post_copy_never_recovers)) {
+                err = rt_sleep_until(rt, rt_now(rt) + target->service->settings.retry_ns);
+            }
         }
     }
 }
@@ -276,7 +288,7 @@ static void start_channel(struct postcopy_target *target, struct channel *channe
 {
     if (channel->task == NULL) {
         channel->target = target;
-        channel->connect_ns = MIGRATION_ASK_NS;
+        channel->connect_ns = may_recover(target) ? MIGRATION_ASK_NS : target->silence_ns;
         (void)!rt_spawn(target->service->rt, name, body, channel, &channel->task);
     }
 }
@@ -316,6 +328,9 @@ static const char *reason_to_abandon(struct rt *rt, const struct postcopy_target
     }
     if (target->is_clustered && arbiter->is_down(arbiter->context, target->entry.peer.name)) {
         return "the cluster has lost the source";
+    }
+    if (!may_recover(target)) {
+        return "the connection broke, and the policy never resumes a post-copy";
     }
     return target->recovery_limit_ns > 0 &&
                    rt_now(rt) - target->heard_at >= target->recovery_limit_ns

@@ -121,6 +121,7 @@ struct migration_policy policy_rules_policy(const struct scenario_policy *p)
         .ramp.every_ns = p->threshold_every_ns,
         .ramp.steps = (uint32_t)p->threshold_steps,
         .doubles_after = (uint32_t)p->doubles_after,
+        .lifts_cap = preset(p->like).lifts_cap,
         .moves_paused = preset(p->like).moves_paused,
         .sync_every_ns = p->sync_every_ns,
         .batch_pages = p->batch_pages,

@@ -154,8 +154,10 @@ static const struct schema_key policy_keys[] = {
      .max = 1000000 * MBIT,
      .derived = "no cap",
      .safe = "200Mbit/s",
-     .meaning = "Bandwidth cap for the whole migration, including stop-and-copy. Pages for which a "
-                "guest waits in post-copy are exempt."},
+     .meaning =
+         "Bandwidth cap for the whole migration, except for pages for which a guest waits in "
+         "post-copy. Under `qemu`, `kubevirt` and `proxmox` it is QEMU's `max-bandwidth`, "
+         "which ends when pre-copy converges or post-copy begins."},
     {.name = "when-not-converging",
      AT(scenario_policy, remedy),
      .type = SCHEMA_CHOICE,
@@ -169,10 +171,11 @@ static const struct schema_key policy_keys[] = {
              "Switch to post-copy when pre-copy has lasted this long, whatever "
              "`when-not-converging` says. 0s: never.",
              .safe = SCHEMA_WRITTEN),
-    CONSTANT("recovery-limit", recovery_limit_ns, QUANTITY_TIME, 0, YEAR,
-             "A post-copy that is interrupted for this long loses the VM (5min in all policies). "
-             "0s: it waits for ever, as QEMU does.",
-             .safe = SCHEMA_WRITTEN),
+    CONSTANT(
+        "recovery-limit", recovery_limit_ns, QUANTITY_TIME, 0, YEAR,
+        "A post-copy that is interrupted for this long loses the VM. It is 5min, but "
+        "1ns under `kubevirt`, which never connects again. 0s: it waits for ever, as QEMU does.",
+        .safe = SCHEMA_WRITTEN),
     CONSTANT("trigger", trigger_ppb, QUANTITY_SHARE, 0, 100 * QUANTITY_WHOLE_PPB,
              "Auto-converge trigger: applies the second time that more than this share of the data "
              "sent in a second is dirtied again. 0%: off. 50% with `throttle`.",

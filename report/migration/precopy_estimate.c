@@ -20,6 +20,7 @@
 #define TIME_NS_MAX     (365 * SCENARIO_DAY_NS)
 
 struct fluid {
+    enum migration_decision decision; /* that of the last round */
     const struct precopy_case *given;
     struct migration_progress progress;
     uint64_t *waiting; /* The unsent bytes of each slice. */
@@ -168,6 +169,7 @@ static enum migration_act run_round(struct fluid *fluid)
         decision = migration_policy_decide(policy, progress);
     }
     migration_policy_next_round(policy, progress);
+    fluid->decision = decision;
     return migration_policy_act(policy, progress, decision);
 }
 
@@ -202,7 +204,8 @@ struct precopy_estimate precopy_estimate(const struct precopy_case *given)
     free(fluid.waiting);
 
     sim_time downtime_ns = migration_policy_pace_ns(
-        limited(given->bps, migration_policy_final_bps(&given->policy)), fluid.left);
+        limited(given->bps, migration_policy_pause_bps(&given->policy, fluid.decision)),
+        fluid.left);
     if (act != MIGRATION_ACT_SWITCH || downtime_ns > TIME_NS_MAX) {
         return (struct precopy_estimate){.completes = false};
     }
