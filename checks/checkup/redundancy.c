@@ -53,7 +53,9 @@ static bool is_given_up(const struct situation *s, uint32_t cluster, uint32_t me
             judge_cluster(s->judge, cluster)->members[member].phase == PHASE_EVICTED);
 }
 
-static struct reserve reserve_of(const struct situation *s, uint32_t cluster)
+/* Returns the reserve among all drives of the pool that are not `barred`. */
+static struct reserve reserve_of(const struct situation *s, uint32_t cluster,
+                                 const struct drive_set *barred)
 {
     const struct pool_layout *layout = s->scenario->clusters[cluster].pool.layout;
     const uint64_t slab_bytes =
@@ -62,6 +64,9 @@ static struct reserve reserve_of(const struct situation *s, uint32_t cluster)
                                                 s->clusters[cluster].members);
     struct reserve reserve = {0};
     for (uint32_t i = 0; i < layout->drive_count; i++) {
+        if (drive_set_has(barred, i)) {
+            continue;
+        }
         const struct pool_drive *drive = &layout->drives[i];
         const struct scenario_part disk = scenario_find(s->scenario, drive->name);
         const uint64_t allocated = judge_drive_allocated(s->judge, disk.index);
@@ -81,12 +86,17 @@ static struct reserve reserve_of(const struct situation *s, uint32_t cluster)
     return reserve;
 }
 
-/* Returns whether any lost copy of the mirror has a place to go, wherever its other copies are.
+/* Returns whether any lost copy of a volume's mirror has a place to go, wherever its other copies are.
  * That is so if its own node has room, or more fault domains than the other copies can take. */
-static bool has_room(const struct reserve *reserve, int64_t copies)
+static bool has_room(const struct situation *s, uint32_t cluster, uint32_t volume)
 {
-    return (reserve->members_to_rebuild & ~reserve->members_with_room) == 0 ||
-           __builtin_popcount(reserve->domains_with_room) >= copies;
+    const struct pool_mirror *mirror = s->scenario->clusters[cluster].pool.layout->mirrors;
+    while (mirror->volume != volume) {
+        mirror++;
+    }
+    const struct reserve reserve = reserve_of(s, cluster, &mirror->barred);
+    return (reserve.members_to_rebuild & ~reserve.members_with_room) == 0 ||
+           (uint32_t)__builtin_popcount(reserve.domains_with_room) >= mirror->copies;
 }
 
 /* Requires that the mirrors of a pool that has lost drives become healthy while there is room.
@@ -100,7 +110,7 @@ static void require_rebuild(struct requirements *r, uint32_t index)
         return; /* K1 covers a pool with all its drives. */
     }
 
-    const struct reserve reserve = reserve_of(s, index);
+    const struct reserve reserve = reserve_of(s, index, &(struct drive_set){{0}});
     const sim_time retire_ns = max_i64(cluster->pool.retire_after_ns, 0);
     if (reserve.awaits_drive || (reserve.awaits_retirement && retire_ns > r->limit_ns)) {
         return;
@@ -117,7 +127,7 @@ static void require_rebuild(struct requirements *r, uint32_t index)
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_volume *volume = &cluster->volumes[i];
         const struct judge_mirror *mirror = judge_mirror(s->judge, cluster->first_volume + i);
-        if (volume->lun != SIM_NONE || !has_room(&reserve, volume->copies)) {
+        if (volume->lun != SIM_NONE || !has_room(s, index, i)) {
             continue;
         }
         if (mirror->health == POOL_HEALTHY || (copy_ns > r->limit_ns && is_under_way)) {

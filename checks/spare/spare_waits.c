@@ -87,7 +87,7 @@ void spare_waits_add(struct spare_waits *waits, const struct scenario *scenario,
     }
     if (scenario_place_is_mirror(place) &&
         scenario_pool_is_ceph(&scenario->clusters[place.cluster].pool)) {
-        wait_ns = max_i64(wait_ns, scenario->clusters[place.cluster].pool.ceph.grace_ns);
+        wait_ns = max_i64(wait_ns, scenario->clusters[place.cluster].pool.ceph.longest_silence_ns);
     }
     wait_ns += spare_waits_of(scenario, vm).detection;
     sim_time timeout_ns =

@@ -23,15 +23,20 @@
  *  R8. Before a client uses a file or the file system, the volume's blocklist names the fenced members
  *      and the earlier coordinators. A primary refuses their requests, and knows the blocklist at least
  *      as well as the client before it takes a request.
+ *  R9. The grace marks a host down only if enough other hosts with OSDs are up to report it. Otherwise
+ *      the host stays SILENT until the monitors' own time-out.
+ * R10. A volume lies only on the OSDs that it may use, and on each in proportion to its size.
  *
- * Spec: Ceph, "Configuring Monitor/OSD Interaction", and OSDMonitor::can_mark_out. */
+ * Spec: Ceph, "Configuring Monitor/OSD Interaction" and "CRUSH Maps"; OSDMonitor::check_failure and
+ * can_mark_out. */
 #ifndef ORRERY_CLUSTER_POOL_CEPH_H
 #define ORRERY_CLUSTER_POOL_CEPH_H
 
 #include "cluster/members/members.h"
 
-#define CEPH_BEAT_NS    INT64_C(1000000000)
-#define CEPH_SILENCE_NS (5 * CEPH_BEAT_NS) /* A host is SILENT after so long without a heartbeat. */
+#define CEPH_BEAT_NS           INT64_C(1000000000)
+#define CEPH_SILENCE_NS        (5 * CEPH_BEAT_NS) /* A host is SILENT after so long without a heartbeat. */
+#define CEPH_REPORT_TIMEOUT_NS (900 * CEPH_BEAT_NS) /* mon_osd_report_timeout */
 
 struct pool_service;
 
@@ -40,6 +45,7 @@ struct ceph_settings {
     uint32_t member_count;
     uint32_t monitors; /* A bit for each member that has a monitor. */
     rt_time grace_ns;
+    uint32_t reporters;
     bool patch_sets_noout;
 };
 
@@ -51,6 +57,13 @@ static inline uint32_t ceph_set_size(uint32_t set)
         size += set & 1U;
     }
     return size;
+}
+
+/* Returns how long a host is silent before it is marked down, if so many hosts report it (R9). */
+static inline rt_time ceph_time_until_down(rt_time grace_ns, int64_t needed, int64_t reporters)
+{
+    return reporters >= needed || grace_ns > CEPH_REPORT_TIMEOUT_NS ? grace_ns
+                                                                    : CEPH_REPORT_TIMEOUT_NS;
 }
 
 /* Returns whether a bit set of members has most of the `monitors`. */

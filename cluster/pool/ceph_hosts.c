@@ -86,6 +86,17 @@ static bool silence_hosts(struct pool_service *service, rt_time limit)
     return has_changed;
 }
 
+/* Returns how many hosts have OSDs and are up, and so report the silent hosts (R9). */
+static uint32_t count_reporters(const struct pool_service *service)
+{
+    uint32_t hosts = 0;
+    for (uint32_t i = 0; i < service->layout->drive_count; i++) {
+        const uint32_t member = service->layout->drives[i].member;
+        hosts |= (uint32_t)(pool_has_drive(service, i) && pool_hears(service, member)) << member;
+    }
+    return ceph_set_size(hosts);
+}
+
 /* Advances the states of the hosts that are not heard. */
 static void check_hosts(struct pool_service *service)
 {
@@ -108,7 +119,9 @@ static void check_hosts(struct pool_service *service)
     for (uint32_t i = 0; i < settings->member_count && may_mark; i++) {
         struct ceph_host *host = &view->hosts[i];
         if (host->state == CEPH_SILENT &&
-            now - host->heard_at >= CEPH_BEAT_NS + settings->grace_ns) {
+            now - host->heard_at >= CEPH_BEAT_NS + ceph_time_until_down(settings->grace_ns,
+                                                                        settings->reporters,
+                                                                        count_reporters(service))) {
             host->state = CEPH_DOWN;
             host->down_at = now;
             publish(service);

@@ -182,7 +182,8 @@ bool pool_may_move(const struct pool_layout *layout, const struct pool_mirror *m
         here += other != from && other->domain == from->domain;
         there += other != from && other->domain == to->domain;
     }
-    return to != from && (there <= here || RT_PLANTED(pool_ignores_domains));
+    return to != from && !drive_set_has(&mirror->barred, move.to.drive) &&
+           (there <= here || RT_PLANTED(pool_ignores_domains));
 }
 
 void pool_apply_move(struct pool_mirror *mirror, struct pool_move move)
@@ -196,16 +197,32 @@ void pool_apply_move(struct pool_mirror *mirror, struct pool_move move)
 
 /* ---- dealing ---- */
 
+/* What a drive, a node or a fault domain offers to the volume that is being dealt out. */
+struct room {
+    uint64_t slots, free_slots;
+    uint64_t copies; /* those of the volume so far */
+};
+
 struct domain {
-    uint64_t free_slots;
+    struct room room;
     uint32_t nodes; /* a bit for each node in the domain */
 };
 
 struct node {
     uint32_t first_drive, drive_count;
-    uint64_t slots, free_slots;
+    struct room room;
     uint64_t home_copies; /* the copies that it got for being the home of their stripes */
     struct domain *domain;
+};
+
+/* The state of dealing out one volume. It has only the nodes with a drive that the volume may use. */
+struct dealer {
+    struct pool_layout *layout;
+    const struct pool_mirror *first; /* the volume's first stripe */
+    struct node nodes[NODES_MAX];
+    struct domain domains[NODES_MAX];
+    uint32_t node_count;
+    uint32_t copies[POOL_DRIVES_MAX]; /* those of the volume so far, on each drive */
 };
 
 /* Where the search for the most free slots begins, by the finalizer of SplitMix64. */
@@ -217,55 +234,93 @@ static uint32_t first_of(uint64_t turn, uint32_t count)
     return (uint32_t)((mixed >> 32) * count >> 32);
 }
 
-/* Allocates a slot on the node's drive with the most free slots, among those that are in the pool
- * from the start. `turn` breaks ties. */
-static struct pool_copy take_slot(struct pool_layout *layout, struct node *node, uint64_t turn)
+static bool may_use(const struct dealer *dealer, uint32_t drive)
 {
-    struct pool_drive *drives = &layout->drives[node->first_drive], *best = drives;
-    uint32_t most = 0;
+    return dealer->layout->drives[drive].joins == POOL_FROM_START &&
+           !drive_set_has(&dealer->first->barred, drive);
+}
+
+static struct room room_on(const struct dealer *dealer, uint32_t number)
+{
+    const struct pool_drive *drive = &dealer->layout->drives[number];
+    return may_use(dealer, number) ? (struct room){drive->slots, drive->slots - drive->used_slots,
+                                                   dealer->copies[number]}
+                                   : (struct room){0};
+}
+
+static void add_room(struct room *sum, struct room more)
+{
+    sum->slots += more.slots;
+    sum->free_slots += more.free_slots;
+}
+
+static void add_copy(struct room *room)
+{
+    room->free_slots--;
+    room->copies++;
+}
+
+/* Returns whether `a` should get the next copy rather than `b`. Both have a free slot. The shares by
+ * weight are rounded by the method of Sainte-Lague, which favours neither large nor small drives. */
+static bool is_emptier(const struct pool_layout *layout, struct room a, struct room b)
+{
+    const uint64_t load_a = ((2 * a.copies) + 1) * b.slots, load_b = ((2 * b.copies) + 1) * a.slots;
+    return layout->by_weight && load_a != load_b ? load_a < load_b : a.free_slots > b.free_slots;
+}
+
+static bool is_emptier_node(const struct pool_layout *layout, const struct node *a,
+                            const struct node *b)
+{
+    return a->domain != b->domain ? is_emptier(layout, a->domain->room, b->domain->room)
+                                  : is_emptier(layout, a->room, b->room);
+}
+
+/* Allocates a slot on the emptiest drive of a node that has a free slot. `turn` breaks ties. */
+static struct pool_copy take_slot(struct dealer *dealer, struct node *node, uint64_t turn)
+{
+    uint32_t best = 0;
+    struct room most = {0};
     for (uint32_t n = 0, i = first_of(~turn, node->drive_count); n < node->drive_count; n++) {
-        const uint32_t free_slots =
-            drives[i].joins == POOL_FROM_START ? drives[i].slots - drives[i].used_slots : 0;
-        best = free_slots > most ? &drives[i] : best;
-        most = free_slots > most ? free_slots : most;
+        const struct room room = room_on(dealer, node->first_drive + i);
+        if (room.free_slots > 0 &&
+            (most.free_slots == 0 || is_emptier(dealer->layout, room, most))) {
+            best = node->first_drive + i;
+            most = room;
+        }
         i = i + 1 < node->drive_count ? i + 1 : 0;
     }
-    node->free_slots--;
-    node->domain->free_slots--;
-    return (struct pool_copy){(uint32_t)(best - layout->drives), best->used_slots++};
+    add_copy(&node->room);
+    add_copy(&node->domain->room);
+    dealer->copies[best]++;
+    return (struct pool_copy){best, dealer->layout->drives[best].used_slots++};
 }
 
-static bool is_emptier(const struct node *a, const struct node *b)
+/* Returns the node that is the mirror's home, and counts a copy for it. Returns `node_count` instead if
+ * the home is full, or has got more than its size's share of the volume's copies so far in this way. */
+static uint32_t claim_home(struct dealer *dealer, const struct pool_mirror *mirror)
 {
-    return a->domain != b->domain ? a->domain->free_slots > b->domain->free_slots
-                                  : a->free_slots > b->free_slots;
-}
-
-/* Returns the node that is the mirror's home, and counts a copy for it. Returns `count` instead if
- * the home is full, or has got more than its size's share of all copies so far in this way. */
-static uint32_t claim_home(const struct pool_layout *layout, struct node *nodes, uint32_t count,
-                           const struct pool_mirror *mirror)
-{
-    uint64_t slots = 0, used_slots = 0;
+    struct node *nodes = dealer->nodes;
+    const uint32_t count = dealer->node_count;
+    uint64_t slots = 0, copies = 0;
     uint32_t home = count;
     for (uint32_t i = 0; i < count; i++) {
-        slots += nodes[i].slots;
-        used_slots += nodes[i].slots - nodes[i].free_slots;
-        home = layout->drives[nodes[i].first_drive].member == mirror->home ? i : home;
+        slots += nodes[i].room.slots;
+        copies += nodes[i].room.copies;
+        home = dealer->layout->drives[nodes[i].first_drive].member == mirror->home ? i : home;
     }
-    if (home == count || nodes[home].free_slots == 0 ||
-        nodes[home].home_copies * slots > used_slots * nodes[home].slots) {
+    if (home == count || nodes[home].room.free_slots == 0 ||
+        nodes[home].home_copies * slots > copies * nodes[home].room.slots) {
         return count;
     }
     nodes[home].home_copies++;
     return home;
 }
 
-/* Places all copies of a slab among the `count` nodes that have drives. Returns false if the
- * copies do not fit. */
-static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t count,
-                       struct pool_mirror *mirror, uint64_t slab)
+/* Places all copies of a slab. Returns false if they do not fit. */
+static bool place_slab(struct dealer *dealer, struct pool_mirror *mirror, uint64_t slab)
 {
+    struct node *nodes = dealer->nodes;
+    const uint32_t count = dealer->node_count;
     const uint64_t number = (slab * (mirror->last_stripe + 1)) + mirror->stripe; /* in its volume */
     uint32_t taken = 0, served = 0; /* nodes with a copy; nodes whose domain has had its turn */
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
@@ -274,14 +329,14 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
         uint32_t best = count;
         served = served == (1U << count) - 1 ? 0 : served;
         for (uint32_t n = 0, i = first_of(turn, count); n < count; n++) {
-            if (((taken | served) >> i & 1) == 0 && nodes[i].free_slots > 0 &&
-                (best == count || is_emptier(&nodes[i], &nodes[best]))) {
+            if (((taken | served) >> i & 1) == 0 && nodes[i].room.free_slots > 0 &&
+                (best == count || is_emptier_node(dealer->layout, &nodes[i], &nodes[best]))) {
                 best = i;
             }
             i = i + 1 < count ? i + 1 : 0;
         }
-        if (copy == 0 && layout->fills_homes) {
-            const uint32_t home = claim_home(layout, nodes, count, mirror);
+        if (copy == 0 && dealer->layout->fills_homes) {
+            const uint32_t home = claim_home(dealer, mirror);
             best = home < count ? home : best;
         }
         if (best == count) {
@@ -289,7 +344,7 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
         }
         taken |= 1U << best;
         served |= nodes[best].domain->nodes;
-        struct pool_copy place = take_slot(layout, &nodes[best], turn);
+        struct pool_copy place = take_slot(dealer, &nodes[best], turn);
         mirror->table[(slab * mirror->copies) + copy] = place;
         drive_set_put(&mirror->drives, place.drive, true);
         mirror->held[place.drive]++;
@@ -297,12 +352,46 @@ static bool place_slab(struct pool_layout *layout, struct node *nodes, uint32_t 
     return true;
 }
 
+/* Groups the drives that the volume may use by their nodes and fault domains. */
+static void find_nodes(struct dealer *dealer)
+{
+    const struct pool_drive *drives = dealer->layout->drives;
+    struct node *node = NULL;
+    for (uint32_t i = 0; i < dealer->layout->drive_count; i++) {
+        if (!may_use(dealer, i)) {
+            continue;
+        }
+        if (node == NULL || drives[i].member != drives[node->first_drive].member) {
+            node = &dealer->nodes[dealer->node_count];
+            *node = (struct node){.first_drive = i, .domain = &dealer->domains[drives[i].domain]};
+            node->domain->nodes |= 1U << dealer->node_count;
+            dealer->node_count++;
+        }
+        node->drive_count = i + 1 - node->first_drive;
+        add_room(&node->room, room_on(dealer, i));
+        add_room(&node->domain->room, room_on(dealer, i));
+    }
+}
+
+/* Places the slabs of the volume whose first stripe is `first`. Returns false if some do not fit. */
+static bool place_volume(struct pool_layout *layout, struct pool_mirror *first,
+                         uint64_t *fitted_slabs)
+{
+    struct dealer dealer = {.layout = layout, .first = first};
+    const uint64_t sectors = pool_volume_sectors(first);
+    find_nodes(&dealer);
+    for (*fitted_slabs = 0; *fitted_slabs * layout->slab_sectors < sectors; ++*fitted_slabs) {
+        const struct pool_striped at =
+            pool_find_stripe(layout, first, *fitted_slabs * layout->slab_sectors);
+        if (!place_slab(&dealer, first + at.stripe, at.sector / layout->slab_sectors)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs)
 {
-    struct node nodes[NODES_MAX] = {{0}};
-    struct domain domains[NODES_MAX] = {{0}};
-    uint32_t count = 0;
-
     /* The labels and marks of all mirrors come first on a drive, and the slots after them. */
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         layout->mirrors[i].label_sector = layout->slot_sector;
@@ -315,31 +404,11 @@ const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fit
             drive->sectors > layout->slot_sector ? drive->sectors - layout->slot_sector : 0;
         uint64_t slots = room / layout->slab_sectors;
         drive->slots = slots < UINT32_MAX ? (uint32_t)slots : UINT32_MAX;
-        if (drive->joins != POOL_FROM_START) {
-            continue;
-        }
-
-        if (count == 0 || drive->member != layout->drives[nodes[count - 1].first_drive].member) {
-            domains[drive->domain].nodes |= 1U << count;
-            nodes[count++] = (struct node){.first_drive = i, .domain = &domains[drive->domain]};
-        }
-        struct node *node = &nodes[count - 1];
-        node->drive_count = i + 1 - node->first_drive;
-        node->slots += drive->slots;
-        node->free_slots += drive->slots;
-        node->domain->free_slots += drive->slots;
     }
 
     for (uint32_t i = 0; i < layout->mirror_count; i += layout->mirrors[i].last_stripe + 1) {
-        struct pool_mirror *first = &layout->mirrors[i];
-        const uint64_t sectors = pool_volume_sectors(first);
-        for (*fitted_slabs = 0; *fitted_slabs * layout->slab_sectors < sectors; ++*fitted_slabs) {
-            const struct pool_striped at =
-                pool_find_stripe(layout, first, *fitted_slabs * layout->slab_sectors);
-            if (!place_slab(layout, nodes, count, first + at.stripe,
-                            at.sector / layout->slab_sectors)) {
-                return first;
-            }
+        if (!place_volume(layout, &layout->mirrors[i], fitted_slabs)) {
+            return &layout->mirrors[i];
         }
     }
     return NULL;

@@ -82,6 +82,7 @@ struct pool_mirror {
     uint64_t sectors;
     uint32_t stripe, last_stripe; /* both 0 if the mirror is a whole volume */
     uint32_t home;                /* in Ceph, the member that is its primary at first (ceph.h R6) */
+    struct drive_set barred;      /* the drives that it may not use (ceph.h R10) */
     /* pool_lay_out sets the remaining fields. */
     struct pool_copy *table;        /* indexed by slab, then by copy; the caller allocates it */
     uint64_t label_sector;          /* its marks begin a page later */
@@ -99,11 +100,13 @@ struct pool_layout {
      * is repaired alone. A slab is whole groups. */
     uint64_t group_sectors;
     bool fills_homes; /* each slab gets a copy on its mirror's `home`, unless that is small */
+    bool by_weight;   /* drives are filled in proportion to their sizes (ceph.h R10) */
 };
 
-/* Gives each slab the fault domains, nodes and drives with the most free slots; ties are
- * broken at random, so that a repair reads from all. Returns the first stripe of the first volume that does
- * not fit, and how many of that volume's slabs did; or NULL. */
+/* Gives each slab the fault domains, nodes and drives with the most free slots, or with `by_weight` those
+ * that are furthest below their share of its volume. Ties are broken at random, so that a repair reads from
+ * all. Returns the first stripe of the first volume that does not fit, and how many of that volume's slabs
+ * did; or NULL. */
 const struct pool_mirror *pool_lay_out(struct pool_layout *layout, uint64_t *fitted_slabs);
 /* Returns the drives that the pool has from the start. */
 struct drive_set pool_first_drives(const struct pool_layout *layout);
@@ -111,8 +114,8 @@ struct drive_set pool_first_drives(const struct pool_layout *layout);
 uint32_t pool_slot_limit(const struct pool_layout *layout, uint32_t drive);
 /* Returns how many slots all mirrors together use on the drive now. */
 uint32_t pool_held_slots(const struct pool_layout *layout, uint32_t drive);
-/* Returns whether a move keeps the slab's copies on different nodes and spread over the fault
- * domains (P12). */
+/* Returns whether a move keeps the slab's copies on drives that the mirror may use, on different nodes,
+ * and spread over the fault domains (P12). */
 bool pool_may_move(const struct pool_layout *layout, const struct pool_mirror *mirror,
                    struct pool_move move);
 /* Applies a move to the mirror's table, which must be the caller's own copy. */

@@ -9,6 +9,8 @@ struct planned_drive {
     /* For the present mirror: the drive's copies above its share, the copies that it is to get,
      * and the copies that it has got. */
     uint32_t surplus, wanted, got;
+    uint32_t
+        kept_slots; /* the free slots that a rebuild of the present mirror leaves to later ones */
 };
 
 struct pool_planner {
@@ -86,34 +88,68 @@ static uint32_t drive_left_by(const struct pool_planner *planner, struct pool_mo
 
 /* ---- rebuilding ---- */
 
-static uint64_t count_on_sources(const struct pool_planner *planner)
+static uint64_t count_on_sources(const struct pool_planner *planner,
+                                 const struct pool_mirror *mirror)
 {
     uint64_t count = 0;
     for (uint32_t i = 0; i < planner->layout->drive_count; i++) {
-        count += drive_set_has(&planner->plan->sources, i) ? planner->mirror->held[i] : 0;
+        count += drive_set_has(&planner->plan->sources, i) ? mirror->held[i] : 0;
     }
     return count;
+}
+
+/* Divides the free slots of each drive between the present mirror and the later ones that may use the drive,
+ * by what they have lost. So all volumes of a Ceph that is too full for a recovery stay degraded. */
+static void keep_slots(struct pool_planner *planner)
+{
+    const struct pool_layout *layout = planner->layout;
+    const uint64_t own = count_on_sources(planner, planner->mirror);
+    uint32_t later[POOL_DRIVES_MAX] = {0};
+    for (const struct pool_mirror *mirror = planner->mirror + 1;
+         mirror < layout->mirrors + layout->mirror_count; mirror++) {
+        const bool is_left_out =
+            drive_set_has(&planner->plan->left_out, (uint32_t)(mirror - layout->mirrors));
+        const uint32_t lost = is_left_out ? 0 : (uint32_t)count_on_sources(planner, mirror);
+        for (uint32_t i = 0; i < layout->drive_count; i++) {
+            later[i] += drive_set_has(&mirror->barred, i) ? 0 : lost;
+        }
+    }
+    for (uint32_t i = 0; i < layout->drive_count && own > 0; i++) {
+        struct planned_drive *drive = &planner->drives[i];
+        drive->kept_slots = (uint32_t)((uint64_t)drive->free_slots * later[i] / (own + later[i]));
+    }
+}
+
+/* Returns whether drive `a` has more free slots than `b`, or with `by_weight` a larger part free. */
+static bool is_emptier(const struct pool_planner *planner, uint32_t a, uint32_t b)
+{
+    const struct pool_layout *layout = planner->layout;
+    const uint64_t free_a = planner->drives[a].free_slots, free_b = planner->drives[b].free_slots;
+    return layout->by_weight ? free_a * layout->drives[b].slots > free_b * layout->drives[a].slots
+                             : free_a > free_b;
 }
 
 /* Chooses a copy of `out->slab` that is on a source, and the emptiest drive that it may move to.
  * Returns false if there is no such move. */
 static bool choose_rebuild(const struct pool_planner *planner, struct pool_move *out)
 {
-    uint32_t most = 0;
-    for (struct pool_move move = *out; move.copy < planner->mirror->copies && most == 0;
+    bool has_move = false;
+    for (struct pool_move move = *out; move.copy < planner->mirror->copies && !has_move;
          move.copy++) {
         if (!drive_set_has(&planner->plan->sources, drive_left_by(planner, move))) {
             continue;
         }
         for (move.to.drive = 0; move.to.drive < planner->layout->drive_count; move.to.drive++) {
-            if (planner->drives[move.to.drive].free_slots > most &&
+            const struct planned_drive *taker = &planner->drives[move.to.drive];
+            if (taker->free_slots > taker->kept_slots &&
+                (!has_move || is_emptier(planner, move.to.drive, out->to.drive)) &&
                 pool_may_move(planner->layout, planner->mirror, move)) {
-                most = planner->drives[move.to.drive].free_slots;
+                has_move = true;
                 *out = move;
             }
         }
     }
-    return most > 0;
+    return has_move;
 }
 
 /* ---- filling newcomers ---- */
@@ -122,6 +158,13 @@ static bool is_at_home(const struct pool_planner *planner, uint32_t drive)
 {
     return planner->layout->fills_homes &&
            planner->layout->drives[drive].member == planner->mirror->home;
+}
+
+/* Returns whether the plan may give the drive copies of the present mirror. */
+static bool is_target(const struct pool_planner *planner, uint32_t drive)
+{
+    return drive_set_has(&planner->plan->targets, drive) &&
+           !drive_set_has(&planner->mirror->barred, drive);
 }
 
 /* Computes each drive's share of the mirror, in proportion to its size. The drives of its home
@@ -133,8 +176,7 @@ static uint64_t find_shares(struct pool_planner *planner)
     const uint64_t slabs = pool_slab_count(layout, mirror);
     uint64_t slots[2] = {0}, wanted = 0; /* indexed by is_at_home */
     for (uint32_t i = 0; i < layout->drive_count; i++) {
-        slots[is_at_home(planner, i)] +=
-            drive_set_has(&planner->plan->targets, i) ? layout->drives[i].slots : 0;
+        slots[is_at_home(planner, i)] += is_target(planner, i) ? layout->drives[i].slots : 0;
     }
     const uint64_t volume_copies = slabs * (mirror->last_stripe + 1) * mirror->copies;
     const uint64_t by_size = slots[1] > 0 ? volume_copies * slots[1] / (slots[0] + slots[1]) : 0;
@@ -143,7 +185,7 @@ static uint64_t find_shares(struct pool_planner *planner)
     for (uint32_t i = 0; i < layout->drive_count && slots[0] + slots[1] > 0; i++) {
         struct planned_drive *drive = &planner->drives[i];
         const bool at_home = is_at_home(planner, i);
-        const uint32_t share = drive_set_has(&planner->plan->targets, i) && slots[at_home] > 0
+        const uint32_t share = is_target(planner, i) && slots[at_home] > 0
                                    ? (uint32_t)(copies[at_home] * layout->drives[i].slots /
                                                 slots[at_home])
                                    : 0,
@@ -196,8 +238,12 @@ bool pool_planner_next(struct pool_planner *planner, struct pool_moves *out)
         return true;
     }
     const bool is_whole = drive_set_includes(&planner->plan->targets, &planner->mirror->drives);
-    const uint64_t most = is_whole ? find_shares(planner) : count_on_sources(planner),
+    const uint64_t most =
+                       is_whole ? find_shares(planner) : count_on_sources(planner, planner->mirror),
                    slabs = pool_slab_count(planner->layout, planner->mirror);
+    if (!is_whole && planner->layout->by_weight) {
+        keep_slots(planner);
+    }
     *out = (struct pool_moves){.items = most > 0 ? rt_alloc(planner->rt, most * sizeof *out->items)
                                                  : NULL};
     for (uint32_t slab = 0; out->items != NULL && slab < slabs && out->count < most; slab++) {

@@ -1,7 +1,8 @@
 /* cluster/pool/pool_planner.h - which copies a plan moves, and where. The same layout and plan give the same moves.
  *
- * The copies on the sources go to the targets with the most free slots, as far as there is room. A mirror that
- * has all its copies on targets gives the newcomers their share. A plan moves at most one copy of a slab. */
+ * The copies on the sources go to the emptiest targets that their mirror may use, as far as there is room. A mirror that
+ * has all its copies on targets gives the newcomers their share. A plan moves at most one copy of a slab.
+ * With `by_weight` the mirrors share the room; otherwise they get it in their order. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_PLANNER_H
 #define ORRERY_CLUSTER_POOL_POOL_PLANNER_H
 

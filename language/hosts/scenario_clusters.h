@@ -16,10 +16,11 @@ struct scenario_volume {
     const struct yaml_node *source;
     const char *given; /* The name as written, such as "Volume1". */
     struct scenario_label label;
-    uint32_t lun;         /* SIM_NONE if the volume is a mirror in its cluster's pool. */
-    int64_t copies;       /* The number of copies of a mirror, or QUANTITY_ABSENT. */
-    int64_t min_size;     /* The copies that a mirror on Ceph needs, or QUANTITY_ABSENT. */
-    uint32_t coordinator; /* The initial coordinator, or SIM_NONE if the cluster chooses. */
+    uint32_t lun;                /* SIM_NONE if the volume is a mirror in its cluster's pool. */
+    int64_t copies;              /* The number of copies of a mirror, or QUANTITY_ABSENT. */
+    int64_t min_size;            /* The copies that a mirror on Ceph needs, or QUANTITY_ABSENT. */
+    struct scenario_parts disks; /* The OSDs that may hold a mirror on Ceph; empty for all. */
+    uint32_t coordinator;        /* The initial coordinator, or SIM_NONE if the cluster chooses. */
     bool needs_coordinator, writes_through;
     int64_t pause_after_ns;
     int64_t unmount_ns, mount_ns; /* What a change of the coordinator takes, beyond its I/O. */
@@ -54,6 +55,9 @@ struct scenario_ceph {
     struct scenario_parts monitors;
     uint32_t monitor_set; /* Derived: a bit for each member that has a monitor. */
     int64_t grace_ns;
+    int64_t reporters;
+    /* Derived: how long a host that fails alone is silent, and one that fails with others at most. */
+    int64_t silence_ns, longest_silence_ns;
     enum { SCENARIO_NOOUT_PATCH, SCENARIO_NOOUT_NEVER, SCENARIO_NOOUT_ALWAYS } noout;
 };
 

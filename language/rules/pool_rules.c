@@ -5,6 +5,7 @@
 #include "base/min_max.h"
 #include "base/report_text.h"
 #include "cluster/members/members.h"
+#include "cluster/pool/ceph.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
@@ -172,6 +173,32 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
 
 /* ---- Ceph ---- */
 
+/* Returns a bit for each member with one of the `disks` that is in the pool from the start. */
+static uint32_t hosts_with(const struct scenario *scenario, const struct scenario_cluster *cluster,
+                           const struct scenario_parts *disks)
+{
+    uint32_t hosts = 0;
+    for (uint32_t i = 0; i < disks->count; i++) {
+        const uint32_t member = member_with(cluster, scenario->disks[disks->items[i].index]);
+        if (member < MEMBERS_MAX && !lists(&cluster->pool.added_later, disks->items[i].index)) {
+            hosts |= 1U << member;
+        }
+    }
+    return hosts;
+}
+
+/* Derives how long hosts stay silent (ceph.h R9). Ceph works only with a quorum of monitors, so at
+ * least those of them that have OSDs report. */
+static void derive_silences(struct scenario_ceph *ceph, uint32_t osd_hosts)
+{
+    const int64_t others = (int64_t)ceph_set_size(osd_hosts) - 1;
+    const int64_t quorum = (ceph_set_size(ceph->monitor_set) / 2) + 1;
+    const int64_t fewest = quorum - ceph_set_size(ceph->monitor_set & ~osd_hosts);
+    ceph->silence_ns = ceph_time_until_down(ceph->grace_ns, ceph->reporters, others);
+    ceph->longest_silence_ns =
+        ceph_time_until_down(ceph->grace_ns, ceph->reporters, min_i64(fewest, others));
+}
+
 /* Checks the network and the monitors of a pool that is Ceph, and fills in Ceph's defaults. */
 static void complete_ceph(const struct scenario *scenario, struct scenario_cluster *cluster,
                           struct diagnostics *diagnostics)
@@ -203,6 +230,8 @@ static void complete_ceph(const struct scenario *scenario, struct scenario_clust
         ceph->monitor_set = (1U << (nodes < CEPH_MONITORS ? nodes : CEPH_MONITORS)) - 1;
     }
 
+    derive_silences(ceph, hosts_with(scenario, cluster, &cluster->pool.disks));
+
     if (yaml_tree_get(cluster->pool.source, "retire-after") == NULL) {
         cluster->pool.retire_after_ns = CEPH_DOWN_OUT_NS;
     }
@@ -228,6 +257,35 @@ static void complete_min_size(const struct scenario_cluster *cluster,
     volume->min_size = is_given ? volume->min_size : CEPH_MIN_SIZE;
     if (yaml_tree_get(volume->source, "pause-after") == NULL) {
         volume->pause_after_ns = CEPH_PAUSE_NS;
+    }
+}
+
+/* Checks that a volume's `disks` are OSDs of its pool, in enough hosts for its copies. */
+static void check_own_disks(const struct scenario *scenario, const struct scenario_cluster *cluster,
+                            const struct scenario_volume *volume, struct diagnostics *diagnostics)
+{
+    if (volume->disks.count == 0) {
+        return;
+    }
+    const struct source_place place = loader_place(volume->source, "disks");
+    if (!scenario_pool_is_ceph(&cluster->pool) || volume->copies == QUANTITY_ABSENT) {
+        diagnostics_error(diagnostics, place,
+                          "disks: it is for a `mirror` in a pool that has `ceph`");
+        return;
+    }
+
+    for (uint32_t i = 0; i < volume->disks.count; i++) {
+        if (!lists(&cluster->pool.disks, volume->disks.items[i].index)) {
+            diagnostics_error(diagnostics, place, "disks: '%s' is not in the pool of '%s'",
+                              scenario_part_name(scenario, volume->disks.items[i]), cluster->name);
+            return;
+        }
+    }
+    const uint32_t hosts = ceph_set_size(hosts_with(scenario, cluster, &volume->disks));
+    if (hosts < volume->copies) {
+        diagnostics_error(diagnostics, place,
+                          "disks: %d copies need as many nodes, and these drives are in %u",
+                          (int)volume->copies, hosts);
     }
 }
 
@@ -259,12 +317,28 @@ static void add_drives(struct scenario *scenario, const struct scenario_cluster 
     }
 }
 
-/* Returns a bit for each member that has drives from the start. */
-static uint32_t first_hosts(const struct pool_layout *layout)
+/* Returns the drives of the layout that a volume's `disks` leave out. */
+static struct drive_set barred_drives(const struct scenario *scenario,
+                                      const struct pool_layout *layout,
+                                      const struct scenario_volume *volume)
+{
+    struct drive_set barred = {{0}};
+    for (uint32_t i = 0; i < layout->drive_count && volume->disks.count > 0; i++) {
+        drive_set_put(
+            &barred, i,
+            !lists(&volume->disks, scenario_find(scenario, layout->drives[i].name).index));
+    }
+    return barred;
+}
+
+/* Returns a bit for each member that has drives for the mirror from the start. */
+static uint32_t first_hosts(const struct pool_layout *layout, const struct pool_mirror *mirror)
 {
     uint32_t hosts = 0;
     for (uint32_t i = 0; i < layout->drive_count; i++) {
-        hosts |= (uint32_t)(layout->drives[i].joins == POOL_FROM_START) << layout->drives[i].member;
+        if (layout->drives[i].joins == POOL_FROM_START && !drive_set_has(&mirror->barred, i)) {
+            hosts |= 1U << layout->drives[i].member;
+        }
     }
     return hosts;
 }
@@ -274,7 +348,7 @@ static void add_stripes(struct scenario *scenario, const struct scenario_cluster
                         struct pool_layout *layout, const struct pool_mirror *whole)
 {
     const uint64_t slabs = pool_slab_count(layout, whole);
-    uint32_t homes = scenario_pool_is_ceph(&cluster->pool) ? first_hosts(layout) : 0;
+    uint32_t homes = scenario_pool_is_ceph(&cluster->pool) ? first_hosts(layout, whole) : 0;
     const int64_t room = min_i64((int64_t)slabs, POOL_MIRRORS_MAX / cluster->volume_count);
     const uint32_t count = (uint32_t)max_i64(1, min_i64(__builtin_popcount(homes), room));
 
@@ -312,6 +386,7 @@ static bool add_mirrors(struct scenario *scenario, const struct scenario_cluster
             .volume = i,
             .copies = (uint32_t)volume->copies,
             .min_size = scenario_volume_is_on_ceph(volume) ? (uint32_t)volume->min_size : 0,
+            .barred = barred_drives(scenario, layout, volume),
             .sectors = (uint64_t)volume->mirror_bytes / POOL_SECTOR_BYTES};
 
         slabs += pool_slab_count(layout, &whole);
@@ -359,6 +434,14 @@ static struct pool_layout empty_layout(const struct scenario_pool *pool)
         .slab_sectors = (uint64_t)(pool->slab_bytes / unit_bytes * unit_bytes) / POOL_SECTOR_BYTES};
 }
 
+/* The ways to lay out a pool, the best first. Nodes that join later get copies from the start only if the
+ * other nodes cannot hold all copies. Likewise, Ceph does without its weights, and then without a copy on the
+ * home of each stripe, only for lack of room. */
+static const struct attempt {
+    bool awaits_nodes, by_weight, fills_homes;
+} attempts[] = {{true, true, true},  {true, false, true},  {true, false, false},
+                {false, true, true}, {false, false, true}, {false, false, false}};
+
 /* Assigns the slabs of the cluster's mirrors to drives, and stores the result in `pool.layout`.
  * That stays NULL after an error, or if there are no mirrors. */
 static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
@@ -383,15 +466,15 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     }
 
     const struct pool_mirror *unfit = NULL;
-    /* Nodes that join later get copies from the start only if the other nodes cannot hold all
-     * copies. Likewise, Ceph's stripes do without a copy on their homes only for lack of room. */
-    for (uint32_t attempt = cluster->joins_later.count == 0 ? 2 : 0; attempt < 4; attempt++) {
-        *layout = empty_layout(pool);
-        layout->fills_homes = attempt % 2 == 0;
-        if (layout->fills_homes && !scenario_pool_is_ceph(pool)) {
+    for (size_t i = 0; i < sizeof attempts / sizeof *attempts; i++) {
+        if ((attempts[i].awaits_nodes && cluster->joins_later.count == 0) ||
+            (attempts[i].fills_homes && !scenario_pool_is_ceph(pool))) {
             continue;
         }
-        add_drives(scenario, cluster, layout, attempt < 2);
+        *layout = empty_layout(pool);
+        layout->by_weight = attempts[i].by_weight;
+        layout->fills_homes = attempts[i].fills_homes;
+        add_drives(scenario, cluster, layout, attempts[i].awaits_nodes);
         if (!add_mirrors(scenario, cluster, layout, diagnostics)) {
             return;
         }
@@ -443,6 +526,7 @@ void pool_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics
         }
         for (uint32_t k = 0; k < cluster->volume_count; k++) {
             complete_min_size(cluster, &cluster->volumes[k], diagnostics);
+            check_own_disks(scenario, cluster, &cluster->volumes[k], diagnostics);
             if (cluster->volumes[k].copies != QUANTITY_ABSENT) {
                 check_mirror(cluster, &cluster->volumes[k],
                              are_drives_known ? nodes : POOL_COPIES_MAX, diagnostics);

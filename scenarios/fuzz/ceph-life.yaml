@@ -4,6 +4,7 @@ hard-guests: true
 ranges:
   copies: [2, 3]
   rate: [200kB/s, 100MB/s]
+  osds: [pve*/disk*, pve*/disk1]
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 nodes:
   pve1..pve4: {memory: 256MiB, nics: [lan, storage], disks: [{size: 64MiB, model: nvme, count: 2}]}
@@ -22,7 +23,7 @@ clusters:
       slab: 1MiB
       region: 64KiB
       repair-rate: $rate
-    volumes: {rbd: {size: 64MiB, mirror: 3}, scratch: {size: 32MiB, mirror: $copies, min-size: 1}}
+    volumes: {rbd: {size: 64MiB, mirror: 3}, scratch: {size: 32MiB, mirror: $copies, min-size: 1, disks: $osds}}
 vms:
   db:
     cluster: lab

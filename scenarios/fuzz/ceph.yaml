@@ -6,6 +6,7 @@ ranges:
   least: [2, 1]
   grace: [8s, 20s]
   noout: [patch, never, always]
+  reporters: [2, 1]
 networks: {lan: 1Gbit/s, storage: 1Gbit/s}
 nodes:
   pve1..pve$count: {memory: 256MiB, nics: [lan, storage], disks: [{size: 64MiB, model: nvme, count: 2}]}
@@ -18,7 +19,7 @@ clusters:
     networks: {storage: none}
     pool:
       disks: pve*/disk*
-      ceph: {network: storage, monitors: [pve1, pve2, pve3], heartbeat-grace: $grace, noout: $noout}
+      ceph: {network: storage, monitors: [pve1, pve2, pve3], heartbeat-grace: $grace, noout: $noout, down-reporters: $reporters}
       retire-after: 8s
       slab: 1MiB
       region: 64KiB

@@ -40,6 +40,21 @@ holds 'fault: {machine: pve2, crash: true, for: 30ms}' 'lab/rbd.health == health
 # A host that boots learns from the monitors which others are down.
 stalls 'fault: {machine: pve4, crash: true}}, {at: 12s, fault: {machine: pve2, crash: true, for: 40s}' 41s 44s
 
+# A host is marked down by two other hosts with OSDs, or else after 15 min (OSDMonitor::check_failure).
+pair=(--set "$pool.disks=pve1..pve2/disk*" --set "$rbd.mirror=2" --set "$rbd.min-size=1")
+stalls 'fault: {machine: pve2, crash: true, for: 1min}' 59s 65s "${pair[@]}"
+stalls 'fault: {machine: pve2, crash: true}' 899s 903s "${pair[@]}" --set end.at=16min
+stalls 'fault: {machine: pve2, crash: true}' 19s 23s "${pair[@]}" --set $pool.ceph.down-reporters=1
+stalls 'shut-down: {machine: pve2, for: 30s}' 0s 1s "${pair[@]}"
+stalls 'fault: {machine: [pve2, pve4], crash: true, for: 1min}' 59s 65s --set "$pool.disks=pve2..pve4/disk*" --set $rbd.min-size=1
+
+# A small OSD has its share of the data, and a volume stays on its own `disks`, also in a recovery.
+dies='fault: {disk: pve1/disk1, dead: true}'
+holds "$dies" 'lab/rbd.health == degraded' --set 'nodes.pve1..pve5.disks=[{size: 32MiB, model: nvme}, {size: 128MiB, model: nvme}]'
+holds "$dies" 'lab/rbd.health == healthy' --set "$rbd.disks=pve*/disk2"
+holds "$dies" 'lab/rbd.health == healthy' --set "$rbd.disks=pve*/disk1" --set $pool.retire-after=10s
+holds "$dies" 'lab/rbd.health == degraded' --set "$rbd.disks=pve1..pve3/disk1" --set $rbd.size=32MiB --set $pool.retire-after=10s
+
 # A guest without HA migrates, and keeps its disk without the cluster's quorum, even when a host fails then.
 stalls 'live-migrate: {vm: db, to: pve2}, outcome: succeeded' 0s 1s --set vms.db.ha=ignored
 stalls 'fault: {link: pve5/lan, down: true, for: 80s}' 0s 100ms --set vms.db.ha=ignored --set end.at=3min
@@ -123,5 +138,8 @@ refuses() { # TEXT SETTING...
 }
 refuses 'has only 3 copies' $rbd.min-size=4
 refuses 'in a pool that has' $rbd.min-size=2 $pool.ceph=null
+refuses 'these drives are in 2' "$rbd.disks=pve1..pve2/disk*"
+refuses 'is not in the pool' "$rbd.disks=pve*/disk1" "$pool.disks=pve*/disk2"
+refuses 'disks: it is for a' "$rbd.disks=pve*/disk1" $pool.ceph=null
 refuses 'to reach Ceph' networks.other=1Gbit/s $pool.ceph=other
 refuses 'is not a node of' 'nodes.lone={memory: 1GiB, nics: [storage]}' $pool.ceph.monitors=lone

@@ -142,7 +142,7 @@ static sim_time detection_time(const struct judge *judge)
         longest = max_i64(longest, cluster_detection_ns(cluster) +
                                        max_i64(cluster->placement.network_check_ns, 0));
         if (scenario_pool_is_ceph(&cluster->pool)) {
-            longest = max_i64(longest, cluster->pool.ceph.grace_ns);
+            longest = max_i64(longest, cluster->pool.ceph.silence_ns);
         }
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {

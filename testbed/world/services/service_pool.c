@@ -20,6 +20,7 @@ static const struct ceph_settings *ceph_of(struct world *world,
     *settings = (struct ceph_settings){.member_count = cluster->nodes.count,
                                        .monitors = ceph->monitor_set,
                                        .grace_ns = ceph->grace_ns,
+                                       .reporters = (uint32_t)ceph->reporters,
                                        .patch_sets_noout = ceph->noout == SCENARIO_NOOUT_PATCH};
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct world_machine *node = world_machine(world, cluster->nodes.items[i]);

@@ -70,7 +70,7 @@ Test(pool, copies_are_spread_and_stay_so)
             struct pool_copy table[SLABS * POOL_COPIES_MAX];
             struct pool_mirror mirror = {
                 .copies = copies, .sectors = UINT64_C(8) * SLABS, .table = table};
-            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0, 0, false};
+            struct pool_layout layout = {drives, &mirror, DRIVES, 1, 8, 8, 0, 0, false, false};
             uint64_t fitted = 0;
             for (uint32_t i = 0; i < DRIVES; i++) {
                 drives[i] = (struct pool_drive){
@@ -92,7 +92,8 @@ Test(pool, each_slab_of_a_stripe_has_a_copy_at_home)
     struct pool_drive drives[DRIVES];
     struct pool_copy tables[NODES][SLABS * COPIES];
     struct pool_mirror stripes[NODES];
-    struct pool_layout layout = {drives, stripes, DRIVES, NODES, SECTORS, SECTORS, 0, 0, true};
+    struct pool_layout layout = {drives,  stripes, DRIVES, NODES, SECTORS,
+                                 SECTORS, 0,       0,      true,  false};
     uint64_t fitted = 0;
     for (uint32_t i = 0; i < DRIVES; i++) {
         drives[i] = (struct pool_drive){.member = i / 2, .domain = i / 2, .sectors = 800 + (8 * i)};
@@ -120,7 +121,8 @@ Test(pool, a_small_home_gets_only_its_share)
     struct pool_drive drives[NODES];
     struct pool_copy tables[NODES][SLABS * COPIES];
     struct pool_mirror stripes[NODES];
-    struct pool_layout layout = {drives, stripes, NODES, NODES, SECTORS, SECTORS, 0, 0, true};
+    struct pool_layout layout = {drives,  stripes, NODES, NODES, SECTORS,
+                                 SECTORS, 0,       0,     true,  false};
     uint64_t fitted = 0;
     for (uint32_t i = 0; i < NODES; i++) {
         const uint64_t slots = (2 * NODES) + (i == 0 ? SMALL_SLOTS : LARGE_SLOTS);
@@ -137,6 +139,52 @@ Test(pool, a_small_home_gets_only_its_share)
     const uint32_t share = NODES * SLABS * COPIES / (1 + (8 * (NODES - 1)));
     cr_expect(drives[0].used_slots + 1 >= share && drives[0].used_slots <= share + 1, "%u of %u",
               drives[0].used_slots, drives[0].slots);
+}
+
+/* Ceph, "CRUSH Maps": a device gets data in proportion to its weight, if the rule takes its class. */
+Test(pool, each_volume_fills_its_own_drives_by_weight)
+{
+    enum { COPIES = 2, SECTORS = 8, COUNT = 120, UNIT_SLOTS = 200, VOLUMES = 2 };
+    struct pool_drive drives[DRIVES];
+    struct pool_copy tables[VOLUMES][COUNT * COPIES];
+    struct pool_mirror volumes[VOLUMES];
+    struct pool_layout layout = {.drives = drives,
+                                 .mirrors = volumes,
+                                 .drive_count = DRIVES,
+                                 .mirror_count = VOLUMES,
+                                 .region_sectors = SECTORS,
+                                 .slab_sectors = SECTORS,
+                                 .by_weight = true};
+    uint64_t fitted = 0;
+    for (uint32_t i = 0; i < VOLUMES; i++) {
+        volumes[i] = (struct pool_mirror){.volume = i,
+                                          .copies = COPIES,
+                                          .sectors = (uint64_t)SECTORS * COUNT,
+                                          .table = tables[i]};
+    }
+    for (uint32_t i = 0; i < DRIVES; i++) {
+        drives[i] = (struct pool_drive){
+            .member = i / 2, .domain = i / 2, .sectors = (uint64_t)(1 + i) * UNIT_SLOTS * SECTORS};
+        drive_set_put(&volumes[0].barred, i, i % 2 == 0);
+    }
+
+    cr_assert_null(pool_lay_out(&layout, &fitted));
+    for (const struct pool_mirror *volume = volumes; volume < volumes + VOLUMES; volume++) {
+        uint32_t slots = 0;
+        for (uint32_t i = 0; i < DRIVES; i++) {
+            slots += drive_set_has(&volume->barred, i) ? 0 : drives[i].slots;
+        }
+        for (uint32_t i = 0; i < DRIVES; i++) {
+            if (drive_set_has(&volume->barred, i)) {
+                cr_expect_eq(volume->held[i], 0);
+                cr_expect_not(pool_may_move(&layout, volume, (struct pool_move){.to.drive = i}));
+            } else {
+                const uint32_t share = COUNT * COPIES * drives[i].slots / slots;
+                cr_expect(volume->held[i] + 1 >= share && volume->held[i] <= share + 2,
+                          "drive %u has %u copies, and not %u", i, volume->held[i], share);
+            }
+        }
+    }
 }
 
 Test(paths, equal_ones_take_turns_and_worse_ones_wait)
