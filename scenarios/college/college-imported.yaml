@@ -1,4 +1,4 @@
-# `orrery import` renews this file unless it is edited. Checksum: ebcf7c75
+# `orrery import` renews this file unless it is edited. Checksum: bde32d94
 # Corrections go into the file that extends this one.
 # yaml-language-server: $schema=orrery.schema.json
 # An imported inventory. `assumptions`, at its end, has what is guessed or left out.
@@ -70,6 +70,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:100', state: started}
@@ -85,6 +86,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:101', state: started}
@@ -100,6 +102,7 @@ vms:
     guest:
       dirty: 2MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:102', state: started}
@@ -115,6 +118,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:103', state: started}
@@ -130,6 +134,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:104', state: started}
@@ -145,6 +150,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:105', state: started}
@@ -160,6 +166,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:106', state: started}
@@ -175,6 +182,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:107', state: started}
@@ -190,6 +198,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:108', state: started}
@@ -205,6 +214,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:109', state: started}
@@ -220,6 +230,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:110', state: started}
@@ -235,6 +246,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:111', state: started}
@@ -250,6 +262,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:112', state: started}
@@ -265,6 +278,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:113', state: started}
@@ -280,6 +294,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:114', state: started}
@@ -295,12 +310,14 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: ignored
     stop-action: shut-down
     migration: none
     starts-with-node: true
+    always-starts: true
   phones:
     cluster: pve
     node: pve1
@@ -312,6 +329,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:116', state: started}
@@ -327,6 +345,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: {sid: 'vm:117', state: started}
@@ -343,6 +362,7 @@ vms:
     guest:
       dirty: 1MB/s
       io: [{rate: 5/s, writes: 40%, span: 256MiB}]
+      cpu-type: x86-64-v2-aes
     failover:
       boot-time: 60s
     ha: ignored

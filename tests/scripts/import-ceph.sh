@@ -65,6 +65,9 @@ edited 0 osds.json '/osd.7"/s/"type": "osd",//'
 has pve02/disk4
 edited 0 osds.json 's/sortbitwise/noout/; /osd.7"/s/"up"/"down"/'
 has 'noout: always' 'osd.7 is down'
+! grep -q "Ceph's flag\|does not know\|the weight of" site-imported.yaml || fail 'a usual flag or weight is marked'
+edited 0 osds.json 's/sortbitwise/nodown,norecover,pauserd,SECRET/; /osd.7"/s/"reweight": 1/"reweight": 0.5/'
+has 'flag nodown' 'flag norecover' 'flag pauserd' 'a flag of Ceph that Orrery does not know' 'the weight of osd.7'
 
 # `ceph osd df tree` does not nest its entries. Two nodes have no OSD here.
 for i in 1 2 3; do
@@ -105,13 +108,55 @@ expect_exit 1 "$orrery" run osd-dies.yaml
 expect_said degraded
 filled 100
 
+# A pool lies on the device class of its rule. Each of three hosts has two full NVMe drives and an empty hard disk here.
+for i in 1 2 3; do
+    fast="\"type\": \"osd\", \"device_class\": \"nvme\", \"kb\": $((100 << 20)), \"kb_used\": $((60 << 20))"
+    echo "{\"id\": -$i, \"name\": \"pve0$i\", \"children\": [$i, 1$i, 2$i]}, {\"id\": $i, $fast}, {\"id\": 1$i, $fast}"
+    echo "{\"id\": 2$i, \"type\": \"osd\", \"device_class\": \"hdd\", \"kb\": $((1000 << 20))}"
+done | paste -sd, | sed 's/.*/{"nodes": [&], "stray": []}/' >classes.json
+ruled() { # NAME [FILE]
+    echo "[{\"pool_name\": \"ceph-vm\", \"size\": 3, \"min_size\": 2, \"crush_rule\": 1, \"crush_rule_name\": \"$1\"}]" >ruled.json
+    import 0 classes.json ruled.json "${@:2}"
+}
+ruled replicated_nvme
+has 'disks: [pve01/disk1, pve01/disk2, pve02/disk1' 'a device class is 60 % full' 'the device class in the rule'
+expect_exit 1 "$orrery" run osd-dies.yaml
+expect_said degraded
+ruled SECRET
+has 'a device class is 60 % full' 'it uses all OSDs here'
+echo '[{"rule_id": 1, "rule_name": "SECRET", "steps": [{"op": "take", "item_name": "default~hdd"},
+    {"op": "chooseleaf_firstn", "num": 0, "type": "host"}, {"op": "emit"}]}]' >rules.json
+ruled replicated_nvme rules.json
+has 'disks: [pve01/disk3, pve02/disk3, pve03/disk3]'
+! grep -q 'CRUSH\|ceph-full' site-imported.yaml || fail 'a plain rule on an empty class is marked'
+sed -i 's/"host"/"rack"/' rules.json
+ruled replicated_nvme rules.json
+has 'the steps of its CRUSH rule'
+
+# The monitors read only their own settings, and the longer grace counts.
+while IFS='|' read -r section mask name value said; do
+    echo "[{\"section\": \"$section\", \"mask\": \"$mask\", \"name\": \"$name\", \"value\": \"$value\"}]" >setting.json
+    import 0 setting.json
+    has "$said"
+    [[ $said == *"$value"* ]] || ! grep -q ": ${value}s" site-imported.yaml || fail "$name of $section $mask is followed"
+done <<'CASES'
+osd||osd_heartbeat_grace|6|heartbeat-grace: 20s
+mon||osd_heartbeat_grace|6|heartbeat-grace: 20s
+global||osd_heartbeat_grace|6|heartbeat-grace: 6s
+osd||osd_heartbeat_grace|45|heartbeat-grace: 45s
+osd|host:pve01|osd_heartbeat_grace|45|of single daemons
+mon.pve01||mon_osd_down_out_interval|77|of single daemons
+osd||mon_osd_down_out_interval|77|monitors:
+mon||mon_osd_min_down_reporters|1|down-reporters: 1
+CASES
+
 # ceph.conf overrides the database.
 interval='s/auth_allow[a-z_]*", "value": "false/mon_osd_down_out_interval", "value": "900/'
 edited 0 config.json "$interval"
 has 'retire-after: 900s'
-printf '[mon]\r\n; SECRET\r\nmon osd down out interval = 300 # SECRET\r\nosd-heartbeat-grace=10\r\nosd_max_backfills = 4\r\n' >>pve/ceph.conf
+printf '[mon]\r\n; SECRET\r\nmon osd down out interval = 300 # SECRET\r\nosd-heartbeat-grace=30\r\nosd_max_backfills = 4\r\n' >>pve/ceph.conf
 edited 0 config.json "$interval"
-has 'retire-after: 300s' 'heartbeat-grace: 10s' osd_max_backfills
+has 'retire-after: 300s' 'heartbeat-grace: 30s' osd_max_backfills
 
 edited 2 pools.json 's/"min_size": 2/"min_size": 4/'
 expect_said 'edited.json: entry 2: a pool needs'

@@ -96,7 +96,18 @@ while IFS='|' read -r line barred said; do
 done <<'CASES'
 ide2: local-lvm:iso/a.iso,media=cdrom|1|a CD of its node
 ide2: cdrom,media=cdrom|1|a CD of its node
-ide2: tank:iso/a.iso,media=cdrom|0|dongle
+ide2: tank:iso/a.iso,media=cdrom|0|its CD, without whose storage
+ide2: tank:iso/a.iso,media=SECRET|0|a value of the key media
+vga: std,clipboard=vnc|0|the key clipboard
+rng0: source=/dev/hwrng|0|the key source
+arch: aarch64|0|the key arch
+lxc.mount.entry: /dev/SECRET dev/a none bind|0|the key lxc.mount
+cpu: custom-SECRET|0|its CPU type, which Orrery does not know
+cpu: cputype=Skylake-Server-v4,flags=+pcid|0|the key flags
+cpu: IvyBridge|0|the next older one
+cpu: x86-64-v3|0|cpu-type: x86-64-v3
+cpu: EPYC-Genoa|0|cpu: amd/zen4
+onboot: 1|0|always-starts: true
 ide2: local-lvm:vm-103-cloudinit,media=cdrom|0|dongle
 scsi1: /dev/mapper/lun|1|a device or folder of its node
 scsi1: /dev/mapper/lun,shared=1|0|that all nodes share

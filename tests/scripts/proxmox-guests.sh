@@ -75,6 +75,32 @@ put nodes/a/interfaces 'iface vmbr0 inet static' 'netmask 25' 'address 192.0.2.2
 import 0
 has site-imported.yaml 'portals: [vmbr0]' 'balance: connections' 'a full mesh'
 
+# A VXLAN tunnel lies on its device, or on the subnet of its ends. Another port may be a tunnel too.
+for tunnel in 'vxlan-physdev eno1' 'vxlan-local-tunnelip 192.0.2.1' 'vxlan_remoteip 192.0.2.2' 'vxlan-id 1'; do
+    put nodes/a/interfaces 'iface eno1 inet static' 'address 192.0.2.1/24' 'iface vx1' "$tunnel" 'iface vmbr0' 'bridge-ports vx1'
+    import 0
+    if [[ $tunnel == vxlan-id* ]]; then
+        has site-imported.yaml 'its port may be a tunnel'
+    else
+        has site-imported.yaml 'portals: [vmbr0]' 'migration-networks: [vmbr0]'
+    fi
+done
+
+# Replication has its own network. A storage has one path, and one network leads to all storages.
+cp -r pve kept
+put nodes/a/interfaces 'iface vmbr0 inet static' 'address 192.0.2.1/25' 'bridge-ports eno1' 'iface eno2 inet static' 'address 192.0.2.129/26' \
+    'iface eno3 inet static' 'address 192.0.2.193/26'
+put datacenter.cfg 'migration: network=192.0.2.128/26' 'replication: secure,network=192.0.2.192/26' 'ha: SECRET=1'
+put replication.cfg 'local: 103-0' '\ttarget b'
+put nodes/a/qemu-server/103.conf 'name: files' 'scsi0: local:103/d.raw,size=1G'
+put nodes/a/qemu-server/104.conf 'name: block' 'scsi0: vg:d,size=1G'
+put storage.cfg 'nfs: nas\n\tserver 192.0.2.70' '' 'iscsi: san\n\tportal 192.0.2.200\n\tcontent none' '' 'lvm: vg\n\tbase san:0\n\tshared 1' '' \
+    'plugin: odd\n\tcontent images'
+import 0
+has site-imported.yaml 'over: replication' 'any second path to it' 'its server is on another network' 'the type of the storage odd' \
+    'a key of an option in datacenter.cfg'
+rm -r pve && mv kept pve
+
 # The host that dies is the one whose guests use most, and its HA resource with a local disk stays down.
 put nodes/b/qemu-server/102.conf 'name: lone' 'memory: 256' 'scsi0: local:102/d.raw,size=1G'
 put ha/resources.cfg 'vm: 100' '' 'vm: 102'

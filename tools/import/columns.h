@@ -84,7 +84,8 @@ struct column_rule {
     enum field field;
     /* What the column becomes, what Orrery does instead, or why the column is without bearing. */
     const char *words;
-    /* The patterns of the usual values, separated by ';'. An empty value is always usual. */
+    /* The patterns of the usual values, separated by ';'. An empty value is always usual. A mapped
+     * key of Proxmox VE that has such patterns is marked for any other value. */
     const char *usual;
     const char *key; /* The key to set in the scenario's part, such as "failover.period". */
     /* Either a translation of values, such as "0=none;1=propose", or the unit of a number from
@@ -144,8 +145,10 @@ enum proxmox_kind {
     PVE_GUEST,
     PVE_DISK,
     PVE_NIC,
+    PVE_HARDWARE,
     PVE_STORAGE,
     PVE_DATACENTER,
+    PVE_DATACENTER_OPTION,
     PVE_COROSYNC,
     PVE_HA,
     PVE_REPLICATION,

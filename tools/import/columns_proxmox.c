@@ -6,12 +6,18 @@
 #include "tools/import/row.h"
 
 #define READ(names, words) MAPPED(names, FIELD_NONE, words)
-#define NUMBERED(name)     name "?|" name "??"
+#define READ_ONE_OF(names, known, words)                                                           \
+    {                                                                                              \
+        names, COLUMN_MAPPED, FIELD_NONE, words, known, NULL, NULL, 0, 0, TOPIC_UNKNOWN            \
+    }
+#define NUMBERED(name) name "?|" name "??"
 
 /* clang-format off */
 static const struct column_rule guest[] = {
     READ("name|hostname;memory;cores;sockets;vcpus", "The VM, its `memory` and its `vcpus`"),
-    READ("onboot", "`starts-with-node`"),
+    READ("onboot", "`starts-with-node`, and without HA `always-starts`"),
+    READ("cpu", "`cpu-type`, which also guides the guess of the nodes' `cpu`"),
+    READ("machine;vga;rng?", "A note, if one of their options is marked"),
     READ("template", "A template is left out"),
     READ("ide?;sata?;rootfs;cdrom;" NUMBERED("scsi") ";" NUMBERED("virtio") ";" NUMBERED("mp"), "`disks`"),
     READ("efidisk?;tpmstate?", "If it is local and not replicated, `ha: ignored` and a note"),
@@ -29,9 +35,12 @@ static const struct column_rule guest[] = {
     MARKED(TOPIC_FAILOVER, "watchdog", "", "`failover.heartbeat-timeout` decides here"),
     MARKED(TOPIC_FAILOVER, "reboot", "1", "a guest that reboots runs on here"),
     MARKED(TOPIC_STORAGE_SETTINGS, NUMBERED("unused") ";vmstate", "", "it takes no space here"),
-    NO_BEARING("cpu", "All nodes get the same guessed processor, so each type migrates"),
-    NO_BEARING("acpi;agent;arch;audio?;autostart;bios;boot;bootdisk;hotplug;keyboard;kvm;localtime;machine;numa;ostype;rng?;"
-               "scsihw;smbios?;spice_enhancements;startdate;tablet;tdf;vga;vmgenid",
+    MARKED(TOPIC_DEVICES, "arch", "x86_64;amd64;i386", "it runs on the nodes' own processors here"),
+    MARKED(TOPIC_DEVICES, "kvm", "True", "it runs on the nodes' own processors here"),
+    MARKED(TOPIC_LOCAL_FILES, "lxc.mount*;lxc.cgroup*;lxc.hook*;lxc.idmap", "", "it needs no file or device of its node here"),
+    MARKED(TOPIC_NETWORK_SETTINGS, "lxc.net*", "", "only its `net` keys give it NICs here"),
+    NO_BEARING("acpi;agent;audio?;autostart;bios;boot;bootdisk;hotplug;keyboard;localtime;numa;ostype;"
+               "scsihw;smbios?;spice_enhancements;startdate;tablet;tdf;vmgenid",
                "Firmware and emulated devices move with the VM"),
     NO_BEARING("ipconfig*", "An address changes no part, but that of a storage or the QDevice gives a note"),
     NO_BEARING("ci*;nameserver;searchdomain;sshkeys;timezone;env;entrypoint", "They configure software in the guest"),
@@ -41,7 +50,9 @@ static const struct column_rule guest[] = {
 };
 
 static const struct column_rule disk[] = {
-    READ("file|volume;size;media;shared", "`place` and `size`; a CD or a device is no disk"),
+    READ("file|volume;size", "`place` and `size`; a device is no disk"),
+    READ_ONE_OF("media", "disk;cdrom", "A CD is no disk. A local one bars migrations, and another gives a note"),
+    READ_ONE_OF("shared", "True;False", "Whether all nodes have a device"),
     MARKED(TOPIC_STORAGE_SETTINGS, "mbps*;bps*;iops*", "0", "a disk has no limits here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "cache", "none;directsync;writethrough", "the host caches no writes here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "rerror;werror", "", "`disk-timeout` and `when-full` decide here"),
@@ -61,6 +72,15 @@ static const struct column_rule nic[] = {
     {0},
 };
 
+static const struct column_rule hardware[] = {
+    READ("cputype", "`cpu-type`"),
+    MARKED(TOPIC_DEVICES, "flags;phys-bits;guest-phys-bits", "", "its CPU type alone decides where it runs here"),
+    MARKED(TOPIC_DEVICES, "clipboard;viommu", "", "nothing hinders a migration here"),
+    MARKED(TOPIC_LOCAL_FILES, "source", "/dev/urandom;/dev/random", "it needs no file or device of its node here"),
+    NO_BEARING("type;memory;hidden;hv-vendor-id;max_bytes;period;enable-s?", "Emulated devices move with the VM"),
+    {0},
+};
+
 static const struct column_rule storage[] = {
     READ("content;shared", "Whether it becomes a share"),
     READ("pool;monhost", "Whether it is on the cluster's own Ceph, and in which pool"),
@@ -77,10 +97,17 @@ static const struct column_rule storage[] = {
 
 static const struct column_rule datacenter[] = {
     READ("ha;max_workers;bwlimit;migration", "`ha`, `policy.bandwidth` and `migration-networks`"),
+    READ("replication", "`over` of each `replica`"),
     READ("crs;fencing", "A note, unless it is the default"),
-    MARKED(TOPIC_NETWORK_SETTINGS, "replication", "", "replication jobs use the network of migrations here"),
     NO_BEARING("console;consent-text;description;email_from;http_proxy;keyboard;language;mac_prefix;next-id;notify;"
                "registered-tags;tag-style;u2f;user-tag-access;webauthn", "They concern the web interface, mail and new guests"),
+    {0},
+};
+
+static const struct column_rule datacenter_option[] = {
+    READ("shutdown_policy;network;migration;default", "As the key that has the option"),
+    READ_ONE_OF("type", "secure;insecure", "Nothing; the SSH tunnel is not modelled"),
+    NO_BEARING("clone;move;restore", "No question of an import does these"),
     {0},
 };
 
@@ -98,7 +125,8 @@ static const struct column_rule corosync[] = {
 
 static const struct column_rule ha[] = {
     READ("state;group;failback;nofailback", "`ha` of the VM"),
-    READ("nodes;resources;affinity;strict;restricted;disable", "`ha.rules`"),
+    READ("nodes;resources;strict;restricted;disable", "`ha.rules`"),
+    READ_ONE_OF("affinity", "positive;negative", "`ha.rules`"),
     MARKED(TOPIC_FAILOVER, "max_restart;max_relocate", "1", "failed starts have no limit here"),
     NO_BEARING("comment", "It is a text for people"),
     {0},
@@ -146,8 +174,10 @@ const struct table_kind proxmox_kinds[PVE_KINDS + 1] = {
     [PVE_GUEST] = {.name = "a guest's file", .rules = guest, .shared = none},
     [PVE_DISK] = {.name = "a disk", .rules = disk, .shared = none},
     [PVE_NIC] = {.name = "a NIC", .rules = nic, .shared = none},
+    [PVE_HARDWARE] = {.name = "cpu, machine, vga or rng", .rules = hardware, .shared = none},
     [PVE_STORAGE] = {.name = "storage.cfg", .rules = storage, .shared = none},
     [PVE_DATACENTER] = {.name = "datacenter.cfg", .rules = datacenter, .shared = none},
+    [PVE_DATACENTER_OPTION] = {.name = "an option in datacenter.cfg", .rules = datacenter_option, .shared = none},
     [PVE_COROSYNC] = {.name = "corosync.conf", .rules = corosync, .shared = none},
     [PVE_HA] = {.name = "the HA files", .rules = ha, .shared = none},
     [PVE_REPLICATION] = {.name = "replication.cfg", .rules = replication, .shared = none},
@@ -167,7 +197,7 @@ static const char *matched_name(struct arena *arena, struct column_match match)
     return arena_copy(arena, name, strcspn(name, ";|?*"));
 }
 
-/* Adds a note if the key is marked or unknown. It quotes nothing of the input (proxmox.h, P1). */
+/* Adds a note if the key is marked or unknown, or has an unknown value. It quotes nothing of the input (proxmox.h, P1). */
 static void mark(struct inventory *inventory, const struct table_kind *kind,
                  struct inventory_property property, struct inventory_part *part)
 {
@@ -180,6 +210,11 @@ static void mark(struct inventory *inventory, const struct table_kind *kind,
     } else if (match.rule->decision == COLUMN_MARKED && !row_is_usual(match.rule, property.value)) {
         inventory_note(inventory, part, match.rule->topic, "the key %s of %s; %s",
                        matched_name(&inventory->arena, match), kind->name, match.rule->words);
+    } else if (match.rule->decision == COLUMN_MAPPED && *match.rule->usual != '\0' &&
+               !row_is_usual(match.rule, property.value)) {
+        inventory_note(inventory, part, TOPIC_UNKNOWN,
+                       "a value of the key %s of %s that Orrery does not know",
+                       matched_name(&inventory->arena, match), kind->name);
     }
 }
 

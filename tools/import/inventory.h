@@ -131,6 +131,7 @@ struct inventory_cluster {
     int64_t isolation_s; /* Negative if unknown. */
     const char *quorum;  /* The quorum mode, as the scenario language spells it. */
     struct inventory_list hosts, volumes, shares, migration_networks;
+    struct inventory_network *replication_network; /* NULL if replicas use that of migrations. */
     enum inventory_bus bus;
     uint32_t guessed_count; /* The number of VMs whose host was guessed. */
     /* The pool's number of copies and size of each drive, or 0 if the volumes are on an array. */
@@ -145,6 +146,8 @@ struct inventory_hardware {
     /* The processor's model name, and its highest EVC mode in VMware. */
     const char *processor, *best_evc;
     const char *cpu; /* The processor, as the scenario language spells it. */
+    const char
+        *likely_cpu; /* A guess for `cpu` that has the CPU types of the host's VMs, or NULL. */
     /* Whether EVC is on, and whether it may be on because that is not known. */
     bool hides_features, may_hide_features;
 };
@@ -171,6 +174,8 @@ struct inventory_host {
 struct inventory_ceph_pool {
     const char *name; /* Several storages may lie on one pool. */
     int64_t size, min_size, used_bytes;
+    const char *device_class; /* NULL if the pool uses all OSDs. */
+    bool has_unknown_rule;    /* Its CRUSH rule may take any one class. */
 };
 
 struct inventory_volume {
@@ -204,12 +209,19 @@ enum inventory_answer {
     INVENTORY_ANSWERS
 };
 
+/* A CPU type as the scenario language spells it, and as its enum. Both are 0 for that of the host. */
+struct inventory_cpu_type {
+    const char *word;
+    int type;
+};
+
 struct inventory_vm {
     struct inventory_part part;
     const char *id, *object, *path, *evc;
     struct inventory_host *host;
     struct inventory_cluster *cluster; /* Used only if the VM's host is not known. */
     bool clustered, off, compatible, is_dynamic;
+    struct inventory_cpu_type cpu_type;
     enum inventory_answer ha; /* What the column HA of a spreadsheet says. */
     bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
     /* For an HA resource of the real cluster, why it cannot fail over; otherwise NULL. */

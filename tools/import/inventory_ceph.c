@@ -36,47 +36,117 @@ void inventory_share_ceph_data(struct inventory *inventory)
     }
 }
 
-/* Returns whether the OSDs hold all copies of so many bytes, with at most one copy on each host. */
-static bool has_room(const struct inventory_cluster *cluster, int64_t bytes)
-{
-    int64_t usable_bytes = 0;
-    INVENTORY_EACH(host, host, cluster->hosts) {
-        int64_t own_bytes = 0;
-        INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
-            own_bytes += osd->host == host ? osd->size_bytes - INVENTORY_GIB : 0;
-        }
-        usable_bytes += min_i64(own_bytes, bytes);
-    }
-    return usable_bytes >= bytes * cluster->copies;
-}
-
-/* Doubles the sizes of the OSDs. Returns false if none can grow. */
-static bool enlarge_osds(const struct inventory_ceph *ceph)
-{
-    bool has_grown = false;
-    INVENTORY_EACH(osd, osd, ceph->osds) {
-        has_grown |= osd->size_bytes < OSD_BYTES_MAX;
-        osd->size_bytes = min_i64(2 * osd->size_bytes, OSD_BYTES_MAX);
-    }
-    return has_grown;
-}
-
 /* The real space of some OSDs. */
 struct space {
     int64_t size_bytes, used_bytes;
 };
 
-/* Returns the space of a host's OSDs, or of all if `host` is NULL. */
-static struct space space_of(const struct inventory_ceph *ceph, const struct inventory_host *host)
+/* Returns the space of the OSDs of a device class in a host. NULL stands for all classes or all hosts. */
+static struct space space_of(const struct inventory_ceph *ceph, const char *device_class,
+                             const struct inventory_host *host)
 {
     struct space space = {0};
     INVENTORY_EACH(osd, osd, ceph->osds) {
-        if (host == NULL || osd->host == host) {
+        if ((host == NULL || osd->host == host) && inventory_osd_is_of(osd, device_class)) {
             space.size_bytes += min_i64(osd->size_bytes, OSD_BYTES_MAX);
             space.used_bytes += min_i64(osd->used_bytes, OSD_BYTES_MAX);
         }
     }
     return space;
+}
+
+/* OSDs whose room is reckoned together: those of a device class, or all if no pool has a class. */
+struct inventory_group {
+    const char *device_class;
+    struct space real;
+    int64_t host_count;
+    int64_t copies, min_size; /* Those of its volumes with the most copies. */
+    int64_t taken_bytes;      /* What one copy of its volumes needs. */
+    int64_t raw_bytes;        /* The size of its volumes with all their copies. */
+};
+
+/* Returns the group of a device class, or of all OSDs for NULL. A volume without a class counts with the
+ * share that the group has of all space. */
+static struct inventory_group group_of(const struct inventory_cluster *cluster,
+                                       const char *device_class)
+{
+    struct inventory_group group = {.device_class = device_class,
+                                    .real = space_of(cluster->ceph, device_class, NULL)};
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        group.host_count += space_of(cluster->ceph, device_class, host).size_bytes > 0;
+    }
+
+    const double share = (double)group.real.size_bytes /
+                         (double)max_i64(space_of(cluster->ceph, NULL, NULL).size_bytes, 1);
+    INVENTORY_EACH(volume, volume, cluster->volumes) {
+        const struct inventory_ceph_pool *pool = &volume->ceph;
+        int64_t bytes = volume->size_bytes;
+        if (device_class != NULL && pool->device_class == NULL) {
+            bytes = (int64_t)((double)bytes * share);
+        } else if (device_class != NULL && strcmp(pool->device_class, device_class) != 0) {
+            continue;
+        }
+        group.taken_bytes += bytes + INVENTORY_GIB;
+        group.raw_bytes += bytes * pool->size;
+        if (pool->size > group.copies ||
+            (pool->size == group.copies && pool->min_size < group.min_size)) {
+            group.copies = pool->size;
+            group.min_size = pool->min_size;
+        }
+    }
+    return group;
+}
+
+/* Returns the names of the OSDs' device classes if `by_class` is set, and otherwise one NULL for all. */
+static struct inventory_list list_classes(struct inventory *inventory,
+                                          const struct inventory_ceph *ceph, bool by_class)
+{
+    struct inventory_list classes = {0};
+    if (!by_class) {
+        inventory_append(inventory, &classes, NULL);
+        return classes;
+    }
+    INVENTORY_EACH(osd, osd, ceph->osds) {
+        bool is_listed = false;
+        for (uint32_t i = 0; i < classes.count; i++) {
+            is_listed |= inventory_osd_is_of(osd, classes.items[i]);
+        }
+        if (!is_listed) {
+            inventory_append(inventory, &classes,
+                             arena_print(&inventory->arena, "%s", osd->device_class));
+        }
+    }
+    return classes;
+}
+
+/* Returns whether a group's OSDs hold all copies of so many bytes, with at most one copy on each host. */
+static bool has_room(const struct inventory_cluster *cluster, const struct inventory_group *group,
+                     int64_t bytes)
+{
+    int64_t usable_bytes = 0;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        int64_t own_bytes = 0;
+        INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
+            if (osd->host == host && inventory_osd_is_of(osd, group->device_class)) {
+                own_bytes += osd->size_bytes - INVENTORY_GIB;
+            }
+        }
+        usable_bytes += min_i64(own_bytes, bytes);
+    }
+    return usable_bytes >= bytes * min_i64(group->copies, group->host_count);
+}
+
+/* Doubles the sizes of the OSDs of a device class. Returns false if none can grow. */
+static bool enlarge_osds(const struct inventory_ceph *ceph, const char *device_class)
+{
+    bool has_grown = false;
+    INVENTORY_EACH(osd, osd, ceph->osds) {
+        if (inventory_osd_is_of(osd, device_class)) {
+            has_grown |= osd->size_bytes < OSD_BYTES_MAX;
+            osd->size_bytes = min_i64(2 * osd->size_bytes, OSD_BYTES_MAX);
+        }
+    }
+    return has_grown;
 }
 
 /* Returns whether the data would pass Ceph's limit for a recovery once so many bytes of OSDs are lost. */
@@ -86,48 +156,47 @@ static bool is_too_full(struct space space, int64_t lost_bytes)
            space.used_bytes > (space.size_bytes - lost_bytes) / 100 * BACKFILLFULL_PERCENT;
 }
 
-/* Adds a note if Ceph would not finish the recovery from the loss of one OSD or host. */
-static void note_fullness(struct inventory *inventory, struct inventory_cluster *cluster)
+/* Adds a note if Ceph would not finish the recovery from the loss of one OSD or host of a device class. */
+static void note_fullness(struct inventory *inventory, struct inventory_cluster *cluster,
+                          const char *device_class)
 {
-    const struct space all = space_of(cluster->ceph, NULL);
-    int64_t host_count = 0;
-    INVENTORY_EACH(host, host, cluster->hosts) {
-        host_count += space_of(cluster->ceph, host).size_bytes > 0;
-    }
+    const struct inventory_group group = group_of(cluster, device_class);
 
     /* If each host has a copy, the data of a lost OSD can only go to the others of its host. */
     bool is_full = false;
     INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
-        const struct space own = space_of(cluster->ceph, osd->host);
-        is_full |= host_count > cluster->copies ? is_too_full(all, own.size_bytes)
-                                                : is_too_full(own, osd->size_bytes);
+        if (group.copies > 0 && inventory_osd_is_of(osd, device_class)) {
+            const struct space own = space_of(cluster->ceph, device_class, osd->host);
+            is_full |= group.host_count > group.copies ? is_too_full(group.real, own.size_bytes)
+                                                       : is_too_full(own, osd->size_bytes);
+        }
     }
     if (is_full) {
         inventory_note(inventory, &cluster->part, TOPIC_CEPH_FULL,
-                       "that a recovery stops at OSDs that are %d %% full, and Ceph is %" PRId64
+                       "that a recovery stops at OSDs that are %d %% full, and %s is %" PRId64
                        " %% full already; a recovery fills them entirely here",
-                       BACKFILLFULL_PERCENT, all.used_bytes * 100 / all.size_bytes);
+                       BACKFILLFULL_PERCENT, device_class != NULL ? "a device class" : "Ceph",
+                       group.real.used_bytes * 100 / group.real.size_bytes);
     }
 }
 
-/* Adds a volume without disks for the data on the OSDs that the other volumes do not account for,
- * such as that of CephFS. `taken_bytes` is what one copy of those volumes needs. */
+/* Adds a volume without disks for the data on a group's OSDs that the other volumes do not account for,
+ * such as that of CephFS. */
 static void add_other_data(struct inventory *inventory, struct inventory_cluster *cluster,
-                           struct space real, int64_t taken_bytes)
+                           const struct inventory_group *group)
 {
-    struct inventory_ceph_pool pool = {.size = cluster->copies, .min_size = cluster->copies};
-    int64_t bytes = real.used_bytes;
-    INVENTORY_EACH(volume, volume, cluster->volumes) {
-        bytes -= volume->size_bytes * volume->ceph.size;
-        pool.min_size = volume->ceph.size == pool.size
-                            ? min_i64(pool.min_size, volume->ceph.min_size)
-                            : pool.min_size;
+    const struct inventory_ceph_pool pool = {
+        .size = group->copies, .min_size = group->min_size, .device_class = group->device_class};
+    if (group->copies == 0 || group->host_count < group->copies) {
+        return;
     }
 
     /* The layout of a pool needs some spare room. Less than a percent is not worth a volume. */
-    const int64_t least_bytes = max_i64(real.size_bytes / 100 / pool.size, INVENTORY_GIB);
-    bytes = min_i64(bytes / pool.size, VOLUME_BYTES_MAX);
-    while (bytes >= least_bytes && !has_room(cluster, (taken_bytes + bytes) / 32 * 33)) {
+    const int64_t least_bytes = max_i64(group->real.size_bytes / 100 / pool.size, INVENTORY_GIB);
+    int64_t bytes =
+        min_i64((group->real.used_bytes - group->raw_bytes) / pool.size, VOLUME_BYTES_MAX);
+    while (bytes >= least_bytes &&
+           !has_room(cluster, group, (group->taken_bytes + bytes) / 32 * 33)) {
         bytes -= least_bytes;
     }
     if (bytes < least_bytes) {
@@ -141,21 +210,14 @@ static void add_other_data(struct inventory *inventory, struct inventory_cluster
     inventory_note(inventory, &other->part, TOPIC_CEPH,
                    "it stands for all else that the OSDs hold; a recovery needs room for it, but "
                    "copies nothing");
-
-    /* Volumes get the room for a recovery in their order. Where it lacks, Ceph leaves a part of
-     * each pool degraded, so the guests' volumes must not come first. */
-    const struct inventory_list volumes = cluster->volumes;
-    cluster->volumes = (struct inventory_list){0};
     inventory_append(inventory, &cluster->volumes, other);
-    INVENTORY_EACH(volume, volume, volumes) {
-        inventory_append(inventory, &cluster->volumes, volume);
-    }
 }
 
 void inventory_complete_ceph(struct inventory *inventory, struct inventory_cluster *cluster)
 {
     const struct inventory_ceph *ceph = cluster->ceph;
     int64_t total_bytes = 0;
+    bool has_classes = false, may_have_classes = false;
     if (cluster->volumes.count == 0) {
         cluster->ceph = NULL;
         return;
@@ -173,10 +235,14 @@ void inventory_complete_ceph(struct inventory *inventory, struct inventory_clust
                        "its size, which follows its data and not Ceph's free space");
         total_bytes += volume->size_bytes + INVENTORY_GIB;
         cluster->copies = max_i64(cluster->copies, volume->ceph.size);
+        has_classes |= volume->ceph.device_class != NULL;
+        may_have_classes |= volume->ceph.has_unknown_rule;
     }
 
-    const struct space real = space_of(ceph, NULL);
-    note_fullness(inventory, cluster);
+    struct inventory_list classes = list_classes(inventory, ceph, has_classes || may_have_classes);
+    for (uint32_t i = 0; i < classes.count; i++) {
+        note_fullness(inventory, cluster, classes.items[i]);
+    }
 
     const int64_t share_bytes =
         max_i64(ceph->listed_bytes, 2 * total_bytes) * cluster->copies / ceph->osds.count;
@@ -184,11 +250,17 @@ void inventory_complete_ceph(struct inventory *inventory, struct inventory_clust
         const int64_t bytes = osd->size_bytes > 0 ? osd->size_bytes : share_bytes + INVENTORY_GIB;
         osd->size_bytes = min_i64(inventory_round_up(bytes, INVENTORY_GIB), OSD_BYTES_MAX);
     }
-    while (!has_room(cluster, total_bytes) && enlarge_osds(ceph)) {
-        inventory_note(inventory, &cluster->part, TOPIC_CEPH,
-                       "larger OSDs, because the real ones lack the room for the disks here");
+
+    classes = list_classes(inventory, ceph, has_classes);
+    for (uint32_t i = 0; i < classes.count; i++) {
+        const struct inventory_group group = group_of(cluster, classes.items[i]);
+        while (!has_room(cluster, &group, group.taken_bytes) &&
+               enlarge_osds(ceph, group.device_class)) {
+            inventory_note(inventory, &cluster->part, TOPIC_CEPH,
+                           "larger OSDs, because the real ones lack the room for the disks here");
+        }
+        add_other_data(inventory, cluster, &group);
     }
-    add_other_data(inventory, cluster, real, total_bytes);
 }
 
 /* ---- printing ---- */
@@ -204,6 +276,32 @@ const char *inventory_print_osds(FILE *out, const struct inventory_host *host, c
         }
     }
     return before;
+}
+
+/* Prints the names of the OSDs of a device class, the first after `before` and the others after `between`. */
+static void print_osd_names(FILE *out, const struct inventory_cluster *cluster,
+                            const char *device_class, const char *before, const char *between)
+{
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        /* If the host stores VMs locally, they are on its first disk. */
+        int number = host->stored_bytes > 0 ? 2 : 1;
+        INVENTORY_EACH(osd, osd, cluster->ceph->osds) {
+            if (osd->host == host && inventory_osd_is_of(osd, device_class)) {
+                (void)fprintf(out, "%s%s/disk%d", before, host->part.key, number);
+                before = between;
+            }
+            number += osd->host == host;
+        }
+    }
+}
+
+void inventory_print_class_osds(FILE *out, const struct inventory_cluster *cluster,
+                                const char *device_class)
+{
+    if (device_class != NULL) {
+        print_osd_names(out, cluster, device_class, ", disks: [", ", ");
+        (void)fputc(']', out);
+    }
 }
 
 /* Returns the key of the first network that leads to storage, or else of the first network. */
@@ -243,6 +341,9 @@ void inventory_print_ceph(FILE *out, const struct inventory *inventory,
     if (ceph->grace_s >= 0) {
         (void)fprintf(out, "        heartbeat-grace: %" PRId64 "s\n", ceph->grace_s);
     }
+    if (ceph->reporters >= 0) {
+        (void)fprintf(out, "        down-reporters: %" PRId64 "\n", max_i64(ceph->reporters, 1));
+    }
     if (ceph->has_noout || ceph->down_out_s == 0) {
         (void)fputs("        noout: always\n", out);
     }
@@ -251,14 +352,6 @@ void inventory_print_ceph(FILE *out, const struct inventory *inventory,
     }
     (void)fprintf(out, "      region: %" PRId64 "KiB\n", region_kib(cluster));
 
-    (void)fputs("      disks:\n", out);
-    INVENTORY_EACH(host, host, cluster->hosts) {
-        /* If the host stores VMs locally, they are on its first disk. */
-        int number = host->stored_bytes > 0 ? 2 : 1;
-        INVENTORY_EACH(osd, osd, ceph->osds) {
-            if (osd->host == host) {
-                (void)fprintf(out, "        - %s/disk%d\n", host->part.key, number++);
-            }
-        }
-    }
+    print_osd_names(out, cluster, NULL, "      disks:\n        - ", "\n        - ");
+    (void)fputc('\n', out);
 }

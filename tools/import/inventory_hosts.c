@@ -100,12 +100,17 @@ static void guess_cpu(struct inventory *inventory, struct inventory_host *host,
     struct inventory_hardware *own = &host->hardware;
     const struct inventory_host *usual = usual_neighbour(host, neighbours);
     bool amd = own->processor != NULL && strcasestr(own->processor, "AMD") != NULL;
+    if (own->likely_cpu != NULL) {
+        own->cpu = own->likely_cpu;
+    } else {
+        const char *common = amd ? "amd/zen3" : "intel/icelake";
+        own->cpu = usual != NULL ? usual->hardware.cpu : common;
+        own->may_hide_features = true;
+    }
     inventory_note(inventory, &host->part, TOPIC_HOST_CPU, "cpu%s%s%s",
-                   usual != NULL ? ", like its neighbours" : "",
+                   usual != NULL && same_cpu(host, usual) ? ", like its neighbours" : "",
                    own->processor != NULL ? ", for " : "",
                    own->processor != NULL ? own->processor : "");
-    own->cpu = usual != NULL ? usual->hardware.cpu : amd ? "amd/zen3" : "intel/icelake";
-    own->may_hide_features = true;
 }
 
 static bool is_mixed(struct inventory_list hosts)

@@ -274,6 +274,7 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
         fprintf(out, "      %s: {mirror: %" PRId64 ", min-size: %" PRId64, volume->part.key,
                 volume->ceph.size, volume->ceph.min_size);
         print_size(out, ", size: ", volume->size_bytes);
+        inventory_print_class_osds(out, cluster, volume->ceph.device_class);
     } else if (cluster->copies > 0) {
         fprintf(out, "      %s: {mirror: %" PRId64, volume->part.key, cluster->copies);
         print_size(out, ", size: ", volume->size_bytes);
@@ -413,6 +414,9 @@ static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_
         fputs("}\n", out);
     }
     fputs(vm->compatible ? "      compatible: true\n" : "", out);
+    if (vm->cpu_type.word != NULL) {
+        fprintf(out, "      cpu-type: %s\n", vm->cpu_type.word);
+    }
 }
 
 static void print_class(FILE *out, const char *key, const char *class)
@@ -487,7 +491,9 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
         const struct inventory_cluster *cluster = vm->replica_host->cluster;
         if (cluster == NULL) {
             fprintf(out, ", points: %" PRId64, vm->replica_points);
-        } else if (cluster->migration_networks.count > 0) { /* A job uses that of migrations. */
+        } else if (cluster->replication_network != NULL) {
+            fprintf(out, ", over: %s", cluster->replication_network->part.key);
+        } else if (cluster->migration_networks.count > 0) {
             const struct inventory_network *over = cluster->migration_networks.items[0];
             fprintf(out, ", over: %s", over->part.key);
         }

@@ -1,6 +1,7 @@
 /* tools/import/proxmox.c - the nodes, storages, networks and settings of a Proxmox VE cluster. */
 #include "tools/import/proxmox.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -275,6 +276,12 @@ struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char 
     return NULL;
 }
 
+/* Returns whether Proxmox VE has a type of storage that is local unless it says otherwise. */
+static bool is_local_type(const char *type)
+{
+    return fnmatch("@(dir|btrfs|lvm|lvmthin|zfspool|)", type, FNM_EXTMATCH) == 0;
+}
+
 /* Adds a storage. It is shared if it says so, or if its type always is. */
 static struct inventory_storage *add_storage(struct proxmox *pve, const char *name,
                                              const char *type, bool is_shared, const char *content)
@@ -296,6 +303,11 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
                                                         strstr(content, "rootdir") != NULL};
     inventory_append(inventory, &pve->storages, storage);
 
+    if (!is_shared && content != NULL && storage->has_images && !is_local_type(type)) {
+        inventory_note(inventory, &inventory->whole, TOPIC_UNKNOWN,
+                       "the type of the storage %s, which Orrery does not know; it is local here",
+                       storage->name);
+    }
     if (is_shared && storage->has_images) {
         storage->volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
         storage->volume->protocol = strcmp(type, "cifs") == 0 ? "smb" : "nfs";
@@ -309,6 +321,10 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
                        "that its type is %.32s; it is an NFS share here, which no "
                        "node's failure touches",
                        *type != '\0' ? type : "unknown");
+        if (is_array) { /* storage.cfg has one portal at most, and a node logs in to all. */
+            inventory_note(inventory, &storage->volume->part, TOPIC_NETWORK_SETTINGS,
+                           "any second path to it (multipath); one network leads to it here");
+        }
     }
     return storage;
 }
@@ -426,7 +442,18 @@ static void add_storage_network(struct proxmox *pve)
             address = proxmox_text_get(section, keys[i]);
         }
     }
-    proxmox_network_to(pve, address, "storage")->has_storage = true;
+    struct inventory_network *network = proxmox_network_to(pve, address, "storage");
+    network->has_storage = true;
+
+    INVENTORY_EACH(section, section, sections) {
+        struct inventory_volume *volume = proxmox_storage(pve, section->name)->volume;
+        if (volume != NULL &&
+            proxmox_is_off_network(pve, proxmox_server_of(pve, section), network)) {
+            inventory_note(pve->inventory, &volume->part, TOPIC_NETWORK_SETTINGS,
+                           "that its server is on another network; one network leads to all "
+                           "storages here");
+        }
+    }
 }
 
 static void read_ha_settings(struct proxmox *pve, const struct inventory_section *keys)
@@ -465,11 +492,20 @@ static void read_ha_settings(struct proxmox *pve, const struct inventory_section
     }
 }
 
+/* Returns the network that datacenter.cfg gives to "migration" or to "replication", or NULL. */
+static struct inventory_network *network_for(struct proxmox *pve,
+                                             const struct inventory_section *keys, const char *use)
+{
+    const char *subnet =
+        proxmox_text_option(pve->inventory, proxmox_text_get(keys, use), "network", false);
+    return subnet != NULL ? proxmox_network_to(pve, subnet, use) : NULL;
+}
+
 static void read_datacenter(struct proxmox *pve)
 {
     struct inventory *inventory = pve->inventory;
     const struct inventory_list sections = proxmox_sections(pve, "datacenter.cfg", PROXMOX_KEYS);
-    struct inventory_network *way = pve->lan;
+    struct inventory_network *way = NULL;
     if (pve->sources->files.count == 0) {
         inventory_note(inventory, &pve->cluster->part, TOPIC_HA_RULES,
                        "no HA rules, and the default shutdown policy and migration network; "
@@ -490,16 +526,29 @@ static void read_datacenter(struct proxmox *pve)
                           arena_print(&inventory->arena, "%" PRId64 "KiB/s", (bps + 8191) / 8192));
         }
 
-        const char *subnet =
-            proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "network", false);
-        if (subnet != NULL) {
-            way = proxmox_network_to(pve, subnet, "migration");
-        }
+        way = network_for(pve, keys, "migration");
+        pve->cluster->replication_network = network_for(pve, keys, "replication");
 
         read_ha_settings(pve, keys);
         proxmox_mark_keys(pve, PVE_DATACENTER, keys, &pve->cluster->part);
+        INVENTORY_EACH(property, each, keys->properties) {
+            if (fnmatch("@(ha|bwlimit|migration|replication)", each->key, FNM_EXTMATCH) == 0) {
+                proxmox_mark_options(pve, PVE_DATACENTER_OPTION, each->value, &pve->cluster->part);
+            }
+        }
     }
-    inventory_append(inventory, &pve->cluster->migration_networks, way);
+    inventory_append(inventory, &pve->cluster->migration_networks, way != NULL ? way : pve->lan);
+}
+
+/* A node that boots starts each guest with `onboot` that HA does not manage, even one that was off.
+ * Source: startall in API2/Nodes.pm of pve-manager. */
+static void set_starts_at_boot(struct proxmox *pve)
+{
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        if (guest->has_onboot && guest->ha_state == NULL && guest->vm->ha_obstacle == NULL) {
+            inventory_set(pve->inventory, &guest->vm->part, "always-starts", "true");
+        }
+    }
 }
 
 /* Makes a single node a host without a cluster. */
@@ -530,6 +579,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     read_datacenter(&pve);
     connect_qdevice(&pve);
     proxmox_read_guests(&pve);
+    proxmox_guess_cpus(&pve);
     proxmox_read_replication(&pve);
     if (!pve.knows_nodes) {
         inventory_note(inventory, &inventory->whole, TOPIC_HOSTS, "each node has a guest");
@@ -542,4 +592,5 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
         proxmox_read_ha(&pve);
         proxmox_read_backups(&pve);
     }
+    set_starts_at_boot(&pve);
 }

@@ -15,12 +15,14 @@
 #define DEFAULT_MONITORS 3U
 #define COPIES_MAX       4
 #define OSDS_MAX         512U
+#define DEFAULT_GRACE_S  20
 #define GRACE_S_MIN      5
 #define GRACE_S_MAX      3600
 #define DOWN_OUT_S_MAX   31536000
 #define NUMBER_MAX       1e15
 #define WEIGHT_MAX       1e3
-#define ERASURE_TYPE     3 /* `ceph osd pool ls detail` prints the type of a pool as a number. */
+#define WEIGHT_TOLERANCE 0.1 /* A weight that is so near to its OSD's size counts as that size. */
+#define ERASURE_TYPE     3   /* `ceph osd pool ls detail` prints the type of a pool as a number. */
 
 struct reader {
     struct proxmox *pve;
@@ -28,7 +30,7 @@ struct reader {
     struct inventory_part *part; /* The cluster, which gets the notes. */
     struct inventory_ceph *ceph;
     struct inventory_list conf; /* The sections of ceph.conf. */
-    const struct proxmox_ceph_output *osds, *pools, *database;
+    const struct proxmox_ceph_output *osds, *pools, *database, *rules;
 };
 
 static bool has_text(const json_t *entry, const char *key, const char *text)
@@ -47,6 +49,9 @@ static enum proxmox_ceph_kind kind_of(const json_t *json)
     }
     if (json_is_array(json) && first == NULL) {
         return PROXMOX_CEPH_DATABASE; /* Only this output can be empty. */
+    }
+    if (json_object_get(first, "rule_name") != NULL) {
+        return PROXMOX_CEPH_RULES;
     }
     if (json_object_get(first, "pool_name") != NULL) {
         return PROXMOX_CEPH_POOLS;
@@ -98,44 +103,45 @@ static const char *place_of_entry(const struct reader *reader, const char *file,
 
 /* ---- settings ---- */
 
-static bool is_for_all_daemons(const char *section)
-{
-    return strcmp(section, "global") == 0 || strcmp(section, "mon") == 0 ||
-           strcmp(section, "osd") == 0;
-}
-
-/* Returns the section of ceph.conf that decides a key, or NULL. Those of daemons override [global]. */
-static const struct inventory_section *section_with(const struct reader *reader, const char *key)
+/* Returns the section of ceph.conf that decides a key for all daemons of a type, which is "mon" or "osd",
+ * or NULL. The section of the type overrides [global]. */
+static const struct inventory_section *section_with(const struct reader *reader, const char *daemon,
+                                                    const char *key)
 {
     const struct inventory_section *found = NULL;
     INVENTORY_EACH(section, section, reader->conf) {
-        if (is_for_all_daemons(section->name) && proxmox_text_get(section, key) != NULL &&
-            (found == NULL || strcmp(section->name, "global") != 0)) {
+        if (proxmox_text_get(section, key) != NULL &&
+            (strcmp(section->name, daemon) == 0 ||
+             (found == NULL && strcmp(section->name, "global") == 0))) {
             found = section;
         }
     }
     return found;
 }
 
+/* Returns the text of a key as the monitors have it, or else as the OSDs have it, or NULL. */
 static const char *conf_text(const struct reader *reader, const char *key)
 {
-    const struct inventory_section *section = section_with(reader, key);
+    const struct inventory_section *section = section_with(reader, "mon", key);
+    section = section != NULL ? section : section_with(reader, "osd", key);
     return section != NULL ? proxmox_text_get(section, key) : NULL;
 }
 
-/* Returns a setting from ceph.conf, or else from the database, or else `absent`. */
-static int64_t setting(const struct reader *reader, const char *key, int64_t absent)
+/* Returns a setting of all daemons of a type: from ceph.conf, or else from the database, or else `absent`. */
+static int64_t setting(const struct reader *reader, const char *daemon, const char *key,
+                       int64_t absent)
 {
-    const struct inventory_section *section = section_with(reader, key);
+    const struct inventory_section *section = section_with(reader, daemon, key);
     int64_t value = -1;
     if (section != NULL) {
-        return proxmox_text_number(reader->inventory, section, key, conf_text(reader, key), absent);
+        return proxmox_text_number(reader->inventory, section, key, proxmox_text_get(section, key),
+                                   absent);
     }
     for (size_t i = 0; i < json_array_size(reader->database->json); i++) {
         const json_t *entry = json_array_get(reader->database->json, i);
-        if (has_text(entry, "name", key) &&
-            is_for_all_daemons(proxmox_json_text(entry, "section")) &&
-            (value < 0 || !has_text(entry, "section", "global"))) {
+        if (has_text(entry, "name", key) && has_text(entry, "mask", "") &&
+            (has_text(entry, "section", daemon) ||
+             (value < 0 && has_text(entry, "section", "global")))) {
             value = (int64_t)number_in(reader, place_of_entry(reader, reader->database->file, i),
                                        entry, "value", NUMBER_MAX);
         }
@@ -143,12 +149,22 @@ static int64_t setting(const struct reader *reader, const char *key, int64_t abs
     return value >= 0 ? value : absent;
 }
 
-/* Adds a note if a setting changes how Ceph stalls or recovers, and is not simulated. */
-static void note_if_left_out(const struct reader *reader, const char *key)
+/* Adds a note if a setting changes how Ceph stalls or recovers, and is not simulated. `is_for_some` says
+ * that it applies only to some daemons of their type. */
+static void note_if_left_out(const struct reader *reader, const char *key, bool is_for_some)
 {
-    static const char *const patterns[] = {
-        "mon_osd_min_*",  "mon_osd_*_subtree_*", "osd_heartbeat_interval",   "osd_max_backfills",
-        "osd_recovery_*", "osd_mclock_profile",  "osd_crush_chooseleaf_type"};
+    static const char *const followed[] = {"osd_heartbeat_grace", "mon_osd_down_out_interval",
+                                           "mon_osd_min_down_reporters"};
+    static const char *const patterns[] = {"mon_osd_*_ratio",        "mon_osd_*_subtree_*",
+                                           "mon_osd_report_timeout", "osd_heartbeat_interval",
+                                           "osd_max_backfills",      "osd_recovery_*",
+                                           "osd_mclock_profile",     "osd_crush_chooseleaf_type"};
+    for (size_t i = 0; is_for_some && i < sizeof followed / sizeof *followed; i++) {
+        if (strcmp(followed[i], key) == 0) {
+            inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS,
+                           "the %s of single daemons", followed[i]);
+        }
+    }
     for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
         if (fnmatch(patterns[i], key, 0) == 0) {
             inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS, "%s", patterns[i]);
@@ -156,11 +172,27 @@ static void note_if_left_out(const struct reader *reader, const char *key)
     }
 }
 
+/* Returns the grace in seconds, or -1 for the default. An OSD reports its peer after its own grace, and the
+ * monitors act after theirs (OSDMonitor::check_failure), so the longer one counts. */
+static int64_t read_grace(const struct reader *reader)
+{
+    const int64_t of_monitors = setting(reader, "mon", "osd_heartbeat_grace", -1);
+    const int64_t of_osds = setting(reader, "osd", "osd_heartbeat_grace", -1);
+    if (of_monitors < 0 && of_osds < 0) {
+        return -1;
+    }
+    return max_i64(of_monitors < 0 ? DEFAULT_GRACE_S : of_monitors,
+                   of_osds < 0 ? DEFAULT_GRACE_S : of_osds);
+}
+
 static void read_settings(const struct reader *reader)
 {
     struct inventory_ceph *ceph = reader->ceph;
-    ceph->grace_s = setting(reader, "osd_heartbeat_grace", -1);
-    ceph->down_out_s = min_i64(setting(reader, "mon_osd_down_out_interval", -1), DOWN_OUT_S_MAX);
+    ceph->grace_s = read_grace(reader);
+    ceph->down_out_s =
+        min_i64(setting(reader, "mon", "mon_osd_down_out_interval", -1), DOWN_OUT_S_MAX);
+    ceph->reporters = min_i64(setting(reader, "mon", "mon_osd_min_down_reporters", -1),
+                              INVENTORY_CLUSTER_HOSTS_MAX);
     if (ceph->grace_s >= 0) {
         ceph->grace_s = max_i64(ceph->grace_s, 1);
         inventory_limit(reader->inventory, reader->part, TOPIC_LIMITS, "heartbeat-grace",
@@ -174,12 +206,14 @@ static void read_settings(const struct reader *reader)
 
     INVENTORY_EACH(section, section, reader->conf) {
         INVENTORY_EACH(property, property, section->properties) {
-            note_if_left_out(reader, property->key);
+            note_if_left_out(reader, property->key, strchr(section->name, '.') != NULL);
         }
     }
     for (size_t i = 0; i < json_array_size(reader->database->json); i++) {
-        note_if_left_out(reader,
-                         proxmox_json_text(json_array_get(reader->database->json, i), "name"));
+        const json_t *entry = json_array_get(reader->database->json, i);
+        note_if_left_out(reader, proxmox_json_text(entry, "name"),
+                         strchr(proxmox_json_text(entry, "section"), '.') != NULL ||
+                             !has_text(entry, "mask", ""));
     }
 
     const char *front = conf_text(reader, "public_network"),
@@ -255,6 +289,24 @@ static void add_osd(const struct reader *reader, struct inventory_osd values)
     inventory_append(reader->inventory, &reader->ceph->osds, osd);
 }
 
+/* Adds a note if an OSD's share of the data does not follow its size. */
+static void note_weight(const struct reader *reader, const char *place, const json_t *entry,
+                        const struct inventory_osd *osd)
+{
+    double share = 1;
+    if (json_object_get(entry, "crush_weight") != NULL) {
+        share = number_in(reader, place, entry, "crush_weight", WEIGHT_MAX) *
+                (double)INVENTORY_TIB / (double)osd->size_bytes;
+    }
+    if (json_object_get(entry, "reweight") != NULL) {
+        share *= number_in(reader, place, entry, "reweight", 1);
+    }
+    if (share < 1 - WEIGHT_TOLERANCE || share > 1 + WEIGHT_TOLERANCE) {
+        inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS,
+                       "the weight of osd.%" PRId64 "; its size is its weight here", osd->id);
+    }
+}
+
 /* Adds an OSD below a `bucket` of the CRUSH tree, unless it is out. */
 static void read_osd(const struct reader *reader, const json_t *entry, const json_t *bucket)
 {
@@ -262,7 +314,9 @@ static void read_osd(const struct reader *reader, const json_t *entry, const jso
     struct inventory_osd osd = {
         .host = host_named(reader, proxmox_json_text(bucket, "name")),
         .id = (int64_t)number_in(reader, reader->osds->file, entry, "id", NUMBER_MAX),
-        .model = has_text(entry, "device_class", "hdd") ? "sas-7200" : "flash-protected"};
+        .model = has_text(entry, "device_class", "hdd") ? "sas-7200" : "flash-protected",
+        .device_class =
+            arena_print(&inventory->arena, "%s", proxmox_json_text(entry, "device_class"))};
     const char *place =
         arena_print(&inventory->arena, "%s: osd.%" PRId64, reader->osds->file, osd.id);
     /* A bucket may have another name than its node, such as "pve1-ssd". pvesh names the node too. */
@@ -295,6 +349,7 @@ static void read_osd(const struct reader *reader, const json_t *entry, const jso
         inventory_fail(inventory, "%s: a pool has at most %u OSDs", place, OSDS_MAX);
     } else {
         add_osd(reader, osd);
+        note_weight(reader, place, entry, &osd);
     }
     if (!is_out && has_text(entry, "status", "down")) {
         inventory_note(inventory, reader->part, TOPIC_CEPH_DETAILS, "that osd.%" PRId64 " is down",
@@ -321,6 +376,35 @@ static int by_id(const void *left, const void *right)
 {
     const struct inventory_osd *a = *(void *const *)left, *b = *(void *const *)right;
     return (a->id > b->id) - (a->id < b->id);
+}
+
+/* Reads the flags of the OSD map. Only pvesh lists them. */
+static void read_flags(const struct reader *reader)
+{
+    static const char *const harmless =
+        "@(sortbitwise|recovery_deletes|purged_snapdirs|pglog_hardlimit|"
+        "require_*|no?(deep-)scrub|nosnaptrim|notieragent|noautoscale)";
+    static const char *const left_out =
+        "@(no@(down|up|in|backfill|rebalance|recover)|pause?(rd|wr)|full)";
+    struct inventory *inventory = reader->inventory;
+    const struct inventory_list flags =
+        proxmox_text_list(inventory, proxmox_json_text(reader->osds->json, "flags"));
+    if (json_object_get(reader->osds->json, "nodes") != NULL) {
+        inventory_note(
+            inventory, reader->part, TOPIC_CEPH,
+            "no flag such as noout is set; `pvesh get /nodes/NODE/ceph/osd` has the flags");
+    }
+    for (uint32_t i = 0; i < flags.count; i++) {
+        const char *flag = flags.items[i];
+        if (strcmp(flag, "noout") == 0) {
+            reader->ceph->has_noout = true;
+        } else if (fnmatch(left_out, flag, FNM_EXTMATCH) == 0) {
+            inventory_note(inventory, reader->part, TOPIC_CEPH_DETAILS, "Ceph's flag %s", flag);
+        } else if (fnmatch(harmless, flag, FNM_EXTMATCH) != 0) {
+            inventory_note(inventory, reader->part, TOPIC_UNKNOWN,
+                           "a flag of Ceph that Orrery does not know");
+        }
+    }
 }
 
 /* Reads the CRUSH tree. pvesh nests its buckets, and `ceph osd df tree` lists them with the IDs of
@@ -362,28 +446,116 @@ static void read_osds(const struct reader *reader)
         return;
     }
     qsort((void *)osds.items, osds.count, sizeof osds.items[0], by_id);
-    reader->ceph->has_noout =
-        strstr(proxmox_json_text(reader->osds->json, "flags"), "noout") != NULL;
 }
 
 static void guess_osds(const struct reader *reader)
 {
     INVENTORY_EACH(host, host, reader->pve->hosts) {
         for (int i = 0; i < INVENTORY_POOL_DRIVES; i++) {
-            add_osd(reader, (struct inventory_osd){.host = host, .model = "nvme"});
+            add_osd(reader,
+                    (struct inventory_osd){.host = host, .model = "nvme", .device_class = ""});
         }
     }
 }
 
-static uint32_t count_osd_hosts(const struct reader *reader)
+static uint32_t count_osd_hosts(const struct reader *reader, const char *device_class)
 {
     uint32_t hosts = 0;
     INVENTORY_EACH(host, host, reader->pve->hosts) {
         INVENTORY_EACH(osd, osd, reader->ceph->osds) {
-            hosts |= (uint32_t)(osd->host == host) << host_at;
+            hosts |= (uint32_t)(osd->host == host && inventory_osd_is_of(osd, device_class))
+                     << host_at;
         }
     }
     return (uint32_t)__builtin_popcount(hosts);
+}
+
+/* ---- CRUSH rules ---- */
+
+/* Reads the device class that a rule of `ceph osd crush rule dump` takes. Returns whether the rule is
+ * followed entirely: it takes the default root once, and puts all copies on different hosts. */
+static bool read_steps(const struct reader *reader, const json_t *rule,
+                       struct inventory_ceph_pool *pool)
+{
+    const json_t *steps = json_object_get(rule, "steps");
+    const char *root = "";
+    uint32_t takes = 0;
+    bool is_plain = true;
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        const json_t *step = json_array_get(steps, i);
+        const char *operation = proxmox_json_text(step, "op");
+        if (strcmp(operation, "take") == 0) {
+            root = proxmox_json_text(step, "item_name");
+            takes++;
+        } else if (strcmp(operation, "emit") != 0 && fnmatch("set_*", operation, 0) != 0) {
+            is_plain &= strcmp(operation, "chooseleaf_firstn") == 0 &&
+                        has_text(step, "type", "host") &&
+                        json_integer_value(json_object_get(step, "num")) == 0;
+        }
+    }
+
+    if (takes == 1 && strchr(root, '~') != NULL && reader->osds->json != NULL) {
+        pool->device_class = arena_print(&reader->inventory->arena, "%s", strchr(root, '~') + 1);
+    }
+    return is_plain && takes == 1 && (pool->device_class != NULL || strchr(root, '~') == NULL) &&
+           fnmatch("default?(~*)", root, FNM_EXTMATCH) == 0;
+}
+
+/* Returns the one device class that is a word of a rule's name, as in "replicated_nvme", or NULL. */
+static const char *class_in_name(const struct reader *reader, const char *name)
+{
+    const char *found = NULL;
+    char *rest = arena_print(&reader->inventory->arena, "%s", name);
+    while (rest != NULL) {
+        const char *word = strsep(&rest, "-_.");
+        INVENTORY_EACH(osd, osd, reader->ceph->osds) {
+            if (*word == '\0' || strcasecmp(word, osd->device_class) != 0) {
+                continue;
+            }
+            if (!inventory_osd_is_of(osd, found)) {
+                return NULL;
+            }
+            found = osd->device_class;
+        }
+    }
+    return found;
+}
+
+/* Finds the device class of the pool in `entry`, which may be NULL. Returns what is guessed or left out
+ * of its rule; the text is NULL if nothing is. */
+static struct inventory_note read_rule(const struct reader *reader, const json_t *entry,
+                                       struct inventory_ceph_pool *pool)
+{
+    const int64_t id =
+        (int64_t)number_in(reader, reader->pools->file, entry, "crush_rule", NUMBER_MAX);
+    for (size_t i = 0; entry != NULL && i < json_array_size(reader->rules->json); i++) {
+        const json_t *rule = json_array_get(reader->rules->json, i);
+        const char *place = place_of_entry(reader, reader->rules->file, i);
+        if ((int64_t)number_in(reader, place, rule, "rule_id", NUMBER_MAX) != id) {
+            continue;
+        }
+        if (read_steps(reader, rule, pool)) {
+            return (struct inventory_note){0};
+        }
+        return (struct inventory_note){
+            .topic = TOPIC_CEPH_DETAILS,
+            .text = "the steps of its CRUSH rule; any host may get one copy here"};
+    }
+    if (id == 0) {
+        return (struct inventory_note){0};
+    }
+
+    pool->device_class = class_in_name(reader, proxmox_json_text(entry, "crush_rule_name"));
+    pool->has_unknown_rule = pool->device_class == NULL;
+    if (pool->has_unknown_rule) {
+        return (struct inventory_note){
+            .topic = TOPIC_CEPH_DETAILS,
+            .text = "its CRUSH rule; it uses all OSDs here, with one copy on a host"};
+    }
+    return (struct inventory_note){.topic = TOPIC_CEPH,
+                                   .text =
+                                       "its CRUSH rule takes the device class in the rule's name; "
+                                       "`ceph osd crush rule dump` has the real one"};
 }
 
 /* ---- pools ---- */
@@ -475,9 +647,9 @@ static const json_t *read_pool(const struct reader *reader, const char *name,
         }
     }
 
-    out->size = setting(reader, "osd_pool_default_size", DEFAULT_SIZE);
+    out->size = setting(reader, "mon", "osd_pool_default_size", DEFAULT_SIZE);
     out->min_size =
-        min_i64(setting(reader, "osd_pool_default_min_size", DEFAULT_MIN_SIZE), out->size);
+        min_i64(setting(reader, "mon", "osd_pool_default_min_size", DEFAULT_MIN_SIZE), out->size);
     out->min_size = out->min_size > 0 ? out->min_size : out->size - (out->size / 2);
     return NULL;
 }
@@ -520,10 +692,11 @@ static bool read_storage(const struct reader *reader, const struct inventory_sto
     }
     struct inventory_ceph_pool pool = {.name = name};
     const json_t *entry = read_pool(reader, name, &pool);
+    const struct inventory_note rule = read_rule(reader, entry, &pool);
 
     /* With too few hosts Ceph keeps one copy on each, and goes on while it has `min_size`. */
     const int64_t wanted_size = pool.size;
-    const int64_t host_count = count_osd_hosts(reader);
+    const int64_t host_count = count_osd_hosts(reader, pool.device_class);
     if (reader->osds->json != NULL && host_count >= max_i64(pool.min_size, 2)) {
         pool.size = min_i64(pool.size, host_count);
     }
@@ -555,9 +728,8 @@ static bool read_storage(const struct reader *reader, const struct inventory_sto
                        "Ceph's default size %" PRId64 " and min_size %" PRId64
                        "; `pveceph pool ls` has the real ones",
                        wanted_size, pool.min_size);
-    } else if (number_in(reader, reader->pools->file, entry, "crush_rule", NUMBER_MAX) > 0) {
-        inventory_note(reader->inventory, &volume->part, TOPIC_CEPH_DETAILS,
-                       "its CRUSH rule; it uses all OSDs here, with one copy on a host");
+    } else if (rule.text != NULL) {
+        inventory_note(reader->inventory, &volume->part, rule.topic, "%s", rule.text);
     }
     return true;
 }
@@ -572,7 +744,8 @@ void proxmox_read_ceph(struct proxmox *pve)
                                   .conf = proxmox_sections(pve, "ceph.conf", PROXMOX_INI),
                                   .osds = &pve->sources->ceph[PROXMOX_CEPH_OSDS],
                                   .pools = &pve->sources->ceph[PROXMOX_CEPH_POOLS],
-                                  .database = &pve->sources->ceph[PROXMOX_CEPH_DATABASE]};
+                                  .database = &pve->sources->ceph[PROXMOX_CEPH_DATABASE],
+                                  .rules = &pve->sources->ceph[PROXMOX_CEPH_RULES]};
     if (reader.osds->json != NULL) {
         read_osds(&reader);
     } else {
@@ -589,6 +762,7 @@ void proxmox_read_ceph(struct proxmox *pve)
 
     pve->cluster->ceph = reader.ceph;
     read_settings(&reader);
+    read_flags(&reader);
     read_monitors(&reader);
     if (reader.osds->json == NULL) {
         inventory_note(

@@ -107,6 +107,9 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
                            "a CD of its node bars its migration");
             guest->has_local_device = true;
             inventory_set(inventory, &guest->vm->part, "migration", "none");
+        } else if (has_storage && !is_key(volume, "*-cloudinit?(.*)")) {
+            inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES,
+                           "its CD, without whose storage it can neither start nor migrate");
         }
         return;
     }
@@ -208,6 +211,8 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
             read_nic(pve, vm, each->value);
         } else if (strcmp(each->key, "cicustom") == 0) {
             read_snippets(pve, vm, each->value);
+        } else if (is_key(each->key, "@(cpu|machine|vga|rng[0-9])")) {
+            proxmox_mark_options(pve, PVE_HARDWARE, each->value, &vm->part);
         } else if (is_device_of_node(each)) {
             inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
                            "a device of its node bars its migration");
@@ -280,8 +285,12 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     guest->listed = listed;
     read_sizes(pve, guest, keys);
     read_devices(pve, guest, keys);
+    if (!is_container) {
+        proxmox_read_cpu(pve, guest->vm, keys);
+    }
+    guest->has_onboot = proxmox_text_flag(inventory, keys, "onboot", false);
     inventory_set(inventory, &guest->vm->part, "starts-with-node",
-                  proxmox_text_flag(inventory, keys, "onboot", false) ? "true" : "false");
+                  guest->has_onboot ? "true" : "false");
 
     if (keys->has_more) {
         inventory_note(inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
@@ -335,6 +344,10 @@ static void read_entry(struct proxmox *pve, const json_t *entry)
     inventory_note(inventory, &guest->vm->part, TOPIC_DISK_PLACE,
                    "one NIC, and one disk on %s; its file in /etc/pve has them",
                    storage != NULL ? storage->name : "its node");
+    if (!guest->vm->is_container) {
+        inventory_note(inventory, &guest->vm->part, TOPIC_CPU_TYPE,
+                       "its CPU type is `host`; its file in /etc/pve has it");
+    }
 }
 
 /* Reads how much of its host's memory a guest takes. `mem` may be what a VM's own system reports,

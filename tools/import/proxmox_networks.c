@@ -20,11 +20,13 @@
 #define TEAM_MAX       8U
 #define USUAL_MTU      1500
 #define JUMBO_MTU      9000
+#define NIC_PATTERN    "@(en|eth|em|ib|wl|nic|bond|p[0-9])*"
 #define NAME_PATTERN   "+([-a-zA-Z0-9_.:])"
 
 struct inventory_interface {
     const char *name;
-    const char *lower; /* The interface below a VLAN, or NULL. */
+    const char *lower;      /* The interface below a VLAN or a tunnel, or NULL. */
+    const char *tunnel_end; /* The address of an end of its VXLAN tunnel, or NULL. */
     const char *bond_mode;
     struct inventory_list ports; /* The names of the members of a bridge or a bond. */
     bool is_bridge, is_bond, has_gateway, hashes_ports;
@@ -174,8 +176,10 @@ static const char *read_option(struct reading *reading, const char *key,
         own->bond_mode = value;
     } else if (matches(key, "ovs_options")) {
         read_ovs_options(own, values);
-    } else if (matches(key, "vlan[-_]raw[-_]device")) {
+    } else if (matches(key, "@(vlan[-_]raw[-_]device|vxlan[-_]physdev)")) {
         own->lower = value;
+    } else if (matches(key, "vxlan[-_]@(local[-_]tunnelip|remoteip)")) {
+        own->tunnel_end = value;
     } else if (matches(key, "?(ovs_)mtu")) {
         own->mtu = strtol(value, NULL, 10);
         return own->mtu > 0 ? NULL : "mtu needs a whole number";
@@ -237,6 +241,23 @@ static void attach_internal_ports(const struct reading *reading)
     }
 }
 
+/* Lays each tunnel that names no device on the interface whose subnet has one of its ends. */
+static void attach_tunnels(const struct reading *reading)
+{
+    INVENTORY_EACH(interface, tunnel, reading->interfaces) {
+        struct inventory_subnet end;
+        if (tunnel->tunnel_end == NULL ||
+            !parse_subnet(&reading->inventory->arena, tunnel->tunnel_end, &end)) {
+            continue;
+        }
+        INVENTORY_EACH(subnet, subnet, reading->subnets) {
+            if (tunnel->lower == NULL && overlap(subnet, &end)) {
+                tunnel->lower = subnet->interface->name;
+            }
+        }
+    }
+}
+
 static struct reading read_file(struct inventory *inventory, const struct inventory_text *file)
 {
     struct reading reading = {.inventory = inventory};
@@ -257,6 +278,7 @@ static struct reading read_file(struct inventory *inventory, const struct invent
         }
     }
     attach_internal_ports(&reading);
+    attach_tunnels(&reading);
     return reading;
 }
 
@@ -305,6 +327,12 @@ static void describe_bond(struct inventory *inventory, const struct inventory_in
                                                    : "addresses"));
     inventory_note(inventory, part, TOPIC_NETWORK_LAYOUT,
                    "all NICs of its bond lead to one switch");
+    if (bond->bond_mode != NULL &&
+        !matches(bond->bond_mode, "@([0-6]|active-backup|broadcast|802.3ad|lacp-*|"
+                                  "balance-@(rr|xor|tlb|alb|slb|tcp))")) {
+        inventory_note(inventory, part, TOPIC_UNKNOWN,
+                       "a mode of its bond that Orrery does not know");
+    }
 }
 
 /* Returns whether a NIC or bond looks like a part of a full mesh: it sends on all its ports, or
@@ -354,6 +382,9 @@ static struct inventory_network *network_of(struct proxmox *pve,
     } else if (root->is_bridge || (interface->is_bridge && interface->ports.count > 1)) {
         inventory_note(inventory, &root->network->part, TOPIC_NETWORK_SETTINGS,
                        "that its bridge has no port or several; it has one NIC here");
+    } else if (!root->is_bond && !matches(root->name, NIC_PATTERN)) {
+        inventory_note(inventory, &root->network->part, TOPIC_NETWORK_LAYOUT,
+                       "it has a NIC of its own, although its port may be a tunnel");
     }
     return root->network;
 }
@@ -421,6 +452,22 @@ struct inventory_network *proxmox_route_to(struct proxmox *pve, const char *addr
     struct inventory_subnet unknown;
     struct inventory_network *network = find_network(pve, address, use, &unknown);
     return network != NULL ? network : pve->lan;
+}
+
+bool proxmox_is_off_network(struct proxmox *pve, const char *address,
+                            const struct inventory_network *network)
+{
+    struct inventory_subnet wanted;
+    if (address == NULL || !parse_subnet(&pve->inventory->arena, address, &wanted)) {
+        return false;
+    }
+    INVENTORY_EACH(subnet, each, pve->subnets) {
+        if (overlap(each, &wanted)) {
+            return network != (each->interface != NULL ? root_of(pve, each->interface)->network
+                                                       : each->network);
+        }
+    }
+    return false;
 }
 
 struct inventory_network *proxmox_network_of_bridge(struct proxmox *pve, const char *bridge)

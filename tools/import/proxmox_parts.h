@@ -26,6 +26,7 @@ struct inventory_guest {
     const char *ha_state;       /* NULL unless it is an HA resource. */
     const char *group;
     bool has_local_disk, has_node_rule, stays_away;
+    bool has_onboot;
 };
 
 struct proxmox {
@@ -61,6 +62,11 @@ void proxmox_mark_fields(struct proxmox *pve, enum proxmox_kind kind, const json
                          struct inventory_part *part);
 
 void proxmox_read_guests(struct proxmox *pve);
+/* Reads the CPU type from the keys of a VM's file. */
+void proxmox_read_cpu(struct proxmox *pve, struct inventory_vm *vm,
+                      const struct inventory_section *keys);
+/* Guesses for each node a processor that has the CPU types of its guests. */
+void proxmox_guess_cpus(struct proxmox *pve);
 void proxmox_read_replication(struct proxmox *pve);
 void proxmox_read_ha(struct proxmox *pve);
 /* Removes the HA rules that Proxmox VE disables because they conflict. */
@@ -72,6 +78,8 @@ void proxmox_read_backups(struct proxmox *pve);
 void proxmox_add_node_address(struct proxmox *pve, struct inventory_host *host,
                               const char *address);
 void proxmox_add_guest_address(struct proxmox *pve, struct inventory_vm *vm, const char *address);
+/* Returns the address of a storage's server, or NULL. LVM has that of its `base`. */
+const char *proxmox_server_of(struct proxmox *pve, const struct inventory_section *section);
 /* Finds the storages and the QDevice that a node or a guest serves. `qdevice` is its address, or NULL. */
 void proxmox_find_servers(struct proxmox *pve, const char *qdevice);
 
@@ -87,6 +95,9 @@ struct inventory_network *proxmox_network_to(struct proxmox *pve, const char *ad
 /* Works likewise, but returns the LAN unless a known subnet has the address. */
 struct inventory_network *proxmox_route_to(struct proxmox *pve, const char *address,
                                            const char *use);
+/* Returns whether the files show that an address, which may be NULL, is on another network. */
+bool proxmox_is_off_network(struct proxmox *pve, const char *address,
+                            const struct inventory_network *network);
 /* Returns the network of a guest's bridge. */
 struct inventory_network *proxmox_network_of_bridge(struct proxmox *pve, const char *bridge);
 

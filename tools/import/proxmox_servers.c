@@ -70,8 +70,7 @@ static void note_server(struct inventory *inventory, struct inventory_part *part
     }
 }
 
-/* Returns the address of a storage's server, or NULL. LVM has that of its `base`. */
-static const char *server_of(struct proxmox *pve, const struct inventory_section *section)
+const char *proxmox_server_of(struct proxmox *pve, const struct inventory_section *section)
 {
     const char *base = proxmox_text_get(section, "base");
     const struct inventory_storage *lower =
@@ -118,7 +117,7 @@ void proxmox_find_servers(struct proxmox *pve, const char *qdevice)
     INVENTORY_EACH(storage, storage, pve->storages) {
         const struct inventory_address *address =
             storage->volume != NULL && storage->section != NULL
-                ? find_address(pve, server_of(pve, storage->section))
+                ? find_address(pve, proxmox_server_of(pve, storage->section))
                 : NULL;
         if (address != NULL) {
             note_server(pve->inventory, &storage->volume->part, "its server", address);

@@ -69,6 +69,7 @@
     GUESS(TOPIC_DYNAMIC_MEMORY, "dynamic-memory", AFFECTS_PLACEMENT, "dynamic-memory", "the limits of dynamic memory") \
     GUESS(TOPIC_DEMAND, "demand", AFFECTS_PLACEMENT, "guest.demand", "how much memory VMs demand") \
     GUESS(TOPIC_COMPATIBLE, "compatible", AFFECTS_MOVES, "guest.compatible", "that VMs run in compatibility mode") \
+    GUESS(TOPIC_CPU_TYPE, "cpu-type", AFFECTS_MOVES, "guest.cpu-type", "the CPU types of VMs") \
     GUESS(TOPIC_UNMOVABLE, "unmovable", AFFECTS_MOVES, "migration", "that VMs cannot migrate") \
     LEFT_OUT(TOPIC_DEVICES, "devices", AFFECTS_MOVES, "migration", "what may keep VMs from migrating") \
     LEFT_OUT(TOPIC_SHARES, "shares", AFFECTS_LOAD, NULL, "how VMs share processors") \
