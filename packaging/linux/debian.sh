@@ -48,13 +48,32 @@ apt_sources() { # [OPTION]
     done
 }
 
+# Prints the origin of the first source of this system's apt that has the base system of Debian 12, or else "Debian".
+# The owner of a mirror may have given it an origin of its own, or none.
+origin_of_base_system() {
+    local list origin
+    # shellcheck disable=SC2016
+    while read -r list origin; do
+        if grep -qx 'Package: base-files' < <(/usr/lib/apt/apt-helper cat-file "$list" 2>/dev/null); then
+            echo "${origin#'$(ORIGIN)'}"
+            return
+        fi
+    done < <(apt-get indextargets --format '$(FILENAME) $(ORIGIN)' 'Created-By: Packages' 'Release: bookworm' 'Component: main' 2>/dev/null)
+    echo Debian
+}
+
 # Prints "URI SUITE COMPONENT" for each source that may have Debian 12. The mirrors of another Debian have that release, too.
 # A source whose lists name another origin is left out, so that no vendor is asked.
 candidate_sources() { # [backports]
-    local known all
+    local known all base_origin uri suite origin vendors=''
     known=$(apt_sources)
-    all=$(apt_sources --no-release-info | awk 'NR == FNR { if ($4 !~ /^Debian/) vendor[$1, $2]; next }
-        !(($1, $2) in vendor) { print $1, $2, $3 }' <(echo "$known") -)
+    base_origin=$(origin_of_base_system)
+    while read -r uri suite _ origin; do
+        # shellcheck disable=SC2016
+        [[ $origin == Debian* || ${origin#'$(ORIGIN)'} == "$base_origin" ]] || vendors+="$uri $suite"$'\n'
+    done <<<"$known"
+    all=$(apt_sources --no-release-info | awk 'NR == FNR { vendor[$1, $2]; next }
+        !(($1, $2) in vendor) { print $1, $2, $3 }' <(echo "$vendors") -)
 
     if grep -q ' bookworm main$' <<<"$all" && ! grep -qE ' (trixie|forky|sid) main Debian$| Ubuntu$' <<<"$known"; then
         grep -E " bookworm(-updates|-security)? (main|contrib|non-free|non-free-firmware)\$${1:+| bookworm-backports main\$}" <<<"$all" | sort -u
@@ -117,13 +136,16 @@ trust_options() { # URI SUITE
     fi | grep -oiE 'signed-by[=:] */[^] ]+|trusted[=:] *yes' | sed -E 's/^([^=:]*)[=:] */\L\1=/' | paste -sd ' ' | sed 's/..*/[&]/'
 }
 
-# Prints the lines for those candidates that this system's apt trusts, and that name Debian as their origin.
+# Prints the lines for those candidates that this system's apt trusts, and whose origin is Debian or that of the base system.
 # A mirror that its owner has signed anew is of this kind, but so is a vendor that claims to be Debian.
 said_to_be_debian() { # CANDIDATES
-    local uri suite component options
+    local uri suite component options origin base_origin
+    base_origin=$(origin_of_base_system)
     while read -r uri suite component; do
         options=$(trust_options "$uri" "$suite")
-        if [[ -n $uri && $(fetch_origin "$options" "$uri" "$suite") == Debian* ]]; then
+        [[ -n $uri ]] || continue
+        origin=$(fetch_origin "$options" "$uri" "$suite") || continue
+        if [[ $origin == Debian* || $origin == "$base_origin" ]]; then
             echo "deb ${options:+$options }$uri $suite $component"
         fi
     done <<<"$1"
@@ -141,7 +163,7 @@ debian_sources() { # [backports]
         sources=$(said_to_be_debian "$candidates")
         uri=$(awk '/ bookworm main$/ { printf " %s", $(NF - 2) }' <<<"$sources")
         if [[ -n $uri ]]; then
-            warn "Debian has signed no source of this machine's apt, so the packages come from what names Debian as its origin:$uri"
+            warn "Debian has signed no source of this machine's apt, so the packages come from what seems to be a mirror with a key of its own:$uri"
         else
             sources=$(printf "deb [signed-by=$keyring] http://deb.debian.org/%s main\n" 'debian bookworm' 'debian-security bookworm-security')
         fi

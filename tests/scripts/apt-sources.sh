@@ -27,6 +27,8 @@ publish() { # FOLDER KEY ORIGIN SUITE...
 publish mirror debian Debian bookworm{,-security,-backports} trixie{,-security}
 publish vendor vendor Vendor bookworm{,-backports} stable
 publish claimant vendor Debian bookworm{,-security} trixie
+publish base-files vendor 'Our company' bookworm
+publish patches vendor 'Our company' bookworm-security
 gpgconf --kill gpg-agent
 
 # ---- a machine whose apt trusts both keys ----
@@ -74,6 +76,13 @@ echo "deb [signed-by=$scratch/vendor.gpg] $at/claimant bookworm main" >>apt/sour
 expect_sources 'a key in one line' 'claimant bookworm'
 machine_has 'claimant bookworm'
 expect_sources 'a mirror that apt does not trust' 'debian bookworm debian-security bookworm-security'
+
+machine_has 'vendor bookworm' 'base-files bookworm' 'patches bookworm-security'
+cp vendor.gpg apt/trusted
+apt-get update >/dev/null 2>&1
+expect_sources 'a mirror with an origin of its own' 'base-files bookworm patches bookworm-security'
+expect_said 'Debian has signed no source'
+rm apt/trusted/vendor.gpg
 
 # ---- other systems ----
 machine_has 'claimant trixie' 'vendor stable'
