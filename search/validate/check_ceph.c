@@ -55,36 +55,75 @@ static void check_network(struct validator *v, const struct scenario_cluster *cl
                 "Give the cluster a network that Ceph does not use.");
 }
 
+/* Warns if the other hosts with OSDs are too few to report a failed one (ceph.h R9). */
+static void check_reporters(struct validator *v, const struct scenario_cluster *cluster,
+                            uint32_t hosts)
+{
+    if (cluster->pool.ceph.silence_ns > cluster->pool.ceph.grace_ns) {
+        add_finding(
+            v, CHECK_WARNING, member_names(v, hosts),
+            "must not crash: too few hosts would report that, so the disks would wait for 15 min",
+            "Put OSDs into one more host, or lower `down-reporters`.");
+    }
+}
+
+/* The OSDs that one volume may use. */
+struct osds {
+    uint32_t hosts; /* a set of members */
+    int64_t slots_of_host[MEMBERS_MAX];
+    int64_t slots, used_slots;
+};
+
+static struct osds osds_of(const struct pool_layout *layout, const struct pool_mirror *mirror)
+{
+    struct osds osds = {0};
+    for (uint32_t i = 0; i < layout->drive_count; i++) {
+        const struct pool_drive *drive = &layout->drives[i];
+        if (drive->joins == POOL_FROM_START && !drive_set_has(&mirror->barred, i)) {
+            osds.hosts |= 1U << drive->member;
+            osds.slots_of_host[drive->member] += drive->slots;
+            osds.slots += drive->slots;
+            osds.used_slots += drive->used_slots;
+        }
+    }
+    return osds;
+}
+
+/* Returns the hosts without which a recovery would leave the other OSDs nearly full. */
+static uint32_t hosts_needed_for_space(const struct osds *osds)
+{
+    uint32_t needed = 0;
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        if (100 * osds->used_slots > NEARFULL_PERCENT * (osds->slots - osds->slots_of_host[i])) {
+            needed |= 1U << i;
+        }
+    }
+    return needed & osds->hosts;
+}
+
 void check_ceph(struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
     const struct pool_layout *layout = cluster->pool.layout;
-    int64_t slots[MEMBERS_MAX] = {0}, total = 0, used = 0;
-    uint32_t hosts = 0, needed_hosts = 0;
-    for (uint32_t i = 0; i < layout->drive_count; i++) {
-        const struct pool_drive *drive = &layout->drives[i];
-        if (drive->joins == POOL_FROM_START) {
-            hosts |= 1U << drive->member;
-            slots[drive->member] += drive->slots;
-            total += drive->slots;
-            used += drive->used_slots;
+    uint32_t hosts = 0;
+    uint32_t needed_hosts = 0;
+    for (uint32_t i = 0; i < layout->mirror_count; i += layout->mirrors[i].last_stripe + 1) {
+        const struct pool_mirror *mirror = &layout->mirrors[i];
+        const struct osds osds = osds_of(layout, mirror);
+        check_sizes(v, mirror, ceph_set_size(osds.hosts));
+        hosts |= osds.hosts;
+        if (ceph_set_size(osds.hosts) > mirror->copies) {
+            needed_hosts |= hosts_needed_for_space(&osds);
         }
     }
 
-    const uint32_t host_count = (uint32_t)__builtin_popcount(hosts);
-    bool can_recover = false;
-    for (uint32_t i = 0; i < layout->mirror_count; i += layout->mirrors[i].last_stripe + 1) {
-        check_sizes(v, &layout->mirrors[i], host_count);
-        can_recover |= host_count > layout->mirrors[i].copies;
-    }
     check_monitors(v, cluster->pool.ceph.monitor_set);
-    check_network(v, cluster);
-
-    for (uint32_t i = 0; i < MEMBERS_MAX && can_recover; i++) {
-        needed_hosts |= (uint32_t)(100 * used > NEARFULL_PERCENT * (total - slots[i])) << i;
+    if (hosts != 0) {
+        check_reporters(v, cluster, hosts);
     }
-    if ((needed_hosts & hosts) != 0) {
-        add_finding(v, CHECK_WARNING, member_names(v, needed_hosts & hosts),
+    check_network(v, cluster);
+    if (needed_hosts != 0) {
+        add_finding(v, CHECK_WARNING, member_names(v, needed_hosts),
                     "must not stay down: a recovery would leave the other OSDs nearly full",
                     "Add OSDs, or make the volumes smaller.");
     }

@@ -1,6 +1,7 @@
 /* search/validate/check_migration.c - live-migrates a small test VM between nodes. */
 #include "search/validate/trial.h"
 
+#include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
@@ -157,19 +158,27 @@ void check_migration(struct validator *v)
     }
 }
 
-/* Warns that VMs without `compatible` cannot migrate to an older processor, as `direction`
+/* Warns that VMs without `compatible` or a fitting `cpu-type` cannot migrate to an older processor, as `direction`
  * describes. Every VM of the cluster counts, because it may later boot on any node. A cluster
  * without VMs gets one general warning. */
-static void report_older_cpu(struct validator *v, const char *direction)
+static void report_older_cpu(struct validator *v, enum scenario_cpu older, const char *direction)
 {
     bool has_vms = false;
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
         has_vms = has_vms || vm->cluster == v->cluster;
-        if (vm->cluster == v->cluster && !vm->guest.compatible &&
-            vm->migration != SCENARIO_MIGRATES_NEVER &&
-            vm->migration != SCENARIO_MIGRATES_BY_RESTART) {
-            add_finding(v, CHECK_WARNING, vm->name, WORDS(v, "cannot migrate, once %s", direction),
+        if (vm->cluster != v->cluster || vm->migration == SCENARIO_MIGRATES_NEVER ||
+            vm->migration == SCENARIO_MIGRATES_BY_RESTART) {
+            continue;
+        }
+
+        const bool has_type = vm->guest.cpu_type != SCENARIO_TYPE_HOST;
+        const char *words = WORDS(v, "cannot migrate, once %s", direction);
+        if (has_type && !cpu_table_has_type(older, vm->guest.cpu_type)) {
+            add_finding(v, CHECK_WARNING, vm->name, words,
+                        "Give these guests a `cpu-type` that all processors have.");
+        } else if (!has_type && !vm->guest.compatible) {
+            add_finding(v, CHECK_WARNING, vm->name, words,
                         "Boot these VMs on the oldest processor, or give their guests "
                         "`compatible: true`.");
         }
@@ -207,7 +216,7 @@ void check_processors(struct validator *v)
                 WORDS(v, "booted on %s (%s)", scenario_cpu_word(a), member_names(v, members[a]));
             const char *to = WORDS(v, "%s (%s)", scenario_cpu_word(b), member_names(v, members[b]));
             if (scenario_cpu_is_intel(a) == scenario_cpu_is_intel(b)) {
-                report_older_cpu(v, WORDS(v, "%s, to %s", from, to));
+                report_older_cpu(v, b, WORDS(v, "%s, to %s", from, to));
             } else {
                 add_finding(v, CHECK_FAIL, NULL,
                             WORDS(v, "A VM that was %s cannot migrate to %s", from, to),

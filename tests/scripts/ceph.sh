@@ -127,6 +127,11 @@ grep -q 'one more crash blocks its disks' "$scratch/night.html" || fail 'the pag
 
 expect_exit 0 "$orrery" validate $world --only storage.pool
 expect_said 'crashes while another reboots'
+! grep -q 'cannot recover\|too few hosts' "$scratch/out" || fail 'five hosts are too few'
+expect_exit 0 "$orrery" validate $world --only storage.pool --set "$rbd.disks=pve1..pve3/disk1" --set $rbd.size=32MiB
+expect_said 'cannot recover while'
+expect_exit 0 "$orrery" validate $world --only storage.pool "${pair[@]}"
+expect_said 'too few hosts'
 expect_exit 1 "$orrery" validate $world --only storage.pool --set $rbd.min-size=3 --set $pool.ceph.monitors=pve1
 expect_said 'would block whenever'
 expect_said 'monitors would have no quorum'
