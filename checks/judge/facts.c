@@ -37,6 +37,7 @@
     ROW(evidence) \
     ROW(observations) \
     ROW(workloads) \
+    ROW(service) /* checks/service follows the states of the rows above. */ \
     ROW(class) /* It reads the finished facts of the rows above. */ \
     /* end of the table */
 /* clang-format on */

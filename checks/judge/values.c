@@ -2,6 +2,7 @@
 #include "checks/judge/values.h"
 
 #include "base/report_text.h"
+#include "checks/judge/facts.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -69,4 +70,19 @@ struct expression_value value_of_latency(const struct judge_latency *latency,
     }
     SIM_ASSERT(strcmp(which, ".mean") == 0);
     return value_number(latency->sum / (sim_time)latency->count);
+}
+
+struct expression_value value_named(const struct judge *judge, struct scenario_part part,
+                                    const char *property)
+{
+    const struct property_row *row =
+        property_find(property_class(judge_scenario(judge), part), property);
+    return row != NULL ? judge_value(judge, part, row) : value_unknown();
+}
+
+bool value_is_word(const struct judge *judge, struct scenario_part part, const char *property,
+                   const char *word)
+{
+    const struct expression_value value = value_named(judge, part, property);
+    return value.known && strcmp(value.word, word) == 0;
 }

@@ -19,4 +19,11 @@ struct expression_value value_rate(uint64_t bytes, sim_time took);
 struct expression_value value_of_latency(const struct judge_latency *latency,
                                          const struct property_row *property);
 
+/* Returns the present value of a property by its name. It is unknown if the part has no such property. */
+struct expression_value value_named(const struct judge *judge, struct scenario_part part,
+                                    const char *property);
+/* Returns whether that value is this word. */
+bool value_is_word(const struct judge *judge, struct scenario_part part, const char *property,
+                   const char *word);
+
 #endif

@@ -1,0 +1,326 @@
+/* checks/service/causes.c - finds the fault or the order behind each lack, and the lacks that are just
+ * their fault.
+ *
+ *  C1. The cause is a fault that began in the same instant as the lack, or else the order under way
+ *      for the VM. Before the first fault, it can also be any maintenance that is under way.
+ *  C2. A stall has the cause of the loss of storage in which it lies.
+ *  C3. A lack is just its fault if the fault names the VM, its node, or its only disk or path, and the
+ *      lack has ended with the fault and the boots, to within a second. One that ended sooner was
+ *      shortened by something.
+ *  C4. It is not if the VM has lost data, or has a replica. Nor is it if the VM has a cluster, unless
+ *      the fault is of a part that all nodes share. */
+#include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/service/service_private.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/rules/fault_rules.h"
+#include "language/storage/scenario_storage.h"
+#include "language/timeline/action.h"
+#include "language/timeline/fault_parts.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+
+/* A fault or an order that has begun. */
+struct change {
+    uint32_t index;
+    const struct scenario_item *item;
+    sim_time from, until;
+    uint32_t vm; /* The VM of an order, or SIM_NONE. */
+    bool is_fault;
+};
+
+struct changes {
+    const struct judge *judge;
+    const struct scenario *scenario;
+    struct change *items;
+    uint32_t count;
+    sim_time first_fault_at;
+};
+
+/* ---- the faults and orders ---- */
+
+static struct scenario_parts targets_of(const struct scenario_item *item)
+{
+    if (item->kind == SCENARIO_POWER) {
+        return (struct scenario_parts){.items = (struct scenario_part *)&item->action.power.machine,
+                                       .count = 1};
+    }
+    return fault_targets(&item->action.fault);
+}
+
+static bool names(const struct change *fault, struct scenario_part part)
+{
+    const struct scenario_parts targets = targets_of(fault->item);
+    return fault_has_part(&targets, part);
+}
+
+/* Returns when a fault was over. One that ends at once, such as a crash, lasts until the next `power`
+ * item brings one of its machines back. */
+static sim_time end_of_fault(const struct changes *all, const struct change *fault)
+{
+    sim_time healed_at = SIM_NEVER;
+    for (uint32_t i = 0; i < all->scenario->item_count && fault->until == fault->from; i++) {
+        const struct scenario_item *item = &all->scenario->timeline[i];
+        const sim_time at = judge_action_start(all->judge, i);
+        if (item_role_of(item) == ITEM_HEALS && at >= fault->from && at < healed_at &&
+            names(fault, item->action.power.machine)) {
+            healed_at = at;
+        }
+    }
+    return healed_at != SIM_NEVER ? healed_at : fault->until;
+}
+
+static struct changes changes_open(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    struct changes all = {.judge = judge,
+                          .scenario = scenario,
+                          .items = calloc((size_t)scenario->item_count + 1, sizeof *all.items),
+                          .first_fault_at = SIM_NEVER};
+    SIM_ASSERT(all.items != NULL);
+
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *facts = judge_item(judge, i);
+        const bool is_fault = item_role_of(item) == ITEM_BREAKS;
+        if (facts->started_at == SIM_NEVER || !(is_fault || item_is_order(item))) {
+            continue;
+        }
+        all.items[all.count++] = (struct change){.index = i,
+                                                 .item = item,
+                                                 .from = facts->started_at,
+                                                 .until = facts->ended_at,
+                                                 .vm = is_fault ? SIM_NONE : item_target_vm(item),
+                                                 .is_fault = is_fault};
+        if (is_fault && facts->started_at < all.first_fault_at) {
+            all.first_fault_at = facts->started_at;
+        }
+    }
+    return all;
+}
+
+/* ---- whose part a fault names (C3, C4) ---- */
+
+/* How a fault concerns the part that a VM depends on. */
+enum reach {
+    NAMES_NOTHING,
+    NAMES_OWN_PART,   /* On another node, the VM would not have depended on it. */
+    NAMES_SHARED_PART /* It would have depended on it on any node. */
+};
+
+static enum reach reach_of_machine(const struct change *fault, const struct lack_interval *lack)
+{
+    const bool is_named = names(fault, (struct scenario_part){SCENARIO_NODE, lack->node}) ||
+                          names(fault, run_service_part(lack->subject));
+    return is_named ? NAMES_OWN_PART : NAMES_NOTHING;
+}
+
+/* The state of the storage already shows that no other path was left. */
+static enum reach reach_of_storage(const struct scenario *scenario, const struct change *fault)
+{
+    const struct scenario_parts targets = targets_of(fault->item);
+    enum reach reach = targets.count > 0 ? NAMES_SHARED_PART : NAMES_NOTHING;
+    for (uint32_t i = 0; i < targets.count; i++) {
+        struct scenario_part owner = targets.items[i];
+        if (owner.kind == SCENARIO_LINK) {
+            owner = scenario->links[owner.index].machine;
+        } else if (owner.kind == SCENARIO_DISK) {
+            owner = scenario->disks[owner.index]->machine;
+        }
+        if (owner.kind != SCENARIO_SAN && owner.kind != SCENARIO_CONTROLLER &&
+            owner.kind != SCENARIO_NETWORK) {
+            reach = NAMES_OWN_PART;
+        }
+    }
+    return reach;
+}
+
+/* Returns whether the fault names each link that the node has to the network. */
+static bool names_all_links(const struct scenario *scenario, const struct change *fault,
+                            struct scenario_part node, uint32_t network)
+{
+    const uint32_t first = scenario_link_find(scenario, node, network);
+    for (uint32_t i = first;
+         i < scenario->link_count && (i == first || scenario->links[i].member > 0); i++) {
+        if (!names(fault, (struct scenario_part){SCENARIO_LINK, i})) {
+            return false;
+        }
+    }
+    return first != SIM_NONE;
+}
+
+static enum reach reach_of_way(const struct scenario *scenario, const struct change *fault,
+                               const struct lack_interval *gap)
+{
+    const struct scenario_part node = {SCENARIO_NODE, gap->node};
+    const struct scenario_part network = scenario_find(scenario, gap->network);
+    const bool has_other_network =
+        gap->is_partial && scenario->vms[gap->subject.index].networks.count > 1;
+    if (fault->item->kind != SCENARIO_FAULT || gap->node == SIM_NONE || has_other_network) {
+        return NAMES_NOTHING;
+    }
+    if (names(fault, network)) {
+        return NAMES_SHARED_PART;
+    }
+
+    const struct scenario_fault *own = &fault->item->action.fault;
+    const bool is_parted =
+        own->target == SCENARIO_FAULT_PAIR &&
+        (fault_has_part(&own->between, node) || fault_has_part(&own->others, node));
+    const bool has_lost_only_line =
+        scenario->line_count == 1 && names(fault, (struct scenario_part){SCENARIO_LINE, 0});
+    return is_parted || has_lost_only_line || names_all_links(scenario, fault, node, network.index)
+               ? NAMES_OWN_PART
+               : NAMES_NOTHING;
+}
+
+static enum reach reach_of(const struct scenario *scenario, const struct change *fault,
+                           const struct lack_interval *lack)
+{
+    if (lack->subject.kind != SUBJECT_VM) {
+        return NAMES_NOTHING;
+    }
+    if (lack->lack == LACK_RUNNING) {
+        return reach_of_machine(fault, lack);
+    }
+    if (lack->cause.reason == BY_BROKEN_STORAGE || lack->cause.reason == BY_NO_STORAGE_PATH) {
+        return reach_of_storage(scenario, fault);
+    }
+    return lack->cause.reason == BY_CUT_WAY ? reach_of_way(scenario, fault, lack) : NAMES_NOTHING;
+}
+
+static bool has_lost_data(const struct lack_record *own)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        const enum lack_reason reason = own->items[i].cause.reason;
+        if (reason == BY_MISSING_RECORDS || reason == BY_DAMAGED_RECORDS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_just_the_fault(const struct changes *all, const struct lack_record *own,
+                              const struct change *fault, const struct lack_interval *lack)
+{
+    const enum reach reach = reach_of(all->scenario, fault, lack);
+    if (reach == NAMES_NOTHING || !lack->has_ended) {
+        return false;
+    }
+
+    const struct scenario_vm *vm = &all->scenario->vms[lack->subject.index];
+    const bool has_other_node =
+        vm->cluster != SIM_NONE && all->scenario->clusters[vm->cluster].nodes.count > 1;
+    if (judge_replica(all->judge, lack->subject.index) != NULL || has_lost_data(own) ||
+        (has_other_node && reach == NAMES_OWN_PART)) {
+        return false;
+    }
+
+    sim_time boots_ns = lack->has_restarted ? vm->failover.boot_ns : 0;
+    boots_ns += lack->cause.reason == BY_HOST_OFF ? all->scenario->nodes[lack->node].boot_ns : 0;
+    const sim_time end = end_of_fault(all, fault);
+    return lack->until + LACK_NOTABLE_NS > end && lack->until - boots_ns - LACK_NOTABLE_NS < end;
+}
+
+/* ---- the cause of each interval (C1, C2) ---- */
+
+/* Returns a fault that began with the lack, one that names its part if there is any, or NULL. */
+static const struct change *find_fault(const struct changes *all, const struct lack_interval *lack)
+{
+    const struct change *found = NULL;
+    for (const struct change *each = all->items; each < all->items + all->count; each++) {
+        if (each->is_fault && each->from == lack->from &&
+            (found == NULL || reach_of(all->scenario, each, lack) != NAMES_NOTHING)) {
+            found = each;
+        }
+    }
+    return found;
+}
+
+static uint32_t find_order(const struct changes *all, const struct lack_interval *lack)
+{
+    uint32_t maintenance = SIM_NONE;
+    for (const struct change *each = all->items; each < all->items + all->count; each++) {
+        if (each->is_fault || each->from > lack->from || each->until < lack->from) {
+            continue;
+        }
+        if (lack->subject.kind == SUBJECT_VM && each->vm == lack->subject.index) {
+            return each->index;
+        }
+        if (each->item->kind == SCENARIO_PATCH || scenario_action_moves_many(each->item->kind) ||
+            action_has(each->item, ACTION_SHUTS_DOWN)) {
+            maintenance = each->index;
+        }
+    }
+    return lack->from < all->first_fault_at ? maintenance : SIM_NONE;
+}
+
+/* Returns the node on which the VM ran at `at`: the one that it left next, or else its last. */
+static uint32_t node_at(const struct judge *judge, const struct lack_record *own, sim_time at)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        if (own->items[i].lack == LACK_RUNNING && own->items[i].until > at) {
+            return own->items[i].node;
+        }
+    }
+    return judge_vm(judge, own->items[0].subject.index)->node;
+}
+
+static void inherit_cause(const struct lack_record *own, struct lack_interval *stall)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        const struct lack_interval *loss = &own->items[i];
+        if (lack_is_lost_storage(loss) && lack_overlap(loss, stall) > 0) {
+            const sim_time beyond_ns = stall->until - stall->from - lack_overlap(loss, stall);
+            stall->cause.item = loss->cause.item;
+            stall->cause.is_just_the_fault =
+                loss->cause.is_just_the_fault && stall->has_ended && beyond_ns < LACK_NOTABLE_NS;
+            return;
+        }
+    }
+}
+
+static void find_cause(const struct changes *all, const struct lack_record *own,
+                       struct lack_interval *lack)
+{
+    if (lack->subject.kind == SUBJECT_VM && lack->node == SIM_NONE) {
+        lack->node = node_at(all->judge, own, lack->from);
+    }
+
+    /* A total has no start of its own, by which a cause could be found. */
+    const bool is_total = lack->cause.reason == BY_BUSY_HOST || lack->from == judge_now(all->judge);
+    if (lack->cause.item != SIM_NONE || is_total) {
+        return;
+    }
+
+    const struct change *fault = find_fault(all, lack);
+    if (fault != NULL) {
+        lack->cause.item = fault->index;
+        lack->cause.is_just_the_fault = is_just_the_fault(all, own, fault, lack);
+    } else {
+        lack->cause.item = find_order(all, lack);
+    }
+}
+
+void causes_find(struct lack_record *record, const struct judge *judge)
+{
+    const struct changes all = changes_open(judge);
+    for (uint32_t first = 0; first < record->count;) {
+        const struct lack_record own = lack_record_of(record, record->items[first].subject);
+        for (uint32_t i = 0; i < own.count; i++) {
+            find_cause(&all, &own, &own.items[i]);
+        }
+        for (uint32_t i = 0; i < own.count; i++) {
+            if (own.items[i].cause.reason == BY_STALL) {
+                inherit_cause(&own, &own.items[i]);
+            }
+        }
+        first += own.count;
+    }
+    free(all.items);
+}

@@ -1,0 +1,130 @@
+/* checks/service/data.c - which data was lost, and which lacked a copy. */
+#include "base/min_max.h"
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/cluster/judge_postcopy.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/values.h"
+#include "checks/service/service_private.h"
+
+/* ---- losses ---- */
+
+static void add_loss(struct lack_record *record, const struct judge *judge, uint32_t vm,
+                     enum lack_reason reason, sim_time at, int64_t amount)
+{
+    struct lack_interval loss = lack_interval_of(judge, lack_subject_vm(vm), reason, at, at);
+    loss.amount = amount;
+    lack_record_add(record, loss);
+}
+
+/* A ledger's findings are known only as totals, and so stand at the present. */
+static void add_records(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    if (disks->missing > 0) {
+        add_loss(record, judge, vm, BY_MISSING_RECORDS, judge_now(judge), (int64_t)disks->missing);
+    }
+    if (disks->damaged > 0) {
+        add_loss(record, judge, vm, BY_DAMAGED_RECORDS, judge_now(judge), (int64_t)disks->damaged);
+    }
+}
+
+static void add_failovers(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    for (const struct judge_failover *each = judge_replica(judge, vm)->failover; each != NULL;
+         each = each->earlier) {
+        if (judge_failover_lost_writes(each)) {
+            add_loss(record, judge, vm, BY_LOST_WRITES, each->began, each->lost);
+        }
+        if (each->both_ran > 0) {
+            add_loss(record, judge, vm, BY_SECOND_SITE, each->began, each->both_ran);
+        }
+    }
+}
+
+/* ---- copies ---- */
+
+static void add_replica(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    const struct judge_replica *replica = judge_replica(judge, vm);
+    const sim_time now = judge_now(judge);
+    for (uint32_t leg = 0; leg < sizeof replica->legs / sizeof *replica->legs; leg++) {
+        const struct judge_status status = judge_replica_status(replica, leg, now);
+        if (status.known && status.health != REPLICA_NORMAL) {
+            const enum lack_reason reason =
+                status.health == REPLICA_CRITICAL ? BY_CRITICAL_REPLICA : BY_WARNED_REPLICA;
+            const sim_time since = min_i64(judge_replica_latest(replica, leg), now);
+            lack_record_add(record,
+                            lack_interval_of(judge, lack_subject_vm(vm), reason, since, SIM_NEVER));
+        }
+    }
+}
+
+/* The health of a replica changes only when its next cycle fails. */
+static void add_replica_host(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    const struct scenario_part part = {SCENARIO_VM, vm};
+    const struct expression_value to = value_named(judge, part, "replica.to");
+    if (!to.known || !value_is_word(judge, part, "replica.health", "normal")) {
+        return;
+    }
+
+    const struct scenario_part node = scenario_find(judge_scenario(judge), to.word);
+    if (node.kind == SCENARIO_NODE && !value_is_word(judge, node, "state", "running")) {
+        lack_record_add(record, lack_interval_of(judge, lack_subject_vm(vm), BY_REPLICA_HOST_DOWN,
+                                                 judge_now(judge), SIM_NEVER));
+    }
+}
+
+static void add_pools(struct lack_record *record, const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        for (const struct judge_ailment *each = judge_mirror(judge, i)->last_ailment; each != NULL;
+             each = each->earlier) {
+            lack_record_add(record,
+                            lack_interval_of(judge, (struct lack_subject){SUBJECT_VOLUME, i},
+                                             BY_MISSING_COPY, each->from, each->until));
+        }
+    }
+
+    for (uint32_t i = 0; i < scenario->disk_count; i++) {
+        if (judge_drive_state(judge, i) == POOL_DRIVE_RETIRED &&
+            judge_drive_allocated(judge, i) > 0) {
+            lack_record_add(record,
+                            lack_interval_of(judge, (struct lack_subject){SUBJECT_DRIVE, i},
+                                             BY_RETIRED_DRIVE, judge_now(judge), SIM_NEVER));
+        }
+    }
+}
+
+static void add_instances(struct lack_record *record, const struct judge *judge)
+{
+    for (const struct second_copy *c = judge_second_copies(judge); c != NULL; c = c->next) {
+        lack_record_add(record, lack_interval_of(judge, lack_subject_vm(c->vm), BY_SECOND_INSTANCE,
+                                                 c->began, c->ended));
+    }
+
+    for (const struct judge_postcopy *p = judge_postcopies(judge); p != NULL; p = p->next) {
+        struct lack_interval split =
+            lack_interval_of(judge, lack_subject_vm(p->vm), BY_PAGES_AT_SOURCE, p->began, p->ended);
+        split.amount = (int64_t)p->missing_pages;
+        split.cause.item = p->item;
+        lack_record_add(record, split);
+    }
+}
+
+void data_add(struct lack_record *record, const struct judge *judge)
+{
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        add_records(record, judge, vm);
+        if (judge_replica(judge, vm) != NULL) {
+            add_failovers(record, judge, vm);
+            add_replica(record, judge, vm);
+            add_replica_host(record, judge, vm);
+        }
+    }
+    add_pools(record, judge);
+    add_instances(record, judge);
+}

@@ -1,0 +1,220 @@
+/* checks/service/disks.c - when VMs did not have their disks. */
+#include "base/min_max.h"
+#include "base/quantity.h"
+#include "checks/judge/judge_index.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_disks.h"
+#include "checks/judge/storage/judge_layouts.h"
+#include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/values.h"
+#include "checks/service/service_private.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+#include "sim/assert.h"
+
+#include <stdlib.h>
+
+/* ---- storage that is out of service, whether or not a request meets it ---- */
+
+static void add_loss(void *context, struct scenario_part part)
+{
+    struct storage_losses *losses = context;
+    if (losses->count == losses->capacity) {
+        losses->capacity = (2 * losses->capacity) + 4;
+        struct spare_loss *larger = realloc(losses->items, losses->capacity * sizeof *larger);
+        SIM_ASSERT(larger != NULL);
+        losses->items = larger;
+    }
+    losses->items[losses->count++] = (struct spare_loss){.part = part};
+}
+
+/* Returns whether the fault takes a disk, a link or a switch out of service. Machines count by their
+ * state. One line of several does not count, because spare.h relies on no other route. */
+static bool takes_part_down(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    if (fault->written == SCENARIO_FAULT_LINE && scenario->line_count > 1) {
+        return false;
+    }
+    if (fault->target == SCENARIO_FAULT_SWITCH) {
+        return fault->value[FAULT_CRASH] != QUANTITY_ABSENT;
+    }
+    return fault->value[FAULT_DOWN] != QUANTITY_ABSENT ||
+           fault->value[FAULT_DISK_DEAD] != QUANTITY_ABSENT ||
+           fault->value[FAULT_DISK_STALL] != QUANTITY_ABSENT;
+}
+
+static void add_stopped_machines(const struct judge *judge, struct storage_losses *losses,
+                                 enum scenario_part_kind kind)
+{
+    for (uint32_t i = 0; i < scenario_part_count(judge_scenario(judge), kind); i++) {
+        const struct scenario_part machine = {kind, i};
+        if (value_named(judge, machine, "state").known &&
+            !value_is_word(judge, machine, "state", "running")) {
+            add_loss(losses, machine);
+        }
+    }
+}
+
+void disks_find_losses(const struct judge *judge, struct storage_losses *losses)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct judge_items faults = judge_items_of(judge, SCENARIO_FAULT);
+    losses->count = 0;
+    for (uint32_t i = 0; i < faults.count; i++) {
+        const struct scenario_fault *fault = &scenario->timeline[faults.items[i]].action.fault;
+        const struct judge_item *facts = judge_item(judge, faults.items[i]);
+        if (facts->started_at != SIM_NEVER && facts->ended_at == SIM_NEVER &&
+            takes_part_down(scenario, fault)) {
+            spare_each_lost_part(fault, add_loss, losses);
+        }
+    }
+
+    add_stopped_machines(judge, losses, SCENARIO_SAN);
+    add_stopped_machines(judge, losses, SCENARIO_CONTROLLER);
+}
+
+/* The I/O of a shared volume can be redirected through any node of its cluster. */
+static bool has_path(const struct spare *spare, struct scenario_place place, uint32_t node)
+{
+    bool is_reached =
+        spare_connects(spare, (struct scenario_part){SCENARIO_NODE, node}, place.server);
+    if (place.holds_files && place.cluster != SIM_NONE) {
+        const struct scenario_parts nodes = spare->scenario->clusters[place.cluster].nodes;
+        for (uint32_t i = 0; i < nodes.count && !is_reached; i++) {
+            is_reached = spare_connects(spare, nodes.items[i], place.server);
+        }
+    }
+    return is_reached;
+}
+
+static enum lack_reason reason_of_place(const struct judge *judge, const struct spare *spare,
+                                        const struct scenario_vm_disk *disk, uint32_t node)
+{
+    if (disk->on.kind == SCENARIO_VOLUME &&
+        disks_state_of_volume(judge, disk->on.index).reason != BY_NOTHING) {
+        return BY_OFFLINE_VOLUME;
+    }
+    if (spare->count == 0) {
+        return BY_NOTHING;
+    }
+
+    const struct scenario_place place = scenario_place_of(spare->scenario, disk);
+    if (place.disk != SIM_NONE &&
+        !spare_is_up(spare, (struct scenario_part){SCENARIO_DISK, place.disk})) {
+        return BY_BROKEN_STORAGE;
+    }
+    if (place.server.kind != SCENARIO_SAN) {
+        return BY_NOTHING;
+    }
+    if (!spare_is_up(spare, place.server)) {
+        return BY_BROKEN_STORAGE;
+    }
+
+    const struct spare intact = {.scenario = spare->scenario};
+    return !has_path(spare, place, node) && has_path(&intact, place, node) ? BY_NO_STORAGE_PATH
+                                                                           : BY_NOTHING;
+}
+
+static const struct judge_failover *failover_of(const struct judge *judge, uint32_t vm)
+{
+    const struct judge_replica *replica = judge_replica(judge, vm);
+    return replica != NULL ? replica->failover : NULL;
+}
+
+/* After a failover to its replica, a VM no longer uses the places that the judge knows of. */
+struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
+                                    uint32_t vm)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct judge_vm *own = judge_vm(judge, vm);
+    const bool is_on = own->state == JUDGE_VM_RUNNING || own->state == JUDGE_VM_PAUSED ||
+                       own->state == JUDGE_VM_FROZEN;
+    if (!is_on || own->node == SIM_NONE || failover_of(judge, vm) != NULL) {
+        return (struct lack_state){.reason = BY_NOTHING};
+    }
+
+    const struct spare spare = {
+        .scenario = scenario, .losses = losses->items, .count = losses->count};
+    for (uint32_t i = 0; i < scenario->vms[vm].disk_count; i++) {
+        const struct scenario_vm_disk *disk = judge_disk_location(judge, vm, i);
+        const enum lack_reason reason = reason_of_place(judge, &spare, disk, own->node);
+        if (reason != BY_NOTHING && judge_disk_is_attached(judge, vm, i)) {
+            return (struct lack_state){reason, scenario_part_name(scenario, disk->on)};
+        }
+    }
+    return (struct lack_state){.reason = BY_NOTHING};
+}
+
+struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volume)
+{
+    const bool is_offline = judge_mirror(judge, volume)->health >= POOL_NO_COPY;
+    return (struct lack_state){.reason = is_offline ? BY_OFFLINE_VOLUME : BY_NOTHING};
+}
+
+/* ---- what requests have met ---- */
+
+/* A stall of the list joins those of all disks, and so can be longer than that of any one disk. */
+static void add_stall(struct lack_record *record, const struct judge *judge, uint32_t vm,
+                      struct judge_stall stall)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    struct lack_interval wait =
+        lack_interval_of(judge, lack_subject_vm(vm), BY_STALL, stall.from, stall.until);
+    wait.has_ended = stall.until < judge_now(judge) || judge_disks_stalled(judge, vm) == 0;
+    wait.amount = min_i64(wait.amount, disks->stall_until - disks->stall_from);
+    lack_record_add(record, wait);
+}
+
+static void add_requests(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    const struct judge_disks *disks = judge_disks(judge, vm);
+    const struct judge_stall longest = {.from = disks->stall_from, .until = disks->stall_until};
+    bool has_longest = longest.until - longest.from < LACK_NOTABLE_NS;
+    for (const struct judge_stall *each = disks->last_stall; each != NULL; each = each->earlier) {
+        has_longest |= each->from < longest.until && each->until > longest.from;
+        add_stall(record, judge, vm, *each);
+    }
+    if (!has_longest) {
+        add_stall(record, judge, vm, longest);
+    }
+
+    if (disks->failed > 0) {
+        struct lack_interval failures = lack_interval_of(
+            judge, lack_subject_vm(vm), BY_FAILED_REQUESTS, judge_now(judge), judge_now(judge));
+        failures.amount = (int64_t)disks->failed;
+        lack_record_add(record, failures);
+    }
+}
+
+/* Writes of the run to such a disk count as lost, but the data that it had before does not. */
+static void add_left_disk(struct lack_record *record, const struct judge *judge, uint32_t vm)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct scenario_vm *own = &scenario->vms[vm];
+    const struct judge_failover *failover = failover_of(judge, vm);
+    if (failover == NULL || failover->kept_by == 0 || failover->lacking_bytes > 0 ||
+        judge_vm(judge, vm)->state != JUDGE_VM_RUNNING) {
+        return;
+    }
+
+    for (uint32_t i = 0; i < own->disk_count; i++) {
+        if (!own->disks[i].replicate && own->disks[i].used_bytes > 0) {
+            struct lack_interval left = lack_interval_of(
+                judge, lack_subject_vm(vm), BY_DISK_LEFT_BEHIND, failover->began, SIM_NEVER);
+            left.part = scenario_part_name(scenario, own->disks[i].on);
+            lack_record_add(record, left);
+            return;
+        }
+    }
+}
+
+void disks_add(struct lack_record *record, const struct judge *judge)
+{
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        add_requests(record, judge, vm);
+        add_left_disk(record, judge, vm);
+    }
+}

@@ -1,0 +1,237 @@
+/* checks/service/run_service.c - follows the states that no other fact keeps, and joins all lacks in
+ * one record. */
+#include "checks/service/run_service.h"
+
+#include "checks/judge/facts.h"
+#include "checks/judge/servers/holders.h"
+#include "checks/service/service_private.h"
+#include "cluster/disks/disks_records.h"
+#include "cluster/storage/storage_records.h"
+#include "language/timeline/scenario_timeline.h"
+#include "records/run_records.h"
+#include "vm/hypervisor/memory_records.h"
+
+#include <stdlib.h>
+
+extern const struct facts facts_service;
+
+/* The states that are followed, each for all subjects of one kind. */
+enum watch { WATCH_STORAGE, WATCH_MEMORY, WATCH_SERVICES, WATCH_VOLUME, WATCH_HOLDER, WATCHES };
+
+static const enum lack_subject_kind subjects_of[WATCHES] = {
+    [WATCH_STORAGE] = SUBJECT_VM,      [WATCH_MEMORY] = SUBJECT_VM,
+    [WATCH_SERVICES] = SUBJECT_VM,     [WATCH_VOLUME] = SUBJECT_VOLUME,
+    [WATCH_HOLDER] = SUBJECT_RESOURCE,
+};
+
+struct state {
+    struct judge *judge;
+    struct lack_record intervals; /* In the order of their starts. */
+    /* For each watch and subject: 1 + the index of the interval that lasts, or 0. */
+    uint32_t *lasting[WATCHES];
+    uint32_t lasting_count[WATCHES];
+    struct storage_losses losses;
+};
+
+struct scenario_part run_service_part(struct lack_subject subject)
+{
+    static const enum scenario_part_kind kinds[] = {[SUBJECT_VM] = SCENARIO_VM,
+                                                    [SUBJECT_RESOURCE] = SCENARIO_RESOURCE,
+                                                    [SUBJECT_VOLUME] = SCENARIO_VOLUME,
+                                                    [SUBJECT_DRIVE] = SCENARIO_DISK};
+    return (struct scenario_part){kinds[subject.kind], subject.index};
+}
+
+struct lack_interval lack_interval_of(const struct judge *judge, struct lack_subject subject,
+                                      enum lack_reason reason, sim_time from, sim_time until)
+{
+    const sim_time end = until != SIM_NEVER ? until : judge_now(judge);
+    return (struct lack_interval){.subject = subject,
+                                  .from = from,
+                                  .until = end,
+                                  .has_ended = until != SIM_NEVER,
+                                  .cause = {.reason = reason, .item = SIM_NONE},
+                                  .amount = end - from,
+                                  .node = SIM_NONE};
+}
+
+/* ---- during the run ---- */
+
+static uint32_t subject_count(const struct judge *judge, enum watch watch)
+{
+    const struct scenario_part any = run_service_part((struct lack_subject){subjects_of[watch], 0});
+    return scenario_part_count(judge_scenario(judge), any.kind);
+}
+
+static struct lack_state present_state(const struct state *state, enum watch watch, uint32_t index)
+{
+    switch (watch) {
+    case WATCH_STORAGE:
+        return disks_state_of_vm(state->judge, &state->losses, index);
+    case WATCH_MEMORY:
+        return work_state(state->judge, index);
+    case WATCH_SERVICES:
+        return services_state(state->judge, index);
+    case WATCH_VOLUME:
+        return disks_state_of_volume(state->judge, index);
+    case WATCH_HOLDER:
+    case WATCHES:
+        break;
+    }
+    return running_state_of_resource(state->judge, index);
+}
+
+/* Begins or ends the interval of one subject. An interval keeps its first reason. */
+static void look(struct state *state, enum watch watch, uint32_t index)
+{
+    const struct lack_state present = present_state(state, watch, index);
+    const sim_time now = judge_now(state->judge);
+    uint32_t *lasting = &state->lasting[watch][index];
+    if (*lasting == 0 && present.reason != BY_NOTHING) {
+        const struct lack_subject subject = {subjects_of[watch], index};
+        struct lack_interval begun =
+            lack_interval_of(state->judge, subject, present.reason, now, SIM_NEVER);
+        begun.part = present.part;
+        begun.node = subject.kind == SUBJECT_VM ? judge_vm(state->judge, index)->node : SIM_NONE;
+        lack_record_add(&state->intervals, begun);
+        *lasting = state->intervals.count;
+        state->lasting_count[watch]++;
+    } else if (*lasting != 0 && present.reason == BY_NOTHING) {
+        state->intervals.items[*lasting - 1].until = now;
+        state->intervals.items[*lasting - 1].has_ended = true;
+        *lasting = 0;
+        state->lasting_count[watch]--;
+    }
+}
+
+static void look_at_all(struct state *state, enum watch watch)
+{
+    const uint32_t count = subject_count(state->judge, watch);
+    for (uint32_t i = 0; i < count; i++) {
+        look(state, watch, i);
+    }
+}
+
+/* Takes a record that may change which VMs have their storage. Nothing can have changed while all
+ * storage is in service. */
+static void take_storage(void *context, const struct record *record)
+{
+    struct state *state = context;
+    (void)record;
+    if (state->losses.count > 0 || state->lasting_count[WATCH_VOLUME] > 0 ||
+        state->lasting_count[WATCH_STORAGE] > 0) {
+        look_at_all(state, WATCH_STORAGE);
+    }
+}
+
+static void take_item(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct scenario_part item = judge_part_of(state->judge, record->origin);
+    if (item.kind == SCENARIO_ACTION &&
+        judge_scenario(state->judge)->timeline[item.index].kind == SCENARIO_FAULT) {
+        disks_find_losses(state->judge, &state->losses);
+        take_storage(state, record);
+    }
+}
+
+static void take_machine(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const enum scenario_part_kind kind = judge_part_of(state->judge, record->origin).kind;
+    if (kind == SCENARIO_SAN || kind == SCENARIO_CONTROLLER) {
+        disks_find_losses(state->judge, &state->losses);
+    }
+    take_storage(state, record);
+}
+
+static void take_mirror(void *context, const struct record *record)
+{
+    struct state *state = context;
+    look(state, WATCH_VOLUME, judge_part_of(state->judge, record->origin).index);
+    take_storage(state, record);
+}
+
+static void take_vm(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct scenario_part vm = judge_part_of(state->judge, record->origin);
+    if (vm.kind == SCENARIO_VM) {
+        look(state, WATCH_STORAGE, vm.index);
+        look(state, WATCH_MEMORY, vm.index);
+        look(state, WATCH_SERVICES, vm.index);
+    }
+    look_at_all(state, WATCH_HOLDER);
+}
+
+static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_item),
+    READS(run_record_kinds[RUN_ACTION_ENDS], take_item),
+    READS(run_record_kinds[RUN_MACHINE], take_machine),
+    READS(run_record_kinds[RUN_MIRROR_STATE], take_mirror),
+    READS(storage_record_kinds[STORAGE_DISK_PLACED], take_storage),
+    READS(disks_record_kinds[DISKS_CHANGED], take_storage),
+    READS(vm_record_kinds[VM_RUNS], take_vm),
+    READS(vm_record_kinds[VM_GONE], take_vm),
+    READS(memory_record_kinds[MEMORY_VM], take_vm),
+    READS(pc_record_kinds[PC_STOPPED], take_vm),
+    READS(guest_record_kinds[GUEST_BOOTS], take_vm),
+    READS(guest_record_kinds[GUEST_SERVICE], take_vm),
+    READS(guest_record_kinds[GUEST_RESOURCE], take_vm),
+    {0},
+};
+
+static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
+{
+    struct state *state = arena_alloc(arena, sizeof *state);
+    (void)scenario;
+    state->judge = judge;
+    for (enum watch watch = 0; watch < WATCHES; watch++) {
+        state->lasting[watch] = arena_alloc(arena, subject_count(judge, watch) * sizeof(uint32_t));
+    }
+    return state;
+}
+
+static void close_state(void *context)
+{
+    struct state *state = context;
+    lack_record_close(&state->intervals);
+    free(state->losses.items);
+}
+
+static const struct property_row rows[] = {{0}};
+
+const struct facts facts_service = {
+    .open = open_state, .readings = readings, .close = close_state, .properties = {.rows = rows}};
+
+/* ---- the whole record ---- */
+
+/* Adds the intervals that were followed. services_add tells which services are down at present. */
+static void add_followed(struct lack_record *record, const struct judge *judge)
+{
+    const struct state *state = judge_facts(judge, &facts_service);
+    for (uint32_t i = 0; i < state->intervals.count; i++) {
+        struct lack_interval each = state->intervals.items[i];
+        each.until = each.has_ended ? each.until : judge_now(judge);
+        each.amount = each.until - each.from;
+        if (each.has_ended ? each.amount > 0 : each.lack != LACK_SERVICES) {
+            lack_record_add(record, each);
+        }
+    }
+}
+
+struct lack_record run_service_record(const struct judge *judge)
+{
+    struct lack_record record = {0};
+    add_followed(&record, judge);
+    running_add(&record, judge);
+    disks_add(&record, judge);
+    reachability_add(&record, judge);
+    services_add(&record, judge);
+    data_add(&record, judge);
+    lack_record_sort(&record);
+
+    work_add(&record, judge);
+    causes_find(&record, judge);
+    return record;
+}

@@ -1,0 +1,27 @@
+/* checks/service/run_service.h - the record of service of a run (records/service.h).
+ *
+ * It is the one answer to the question who lacked what, when and why. Caveats about harm, the default
+ * end, the trials of `validate` and the change request read it.
+ *
+ *  R1. It comes from the judge's facts, and adds no record and no event to a run.
+ *  R2. It can be asked for at any time. Stalls, lost work and failed requests are complete only once
+ *      the run is over, because guests report them in totals.
+ *  R3. The health of a replica and the rebuilding of a drive are only known for the present, so
+ *      those lacks have no intervals that have ended. */
+#ifndef ORRERY_CHECKS_RUN_SERVICE_H
+#define ORRERY_CHECKS_RUN_SERVICE_H
+
+#include "checks/judge/judge.h"
+#include "records/service.h"
+
+struct outage; /* checks/judge/cluster/judge_groups.h */
+
+/* Returns the record up to the present. The caller closes it. */
+struct lack_record run_service_record(const struct judge *judge);
+
+/* Returns the part of the scenario that a subject stands for. */
+struct scenario_part run_service_part(struct lack_subject subject);
+/* Returns whether the scenario or the guest meant the VM to stop. */
+bool run_service_is_intended(const struct judge *judge, const struct outage *outage);
+
+#endif

@@ -1,0 +1,134 @@
+/* checks/service/running.c - when VMs did not run, and when resources had no holder. */
+#include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/servers/judge_fencing.h"
+#include "checks/judge/servers/judge_pcs.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/storage/judge_layouts.h"
+#include "checks/judge/values.h"
+#include "checks/service/service_private.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_vms.h"
+
+/* Returns whether any fault of the timeline started at or before `at`. */
+static bool follows_fault(const struct judge *judge, sim_time at)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (scenario->timeline[i].kind == SCENARIO_FAULT && judge_action_start(judge, i) <= at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a fault of the VM itself has begun the outage. */
+static bool is_crash_by_fault(const struct judge *judge, const struct outage *outage)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        if (item->kind == SCENARIO_FAULT && item_target_vm(item) == outage->vm &&
+            judge_action_start(judge, i) == outage->began) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool run_service_is_intended(const struct judge *judge, const struct outage *outage)
+{
+    if (outage->cause != OUTAGE_GUEST) {
+        return outage->cause == OUTAGE_SNAPSHOT || outage->cause == OUTAGE_IMPORT ||
+               (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
+    }
+    if (outage->failed || judge_pc(judge, outage->vm)->state_count > 0) {
+        return false;
+    }
+    if (outage->ended == SIM_NEVER) {
+        return judge_vm(judge, outage->vm)->state == JUDGE_VM_OFF &&
+               !is_crash_by_fault(judge, outage);
+    }
+    return judge_scenario(judge)->vms[outage->vm].cluster == SIM_NONE ||
+           !follows_fault(judge, outage->began);
+}
+
+/* Returns whether a reset or a fence agent has left the VM off. */
+static bool is_left_fenced(const struct judge *judge, const struct outage *outage)
+{
+    const struct fencing_events *events = judge_fencing(judge, outage->vm)->events;
+    const struct fencing_events *reset = &events[FENCING_RESET];
+    const struct fencing_events *fenced = &events[FENCING_FENCED];
+    return outage->ended == SIM_NEVER && ((reset->count > 0 && reset->last_at >= outage->began) ||
+                                          (fenced->count > 0 && fenced->last_at >= outage->began));
+}
+
+/* Returns the name of a volume in maintenance for which the VM is still off, or NULL. Such an outage
+ * was ordered, but the order names only the volume. */
+static const char *volume_in_maintenance(const struct judge *judge, const struct outage *outage)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    if (outage->ended != SIM_NEVER || outage->cause != OUTAGE_STOPPED ||
+        outage->reason != REASON_ADMINISTRATOR) {
+        return NULL;
+    }
+
+    for (uint32_t i = 0; i < scenario->vms[outage->vm].disk_count; i++) {
+        const struct scenario_part place = judge_disk_location(judge, outage->vm, i)->on;
+        if (place.kind == SCENARIO_VOLUME && value_is_word(judge, place, "state", "maintenance")) {
+            return scenario_part_name(scenario, place);
+        }
+    }
+    return NULL;
+}
+
+static enum lack_reason reason_of(const struct judge *judge, const struct outage *outage)
+{
+    static const enum lack_reason reasons[] = {
+        [OUTAGE_PAUSE] = BY_PAUSE,
+        [OUTAGE_HOST_OFF] = BY_HOST_OFF,
+        [OUTAGE_HOST_FROZEN] = BY_HOST_FROZEN,
+        [OUTAGE_LEASE] = BY_LOST_LEASE,
+        [OUTAGE_GUEST] = BY_STOPPED_GUEST,
+        [OUTAGE_GUEST_HUNG] = BY_HUNG_GUEST,
+        [OUTAGE_SNAPSHOT] = BY_SWITCHING_OFF,
+        [OUTAGE_STOPPED] = BY_CLUSTER,
+        [OUTAGE_WATCHDOG] = BY_WATCHDOG,
+        [OUTAGE_IMPORT] = BY_SWITCHING_OFF,
+        [OUTAGE_POST_COPY] = BY_MISSING_PAGE,
+    };
+    if (is_left_fenced(judge, outage)) {
+        return BY_FENCING;
+    }
+    if (volume_in_maintenance(judge, outage) != NULL) {
+        return BY_MAINTENANCE;
+    }
+    return run_service_is_intended(judge, outage) ? BY_SWITCHING_OFF : reasons[outage->cause];
+}
+
+void running_add(struct lack_record *record, const struct judge *judge)
+{
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        struct lack_interval down = lack_interval_of(judge, lack_subject_vm(o->vm),
+                                                     reason_of(judge, o), o->began, o->ended);
+        down.node = o->from;
+        down.part = volume_in_maintenance(judge, o);
+        down.has_restarted = o->restarted;
+        lack_record_add(record, down);
+    }
+
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].running && judge_vm(judge, vm)->node == SIM_NONE) {
+            lack_record_add(record, lack_interval_of(judge, lack_subject_vm(vm), BY_FAILED_START, 0,
+                                                     SIM_NEVER));
+        }
+    }
+}
+
+struct lack_state running_state_of_resource(const struct judge *judge, uint32_t resource)
+{
+    const struct judge_resource *own = judge_resource(judge, resource);
+    const bool is_vacant = own->first_vm != SIM_NONE && own->holders == 0;
+    return (struct lack_state){.reason = is_vacant ? BY_NO_HOLDER : BY_NOTHING};
+}

@@ -1,0 +1,56 @@
+/* checks/service/service_private.h - the sources of the record of service, one file for each lack.
+ *
+ * A function `NAME_add` appends the intervals that the judge's facts already have. A function
+ * `NAME_state` says what a subject lacks at present, and run_service.c makes intervals of that. */
+#ifndef ORRERY_CHECKS_SERVICE_PRIVATE_H
+#define ORRERY_CHECKS_SERVICE_PRIVATE_H
+
+#include "checks/judge/facts.h"
+#include "checks/service/run_service.h"
+#include "checks/spare/spare.h"
+
+struct lack_state {
+    enum lack_reason reason; /* BY_NOTHING if nothing is lacking. */
+    const char *part;
+};
+
+/* Returns an interval whose amount is its length. `until` is SIM_NEVER if the lack lasts. */
+struct lack_interval lack_interval_of(const struct judge *judge, struct lack_subject subject,
+                                      enum lack_reason reason, sim_time from, sim_time until);
+
+static inline struct lack_subject lack_subject_vm(uint32_t vm)
+{
+    return (struct lack_subject){SUBJECT_VM, vm};
+}
+
+void running_add(struct lack_record *record, const struct judge *judge);
+struct lack_state running_state_of_resource(const struct judge *judge, uint32_t resource);
+
+/* The disks, links, switches, arrays and controllers that are out of service. */
+struct storage_losses {
+    struct spare_loss *items;
+    uint32_t count, capacity;
+};
+
+void disks_add(struct lack_record *record, const struct judge *judge);
+/* Replaces the losses by the present ones. */
+void disks_find_losses(const struct judge *judge, struct storage_losses *losses);
+struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
+                                    uint32_t vm);
+struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volume);
+
+void reachability_add(struct lack_record *record, const struct judge *judge);
+
+/* Needs a sorted record, gives its intervals of paging their amounts, and sorts it again. */
+void work_add(struct lack_record *record, const struct judge *judge);
+struct lack_state work_state(const struct judge *judge, uint32_t vm);
+
+void services_add(struct lack_record *record, const struct judge *judge);
+struct lack_state services_state(const struct judge *judge, uint32_t vm);
+
+void data_add(struct lack_record *record, const struct judge *judge);
+
+/* Completes the cause of each interval of a sorted record. */
+void causes_find(struct lack_record *record, const struct judge *judge);
+
+#endif
