@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checks/verdict/caveats/differences.h"
 #include "cli/base/command.h"
 #include "cluster/vms/vms.h"
 #include "language/caveat_kinds.h"
 #include "language/hosts/versions.h"
 #include "language/schema/schema_docs.h"
 #include "language/schema/schema_json.h"
-#include "report/caveats/differences.h"
 #include "report/caveats/report_validated.h"
 #include "report/report_docs.h"
 #include "tools/import/columns.h"

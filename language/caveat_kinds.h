@@ -22,6 +22,8 @@
     ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or stood still for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_DISK_ERRORS, "disk-errors", "a VM", "Requests to its disks failed, and no expectation limits that.") \
     ROW(CAVEAT_DISK_STALL, "disk-stall", "a VM", "It waited for a disk for a second or more, and no expectation limits that.") \
+    ROW(CAVEAT_OFFLINE_STORAGE, "offline-storage", "a VM", "Its storage was out of service for a second or more while it ran, no request stalled or failed, and no expectation says so.") \
+    ROW(CAVEAT_STARVED, "starved", "a VM", "It lost most of its time for a while, and a second or more, to paging, post-copy, a throttle or a busy host, and no expectation limits that.") \
     ROW(CAVEAT_UNREACHABLE, "unreachable", "a VM", "It ran without its network for a second or more, and no expectation limits what clients noticed.") \
     ROW(CAVEAT_UNANSWERED_TRAFFIC, "unanswered-traffic", "an item of traffic", "It got no answer at all, or none for a second or more from a running machine, and no expectation says so.") \
     ROW(CAVEAT_QUORUM_LOSS, "quorum-loss", "a cluster", "It had no quorum for a second or more, and no expectation limits that.") \

@@ -33,10 +33,6 @@ struct report_worst {
 bool report_worst_outage(const struct run_result *result, struct report_worst *out);
 struct outage;
 struct teller;
-/* Whether the scenario or the guest meant the VM to stop. */
-bool report_is_intended(const struct run_result *result, const struct outage *outage);
-/* Whether the scenario has the VM running, and it never ran. */
-bool report_never_ran(const struct run_result *result, uint32_t vm);
 /* Tells each VM's longest outage that ended and was not intended, unless a sentence covers it. */
 void report_tell_longest_outages(const struct teller *teller);
 /* Tells of stalls, slow requests and failed requests (report_waits.c). */

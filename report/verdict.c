@@ -1,12 +1,10 @@
-/* report/verdict.c - gives a run its results, and words its verdict. */
+/* report/verdict.c - takes the results of a run from checks/verdict, and words its verdict. */
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/run_caveats.h"
 #include "checks/verdict/run_results.h"
 #include "language/timeline/scenario_timeline.h"
-#include "report/caveats/harm_caveats.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
-
-#include <stdlib.h>
 
 uint32_t run_result_missed_call(const struct run_result *result)
 {
@@ -28,22 +26,6 @@ void run_result_conclude(struct run_result *result)
                             : "";
 }
 
-/* Adds the caveat of a finding that passes, unless this is the run of its recorded fix. */
-static void add_finding_caveat(struct run_result *result)
-{
-    const struct scenario_finding *finding = &result->scenario->finding;
-    if (finding->source == NULL || (finding->fixed_neighbours > 0 && finding->fixed_run != NULL &&
-                                    strtoull(finding->fixed_run, NULL, 16) == result->run_hash)) {
-        return;
-    }
-    caveat_add(&result->results, CAVEAT_CHANGED_SOFTWARE, "",
-               finding->failure != NULL
-                   ? "the software or the file has changed since this finding failed, and one run "
-                     "shows no fix (`orrery test` searches near it)"
-                   : "the software or the file has changed since this finding failed, and one run "
-                     "shows no fix (use `orrery test --rate` on the faulty version)");
-}
-
 void run_result_decide(struct run_result *result)
 {
     const struct run_evidence evidence = {
@@ -54,15 +36,8 @@ void run_result_decide(struct run_result *result)
     };
     verdict_list_close(&result->results);
     run_results_gather(&result->results, &evidence);
-    harm_caveats_add_overfills(result);
+    run_caveats_add(&result->results, &evidence, result->run_hash);
     run_result_conclude(result);
-
-    /* Harm is found in the sentences of the report, which need a verdict. */
-    if (result->verdict == RUN_PASS || caveats_decide(&result->results)) {
-        harm_caveats_add(result);
-        add_finding_caveat(result);
-        run_result_conclude(result);
-    }
 }
 
 int run_result_exit_status(const struct run_result *result)

@@ -13,6 +13,7 @@
 #include "base/quantity.h"
 #include "base/shell_word.h"
 #include "base/terminal.h"
+#include "checks/verdict/orders.h"
 #include "cli/base/command.h"
 #include "cli/base/command_line.h"
 #include "cli/base/output_check.h"
@@ -28,7 +29,6 @@
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "language/vms/scenario_vms.h"
-#include "report/cluster/maintenance_window.h"
 #include "report/earlier_report.h"
 #include "search/campaign/html_output.h"
 #include "search/campaign/output_write.h"
@@ -510,7 +510,7 @@ static bool say_in_context(struct run_arguments *a, struct run_result result)
 {
     char why[1024];
     const bool needs_history = a->html.path != NULL && (a->json != NULL || a->since.path != NULL) &&
-                               window_exists(&result);
+                               orders_have_window(result.judge);
     struct recording *recording =
         needs_history ? html_output_recording(&a->html, why, sizeof why) : NULL;
     struct history *history = recording != NULL ? history_open(recording) : NULL;

@@ -2,7 +2,7 @@
 #include "report/caveats/model_notes.h"
 
 #include "language/scale/scale.h"
-#include "report/caveats/differences.h"
+#include "report/caveats/report_differences.h"
 #include "report/caveats/report_validated.h"
 #include "report/caveats/report_versions.h"
 #include "report/caveats/scale_note.h"

@@ -2,16 +2,17 @@
 
 #include "base/clock_time.h"
 #include "base/min_max.h"
+#include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/cluster/judge_proxmox.h"
 #include "checks/judge/estimates/judge_trust.h"
 #include "checks/judge/judge_item.h"
-#include "checks/judge/network/judge_gaps.h"
-#include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
+#include "checks/service/run_service.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/part_labels.h"
 #include "language/scenario_assumptions.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
@@ -36,25 +37,6 @@ static void insert(struct maintenance_window *window, struct window_period **lis
 
 /* ---- its limits (W1 to W3) ---- */
 
-static uint32_t count_begun(const struct run_result *result, enum scenario_action_kind kind)
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        count += result->scenario->timeline[i].kind == kind && order_has_begun(result, i);
-    }
-    return count;
-}
-
-bool window_exists(const struct run_result *result)
-{
-    if (result->scenario->window_start != NULL) {
-        return order_total_of_maintenance(result).count > 0;
-    }
-    return count_begun(result, SCENARIO_PATCH) > 0 ||
-           (result->scenario->cluster_count > 0 && count_begun(result, SCENARIO_DRAIN) > 1 &&
-            count_begun(result, SCENARIO_RETURN) > 0);
-}
-
 /* Extends the window to `until`. If that never comes, `subject` and `state` say why it is open. */
 static void extend(struct maintenance_window *window, sim_time until, const char *subject,
                    const char *state)
@@ -72,7 +54,8 @@ static void extend_to_recovery(struct maintenance_window *window)
     const sim_time from = window->from;
     const sim_time until = window->until;
     for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
-        const bool is_for_window = report_is_intended(result, o) && o->ended != SIM_NEVER;
+        const bool is_for_window =
+            run_service_is_intended(result->judge, o) && o->ended != SIM_NEVER;
         if (o->began <= until && o->ended > from && (o->began >= from || is_for_window)) {
             window->from = min_i64(window->from, o->began);
             extend(window, o->ended, scenario->vms[o->vm].label.shown, "is still down");
@@ -203,32 +186,44 @@ static void add_outage(struct vm_survey *survey, const struct outage *outage)
     add_down(survey, outage->began, outage->ended, why.bytes);
 }
 
-static void add_gap(void *context, const struct reachability_way *way,
-                    const struct reachability_gap *gap)
+/* Returns the judge's outage that an interval of LACK_RUNNING stands for. */
+static const struct outage *outage_of(const struct judge *judge, const struct lack_interval *down)
 {
-    struct vm_survey *survey = context;
-    const struct run_result *result = survey->window->result;
-    const struct scenario *scenario = result->scenario;
-    if (gap->until - gap->from - gap->down_ns >= SIM_S) {
-        struct report_text why = {0};
-        report_add(&why, "%s cannot reach the VM on %s",
-                   way->client != SIM_NONE ? scenario->clients[way->client].name : "other nodes",
-                   scenario->networks[way->network].name);
-        add_down(survey, gap->from, gap->until < result->simulated_ns ? gap->until : SIM_NEVER,
-                 why.bytes);
+    const struct outage *outage = judge_outages(judge);
+    while (outage != NULL && (outage->vm != down->subject.index || outage->began != down->from ||
+                              outage_length(judge, outage) != down->amount)) {
+        outage = outage->next;
     }
+    return outage;
+}
+
+/* Returns why a lack interrupts a VM that runs. The text is empty if it does not (W4). */
+static struct report_text why_interrupted(const struct scenario *scenario,
+                                          const struct lack_record *own,
+                                          const struct lack_interval *lack)
+{
+    struct report_text why = {0};
+    if (lack->cause.reason == BY_CUT_WAY && lack->amount >= LACK_NOTABLE_NS) {
+        report_add(&why, "%s cannot reach the VM on %s",
+                   lack->part != NULL ? lack->part : "other nodes", lack->network);
+    } else if (lack_is_lost_storage(lack) && !lack_was_met_by_request(own, lack) &&
+               lack_time_while_up(own, lack) >= LACK_NOTABLE_NS) {
+        report_add(&why, "the VM is without its disk on %s, because of %s",
+                   part_shown(scenario, scenario_find(scenario, lack->part)),
+                   lack_reasons[lack->cause.reason].name);
+    } else if (lack_is_starvation(lack) && lack->cause.reason != BY_BUSY_HOST &&
+               lack_time_while_up(own, lack) > (lack->until - lack->from) / 2) {
+        report_add(&why, "the VM loses most of its time to %s",
+                   lack_reasons[lack->cause.reason].name);
+    }
+    return why;
 }
 
 /* Adds a wait for disks, unless the VM's downtime accounts for it. */
-static void add_stall(struct vm_survey *survey, const struct judge_stall *stall)
+static void add_stall(struct vm_survey *survey, const struct lack_record *own,
+                      const struct lack_interval *stall)
 {
-    sim_time rest_ns = stall->until - stall->from;
-    for (const struct outage *o = judge_outages(survey->window->result->judge); o != NULL;
-         o = o->next) {
-        if (o->vm == survey->vm && o->ended - o->began >= SIM_S) {
-            rest_ns -= max_i64(0, min_i64(o->ended, stall->until) - max_i64(o->began, stall->from));
-        }
-    }
+    const sim_time rest_ns = lack_time_while_up(own, stall);
     if (rest_ns >= SIM_S && is_undecided(survey, "io.longest-stall", rest_ns)) {
         survey->window->undecided_count += stall->until > survey->window->from;
     } else if (rest_ns >= SIM_S) {
@@ -236,23 +231,41 @@ static void add_stall(struct vm_survey *survey, const struct judge_stall *stall)
     }
 }
 
-static void survey_vm(struct maintenance_window *window, uint32_t vm)
+static void add_lack(struct vm_survey *survey, const struct lack_record *own,
+                     const struct lack_interval *lack)
 {
-    const struct judge *judge = window->result->judge;
-    struct vm_survey survey = {.window = window, .vm = vm};
-    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
-        if (o->vm == vm && o->ended > window->from) {
-            add_outage(&survey, o);
+    const struct run_result *result = survey->window->result;
+    const sim_time until = lack->has_ended ? lack->until : SIM_NEVER;
+    if (until <= survey->window->from) {
+        return;
+    }
+
+    if (lack->cause.reason == BY_FAILED_START) {
+        add_down(survey, 0, SIM_NEVER, "the VM never started");
+    } else if (lack->lack == LACK_RUNNING) {
+        add_outage(survey, outage_of(result->judge, lack));
+    } else if (lack->cause.reason == BY_STALL) {
+        add_stall(survey, own, lack);
+    } else {
+        const struct report_text why = why_interrupted(result->scenario, own, lack);
+        if (why.length > 0) {
+            add_down(survey, lack->from, until, why.bytes);
         }
     }
-    judge_each_gap(judge, vm, add_gap, &survey);
-    for (const struct judge_stall *s = judge_disks(judge, vm)->last_stall; s != NULL;
-         s = s->earlier) {
-        add_stall(&survey, s);
+}
+
+static void add_interruptions(struct maintenance_window *window)
+{
+    struct lack_record record = run_service_record(window->result->judge);
+    for (uint32_t vm = 0; vm < window->result->scenario->vm_count; vm++) {
+        const struct lack_record own =
+            lack_record_of(&record, (struct lack_subject){SUBJECT_VM, vm});
+        struct vm_survey survey = {.window = window, .vm = vm};
+        for (uint32_t i = 0; i < own.count; i++) {
+            add_lack(&survey, &own, &own.items[i]);
+        }
     }
-    if (report_never_ran(window->result, vm)) {
-        add_down(&survey, 0, SIM_NEVER, "the VM never started");
-    }
+    lack_record_close(&record);
 }
 
 /* ---- the steps, and what blocks them ---- */
@@ -453,7 +466,10 @@ static const char *missing_copy_words(const struct scenario *scenario, const cha
         const struct scenario_cluster *cluster = &scenario->clusters[volume->cluster];
         if (scenario_volume_is_on_ceph(volume) &&
             (strcmp(cluster->name, name) == 0 || strcmp(cluster->label.shown, name) == 0)) {
-            if (volume->copies - 1 <= volume->min_size) {
+            if (volume->copies - 1 < volume->min_size) {
+                return "Ceph lacks a copy, which blocks its disks";
+            }
+            if (volume->copies - 1 == volume->min_size) {
                 return "Ceph lacks a copy, and one more crash blocks its disks";
             }
             words = "Ceph lacks a copy";
@@ -501,7 +517,7 @@ static void add_post_copy_risks(struct maintenance_window *window, const struct 
 bool window_open(struct maintenance_window *window, const struct run_result *result,
                  const struct history *history)
 {
-    if (!window_exists(result)) {
+    if (!orders_have_window(result->judge)) {
         return false;
     }
     const struct scenario *scenario = result->scenario;
@@ -512,15 +528,13 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
         .until = work.until,
         .clock = scenario->window_start != NULL ? clock_time_parse(scenario->window_start) : 0};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        if (order_has_begun(result, i) && order_total_includes(result, &work, i)) {
+        if (order_has_begun(result->judge, i) && order_total_includes(result, &work, i)) {
             add_order(window, i);
         }
     }
     add_lock_waits(window);
     extend_to_recovery(window);
-    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        survey_vm(window, vm);
-    }
+    add_interruptions(window);
     for (uint32_t i = 0; history != NULL && i < history->cluster_count; i++) {
         const struct history_cluster *cluster = &history->clusters[i];
         if (patch_touches(history, cluster) || patch_night_of(history).until == 0) {

@@ -1,12 +1,11 @@
 /* report/cluster/maintenance_window.h - what a change request has to say about a run's maintenance.
  *
- *  W1. A run has a window if a patch has begun, or two drains in a cluster and a return, or any
- *      maintenance (order_totals.h) in a scenario with `window-start`.
+ *  W1. orders_have_window (checks/verdict/orders.h) says whether a run has a window.
  *  W2. The window covers all maintenance. It begins earlier if an administrator has switched a VM off
  *      for it. It ends later until the VMs that went down in it run, and its mirrors are healthy.
  *  W3. If the run ends before that, the window is open, and its length is only a lower bound.
  *  W4. Every interruption of a second or more from the window's start on is listed, whatever its
- *      cause. So is each move of a guest that restarts for it in the real cluster.
+ *      cause: downtime, a gap, a time without disks, and starvation (records/service.h). So is each move of a guest that restarts for it in the real cluster.
  *  W5. An estimate lists a migration's pause or a wait for disks only if that is a second or more at
  *      both ends of its margin. Otherwise it does not deny it either. */
 #ifndef ORRERY_REPORT_MAINTENANCE_WINDOW_H
@@ -41,7 +40,6 @@ struct maintenance_window {
     struct window_period *placements; /* Why no other host may take a VM; each reason once. */
 };
 
-bool window_exists(const struct run_result *result);
 /* Gathers the window, or returns false if there is none. Without a `history`, `risks` is empty. */
 bool window_open(struct maintenance_window *window, const struct run_result *result,
                  const struct history *history);

@@ -2,12 +2,10 @@
  * what they lost. */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_patch.h"
-#include "checks/judge/servers/judge_pcs.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
+#include "checks/service/run_service.h"
 #include "language/hosts/scenario_machines.h"
-#include "language/timeline/item.h"
-#include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 #include "report/report_private.h"
 #include "report/sections.h"
@@ -268,47 +266,6 @@ bool report_worst_outage(const struct run_result *result, struct report_worst *o
     return out->vm != NULL || out->still_down > 0;
 }
 
-/* Returns whether any fault of the timeline started at or before `at`. */
-static bool follows_fault(const struct run_result *result, sim_time at)
-{
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        if (result->scenario->timeline[i].kind == SCENARIO_FAULT &&
-            judge_action_start(result->judge, i) <= at) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns whether a fault of the VM itself has begun the outage. */
-static bool is_crash_by_fault(const struct run_result *result, const struct outage *outage)
-{
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        const struct scenario_item *item = &result->scenario->timeline[i];
-        if (item->kind == SCENARIO_FAULT && item_target_vm(item) == outage->vm &&
-            judge_action_start(result->judge, i) == outage->began) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool report_is_intended(const struct run_result *result, const struct outage *outage)
-{
-    const struct judge_vm *vm = judge_vm(result->judge, outage->vm);
-    if (outage->cause != OUTAGE_GUEST) {
-        return outage->cause == OUTAGE_SNAPSHOT || outage->cause == OUTAGE_IMPORT ||
-               (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
-    }
-    if (outage->failed || judge_pc(result->judge, outage->vm)->state_count > 0) {
-        return false;
-    }
-    return outage->ended == SIM_NEVER
-               ? vm->state == JUDGE_VM_OFF && !is_crash_by_fault(result, outage)
-               : result->scenario->vms[outage->vm].cluster == SIM_NONE ||
-                     !follows_fault(result, outage->began);
-}
-
 static void tell_longest_outage(const struct teller *teller, const struct outage *outage)
 {
     const struct row row = row_of(teller->result, outage);
@@ -343,7 +300,7 @@ void report_tell_longest_outages(const struct teller *teller)
         const sim_time known =
             longest[o->vm] != NULL ? outage_length(teller->judge, longest[o->vm]) : SIM_S - 1;
         if (o->ended != SIM_NEVER && o->ended - o->began > known &&
-            !report_is_intended(teller->result, o)) {
+            !run_service_is_intended(teller->judge, o)) {
             longest[o->vm] = o;
         }
     }

@@ -126,7 +126,7 @@ static void print_outages(const struct html_page *page, const struct report_wors
     if (worst->lost_ns >= 0) {
         print_figure(page, report_time(worst->lost_ns, figure), "of writes lost, %s", worst->loser);
     }
-    const uint32_t still_down = vm_total_of(page->result, TOTAL_STILL_DOWN, NULL).count;
+    const uint32_t still_down = vm_total_of_run(page->result->judge, TOTAL_STILL_DOWN).count;
     if (still_down > 0) {
         print_figure(page, report_plural(still_down, "VM", "VMs", figure), "down at the end");
     }

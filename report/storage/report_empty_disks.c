@@ -1,15 +1,16 @@
 /* report/storage/report_empty_disks.c - warns of copies that were quick only because the disks held
  * nothing. */
 #include "base/json_output.h"
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_snapshots.h"
+#include "checks/verdict/caveats/empty_work.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
-#include "report/caveats/empty_work.h"
 #include "report/sections.h"
 
 #include <string.h>
@@ -23,91 +24,15 @@ struct visitor {
     void *context;
 };
 
-static bool brings_data(const struct scenario *scenario, const struct scenario_vm *vm,
-                        const struct scenario_vm_disk *disk)
-{
-    return disk->used_bytes > 0 || vm->from.source != NULL ||
-           (disk == vm->disks && vm->guest.boot.kind == SCENARIO_BOOT_DISK) ||
-           scenario_place_of(scenario, disk).has_image;
-}
-
-static bool has_only_empty_disks(const struct scenario *scenario, const struct scenario_vm *vm)
-{
-    for (uint32_t i = 0; i < vm->disk_count; i++) {
-        if (brings_data(scenario, vm, &vm->disks[i])) {
-            return false;
-        }
-    }
-    return vm->disk_count > 0;
-}
-
 /* Calls the visitor if the VM has disks and all of them began empty. `work` names the operation
  * that copied them. */
-static void visit_vm(const struct scenario *scenario, const struct visitor *visitor,
-                     const char *work, uint32_t index)
+static void visit_vm(const struct judge *judge, const struct visitor *visitor, const char *work,
+                     uint32_t index)
 {
-    const struct scenario_vm *vm = &scenario->vms[index];
-    if (has_only_empty_disks(scenario, vm)) {
+    const struct scenario_vm *vm = &judge_scenario(judge)->vms[index];
+    if (empty_work_has_no_data(judge, (struct scenario_part){SCENARIO_VM, index})) {
         visitor->visit(visitor->context, work, vm->name, vm->label.shown);
     }
-}
-
-/* Returns whether the VM's disks were moved before this instant, and not after it. */
-static bool was_moved_before(const struct run_result *result, uint32_t vm, sim_time at)
-{
-    bool was_moved = false;
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        if (judge_storage_move(result->judge, i)->known &&
-            item_target_vm(&result->scenario->timeline[i]) == vm) {
-            if (judge_item(result->judge, i)->ended_at > at) {
-                return false;
-            }
-            was_moved = true;
-        }
-    }
-    return was_moved;
-}
-
-/* Returns whether no disk with data lay on the volume at this instant. */
-static bool is_empty_volume(const struct run_result *result, const struct scenario_volume *volume,
-                            sim_time at)
-{
-    const struct scenario *scenario = result->scenario;
-    for (uint32_t index = 0; index < scenario_site_vm_count(scenario); index++) {
-        const struct scenario_vm *vm = scenario_site_vm(scenario, index);
-        const bool was_moved = index < scenario->vm_count && was_moved_before(result, index, at);
-        for (uint32_t i = 0; i < vm->disk_count; i++) {
-            const struct scenario_vm_disk *disk =
-                was_moved ? judge_disk_location(result->judge, index, i) : &vm->disks[i];
-            if (scenario_place_of(scenario, disk).name == volume->name &&
-                brings_data(scenario, vm, &vm->disks[i])) {
-                return false;
-            }
-        }
-    }
-    return volume->image == NULL;
-}
-
-bool empty_work_has_no_data(const struct run_result *result, struct scenario_part part)
-{
-    const struct scenario *scenario = result->scenario;
-    if (scenario_is_place(part)) {
-        const struct scenario_volume volume = scenario_file_system(scenario, part);
-        return is_empty_volume(result, &volume, 0);
-    }
-    if (part.kind != SCENARIO_ACTION) {
-        return part.kind == SCENARIO_VM &&
-               has_only_empty_disks(scenario, &scenario->vms[part.index]);
-    }
-
-    const struct scenario_item *item = &scenario->timeline[part.index];
-    if (item->kind == SCENARIO_BACKUP) {
-        const struct scenario_volume volume =
-            scenario_file_system(scenario, item_part(item, "volume"));
-        return is_empty_volume(result, &volume, judge_action_start(result->judge, part.index));
-    }
-    const uint32_t vm = item_target_vm(item);
-    return vm != SIM_NONE && has_only_empty_disks(scenario, &scenario->vms[vm]);
 }
 
 /* Calls the visitor if the timeline item moved disks, or backed up a volume, that began empty. */
@@ -117,12 +42,12 @@ static void visit_item(const struct run_result *result, const struct visitor *vi
     const struct scenario *scenario = result->scenario;
     const struct scenario_item *item = &scenario->timeline[index];
     if (judge_storage_move(result->judge, index)->held_ns > 0) {
-        visit_vm(scenario, visitor, "storage move", item_index(item, "vm"));
+        visit_vm(result->judge, visitor, "storage move", item_index(item, "vm"));
     } else if (item->kind == SCENARIO_BACKUP &&
                judge_action_start(result->judge, index) != SIM_NEVER) {
         const struct scenario_volume volume =
             scenario_file_system(scenario, item_part(item, "volume"));
-        if (is_empty_volume(result, &volume, judge_action_start(result->judge, index))) {
+        if (empty_work_has_no_data(result->judge, (struct scenario_part){SCENARIO_ACTION, index})) {
             visitor->visit(visitor->context, "backup", volume.name, volume.label.shown);
         }
     }
@@ -146,7 +71,7 @@ static void visit_all(const struct run_result *result, const struct visitor *vis
         };
         for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
             if (rows[i].ran) {
-                visit_vm(result->scenario, visitor, rows[i].work, vm);
+                visit_vm(result->judge, visitor, rows[i].work, vm);
             }
         }
     }

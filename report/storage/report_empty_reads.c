@@ -4,37 +4,13 @@
  * A real guest seldom reads such blocks, so a load that does is lighter than its `rate` says. */
 #include "base/json_output.h"
 #include "checks/judge/storage/judge_disks.h"
+#include "checks/verdict/caveats/empty_work.h"
 #include "language/expression/expectation_reads.h"
 #include "language/vms/scenario_vms.h"
-#include "report/caveats/empty_work.h"
 #include "report/sections.h"
 
 /* The text names VMs of which at least this share of the reads found no data. */
 #define TOLD_FROM_PERCENT 10U
-
-static bool has_dynamic_disk(const struct scenario_vm *vm)
-{
-    for (uint32_t i = 0; i < vm->disk_count; i++) {
-        if (scenario_as_grows(vm->disks[i].as)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns how many reads of the VM found no data. */
-static uint64_t empty_reads(const struct run_result *result, uint32_t vm)
-{
-    return has_dynamic_disk(&result->scenario->vms[vm])
-               ? judge_disks(result->judge, vm)->instant_reads
-               : 0;
-}
-
-bool empty_work_reads_nothing(const struct run_result *result, struct scenario_part vm)
-{
-    const struct judge_disks *disks = judge_disks(result->judge, vm.index);
-    return 2 * empty_reads(result, vm.index) > disks->done;
-}
 
 /* Returns whether the run is about the load on its storage: an expectation reads a figure that
  * depends on that load, or nothing else happens. */
@@ -56,7 +32,8 @@ static void show(struct report_page *page)
     const char *name = NULL;
 
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
-        const uint64_t own = empty_reads(result, vm), all = judge_disks(result->judge, vm)->reads;
+        const uint64_t own = empty_work_reads(result->judge, vm),
+                       all = judge_disks(result->judge, vm)->reads;
         if (report_percent(own, all) >= TOLD_FROM_PERCENT) {
             empty += own;
             reads += all;
@@ -100,11 +77,11 @@ static void json(json_t *document, const struct run_result *result)
 {
     json_t *array = json_array();
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
-        if (empty_reads(result, vm) > 0) {
+        if (empty_work_reads(result->judge, vm) > 0) {
             json_array_append_new(
                 array, json_pack("{s:s, s:I, s:I}", "vm", result->scenario->vms[vm].name, "reads",
                                  (json_int_t)judge_disks(result->judge, vm)->reads, "without_data",
-                                 (json_int_t)empty_reads(result, vm)));
+                                 (json_int_t)empty_work_reads(result->judge, vm)));
         }
     }
     if (json_array_size(array) > 0) {

@@ -1,6 +1,7 @@
 /* report/summary/account.c - puts the sentences of a run under headings, and in order. */
 #include "report/summary/account.h"
 
+#include "checks/verdict/caveats/uncovered.h"
 #include "language/timeline/scenario_expect.h"
 #include "report/caveats/report_caveats.h"
 #include "report/report_private.h"
@@ -260,8 +261,10 @@ void account_open(struct account *account, const struct run_result *result, bool
     struct sentences *all = &account->sentences;
     report_gather(result, all);
     if (report_caveats_lead(&result->results)) {
-        struct uncovered uncovered = uncovered_open(result);
-        uncovered_suggest(&uncovered, &account->suggestions);
+        const struct run_evidence run = {result->scenario, result->judge, result->oracles,
+                                         result->ending};
+        struct uncovered uncovered = uncovered_open(&run);
+        suggestions_find(&uncovered, &account->suggestions);
         raise_failed_orders(account, uncovered.is_failed_order);
         uncovered_close(&uncovered);
     }

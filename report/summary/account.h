@@ -10,7 +10,7 @@
 #ifndef ORRERY_REPORT_ACCOUNT_H
 #define ORRERY_REPORT_ACCOUNT_H
 
-#include "report/caveats/uncovered.h"
+#include "report/caveats/suggestions.h"
 #include "report/report.h"
 #include "report/summary/sentences.h"
 

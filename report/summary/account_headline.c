@@ -50,10 +50,10 @@ static void add_orders(struct report_text *text, const struct account *account,
     const uint32_t item = sentence->item_index;
     uint32_t begun = 0, failed = 0;
     if (sentence->item == NULL || sentence->topic != TOPIC_ORDER ||
-        !order_has_begun(result, item)) {
+        !order_has_begun(result->judge, item)) {
         return;
     }
-    if (!order_has_failed(result, item)) {
+    if (!order_has_failed(result->judge, item)) {
         const struct order_total total = order_total_of(result, item);
         if (total.count > 1) {
             order_total_add(text, result->scenario, &total);
@@ -61,8 +61,8 @@ static void add_orders(struct report_text *text, const struct account *account,
         return;
     }
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        begun += order_has_begun(result, i);
-        failed += order_has_failed(result, i);
+        begun += order_has_begun(result->judge, i);
+        failed += order_has_failed(result->judge, i);
     }
     if (failed > 1) {
         report_add(text, "%u of %u orders did not succeed", failed, begun);
@@ -83,9 +83,9 @@ static struct report_text gist_of(const struct account *account, const struct se
     const enum harm harm = sentence->traits.harm;
     struct report_text text = {0};
     if (sentence->total != TOTAL_NONE) {
-        const struct vm_total total = vm_total_of(account->result, sentence->total, NULL);
+        const struct vm_total total = vm_total_of_run(account->result->judge, sentence->total);
         if (total.count > 1) {
-            vm_total_add(&text, account->result, &total);
+            vm_total_add(&text, account->result->scenario, &total);
         }
     } else if (harm <= HARM_NONE || harm == HARM_MISSED_MOVE) {
         add_orders(&text, account, sentence);

@@ -12,50 +12,6 @@
 
 #include <stdlib.h>
 
-/* ---- single orders ---- */
-
-bool order_has_begun(const struct run_result *result, uint32_t item)
-{
-    const struct scenario_item *own = &result->scenario->timeline[item];
-    return judge_action_start(result->judge, item) != SIM_NEVER && item_is_order(own) &&
-           !own->of_drain && !own->of_checkup && item_role_of(own) != ITEM_BREAKS;
-}
-
-/* Returns whether the item gives an order to node software, and ends with its result. */
-static bool is_timed(const struct scenario_item *item)
-{
-    return scenario_action_moves_one(item->kind) || scenario_action_moves_many(item->kind) ||
-           action_of(item)->subject != NULL;
-}
-
-bool order_has_failed(const struct run_result *result, uint32_t item)
-{
-    const struct scenario_item *own = &result->scenario->timeline[item];
-    const struct judge_item *facts = judge_item(result->judge, item);
-    if (!order_has_begun(result, item)) {
-        return false;
-    }
-    if (facts->ended_at == SIM_NEVER) {
-        return is_timed(own);
-    }
-    return facts->outcome != OUTCOME_SUCCEEDED && facts->outcome != OUTCOME_CANCELLED;
-}
-
-void order_add_name(struct report_text *text, const struct scenario *scenario, uint32_t item)
-{
-    const struct scenario_item *own = &scenario->timeline[item];
-    if (scenario_action_moves_one(own->kind)) {
-        report_add(text, "the migration of %s", scenario->vms[own->action.migrate.vm].label.shown);
-    } else if (scenario_action_moves_many(own->kind)) {
-        report_add(text, "the %s %s", own->kind == SCENARIO_RETURN ? "return to" : "drain of",
-                   scenario->nodes[own->action.drain.node].label.shown);
-    } else if (action_of(own)->subject != NULL) {
-        action_of(own)->subject(text, scenario, own);
-    } else {
-        report_add(text, "%s (%s)", own->name, action_of(own)->word);
-    }
-}
-
 uint32_t order_count_unmoved(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
@@ -85,7 +41,7 @@ uint32_t order_count_unmoved(const struct run_result *result)
 /* Returns the action that stands for the item's family. */
 static enum scenario_action_kind family_of(const struct scenario_item *item)
 {
-    if (scenario_action_moves_many(item->kind) || action_has(item, ACTION_SHUTS_DOWN)) {
+    if (order_is_maintenance(item)) {
         return SCENARIO_PATCH;
     }
     return scenario_action_moves_one(item->kind) ? SCENARIO_MIGRATE : item->kind;
@@ -97,7 +53,8 @@ static struct order_total total_of_family(const struct run_result *result,
     const struct scenario_item *items = result->scenario->timeline;
     struct order_total total = {.from = SIM_NEVER};
     for (uint32_t i = 0; i < result->scenario->item_count; i++) {
-        if (family_of(&items[i]) != family || !is_timed(&items[i]) || !order_has_begun(result, i)) {
+        if (family_of(&items[i]) != family || !order_is_timed(&items[i]) ||
+            !order_has_begun(result->judge, i)) {
             continue;
         }
         const struct judge_item *facts = judge_item(result->judge, i);

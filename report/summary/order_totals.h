@@ -5,16 +5,9 @@
 #ifndef ORRERY_REPORT_ORDER_TOTALS_H
 #define ORRERY_REPORT_ORDER_TOTALS_H
 
+#include "checks/verdict/orders.h"
 #include "report/report.h"
 
-/* Returns whether the item is an order of the scenario's own that has begun. Steps of drains and
- * checkups are not, and neither is a `power` that injects a fault. */
-bool order_has_begun(const struct run_result *result, uint32_t item);
-/* Returns whether such an order has failed, was refused, or had not ended when the run did. An
- * order that the scenario has cancelled has not failed. */
-bool order_has_failed(const struct run_result *result, uint32_t item);
-/* Appends the name of an order, such as "the drain of node1". */
-void order_add_name(struct report_text *text, const struct scenario *scenario, uint32_t item);
 /* Returns how many different VMs an order should have moved and did not. */
 uint32_t order_count_unmoved(const struct run_result *result);
 

@@ -6,6 +6,7 @@
 #include "checks/judge/judge_guests.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/values.h"
 #include "language/expression/expectation_reads.h"
 #include "language/schema.h"
 #include "language/storage/scenario_places.h"
@@ -28,12 +29,7 @@
 struct expression_value report_value(const struct run_result *result, struct scenario_part part,
                                      const char *property)
 {
-    const struct property_row *row =
-        property_find(property_class(result->scenario, part), property);
-    if (row == NULL) {
-        return (struct expression_value){.known = false};
-    }
-    return judge_value(result->judge, part, row);
+    return value_named(result->judge, part, property);
 }
 
 /* The next sentences are about this item. */
@@ -490,11 +486,6 @@ static bool was_told(const struct teller *teller, uint32_t vm)
     return false;
 }
 
-bool report_never_ran(const struct run_result *result, uint32_t vm)
-{
-    return result->scenario->vms[vm].running && judge_vm(result->judge, vm)->node == SIM_NONE;
-}
-
 static bool is_under_way(const struct teller *teller, uint32_t item)
 {
     const char *how = NULL;
@@ -592,7 +583,6 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
             teller, &text,
             (struct sentence_traits){.harm = detour->lasted >= SIM_S ? HARM_WAIT : HARM_NONE,
                                      .size = detour->lasted});
-        teller_explain(teller, teller->scenario->vms[vm].label.shown, "");
     }
 }
 

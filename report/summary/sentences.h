@@ -12,7 +12,7 @@
 
 #include "base/arena.h"
 #include "base/report_text.h"
-#include "report/summary/vm_totals.h"
+#include "checks/service/vm_totals.h"
 
 enum harm {
     HARM_NO_NEWS = -2, /* Nothing went wrong, or another sentence implies this one. */

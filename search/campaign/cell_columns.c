@@ -2,10 +2,10 @@
 
 #include "checks/judge/expectations/open_values.h"
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/untested_limits.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expression.h"
 #include "language/timeline/scenario_timeline.h"
-#include "report/caveats/untested_limits.h"
 #include "report/report_docs.h"
 #include "report/report_private.h"
 #include "sim/assert.h"
@@ -238,9 +238,11 @@ static uint32_t mark_best(const struct run_result *result, uint32_t count,
     for (uint32_t i = 0; i < count; i++) {
         values[i].best = 0;
     }
+    const struct run_evidence run = {result->scenario, result->judge, result->oracles,
+                                     result->ending};
     values[column].best = best->kind == SCENARIO_BEST_MIN ? -1 : 1;
     values[column].is_unranked = !open_values_allow_ranking(result->judge, best->of) ||
-                                 untested_figure_is_premature(result, best->of) ||
+                                 untested_figure_is_premature(&run, best->of) ||
                                  has_failed_order(result);
     return count;
 }

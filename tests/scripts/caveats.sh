@@ -181,6 +181,41 @@ volume=(--set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}'
     --set clusters.prod.version=2022 --set 'vms.db.disks=[{size: 16MiB, place: prod/V}]')
 gives still-down/db '{at: 9s, maintenance: {volume: prod/V}}' prod.quorum "${volume[@]}"
 
+# ---- a fault is no caveat of itself ----
+both_run='each(old*.state == running)'
+blink='{at: 5s, fault: {machine: lone, freeze: true, for: 3s}}'
+gives '' "$blink" "$both_run"
+gives '' '{at: 5s, power: {machine: lone, do: freeze}}, {at: 8s, power: {machine: lone, do: thaw}}' "$both_run"
+gives outage/db "${blink/lone/hv1}" 'db.state == running'
+gives outage/app "$blink" 'app.state == running' "${replica[@]}"
+power_cut='{at: 5s, fault: {machine: lone, crash: true, for: 2s}}, {at: TIME, power: {machine: old1, do: power-on}}'
+gives still-down/old2 "${power_cut/TIME/7100ms}" 'old1.state == running'
+gives 'still-down/old2, outage/old1' "${power_cut/TIME/20s}" 'old1.state == running'
+served=(--set 'nodes.lone.nics=[lan, front]' --set 'vms.app={node: lone, memory: 1MiB, nics: [front]}')
+cable='{at: 5s, fault: {link: lone/front, down: true, for: 3s}}'
+gives '' "$cable" 'app.state == running' "${served[@]}"
+gives unreachable/db "${cable/lone/hv1}" 'db.state == running'
+gives '' '{at: 5s, fault: {switch: front, crash: true, for: 3s}}' 'db.state == running'
+stall='{at: 5s, fault: {disk: lone/disk1, stuck: true, for: 9s}}'
+gives '' "$stall" 'app.state == running' "${ledger[@]}"
+gives disk-stall/app "$stall" 'app.state == running' "${replica[@]}"
+
+# ---- lacks that no request or ping has noticed ----
+idle=(--set 'sans={array: {portals: [front], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'vms.db.disks=[{size: 16MiB, place: array/vms}]'
+    --set 'vms.db.nics=[lan]' --set 'clients.desk.nics=[lan]')
+gives offline-storage/db "${cable/lone/hv1}" 'db.state == running' "${idle[@]}"
+gives '' '{at: 5s, fault: {machine: array, freeze: true, for: 3s}}' 'db.state == running, array.state == running' "${idle[@]}"
+short='vms.app={node: lone, memory: 16MiB, guest: {demand: DEMAND}}'
+gives starved/app '' 'app.state == running' --set "${short/DEMAND/64MiB}"
+gives '' '' 'app.memory.short-for > 1s' --set "${short/DEMAND/64MiB}"
+gives '' '' 'app.state == running' --set "${short/DEMAND/8MiB}"
+post_copy=(--set 'policy={rounds: 1, when-not-converging: post-copy, recovery-limit: 30s}' --set networks.lan=100Mbit/s
+    --set 'vms.app={node: lone, memory: 4MiB, guest: {writers: [{pages: 4MiB, touch: 3000/s}]}}' --set 'nodes.lone.tcp={send-buffer: 128KiB}')
+broken='{at: 1s, live-migrate: {vm: app, to: lone2}, as: move}, {when: move.step == post-copy, delay: 50ms, fault: {link: lone2/lan, down: true, for: 5s}}'
+post_copy+=(--set 'nodes.lone2={memory: 1GiB, nics: [lan]}')
+gives outage/app "$broken" 'move.outcome == succeeded' "${post_copy[@]}"
+gives '' "$broken" 'move.downtime < 20s' "${post_copy[@]}"
+
 # ---- limits on what had no chance to happen ----
 for limit in 'app.replica.age.max < 2min' 'app.replica.missed == 0' 'each(ap*.replica.sent < 1GiB)'; do
     gives untested-limit/app '' "$limit" "${replica[@]}" --set vms.app.replica.every=5min

@@ -106,6 +106,12 @@ says 'web: down - user cannot reach'
 night "$stops, {at: 20s, fault: {switch: front, crash: true, for: 50s}}" "${outside[@]}" --since gap.json
 says 'web: all gaps in its networks 3[0-9.]* s 5[0-9.]* s'
 
+# A volume that is offline interrupts its VMs, even if they make no request.
+night '{at: 10s, patch: {cluster: c, nodes: [n3], reboot: 30s}}' --set clusters.c.version=proxmox --set 'nodes.n1..n3.disks=[4GiB]' \
+    --set 'clusters.c.pool={disks: n*/disk*, ceph: {network: lan}}' --set 'clusters.c.volumes={rbd: {size: 1GiB, mirror: 3, min-size: 3}}' \
+    --set 'vms.web.disks=[{size: 16MiB, place: c/rbd}]'
+says 'web the VM is without its disk on c/rbd' 'Ceph lacks a copy, which blocks its disks'
+
 cp first.json kept.json
 head -c 300 first.json >cut.json
 echo '[]' >list.json

@@ -42,7 +42,7 @@ page_lacks '<h3>Cause'
 # A VM's earlier outage is not told without the one that never ended, whatever reads its last state.
 twice='{at: 1s, fault: {machine: hv2, freeze: true, for: 2s}}, {at: 5s, fault: {machine: hv2, crash: true}}'
 ask labels.yaml "$twice" --set 'expect=[db.state != paused]'
-says '^PASS although Old was still down at the end; Old was down for 2'
+says '^PASS although Old was still down at the end Old was lost .* Old was down for 2'
 for both in 'db.state == lost, db.longest-pause > 1s' 'db.longest-pause > 1s, db.state == lost'; do
     ask labels.yaml "$twice" --set "expect=[$both]"
     says '^PASS' && denies 'although'

@@ -1,9 +1,9 @@
-/* report/caveats/circumstances.h - what can happen in a run that makes a difference from Windows or
+/* checks/verdict/caveats/circumstances.h - what can happen in a run that makes a difference from Windows or
  * Proxmox VE matter. */
-#ifndef ORRERY_REPORT_CIRCUMSTANCES_H
-#define ORRERY_REPORT_CIRCUMSTANCES_H
+#ifndef ORRERY_CHECKS_CIRCUMSTANCES_H
+#define ORRERY_CHECKS_CIRCUMSTANCES_H
 
-#include "report/report.h"
+#include "checks/judge/judge.h"
 
 /* The table in differences.c describes each circumstance. */
 enum circumstance {
@@ -76,6 +76,6 @@ enum circumstance {
 struct circumstances {
     uint32_t versions[CIRCUMSTANCES];
 };
-struct circumstances circumstances_of(const struct run_result *result);
+struct circumstances circumstances_of(const struct judge *judge);
 
 #endif

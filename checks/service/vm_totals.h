@@ -1,12 +1,15 @@
-/* report/summary/vm_totals.h - each kind of harm to VMs, summed over the whole run.
+/* checks/service/vm_totals.h - each kind of harm to VMs, summed over the whole run.
  *
- * Headlines and tiles come from these totals, because a sentence tells of one incident only. */
-#ifndef ORRERY_REPORT_VM_TOTALS_H
-#define ORRERY_REPORT_VM_TOTALS_H
+ * Caveats, headlines and tiles come from these sums over the record of service. */
+#ifndef ORRERY_CHECKS_VM_TOTALS_H
+#define ORRERY_CHECKS_VM_TOTALS_H
 
 #include "base/report_text.h"
 
-struct run_result; /* report/report.h */
+struct judge;
+struct lack_interval;
+struct lack_record;
+struct scenario;
 
 /* The worst kind comes first. */
 enum vm_total_kind {
@@ -28,15 +31,18 @@ struct vm_total {
     enum vm_total_kind kind;
     uint32_t count; /* The number of VMs with this harm. */
     uint32_t worst; /* The VM that had most of it. */
+    uint32_t last;  /* The VM that was counted last. */
     int64_t most, sum;
 };
 
-/* Returns a total over all VMs. If `counted` is not NULL, it has a flag for each VM, and only
- * those VMs and their unintended outages count. */
-struct vm_total vm_total_of(const struct run_result *result, enum vm_total_kind kind,
-                            const bool *counted);
+/* Returns the total to which an interval belongs, or TOTAL_NONE. */
+enum vm_total_kind vm_total_kind_of(const struct lack_interval *lack);
+/* Returns a total over the intervals of a sorted record. */
+struct vm_total vm_total_of(const struct lack_record *record, enum vm_total_kind kind);
+/* Returns a total over the whole run. Only this knows of slow requests, which are no lack. */
+struct vm_total vm_total_of_run(const struct judge *judge, enum vm_total_kind kind);
 /* Appends a clause such as "9 VMs were still down at the end". The count must not be 0. */
-void vm_total_add(struct report_text *text, const struct run_result *result,
+void vm_total_add(struct report_text *text, const struct scenario *scenario,
                   const struct vm_total *total);
 
 #endif

@@ -1,24 +1,18 @@
-#include "report/caveats/differences.h"
+#include "checks/verdict/caveats/differences.h"
 
+#include "checks/judge/facts.h"
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/circumstances.h"
+#include "checks/verdict/orders.h"
 #include "language/hosts/versions.h"
-#include "report/caveats/circumstances.h"
-#include "report/cluster/maintenance_window.h"
-#include "report/sections.h"
 
 #include <ctype.h>
-#include <jansson.h>
 
 #define ONLY(version) (1U << SCENARIO_VERSION_##version)
 #define FROM(version) (ONLY(PROXMOX) - ONLY(version))
 #define ALL           FROM(2008_R2)
 
-static const struct difference {
-    const char *name;
-    uint32_t versions; /* A mask of the versions from which Orrery differs. */
-    const char *when, *what;
-    const char *error; /* the direction in which a real cluster departs from the result */
-} differences[CIRCUMSTANCES] = {
+static const struct difference differences[CIRCUMSTANCES] = {
     [MET_SILENCE_ACROSS_SUBNETS] = {"one-threshold", ALL,
                                     "A VM fails over in a cluster that spans subnets or sites",
                                     "the larger heartbeat threshold applies to all nodes",
@@ -321,24 +315,22 @@ static bool is_met(const struct circumstances *met, uint32_t row)
     return (met->versions[row] & differences[row].versions) != 0;
 }
 
-void differences_tell(const struct run_result *result,
-                      void (*line)(void *context, bool is_proxmox, const char *text), void *context)
+void differences_each(const struct judge *judge, difference_visitor *visit, void *context)
 {
-    const struct circumstances met = circumstances_of(result);
+    const struct circumstances met = circumstances_of(judge);
     for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
         if (is_met(&met, i)) {
-            struct report_text text = {0};
-            report_add(&text, "%s; %s", differences[i].what, differences[i].error);
-            line(context, (met.versions[i] & differences[i].versions) == ONLY(PROXMOX), text.bytes);
+            const bool is_proxmox = (met.versions[i] & differences[i].versions) == ONLY(PROXMOX);
+            visit(context, &differences[i], is_proxmox);
         }
     }
 }
 
-static bool bears_on_verdict(const struct run_result *result, const struct covers *covers,
+static bool bears_on_verdict(const struct judge *judge, const struct covers *covers,
                              struct longer_times bearing)
 {
     if (bearing.factor > 0) {
-        return covers_are_tight(result->scenario, result->judge, bearing);
+        return covers_are_tight(judge_scenario(judge), judge, bearing);
     }
     for (uint32_t i = 0; i < covers->count; i++) {
         if (covers->items[i].limits && longer_times_include(bearing, covers->items[i].property)) {
@@ -348,17 +340,18 @@ static bool bears_on_verdict(const struct run_result *result, const struct cover
     return false;
 }
 
-void differences_add_caveats(struct run_result *result, const struct covers *covers)
+void differences_add_caveats(struct verdict_list *list, const struct judge *judge,
+                             const struct covers *covers)
 {
-    const struct circumstances met = circumstances_of(result);
+    const struct circumstances met = circumstances_of(judge);
     for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
         /* With these, the page for a change request shows another night than the real one. */
         const bool bears_on_window =
-            (i == MET_HA_OVERFILL || i == MET_NO_BULK_MIGRATION) && window_exists(result);
-        if (is_met(&met, i) && (bears_on_window || bears_on_verdict(result, covers, bearings[i]))) {
+            (i == MET_HA_OVERFILL || i == MET_NO_BULK_MIGRATION) && orders_have_window(judge);
+        if (is_met(&met, i) && (bears_on_window || bears_on_verdict(judge, covers, bearings[i]))) {
             struct report_text clause = {0};
             report_add(&clause, "in the model %s (%s)", differences[i].what, differences[i].error);
-            caveat_add(&result->results, CAVEAT_DIFFERENCE, differences[i].name, clause.bytes);
+            caveat_add(list, CAVEAT_DIFFERENCE, differences[i].name, clause.bytes);
         }
     }
 }
@@ -399,37 +392,3 @@ void differences_print(FILE *out)
                 toupper(row->error[0]), row->error + 1);
     }
 }
-
-static void add_json(json_t *document, const struct run_result *result)
-{
-    const struct circumstances met = circumstances_of(result);
-    json_t *list = json_array();
-    for (uint32_t i = 0; i < CIRCUMSTANCES; i++) {
-        if (is_met(&met, i)) {
-            json_array_append_new(list,
-                                  json_pack("{s:s, s:s, s:s}", "name", differences[i].name, "text",
-                                            differences[i].what, "error", differences[i].error));
-        }
-    }
-    if (json_array_size(list) > 0) {
-        json_object_set(document, "differences", list);
-    }
-    json_decref(list);
-}
-
-static const struct report_field difference_fields[] = {
-    {"name", FIELD_TEXT, .meaning = "Its name in [the table](hyper-v-differences.md)."},
-    {"text", FIELD_TEXT, .meaning = "What differs."},
-    {"error", FIELD_TEXT, .meaning = "In which direction a real cluster departs from the result."},
-    {0},
-};
-
-static const struct report_field fields[] = {
-    {"differences", FIELD_OBJECTS,
-     "With a `version`: the differences from Windows or Proxmox VE that the run met.",
-     difference_fields, true},
-    {0},
-};
-
-const struct report_section report_section_differences = {
-    .title = "Differences from Windows", .json = add_json, .fields = fields};

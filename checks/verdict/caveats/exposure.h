@@ -1,4 +1,4 @@
-/* report/caveats/exposure.h - finds faults and orders that missed what the expectations are about.
+/* checks/verdict/caveats/exposure.h - finds faults and orders that missed what the expectations are about.
  *
  *  E1. The subjects are the VMs, migrations and traffic that expectations limit. They use nodes,
  *      networks and storage. An expectation on any other part ends the search.
@@ -8,15 +8,15 @@
  *      that is the test of a bystander.
  *  E4. The limits on figures of VMs and traffic are also looked at alone, and so are those of orders.
  *      Otherwise an expectation such as `prod.quorum` would hide that they met nothing. */
-#ifndef ORRERY_REPORT_EXPOSURE_H
-#define ORRERY_REPORT_EXPOSURE_H
+#ifndef ORRERY_CHECKS_EXPOSURE_H
+#define ORRERY_CHECKS_EXPOSURE_H
 
-#include "report/caveats/uncovered.h"
+#include "checks/verdict/caveats/uncovered.h"
 
 /* Returns whether the timeline has a fault or an order. */
 bool exposure_has_changes(const struct scenario *scenario);
 /* Appends a clause if a fault has missed, or all orders of a run without faults, or if a limit on
  * downtime met neither. Returns the name of the first such item, or "". */
-const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run);
+const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *uncovered);
 
 #endif

@@ -1,4 +1,4 @@
-#include "report/caveats/circumstances.h"
+#include "checks/verdict/caveats/circumstances.h"
 
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
@@ -7,6 +7,7 @@
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/cluster/judge_precopy.h"
 #include "checks/judge/cluster/judge_proxmox.h"
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/network/judge_carried.h"
@@ -15,6 +16,7 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_shares.h"
 #include "checks/judge/storage/judge_volumes.h"
+#include "checks/judge/values.h"
 #include "cluster/migration/migration_policy.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
@@ -27,7 +29,6 @@
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
-#include "report/report_private.h"
 
 #include <string.h>
 
@@ -38,7 +39,6 @@
 #define MEASURED_LINK_BPS INT64_C(10000000000) /* The fastest link on which Hyper-V was timed. */
 
 struct survey {
-    const struct run_result *result;
     const struct scenario *scenario;
     const struct judge *judge;
     enum scenario_version version; /* The version of the part that is being examined. */
@@ -316,9 +316,8 @@ static bool spared_idle_node(const struct survey *s, uint32_t index)
 {
     const struct scenario_parts *nodes = &s->scenario->clusters[index].nodes;
     const struct judge_cluster *cluster = judge_cluster(s->judge, index);
-    const sim_time lacking_ns = cluster->quorum_known && !cluster->quorum
-                                    ? s->result->simulated_ns - cluster->quorum_since
-                                    : 0;
+    const sim_time lacking_ns =
+        cluster->quorum_known && !cluster->quorum ? judge_now(s->judge) - cluster->quorum_since : 0;
     uint32_t spared = 0; /* A bit for each member. */
     for (uint32_t i = 0; i < nodes->count; i++) {
         const struct judge_member *member = &cluster->members[i];
@@ -555,7 +554,7 @@ static void survey_outage(struct survey *s, const struct outage *outage)
 static void survey_array(struct survey *s, uint32_t vm, uint32_t san)
 {
     const struct expression_value stall =
-        report_value(s->result, (struct scenario_part){SCENARIO_VM, vm}, "io.longest-stall");
+        value_named(s->judge, (struct scenario_part){SCENARIO_VM, vm}, "io.longest-stall");
     const struct judge_items faults = judge_items_of(s->judge, SCENARIO_FAULT);
     note(s, MET_ARRAY_WITHOUT_PATH, stall.known && stall.number > MPIO_REMOVAL_NS);
     for (uint32_t n = 0; n < faults.count; n++) {
@@ -602,9 +601,9 @@ static void survey_vm(struct survey *s, uint32_t vm)
     }
 }
 
-struct circumstances circumstances_of(const struct run_result *result)
+struct circumstances circumstances_of(const struct judge *judge)
 {
-    struct survey s = {.result = result, .scenario = result->scenario, .judge = result->judge};
+    struct survey s = {.scenario = judge_scenario(judge), .judge = judge};
 
     for (uint32_t i = 0; i < s.scenario->item_count; i++) {
         survey_item(&s, i);

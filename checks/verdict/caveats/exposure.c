@@ -1,11 +1,13 @@
-/* report/caveats/exposure.c - compares what items act on with what the subjects of expectations use. */
-#include "report/caveats/exposure.h"
+/* checks/verdict/caveats/exposure.c - compares what items act on with what the subjects of expectations use. */
+#include "checks/verdict/caveats/exposure.h"
 
 #include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/values.h"
 #include "checks/verdict/fault_caveats.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_networks.h"
@@ -15,7 +17,6 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
-#include "report/report_private.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -27,7 +28,7 @@ struct subjects {
     enum group group;
     const struct cover *first;                  /* NULL if the group has no cover. */
     bool limits_downtime, limits_only_downtime; /* A cover allows some downtime, or each does. */
-    const struct run_result *result;
+    const struct run_evidence *run;
     const struct scenario *scenario;
     bool *
         has[SCENARIO_PART_KINDS]; /* The subjects and the parts that they use, by kind and index. */
@@ -87,7 +88,7 @@ static bool has_several_streams(const struct scenario *scenario)
 static void add_item(struct subjects *s, uint32_t index)
 {
     const struct scenario_item *item = &s->scenario->timeline[index];
-    const struct judge_item *facts = judge_item(s->result->judge, index);
+    const struct judge_item *facts = judge_item(s->run->judge, index);
     const bool is_move = scenario_action_moves_one(item->kind);
     s->has_only_orders &= item_is_order(item);
     s->has_only_moves &= is_move;
@@ -154,9 +155,10 @@ static void add_place(struct subjects *s, struct scenario_part part)
 
     /* The coordinator of a shared volume serves all its VMs. */
     if (place.holds_files && place.cluster != SIM_NONE) {
-        const struct expression_value coordinator = report_value(s->result, part, "coordinator");
-        s->uses_all |= s->has_disk_load && (!coordinator.known ||
-                                            report_value(s->result, part, "takeovers").number > 0);
+        const struct expression_value coordinator = value_named(s->run->judge, part, "coordinator");
+        s->uses_all |=
+            s->has_disk_load &&
+            (!coordinator.known || value_named(s->run->judge, part, "takeovers").number > 0);
         if (coordinator.known) {
             add_part(s, scenario_find(s->scenario, coordinator.word));
         }
@@ -167,11 +169,11 @@ static void add_place(struct subjects *s, struct scenario_part part)
  * further replica, may use any part. */
 static void add_replica(struct subjects *s, struct scenario_part vm)
 {
-    const struct expression_value to = report_value(s->result, vm, "replica.to");
+    const struct expression_value to = value_named(s->run->judge, vm, "replica.to");
     s->uses_all |= !to.known || s->scenario->san_count > 0 || s->scenario->volume_count > 0 ||
-                   report_value(s->result, vm, "replica.errors").number > 0 ||
-                   report_value(s->result, vm, "replica.missed").number > 0 ||
-                   report_value(s->result, vm, "replica.extended.state").known;
+                   value_named(s->run->judge, vm, "replica.errors").number > 0 ||
+                   value_named(s->run->judge, vm, "replica.missed").number > 0 ||
+                   value_named(s->run->judge, vm, "replica.extended.state").known;
     if (to.known) {
         add_part(s, scenario_find(s->scenario, to.word));
     }
@@ -181,9 +183,9 @@ static void add_replica(struct subjects *s, struct scenario_part vm)
 static void add_vm(struct subjects *s, uint32_t index)
 {
     const struct scenario_vm *vm = &s->scenario->vms[index];
-    const struct judge *judge = s->result->judge;
+    const struct judge *judge = s->run->judge;
     const int64_t stall =
-        report_value(s->result, (struct scenario_part){SCENARIO_VM, index}, "io.longest-stall")
+        value_named(s->run->judge, (struct scenario_part){SCENARIO_VM, index}, "io.longest-stall")
             .number;
     s->uses_all |= vm->guest.machine != SCENARIO_MODEL || stall >= SIM_S;
     s->has_stalled |= stall >= 100 * SIM_MS;
@@ -203,7 +205,7 @@ static void add_vm(struct subjects *s, uint32_t index)
  * nodes until it has ended, which for post-copy is after the VM's pause. */
 static void add_former_nodes(struct subjects *s)
 {
-    const struct judge *judge = s->result->judge;
+    const struct judge *judge = s->run->judge;
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
         s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(judge, o) >= SIM_S;
         if (s->has[SCENARIO_VM][o->vm]) {
@@ -232,15 +234,15 @@ static void add_former_nodes(struct subjects *s)
     }
 }
 
-static void subjects_open(struct subjects *s, const struct uncovered *run, enum group group)
+static void subjects_open(struct subjects *s, const struct uncovered *uncovered, enum group group)
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_NODE,
                                                     SCENARIO_VM,      SCENARIO_ACTION,
                                                     SCENARIO_LUN,     SCENARIO_VOLUME};
-    const struct scenario *scenario = run->result->scenario;
+    const struct scenario *scenario = uncovered->run->scenario;
     *s = (struct subjects){.group = group,
                            .limits_only_downtime = true,
-                           .result = run->result,
+                           .run = uncovered->run,
                            .scenario = scenario,
                            .has_only_orders = true,
                            .has_only_moves = true,
@@ -253,9 +255,9 @@ static void subjects_open(struct subjects *s, const struct uncovered *run, enum 
     s->left_at = calloc((size_t)scenario->node_count + 1, sizeof *s->left_at);
     SIM_ASSERT(s->left_at != NULL);
 
-    for (uint32_t i = 0; i < run->covers.count; i++) {
-        if (is_in_group(s, &run->covers.items[i])) {
-            add_cover(s, &run->covers.items[i]);
+    for (uint32_t i = 0; i < uncovered->covers.count; i++) {
+        if (is_in_group(s, &uncovered->covers.items[i])) {
+            add_cover(s, &uncovered->covers.items[i]);
         }
     }
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
@@ -295,7 +297,7 @@ static bool uses_target(const struct subjects *s, const struct scenario_fault *f
     case SCENARIO_NETWORK:
         return uses_any_network(s) || uses(s, part);
     case SCENARIO_SAN:
-        return s->uses_arrays && (s->has_disk_load || judge_outages(s->result->judge) != NULL);
+        return s->uses_arrays && (s->has_disk_load || judge_outages(s->run->judge) != NULL);
     case SCENARIO_CONTROLLER:
         return s->uses_arrays && (s->has_stalled || fault->value[FAULT_CRASH] == QUANTITY_ABSENT);
     default:
@@ -360,7 +362,7 @@ static bool is_swept(const struct subjects *s, uint32_t item)
 static void describe_item(struct report_text *clause, const struct subjects *s, uint32_t index)
 {
     const struct scenario_item *item = &s->scenario->timeline[index];
-    const struct judge_item *facts = judge_item(s->result->judge, index);
+    const struct judge_item *facts = judge_item(s->run->judge, index);
     const bool is_timed = s->has_only_orders && item->trigger == SCENARIO_AT &&
                           item->repetitions == 1 && facts->started_at != SIM_NEVER;
     if (s->has[SCENARIO_ACTION][index]) {
@@ -412,18 +414,17 @@ struct tally {
 static struct tally tally_of(const struct subjects *s,
                              bool (*is_of_class)(const struct scenario_item *item))
 {
-    const struct run_evidence evidence = {.scenario = s->scenario, .judge = s->result->judge};
     struct tally tally = {0};
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         if (!is_of_class(item) ||
-            (!is_swept(s, i) && judge_item(evidence.judge, i)->started_at == SIM_NEVER)) {
+            (!is_swept(s, i) && judge_item(s->run->judge, i)->started_at == SIM_NEVER)) {
             continue;
         }
 
         /* A fault that has met nothing at all has a caveat already. */
         struct report_text clause = {0};
-        if (item->kind != SCENARIO_FAULT || is_swept(s, i) || fault_has_met(&evidence, i)) {
+        if (item->kind != SCENARIO_FAULT || is_swept(s, i) || fault_has_met(s->run, i)) {
             describe_item(&clause, s, i);
         }
         tally.count++;
@@ -460,19 +461,19 @@ static const char *describe_group(struct report_text *clause, const struct subje
         return tally.first;
     }
     if (s->limits_downtime && !exposure_has_changes(s->scenario) &&
-        judge_outages(s->result->judge) == NULL) {
+        judge_outages(s->run->judge) == NULL) {
         report_add(clause, "the limits on downtime met no fault and no order");
     }
     return "";
 }
 
-const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *run)
+const char *exposure_describe_miss(struct report_text *clause, const struct uncovered *uncovered)
 {
     const char *item = "";
     for (enum group group = ALL_COVERS; group <= FIGURES_OF_ORDERS && clause->length == 0;
          group++) {
         struct subjects subjects;
-        subjects_open(&subjects, run, group);
+        subjects_open(&subjects, uncovered, group);
         item = subjects.first != NULL ? describe_group(clause, &subjects) : "";
         subjects_close(&subjects);
     }

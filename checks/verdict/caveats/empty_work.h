@@ -1,0 +1,14 @@
+/* checks/verdict/caveats/empty_work.h - finds work that was quick only because disks held no data. */
+#ifndef ORRERY_CHECKS_EMPTY_WORK_H
+#define ORRERY_CHECKS_EMPTY_WORK_H
+
+#include "checks/judge/judge.h"
+
+/* Returns whether the disks of a VM or on a volume, or those that an order is about, all began empty. */
+bool empty_work_has_no_data(const struct judge *judge, struct scenario_part part);
+/* Returns how many reads of the VM found no data. */
+uint64_t empty_work_reads(const struct judge *judge, uint32_t vm);
+/* Returns whether most requests of a VM were reads that found no data, and did not reach its storage. */
+bool empty_work_reads_nothing(const struct judge *judge, struct scenario_part vm);
+
+#endif

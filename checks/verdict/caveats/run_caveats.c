@@ -1,0 +1,349 @@
+/* checks/verdict/caveats/run_caveats.c - gathers the caveats of a run in which all else has passed. */
+#include "checks/verdict/caveats/run_caveats.h"
+
+#include "checks/judge/cluster/judge_proxmox.h"
+#include "checks/judge/expectations/judge_within.h"
+#include "checks/judge/expectations/open_values.h"
+#include "checks/judge/facts.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/values.h"
+#include "checks/verdict/caveats/caveat_sources.h"
+#include "checks/verdict/caveats/differences.h"
+#include "checks/verdict/caveats/exposure.h"
+#include "checks/verdict/caveats/untested_limits.h"
+#include "language/expression/expectation_reads.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/part_labels.h"
+#include "language/part_names.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_expect.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
+
+#include <stdlib.h>
+
+struct survey {
+    struct verdict_list *list;
+    const struct run_evidence *run;
+    const struct scenario *scenario;
+    struct uncovered uncovered;
+};
+
+static struct caveat_cases cases_of(const struct survey *s, enum caveat_kind kind)
+{
+    return (struct caveat_cases){.list = s->list, .scenario = s->scenario, .kind = kind};
+}
+
+/* ---- commands and traffic ---- */
+
+/* Adds the items of this kind that have started and whose results have not held, unless one of
+ * their `properties` is covered. */
+static void add_items(const struct survey *s, enum caveat_kind kind, enum verdict_kind of,
+                      const char *properties)
+{
+    struct caveat_cases cases = cases_of(s, kind);
+    for (uint32_t i = 0; i < s->list->count; i++) {
+        const struct verdict_result *each = &s->list->items[i];
+        const struct scenario_name *item = each->kind == of && each->state != VERDICT_HELD
+                                               ? part_names_find(s->scenario, each->name)
+                                               : NULL;
+        if (item != NULL && item->part.kind == SCENARIO_ACTION &&
+            judge_action_start(s->run->judge, item->part.index) != SIM_NEVER &&
+            !covers_have(&s->uncovered.covers, item->part, properties)) {
+            struct report_text clause = {0};
+            verdict_describe(&clause, each);
+            caveat_cases_take(&cases, s->scenario->timeline[item->part.index].given, clause.bytes);
+        }
+    }
+    caveat_cases_add(&cases);
+}
+
+/* What the record of service says about the target of some traffic. */
+struct target {
+    bool
+        was_interrupted; /* It was down, or a way to it was cut. Such lacks speak for the traffic. */
+    bool is_still_away;
+};
+
+static struct target target_of(const struct survey *s, struct scenario_part to)
+{
+    struct target target = {0};
+    if (to.kind != SCENARIO_VM) {
+        return target;
+    }
+
+    const struct lack_record own =
+        lack_record_of(&s->uncovered.record, (struct lack_subject){SUBJECT_VM, to.index});
+    for (uint32_t i = 0; i < own.count; i++) {
+        const struct lack_interval *each = &own.items[i];
+        if (each->lack == LACK_RUNNING || each->cause.reason == BY_CUT_WAY) {
+            target.was_interrupted |= each->lack != LACK_RUNNING || each->has_restarted ||
+                                      each->amount >= LACK_NOTABLE_NS;
+            target.is_still_away |= !each->has_ended;
+        }
+    }
+    return target;
+}
+
+/* Returns whether a ping or a request went without an answer for a second or more. A single lost ping
+ * is no such wait, and neither is the pause between two quick requests. */
+static bool has_waited(const struct scenario_item *item, const struct judge_item *facts)
+{
+    if (facts->ping.received == 0 || facts->ping.longest_gap < LACK_NOTABLE_NS) {
+        return false;
+    }
+    if (item->kind == SCENARIO_PING) {
+        return facts->ping.lost_run_longest > 1;
+    }
+    return item->kind == SCENARIO_REQUEST &&
+           (facts->ping.lost > 0 || facts->ping.pending || facts->latency.max >= LACK_NOTABLE_NS);
+}
+
+/* Returns whether no lack of its VM accounts for the wait of some traffic. A link can be lossy, for
+ * example, or a VM can have another address after a failover. */
+static bool has_own_trouble(const struct survey *s, uint32_t item)
+{
+    const struct scenario_part traffic = {SCENARIO_ACTION, item};
+    const struct target target = target_of(s, item_part(&s->scenario->timeline[item], "to"));
+    if (!target.was_interrupted) {
+        return true;
+    }
+    return !target.is_still_away && judge_item(s->run->judge, item)->ended_at == SIM_NEVER &&
+           open_value_is_growing(
+               s->run->judge, traffic,
+               property_find(property_class(s->scenario, traffic), "longest-gap"));
+}
+
+static void add_waiting_clients(const struct survey *s)
+{
+    struct caveat_cases cases = cases_of(s, CAVEAT_UNANSWERED_TRAFFIC);
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct scenario_item *item = &s->scenario->timeline[i];
+        const struct judge_item *facts = judge_item(s->run->judge, i);
+        if (has_waited(item, facts) && has_own_trouble(s, i) &&
+            !covers_have(&s->uncovered.covers, (struct scenario_part){SCENARIO_ACTION, i},
+                         "@(lost*|failed|longest-gap|latency.@(max|p9*))")) {
+            struct report_text clause = {0};
+            char figure[REPORT_FIGURE_BYTES];
+            report_add(&clause, "%s waited %s for %s",
+                       part_shown(s->scenario, item_part(item, "from")),
+                       report_time(facts->ping.longest_gap, figure),
+                       part_shown(s->scenario, item_part(item, "to")));
+            caveat_cases_take(&cases, item->given, clause.bytes);
+        }
+    }
+    caveat_cases_add(&cases);
+}
+
+/* ---- limits that tested nothing ---- */
+
+/* Takes each `within` whose fault or order did not make its condition false during the period. It
+ * would hold with any shorter period too. A period of up to 1 ms only asks about an instant. */
+static void take_empty_periods(const struct survey *s, struct caveat_cases *cases)
+{
+    const struct judge *judge = s->run->judge;
+    for (uint32_t i = 0; i < s->scenario->expect_count; i++) {
+        const uint32_t trigger =
+            judge_within_never_waited(judge, i) ? judge_within_trigger(judge, i) : SIM_NONE;
+        if (trigger != SIM_NONE && s->scenario->expect[i].within_ns > SIM_MS) {
+            const char *name = s->scenario->timeline[trigger].given;
+            struct report_text clause = {0};
+            report_add(&clause,
+                       "`%s` tested no recovery: %s did not make the condition false in that time",
+                       s->scenario->expect[i].text, name);
+            caveat_cases_take(cases, name, clause.bytes);
+        }
+    }
+}
+
+/* Takes each limit on round trips that leaves out more than a twentieth of them, for lack of an
+ * answer, unless an expectation limits those. */
+static void take_partial_latencies(const struct survey *s, struct caveat_cases *cases)
+{
+    const struct covers *covers = &s->uncovered.covers;
+    for (uint32_t i = 0; i < covers->count; i++) {
+        const struct cover *cover = &covers->items[i];
+        if (cover->part.kind != SCENARIO_ACTION || cover->expects ||
+            !cover_is_about(cover, "@(rtt|latency).*")) {
+            continue;
+        }
+
+        const struct judge_ping *ping = &judge_item(s->run->judge, cover->part.index)->ping;
+        if (20 * ping->lost > ping->sent &&
+            !covers_have(covers, cover->part, "@(lost*|failed|longest-gap)")) {
+            const char *name = scenario_part_name(s->scenario, cover->part);
+            struct report_text clause = {0};
+            report_add(&clause, "`%s.%s` leaves out the %llu of %llu that got no answer", name,
+                       cover->property->name, (unsigned long long)ping->lost,
+                       (unsigned long long)ping->sent);
+            caveat_cases_take(cases, name, clause.bytes);
+        }
+    }
+}
+
+static void add_untested_limits(const struct survey *s)
+{
+    struct caveat_cases cases = cases_of(s, CAVEAT_UNTESTED_LIMIT);
+    if (s->scenario->sweep.source == NULL) {
+        take_empty_periods(s, &cases);
+        take_partial_latencies(s, &cases);
+    }
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        const char *reason = untested_limit_reason(&s->uncovered, cover);
+        if (reason != NULL) {
+            const char *name = scenario_part_name(s->scenario, cover->part);
+            struct report_text clause = {0};
+            report_add(&clause, "the limit on `%s.%s` tested nothing: %s", name,
+                       cover->property->name, reason);
+            caveat_cases_take(&cases, name, clause.bytes);
+        }
+    }
+    caveat_cases_add(&cases);
+}
+
+static void add_miss(const struct survey *s)
+{
+    struct report_text clause = {0};
+    const char *item = exposure_describe_miss(&clause, &s->uncovered);
+    if (clause.length > 0) {
+        caveat_add_joined(s->list, CAVEAT_UNEXPOSED, item, clause.bytes);
+    }
+}
+
+/* ---- quorum, and the end ---- */
+
+/* A cluster whose nodes are all gone has no use for quorum, and its VMs tell of the harm. */
+static bool has_running_node(const struct survey *s, const struct scenario_cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->nodes.count; i++) {
+        if (value_is_word(s->run->judge, cluster->nodes.items[i], "state", "running")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* To have quorum at the end says nothing about a loss before it. */
+static bool is_quorum_covered(const struct survey *s, struct scenario_part cluster)
+{
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        if (scenario_same_part(cover->part, cluster) && cover_is_about(cover, "quorum") &&
+            (cover->expects || cover->is_watched)) {
+            return true;
+        }
+    }
+    return covers_have(&s->uncovered.covers, cluster, "without-quorum");
+}
+
+static void add_quorum(const struct survey *s)
+{
+    for (uint32_t i = 0; i < s->scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &s->scenario->clusters[i];
+        const struct scenario_part part = {SCENARIO_CLUSTER, i};
+        const struct expression_value lacked = value_named(s->run->judge, part, "without-quorum");
+        if (lacked.known && lacked.number >= SIM_S && has_running_node(s, cluster) &&
+            (!s->uncovered.is_swept || value_named(s->run->judge, part, "quorum").number == 0) &&
+            !is_quorum_covered(s, part)) {
+            struct report_text clause = {0};
+            char figure[REPORT_FIGURE_BYTES];
+            report_add(&clause, "%s had no quorum for %s", cluster->label.shown,
+                       report_time(lacked.number, figure));
+            caveat_add_joined(s->list, CAVEAT_QUORUM_LOSS, cluster->name, clause.bytes);
+        }
+    }
+}
+
+/* Returns whether an expectation says that what the end waits for does not come. */
+static bool is_limit_expected(const struct survey *s)
+{
+    const struct expression *awaited = s->scenario->end.when;
+    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
+        const struct cover *cover = &s->uncovered.covers.items[i];
+        const bool is_unfinished =
+            cover->part.kind == SCENARIO_ACTION && cover_is_about(cover, "@(end|step)") &&
+            judge_item(s->run->judge, cover->part.index)->ended_at == SIM_NEVER;
+        if (cover->expects &&
+            (is_unfinished || expression_reads(awaited, cover->part, cover->property->name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_end(const struct survey *s)
+{
+    if (s->run->ending == RUN_ENDS_AT_LIMIT && !is_limit_expected(s)) {
+        struct report_text clause = {0};
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(&clause, "`at-most` stopped the run at %s, before the condition of its `end`",
+                   report_moment(judge_now(s->run->judge), figure));
+        caveat_add_joined(s->list, CAVEAT_CUT_SHORT, "", clause.bytes);
+    }
+}
+
+static void add_overfills(struct verdict_list *list, const struct run_evidence *run)
+{
+    const struct scenario *scenario = run->scenario;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_node *node = &scenario->nodes[i];
+        const struct memory_peak *peak = judge_overfill(run->judge, i);
+        if (peak != NULL) {
+            struct report_text clause = {0};
+            report_add(&clause, "%s is overfilled: with %s it needs %d%% of its memory",
+                       node->label.shown, scenario->vms[peak->vm].label.shown,
+                       (int)(((peak->bytes * 100) + node->memory_bytes - 1) / node->memory_bytes));
+            caveat_add(list, CAVEAT_OVERFILLED, node->name, clause.bytes);
+        }
+    }
+}
+
+/* Adds the caveat of a finding that passes, unless this is the run of its recorded fix. */
+static void add_finding(const struct survey *s, uint64_t run_hash)
+{
+    const struct scenario_finding *finding = &s->scenario->finding;
+    if (finding->source == NULL || (finding->fixed_neighbours > 0 && finding->fixed_run != NULL &&
+                                    strtoull(finding->fixed_run, NULL, 16) == run_hash)) {
+        return;
+    }
+    caveat_add(s->list, CAVEAT_CHANGED_SOFTWARE, "",
+               finding->failure != NULL
+                   ? "the software or the file has changed since this finding failed, and one run "
+                     "shows no fix (`orrery test` searches near it)"
+                   : "the software or the file has changed since this finding failed, and one run "
+                     "shows no fix (use `orrery test --rate` on the faulty version)");
+}
+
+static void add_caveats_of_pass(struct verdict_list *list, const struct run_evidence *run,
+                                uint64_t run_hash)
+{
+    struct survey s = {list, run, run->scenario, uncovered_open(run)};
+    lack_caveats_add(list, &s.uncovered);
+    add_quorum(&s);
+    weak_limits_add(list, &s.uncovered);
+    order_caveats_add(list, &s.uncovered);
+
+    if (!s.uncovered.is_swept) {
+        add_untested_limits(&s);
+        add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
+        add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
+        add_waiting_clients(&s);
+        add_end(&s);
+        add_miss(&s);
+    }
+    differences_add_caveats(list, run->judge, &s.uncovered.covers);
+    add_finding(&s, run_hash);
+    uncovered_close(&s.uncovered);
+}
+
+void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, uint64_t run_hash)
+{
+    /* No caveat is required yet, so this is the verdict without `strict`. */
+    const bool passes = verdict_of(list) == RUN_PASS;
+    add_overfills(list, run);
+    if (passes) {
+        add_caveats_of_pass(list, run, run_hash);
+    }
+}

@@ -1,0 +1,524 @@
+#include "checks/verdict/caveats/uncovered.h"
+
+#include "checks/judge/expectations/judge_within.h"
+#include "checks/judge/judge_item.h"
+#include "checks/judge/values.h"
+#include "checks/verdict/orders.h"
+#include "language/storage/scenario_places.h"
+#include "language/timeline/action.h"
+#include "language/timeline/item.h"
+#include "language/timeline/scenario_expect.h"
+#include "language/vms/scenario_vms.h"
+#include "sim/assert.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+
+static const struct {
+    /* A glob for an action on the VM, or NULL if the property is the VM's own. */
+    const char *action;
+    const char *property;
+    uint32_t harms;
+} questions[] = {
+    {NULL, "replica.lost*", VM_LOST_WRITES | VM_LOST_RECORDS},
+    {NULL, "ledger.missing", VM_LOST_WRITES | VM_LOST_RECORDS},
+    {NULL, "ledger.damaged", VM_DAMAGED_RECORDS},
+    {NULL, "away*", VM_AWAY | VM_QUICK_RESTART},
+    {NULL, "longest-pause", VM_AWAY},
+    {NULL, "paused-for", VM_STILL_DOWN},
+    {NULL, "node", VM_MISPLACED},
+    {NULL, "owner", VM_MISPLACED},
+    {NULL, "moves", VM_MISPLACED},
+    {NULL, "downtime", VM_WAS_PAUSED},
+    {NULL, "state", VM_STILL_DOWN},
+    {NULL, "exit-value", VM_STILL_DOWN},
+    {NULL, "group", VM_STILL_DOWN},
+    {NULL, "restarts", VM_QUICK_RESTART},
+    {NULL, "failovers", VM_QUICK_RESTART},
+    {NULL, "io.pauses", VM_WAS_PAUSED},
+    {NULL, "io.failed", VM_FAILED_REQUESTS},
+    {NULL, "io.longest-stall", VM_STALL},
+    {NULL, "io.latency.max", VM_STALL},
+    {NULL, "stolen-time", VM_STARVED},
+    {NULL, "processor-time", VM_STARVED},
+    {NULL, "memory.short-for", VM_STARVED},
+    {NULL, "memory.smart-paging", VM_STARVED},
+    {"fail-over", "lost*", VM_LOST_WRITES | VM_LOST_RECORDS},
+    {"fail-over", "downtime", VM_AWAY | VM_QUICK_RESTART},
+    {"*-migrate", "downtime", VM_WAS_PAUSED},
+    {"*-migrate", "post-copy.longest-wait", VM_WAS_PAUSED},
+    {"*-migrate", "post-copy.wait-time", VM_WAS_PAUSED | VM_STARVED},
+    {"*-migrate", "post-copy.duration", VM_WAS_PAUSED | VM_STARVED},
+    {"*-migrate", "throttle", VM_STARVED},
+    {"*", "longest-pause", VM_WAS_PAUSED},
+    {"*", "longest-gap", VM_AWAY | VM_GAPS},
+    {"video", "*stall*", VM_GAPS},
+    {"ping", "lost*", VM_AWAY | VM_GAPS},
+    {"request", "failed", VM_AWAY | VM_GAPS},
+    {"request", "latency.max", VM_AWAY | VM_GAPS},
+};
+
+/* Returns a numeric property of a VM, or -1 if it has no value. */
+static int64_t value_of(const struct uncovered *s, uint32_t vm, const char *property)
+{
+    const struct expression_value value =
+        value_named(s->run->judge, (struct scenario_part){SCENARIO_VM, vm}, property);
+    return value.known ? value.number : -1;
+}
+
+/* ---- which lacks are harm (U1) ---- */
+
+/* A long wait for a page is the downtime of its migration, as a pause is. */
+static uint32_t harm_of_downtime(const struct lack_interval *down)
+{
+    const bool is_pause =
+        lack_is_pause(down) || (down->cause.reason == BY_MISSING_PAGE && !down->has_restarted);
+    if (!down->has_ended && down->cause.reason != BY_PAUSE) {
+        return VM_STILL_DOWN;
+    }
+    if (down->amount < LACK_NOTABLE_NS) {
+        return down->has_restarted ? VM_QUICK_RESTART : 0;
+    }
+    if (!down->has_ended) {
+        return VM_STILL_DOWN;
+    }
+    return is_pause ? VM_WAS_PAUSED : VM_WAS_DOWN;
+}
+
+uint32_t uncovered_harm_of(const struct lack_interval *lack)
+{
+    static const uint32_t harms[LACK_REASONS] = {
+        [BY_STALL] = VM_STALL,
+        [BY_FAILED_REQUESTS] = VM_FAILED_REQUESTS,
+        [BY_LOST_WRITES] = VM_LOST_WRITES,
+        [BY_MISSING_RECORDS] = VM_LOST_RECORDS,
+        [BY_DAMAGED_RECORDS] = VM_DAMAGED_RECORDS,
+    };
+    if (lack->subject.kind != SUBJECT_VM) {
+        return 0;
+    }
+
+    switch (lack->lack) {
+    case LACK_RUNNING:
+        return harm_of_downtime(lack);
+    case LACK_REACHABILITY:
+        return VM_GAPS;
+    case LACK_WORK:
+        return VM_STARVED;
+    default:
+        return harms[lack->cause.reason];
+    }
+}
+
+static enum caveat_kind caveat_of_disks(const struct lack_interval *lack)
+{
+    const bool is_notable = lack->amount >= LACK_NOTABLE_NS;
+    if (lack->subject.kind == SUBJECT_VOLUME) {
+        return lack->has_ended ? CAVEAT_KINDS : CAVEAT_STILL_DOWN;
+    }
+    if (lack->cause.reason == BY_FAILED_REQUESTS) {
+        return CAVEAT_DISK_ERRORS;
+    }
+    if (lack->cause.reason == BY_STALL) {
+        return is_notable ? CAVEAT_DISK_STALL : CAVEAT_KINDS;
+    }
+    if (!lack->has_ended) {
+        return CAVEAT_LOST_STORAGE;
+    }
+    return is_notable ? CAVEAT_OFFLINE_STORAGE : CAVEAT_KINDS;
+}
+
+static enum caveat_kind caveat_of_data(const struct lack_interval *lack)
+{
+    if (lack->cause.reason == BY_SECOND_SITE) {
+        return CAVEAT_SPLIT_BRAIN;
+    }
+    if (lack->cause.reason == BY_SECOND_INSTANCE || uncovered_harm_of(lack) != 0) {
+        return CAVEAT_DATA_LOSS;
+    }
+    return lack->has_ended ? CAVEAT_KINDS : CAVEAT_UNPROTECTED;
+}
+
+enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack)
+{
+    switch (lack->lack) {
+    case LACK_RUNNING:
+        if (lack->subject.kind == SUBJECT_VM && uncovered_harm_of(lack) != VM_STILL_DOWN) {
+            return uncovered_harm_of(lack) != 0 ? CAVEAT_OUTAGE : CAVEAT_KINDS;
+        }
+        return lack->has_ended ? CAVEAT_KINDS : CAVEAT_STILL_DOWN;
+    case LACK_DISKS:
+        return caveat_of_disks(lack);
+    case LACK_REACHABILITY:
+        return lack->amount >= LACK_NOTABLE_NS || lack->cause.reason == BY_NO_ROUTE
+                   ? CAVEAT_UNREACHABLE
+                   : CAVEAT_KINDS;
+    case LACK_WORK:
+        return lack_is_starvation(lack) ? CAVEAT_STARVED : CAVEAT_KINDS;
+    case LACK_SERVICES:
+        return lack->has_ended ? CAVEAT_KINDS : CAVEAT_STILL_DOWN;
+    case LACK_DATA:
+        return caveat_of_data(lack);
+    case LACK_NONE:
+        break;
+    }
+    return CAVEAT_KINDS;
+}
+
+/* ---- what expectations ask ---- */
+
+/* Returns the flags of the harms that a property measures, or 0. `action` is NULL for a property of
+ * the VM itself. */
+static uint32_t harms_measured(const char *action, const char *property)
+{
+    for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
+        const char *wanted = questions[i].action;
+        if ((wanted == NULL || action == NULL ? wanted == action
+                                              : fnmatch(wanted, action, 0) == 0) &&
+            fnmatch(questions[i].property, property, 0) == 0) {
+            return questions[i].harms;
+        }
+    }
+    return 0;
+}
+
+/* Returns whether a cover has watched the VM's state during the outage. A `within` stops watching
+ * when it is met. If it never had to wait, it has missed an outage that outlasts its period. */
+static bool has_watched(const struct uncovered *s, const struct cover *cover,
+                        const struct lack_interval *outage)
+{
+    if (!cover->is_watched || !scenario_same_part(cover->part, run_service_part(outage->subject)) ||
+        harms_measured(NULL, cover->property->name) != VM_STILL_DOWN) {
+        return false;
+    }
+
+    const struct scenario_expect *expect = &s->run->scenario->expect[cover->expectation];
+    struct judge_expectation result;
+    judge_expectation(s->run->judge, cover->expectation, &result);
+    if (judge_within_never_waited(s->run->judge, cover->expectation) &&
+        outage->until > result.decided_at + expect->within_ns) {
+        return false;
+    }
+    return expect->kind != SCENARIO_EXPECT_WITHIN ||
+           (outage->from <= result.decided_at &&
+            outage->until >= result.decided_at - expect->within_ns);
+}
+
+/* Returns the harms of a VM that a cover of one of its own properties is about. */
+static uint32_t harms_covered(const struct uncovered *s, const struct cover *cover)
+{
+    const uint32_t harms = harms_measured(NULL, cover->property->name);
+    if (harms == VM_STILL_DOWN) {
+        return cover->expects || cover->property->type == PROPERTY_QUANTITY ? VM_STILL_DOWN : 0;
+    }
+
+    /* Whoever expects a restart, or the node of a failover, expects the outage before it. That node
+     * says nothing about a migration. */
+    if (cover->part.kind == SCENARIO_VM && cover_is_about(cover, "@(node|owner)") &&
+        (value_of(s, cover->part.index, "failovers") > 0 ||
+         value_of(s, cover->part.index, "replica.lost") >= 0)) {
+        return VM_WAS_DOWN | VM_QUICK_RESTART;
+    }
+    return harms == VM_QUICK_RESTART && cover->expects ? harms | VM_WAS_DOWN : harms;
+}
+
+/* Returns the harms that a ping or a request can have noticed. One that always had its answers has
+ * missed every gap, and one that has stopped knows nothing of the end. */
+static uint32_t harms_noticed(const struct uncovered *s, uint32_t item)
+{
+    const struct judge_item *probe = judge_item(s->run->judge, item);
+    if (probe->ping.lost == 0 && probe->ping.received + 1 >= probe->ping.sent &&
+        probe->latency.max < SIM_S / 2) {
+        return 0;
+    }
+    return probe->ended_at != SIM_NEVER ? VM_WAS_DOWN | VM_WAS_PAUSED | VM_GAPS : UINT32_MAX;
+}
+
+/* Adds the harms that a cover is about to `covered`, which has the flags of each VM. */
+static void cover_harms(const struct uncovered *s, const struct cover *cover, uint32_t *covered)
+{
+    const struct scenario *scenario = s->run->scenario;
+    struct scenario_part part = cover->part;
+    const struct scenario_item *item =
+        part.kind == SCENARIO_ACTION ? &scenario->timeline[part.index] : NULL;
+    uint32_t harms = item != NULL ? harms_measured(action_of(item)->word, cover->property->name)
+                                  : harms_covered(s, cover);
+    if (item != NULL && harms != 0) {
+        /* A drain or a patch names no VM, and is about every VM that it moves. */
+        bool is_probing = item->kind == SCENARIO_PING || item->kind == SCENARIO_REQUEST;
+        harms &= is_probing ? harms_noticed(s, part.index) : UINT32_MAX;
+        part = is_probing ? item_part(item, "to")
+                          : (struct scenario_part){SCENARIO_VM, item_optional_index(item, "vm")};
+    }
+
+    if (part.kind == SCENARIO_VM && part.index != SIM_NONE) {
+        covered[part.index] |= harms;
+    } else if (part.kind == SCENARIO_VM) {
+        for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+            covered[vm] |= value_of(s, vm, "io.pauses") > 0 ? 0 : harms;
+        }
+    }
+}
+
+/* Returns whether a cover allows the VM's replica to be unhealthy at the end. A limit does so only
+ * for a replica that works again. */
+static bool allows_ailing_replica(const struct uncovered *s, struct scenario_part vm)
+{
+    static const char properties[] =
+        "replica.?(extended.)@(health|state|age*|missed|errors|resyncs)";
+    return covers_expect(&s->covers, vm, properties) ||
+           (covers_have(&s->covers, vm, properties) &&
+            value_is_word(s->run->judge, vm, "replica.state", "replicating") &&
+            !value_is_word(s->run->judge, vm, "replica.health", "critical"));
+}
+
+/* Returns whether an expectation speaks of the storage that a VM was without. */
+static bool is_lost_storage_covered(const struct uncovered *s, const struct lack_interval *lack)
+{
+    const struct scenario_part vm = run_service_part(lack->subject);
+    const struct scenario_part place = scenario_find(s->run->scenario, lack->part);
+    return covers_expect(&s->covers, place, "@(state|health)") ||
+           covers_expect(&s->covers, vm, "io.@(way|failed)");
+}
+
+/* Returns whether a lack has a cover that is not among the `questions`. */
+static bool has_own_cover(const struct uncovered *s, const struct lack_interval *lack)
+{
+    const struct covers *covers = &s->covers;
+    const struct scenario_part subject = run_service_part(lack->subject);
+    if (lack_is_lost_storage(lack)) {
+        return is_lost_storage_covered(s, lack);
+    }
+
+    switch (lack->cause.reason) {
+    case BY_MAINTENANCE:
+        return covers_expect(covers, scenario_find(s->run->scenario, lack->part), "state");
+    case BY_NO_HOLDER:
+        return covers_have(covers, subject, "@(held|holders|longest-gap)");
+    case BY_OFFLINE_VOLUME:
+        return covers_have(covers, subject, "@(state|health)");
+    case BY_UNFINISHED_BOOT:
+    case BY_UNREADY_SERVICE:
+        return covers_expect(covers, subject, "ready") ||
+               covers_have(covers, subject, "services.*");
+    case BY_SECOND_INSTANCE:
+        return covers_have(covers, subject, "@(ledger.*|replica.lost*)");
+    case BY_CRITICAL_REPLICA:
+    case BY_WARNED_REPLICA:
+        return allows_ailing_replica(s, subject);
+    case BY_MISSING_COPY:
+        return covers_expect(covers, subject, "@(health|current-copies)");
+    case BY_RETIRED_DRIVE:
+        return covers_expect(covers, subject, "pool-allocated");
+    default:
+        return false;
+    }
+}
+
+/* Returns whether an expectation covers the lack (U2). A state that is watched covers the outages
+ * that have ended. */
+static bool is_covered(const struct uncovered *s, const uint32_t *covered,
+                       const struct lack_interval *lack)
+{
+    const uint32_t harm = uncovered_harm_of(lack);
+    if (harm != 0 && (covered[lack->subject.index] & harm) != 0) {
+        return true;
+    }
+    for (uint32_t i = 0; lack->lack == LACK_RUNNING && lack->has_ended && i < s->covers.count;
+         i++) {
+        if (has_watched(s, &s->covers.items[i], lack)) {
+            return true;
+        }
+    }
+    return has_own_cover(s, lack);
+}
+
+/* ---- lacks that need no cover (U5 to U7) ---- */
+
+/* Returns whether `other`, a lack of the same subject, stands for `lack` (U6). */
+static bool stands_for(const struct uncovered *s, const struct lack_interval *other,
+                       const struct lack_interval *lack)
+{
+    const bool both_last = !other->has_ended && !lack->has_ended;
+    const bool is_outage = other->lack == LACK_RUNNING && uncovered_harm_of(other) != 0;
+    if (lack_is_lost_storage(lack)) {
+        const bool is_met = other->cause.reason == BY_STALL && lack_overlap(other, lack) > 0;
+        if (other->cause.reason == BY_FAILED_REQUESTS) {
+            return true;
+        }
+        return lack->has_ended ? is_met : both_last && (is_met || other->lack == LACK_RUNNING);
+    }
+
+    switch (lack->cause.reason) {
+    case BY_STALL: /* The VM was paused for the stall. */
+        return is_outage && lack_overlap(other, lack) > 0 &&
+               value_of(s, lack->subject.index, "io.pauses") > 0;
+    case BY_POST_COPY: /* Most of the waiting was one wait, which is downtime. */
+        return is_outage && lack_overlap(other, lack) > lack->amount / 2;
+    case BY_UNFINISHED_BOOT:
+    case BY_UNREADY_SERVICE:
+        return is_outage && both_last;
+    case BY_MISSING_RECORDS:
+        return other->cause.reason == BY_LOST_WRITES;
+    case BY_MISSING_COPY:
+        return other->cause.reason == BY_OFFLINE_VOLUME && both_last;
+    default:
+        return false;
+    }
+}
+
+static bool is_named_otherwise(const struct uncovered *s, const struct lack_record *own,
+                               const struct lack_interval *lack)
+{
+    if (lack_is_lost_storage(lack) && lack->cause.reason == BY_OFFLINE_VOLUME && !lack->has_ended) {
+        return true; /* The volume has that lack itself. */
+    }
+    const bool is_wait =
+        lack->cause.reason == BY_STALL || (lack_is_lost_storage(lack) && lack->has_ended);
+    if (is_wait && lack_time_while_up(own, lack) < LACK_NOTABLE_NS) {
+        return true;
+    }
+
+    for (uint32_t i = 0; lack->lack != LACK_RUNNING && i < own->count; i++) {
+        if (stands_for(s, &own->items[i], lack)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_meant(const struct uncovered *s, const struct lack_interval *lack)
+{
+    const uint32_t index = lack->subject.index;
+    switch (lack->cause.reason) {
+    case BY_SWITCHING_OFF:
+        return true;
+    case BY_WARNED_REPLICA: /* The ordered failover has ended the replication. */
+        return value_of(s, index, "replica.lost") >= 0;
+    case BY_CUT_WAY: /* Software without clients talks to other guests, and not to the nodes. */
+        return lack->cause.is_just_the_fault ||
+               (lack->part == NULL && s->run->scenario->vms[index].guest.image != NULL);
+    default:
+        return lack->cause.is_just_the_fault;
+    }
+}
+
+static bool needs_cover(const struct uncovered *s, const struct lack_record *own,
+                        const struct lack_interval *lack)
+{
+    const bool has_passed = lack->has_ended && lack->lack != LACK_DATA;
+    return uncovered_caveat_of(lack) != CAVEAT_KINDS && !(s->is_swept && has_passed) &&
+           !is_meant(s, lack) && !is_named_otherwise(s, own, lack);
+}
+
+/* Returns whether the lack is a gap around an outage that needs a cover and has none. The caveat of
+ * that outage stands for the gap too. */
+static bool surrounds_open_outage(const struct uncovered *s, const uint32_t *covered,
+                                  const struct lack_record *own, const struct lack_interval *lack)
+{
+    for (uint32_t i = 0; lack->cause.reason == BY_CUT_WAY && i < own->count; i++) {
+        const struct lack_interval *down = &own->items[i];
+        if (down->lack == LACK_RUNNING && uncovered_harm_of(down) != VM_WAS_PAUSED &&
+            down->from <= lack->until && down->until >= lack->from && needs_cover(s, own, down) &&
+            !is_covered(s, covered, down)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Copies the lacks of one subject that need a cover, and have none, to the open ones. */
+static void find_open(struct uncovered *s, const uint32_t *covered, const struct lack_record *own)
+{
+    bool has_open_outage = false;
+    for (uint32_t i = 0; i < own->count; i++) {
+        const struct lack_interval *lack = &own->items[i];
+        const uint32_t harm = uncovered_harm_of(lack);
+        if (needs_cover(s, own, lack) && !surrounds_open_outage(s, covered, own, lack) &&
+            (!is_covered(s, covered, lack) ||
+             (harm == VM_STILL_DOWN && has_open_outage))) { /* U4 */
+            lack_record_add(&s->open, *lack);
+            has_open_outage |= harm == VM_WAS_DOWN;
+        }
+    }
+}
+
+/* ---- orders ---- */
+
+/* Clears the flag of the order whose result a cover is about (U3). */
+static void cover_order(const struct uncovered *s, const struct cover *cover)
+{
+    if (cover->part.kind != SCENARIO_ACTION) {
+        return;
+    }
+    const struct scenario_item *item = &s->run->scenario->timeline[cover->part.index];
+    const bool is_unfinished = judge_item(s->run->judge, cover->part.index)->ended_at == SIM_NEVER;
+    /* To demand that no step failed says nothing of a failure for another reason. */
+    const bool counts_failures =
+        cover_is_about(cover, "@(failed|skipped)") &&
+        judge_value(s->run->judge, cover->part, cover->property).number > 0;
+    /* An upper limit with room, such as `patched <= 3`, holds for a success too. */
+    const bool asks_for_part =
+        (cover->expects || cover->is_at_limit) &&
+        cover_is_about(cover, item->kind == SCENARIO_PATCH ? "patched" : "moved");
+    if (counts_failures || asks_for_part || cover_is_about(cover, "@(outcome|cause|status)") ||
+        (is_unfinished && !cover->is_watched && cover_is_about(cover, "step")) ||
+        (is_unfinished && cover_is_about(cover, "end"))) {
+        s->is_failed_order[item->of_drain ? item->drain : cover->part.index] = false;
+    }
+}
+
+/* Returns whether an expectation on the VM's place says that a migration fails. It cannot, if the
+ * migration was refused and the VM is at its target all the same. */
+static bool is_stay_expected(const struct uncovered *s, const uint32_t *covered, uint32_t item)
+{
+    const struct scenario_migrate *move = &s->run->scenario->timeline[item].action.migrate;
+    return (covered[move->vm] & VM_MISPLACED) != 0 &&
+           (judge_item(s->run->judge, item)->outcome != OUTCOME_REFUSED ||
+            judge_vm(s->run->judge, move->vm)->node != move->to);
+}
+
+struct uncovered uncovered_open(const struct run_evidence *run)
+{
+    const struct scenario *scenario = run->scenario;
+    struct uncovered s = {
+        .run = run,
+        .covers = covers_open(scenario, run->judge),
+        .record = run_service_record(run->judge),
+        .is_failed_order = calloc((size_t)scenario->item_count + 1, sizeof(bool)),
+        .is_swept = scenario->sweep.source != NULL &&
+                    judge_action_start(run->judge, scenario->sweep.item) != SIM_NEVER,
+    };
+    uint32_t *covered = calloc((size_t)scenario->vm_count + 1, sizeof *covered);
+    SIM_ASSERT(s.is_failed_order != NULL);
+    SIM_ASSERT(covered != NULL);
+
+    for (uint32_t i = 0; i < s.covers.count; i++) {
+        cover_harms(&s, &s.covers.items[i], covered);
+    }
+    for (uint32_t first = 0; first < s.record.count;) {
+        const struct lack_record own = lack_record_of(&s.record, s.record.items[first].subject);
+        find_open(&s, covered, &own);
+        first += own.count;
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        s.is_failed_order[i] =
+            order_has_failed(run->judge, i) && item->outcome < STATED_FAILED &&
+            (!scenario_action_moves_one(item->kind) || !is_stay_expected(&s, covered, i));
+    }
+    for (uint32_t i = 0; i < s.covers.count; i++) {
+        cover_order(&s, &s.covers.items[i]);
+    }
+    free(covered);
+    return s;
+}
+
+void uncovered_close(struct uncovered *uncovered)
+{
+    covers_close(&uncovered->covers);
+    lack_record_close(&uncovered->record);
+    lack_record_close(&uncovered->open);
+    free(uncovered->is_failed_order);
+}

@@ -1,0 +1,57 @@
+/* checks/verdict/caveats/uncovered.h - finds the lacks of the record of service and the failed orders that no
+ * expectation covers.
+ *
+ *  U1. A pause, a wait or a gap of less than a second needs no cover, but a restart does.
+ *  U2. An expectation covers a harm to a VM if it limits or expects a property that measures the
+ *      harm (checks/judge/expectations/covers.h).
+ *  U3. It covers a failed order if it does so for the way in which the order or one of its steps
+ *      ended, or for the place of a migration's VM. So does the item's own `outcome`.
+ *  U4. An outage that never ended stays uncovered while an earlier one of the same VM does.
+ *      Otherwise the report would give the earlier one as the VM's longest.
+ *  U5. A lack that was ordered, or that is just its fault, needs no cover.
+ *  U6. Neither does one that another lack stands for, such as a stall while the VM was down.
+ *  U7. A sweep exists to disturb the run. Once its fault has started, only lost data and lacks that
+ *      last until the end need a cover. */
+#ifndef ORRERY_REPORT_UNCOVERED_H
+#define ORRERY_REPORT_UNCOVERED_H
+
+#include "checks/judge/expectations/covers.h"
+#include "checks/service/run_service.h"
+#include "checks/verdict/run_results.h"
+#include "language/caveat_kinds.h"
+
+/* The kinds of harm to a VM, as finely as the properties that measure them tell them apart. */
+enum vm_harm {
+    VM_LOST_WRITES = 1 << 0,
+    VM_LOST_RECORDS = 1 << 1,
+    VM_DAMAGED_RECORDS = 1 << 2,
+    VM_STILL_DOWN = 1 << 3,
+    VM_WAS_DOWN = 1 << 4,
+    VM_WAS_PAUSED = 1 << 5,
+    VM_QUICK_RESTART = 1 << 6,
+    VM_FAILED_REQUESTS = 1 << 7,
+    VM_STALL = 1 << 8,
+    VM_GAPS = 1 << 9,
+    VM_STARVED = 1 << 10,
+    VM_MISPLACED = 1 << 11, /* It is no lack, but a cover of it expects a migration to fail. */
+    VM_AWAY = VM_STILL_DOWN | VM_WAS_DOWN | VM_WAS_PAUSED,
+};
+
+struct uncovered {
+    const struct run_evidence *run;
+    struct covers covers;
+    struct lack_record record; /* All lacks of the run. */
+    struct lack_record open;   /* Those that need a cover, and have none. */
+    bool *is_failed_order;     /* For each item. */
+    bool is_swept;             /* The fault of a sweep has started (U7). */
+};
+
+/* Borrows `run` until it is closed. */
+struct uncovered uncovered_open(const struct run_evidence *run);
+void uncovered_close(struct uncovered *uncovered);
+/* Returns the harm that a lack is, or 0 if it is none of `enum vm_harm`. */
+uint32_t uncovered_harm_of(const struct lack_interval *lack);
+/* Returns the kind of caveat that a lack gives if it is open, or CAVEAT_KINDS if it is no harm. */
+enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack);
+
+#endif

@@ -1,0 +1,23 @@
+/* report/caveats/suggestions.h - suggests conditions that would cover the harm to VMs.
+ *
+ * Each suggested condition is false in this run. In a scaled run, the error bounds may leave it
+ * undecided. */
+#ifndef ORRERY_REPORT_SUGGESTIONS_H
+#define ORRERY_REPORT_SUGGESTIONS_H
+
+#include "base/report_text.h"
+
+#define SUGGESTIONS_MAX 7U
+
+struct uncovered; /* checks/verdict/caveats/uncovered.h */
+
+struct suggestions {
+    uint32_t count;
+    struct report_text sentence;
+    struct report_text conditions[SUGGESTIONS_MAX]; /* The worst harm comes first. */
+};
+
+/* Adds conditions for the harm that the scenario does not accept to a zeroed struct. */
+void suggestions_find(const struct uncovered *uncovered, struct suggestions *out);
+
+#endif
