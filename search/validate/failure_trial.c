@@ -5,6 +5,8 @@
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_health.h"
 #include "checks/judge/cluster/skip_reasons.h"
+#include "checks/judge/expectations/unrest.h"
+#include "checks/service/run_service.h"
 #include "checks/spare/spare.h"
 #include "checks/verdict/caveat.h"
 #include "language/hosts/scenario_clusters.h"
@@ -180,13 +182,17 @@ static void record_judged_effects(const struct trial *trial, struct vm_effect *v
         record_effect(&vms[i], health->vms[i].saw_error ? EFFECT_ERRORS : EFFECT_WAIT,
                       health->vms[i].longest_stall);
     }
-    for (const struct outage *outage = judge_outages(trial->judge); outage != NULL;
-         outage = outage->next) {
-        if (outage->ended > health->fault_at) {
-            record_effect(&vms[outage->vm], outage->restarted ? EFFECT_RESTART : EFFECT_WAIT,
-                          outage_length(trial->judge, outage));
+
+    struct lack_record record = run_service_record(trial->judge);
+    for (uint32_t i = 0; i < record.count; i++) {
+        const struct lack_interval *lack = &record.items[i];
+        if (lack->subject.kind == SUBJECT_VM && lack->lack == LACK_RUNNING &&
+            (!lack->has_ended || lack->until > health->fault_at)) {
+            record_effect(&vms[lack->subject.index],
+                          lack->has_restarted ? EFFECT_RESTART : EFFECT_WAIT, lack->amount);
         }
     }
+    lack_record_close(&record);
 }
 
 /* Waits, for at most HANG_TIMEOUT_NS, until the pending requests of the working VMs have ended
@@ -269,6 +275,20 @@ static void await_moves(struct failures *failures, struct spare_loss loss,
     }
 }
 
+/* Waits until no timer of a cluster is about to stop a VM, such as the watchdog of a node without
+ * quorum (F5). A run without `end` waits for the same timers. */
+static void await_timers(struct failures *failures, struct failure_result *result)
+{
+    const struct trial *trial = &failures->trial;
+    const sim_time settled_ns = unrest_settled_time(trial->scenario);
+    for (sim_time end = unrest_timers_end(trial->judge);
+         end > 0 && trial->now < min_i64(end + settled_ns, TRIAL_TIMEOUT_NS) &&
+         !is_interrupted(failures->v);
+         end = unrest_timers_end(trial->judge)) {
+        advance_and_poll(failures, result);
+    }
+}
+
 /* Runs the trial while the part is down, and records the effects. Returns an array that says for
  * each VM whether it works without the part. */
 static const bool *run_without_part(struct failures *failures, struct scenario_part part,
@@ -287,6 +307,7 @@ static const bool *run_without_part(struct failures *failures, struct scenario_p
     while (trial->now < until) {
         advance_and_poll(failures, result);
     }
+    await_timers(failures, result);
     await_moves(failures, loss, result);
     await_requests(failures, works, result);
     if (memcmp(works, list_working(trial), trial->scenario->vm_count * sizeof *works) != 0) {

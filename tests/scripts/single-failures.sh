@@ -22,6 +22,17 @@ check pool '' '(host|drive|switch) (dies|hangs)'
 ! grep -q "should be redundant" "$scratch/out" || fail "a VM on a frozen host counts as a bystander"
 
 cd "$scratch" || exit 1
+
+# A trial waits for the watchdog of a node that has lost its quorum.
+cat >votes.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {pve1..pve3: {memory: 1GiB, nics: [lan]}}
+clusters: {lab: {nodes: pve*, version: proxmox, no-vote: pve3}}
+vms: {db: {cluster: lab, node: pve3, memory: 1MiB}}
+END
+expect_exit 0 "$orrery" validate votes.yaml --only failures
+expect_said 'Without any one host of pve1 and pve2, a VM stays down'
+
 holds() { # PYTHON-CONDITION, of report.json; row() gives the worst row of a failure
     python3 - "$1" <<'END' || fail "not so: $1"
 import json, sys

@@ -8,6 +8,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
+#include "checks/service/run_service.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expected_harm.h"
 #include "language/timeline/item.h"
@@ -102,20 +103,32 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     }
 }
 
-/* Returns a VM that has gone down after `since` without a limit on its outages, or SIM_NONE. */
+static bool has_limit_on_outages(const struct scenario *scenario, struct scenario_part vm)
+{
+    return any_expectation_reads(scenario, vm, "away*") ||
+           any_expectation_reads(scenario, vm, "longest-pause") ||
+           any_expectation_reads(scenario, ANY_PART, "longest-gap");
+}
+
+/* Returns the first VM that has gone down after `since` without a limit on its outages, or SIM_NONE. */
 static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
 {
     const struct scenario *scenario = judge_scenario(judge);
-    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
-        const struct scenario_part vm = {SCENARIO_VM, o->vm};
-        if (o->began > since && outage_length(judge, o) >= SIM_S &&
-            !outage_is_switched_off(judge, o) && !any_expectation_reads(scenario, vm, "away*") &&
-            !any_expectation_reads(scenario, vm, "longest-pause") &&
-            !any_expectation_reads(scenario, ANY_PART, "longest-gap")) {
-            return o->vm;
+    struct lack_record record = run_service_record(judge);
+    const struct lack_interval *first = NULL;
+    for (uint32_t i = 0; i < record.count; i++) {
+        const struct lack_interval *down = &record.items[i];
+        if (down->subject.kind == SUBJECT_VM && down->lack == LACK_RUNNING && down->from > since &&
+            down->amount >= LACK_NOTABLE_NS && down->cause.reason != BY_SWITCHING_OFF &&
+            (first == NULL || down->from < first->from) &&
+            !has_limit_on_outages(scenario, run_service_part(down->subject))) {
+            first = down;
         }
     }
-    return SIM_NONE;
+
+    const uint32_t vm = first != NULL ? first->subject.index : SIM_NONE;
+    lack_record_close(&record);
+    return vm;
 }
 
 static void judge_copy(struct run *run, sim_time from, struct ending *ending)
