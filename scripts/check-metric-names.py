@@ -33,8 +33,6 @@ OTHER_HOLDERS = {
 }
 # In these files a property is a setting of Windows.
 NOT_CHECKED = ("language/hosts/versions.h", "report/caveats/report_versions.c")
-# The sentences of the report still have these globs, which explain nothing.
-TOLERATED = {"sentences.c": ("degraded*", "offline*"), "sentences.h": ("offline*",)}
 UNIT_SUFFIX = re.compile(r"_(ns|bytes|bps|ppb)$")
 
 STRING = r'"(?:[^"\\\n]|\\.)*"'
@@ -181,12 +179,11 @@ def main() -> int:
 
     breaches: set[tuple[str, int, str]] = set()
     for source in sources:
-        tolerated = TOLERATED.get(Path(source.name).name, ())
         for span in itertools.chain(arguments(source, functions | holding_parameters(source)),
                                     cells(source, structs | holding_structs(source)), other_places(source)):
             for glob in globs_in(source, span):
                 line = source.code.count("\n", 0, span.end) + 1
-                breaches |= {(source.name, line, part) for part in dead_parts(glob) if part not in tolerated}
+                breaches |= {(source.name, line, part) for part in dead_parts(glob)}
     for name, line, part in sorted(breaches):
         print(f"{name}:{line}: `{part}` matches no metric")
     return 1 if breaches else 0

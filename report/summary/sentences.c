@@ -25,7 +25,7 @@ static const char *properties_of(enum harm harm)
         return "@(ledger.*|replica.lost*)";
     case HARM_UNPROTECTED:
     case HARM_AT_RISK:
-        return "@(health|copies*|degraded*|offline*|replica.!(lost*))";
+        return "@(health|copies*|replica.!(lost*))";
     default:
         return NULL;
     }

@@ -48,7 +48,7 @@ struct sentence_subject {
 /* Patterns for the names of properties. They are extended globs. */
 #define PROPERTIES_OF_DOWNTIME                                                                     \
     "@(away*|state|group|restarts|failovers|*downtime|longest-pause|paused-for|node|owner|"        \
-    "io.pauses|health|offline*)"
+    "io.pauses|health)"
 #define PROPERTIES_OF_PLACE "@(node|owner|moves|state)"
 
 /* A headline. It begins with a capital letter only if its first word is not a name. */
