@@ -244,3 +244,9 @@ for volumes in '' data:/data; do
     { sharing 2 a && printf '  large: {image: a, volumes: [%s], environment: {A: x%070000d}}\n  z: {image: a}\n' "$volumes" 0; } >bad.yaml
     refuses 'services.large: '
 done
+
+# A misspelt volume or network is named.
+printf '%s\n' 'services: {web: {image: a, volumes: ["dta:/a", "data:/b", /c], networks: [bak, back, default]}}' \
+    'volumes: {data: }' 'networks: {back: }' >misspelt.yaml
+expect_exit 0 "$orrery" new --from misspelt.yaml -fo misspelt-scenario.yaml
+[[ $(grep -o 'names "[a-z]*"' "$scratch/out" | xargs) == 'names dta names bak' ]] || fail "the undefined names: $(<"$scratch/out")"

@@ -39,6 +39,44 @@ static void write_head(struct compose_writer *writer, char *const *environment)
     }
 }
 
+static void note_if_undefined(struct compose_writer *writer, const char *service,
+                              const char *section, const char *name)
+{
+    const bool is_defined =
+        json_object_get(json_object_get(writer->project, section), name) != NULL;
+    if (!is_defined && compose_spend(writer->reader, strlen(writer->warnings))) {
+        compose_note(
+            writer,
+            arena_print(
+                writer->arena,
+                "the service %s names %s, which the project's `%s` lack; Compose refuses that",
+                compose_quoted(writer, service), compose_quoted(writer, name), section));
+    }
+}
+
+/* Notes each volume and network that a service names and the project does not define. The name may be misspelt. */
+static void note_undefined_names(struct compose_writer *writer)
+{
+    const char *service = NULL, *key = NULL;
+    json_t *definition = NULL, *each = NULL;
+    json_object_foreach(writer->services, service, definition)
+    {
+        json_object_foreach(json_object_get(definition, "volumes"), key, each)
+        {
+            const char *source = compose_member(each, "source");
+            if (strcmp(compose_member(each, "type"), "volume") == 0 && source[0] != '\0') {
+                note_if_undefined(writer, service, "volumes", source);
+            }
+        }
+        json_object_foreach(json_object_get(definition, "networks"), key, each)
+        {
+            if (strcmp(key, "default") != 0) {
+                note_if_undefined(writer, service, "networks", key);
+            }
+        }
+    }
+}
+
 /* Marks the project's unused top-level keys as left out. */
 static void mark_rest_of_project(struct compose_writer *writer)
 {
@@ -90,6 +128,7 @@ static const char *write_scenario(struct compose_writer *writer,
         compose_text_open(parts[i]);
     }
 
+    note_undefined_names(writer);
     compose_add_pre_start(writer);
     compose_resolve_named_volumes(writer);
     compose_reserve_names(writer);
