@@ -84,6 +84,7 @@ refuse_repository() { # URL FINGERPRINT
     local what='cannot be fetched'
     ! grep -qE 'Hash Sum mismatch|unexpected size' "$work/log" || what='has a list of packages with a wrong checksum'
     ! grep -qiE 'signature|signed' "$work/log" || what="has no valid signature by its key${2:+ with the fingerprint $2}"
+    [[ $1 != *\?* ]] || what='cannot be read: apt appends the path of each file to the URL, so the path becomes a part of the query'
     grep -E '^[EW]:' "$work/log" | head -n 6 | tr -cd '[:print:]\n' | mask_urls >&2
     fail "the repository $1 $what. Nothing was kept."
 }

@@ -127,7 +127,7 @@ repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/gone.as
 repositories: [{$repository, mirror: '$vendor/mirror', key: '$vendor/apt/gone.asc', fingerprint: '$stranger'}]|with the fingerprint $stranger|
 repositories: [{$repository, key: '$vendor/apt/both.asc', fingerprint: '$stranger'}]|with the fingerprint $stranger|
 repositories: [{$repository, key-file: www/key.asc, fingerprint: '$stranger'}]|with the fingerprint $stranger|
-repositories: [{url: '$vendor/none?SECRET', suite: stable, key-file: www/key.asc}]|Nothing was kept|
+repositories: [{url: '$vendor/none?SECRET', suite: stable, key-file: www/key.asc}]|a part of the query. Nothing was kept|
 downloads: ['$vendor/gadget.deb?a=b&token=SECRET']|is no folder|plain HTTP
 downloads: [{url: '$vendor/gadget.deb?SECRET', sha256: '$(sum_of www/gadget.deb)'}]|is no folder|
 downloads: [{url: 'https://example.org/a', mirror: '$vendor/none?SECRET'}]|cannot fetch $vendor/none?***:|
