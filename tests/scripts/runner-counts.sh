@@ -46,11 +46,13 @@ put build/clang-O2-san/orrery 'echo "4 passed, 0 failed, 1 without a scenario  (
 expect_exit 0 scripts/run-tests.sh --step 'scenarios, sanitizers'
 expect_closing 'orrery test' '4 passed, 0 failed, 1 skipped'
 
-# A step that make test leaves out is named there, and runs once in CI.
+# A step that make test leaves out is counted there, can be listed, and runs once in CI.
 row 'script a' more 0 0 - chromium
 expect_exit 0 scripts/run-tests.sh
-expect_said 'Chromium: script a'
+expect_said 'steps of make test-more; scripts/run-tests.sh --more --list'
 expect_closing 'make test' '3 passed, 0 failed'
+expect_exit 0 scripts/run-tests.sh --more --list
+expect_said 'script a'
 closes 'a step is left to make test-more' 0 '6 passed, 0 failed'
 
 # A step that hangs fails at the limit. On a busy machine the build may do so before it.
