@@ -101,7 +101,7 @@ write)
     [[ $# -eq 1 ]] || exit 0
     [[ ! -e tests/scripts/export-command.sh ]] || WRITE=1 tests/scripts/export-command.sh # tests/tools/outputs/timeline.txt
     [[ ! -d tests/viz/history/cases ]] || WRITE=1 make check-history                          # tests/viz/history/cases
-    WRITE=1 make check-language                                                               # tests/language/metrics.tsv
+    [[ ! -e tests/language/metrics.tsv ]] || WRITE=1 make check-language
     ;;
 small)
     : "${2:?the program to run is missing}"
