@@ -58,14 +58,15 @@ step_build() {
     make -C "$tree" install-program VIZ=0 "PREFIX=$program_folder"
 }
 
-# Builds the images, removes those that the scenarios no longer name, and derives the key from the names of the cache's files.
+# Builds the images, removes those that the scenarios no longer name, and derives the key from the cache's links.
+# Those lead from each definition to the digest of its content. The other files can change with each restore.
 step_images() {
     split_words "$IMAGES"
     orrery image "${words[@]}"
     orrery image --prune=0 "${words[@]}"
 
     mkdir -p "$images_folder"
-    echo "key=$(images_prefix)$(find "$images_folder" -printf '%P %l\n' | LC_ALL=C sort | digest)" >>"$GITHUB_OUTPUT"
+    echo "key=$(images_prefix)$(find "$images_folder" -type l -printf '%P %l\n' | LC_ALL=C sort | digest)" >>"$GITHUB_OUTPUT"
 }
 
 step_test() {
