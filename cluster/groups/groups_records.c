@@ -21,6 +21,7 @@ const char *const group_reason_words[GROUP_REASONS + 1] = {
     [REASON_VOLUME_SITE] = "its volume was at another site",
     [REASON_HA_RULE] = "an HA rule asked for it",
     [REASON_NODE_RETURNED] = "its node was back from a shutdown",
+    [REASON_START_FAILED] = "its start had failed on another node",
 };
 
 __extension__ const struct rt_record_kind groups_record_kinds[GROUPS_RECORDS] = {

@@ -28,6 +28,7 @@ enum group_reason {
     REASON_VOLUME_SITE,
     REASON_HA_RULE,
     REASON_NODE_RETURNED,
+    REASON_START_FAILED,
     GROUP_REASONS
 };
 /* For each reason, a clause that can follow "because". The array ends with NULL. */

@@ -54,6 +54,8 @@ struct ha_resource {
     uint32_t rival_count;
     bool fails_back;
     bool is_disabled; /* while it is off, it stays with an owner that has failed */
+    /* How often a failed start is repeated on each node, and on how many further nodes. */
+    uint32_t restarts_max, relocations_max;
 };
 
 struct group_settings {

@@ -15,13 +15,13 @@
  * One rule comes before all but P1:
  *
  *  P7. A member that is cut off from the bundle's storage is chosen only if there is no other.
- *      That is no reason for a VM to leave it (H5).
+ *      That is no reason for a VM to leave it (H5). The HA manager heeds it only for migrations.
  *
  * Under the HA manager of Proxmox VE these rules replace P1 to P6 (placement_ha.c):
  *
  *  H1. The favourite, as in P1; and the member that the VM has just left only if there is no other.
  *  H2. Only the candidates of the highest priority count. Of those, members with a rival are out,
- *      even if none is left then.
+ *      and so are those on which the start has failed, even if none is left then.
  *  H3. The member of its partners: where one is going or was moved last, else where most are.
  *  H4. The member whose shutdown it has evaded.
  *  H5. Its present member, if it may stay. A VM that does not fail back stays on any candidate,
@@ -71,6 +71,7 @@ struct placement_request {
     uint32_t volume_site; /* the set of members at the volume's site (P5); 0: no volume to follow */
     bool may_stay;        /* H5 */
     bool overcommits;     /* for placement_ha_choose: a lack of memory is no obstacle */
+    uint32_t failed_on;   /* the set of members on which the start has failed (H2) */
 };
 
 /* The memory that a host gives to a VM of so many pages: large pages, and tables for them. */

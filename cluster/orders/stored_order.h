@@ -72,6 +72,7 @@ struct patch_state {
     bool refills;
     bool stops_unmovable; /* VMs that fit nowhere else are shut down with their host (O16) */
     bool is_heedless;     /* the patch does not ask whether a service needs the host */
+    bool risks_quorum;    /* a host reboots even if the cluster has no quorum without it */
     rt_time wait_ns;      /* the longest wait until the cluster can let a host go */
     rt_time reboot_ns;    /* the longest wait until a host has rejoined */
     /* The time after which the patch begins no further host, or RT_FOREVER. It is given as a

@@ -261,7 +261,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .storage = storage,
         .vms = vms,
         .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits, reach,
-                   is_cut_off, NULL},
+                   is_cut_off, NULL, NULL},
         .watch = {.happened = on_members, .context = service},
     };
 

@@ -53,12 +53,16 @@ struct place_opener {
     /* Implements location_revoke_permits. May be NULL if only clusters have such files. */
     enum rt_error (*revoke_permits)(void *context, const struct storage_volume *volume,
                                     rt_time deadline);
-    /* Implements storage_reach. May be NULL if other nodes can carry the requests. */
+    /* Implements storage_reach. */
     enum rt_error (*reach)(void *context, const struct storage_volume *volume, rt_time deadline);
-    /* Implements storage_is_cut_off. May be NULL like `reach`. */
+    /* Implements storage_is_cut_off. May be NULL if other nodes can carry the requests. */
     bool (*is_cut_off)(void *context, const struct storage_volume *volume);
     /* Implements storage_may_lack_file. May be NULL if no order can take such a file away. */
     bool (*may_lack_file)(void *context, const char *vm);
+    /* Before a start, makes sure that the server of the files has just answered. NULL if the kind
+     * has no server of its own, and `reach` is enough. */
+    enum rt_error (*ask_server)(void *context, const struct storage_volume *volume,
+                                rt_time deadline);
 };
 /* Like place_opener.await_room, for volumes that are not files. Returning NO_SPACE fails the
  * request. */

@@ -49,6 +49,7 @@
 #include "rt/rt.h"
 
 struct storage_service;
+struct vms_needs;
 struct vms_order;
 struct vms_service;
 struct vms_vm;
@@ -74,6 +75,7 @@ struct vms_vm_settings {
     /* If not NULL, a boot waits until this disk can be read, both before and after `boot_ns`.
      * rt_vm_boot then takes no time of its own. */
     const char *boot_disk;
+    const struct vms_needs *needs; /* What a start opens (vms_needs.h); NULL for nothing. */
     enum vms_stop_action stop_action;
     bool starts_with_host, has_replica;
     bool always_starts;     /* It starts with its host even if it was off. */

@@ -37,6 +37,7 @@ struct scenario_ha_resource {
     } state;
     const char *sid; /* NULL stands for the VM's name. */
     bool fails_back;
+    int64_t restarts_max, relocations_max; /* The limits after a start has failed. */
     /* The loader derives the fields below. They are 0 or NULL for a VM that is no HA resource. */
     uint32_t rank;     /* its place in the order of the manager, from 1 */
     uint32_t together; /* VMs with the same number are in positive affinity, perhaps indirectly */

@@ -329,6 +329,8 @@ struct scenario_vm {
     } migration;
     enum { SCENARIO_STATE_NONE, SCENARIO_STATE_IF_SAVED, SCENARIO_STATE_ALWAYS } state_file;
     bool starts_without_disk;
+    struct scenario_parts cds;        /* The shares, volumes and clients that hold its CDs. */
+    struct scenario_parts devices_on; /* The nodes that have its devices; empty if it needs none. */
     struct scenario_snapshots snapshots;
     struct scenario_failover failover;
     struct scenario_ha_resource ha;
