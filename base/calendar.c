@@ -1,5 +1,7 @@
 #include "base/calendar.h"
 
+#include "sim/basics.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -182,7 +184,7 @@ static const char *expand_word(const char *text, size_t length)
                                            {"monthly", "*-1"},        {"yearly", "1-1"},
                                            {"annually", "1-1"},       {"quarterly", "1/3-1"},
                                            {"semiannually", "1,7-1"}, {"semi-annually", "1,7-1"}};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
         if (strlen(words[i][0]) == length && strncasecmp(text, words[i][0], length) == 0) {
             return words[i][1];
         }

@@ -4,10 +4,6 @@
 
 #include "base/report_text.h"
 
-#define CLOCK_MINUTE_NS (60 * SIM_S)
-#define CLOCK_HOUR_NS   (60 * CLOCK_MINUTE_NS)
-#define CLOCK_DAY_NS    (24 * CLOCK_HOUR_NS)
-
 /* Reads "22:00" or "6:30". Returns -1 for any other form. */
 sim_time clock_time_parse(const char *text);
 /* Writes "22:00" or "22:00:05", rounded down. A time of the next day is "00:10 +1d". */

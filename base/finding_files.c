@@ -1,6 +1,8 @@
 /* base/finding_files.c - looks for the files that `orrery fuzz` and `orrery test` keep. */
 #include "base/finding_files.h"
 
+#include "sim/basics.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -24,7 +26,7 @@ static void read_failure(const char *folder, char out[FINDING_FAILURE_BYTES])
     static const char *const scenarios[] = {"minimal.yaml", "plan.yaml"};
     char path[PATH_MAX], line[FINDING_FAILURE_BYTES];
     out[0] = '\0';
-    find_first(folder, scenarios, sizeof scenarios / sizeof scenarios[0], path);
+    find_first(folder, scenarios, ARRAY_LENGTH(scenarios), path);
     FILE *file = fopen(path, "r");
     if (file == NULL) {
         return;
@@ -46,8 +48,8 @@ bool finding_files_find(const char *path, bool or_scenarios, struct finding_file
     if (stat(path, &status) != 0 || !S_ISDIR(status.st_mode)) {
         return false;
     }
-    find_first(path, failing, or_scenarios ? sizeof failing / sizeof failing[0] : 1, out->failing);
-    find_first(path, passing, or_scenarios ? sizeof passing / sizeof passing[0] : 1, out->passing);
+    find_first(path, failing, or_scenarios ? ARRAY_LENGTH(failing) : 1, out->failing);
+    find_first(path, passing, or_scenarios ? ARRAY_LENGTH(passing) : 1, out->passing);
     read_failure(path, out->failure);
     return true;
 }

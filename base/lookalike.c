@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "sim/basics.h"
 
 #define TYPE_SPACE "type an ordinary space"
 
@@ -37,8 +38,7 @@ static const struct lookalike {
 
 static const struct lookalike *lookalike_of(uint32_t character)
 {
-    for (size_t i = 0;
-         i < sizeof lookalikes / sizeof *lookalikes && character >= lookalikes[i].first; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(lookalikes) && character >= lookalikes[i].first; i++) {
         if (character <= lookalikes[i].last) {
             return &lookalikes[i];
         }

@@ -4,6 +4,8 @@
  * The text of a record is part of the run hash, so it cannot be reworded where it is written. */
 #include "base/report_text.h"
 
+#include "sim/basics.h"
+
 #include <string.h>
 
 #define TIMED_OUT "nothing moved on the connection for too long"
@@ -28,7 +30,7 @@ static const char *const phrases[][2] = {
      "its LUN has a single owner and also holds a VM that stays"},
     {"the VM has been given", "the migration has passed its commit point"},
 };
-#define PHRASE_COUNT (sizeof phrases / sizeof phrases[0])
+#define PHRASE_COUNT ARRAY_LENGTH(phrases)
 
 void report_add_reason(struct report_text *text, const char *recorded)
 {

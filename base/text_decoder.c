@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 enum { CTRL_Z = 0x1A, ESCAPE = 0x1B, NEXT_LINE = 0x85, BYTE_ORDER_MARK = 0xFEFF };
 
@@ -39,7 +40,7 @@ static void refuse_other_formats(struct text_decoder *decoder)
         {"\177ELF", "is a program, not text"},
         {"ORRC", "is a recording, not text; a recording cannot be read from a pipe"},
     };
-    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(formats); i++) {
         if (memcmp(decoder->pending, formats[i].magic, strlen(formats[i].magic)) == 0) {
             decoder->error.line = 0;
             FAIL(decoder, "%s", formats[i].cause);
@@ -235,8 +236,7 @@ size_t text_decoder_feed(struct text_decoder *decoder, const uint8_t *bytes, siz
 char *text_decode(const void *bytes, size_t *length, enum text_mode mode, struct text_error *error)
 {
     struct text_decoder decoder;
-    char *text = malloc(TEXT_DECODED_BYTES(*length));
-    SIM_ASSERT(text != NULL);
+    char *text = checked_malloc(TEXT_DECODED_BYTES(*length));
     text_decoder_init(&decoder, mode);
     *length = text_decoder_feed(&decoder, bytes, *length, true, text);
     text[*length] = '\0';

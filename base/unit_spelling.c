@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* The other spellings of each unit. A spelling that is in two rows is ambiguous. Micro may be
  * the micro sign or the Greek letter. */
@@ -78,7 +79,7 @@ static void add(struct unit_meanings *out, const char *prefix, const char *unit)
  * both names in the result are the same. */
 static struct prefix take_prefix(const char **text)
 {
-    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++) {
         const char *decimal = *text, *binary = *text;
         bool is_decimal = take(&decimal, prefixes[i].decimal_spellings);
         /* "Gibit" is Gi and bit, not gibi and t. */
@@ -147,7 +148,7 @@ static void spell_rate(const char *written, struct unit_meanings *out)
 struct unit_meanings unit_spelling_meanings(enum quantity_kind kind, const char *written)
 {
     struct unit_meanings meanings = {0};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
         if (words[i].kind == kind && is_one_of(written, words[i].spellings)) {
             add(&meanings, "", words[i].name);
         }

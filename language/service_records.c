@@ -14,6 +14,7 @@
 #include "cluster/vms/vms_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "records/replica_truth.h"
+#include "sim/basics.h"
 
 const struct service_records service_records[] = {
     {migration_record_kinds, MIGRATION_RECORDS}, {storage_record_kinds, STORAGE_RECORDS},
@@ -24,4 +25,4 @@ const struct service_records service_records[] = {
     {orders_record_kinds, ORDERS_RECORDS},       {pool_record_kinds, POOL_RECORDS},
     {shares_record_kinds, SHARES_RECORDS},
 };
-const uint32_t service_records_count = sizeof service_records / sizeof *service_records;
+const uint32_t service_records_count = ARRAY_LENGTH(service_records);

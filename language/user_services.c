@@ -2,6 +2,7 @@
 #include "language/user_services.h"
 
 #include "language/record_names.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -35,7 +36,7 @@ static const char *fault_of_record(const struct rt_service *service, uint32_t in
     if (taken) {
         return "another record has that name";
     }
-    for (size_t i = 0; i < sizeof kind->fields / sizeof *kind->fields; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kind->fields); i++) {
         if (kind->fields[i].unit != RT_UNIT_END && !is_name(kind->fields[i].name)) {
             return "the name of a field must be a word in lower case";
         }

@@ -1,5 +1,7 @@
 #include "nic/stream_literals.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,8 +23,7 @@ static void forget_oldest(struct stream_literals *literals)
 static void grow(struct stream_literals *literals)
 {
     const uint32_t capacity = literals->capacity > 0 ? 2 * literals->capacity : FIRST_CAPACITY;
-    struct sent_literal *ring = realloc(literals->ring, capacity * sizeof *ring);
-    SIM_ASSERT(ring != NULL);
+    struct sent_literal *ring = checked_realloc(literals->ring, capacity * sizeof *ring);
     memcpy(ring + literals->capacity, ring, literals->first * sizeof *ring);
     literals->ring = ring;
     literals->capacity = capacity;

@@ -1,7 +1,7 @@
 #include "records/downtime.h"
 
-#include "base/min_max.h"
 #include "records/reachability.h"
+#include "sim/basics.h"
 
 /* Marks the VM as down from `since`, or keeps the start of a downtime in progress. A VM that has
  * never run (D1), or whose earlier instance still runs (D5), does not go down; that instance

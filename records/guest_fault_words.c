@@ -1,5 +1,7 @@
 #include "records/guest_fault_words.h"
 
+#include "sim/basics.h"
+
 static void add_files(struct report_text *text, const struct fault_facts *fault)
 {
     if (fault->files != NULL) {
@@ -35,7 +37,7 @@ void guest_fault_words_add_write_back(struct report_text *text, const struct fau
                                         [WRITE_BACK_SOME_SECTORS] = "some unsynced sectors"};
     const uint64_t part = (uint64_t)fault->value[FAULT_WRITE_BACK];
 
-    report_add(text, " %s", parts[part < sizeof parts / sizeof *parts ? part : WRITE_BACK_UNSET]);
+    report_add(text, " %s", parts[part < ARRAY_LENGTH(parts) ? part : WRITE_BACK_UNSET]);
     add_files(text, fault);
     report_add(text, " to the disk");
 }

@@ -1,6 +1,7 @@
 #include "records/guest_records.h"
 
 #include "guests/agent/wire.h"
+#include "sim/basics.h"
 
 __extension__ const struct record_kind guest_record_kinds[GUEST_RECORDS] = {
     RECORD_ROWS(GUEST_RECORD_LIST)};
@@ -24,9 +25,8 @@ const char *guest_signal_name(int64_t status)
         "SIGKILL", "SIGUSR1",   "SIGSEGV", "SIGUSR2", "SIGPIPE", "SIGALRM", "SIGTERM", "SIGSTKFLT",
         NULL,      NULL,        NULL,      NULL,      NULL,      NULL,      NULL,      "SIGXCPU",
         "SIGXFSZ", "SIGVTALRM", "SIGPROF", NULL,      "SIGIO",   "SIGPWR",  "SIGSYS"};
-    return status > 128 && status <= 128 + (int64_t)(sizeof names / sizeof *names)
-               ? names[status - 129]
-               : NULL;
+    return status > 128 && status <= 128 + (int64_t)ARRAY_LENGTH(names) ? names[status - 129]
+                                                                        : NULL;
 }
 
 const char *guest_state_words(int64_t state)

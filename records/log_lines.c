@@ -1,6 +1,7 @@
 #include "records/log_lines.h"
 
 #include "base/text_ends.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -85,7 +86,7 @@ bool log_line_tells_of_damage(const char *line)
     static const char *const phrases[] = {"no such file", "no space",  "input/output",
                                           "i/o error",    "not found", "end of file",
                                           "eofexception"};
-    for (size_t i = 0; i < sizeof phrases / sizeof *phrases; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(phrases); i++) {
         if (strcasestr(line, phrases[i]) != NULL) {
             return true;
         }
@@ -146,7 +147,7 @@ static bool is_trace_frame(const char *line)
     static const char *const starts[] = {"goroutine ",         "created by ",     "stack backtrace",
                                          "backtrace",          "traceback (most", "note: run with",
                                          "note: some details", "exit status ",    "stack trace"};
-    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(starts); i++) {
         if (text_begins_like(line, starts[i])) {
             return true;
         }
@@ -173,7 +174,7 @@ static bool continues_erlang_report(const char *line)
 /* Returns the gravity of a word for a level, or LOG_TRACE_FRAME if it is none. */
 static enum log_gravity level_named(const char *word, size_t length)
 {
-    for (size_t i = 0; i < sizeof levels / sizeof *levels; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(levels); i++) {
         if (is_among(word, length, levels[i].words)) {
             return levels[i].gravity;
         }

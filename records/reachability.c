@@ -1,7 +1,6 @@
 #include "records/reachability.h"
 
-#include "base/min_max.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -25,8 +24,7 @@ bool reachability_depends_on(enum fault_kind kind)
 static void *grow(void *list, uint32_t count, size_t size)
 {
     if ((count & (count - 1)) == 0) {
-        list = realloc(list, (count > 0 ? 2 * (size_t)count : 1) * size);
-        SIM_ASSERT(list != NULL);
+        list = checked_realloc(list, (count > 0 ? 2 * (size_t)count : 1) * size);
     }
     return list;
 }

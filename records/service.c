@@ -1,8 +1,8 @@
 /* records/service.c - keeps the intervals of a record of service in order, and compares them. */
 #include "records/service.h"
 
-#include "base/min_max.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -14,8 +14,8 @@ void lack_record_add(struct lack_record *record, struct lack_interval interval)
     SIM_ASSERT(interval.cause.reason != BY_NOTHING);
     if (record->count == record->capacity) {
         record->capacity = (2 * record->capacity) + 8;
-        struct lack_interval *larger = realloc(record->items, record->capacity * sizeof *larger);
-        SIM_ASSERT(larger != NULL);
+        struct lack_interval *larger =
+            checked_realloc(record->items, record->capacity * sizeof *larger);
         record->items = larger;
     }
 
@@ -48,9 +48,8 @@ static int by_subject_and_start(const void *first, const void *second)
 
 void lack_record_sort(struct lack_record *record)
 {
-    const struct lack_interval **order = (const struct lack_interval **)calloc(
+    const struct lack_interval **order = (const struct lack_interval **)checked_calloc(
         (size_t)record->count + 1, sizeof(const struct lack_interval *));
-    SIM_ASSERT(order != NULL);
     for (uint32_t i = 0; i < record->count; i++) {
         order[i] = &record->items[i];
     }

@@ -3,11 +3,11 @@
  * Both runs are read as JSON by the same code. Parts are matched by their names. Only `window`
  * is missing in the reports of older versions, and what cannot be compared is named. */
 #include "base/json_output.h"
-#include "base/min_max.h"
 #include "checks/verdict/caveat.h"
 #include "report/earlier_report.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -145,7 +145,7 @@ static void compare_windows(struct comparison *both)
                                             {"at_risk_ns", "time at risk", AS_TIME}};
     const json_t *before = member(both, BEFORE, "window");
     const json_t *now = member(both, NOW, "window");
-    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(figures); i++) {
         const char *key = figures[i].key;
         if (is_in_both_windows(both, key)) {
             compare(both, "the window", figures[i], json_object_get(before, key),
@@ -318,7 +318,7 @@ static void compare_harm(struct comparison *both, const char *vm)
         {"ledger.damaged", "damaged records", AS_COUNT},
         {"replica.state", "state of its replica", AS_WORD},
         {"replica.lost_ns", "writes lost in a failover", AS_TIME}};
-    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(figures); i++) {
         const json_t *before = metric(both, BEFORE, vm, figures[i].key);
         if (before != NULL) {
             compare(both, vm, figures[i], before, metric(both, NOW, vm, figures[i].key));

@@ -122,6 +122,8 @@ BEGIN {
             for (i = 3; i <= count; i++) {
                 parents[field[2] "/" field[i]] = field[2]
             }
+        } else if (field[1] == "everywhere" && count == 2) {
+            everywhere[field[2]] = 1
         } else if (field[1] == "set" && count == 3) {
             sets[field[2]] = field[3]
         } else if (count == 3) {
@@ -168,7 +170,7 @@ row <= rows && /^[ \t]*#[ \t]*include/ {
     } else if (mark == "\"") {
         if (name !~ /\// || name ~ /^\.|\/\./) {
             breach("\"" name "\" must be named by its path from the root of the tree")
-        } else if (!is_allowed(name, row_ours[row])) {
+        } else if (!(name in everywhere) && !is_allowed(name, row_ours[row])) {
             breach(row_files[row] " may not include \"" name "\"")
         } else if (depth_of(name) < depth_of(FILENAME)) {
             breach("\"" name "\" is of a higher layer in scripts/folders.txt")

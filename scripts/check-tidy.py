@@ -71,9 +71,9 @@ BANS = (
         "the length of a lease is computed; use cluster_lease_ns",
         ("language/hosts/scenario_clusters.h",)),
     Ban(r"\(\w+ (\w+), \w+ (\w+)\)\s*\{\s*return (\1|\2) [<>]=? (\1|\2) \? (\1|\2) : (\1|\2);",
-        "a private minimum or maximum is defined; use base/min_max.h",
-        # The last three are in scripts/lint-exempt.txt, and so keep their names.
-        ("base/min_max.h", "base/diagnostics.c", "language/expression/expression_evaluate.c",
+        "a private minimum or maximum is defined; use sim/basics.h",
+        # These three are in scripts/lint-exempt.txt, and so keep their names.
+        ("base/diagnostics.c", "language/expression/expression_evaluate.c",
          "language/load/loader_ranges.c")),
 )
 

@@ -1,12 +1,11 @@
 /* checks/checkup/ordered.c - folds the effects of orders over their outcomes. */
 #include "checks/checkup/ordered.h"
 
-#include "base/min_max.h"
 #include "checks/checkup/situation.h"
 #include "checks/judge/judge_item.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/crc32c.h"
 #include "sim/pages/page.h"
 
@@ -51,8 +50,7 @@ void ordered_add(struct ordered *ordered, struct change change)
     }
     if (ordered->count == ordered->capacity) {
         ordered->capacity = ordered->capacity > 0 ? 2 * ordered->capacity : FIRST_CAPACITY;
-        ordered->changes = realloc(ordered->changes, ordered->capacity * sizeof change);
-        SIM_ASSERT(ordered->changes != NULL);
+        ordered->changes = checked_realloc(ordered->changes, ordered->capacity * sizeof change);
     }
     ordered->changes[ordered->count++] = change;
 }

@@ -1,7 +1,6 @@
 /* checks/checkup/redundancy.c - requires that mirrors rebuild, and that paths are used again (K8). */
 #include "checks/checkup/requirements.h"
 
-#include "base/min_max.h"
 #include "checks/checkup/ordered.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/storage/judge_mirrors.h"
@@ -13,6 +12,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/storage/scenario_shares.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 
 /* ---- mirrors ---- */
 
@@ -162,7 +162,7 @@ static void note_unused(struct requirements *r, struct checkup_path path, enum s
 static bool is_broken(const struct situation *s, struct checkup_path path)
 {
     const struct scenario_part ends[] = {node_part(path.node), path.to};
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0] && s->degradation_count == 0; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(ends) && s->degradation_count == 0; i++) {
         const uint32_t link = scenario_link_find(s->scenario, ends[i], path.network);
         if (link != SIM_NONE && lasting_is_single_link(s->scenario, link) &&
             !spare_is_up(&s->spare, (struct scenario_part){SCENARIO_LINK, link})) {

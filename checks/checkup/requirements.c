@@ -1,7 +1,6 @@
 /* checks/checkup/requirements.c - the requirements of a checkup and their time limits. */
 #include "checks/checkup/requirements.h"
 
-#include "base/min_max.h"
 #include "base/share.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
@@ -23,7 +22,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 #include <stdarg.h>
@@ -193,8 +192,7 @@ static bool awaits_domain(const struct situation *s, uint32_t vm)
         return false;
     }
     struct spare at_boot = s->spare;
-    struct spare_loss *losses = calloc(s->spare.count + 1, sizeof *losses);
-    SIM_ASSERT(losses != NULL);
+    struct spare_loss *losses = checked_calloc(s->spare.count + 1, sizeof *losses);
     at_boot.losses = losses;
     at_boot.count = 0;
     for (uint32_t i = 0; i < s->spare.count; i++) {
@@ -518,14 +516,14 @@ static sim_time clock_error(const struct situation *s, uint32_t node)
                                             FAULT_CLOCK_STROBE};
     const int64_t seconds = (s->now / SIM_S) + 1; /* A drift of 1 ppb is 1 ns in each. */
     sim_time error_ns = llabs(s->scenario->nodes[node].clock.drift_ppb) * seconds;
-    for (uint32_t i = 0; i < s->scenario->item_count && error_ns < SCENARIO_DAY_NS; i++) {
+    for (uint32_t i = 0; i < s->scenario->item_count && error_ns < SIM_DAY; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         if (item->kind != SCENARIO_FAULT || judge_action_start(s->judge, i) == SIM_NEVER ||
             !fault_has_part(&item->action.fault.machines, node_part(node))) {
             continue;
         }
         const int64_t *values = item->action.fault.value;
-        for (size_t k = 0; k < sizeof steps / sizeof steps[0]; k++) {
+        for (size_t k = 0; k < ARRAY_LENGTH(steps); k++) {
             error_ns += values[steps[k]] != QUANTITY_ABSENT ? llabs(values[steps[k]]) : 0;
         }
         if (values[FAULT_CLOCK_DRIFT] != QUANTITY_ABSENT) {
@@ -542,9 +540,8 @@ static bool is_window_open(const struct situation *s, const struct scenario_resy
 {
     const sim_time error_ns = clock_error(s, node);
     const sim_time from = s->disturbed_at + s->scenario->nodes[node].clock.offset_ns - error_ns;
-    const sim_time elapsed_ns =
-        (((from - window->from_ns) % SCENARIO_DAY_NS) + SCENARIO_DAY_NS) % SCENARIO_DAY_NS;
-    return window->for_ns >= SCENARIO_DAY_NS ||
+    const sim_time elapsed_ns = (((from - window->from_ns) % SIM_DAY) + SIM_DAY) % SIM_DAY;
+    return window->for_ns >= SIM_DAY ||
            elapsed_ns + (s->now - s->disturbed_at) + (2 * error_ns) < window->for_ns;
 }
 

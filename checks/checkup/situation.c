@@ -2,7 +2,6 @@
  * given so far. */
 #include "checks/checkup/situation.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_memory.h"
 #include "checks/judge/judge_item.h"
@@ -21,6 +20,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

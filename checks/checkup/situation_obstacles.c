@@ -15,6 +15,7 @@
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -42,7 +43,7 @@ static const struct scenario_vm_disk *next_disk_at_site(const struct situation *
 {
     const struct scenario_vm_disk *others[] = {&site->folder, &site->journal};
     /* The folder and the journal move with the disks, so their first places no longer count. */
-    size_t other_count = has_moved_disk(s, vm, site) ? 0 : sizeof others / sizeof others[0];
+    size_t other_count = has_moved_disk(s, vm, site) ? 0 : ARRAY_LENGTH(others);
     while (*cursor < site->disk_count + other_count) {
         uint32_t index = (*cursor)++;
         const struct scenario_vm_disk *disk;

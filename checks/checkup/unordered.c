@@ -2,7 +2,6 @@
  * effects of faults, and what a cluster may decide by itself. */
 #include "checks/checkup/ordered.h"
 
-#include "base/min_max.h"
 #include "checks/checkup/requirements.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_item.h"
@@ -14,6 +13,7 @@
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/fault_table.h"
 #include "language/timeline/item.h"
+#include "sim/basics.h"
 
 #define BEFORE_THE_RUN (-1)
 

@@ -1,5 +1,7 @@
 #include "checks/histories/client_errors.h"
 
+#include "sim/basics.h"
+
 #include <fnmatch.h>
 #include <stddef.h>
 
@@ -32,7 +34,7 @@ static const struct {
 
 enum client_error client_error_of(const char *text)
 {
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         if (fnmatch(rows[i].pattern, text, FNM_CASEFOLD) == 0) {
             return rows[i].error;
         }

@@ -1,6 +1,6 @@
 #include "checks/histories/history.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,15 +32,13 @@ static void *with_room(void *items, uint32_t count, uint32_t *capacity, size_t i
         return items;
     }
     *capacity = 2 * *capacity + 64;
-    void *larger = realloc(items, *capacity * item_bytes);
-    SIM_ASSERT(larger != NULL);
+    void *larger = checked_realloc(items, *capacity * item_bytes);
     return larger;
 }
 
 void *op_history_array(size_t count, size_t item_bytes)
 {
-    void *memory = calloc(count + 1, item_bytes);
-    SIM_ASSERT(memory != NULL);
+    void *memory = checked_calloc(count + 1, item_bytes);
     return memory;
 }
 

@@ -1,6 +1,7 @@
 #include "checks/histories/set_check.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -89,9 +90,8 @@ static struct tally *tally_of(const struct tallies *tallies, int64_t value)
 /* Returns an empty tally for each distinct value that was listed. The caller frees the items. */
 static struct tallies new_tallies(const struct op_history *history)
 {
-    struct tallies tallies = {calloc(history->listed_count + 1, sizeof *tallies.items), 0};
-    int64_t *values = calloc(history->listed_count + 1, sizeof *values);
-    SIM_ASSERT(tallies.items != NULL && values != NULL);
+    struct tallies tallies = {checked_calloc(history->listed_count + 1, sizeof *tallies.items), 0};
+    int64_t *values = checked_calloc(history->listed_count + 1, sizeof *values);
     for (uint32_t i = 0; i < history->listed_count; i++) {
         values[i] = history->listed[i];
     }
@@ -189,8 +189,7 @@ void set_check(const struct op_history *history, const struct op_history *const 
                uint32_t count, uint32_t decisive, struct set_check *out)
 {
     const struct tallies tallies = new_tallies(history);
-    uint32_t *lists = calloc(history->count + 1, sizeof *lists);
-    SIM_ASSERT(lists != NULL);
+    uint32_t *lists = checked_calloc(history->count + 1, sizeof *lists);
     *out = (struct set_check){.list = HISTORY_NEVER};
 
     for (uint32_t i = 0; i < count; i++) {

@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge_private.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* ROW(NAME) refers to the variable `facts_NAME`. */
 /* clang-format off */
@@ -48,7 +49,7 @@
 FACTS(DECLARE)
 
 static const struct facts *const table[] = {FACTS(ADDRESS)};
-#define ROWS (sizeof table / sizeof table[0])
+#define ROWS ARRAY_LENGTH(table)
 
 const struct property_set *const property_sets[] = {FACTS(PROPERTIES) NULL};
 

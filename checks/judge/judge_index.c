@@ -3,6 +3,7 @@
 
 #include "checks/judge/judge_private.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -96,8 +97,7 @@ static void add_duration(struct judge_index *index, const struct judge_migration
 void judge_finish_index(struct judge *judge)
 {
     const struct scenario *scenario = judge->scenario;
-    struct start *sorted = calloc((size_t)scenario->item_count + 1, sizeof *sorted);
-    SIM_ASSERT(sorted != NULL);
+    struct start *sorted = checked_calloc((size_t)scenario->item_count + 1, sizeof *sorted);
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_item *item = &judge->items[i];

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_private.h"
 #include "checks/judge/values.h"
 #include "language/user_services.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -37,8 +38,7 @@ static int64_t *slots_of(const struct state *state, struct scenario_part machine
 static uint32_t field_count(const struct rt_record_kind *kind)
 {
     uint32_t count = 0;
-    while (count < sizeof kind->fields / sizeof *kind->fields &&
-           kind->fields[count].unit != RT_UNIT_END) {
+    while (count < ARRAY_LENGTH(kind->fields) && kind->fields[count].unit != RT_UNIT_END) {
         count++;
     }
     return count;

@@ -21,7 +21,7 @@
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -80,9 +80,9 @@ static struct changes changes_open(const struct judge *judge)
     const struct scenario *scenario = judge_scenario(judge);
     struct changes all = {.judge = judge,
                           .scenario = scenario,
-                          .items = calloc((size_t)scenario->item_count + 1, sizeof *all.items),
+                          .items =
+                              checked_calloc((size_t)scenario->item_count + 1, sizeof *all.items),
                           .first_fault_at = SIM_NEVER};
-    SIM_ASSERT(all.items != NULL);
 
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];

@@ -1,5 +1,4 @@
 /* checks/service/data.c - which data was lost, and which lacked a copy. */
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/storage/judge_disks.h"
@@ -7,6 +6,7 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "checks/service/service_private.h"
+#include "sim/basics.h"
 
 /* ---- losses ---- */
 
@@ -49,7 +49,7 @@ static void add_replica(struct lack_record *record, const struct judge *judge, u
 {
     const struct judge_replica *replica = judge_replica(judge, vm);
     const sim_time now = judge_now(judge);
-    for (uint32_t leg = 0; leg < sizeof replica->legs / sizeof *replica->legs; leg++) {
+    for (uint32_t leg = 0; leg < ARRAY_LENGTH(replica->legs); leg++) {
         const struct judge_status status = judge_replica_status(replica, leg, now);
         if (status.known && status.health != REPLICA_NORMAL) {
             const enum lack_reason reason =

@@ -1,5 +1,4 @@
 /* checks/service/disks.c - when VMs did not have their disks. */
-#include "base/min_max.h"
 #include "base/quantity.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
@@ -13,7 +12,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -24,8 +23,8 @@ static void add_loss(void *context, struct scenario_part part)
     struct storage_losses *losses = context;
     if (losses->count == losses->capacity) {
         losses->capacity = (2 * losses->capacity) + 4;
-        struct spare_loss *larger = realloc(losses->items, losses->capacity * sizeof *larger);
-        SIM_ASSERT(larger != NULL);
+        struct spare_loss *larger =
+            checked_realloc(losses->items, losses->capacity * sizeof *larger);
         losses->items = larger;
     }
     losses->items[losses->count++] = (struct spare_loss){.part = part};

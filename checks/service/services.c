@@ -1,9 +1,9 @@
 /* checks/service/services.c - when the services of guests were not ready. */
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/service/service_private.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* A guest with an image has booted after this time. */
 #define BOOT_NS (5 * SIM_S)

@@ -1,12 +1,12 @@
 /* checks/service/vm_totals.c - sums up the harm to VMs. */
 #include "checks/service/vm_totals.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/values.h"
 #include "checks/service/run_service.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* The clause of a total is its subject, a predicate, a figure or none, and an ending. */
 static const struct {

@@ -3,12 +3,12 @@
  * A guest reports only the sum of the time that it was denied. The waits of post-copy are known
  * exactly. The rest goes to the guest's paging or else to its throttle, if their intervals can hold
  * it, and otherwise to the whole run. */
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_memory.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/judge_guests.h"
 #include "checks/service/service_private.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 
 struct lack_state work_state(const struct judge *judge, uint32_t vm)
 {

@@ -1,12 +1,12 @@
 #include "checks/spare/lasting_faults.h"
 
-#include "base/min_max.h"
 #include "checks/spare/spare.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
 #include "language/storage/scenario_places.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* A bearable round trip is shorter than those that docs/internals/slow-links.md calls long, and
  * fits into a lease so many times. */

@@ -8,6 +8,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -29,7 +30,7 @@ static const struct failure_mode {
     {SCENARIO_LINE, "line", "is cut", "line", "down"},
     {SCENARIO_LINK, "cable", "is cut", "link", "down"},
 };
-#define MODE_COUNT (sizeof modes / sizeof modes[0])
+#define MODE_COUNT ARRAY_LENGTH(modes)
 
 /* Returns whether the part gets its own single failures. A network does only if it is a single
  * switch, and a client or its link only if the client is a witness. */
@@ -144,7 +145,7 @@ static bool uses_superset(const struct scenario *scenario, uint32_t node, uint32
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_NETWORK, SCENARIO_SAN,
                                                     SCENARIO_CLUSTER};
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         for (uint32_t k = 0; k < scenario_part_count(scenario, kinds[i]); k++) {
             const struct scenario_part part = {kinds[i], k};
             if (!node_uses(scenario, node, part) && node_uses(scenario, other, part)) {

@@ -1,7 +1,6 @@
 /* checks/spare/spare.c - counts the paths, votes, copies and memory that are left. */
 #include "checks/spare/spare.h"
 
-#include "base/min_max.h"
 #include "cluster/pool/ceph.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/hosts/scenario_clusters.h"
@@ -18,6 +17,7 @@
 #include "language/timeline/fault_table.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -250,7 +250,7 @@ static bool next_place(const struct scenario_vm *vm, uint32_t *cursor, struct sc
     const struct scenario_vm_disk *others[] = {&vm->folder, &vm->journal, &vm->saved};
     uint32_t count = vm->layout != NULL ? vm->layout->location_count : vm->disk_count;
     uint32_t index = (*cursor)++;
-    if (index >= count + (sizeof others / sizeof others[0])) {
+    if (index >= count + ARRAY_LENGTH(others)) {
         return false;
     }
     const struct scenario_vm_disk *disk;

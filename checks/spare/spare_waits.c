@@ -2,7 +2,6 @@
  * for copies. */
 #include "checks/spare/spare_waits.h"
 
-#include "base/min_max.h"
 #include "checks/spare/spare.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
@@ -11,6 +10,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 #include <limits.h>

@@ -9,7 +9,7 @@
 #include "language/scenario_assumptions.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -157,7 +157,7 @@ static void survey_expectations(struct survey *survey)
                      {"processor-time", ASKED_LOAD},
                      {"stolen-time", ASKED_LOAD}};
 
-    for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(questions); i++) {
         if (any_expectation_reads(survey->scenario, ANY_PART, questions[i].properties)) {
             mark(survey, SIM_NONE, questions[i].activity);
         }
@@ -168,8 +168,7 @@ static void survey_expectations(struct survey *survey)
 static struct survey survey_run(const struct scenario *scenario, const struct judge *judge)
 {
     struct survey survey = {scenario, scenario->standby_count > 0 ? RAN | USED_DISKS : RAN,
-                            calloc(scenario->vm_count + 1, sizeof *survey.vms)};
-    SIM_ASSERT(survey.vms != NULL);
+                            checked_calloc(scenario->vm_count + 1, sizeof *survey.vms)};
 
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         if (judge_action_start(judge, i) != SIM_NEVER) {

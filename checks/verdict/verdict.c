@@ -3,7 +3,7 @@
 
 #include "base/json_output.h"
 #include "language/caveat_kinds.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,8 +46,8 @@ void verdict_add(struct verdict_list *list, struct verdict_result result, const 
     copy_text(result.reason, sizeof result.reason, reason);
     if (list->count == list->capacity) {
         list->capacity = list->capacity == 0 ? 1 : 2 * list->capacity;
-        struct verdict_result *larger = realloc(list->items, list->capacity * sizeof *larger);
-        SIM_ASSERT(larger != NULL);
+        struct verdict_result *larger =
+            checked_realloc(list->items, list->capacity * sizeof *larger);
         list->items = larger;
     }
     list->items[list->count++] = result;

@@ -7,6 +7,7 @@
 #include "language/expression/expectation_reads.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -53,7 +54,7 @@ static void add_wrong_answers(const struct work *work)
         {"isolated", "", "is not isolated", facts->transactions.verdict > TXN_ISOLATED},
     };
 
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         if (kinds[i].is_found && !is_covered(work, kinds[i].property)) {
             struct report_text subject = {0}, clause = {0};
             report_add(&subject, "%s/%s", work->name, kinds[i].property);

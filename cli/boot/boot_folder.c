@@ -3,6 +3,7 @@
 
 #include "language/files/vm_folder.h"
 #include "language/yaml/yaml_extends.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -50,7 +51,7 @@ static void offer_all(const struct reading_folder *folder, const struct yaml_nod
     const char *clock = text_of(folder->arena, yaml_tree_get(guest, "clock"));
     char error[QUANTITY_ERROR_BYTES];
     int64_t hz = 0;
-    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(files); i++) {
         offer(folder, files[i], yaml_tree_get(boot, files[i]), true);
     }
     offer(folder, "program", boot->kind == YAML_NODE_SCALAR ? boot : yaml_tree_get(boot, "program"),

@@ -13,7 +13,7 @@
 #include "search/campaign/test_print.h"
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/plans/budget.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -325,8 +325,7 @@ static int search(struct fuzz_arguments *a)
 
 int cmd_fuzz(int argc, char **argv)
 {
-    struct fuzz_arguments a = {.set = (const char **)calloc((size_t)argc, sizeof *a.set)};
-    SIM_ASSERT(a.set != NULL);
+    struct fuzz_arguments a = {.set = (const char **)checked_calloc((size_t)argc, sizeof *a.set)};
     a.fuzz.runner = (struct trial_runner){.signal = &stopped_by};
     a.fuzz.options = (struct fuzz_options){
         .rules = {.seed = 1,

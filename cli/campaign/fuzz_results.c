@@ -9,6 +9,7 @@
 #include "search/fuzz/fuzz_json.h"
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/fuzz_verdict.h"
+#include "sim/basics.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -81,7 +82,7 @@ bool fuzz_results_open(struct fuzz_results *results, const struct scenario_files
     const char *known = results->baseline_path;
     const char *const outputs[] = {results->junit, results->json, results->html,
                                    results->write_baseline_path};
-    bool good = campaign_options_outputs(outputs, sizeof outputs / sizeof outputs[0], inputs);
+    bool good = campaign_options_outputs(outputs, ARRAY_LENGTH(outputs), inputs);
     if (good && known != NULL) {
         results->baseline = test_baseline_read(known);
         good = results->baseline != NULL && fuzz_results_spare(results, known) &&
@@ -119,7 +120,7 @@ bool fuzz_results_resume(struct fuzz_results *results, struct fuzz *fuzz, const 
 static bool is_stream(const char *path)
 {
     static const char *const descriptors[] = {"/dev/std", "/dev/fd/", "/proc/"};
-    for (size_t i = 0; i < sizeof descriptors / sizeof descriptors[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(descriptors); i++) {
         if (strncmp(path, descriptors[i], strlen(descriptors[i])) == 0) {
             return true;
         }

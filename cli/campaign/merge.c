@@ -7,7 +7,7 @@
 #include "search/fuzz/fuzz_json.h"
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/fuzz_shards.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -120,8 +120,7 @@ int cmd_merge(int argc, char **argv)
         sig_atomic_t no_signal = 0;
         struct fuzz fuzz = {.options = {.shard_count = 1, .baseline = a.results.baseline},
                             .runner.signal = &no_signal};
-        a.is_damaged = calloc((size_t)a.count, sizeof *a.is_damaged);
-        SIM_ASSERT(a.is_damaged != NULL);
+        a.is_damaged = checked_calloc((size_t)a.count, sizeof *a.is_damaged);
         status = merge(&a, &fuzz);
         free(a.is_damaged);
         fuzz_close(&fuzz);

@@ -23,6 +23,7 @@
 #include "language/vms/scenario_vms.h"
 #include "search/campaign/wall_clock.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/run/run_input.h"
 #include "testbed/run/shown_build.h"
 #include "testbed/run/state_cache.h"
@@ -117,7 +118,7 @@ static void check_together(struct argp_state *state, const struct debug *d)
         {d->command != NULL && strlen(d->command) > GUEST_COMMAND_BYTES_MAX,
          "--run: a command has at most 32 KiB"},
     };
-    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rules); i++) {
         if (rules[i].is_wrong) {
             argp_error(state, "%s", rules[i].message);
         }
@@ -136,7 +137,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
                  {OPTION_PROCESS, &d->process}, {OPTION_CELL, &d->cell}};
 
     d->gdb |= key == OPTION_GDB || key == OPTION_SOCKET;
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         if (texts[i].key == key) {
             *texts[i].text = arg;
             return 0;

@@ -20,6 +20,7 @@
 #include "rt/posix_threads.h"
 #include "san/iscsi/iscsi_pdu.h"
 #include "san/share/share_wire.h"
+#include "sim/basics.h"
 #include "sim/file_lock.h"
 
 #define LINK_BYTES 32u
@@ -138,7 +139,7 @@ static int describe(const struct share_files *files, int directory, const char *
     seconds = seconds < 0 ? 0 : seconds > UINT32_MAX ? UINT32_MAX : seconds;
     *out = (struct share_status){.id = id + (id == 0),
                                  .bytes = found.stx_size,
-                                 .modified_at = seconds * SHARE_SECOND_NS + found.stx_mtime.tv_nsec,
+                                 .modified_at = seconds * RT_S + found.stx_mtime.tv_nsec,
                                  .is_directory = S_ISDIR(found.stx_mode)};
     return S_ISDIR(found.stx_mode) || S_ISREG(found.stx_mode) ? 0 : ENOENT;
 }

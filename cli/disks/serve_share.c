@@ -19,6 +19,7 @@
 #include "san/nfs/nfs_wire.h"
 #include "san/smb/smb_server.h"
 #include "san/smb/smb_wire.h"
+#include "sim/basics.h"
 
 #define NAME_BYTES_MAX 80u
 #define NAME_LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
@@ -104,7 +105,7 @@ static rt_time take_idle_time(struct argp_state *state, const char *text)
         return 0;
     }
     rt_time time = text[0] == '-' ? 0 : command_line_time(state, "close-idle", text);
-    if (time < SHARE_SECOND_NS / 100) {
+    if (time < RT_S / 100) {
         argp_error(state, "--close-idle: at least 10ms, or `never`, is expected");
     }
     return time;

@@ -5,6 +5,7 @@
 #include "base/program.h"
 #include "base/terminal.h"
 #include "language/files/image_scripts.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <sched.h>
@@ -145,7 +146,7 @@ static void block_signals(struct build *build)
     signal(SIGCHLD, SIG_DFL);
     sigemptyset(&build->awaited);
     sigaddset(&build->awaited, SIGCHLD);
-    for (size_t i = 0; i < sizeof stopping / sizeof *stopping; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(stopping); i++) {
         struct sigaction action;
         if (sigaction(stopping[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN) {
             sigaddset(&build->awaited, stopping[i]);

@@ -6,6 +6,7 @@
 #include "language/load/resolved.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
+#include "sim/basics.h"
 #include "sim/durable_name.h"
 #include "testbed/actions/snapshot_order.h"
 #include "testbed/world/services/service_snapshots.h"
@@ -122,12 +123,12 @@ static void make_portable(struct writer *writer, struct yaml_node *root,
     struct yaml_node *vm = yaml_tree_get(root, "vm"), *disks = yaml_tree_get(vm, "disks");
     struct yaml_node *guest = yaml_tree_get(vm, "guest"), *boot = yaml_tree_get(guest, "boot"),
                      *trace = yaml_tree_get(guest, "trace");
-    for (size_t i = 0; i < sizeof of_vm / sizeof *of_vm; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(of_vm); i++) {
         yaml_tree_remove(vm, of_vm[i]);
     }
     for (struct yaml_node *disk = disks != NULL ? disks->first_child : NULL; disk != NULL;
          disk = disk->next) {
-        for (size_t i = 0; i < sizeof of_disk / sizeof *of_disk; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(of_disk); i++) {
             yaml_tree_remove(disk, of_disk[i]);
         }
     }

@@ -15,6 +15,7 @@
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* The id of this process's requests. The script's ids are numbers. */
 #define OWN_ID "orrery script"
@@ -44,7 +45,7 @@ void children_catch_signals(void)
     static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
     struct sigaction action = {.sa_handler = on_signal, .sa_flags = SA_RESTART};
     sigemptyset(&action.sa_mask);
-    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(numbers); i++) {
         struct sigaction before;
         if (sigaction(numbers[i], NULL, &before) == 0 && before.sa_handler != SIG_IGN) {
             sigaction(numbers[i], &action, NULL);
@@ -187,10 +188,9 @@ static int become_powershell(int socket, const char *file, char **arguments)
         count++;
     }
     const char *first[] = {"pwsh", "-NoLogo", "-NoProfile", "-File", file};
-    char **argv = (char **)calloc(count + 1 + sizeof first / sizeof first[0], sizeof *argv);
-    SIM_ASSERT(argv != NULL);
+    char **argv = (char **)checked_calloc(count + 1 + ARRAY_LENGTH(first), sizeof *argv);
     memcpy(argv, first, sizeof first);
-    memcpy(argv + sizeof first / sizeof first[0], arguments, count * sizeof *argv);
+    memcpy(argv + ARRAY_LENGTH(first), arguments, count * sizeof *argv);
     snprintf(number, sizeof number, "%d", socket);
     setenv("ORRERY_SCRIPT_SOCKET", number, 1);
     leave_network();

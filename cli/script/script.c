@@ -4,7 +4,7 @@
 #include "cli/base/output_check.h"
 #include "cli/base/shipped_scenario.h"
 #include "cli/script/script_run.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -104,7 +104,7 @@ static bool spares_script(const struct arguments *a)
 {
     const struct outcome_files *files = &a->session.files;
     const char *const outputs[] = {files->save, files->json, files->junit, files->record};
-    for (size_t i = 0; i < sizeof outputs / sizeof *outputs; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(outputs); i++) {
         if (output_check_same(outputs[i], a->script.path)) {
             terminal_complain("%s: is the script, and cannot be written", outputs[i]);
             return false;
@@ -115,8 +115,8 @@ static bool spares_script(const struct arguments *a)
 
 int cmd_script(int argc, char **argv)
 {
-    struct arguments a = {.script.arguments = (char **)calloc((size_t)argc, sizeof(char *))};
-    SIM_ASSERT(a.script.arguments != NULL);
+    struct arguments a = {.script.arguments =
+                              (char **)checked_calloc((size_t)argc, sizeof(char *))};
     int status = COMMAND_WRONG_INPUT;
     if (command_parse(&parser, take_script_arguments(&a, argc, argv), argv, &a) == 0 &&
         script_find(&a.script) && spares_script(&a)) {

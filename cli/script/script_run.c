@@ -8,6 +8,7 @@
 #include "cli/script/children.h"
 #include "cli/script/scratch.h"
 #include "language/vms/shipped_traces.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -135,7 +136,7 @@ static void describe_run(struct attempt *attempt)
         {"DOTNET_TC_CallCountThreshold", "2000"},
     };
 
-    for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(variables); i++) {
         setenv(variables[i][0], variables[i][1], 1);
     }
     if (!command_line_wants_color()) {

@@ -10,6 +10,7 @@
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "report/caveats/exact_run.h"
+#include "sim/basics.h"
 #include "testbed/run/run_input.h"
 #include "tools/session/draft.h"
 
@@ -93,7 +94,7 @@ const struct argp session_parser = {
 static bool outputs_are_good(const struct session_arguments *a, const struct scenario *scenario)
 {
     const char *const paths[] = {a->files.save, a->files.json, a->files.junit, a->files.record};
-    const size_t count = sizeof paths / sizeof *paths;
+    const size_t count = ARRAY_LENGTH(paths);
     for (size_t i = 0; i < count; i++) {
         if (paths[i] != NULL && strcmp(paths[i], "-") == 0) {
             terminal_complain(

@@ -2,8 +2,7 @@
 #include "cluster/backup/backup_copy.h"
 
 #include "cluster/base/tasks.h"
-
-#define SECOND_NS INT64_C(1000000000)
+#include "rt/basics.h"
 
 /* A chunk that a task is reading. */
 struct chunk_reading {
@@ -24,11 +23,6 @@ bool backup_copy_init(struct backup_copy *copy, struct rt *rt, const struct back
     copy->saved = rt_alloc(rt, (copy->base != NULL ? 2 : 1) * map_bytes);
     copy->changed = copy->saved != NULL ? copy->saved + map_bytes : NULL;
     return copy->saved != NULL;
-}
-
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 static bool is_saved(const struct backup_copy *copy, uint64_t chunk)
@@ -54,7 +48,7 @@ static struct rt_disk_request request_for(const struct backup_copy *copy, enum r
                                           uint64_t chunk, uint64_t end)
 {
     uint64_t sector = chunk * BACKUP_CHUNK_SECTORS;
-    uint64_t last = smaller(end * BACKUP_CHUNK_SECTORS, copy->source->info->sectors);
+    uint64_t last = min_u64(end * BACKUP_CHUNK_SECTORS, copy->source->info->sectors);
     return (struct rt_disk_request){.op = op, .sector = sector, .sectors = last - sector};
 }
 
@@ -191,8 +185,7 @@ void backup_copy_all(struct backup_copy *copy)
         range.helpers++;
     }
     if (rate > 0) {
-        range.pace_ns =
-            (rt_time)((range.helpers + 1) * BACKUP_CHUNK_SECTORS * 512 * SECOND_NS / rate);
+        range.pace_ns = (rt_time)((range.helpers + 1) * BACKUP_CHUNK_SECTORS * 512 * RT_S / rate);
     }
     copy_range(rt, &range);
     while (range.helpers > 0) {
@@ -217,7 +210,7 @@ void backup_copy_before_write(struct backup_copy *copy, uint64_t sector, uint64_
         uint64_t end = (sector + sectors + BACKUP_CHUNK_SECTORS - 1) / BACKUP_CHUNK_SECTORS;
         struct range range = {.copy = copy,
                               .next = sector / BACKUP_CHUNK_SECTORS,
-                              .end = smaller(end, copy->chunk_count)};
+                              .end = min_u64(end, copy->chunk_count)};
         while (has_more(&range)) {
             (void)save_next(&range);
         }

@@ -4,6 +4,7 @@
 
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_service.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 #include "rt/thresholds.h"
 
@@ -16,13 +17,7 @@
 #define FOLDER_EMPTY_PIECES 64u                 /* 16 MiB */
 #define FIRST_QUESTIONS     2u /* one status query for a disk's data, one for the hole after it */
 #define SHORT_BLOCKS        2u
-#define SECOND_NS           INT64_C(1000000000)
-#define POLL_NS             (SECOND_NS / 10) /* how often a wait checks for cancellation */
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
+#define POLL_NS             (RT_S / 10) /* how often a wait checks for cancellation */
 
 static size_t bitmap_bytes(const struct mirrored_part *part)
 {
@@ -31,7 +26,7 @@ static size_t bitmap_bytes(const struct mirrored_part *part)
 
 static uint64_t changed_bytes(const struct mirrored_part *part)
 {
-    return least(part->changed_count * part->block_pages, part->pages) * RT_PAGE_BYTES;
+    return min_u64(part->changed_count * part->block_pages, part->pages) * RT_PAGE_BYTES;
 }
 
 /* Fails the mirror if the move was cancelled or the VM's disks are closing. Returns whether the
@@ -60,7 +55,7 @@ static void record_progress(struct mirror *mirror)
     rt_record(mirror->rt, &disks_record_kinds[DISKS_PROGRESS], values,
               mirror->move->vm->settings->vm);
     mirror->progress_at =
-        now + (rt_time)least((uint64_t)(now - mirror->began_at + POLL_NS) / 16, SECOND_NS);
+        now + (rt_time)min_u64((uint64_t)(now - mirror->began_at + POLL_NS) / 16, RT_S);
 }
 
 /* ---- one round ---- */
@@ -91,9 +86,9 @@ RT_BLOCKS static void copy_pages(struct mirrored_part *part, uint64_t first, uin
             : rt_copy_depth(mirror->rt,
                             (uint32_t)rt_threshold(mirror->rt, RT_THRESHOLD_MOVE_COPIES));
     while (first < end && await_copies(mirror, depth - 1, rate_bps > 0 ? mirror->pace_at : 0)) {
-        uint64_t pages = least(end - first, MOVE_EXTENT_PAGES), bytes = pages * RT_PAGE_BYTES;
+        uint64_t pages = min_u64(end - first, MOVE_EXTENT_PAGES), bytes = pages * RT_PAGE_BYTES;
         if (rate_bps > 0) {
-            mirror->pace_at = rt_now(mirror->rt) + (rt_time)(bytes * 8 * SECOND_NS / rate_bps);
+            mirror->pace_at = rt_now(mirror->rt) + (rt_time)(bytes * 8 * RT_S / rate_bps);
         }
         if (rt_now(mirror->rt) >= mirror->progress_at) {
             record_progress(mirror);
@@ -111,7 +106,7 @@ static uint64_t find_block(const struct mirrored_part *part, uint64_t block, boo
     for (; block < part->block_count; block += 64 - block % 64) {
         uint64_t word = (value ? part->round[block / 64] : ~part->round[block / 64]) >> block % 64;
         if (word != 0) {
-            return least(block + (uint64_t)__builtin_ctzll(word), part->block_count);
+            return min_u64(block + (uint64_t)__builtin_ctzll(word), part->block_count);
         }
     }
     return part->block_count;
@@ -145,7 +140,7 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
     for (uint64_t end = 0; end < part->block_count && mirror->error == RT_OK;) {
         uint64_t first = find_block(part, end, true);
         end = find_block(part, first, false);
-        copy_pages(part, first * part->block_pages, least(end * part->block_pages, part->pages));
+        copy_pages(part, first * part->block_pages, min_u64(end * part->block_pages, part->pages));
     }
     mirror->round_left_bytes = 0;
 
@@ -190,7 +185,7 @@ RT_BLOCKS static void mark_allocated(struct mirrored_part *part)
         request = (struct rt_disk_request){
             .op = RT_DISK_BLOCK_STATUS, .sector = sector, .sectors = end - sector};
         answered = ask_for_status(part, &request, asked);
-        uint64_t sectors = least(request.allocated_sectors, end - sector);
+        uint64_t sectors = min_u64(request.allocated_sectors, end - sector);
         RT_ASSERT(part->mirror->rt, !answered || sectors > 0);
         if (request.allocated) {
             mirror_mark(part, sector, sectors);

@@ -2,6 +2,8 @@
  * and checksums. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 struct ext4 *ext4_new(struct rt *rt, const struct scsi_medium *medium, rt_time deadline)
 {
     uint8_t ones[RT_PAGE_BYTES];
@@ -95,7 +97,7 @@ void *ext4_alloc(struct ext4 *fs, size_t bytes)
 
 uint32_t ext4_now_seconds(const struct ext4 *fs)
 {
-    return (uint32_t)(rt_wall_clock(fs->rt) / 1000000000);
+    return (uint32_t)(rt_wall_clock(fs->rt) / RT_S);
 }
 
 uint32_t ext4_crc(const struct ext4 *fs, uint32_t crc, const void *bytes, size_t length)

@@ -4,6 +4,8 @@
  * must show them as used. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 /* Owners that are not inodes. */
 #define OWNER_GROUPS     0u
 #define OWNER_ATTRIBUTES UINT32_MAX
@@ -132,7 +134,7 @@ static bool check_marked(struct check *check, const struct ext4_run *run)
         }
         check->group = number;
         uint64_t base = ext4_group_start(fs, number);
-        uint32_t limit = (uint32_t)ext4_min(end - base, fs->group_blocks);
+        uint32_t limit = (uint32_t)min_u64(end - base, fs->group_blocks);
         at = base + ext4_bits_find(check->bits, (uint32_t)(at - base), limit, false);
         if (at < base + limit) {
             return EXT4_DAMAGED(fs, "block %" PRIu64 " belongs to %s, but is marked as free", at,

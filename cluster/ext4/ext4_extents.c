@@ -6,6 +6,8 @@
  * there is no splitting or merging, and a truncation never needs a new block. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 static uint32_t capacity_of(uint32_t node_bytes)
 {
     return node_bytes / NODE_ENTRY_BYTES - 1;
@@ -199,7 +201,7 @@ bool ext4_extents_add(struct ext4 *fs, struct ext4_runs *extents, struct ext4_ru
         RT_ASSERT(fs->rt, last->logical + last->count <= run.logical);
         if (!last->unwritten && !run.unwritten && last->start + last->count == run.start &&
             last->logical + last->count == run.logical) {
-            uint32_t moved = (uint32_t)ext4_min(run.count, EXTENT_BLOCKS_MAX - last->count);
+            uint32_t moved = (uint32_t)min_u64(run.count, EXTENT_BLOCKS_MAX - last->count);
             last->count += moved;
             run.start += moved;
             run.logical += moved;
@@ -213,7 +215,7 @@ bool ext4_extents_add(struct ext4 *fs, struct ext4_runs *extents, struct ext4_ru
 static void encode_node(uint8_t *node, uint32_t node_bytes, uint32_t depth,
                         const struct ext4_runs *entries, uint32_t first)
 {
-    uint32_t count = (uint32_t)ext4_min(entries->count - first, capacity_of(node_bytes));
+    uint32_t count = (uint32_t)min_u64(entries->count - first, capacity_of(node_bytes));
     memset(node, 0, node_bytes);
     ext4_set(node, NODE_MAGIC, MAGIC_OF_NODE);
     ext4_set(node, NODE_ENTRIES, count);

@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_files.c - the calls on the blocks of a file: allocate, truncate, map. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 /* Reads the inode of a regular file, not its data. Fails with RT_NOT_FOUND if the inode is not in
  * use, and refuses other file types. */
 static bool read_file(struct ext4 *fs, uint32_t number, struct ext4_inode *out)
@@ -90,7 +92,7 @@ static bool copy_extent(struct pass *pass, struct ext4_run run)
 {
     if (run.logical == pass->done && pass->done < pass->end) {
         struct ext4_run head = {.start = run.start,
-                                .count = ext4_min(run.count, pass->end - pass->done),
+                                .count = min_u64(run.count, pass->end - pass->done),
                                 .logical = run.logical};
         if (!run.unwritten) {
             pass->done += head.count;
@@ -113,7 +115,7 @@ static bool fill_some(struct ext4 *fs, struct ext4_tree *tree, uint64_t blocks, 
     bool ok = true;
     for (uint32_t i = 0; ok && i < tree->extents.count; i++) {
         struct ext4_run run = tree->extents.items[i];
-        ok = fill_hole(&pass, ext4_min(run.logical, blocks)) && copy_extent(&pass, run);
+        ok = fill_hole(&pass, min_u64(run.logical, blocks)) && copy_extent(&pass, run);
     }
     ok = ok && fill_hole(&pass, blocks) &&
          (RT_PLANTED(ext4_blocks_not_zeroed) || ext4_zero_runs(fs, &pass.to_zero));
@@ -129,7 +131,7 @@ static uint64_t count_blocks(const struct ext4_runs *extents, uint64_t end, bool
     uint64_t count = 0;
     for (uint32_t i = 0; i < extents->count && extents->items[i].logical < end; i++) {
         const struct ext4_run *run = &extents->items[i];
-        count += run->unwritten == unwritten ? ext4_min(run->count, end - run->logical) : 0;
+        count += run->unwritten == unwritten ? min_u64(run->count, end - run->logical) : 0;
     }
     return count;
 }
@@ -230,7 +232,7 @@ struct map {
 static bool add_to_map(const struct ext4 *fs, struct map *map, const struct ext4_run *run)
 {
     uint64_t first = ext4_sectors(fs, run->logical), from = first > map->next ? first : map->next;
-    map->next = ext4_min(first + ext4_sectors(fs, run->count), map->end);
+    map->next = min_u64(first + ext4_sectors(fs, run->count), map->end);
     if (from >= map->next) {
         return false;
     }

@@ -5,6 +5,8 @@
  * medium counts as blank. */
 #include "cluster/ext4/ext4_journal.h"
 
+#include "rt/basics.h"
+
 #define NEW_INODE_BYTES    256u
 #define GROUP_INODES_MIN   16u
 #define INODES_WANTED      4096u /* on a volume with few groups */
@@ -45,7 +47,7 @@ static void set_geometry(struct ext4 *fs, uint32_t block_bytes, uint64_t blocks)
     uint8_t *super = fs->super;
     uint32_t group_blocks = 8 * block_bytes;
     uint64_t inodes =
-        ext4_divide_up(ext4_min(INODES_WANTED, blocks / 8), ext4_divide_up(blocks, group_blocks));
+        ext4_divide_up(min_u64(INODES_WANTED, blocks / 8), ext4_divide_up(blocks, group_blocks));
     ext4_set(super, SUPER_LOG_BLOCK_KIB, block_bytes == 1024 ? 0 : 2);
     ext4_set(super, SUPER_LOG_CLUSTER_KIB, ext4_get(super, SUPER_LOG_BLOCK_KIB));
     ext4_set(super, SUPER_FIRST_BLOCK, SUPER_OFFSET / block_bytes);
@@ -71,7 +73,7 @@ static void set_geometry(struct ext4 *fs, uint32_t block_bytes, uint64_t blocks)
 static bool make_groups(struct ext4 *fs)
 {
     for (uint32_t first = 0; first < fs->groups;) {
-        uint32_t end = (uint32_t)ext4_min(fs->groups, first + ext4_flex_groups(fs, first));
+        uint32_t end = (uint32_t)min_u64(fs->groups, first + ext4_flex_groups(fs, first));
         if (!ext4_groups_init(fs, first, end) || !ext4_back_up_descriptors(fs, first, end) ||
             !ext4_commit(fs)) {
             return false;

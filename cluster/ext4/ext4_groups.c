@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_groups.c - block groups: where they lie, their descriptors and their bitmaps. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 #define READ_AHEAD_BLOCKS 32u
 
 uint64_t ext4_group_start(const struct ext4 *fs, uint32_t group)
@@ -10,7 +12,7 @@ uint64_t ext4_group_start(const struct ext4 *fs, uint32_t group)
 
 uint32_t ext4_group_size(const struct ext4 *fs, uint32_t group)
 {
-    return (uint32_t)ext4_min(fs->group_blocks, fs->blocks - ext4_group_start(fs, group));
+    return (uint32_t)min_u64(fs->group_blocks, fs->blocks - ext4_group_start(fs, group));
 }
 
 uint32_t ext4_group_of(const struct ext4 *fs, uint64_t block)
@@ -32,10 +34,10 @@ uint32_t ext4_next_backup(const struct ext4 *fs, uint32_t group)
     if (ext4_has(fs, SUPER_COMPAT, COMPAT_SPARSE_SUPER2)) {
         uint32_t a = ext4_get32(fs->super, SUPER_BACKUP_GROUP_1);
         uint32_t b = ext4_get32(fs->super, SUPER_BACKUP_GROUP_2);
-        return (uint32_t)ext4_min(a > group ? a : UINT32_MAX, b > group ? b : UINT32_MAX);
+        return (uint32_t)min_u64(a > group ? a : UINT32_MAX, b > group ? b : UINT32_MAX);
     }
-    return (uint32_t)ext4_min(ext4_min(power_above(3, group), power_above(5, group)),
-                              ext4_min(power_above(7, group), UINT32_MAX));
+    return (uint32_t)min_u64(min_u64(power_above(3, group), power_above(5, group)),
+                             min_u64(power_above(7, group), UINT32_MAX));
 }
 
 bool ext4_group_has_super(const struct ext4 *fs, uint32_t group)
@@ -96,7 +98,7 @@ bool ext4_group_read(struct ext4 *fs, uint32_t number, struct ext4_group *out)
     RT_ASSERT(fs->rt, number < fs->groups);
     uint32_t index = number / fs->descriptors_per_block;
     uint64_t ahead =
-        index < fs->table_blocks ? ext4_min(fs->table_blocks - index, READ_AHEAD_BLOCKS) : 1;
+        index < fs->table_blocks ? min_u64(fs->table_blocks - index, READ_AHEAD_BLOCKS) : 1;
     uint64_t home = ext4_descriptor_block(fs, number);
     const uint8_t *block = ext4_block_read_ahead(fs, home, (uint32_t)ahead);
     if (block == NULL) {
@@ -215,7 +217,7 @@ static void mark_if_inside(const struct bitmap *bitmap, uint8_t *bits, uint64_t 
 {
     if (start >= bitmap->first && start - bitmap->first < bitmap->bits) {
         uint32_t from = (uint32_t)(start - bitmap->first);
-        set_bits(bits, from, (uint32_t)ext4_min(from + count, bitmap->bits), true);
+        set_bits(bits, from, (uint32_t)min_u64(from + count, bitmap->bits), true);
     }
 }
 

@@ -5,6 +5,8 @@
  * which further groups keep their descriptors themselves. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 #define GROUP_DATA_BLOCKS_MIN 64u
 
 /* Returns the number of blocks that a group's two bitmaps and inode table take. */
@@ -34,9 +36,9 @@ void ext4_set_size(struct ext4 *fs, uint64_t blocks)
 uint32_t ext4_flex_groups(const struct ext4 *fs, uint32_t first)
 {
     uint32_t room = fs->group_blocks - ext4_group_overhead(fs, first);
-    return (uint32_t)ext4_min(room / table_blocks_per_group(fs),
-                              ext4_has(fs, SUPER_INCOMPAT, INCOMPAT_FLEX_BG) ? 1u << FLEX_GROUPS_LOG
-                                                                             : 1);
+    return (uint32_t)min_u64(room / table_blocks_per_group(fs),
+                             ext4_has(fs, SUPER_INCOMPAT, INCOMPAT_FLEX_BG) ? 1u << FLEX_GROUPS_LOG
+                                                                            : 1);
 }
 
 /* The bitmaps and inode tables of `count` groups, which lie together in the first of them. */
@@ -143,7 +145,7 @@ bool ext4_back_up_super(struct ext4 *fs)
     ext4_clear_flags(block, SUPER_STATE, STATE_CLEAN); /* using a backup must force a full check */
     for (uint32_t group = ext4_next_backup(fs, 0); group < fs->groups;
          group = ext4_next_backup(fs, group)) {
-        ext4_set(block, SUPER_GROUP_NUMBER, ext4_min(group, UINT16_MAX));
+        ext4_set(block, SUPER_GROUP_NUMBER, min_u64(group, UINT16_MAX));
         ext4_super_seal(fs, block);
         if (!ext4_queue(fs, ext4_group_start(fs, group), block) || !ext4_send(fs)) {
             return false;
@@ -188,7 +190,7 @@ static bool fill_last_group(struct ext4 *fs, uint64_t blocks)
     if (!ext4_group_read(fs, last, &group)) {
         return false;
     }
-    ext4_set_size(fs, ext4_min(blocks, ext4_group_start(fs, last + 1)));
+    ext4_set_size(fs, min_u64(blocks, ext4_group_start(fs, last + 1)));
     return ext4_bitmap_mark(fs, &group, BLOCK_BITMAP, size, ext4_group_size(fs, last) - size,
                             false);
 }
@@ -202,7 +204,7 @@ static bool add_groups(struct ext4 *fs, uint64_t blocks)
         return EXT4_REFUSE(
             fs, "the file system cannot grow: an inode table does not fit into group %u", first);
     }
-    ext4_set_size(fs, ext4_min(blocks, ext4_group_start(fs, first + count)));
+    ext4_set_size(fs, min_u64(blocks, ext4_group_start(fs, first + count)));
     /* A new group that holds a backup of the table needs all of it. */
     bool needs_table =
         ext4_next_backup(fs, first - 1) / fs->descriptors_per_block < fs->table_blocks;
@@ -214,9 +216,9 @@ static bool grow(struct ext4 *fs, uint64_t sectors)
 {
     uint64_t blocks = sectors / ext4_sectors(fs, 1);
     uint64_t limit =
-        ext4_min(ext4_group_start(fs, UINT32_MAX / fs->group_inodes),
-                 ext4_has(fs, SUPER_INCOMPAT, INCOMPAT_64BIT) ? EXT4_BYTES_MAX / fs->block_bytes
-                                                              : UINT32_MAX);
+        min_u64(ext4_group_start(fs, UINT32_MAX / fs->group_inodes),
+                ext4_has(fs, SUPER_INCOMPAT, INCOMPAT_64BIT) ? EXT4_BYTES_MAX / fs->block_bytes
+                                                             : UINT32_MAX);
 
     if (blocks < fs->blocks) {
         return EXT4_REFUSE(fs, "the file system cannot shrink");

@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_inodes.c - reads, writes, allocates and frees inodes. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 struct place {
     struct ext4_group group;
     uint32_t index; /* the inode's index in the group */
@@ -189,7 +191,7 @@ bool ext4_inode_release(struct ext4 *fs, struct ext4_inode *inode)
         return false;
     }
     ext4_add(place.group.bytes, GROUP_DIRECTORIES, -(ext4_inode_type(inode) == EXT4_DIRECTORY));
-    fs->inode_cursor = (uint32_t)ext4_min(fs->inode_cursor, place.group.number);
+    fs->inode_cursor = (uint32_t)min_u64(fs->inode_cursor, place.group.number);
     memset(inode->bytes, 0, sizeof inode->bytes);
     return ext4_bitmap_mark(fs, &place.group, INODE_BITMAP, place.index, 1, false) &&
            ext4_inode_write(fs, inode);

@@ -7,6 +7,7 @@
  * What is left behind its head has older sequence numbers. */
 #include "cluster/ext4/ext4_journal.h"
 
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 /* A long operation commits once it has this many unreferenced blocks. */
@@ -211,7 +212,7 @@ static uint8_t *put_changed(const struct ext4 *fs, uint8_t *out)
 {
     const struct ext4_block *block = fs->transaction.changed;
     for (uint32_t left = fs->transaction.journaled_count; left > 0;) {
-        uint32_t count = (uint32_t)ext4_min(left, tags_per_block(fs));
+        uint32_t count = (uint32_t)min_u64(left, tags_per_block(fs));
         uint8_t *descriptor = out, *tag = descriptor + HEADER_BYTES;
         out += fs->block_bytes;
         for (uint32_t i = 0; i < count; block = block->next_changed) {
@@ -236,7 +237,7 @@ static uint8_t *put_revoked(const struct ext4 *fs, uint8_t *out)
     uint32_t width = journal_revoke_bytes(fs);
     for (uint32_t i = 0; i < revoked->count; out += fs->block_bytes) {
         uint32_t used = REVOKE_RECORDS;
-        for (uint64_t end = ext4_min(revoked->count, i + revokes_per_block(fs)); i < end; i++) {
+        for (uint64_t end = min_u64(revoked->count, i + revokes_per_block(fs)); i < end; i++) {
             uint8_t number[8];
             put_be64(number, revoked->items[i].start);
             memcpy(out + used, number + sizeof number - width, width);
@@ -289,7 +290,7 @@ static bool log_transaction(struct ext4 *fs)
                            blocks, journal->end);
     }
     /* A larger journal is not filled: that bounds the time of a replay, and so of a failover. */
-    uint64_t end = ext4_min(journal->end, rt_threshold(fs->rt, RT_THRESHOLD_JOURNAL_BLOCKS));
+    uint64_t end = min_u64(journal->end, rt_threshold(fs->rt, RT_THRESHOLD_JOURNAL_BLOCKS));
     if (journal->head + blocks >= end && !checkpoint(fs, true)) {
         return false;
     }

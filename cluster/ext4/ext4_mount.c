@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_mount.c - mounts a file system, recovers it from a crash, and unmounts it. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 /* The totals of a clean file system are trusted only if it has more groups than this. */
 #define RECOUNT_GROUPS_MAX 8192u
 
@@ -104,7 +106,7 @@ void ext4_info(const struct ext4 *fs, struct ext4_info *out)
         .block_bytes = fs->block_bytes,
         .bytes = blocks * fs->block_bytes,
         .free_bytes =
-            ext4_min(ext4_get(fs->committed_super, SUPER_FREE_BLOCKS), blocks) * fs->block_bytes,
+            min_u64(ext4_get(fs->committed_super, SUPER_FREE_BLOCKS), blocks) * fs->block_bytes,
         .file_bytes_max = (uint64_t)FILE_BLOCKS_MAX * fs->block_bytes,
         .read_only = fs->read_only,
         .failed = fs->failed};

@@ -4,6 +4,8 @@
  * deleting only make a file an orphan; what follows is the same code as after a crash. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 void ext4_orphan_push(struct ext4 *fs, struct ext4_inode *inode)
 {
     RT_ASSERT(fs->rt, inode->number != 0);
@@ -32,7 +34,7 @@ static bool cut(struct ext4 *fs, struct ext4_inode *inode, struct ext4_tree *tre
             (!ext4_tree_write(fs, inode, tree) || !ext4_commit(fs))) {
             return false;
         }
-        uint64_t count = ext4_min(last->count, last->logical + last->count - keep);
+        uint64_t count = min_u64(last->count, last->logical + last->count - keep);
         last->count -= count;
         tree->extents.count -= last->count == 0;
         uint64_t start = last->start + last->count;

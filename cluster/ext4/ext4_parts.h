@@ -108,10 +108,6 @@ struct ext4 {
     struct ext4_hints *hints; /* NULL without ext4_keep_hints */
 };
 
-static inline uint64_t ext4_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 static inline uint64_t ext4_divide_up(uint64_t a, uint64_t b)
 {
     return a / b + (a % b != 0);

@@ -5,6 +5,7 @@
  * same works on a medium that is read-only. */
 #include "cluster/ext4/ext4_journal.h"
 
+#include "rt/basics.h"
 #include "san/scsi/scsi_device.h" /* for its slices */
 
 #define WINDOW_BLOCKS 64u
@@ -37,7 +38,7 @@ static const uint8_t *next_block(struct replay *replay)
     if (at < replay->window_first || at - replay->window_first >= replay->window_count) {
         struct ext4_run run = ext4_runs_at(&fs->journal.extents, at);
         replay->window_first = at;
-        replay->window_count = (uint32_t)ext4_min(run.count, WINDOW_BLOCKS);
+        replay->window_count = (uint32_t)min_u64(run.count, WINDOW_BLOCKS);
         rt_release_all(fs->rt, &replay->window);
         if (!ext4_read_slices(fs, run.start * fs->block_bytes,
                               replay->window_count * fs->block_bytes, &replay->window)) {

@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_runs.c - lists of runs of blocks. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 #define RUNS_MAX (1u << 24)
 
 bool ext4_runs_add(struct ext4 *fs, struct ext4_runs *runs, struct ext4_run run)
@@ -28,7 +30,7 @@ bool ext4_runs_join(struct ext4 *fs, struct ext4_runs *runs, uint64_t start, uin
     if (runs->count > 0) {
         struct ext4_run *last = &runs->items[runs->count - 1];
         if (last->start + last->count == start || start + count == last->start) {
-            last->start = ext4_min(last->start, start);
+            last->start = min_u64(last->start, start);
             last->count += count;
             return true;
         }

@@ -5,6 +5,8 @@
  * takes the first free block, and so fills the small gaps. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 #define LONG_RUN_BYTES (1u << 20)
 
 struct search {
@@ -48,8 +50,7 @@ static bool take_in_group(struct ext4 *fs, uint32_t number, const struct search 
             break;
         }
 
-        end =
-            ext4_bits_find(bits, first, (uint32_t)ext4_min(size, first + search->count_max), true);
+        end = ext4_bits_find(bits, first, (uint32_t)min_u64(size, first + search->count_max), true);
         if (end - first >= search->count_min) {
             out->start = base + first;
             out->count = end - first;
@@ -83,7 +84,7 @@ bool ext4_take_data(struct ext4 *fs, struct ext4_run wanted, struct ext4_run *ou
     const struct search adjacent = {
         .count_min = 1, .count_max = wanted.count, .alignment = 1, .at = wanted.start};
     const struct search good = {.count_min =
-                                    ext4_min(wanted.count, LONG_RUN_BYTES / fs->block_bytes),
+                                    min_u64(wanted.count, LONG_RUN_BYTES / fs->block_bytes),
                                 .count_max = wanted.count,
                                 .alignment = page_blocks,
                                 .remainder = wanted.logical % page_blocks};
@@ -119,13 +120,13 @@ bool ext4_release_data(struct ext4 *fs, uint64_t start, uint64_t count)
         struct ext4_group group;
         uint32_t number = ext4_group_of(fs, at),
                  first = (uint32_t)(at - ext4_group_start(fs, number));
-        uint32_t piece = (uint32_t)ext4_min(start + count - at, fs->group_blocks - first);
+        uint32_t piece = (uint32_t)min_u64(start + count - at, fs->group_blocks - first);
         if (!ext4_group_read(fs, number, &group) ||
             !ext4_bitmap_mark(fs, &group, BLOCK_BITMAP, first, piece, false)) {
             return false;
         }
-        fs->data_cursor = (uint32_t)ext4_min(fs->data_cursor, number);
-        fs->metadata_cursor = (uint32_t)ext4_min(fs->metadata_cursor, number);
+        fs->data_cursor = (uint32_t)min_u64(fs->data_cursor, number);
+        fs->metadata_cursor = (uint32_t)min_u64(fs->metadata_cursor, number);
         at += piece;
     }
     fs->fragmented = false;

@@ -1,6 +1,8 @@
 /* cluster/ext4/ext4_super.c - the superblock: features, geometry and checksum. */
 #include "cluster/ext4/ext4_parts.h"
 
+#include "rt/basics.h"
+
 enum feature_set { COMPAT, INCOMPAT, RO_COMPAT, FEATURE_SETS };
 enum support { REFUSED, OPTIONAL, REQUIRED };
 
@@ -72,7 +74,7 @@ static bool check_features(struct ext4 *fs)
     if ((unknown[RO_COMPAT] & RO_COMPAT_METADATA_CSUM) == 0) {
         unknown[RO_COMPAT] &= ~RO_COMPAT_UNINIT_BG; /* adding metadata_csum removes this feature */
     }
-    for (size_t i = 0; i < sizeof features / sizeof *features; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(features); i++) {
         const struct feature *feature = &features[i];
         bool present = (unknown[feature->set] & feature->flag) != 0;
         unknown[feature->set] &= ~feature->flag;

@@ -5,9 +5,10 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/storage/storage_moves.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define RETRY_NS (10 * GROUPS_S)
+#define RETRY_NS (10 * RT_S)
 
 static bool has_state_file(const struct group *group)
 {
@@ -34,7 +35,7 @@ void group_hold_state_file(struct group *group)
     group->state_file = err == RT_NO_SPACE ? STATE_FILE_GONE : STATE_FILE_HELD;
     if (err == RT_NO_SPACE) {
         group_record_wait(group, REASON(NO_SPACE, "its volume has no room for its state file"));
-        groups_sleep(groups, GROUPS_S);
+        groups_sleep(groups, RT_S);
     }
 }
 

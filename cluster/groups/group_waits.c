@@ -9,6 +9,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
 
@@ -65,7 +66,7 @@ void group_correct_stuck_mark(struct group *group)
                                      marks ? VALUE_BYTES : 0};
     RT_SOMETIMES(marks, "a VM that cannot start gives up its claim to memory");
     put_be64(bytes + EPOCH_AT, group->entry.epoch);
-    if (db_commit(groups->db, &change, 1, rt_now(groups->rt) + (2 * GROUPS_S)) != RT_OK) {
+    if (db_commit(groups->db, &change, 1, rt_now(groups->rt) + (2 * RT_S)) != RT_OK) {
         groups_sleep(groups, GROUPS_RETRY_NS);
     }
 }

@@ -9,10 +9,11 @@
 #include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define SHUT_DOWN_NS (30 * GROUPS_S) /* the guest's time to shut down before it is turned off */
-#define LEAVE_NS     (5 * GROUPS_S)  /* after this timeout the next owner takes the LUNs by force */
+#define SHUT_DOWN_NS (30 * RT_S) /* the guest's time to shut down before it is turned off */
+#define LEAVE_NS     (5 * RT_S)  /* after this timeout the next owner takes the LUNs by force */
 
 typedef void step(struct group *group);
 
@@ -341,7 +342,7 @@ RT_BLOCKS static void take_disks(struct group *group)
 
     group->cannot_start = true;
     group_record_wait(group, REASON(STORAGE_OFFLINE, "the owner cannot reach the LUN"));
-    groups_sleep(group->groups, GROUPS_S);
+    groups_sleep(group->groups, RT_S);
     if (group_is_mine(group)) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);
     }
@@ -380,7 +381,7 @@ static bool gives_way(const struct group *group)
 
 RT_BLOCKS static void wait_for_turn(struct group *group)
 {
-    (void)groups_wait(group->groups, in(group, GROUPS_S));
+    (void)groups_wait(group->groups, in(group, RT_S));
 }
 
 /* Returns whether all other VMs of the bundle are off, so that a move would lose no memory. */
@@ -397,7 +398,7 @@ void group_fail_start(struct group *group, const char *why)
 {
     group->cannot_start = true;
     group_record_wait(group, why);
-    groups_sleep(group->groups, 2 * GROUPS_S);
+    groups_sleep(group->groups, 2 * RT_S);
     if (group_is_mine(group) && bundle_is_down(group)) {
         bundle_leave(group, MEMBER_NONE, group->entry.reason);
     }

@@ -2,6 +2,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -135,7 +136,7 @@ static bool is_expected(const struct group *group, uint64_t ticket)
 RT_BLOCKS static bool expect(struct group *group, uint64_t ticket, char *why)
 {
     struct groups *groups = group->groups;
-    rt_time deadline = rt_now(groups->rt) + 3 * GROUPS_S;
+    rt_time deadline = rt_now(groups->rt) + 3 * RT_S;
     const char *network = group_lost_network(group);
     if (network != NULL) {
         format_text(why, ARBITER_WHY_BYTES,

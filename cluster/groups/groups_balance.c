@@ -13,10 +13,12 @@
  *      the rest was too high as well. */
 #include "cluster/groups/groups_parts.h"
 
+#include "rt/basics.h"
+
 #define SAMPLES 10
 #define HISTORY 60u
 #define WHOLE   1000
-#define TURN_NS (GROUPS_S / 10) /* the delay between the decisions of two nodes */
+#define TURN_NS (RT_S / 10) /* the delay between the decisions of two nodes */
 
 struct load {
     int64_t processor, memory; /* thousandths */
@@ -37,14 +39,9 @@ struct move {
     int64_t here_after, there_after;
 };
 
-static int64_t higher(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 static int64_t level(struct load load)
 {
-    return higher(load.processor, load.memory);
+    return max_i64(load.processor, load.memory);
 }
 
 /* Returns the load that a member would have with `work` more thousandths of a core and `pages`
@@ -53,9 +50,10 @@ static struct load load_of(const struct balance *balance, uint32_t member, int64
                            int64_t pages)
 {
     const struct placement_member *node = &balance->placement->members[member];
-    int64_t cores = higher(groups_member(balance->groups, member).cores, 1);
-    return (struct load){higher(balance->processor[member] + work / cores, 0),
-                         (node->pages - node->free_pages + pages) * WHOLE / higher(node->pages, 1)};
+    int64_t cores = max_i64(groups_member(balance->groups, member).cores, 1);
+    return (struct load){max_i64(balance->processor[member] + work / cores, 0),
+                         (node->pages - node->free_pages + pages) * WHOLE /
+                             max_i64(node->pages, 1)};
 }
 
 static rt_time busy_ns_of(const struct group *group)
@@ -85,7 +83,7 @@ RT_BLOCKS static bool measure(struct balance *balance)
     struct groups *groups = balance->groups;
     int64_t sums[MEMBERS_MAX] = {0};
     uint64_t before = fingerprint(groups);
-    groups_sleep(groups, 2 * GROUPS_S); /* heartbeats report past load */
+    groups_sleep(groups, 2 * RT_S); /* heartbeats report past load */
     balance->since = rt_now(groups->rt);
     for (struct group *group = groups->residents; group != NULL && before != 0;
          group = group->next_resident) {
@@ -127,8 +125,8 @@ static void consider(const struct balance *balance, struct group *group, struct 
     for (uint32_t to = 0; to < groups->status.count; to++) {
         const struct move move = {group, to, level(load_of(balance, self, -work, -pages)),
                                   level(load_of(balance, to, work, pages))};
-        int64_t peak = higher(move.here_after, move.there_after);
-        int64_t best_peak = higher(best->here_after, best->there_after);
+        int64_t peak = max_i64(move.here_after, move.there_after);
+        int64_t best_peak = max_i64(best->here_after, best->there_after);
         if (to != self &&
             (peak < best_peak || (peak == best_peak && move.there_after < best->there_after)) &&
             placement_obstacle(balance->placement, &request, to) == OBSTACLE_NONE &&
@@ -212,7 +210,7 @@ RT_BLOCKS static void rest(struct balance *balance, rt_time joined_at)
             balance->history[balance->samples++ % HISTORY] =
                 groups_member(groups, groups->status.self).busy_permille;
             balance->sample_at =
-                rt_now(groups->rt) + higher(settings->window_ns / HISTORY, TURN_NS);
+                rt_now(groups->rt) + max_i64(settings->window_ns / HISTORY, TURN_NS);
         }
         bool samples_first = settings->window_ns > 0 && balance->sample_at < until;
         (void)groups_wait(groups, samples_first ? balance->sample_at : until);

@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/memory_limits.h"
 #include "cluster/groups/groups_parts.h"
+#include "rt/basics.h"
 
 #define PREFIX    "settings/"
 #define FORMAT    1U
@@ -121,5 +122,5 @@ enum rt_error groups_commit_change(struct groups *groups, const char *vm,
         with[1],
         {DB_CHECK, group_key, group->version, NULL, 0},
         {DB_PUT, key, last != NULL ? last->version : 0, bytes, out.length}};
-    return db_commit(groups->db, changes, sizeof changes / sizeof *changes, deadline);
+    return db_commit(groups->db, changes, ARRAY_LENGTH(changes), deadline);
 }

@@ -4,9 +4,10 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/storage/place.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define COMMIT_NS (2 * GROUPS_S)
+#define COMMIT_NS (2 * RT_S)
 /* Room for a batch, one more bundle, and the groups that the bundle preempts. */
 #define CHANGES_MAX (2 * TRANSACTION_BATCH + GROUPS_BUNDLE_MAX)
 
@@ -339,7 +340,7 @@ RT_BLOCKS static bool commit(struct groups *groups, const struct db_change *chan
                             ? RT_NO_MEMORY
                             : db_commit(groups->db, changes, count, rt_now(groups->rt) + COMMIT_NS);
     if (err != RT_OK) {
-        groups_sleep(groups, err == RT_WRONG_STATE ? GROUPS_S / 1000 : GROUPS_RETRY_NS);
+        groups_sleep(groups, err == RT_WRONG_STATE ? RT_S / 1000 : GROUPS_RETRY_NS);
     }
     return err == RT_OK;
 }

@@ -9,6 +9,7 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 
 #define MOVED_PREFIX  "moved/"
 #define FORMAT        1U
@@ -187,7 +188,7 @@ RT_BLOCKS static void forget_homes(struct groups *groups)
         if (seen.home == 1U << self && group_is_mine(&groups->all[i])) {
             const struct db_change change = {DB_REMOVE, key_of(&groups->all[i], key), seen.moved_at,
                                              NULL, 0};
-            (void)!db_commit(groups->db, &change, 1, rt_now(groups->rt) + GROUPS_S);
+            (void)!db_commit(groups->db, &change, 1, rt_now(groups->rt) + RT_S);
         }
     }
 }

@@ -10,15 +10,11 @@
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 /* No manager has run if this node has lacked quorum for more than so many leases. */
 #define LAPSE_LEASES 3
-
-static rt_time later(rt_time a, rt_time b)
-{
-    return a > b ? a : b;
-}
 
 void groups_ha_note_members(struct groups *groups)
 {
@@ -107,15 +103,15 @@ static rt_time recovery_at(const struct group *group)
     const struct ha_settings *ha = &groups->settings->ha;
     const rt_time since = groups->hosts[group->entry.owner].absence.since;
     const rt_time lock_ns = was_left_in_order(group) ? 0 : ha->lock_ns;
-    const rt_time wait_ns = later(lock_ns, fence_ns(group));
+    const rt_time wait_ns = max_i64(lock_ns, fence_ns(group));
     rt_time at = since + wait_ns;
     for (uint32_t member = 0; member < groups->status.count; member++) {
         const struct absence *other = &groups->hosts[member].absence;
         if (other->until == RT_FOREVER && other->since < since + groups->settings->lease_ns) {
-            at = later(at, other->since + wait_ns);
+            at = max_i64(at, other->since + wait_ns);
         }
         if (other->until == RT_FOREVER && other->was_master) {
-            at = later(at, other->since + ha->lock_ns + ha->fence_delay_ns);
+            at = max_i64(at, other->since + ha->lock_ns + ha->fence_delay_ns);
         }
     }
     return at;

@@ -3,9 +3,11 @@
  * None of this is needed for safety: the hypervisor has paused a VM whose lease is over (G2). */
 #include "cluster/groups/groups_parts.h"
 
-#define LOOK_NS (5 * GROUPS_S)
+#include "rt/basics.h"
+
+#define LOOK_NS (5 * RT_S)
 /* A delay that lets the hypervisor act on an expired lease, and report it, first. */
-#define AFTER_LEASE_NS (GROUPS_S / 1000)
+#define AFTER_LEASE_NS RT_MS
 
 /* Marks the instance to be turned off at once, and wakes the worker. */
 static void doom(struct group *group, enum group_reason reason)

@@ -4,6 +4,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
@@ -43,7 +44,7 @@ RT_BLOCKS static enum rt_error commit(void *context, uint64_t incarnation, const
         if (group->entry.owner != groups->status.self || group->entry.incarnation != incarnation) {
             return RT_DENIED;
         }
-        if (db_commit(groups->db, changes, 2, rt_now(groups->rt) + GROUPS_S) != RT_OK) {
+        if (db_commit(groups->db, changes, 2, rt_now(groups->rt) + RT_S) != RT_OK) {
             RT_REACHED("the layout of a VM's disks is proposed again");
             groups_sleep(groups, GROUPS_RETRY_NS);
         }

@@ -8,6 +8,7 @@
 #include "cluster/base/codec.h"
 #include "cluster/base/format.h"
 #include "cluster/memory/shares.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
@@ -87,7 +88,7 @@ void groups_publish_memory(struct groups *groups)
     for (uint32_t i = 0; i < groups->settings->count && err == RT_OK; i++) {
         add_if_changed(batch, &groups->all[i]);
         if (batch->count == BATCH || (batch->count > 0 && i + 1 == groups->settings->count)) {
-            err = db_commit(groups->db, batch->changes, batch->count, rt_now(rt) + 2 * GROUPS_S);
+            err = db_commit(groups->db, batch->changes, batch->count, rt_now(rt) + 2 * RT_S);
             batch->count = 0;
         }
     }

@@ -4,13 +4,14 @@
 
 #include "cluster/members/round_trip.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
-#define LOOK_NS       (5 * GROUPS_S)
-#define MOVE_AGAIN_NS (60 * GROUPS_S)
+#define LOOK_NS       (5 * RT_S)
+#define MOVE_AGAIN_NS (60 * RT_S)
 #define LDAP_PORT     389u
-#define DAY_NS        (86400 * GROUPS_S)
+#define DAY_NS        (86400 * RT_S)
 
 /* Tries the domain controllers, and lets VMs start once one answers. A refused connection also
  * shows that the machine is up. */
@@ -19,7 +20,7 @@ RT_BLOCKS static void find_domain(struct groups *groups)
     struct rt *rt = groups->rt;
     /* ARP and the handshake each take a round trip, and the third is the margin. */
     const rt_time needed_ns = 3 * members_round_trip_ns(groups->with.members);
-    const rt_time timeout_ns = needed_ns > GROUPS_S ? needed_ns : GROUPS_S;
+    const rt_time timeout_ns = needed_ns > RT_S ? needed_ns : RT_S;
     for (uint32_t i = 0; i < groups->settings->domain_controller_count && groups->awaits_domain;
          i++) {
         struct rt_stream *stream = NULL;
@@ -92,7 +93,7 @@ RT_BLOCKS static void probe_lun(struct rt *rt, void *context)
         if (storage_probe(groups->with.storage, group->settings->lun_volume, deadline) == RT_OK) {
             break;
         }
-        groups_sleep(groups, GROUPS_S);
+        groups_sleep(groups, RT_S);
     }
     group->probing = false;
 }

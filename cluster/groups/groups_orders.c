@@ -3,11 +3,12 @@
 
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_service.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define ANNOUNCE_NS (20 * GROUPS_S)   /* the time for all members to announce their shutdown */
-#define STOP_NS     (300 * GROUPS_S)  /* the time for VMs to shut down and give up their disks */
-#define SAVE_NS     (3600 * GROUPS_S) /* the extra time allowed while VMs are being saved */
+#define ANNOUNCE_NS (20 * RT_S)   /* the time for all members to announce their shutdown */
+#define STOP_NS     (300 * RT_S)  /* the time for VMs to shut down and give up their disks */
+#define SAVE_NS     (3600 * RT_S) /* the extra time allowed while VMs are being saved */
 
 /* ---- pause ---- */
 

@@ -25,12 +25,12 @@
 #include "cluster/groups/groups_orders.h"
 #include "cluster/migration/migration_arbiter.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 
-#define GROUPS_S        INT64_C(1000000000)
-#define GROUPS_RETRY_NS (GROUPS_S / 4)
-#define GROUPS_DISK_NS  (60 * GROUPS_S) /* a guest's time-out for its disks */
-#define STUCK_PREFIX    "stuck/"        /* group_waits.c */
-#define CUT_OFF_PREFIX  "cut-off/"      /* groups_reach.c */
+#define GROUPS_RETRY_NS (RT_S / 4)
+#define GROUPS_DISK_NS  (60 * RT_S) /* a guest's time-out for its disks */
+#define STUCK_PREFIX    "stuck/"    /* group_waits.c */
+#define CUT_OFF_PREFIX  "cut-off/"  /* groups_reach.c */
 
 enum guest_end { GUEST_LIVES, GUEST_OFF, GUEST_DIED };
 

@@ -7,6 +7,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #include <limits.h>
@@ -15,7 +16,7 @@
 #define FORMAT         1U
 #define INCARNATION_AT 1U
 #define BITS_AT        9U
-#define LOGIN_NS       GROUPS_S /* the time for a new member to connect to its storage */
+#define LOGIN_NS       RT_S /* the time for a new member to connect to its storage */
 
 static const char *key_of(uint32_t member, char key[DB_KEY_BYTES])
 {
@@ -64,7 +65,7 @@ RT_BLOCKS static void publish(struct groups *groups, const uint8_t *bytes)
     if (!is_known) {
         const struct db_change change = {bytes != NULL ? DB_PUT : DB_REMOVE, key, DB_ANY_VERSION,
                                          bytes, length};
-        (void)!db_commit(groups->db, &change, 1, rt_now(groups->rt) + GROUPS_S);
+        (void)!db_commit(groups->db, &change, 1, rt_now(groups->rt) + RT_S);
     }
 }
 

@@ -17,6 +17,7 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/lun_keys.h"
 #include "cluster/vms/vms_memory.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #define ID_ERA_SHIFT 56u
@@ -75,9 +76,8 @@ bool group_save(struct group *group, enum group_reason reason)
 {
     struct groups *groups = group->groups;
     RT_ASSERT(groups->rt, group->working && !group->entry.saved);
-    struct vms_operation operation = {.kind = VMS_MIGRATION,
-                                      .doing = REASON(BUSY, "the VM is being saved"),
-                                      .patience_ns = GROUPS_S};
+    struct vms_operation operation = {
+        .kind = VMS_MIGRATION, .doing = REASON(BUSY, "the VM is being saved"), .patience_ns = RT_S};
     uint64_t id = era_of(group) << ID_ERA_SHIFT | group->vm_epoch;
     if (!is_to_be_saved(group, reason) || vms_begin(group->record, &operation) != NULL) {
         return false;
@@ -144,7 +144,7 @@ RT_BLOCKS static bool await_lease(const struct group *group)
 {
     struct groups *groups = group->groups;
     while (group_is_owned(group) && !groups_have_lease(groups)) {
-        (void)groups_wait(groups, rt_now(groups->rt) + GROUPS_S);
+        (void)groups_wait(groups, rt_now(groups->rt) + RT_S);
     }
     return group_is_owned(group);
 }
@@ -173,12 +173,12 @@ void group_restore(struct group *group)
     RT_ASSERT(groups->rt, group->entry.saved && group->vm == NULL && group->holds_disks);
     struct vms_operation operation = {.kind = VMS_ARRIVAL,
                                       .doing = REASON(BUSY, "the VM is being restored"),
-                                      .patience_ns = GROUPS_S};
+                                      .patience_ns = RT_S};
     uint64_t epoch = group->entry.epoch;
     struct rt_vm *instance = NULL;
 
     if (vms_disks_are_busy(group->record) || vms_begin(group->record, &operation) != NULL) {
-        groups_sleep(groups, GROUPS_S);
+        groups_sleep(groups, RT_S);
         return;
     }
 

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/base/format_size.h"
+#include "rt/basics.h"
 #include "rt/require.h"
 
 #include <string.h>
@@ -434,7 +435,7 @@ void placement_assign(struct placement *placement, uint32_t group, uint32_t memb
  * bundles of one group are preempted, since a larger bundle may hold VMs of any priority. */
 static bool make_room(const struct placement *placement, uint32_t group, struct preemption *plan)
 {
-    const uint32_t victims_max = sizeof plan->victims / sizeof *plan->victims;
+    const uint32_t victims_max = ARRAY_LENGTH(plan->victims);
     int64_t missing = bundle_need(placement, group, plan->member, false) -
                       placement->members[plan->member].free_pages;
     for (uint32_t priority = 0; priority < settings_of(placement, group)->priority; priority++) {

@@ -12,6 +12,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/storage/lun_fence.h"
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #define BITS_AT 8u
@@ -316,7 +317,7 @@ void fencing_run(struct rt *rt, void *context)
         }
         help_at = expired == 0
                       ? RT_FOREVER
-                      : time_min(help_at, now + m->interval_ns + m->interval_ns / 8 * m->self);
+                      : min_i64(help_at, now + m->interval_ns + m->interval_ns / 8 * m->self);
         if (expired == 0 || !may_fence(m) || (!supervisor_leads(m) && now < help_at)) {
             bool is_idle = now < help_at && (!has_keys_left(m) || m->catches_up);
             err = rt_wait(rt, &m->changed, is_idle ? help_at : now + m->interval_ns);

@@ -14,6 +14,8 @@
  * delayed also renews its lease, from the previous s and a, and a b that lies after a. */
 #include "cluster/members/members_private.h"
 
+#include "rt/basics.h"
+
 #define MILLION 1000000
 /* Clocks are compared over so many heartbeats at most, so that a recent drift is not averaged away. */
 #define CLOCK_WINDOW 30
@@ -36,7 +38,7 @@ void leases_measure_lag(struct members *m, const struct members_datagram *heartb
     if (heartbeat->boot != m->peers[heartbeat->from].boot) {
         *lag = (struct clock_lag){.stamp = heartbeat->stamp, .heard_at = now};
     } else if (theirs >= m->interval_ns / 2) {
-        rt_time ppm = (now - lag->heard_at - theirs) / time_max(1, theirs / MILLION);
+        rt_time ppm = (now - lag->heard_at - theirs) / max_i64(1, theirs / MILLION);
         *lag = (struct clock_lag){heartbeat->stamp, now, {ppm, lag->ppm[0], lag->ppm[1]}};
     }
 }
@@ -46,8 +48,8 @@ void leases_measure_lag(struct members *m, const struct members_datagram *heartb
 static rt_time lag_ppm(const struct members *m, uint32_t member)
 {
     const rt_time *ppm = m->peers[member].lag.ppm;
-    rt_time median = time_max(time_min(ppm[0], ppm[1]), time_min(time_max(ppm[0], ppm[1]), ppm[2]));
-    return median > 2 * (rt_time)m->settings->clock_error_ppm ? time_min(median, LAG_PPM_MAX) : 0;
+    rt_time median = max_i64(min_i64(ppm[0], ppm[1]), min_i64(max_i64(ppm[0], ppm[1]), ppm[2]));
+    return median > 2 * (rt_time)m->settings->clock_error_ppm ? min_i64(median, LAG_PPM_MAX) : 0;
 }
 
 /* Returns how much of the lease is left when a leader with late renewals comes into doubt
@@ -55,8 +57,8 @@ static rt_time lag_ppm(const struct members *m, uint32_t member)
  * needs. */
 static rt_time reserve_ns(const struct members *m)
 {
-    return time_min(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
-                    m->interval_ns * 3 / 2);
+    return min_i64(m->lease_ns - m->interval_ns - m->raft.options.election_ns,
+                   m->interval_ns * 3 / 2);
 }
 
 /* Returns whether a lease that pays this round trip twice is renewed only within its reserve. */
@@ -125,16 +127,16 @@ static rt_time lease_start(const struct members *m, uint32_t member)
 {
     const struct supervision *s = &m->peers[member].supervision;
     const struct clock_sample *sample = &s->latest;
-    const rt_time heard_at = time_min(m->raft.confirmed_at, s->heard_delayed_at);
+    const rt_time heard_at = min_i64(m->raft.confirmed_at, s->heard_delayed_at);
     if (heard_at > sample->before) {
         RT_REACHED("a delayed heartbeat renews a lease");
         return heard_at;
     }
     if (!is_long_round_trip(m, sample->before - sample->after)) {
-        return time_min(m->raft.confirmed_at, sample->after);
+        return min_i64(m->raft.confirmed_at, sample->after);
     }
     RT_REACHED("a lease is counted from the reply of a distant member");
-    return time_min(raft_confirmed_with(&m->raft, member, sample->before), sample->before);
+    return min_i64(raft_confirmed_with(&m->raft, member, sample->before), sample->before);
 }
 
 void leases_grant(struct members *m, uint32_t member)
@@ -167,7 +169,7 @@ void leases_grant(struct members *m, uint32_t member)
                          from <= raft_confirmed_with(raft, member, from) ||
                          RT_PLANTED(lease_without_majority)); /* A3 */
 
-    s->granted_from = time_max(s->granted_from, from);
+    s->granted_from = max_i64(s->granted_from, from);
     s->grant = (struct lease_grant){entry->boot, entry->incarnation, s->latest.stamp, duration_ns,
                                     raft->commit};
     if (member == m->self) {
@@ -221,7 +223,7 @@ void leases_take_offer(struct members *m, const struct lease_grant *grant)
         offer.stamp + offer.duration_ns > lease->quorum_until) {
         if (offer.stamp != lease->offered.stamp) {
             lease->round_trip_ns =
-                time_max(rt_uptime(m->rt) - offer.stamp, m->lease_ns - offer.duration_ns);
+                max_i64(rt_uptime(m->rt) - offer.stamp, m->lease_ns - offer.duration_ns);
         }
         lease->offered = offer;
         members_wake(m);
@@ -242,7 +244,7 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
         lease->quorum = quorum;
         m->has_changed = true;
         MEMBERS_RECORD(m, CLUSTER_QUORUM, "", quorum, (int64_t)lease->incarnation,
-                       time_max(0, now - lease->quorum_until));
+                       max_i64(0, now - lease->quorum_until));
     }
 }
 
@@ -277,7 +279,7 @@ void leases_give_up(struct members *m)
 {
     rt_time now = rt_uptime(m->rt);
     m->lease.given_up = true;
-    m->lease.quorum_until = time_min(m->lease.quorum_until, now);
+    m->lease.quorum_until = min_i64(m->lease.quorum_until, now);
     set_quorum(m, false, now);
     members_wake(m);
 }

@@ -4,6 +4,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/members/votes.h"
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
@@ -16,7 +17,7 @@ void members_wake(struct members *m)
 
 void members_wake_by(struct members *m, rt_time at)
 {
-    m->wake_at = time_min(m->wake_at, at);
+    m->wake_at = min_i64(m->wake_at, at);
 }
 
 bool members_is_due(struct members *m, rt_time at)

@@ -5,6 +5,7 @@
 #include "cluster/members/belonging.h"
 #include "cluster/members/votes.h"
 #include "cluster/storage/lun_keys.h"
+#include "rt/basics.h"
 
 #define ERAS (1u << (FENCE_INCARNATION_BITS - FENCE_ERA_SHIFT))
 
@@ -38,7 +39,7 @@ enum rt_error members_leave(struct members *members, rt_time deadline)
         return RT_OK;
     }
     /* If others leave at the same time, no majority may be left to answer. */
-    deadline = time_min(deadline, rt_now(members->rt) + 2 * members->silence_ns);
+    deadline = min_i64(deadline, rt_now(members->rt) + 2 * members->silence_ns);
     enum rt_error err = update(members, members->self, mark_left, deadline);
     while (err == RT_OK && !members->peers[members->self].entry.released) {
         err = rt_wait(members->rt, &members->changed, deadline);

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/lun_keys.h"
+#include "rt/basics.h"
 
 static void decode_entry(const struct db_object *object, struct roster_entry *out)
 {
@@ -73,7 +74,7 @@ void roster_load(struct members *m)
         *entry = (struct roster_entry){.belongs = !m->settings->nodes[i].joins_later};
         if (object != NULL) {
             decode_entry(object, entry);
-            m->time_offset_ns = time_max(m->time_offset_ns, entry->failed_at[0] - rt_uptime(m->rt));
+            m->time_offset_ns = max_i64(m->time_offset_ns, entry->failed_at[0] - rt_uptime(m->rt));
         }
         if (entry->version <= m->inherited) {
             m->peers[i].inherited_boot = entry->boot > 0 ? entry->boot : 1;

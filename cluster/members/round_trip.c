@@ -2,6 +2,7 @@
 #include "cluster/members/round_trip.h"
 
 #include "cluster/members/members_private.h"
+#include "rt/basics.h"
 
 rt_time members_round_trip_ns(const struct members *members)
 {
@@ -10,10 +11,10 @@ rt_time members_round_trip_ns(const struct members *members)
     uint32_t asked = raft->role == RAFT_LEADER ? raft_responsive(raft) & raft_voters(raft) : 0;
     for (uint32_t i = 0; i < members->settings->node_count; i++) {
         const struct clock_sample *sample = &members->peers[i].supervision.latest;
-        longest_ns = time_max(longest_ns, set_has(asked, i) ? sample->before - sample->after : 0);
+        longest_ns = max_i64(longest_ns, set_has(asked, i) ? sample->before - sample->after : 0);
     }
     if (raft_leads(raft)) { /* the majority may include a slow witness */
-        longest_ns = time_max(longest_ns, raft->majority_at - raft->confirmed_at);
+        longest_ns = max_i64(longest_ns, raft->majority_at - raft->confirmed_at);
     }
-    return time_min(longest_ns, members->lease_ns);
+    return min_i64(longest_ns, members->lease_ns);
 }

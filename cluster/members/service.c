@@ -8,6 +8,8 @@
  * one last datagram stands for that. */
 #include "cluster/members/members_private.h"
 
+#include "rt/basics.h"
+
 static void record_state(struct members *m)
 {
     MEMBERS_RECORD(m, CLUSTER_SERVICE, "", !m->service.stopped, m->service.only_joins);
@@ -35,7 +37,7 @@ void members_set_running(struct members *members, bool runs)
     }
     members->service.stopped = !runs;
     lease->offered.boot = 0;
-    lease->quorum_until = time_min(lease->quorum_until, rt_uptime(members->rt));
+    lease->quorum_until = min_i64(lease->quorum_until, rt_uptime(members->rt));
     record_state(members);
 }
 

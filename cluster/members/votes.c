@@ -1,6 +1,8 @@
 /* cluster/members/votes.c - the rules of static and dynamic quorum. */
 #include "cluster/members/votes.h"
 
+#include "rt/basics.h"
+
 uint32_t votes_founders(const struct members_settings *settings)
 {
     uint32_t set = settings->witness.kind != WITNESS_NONE ? set_of(RAFT_WITNESS) : 0;
@@ -89,7 +91,7 @@ uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering,
                                  removals & ~steady,
                                  removals,
                                  additions};
-    for (size_t i = 0; i < sizeof in_order / sizeof in_order[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(in_order); i++) {
         for (uint32_t left = in_order[i]; left != 0; left &= left - 1) {
             uint32_t peer = (uint32_t)__builtin_ctz(left);
             if (set_is_majority(answering, voters ^ set_of(peer))) {

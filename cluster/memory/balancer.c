@@ -3,8 +3,9 @@
 
 #include "cluster/base/tasks.h"
 #include "cluster/memory/shares.h"
+#include "rt/basics.h"
 
-#define ROUND_NS        INT64_C(1000000000)
+#define ROUND_NS        RT_S
 #define URGENT_ROUND_NS (ROUND_NS / 10)
 #define RESERVE_PART    256u /* the reserve is the host's memory divided by this (M3) */
 
@@ -21,11 +22,6 @@ struct balancer {
 static uint64_t less(uint64_t a, uint64_t b)
 {
     return a > b ? a - b : 0;
-}
-
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 /* Refreshes the list of VMs. If there is no memory for a longer list, the VMs beyond its end
@@ -45,7 +41,7 @@ static void list_vms(struct balancer *balancer)
             count = rt_memory_list(rt, vms, balancer->capacity);
         }
     }
-    balancer->count = (uint32_t)smaller(count, balancer->capacity);
+    balancer->count = (uint32_t)min_u64(count, balancer->capacity);
 }
 
 /* Decides the shares, and returns the offer (M2). */
@@ -59,7 +55,7 @@ static uint64_t plan(struct balancer *balancer, const struct rt_host_memory *hos
     uint64_t pool = sum > 0 ? (uint64_t)sum : 0;
     uint64_t needs = shares_sum(balancer->shares, balancer->count, SHARE_NEED);
     uint64_t budget = less(pool, host->wanted);
-    budget -= smaller(host->pages / RESERVE_PART, less(budget, needs));
+    budget -= min_u64(host->pages / RESERVE_PART, less(budget, needs));
     RT_ASSERT(balancer->rt, budget <= pool); /* M1 */
     RT_SOMETIMES(budget < needs, "a host has less memory than its VMs demand");
     shares_divide(balancer->shares, balancer->count, budget);
@@ -72,11 +68,11 @@ static void take(const struct balancer *balancer)
 {
     for (uint32_t i = 0; i < balancer->count; i++) {
         const struct rt_vm_memory *vm = &balancer->vms[i];
-        uint64_t pages = smaller(balancer->shares[i].pages, vm->assigned);
+        uint64_t pages = min_u64(balancer->shares[i].pages, vm->assigned);
         if (vm->driver == RT_BALLOON_REFUSES) {
             struct rt_vm_memory willing = *vm;
             willing.driver = RT_BALLOON_WORKS;
-            pages = smaller(pages, share_of(&willing).levels[SHARE_WISH]);
+            pages = min_u64(pages, share_of(&willing).levels[SHARE_WISH]);
         }
         if (pages != vm->target && !vm->held) {
             (void)!rt_vm_memory_set(balancer->rt, vm->vm, pages);
@@ -91,14 +87,14 @@ static bool give(const struct balancer *balancer, enum share_level level)
     for (uint32_t i = 0; i < balancer->count; i++) {
         struct rt_vm_memory *vm = &balancer->vms[i];
         const struct share *share = &balancer->shares[i];
-        uint64_t missing = less(smaller(share->pages, share->levels[level]), vm->assigned);
+        uint64_t missing = less(min_u64(share->pages, share->levels[level]), vm->assigned);
         struct rt_host_memory host;
         if (missing == 0) {
             continue;
         }
         rt_memory_host(balancer->rt, &host);
         uint64_t more =
-            host.spare > 0 ? smaller(missing, less((uint64_t)host.spare, host.wanted)) : 0;
+            host.spare > 0 ? min_u64(missing, less((uint64_t)host.spare, host.wanted)) : 0;
         if (more > 0 && rt_vm_memory_set(balancer->rt, vm->vm, vm->assigned + more) == RT_OK) {
             vm->assigned += more;
         }

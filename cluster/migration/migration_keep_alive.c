@@ -1,10 +1,11 @@
 #include "cluster/migration/migration_keep_alive.h"
 
 #include "cluster/migration/migration_internal.h"
+#include "rt/basics.h"
 
 /* A sign of life is sent when the source has this much patience left. That covers a round of the
  * balancer and a long round trip. */
-#define MARGIN_NS INT64_C(1000000000)
+#define MARGIN_NS RT_S
 
 void migration_keep_alive_send(struct migration_service *service)
 {

@@ -6,6 +6,7 @@
 #include "cluster/base/format.h"
 #include "cluster/base/paths.h"
 #include "cluster/migration/migration_sender.h"
+#include "rt/basics.h"
 
 #define QUEUED_PER_STREAM 2U
 /* A stream asks for a confirmation after ASK_BATCHES batches, and waits for one when it holds
@@ -19,7 +20,7 @@
 #define LOOK_NS      INT64_C(100000000) /* how often to check that the migration is still wanted */
 /* While another path is idle, a stream's timeout is LAG_NS plus the time for every stream to
  * send TURN_BYTES on its link. */
-#define LAG_NS     INT64_C(1000000000)
+#define LAG_NS     RT_S
 #define TURN_BYTES UINT64_C(65536)
 
 struct job {

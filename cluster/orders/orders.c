@@ -6,6 +6,7 @@
 #include "cluster/groups/groups_orders.h"
 #include "cluster/pool/ceph.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 /* ---- the kinds ---- */
@@ -146,7 +147,7 @@ void orders_notify(struct orders *orders)
 
 void job_idle(const struct job *job)
 {
-    orders_wait(job->orders, rt_now(job->orders->rt) + ORDERS_S);
+    orders_wait(job->orders, rt_now(job->orders->rt) + RT_S);
 }
 
 bool job_is_late(const struct job *job)

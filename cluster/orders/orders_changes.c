@@ -7,12 +7,13 @@
 #include "cluster/disks/disk_orders.h"
 #include "cluster/groups/groups.h"
 #include "cluster/snapshots/snapshots.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
 
 #define ID_OF_REQUEST_0 (UINT64_C(1) << 62) /* above the ids of orders about hosts */
-#define TAKE_NS         (60 * ORDERS_S)
+#define TAKE_NS         (60 * RT_S)
 
 static const char *const rests[COMMIT_RESTS] = {
     [REST_NONE] = "",

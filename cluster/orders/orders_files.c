@@ -9,9 +9,10 @@
 #include "cluster/orders/orders_parts.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define ANSWER_NS (60 * ORDERS_S)
+#define ANSWER_NS (60 * RT_S)
 
 static bool removes_name(const struct file_order *file)
 {

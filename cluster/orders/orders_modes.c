@@ -6,8 +6,10 @@
  * version of the volume's entry, so one that comes late changes nothing. */
 #include "cluster/orders/orders_parts.h"
 
-#define LATE_NS     ORDERS_S
-#define LATE_END_NS (ORDERS_S / 20) /* a timed mode ends on time without its finisher too */
+#include "rt/basics.h"
+
+#define LATE_NS     RT_S
+#define LATE_END_NS (RT_S / 20) /* a timed mode ends on time without its finisher too */
 
 static rt_time age_of(const struct job *job)
 {
@@ -83,7 +85,7 @@ static rt_time time_to_next_step(const struct job *job)
     bool is_finisher = job->order.finisher == orders_status(job->orders).self;
     rt_time due = job->order.mode.is_set ? time_left(job) : -age_of(job);
     if (job->orders->with.volumes == NULL) {
-        return ORDERS_S;
+        return RT_S;
     }
     return is_finisher || !job_member_lives(job, job->order.finisher)
                ? due
@@ -97,7 +99,7 @@ void job_set_mode(struct job *job)
     while (job_read_with_lease(job)) {
         rt_time wait = time_to_next_step(job);
         if (wait > 0) {
-            orders_wait(job->orders, rt_now(job->orders->rt) + (wait < ORDERS_S ? wait : ORDERS_S));
+            orders_wait(job->orders, rt_now(job->orders->rt) + (wait < RT_S ? wait : RT_S));
         } else if (mode->for_ns > 0 && !mode->is_set && time_left(job) > 0) {
             mode->is_set = turn(job, true);
             if (mode->is_set) {

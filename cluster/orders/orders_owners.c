@@ -7,10 +7,11 @@
 #include "cluster/base/format.h"
 #include "cluster/groups/groups_orders.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define LOOK_NS     (ORDERS_S / 100)
-#define HOPELESS_NS (20 * ORDERS_S) /* a grace period, as other VMs may yet make room or start */
+#define LOOK_NS     (RT_S / 100)
+#define HOPELESS_NS (20 * RT_S) /* a grace period, as other VMs may yet make room or start */
 
 static const char *vm_name(const struct job *job)
 {

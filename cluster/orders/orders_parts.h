@@ -22,13 +22,13 @@
 #include "cluster/orders/orders.h"
 #include "cluster/orders/orders_records.h"
 #include "cluster/storage/parting.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define ORDERS_S             INT64_C(1000000000)
-#define ORDERS_RETRY_NS      (ORDERS_S / 4)
-#define ORDERS_COMMIT_NS     (2 * ORDERS_S)
-#define ORDERS_SETTLE_NS     (ORDERS_S / 10) /* the time for the other members to apply a commit */
-#define ORDERS_STANDSTILL_NS (300 * ORDERS_S)
+#define ORDERS_RETRY_NS      (RT_S / 4)
+#define ORDERS_COMMIT_NS     (2 * RT_S)
+#define ORDERS_SETTLE_NS     (RT_S / 10) /* the time for the other members to apply a commit */
+#define ORDERS_STANDSTILL_NS (300 * RT_S)
 /* with the id, an order's key in the database and in the store */
 #define ORDER_PREFIX     GROUPS_ORDER_PREFIX
 #define ORDER_KEY_BYTES  32U

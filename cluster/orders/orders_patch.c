@@ -14,6 +14,7 @@
 #include "cluster/members/spare.h"
 #include "cluster/pool/ceph.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -267,7 +268,7 @@ RT_BLOCKS static void rebooting(struct job *job)
         }
     } else {
         (void)job_shut_down(job);
-        (void)!rt_store_put(orders->rt, REBOOTED_KEY, id, sizeof id, rt_now(orders->rt) + ORDERS_S);
+        (void)!rt_store_put(orders->rt, REBOOTED_KEY, id, sizeof id, rt_now(orders->rt) + RT_S);
         orders_record(orders, ORDERS_REBOOTS, job->order.id, 0, "");
         (void)!rt_sleep_until(orders->rt, RT_FOREVER); /* until the power goes */
     }

@@ -7,11 +7,12 @@
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
 
-#define STORE_NS ORDERS_S
+#define STORE_NS RT_S
 
 /* Returns whether the order lasts long enough to be stored. A shutdown with nothing to stop or
  * to leave ends at once. */

@@ -33,8 +33,9 @@
 #define ORRERY_CLUSTER_POOL_CEPH_H
 
 #include "cluster/members/members.h"
+#include "rt/basics.h"
 
-#define CEPH_BEAT_NS           INT64_C(1000000000)
+#define CEPH_BEAT_NS           RT_S
 #define CEPH_SILENCE_NS        (5 * CEPH_BEAT_NS) /* A host is SILENT after so long without a heartbeat. */
 #define CEPH_REPORT_TIMEOUT_NS (900 * CEPH_BEAT_NS) /* mon_osd_report_timeout */
 

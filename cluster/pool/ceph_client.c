@@ -6,10 +6,11 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/volumes/csv_medium.h"
+#include "rt/basics.h"
 
-#define ATTACH_NS (15 * POOL_SECOND_NS) /* The timeout of a greeting, which waits for the epoch. */
-#define CALL_NS   (60 * POOL_SECOND_NS) /* The timeout of a request. */
-#define RETRY_NS  (POOL_SECOND_NS / 10)
+#define ATTACH_NS (15 * RT_S) /* The timeout of a greeting, which waits for the epoch. */
+#define CALL_NS   (60 * RT_S) /* The timeout of a request. */
+#define RETRY_NS  (RT_S / 10)
 
 /* A request to a primary on another node. It is stored on its caller's stack. */
 struct ceph_call {
@@ -110,7 +111,7 @@ static bool deliver(struct pool_volume *stripe, struct csv_message *reply)
         reply->data = empty;
     }
     request->allocated = (reply->flags & CSV_FLAG_ALLOCATED) != 0;
-    request->allocated_sectors = pool_min(reply->sectors, request->sectors);
+    request->allocated_sectors = min_u64(reply->sectors, request->sectors);
     end_call(stripe->service->rt, call, (enum rt_error)reply->error);
     return true;
 }

@@ -5,10 +5,11 @@
  *     pool/down    a bit for each host that the leader of the monitors has marked down */
 #include "cluster/base/slices.h"
 #include "cluster/pool/pool_parts.h"
+#include "rt/basics.h"
 
-#define LEAVING_NS   (30 * POOL_SECOND_NS) /* A node that still runs after this time is up again. */
-#define SENDING_NS   (POOL_SECOND_NS / 20) /* The time for the last heartbeat to leave the node. */
-#define HAND_OVER_NS POOL_SECOND_NS /* The longest wait for each role of a node that shuts down. */
+#define LEAVING_NS   (30 * RT_S) /* A node that still runs after this time is up again. */
+#define SENDING_NS   (RT_S / 20) /* The time for the last heartbeat to leave the node. */
+#define HAND_OVER_NS RT_S        /* The longest wait for each role of a node that shuts down. */
 #define TOGETHER_NS  (2 * CEPH_BEAT_NS) /* Heartbeats show simultaneous events so far apart. */
 
 #define BEAT_BYTES 9U

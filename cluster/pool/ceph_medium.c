@@ -6,11 +6,11 @@
 #include "cluster/base/format.h"
 #include "cluster/pool/pool_parts.h"
 #include "cluster/volumes/csv_medium.h"
+#include "rt/basics.h"
 
 #define BLOCKLIST_VERSION 1U
 #define BLOCKLIST_BYTES   (9U + (8 * MEMBERS_MAX))
-#define PATIENCE_NS                                                                                \
-    (30 * POOL_SECOND_NS) /* Then a coordinator gives up a request, and its epoch. */
+#define PATIENCE_NS       (30 * RT_S) /* Then a coordinator gives up a request, and its epoch. */
 
 /* ---- the blocklist ---- */
 

@@ -8,12 +8,12 @@
  * The release only spares the successor a repair. The epoch does the fencing (pool.h P4). */
 #include "cluster/base/format.h"
 #include "cluster/pool/pool_parts.h"
+#include "rt/basics.h"
 
 #define ROLE_VERSION 1U
 #define ROLE_BYTES   17U
-#define DRAIN_NS                                                                                   \
-    (POOL_SECOND_NS / 2) /* The time for the running requests of a primary that ends. */
-#define RELEASE_NS (2 * POOL_SECOND_NS) /* The longest wait for the release. */
+#define DRAIN_NS     (RT_S / 2) /* The time for the running requests of a primary that ends. */
+#define RELEASE_NS   (2 * RT_S) /* The longest wait for the release. */
 
 /* ---- events ---- */
 

@@ -4,9 +4,10 @@
  * (pool.h P8). So a write of a closed session or a blocked user never lands after a later request. */
 #include "cluster/pool/pool_parts.h"
 
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
-#define PATIENCE_NS (10 * POOL_SECOND_NS) /* The longest wait for an epoch or a blocklist. */
+#define PATIENCE_NS (10 * RT_S) /* The longest wait for an epoch or a blocklist. */
 
 struct ceph_session {
     struct pool_volume *stripe;

@@ -2,6 +2,7 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
+#include "rt/basics.h"
 #include "san/iscsi/iscsi_pdu.h"
 
 #define REMOTE_COST 3U
@@ -295,8 +296,7 @@ RT_BLOCKS static enum rt_error run_part(const struct pool_service *service,
     struct rt *rt = service->rt;
     const uint64_t slab_sectors = service->layout->slab_sectors;
     struct rt_disk_request piece = {.op = request->op, .sector = request->sector + *done};
-    piece.sectors =
-        pool_min(request->sectors - *done, slab_sectors - (piece.sector % slab_sectors));
+    piece.sectors = min_u64(request->sectors - *done, slab_sectors - (piece.sector % slab_sectors));
     if (request->op == RT_DISK_WRITE) {
         if (!iscsi_slices_reserve(rt, &piece.slices, request->slices.count)) {
             return RT_NO_MEMORY;

@@ -11,8 +11,9 @@
 
 #include "cluster/base/requests.h"
 #include "cluster/members/round_trip.h"
+#include "rt/basics.h"
 
-#define FAILED_RETRY_NS (5 * POOL_SECOND_NS)
+#define FAILED_RETRY_NS (5 * RT_S)
 #define PREPARERS_MAX   4U /* the most drives that one session prepares at once */
 
 static void leave_lane(struct drive_call *call)
@@ -263,7 +264,7 @@ static bool deliver(struct drive_link *link, struct csv_message *reply)
     }
     request->allocated = (reply->flags & CSV_FLAG_ALLOCATED) != 0 || reply->sectors == 0;
     request->allocated_sectors =
-        reply->sectors > 0 ? pool_min(reply->sectors, request->sectors) : request->sectors;
+        reply->sectors > 0 ? min_u64(reply->sectors, request->sectors) : request->sectors;
     *at = call->next;
     end_call(call, (enum rt_error)reply->error);
     return true;

@@ -4,6 +4,7 @@
  * sector on the drives, so it is written atomically, and by one task at a time. */
 #include "cluster/pool/pool_parts.h"
 
+#include "rt/basics.h"
 #include "san/scsi/scsi_device.h"
 
 #include <string.h>
@@ -111,7 +112,7 @@ RT_BLOCKS static bool store_with_neighbours(struct mirrored *mirror, uint64_t re
     if (!is_stored && store(mirror, number, copies_of(mirror, region), mirror->shape->copies)) {
         const uint64_t base = number * POOL_MARKS_PER_SECTOR,
                        slab_first = region - (region % per_slab);
-        const uint64_t end = pool_min(slab_first + per_slab - base, POOL_MARKS_PER_SECTOR);
+        const uint64_t end = min_u64(slab_first + per_slab - base, POOL_MARKS_PER_SECTOR);
         for (uint64_t at = slab_first > base ? slab_first - base : 0; at < end; at++) {
             at |= before[at / 8] == 0 ? 7 : 0; /* skips that byte */
             chunk->regions[at] |= (before[at / 8] >> at % 8 & 1) != 0 ? REGION_STORED : 0;
@@ -186,7 +187,7 @@ static void clear_if_idle(struct mirrored *mirror, uint64_t region, bool all,
                           struct drive_set *drives)
 {
     const uint64_t first = region * mirror->layout->region_sectors;
-    const uint64_t end = pool_min(first + mirror->layout->region_sectors, mirror->shape->sectors);
+    const uint64_t end = min_u64(first + mirror->layout->region_sectors, mirror->shape->sectors);
     const uint32_t at = region % POOL_MARKS_PER_SECTOR;
     struct mark_chunk *chunk = mirror->chunks[region / POOL_MARKS_PER_SECTOR];
     bool is_recent = (chunk->regions[at] & REGION_RECENT) != 0 && !all;
@@ -320,7 +321,7 @@ bool marks_load(struct drive_link *link)
                                          .sector = pool_first_mark_sector(mirror->shape) + number,
                                          .sectors = mirror->chunk_count - number};
         goes_on = link_run(link, &status) == RT_OK;
-        uint64_t count = status.allocated ? pool_min(status.allocated_sectors, LOAD_SECTORS)
+        uint64_t count = status.allocated ? min_u64(status.allocated_sectors, LOAD_SECTORS)
                                           : status.allocated_sectors;
         goes_on = goes_on && (!status.allocated || load_sectors(link, number, count));
         number += count;
@@ -357,7 +358,7 @@ static struct claim regions_of_slab(const struct mirrored *mirror, uint64_t slab
     const uint64_t per_slab = mirror->layout->slab_sectors / mirror->layout->region_sectors;
     return (struct claim){
         .first = slab * per_slab,
-        .end = pool_min((slab + 1) * per_slab, pool_region_count(mirror->layout, mirror->shape))};
+        .end = min_u64((slab + 1) * per_slab, pool_region_count(mirror->layout, mirror->shape))};
 }
 
 bool marks_give_slab(struct mirrored *mirror, struct pool_move move)

@@ -6,9 +6,11 @@
  * Once the epoch is over the node may follow a later plan, so the list of moves is not looked at then. */
 #include "cluster/pool/pool_parts.h"
 
-#define BATCH_NS (10 * POOL_SECOND_NS) /* after this time a batch takes no further move */
+#include "rt/basics.h"
+
+#define BATCH_NS (10 * RT_S) /* after this time a batch takes no further move */
 #define ATTEMPTS 5U /* the attempts at a batch; each pause is a second longer than the last */
-#define PAUSE_NS (120 * POOL_SECOND_NS) /* how long plans omit a mirror after its last attempt */
+#define PAUSE_NS (120 * RT_S) /* how long plans omit a mirror after its last attempt */
 
 uint32_t moves_left(const struct mirrored *mirror)
 {
@@ -83,7 +85,7 @@ RT_BLOCKS static void fill(struct rt *rt, void *context)
     struct batch *batch = &mirror->batch;
     bool goes_on = true;
     while (goes_on && is_sound(mirror) && rt_now(rt) < batch->closes_at &&
-           batch->end - volume->moved < pool_min(moves_left(mirror), POOL_BATCH_MOVES)) {
+           batch->end - volume->moved < min_u64(moves_left(mirror), POOL_BATCH_MOVES)) {
         const struct pool_move move = volume->moves.items[batch->end++];
         const uint64_t first = move.slab * mirror->layout->slab_sectors;
         drive_set_put(&batch->targets, move.to.drive, true);
@@ -207,7 +209,7 @@ RT_BLOCKS static void move_all(struct rt *rt, void *context)
             mirror->moves_again_at = rt_now(rt) + PAUSE_NS;
             break;
         }
-        (void)mirrored_sleep(mirror, rt_now(rt) + (mirror->spoiled_batches * POOL_SECOND_NS));
+        (void)mirrored_sleep(mirror, rt_now(rt) + (mirror->spoiled_batches * RT_S));
     }
     mirror->spoiled_batches = 0;
     mirror->has_mover = false;

@@ -7,11 +7,12 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/codec.h"
+#include "rt/basics.h"
 #include "san/scsi/scsi_device.h"
 
 #define EMPTY_COPY   (1U << POOL_COPIES_MAX) /* in a set of copies, the copy that is being filled */
-#define PASS_GAP_NS  POOL_SECOND_NS
-#define STUCK_GAP_NS (10 * POOL_SECOND_NS) /* after a pass that could not read all */
+#define PASS_GAP_NS  RT_S
+#define STUCK_GAP_NS (10 * RT_S) /* after a pass that could not read all */
 
 bool repair_is_filling(const struct drive_link *link)
 {
@@ -114,7 +115,7 @@ RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer
                                         uint64_t first, uint64_t end)
 {
     for (uint64_t step = end - first; first < end;) {
-        struct rt_disk_request request = {.sector = first, .sectors = pool_min(step, end - first)};
+        struct rt_disk_request request = {.sector = first, .sectors = min_u64(step, end - first)};
         uint32_t source = 0;
         const enum rt_error err = fetch(mirror, &request, transfer->shunned, &source);
         if (err == RT_OK && request.op == RT_DISK_UNMAP && transfer->copies_holes) {
@@ -135,7 +136,7 @@ RT_BLOCKS static enum rt_error transfer(struct mirrored *mirror, struct transfer
             return err;
         }
         RT_SOMETIMES(err != RT_OK, "a repair reads around a bad sector");
-        step = err != RT_OK ? request.sectors / 2 : pool_min(step, end - first);
+        step = err != RT_OK ? request.sectors / 2 : min_u64(step, end - first);
     }
     return RT_OK;
 }
@@ -180,7 +181,7 @@ RT_BLOCKS static enum rt_error copy_part(struct mirrored *mirror, uint64_t first
     enum rt_error err =
         mirrored_claim(mirror, &claim) ? make_equal(mirror, first, end, out) : RT_RESET;
     if (out->targets != 0 && first % region_sectors == 0 &&
-        end == pool_min(first + region_sectors, mirror->shape->sectors)) {
+        end == min_u64(first + region_sectors, mirror->shape->sectors)) {
         marks_set_owed(mirror, region, marks_owed(mirror, region) & ~out->targets);
     }
     mirrored_release(mirror, &claim);
@@ -192,7 +193,7 @@ RT_BLOCKS static enum rt_error copy_region(struct mirrored *mirror, uint64_t reg
 {
     const uint64_t first = region * mirror->layout->region_sectors;
     return copy_part(mirror, first,
-                     pool_min(first + mirror->layout->region_sectors, mirror->shape->sectors), out);
+                     min_u64(first + mirror->layout->region_sectors, mirror->shape->sectors), out);
 }
 
 enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64_t end)
@@ -210,7 +211,7 @@ enum rt_error repair_before_read(struct mirrored *mirror, uint64_t first, uint64
             err = mirrored_miss(mirror, first, owed) ? RT_OK : RT_RESET;
         } else if ((err = copy_region(mirror, region, &done)) == RT_MEDIUM) {
             RT_REACHED("a read makes only its own sectors equal");
-            err = copy_part(mirror, first, pool_min(end, next), &done);
+            err = copy_part(mirror, first, min_u64(end, next), &done);
             owed = marks_owed(mirror, region) & repair_copies_that_are(mirror, first, true);
             first = (owed & ~done.targets) == 0 ? next : first;
         } else {
@@ -237,7 +238,7 @@ RT_BLOCKS static void pace(struct mirrored *mirror, uint64_t bytes)
     repair->done_bytes += bytes;
     if (rate > 0 && bytes > 0) {
         repair->next_copy = (repair->next_copy > now ? repair->next_copy : now) +
-                            (rt_time)(bytes * stripes * POOL_SECOND_NS / rate);
+                            (rt_time)(bytes * stripes * RT_S / rate);
         (void)mirrored_sleep(mirror, repair->next_copy);
     }
 }
@@ -264,7 +265,7 @@ RT_BLOCKS static bool fill_some(struct mirrored *mirror, struct pool_copy to, ui
 
     const bool is_hole = !request.allocated;
     request.sectors = is_hole ? request.allocated_sectors
-                              : pool_min(request.allocated_sectors, mirror->layout->region_sectors);
+                              : min_u64(request.allocated_sectors, mirror->layout->region_sectors);
     struct claim claim = {.first = *at, .end = *at + request.sectors};
     bool goes_on = mirrored_claim(mirror, &claim);
     if (goes_on && is_hole) {
@@ -312,7 +313,7 @@ bool repair_store_progress(struct drive_link *link)
                                     .slices = {&slice, 1, 1}};
     uint64_t slabs = link->fill_slab;
     for (const struct claim *fill = link->fills; fill != NULL; fill = fill->next) {
-        slabs = pool_min(slabs, fill->first);
+        slabs = min_u64(slabs, fill->first);
     }
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
     encode_u64(&out, slabs);
@@ -355,7 +356,7 @@ RT_BLOCKS static bool fill_next_slab(struct drive_link *link)
         place = &(*place)->next;
     }
     *place = fill.next;
-    link->fill_slab = goes_on ? link->fill_slab : pool_min(link->fill_slab, fill.first);
+    link->fill_slab = goes_on ? link->fill_slab : min_u64(link->fill_slab, fill.first);
     return goes_on && link->state == LINK_READY && repair_store_progress(link);
 }
 

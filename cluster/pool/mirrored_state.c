@@ -9,12 +9,13 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/volumes/csv_medium.h"
+#include "rt/basics.h"
 
-#define GATHER_NS (3 * POOL_SECOND_NS) /* a new epoch waits so long for drives that may yet come */
+#define GATHER_NS (3 * RT_S) /* a new epoch waits so long for drives that may yet come */
 /* the wait for nodes that stopped with the cluster (P14) */
-#define START_NS    (45 * POOL_SECOND_NS)
-#define PATIENCE_NS (30 * POOL_SECOND_NS) /* the timeout for the database */
-#define SWEEP_NS    (10 * POOL_SECOND_NS)
+#define START_NS    (45 * RT_S)
+#define PATIENCE_NS (30 * RT_S) /* the timeout for the database */
+#define SWEEP_NS    (10 * RT_S)
 
 /* ---- tasks ---- */
 

@@ -4,9 +4,11 @@
  * a fill or a move without its holes. No decision of the pool depends on them. */
 #include "cluster/pool/pool_parts.h"
 
+#include "rt/basics.h"
+
 /* Counting the slabs of a large mirror is slow. While no drive changes, only new data of guests
  * makes it necessary. */
-#define RECOUNT_NS (10 * POOL_SECOND_NS)
+#define RECOUNT_NS (10 * RT_S)
 
 static uint64_t data_bytes(const struct mirrored *mirror, uint64_t first, uint64_t end)
 {
@@ -27,7 +29,7 @@ static bool is_lost(const struct drive_link *link)
 
 static uint64_t end_of_region(const struct mirrored *mirror, uint64_t region)
 {
-    return pool_min((region + 1) * mirror->layout->region_sectors, mirror->shape->sectors);
+    return min_u64((region + 1) * mirror->layout->region_sectors, mirror->shape->sectors);
 }
 
 bool totals_count_region(const struct mirrored *mirror, uint64_t region)
@@ -115,7 +117,7 @@ static void add_moves(const struct mirrored *mirror, struct repair_bytes *sum)
             mirrored_copies(mirror, move.slab * mirror->layout->slab_sectors)[move.copy];
         const uint64_t bytes = slab_bytes(mirror, move.slab);
         sum->left += at >= begun ? bytes : 0;
-        sum->waiting -= is_lost(&mirror->links[from.drive]) ? pool_min(bytes, sum->waiting) : 0;
+        sum->waiting -= is_lost(&mirror->links[from.drive]) ? min_u64(bytes, sum->waiting) : 0;
     }
 }
 
@@ -140,7 +142,7 @@ void totals_begin_slab(struct mirrored *mirror, struct claim *rest)
 {
     struct repair *repair = &mirror->repair;
     repair->unbegun.left -=
-        pool_min(repair->unbegun.left, data_bytes(mirror, rest->first, rest->end));
+        min_u64(repair->unbegun.left, data_bytes(mirror, rest->first, rest->end));
     rest->next = repair->filling;
     repair->filling = rest;
 }
@@ -229,12 +231,12 @@ rt_time totals_tend(struct mirrored *mirror, bool is_running)
     struct repair *repair = &mirror->repair;
     const bool may_change = is_running || mirror->recorded != POOL_HEALTHY;
     if (is_running != repair->is_recorded ||
-        (may_change && rt_now(mirror->rt) - repair->recorded_at >= POOL_SECOND_NS)) {
+        (may_change && rt_now(mirror->rt) - repair->recorded_at >= RT_S)) {
         record_totals(mirror, is_running);
     }
     /* Readers take a healthy mirror to have no backlog. */
     repair->has_recorded_backlog &= mirror->recorded != POOL_HEALTHY;
-    return may_change ? repair->recorded_at + POOL_SECOND_NS : RT_FOREVER;
+    return may_change ? repair->recorded_at + RT_S : RT_FOREVER;
 }
 
 void totals_flush(struct mirrored *mirror)

@@ -4,14 +4,15 @@
  *     pool/stop/M    the incarnation in which member M has last stopped its VMs with the whole cluster */
 #include "cluster/base/format.h"
 #include "cluster/pool/pool_parts.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #define DRIVES_KEY     POOL_DB_PREFIX "drives"
 #define DRIVES_VERSION 1U
 /* the time for the other members to save their VMs */
-#define STOP_NS (3600 * POOL_SECOND_NS)
+#define STOP_NS (3600 * RT_S)
 /* the time for members to begin, as in cluster/groups */
-#define JOIN_IN_NS (20 * POOL_SECOND_NS)
+#define JOIN_IN_NS (20 * RT_S)
 
 /* ---- drives ---- */
 
@@ -76,7 +77,7 @@ enum rt_error pool_commit_change(struct pool_service *service, const struct pool
         {DB_PUT, DRIVES_KEY, object != NULL ? object->version : 0, bytes, out.length},
         with[0],
         with[1]};
-    return db_commit(db, all, sizeof all / sizeof *all, deadline);
+    return db_commit(db, all, ARRAY_LENGTH(all), deadline);
 }
 
 /* ---- stopping (P14) ---- */
@@ -141,8 +142,7 @@ RT_BLOCKS static bool await_members(struct pool_service *service,
             return status.quorum;
         }
     } while (status.quorum && rt_now(service->rt) < deadline &&
-             rt_wait(service->rt, &service->changed, rt_now(service->rt) + POOL_SECOND_NS) !=
-                 RT_CANCELLED);
+             rt_wait(service->rt, &service->changed, rt_now(service->rt) + RT_S) != RT_CANCELLED);
     return false;
 }
 

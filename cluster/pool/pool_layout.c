@@ -1,6 +1,8 @@
 /* cluster/pool/pool_layout.c - deals slabs out to drives, and writes and reads labels. */
 #include "cluster/pool/pool_layout.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define NODES_MAX      16U
@@ -11,7 +13,7 @@
 /* Trailing words of zeroes are left out. */
 void drive_set_encode(struct encoder *out, const struct drive_set *set)
 {
-    uint8_t count = sizeof set->words / sizeof *set->words;
+    uint8_t count = ARRAY_LENGTH(set->words);
     while (count > 0 && set->words[count - 1] == 0) {
         count--;
     }
@@ -24,7 +26,7 @@ void drive_set_encode(struct encoder *out, const struct drive_set *set)
 struct drive_set drive_set_decode(struct decoder *in)
 {
     struct drive_set set = {{0}};
-    const uint32_t count = decode_below(in, (sizeof set.words / sizeof *set.words) + 1);
+    const uint32_t count = decode_below(in, ARRAY_LENGTH(set.words) + 1);
     for (uint32_t i = 0; i < count && !in->failed; i++) {
         set.words[i] = decode_u64(in);
     }
@@ -53,7 +55,7 @@ bool drive_set_includes(const struct drive_set *whole, const struct drive_set *p
 
 struct drive_set drive_set_with(struct drive_set set, const struct drive_set *more)
 {
-    for (size_t i = 0; i < sizeof set.words / sizeof *set.words; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(set.words); i++) {
         set.words[i] |= more->words[i];
     }
     return set;
@@ -61,7 +63,7 @@ struct drive_set drive_set_with(struct drive_set set, const struct drive_set *mo
 
 struct drive_set drive_set_without(struct drive_set set, const struct drive_set *less)
 {
-    for (size_t i = 0; i < sizeof set.words / sizeof *set.words; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(set.words); i++) {
         set.words[i] &= ~less->words[i];
     }
     return set;

@@ -33,14 +33,14 @@
 #include "cluster/pool/pool.h"
 #include "cluster/pool/pool_planner.h"
 #include "cluster/volumes/csv_lanes.h"
+#include "rt/basics.h"
 
-#define POOL_SECOND_NS INT64_C(1000000000)
-#define POOL_STEP_NS   (5 * POOL_SECOND_NS)  /* the timeout of a commit or a connection attempt */
-#define POOL_DRIVE_NS  (15 * POOL_SECOND_NS) /* the timeout of a request to a drive */
-#define POOL_RETRY_NS  (POOL_SECOND_NS / 2)
+#define POOL_STEP_NS  (5 * RT_S)  /* the timeout of a commit or a connection attempt */
+#define POOL_DRIVE_NS (15 * RT_S) /* the timeout of a request to a drive */
+#define POOL_RETRY_NS (RT_S / 2)
 /* The idle time before TCP probes a session. The cluster detects a lost node much sooner, and so
  * does a node a lost drive. */
-#define POOL_IDLE_NS (600 * POOL_SECOND_NS)
+#define POOL_IDLE_NS (600 * RT_S)
 
 #define POOL_TAG_COUNT_MAX (UINT32_MAX / POOL_DRIVES_MAX)
 
@@ -326,11 +326,6 @@ struct pool_service {
     struct ceph_view ceph;
     struct pool_volume volumes[];
 };
-
-static inline uint64_t pool_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* Returns the database with the entries of mirrors and the plans. What administrators order is
  * always in the cluster's. */

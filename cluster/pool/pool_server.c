@@ -7,13 +7,14 @@
 #include "cluster/pool/pool_parts.h"
 
 #include "cluster/base/requests.h"
+#include "rt/basics.h"
 #include "san/iscsi/iscsi_pdu.h"
 #include "san/scsi/scsi_device.h"
 
 #include <string.h>
 
 #define BACKLOG  256U
-#define WATCH_NS (10 * POOL_SECOND_NS)
+#define WATCH_NS (10 * RT_S)
 
 /* The state of one mirror's attachment to one drive. */
 struct tenant {

@@ -2,12 +2,13 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/storage/layout.h"
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
 
 #define BACKLOG 128u
-#define POLL_NS SITE_SECOND /* How often a node checks whether it has been given the site. */
+#define POLL_NS RT_S /* How often a node checks whether it has been given the site. */
 
 struct relation *relation_find(struct replica_service *service, const char *vm)
 {

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/orders/orders_records.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -273,7 +274,7 @@ static void announce(struct site *site)
 }
 
 static void (*const bodies[])(struct site *) = {site_log_writer, site_play_role, site_sender};
-#define BODIES ((uint32_t)(sizeof bodies / sizeof *bodies))
+#define BODIES ((uint32_t)ARRAY_LENGTH(bodies))
 
 /* Returns the number of a site's tasks: one for each entry of `bodies`, then a messenger for
  * each peer. */

@@ -27,14 +27,13 @@
 #include "cluster/storage/parting.h"
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define SITE_SECOND   INT64_C(1000000000)
-#define SITE_HOUR     (3600 * SITE_SECOND)
-#define SITE_RETRY_NS (5 * SITE_SECOND)
-#define SITE_DISK_NS  (60 * SITE_SECOND) /* the time-out of a disk request */
+#define SITE_RETRY_NS (5 * RT_S)
+#define SITE_DISK_NS  (60 * RT_S) /* the time-out of a disk request */
 /* The timeout for the VM to start or stop, and for a take-over. */
-#define SITE_POWER_NS (300 * SITE_SECOND)
+#define SITE_POWER_NS (300 * RT_S)
 
 #define SITE_FAILING_OVER REASON(BUSY, "the VM is being failed over")
 #define SITE_NOT_OWNER    REASON(VM_LOST, "its node no longer owns the VM")

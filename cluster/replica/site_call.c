@@ -2,11 +2,12 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
 
-#define CONNECT_NS (10 * SITE_SECOND)
+#define CONNECT_NS (10 * RT_S)
 
 enum rt_error site_call_hear(struct site_call *call)
 {

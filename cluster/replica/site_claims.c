@@ -6,10 +6,12 @@
  * while nothing fails over, and changes spread over any line that works. */
 #include "cluster/replica/site.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 /* The longest pause between calls to a site that does not answer. */
-#define REST_NS_MAX (30 * SITE_SECOND)
+#define REST_NS_MAX (30 * RT_S)
 
 _Static_assert(REPLICA_CLAIMS == REPLICA_SITES_MAX, "each site has a claim");
 
@@ -192,6 +194,6 @@ void site_messenger(struct site *site, uint32_t peer)
             /* `told` shows whether the claims arrived. */
             (void)!site_survey(site, 1U << peer, &survey);
         }
-        rest = 2 * rest + SITE_SECOND < REST_NS_MAX ? 2 * rest + SITE_SECOND : REST_NS_MAX;
+        rest = 2 * rest + RT_S < REST_NS_MAX ? 2 * rest + RT_S : REST_NS_MAX;
     }
 }

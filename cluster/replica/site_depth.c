@@ -1,6 +1,7 @@
 /* cluster/replica/site_depth.c - reads or writes several batches of a copy at a time. */
 #include "cluster/replica/site.h"
 
+#include "rt/basics.h"
 #include "san/vhd/copy_pieces.h"
 
 #define FIRST_WIDTH 8U
@@ -61,7 +62,7 @@ enum rt_error site_scan_many(struct site *site, struct site_scan *scan, struct b
     }
 
     /* The receiver gets no data during a step, so a slow disk is given fewer batches. */
-    const uint32_t next = rt_now(site->rt) - began < SITE_SECOND ? 2 * width : (width + 1) / 2;
+    const uint32_t next = rt_now(site->rt) - began < RT_S ? 2 * width : (width + 1) / 2;
     *scan = (struct site_scan){reached->at, scan->end, reached->allocated_to, next};
     *count = (uint32_t)(reached - step.scans) + 1;
     return err;

@@ -4,6 +4,7 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/storage/layout.h"
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
@@ -234,7 +235,7 @@ RT_BLOCKS static enum rt_error look_ahead(struct site *site, struct site_scan *s
 
 enum rt_error site_scan(struct site *site, struct site_scan *scan, struct batch *out)
 {
-    rt_time until = rt_now(site->rt) + SITE_SECOND;
+    rt_time until = rt_now(site->rt) + RT_S;
     uint64_t first = scan->at;
     enum rt_error err = RT_OK;
     batch_clear(site->rt, out);

@@ -2,11 +2,12 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
 /* The monitoring period over which missed cycles are counted. */
-#define PERIOD_NS          (12 * SITE_HOUR)
+#define PERIOD_NS          (12 * RT_HOUR)
 #define MISSED_PERCENT_MAX 20u
 
 static bool is_refused(const struct site *site)
@@ -73,7 +74,7 @@ static const char *why_warning(const struct site *site, enum replica_state state
     if (out->is_partial) {
         return SITE_PARTIAL;
     }
-    if (site_clock(site) - out->delivered > SITE_HOUR && !site->vm->is_job) {
+    if (site_clock(site) - out->delivered > RT_HOUR && !site->vm->is_job) {
         return "the last cycle ended more than an hour ago";
     }
     if (site->sender.is_late) {

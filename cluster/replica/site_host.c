@@ -2,12 +2,13 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
 
 #define KEY_BYTES 32u
 /* Long enough for a connection to survive the loss of one frame. */
-#define CATCH_UP_NS (5 * SITE_SECOND / 2)
+#define CATCH_UP_NS (5 * RT_S / 2)
 
 /* The state is checked too: a VM whose last pause reason has just been lifted may still find
  * that its lease has expired. */

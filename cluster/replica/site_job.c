@@ -14,9 +14,10 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/vms/vms_copies.h"
+#include "rt/basics.h"
 
-#define MIRROR_NS       (SITE_SECOND / 4)
-#define SCHEDULER_NS    (60 * SITE_SECOND) /* how often a job looks for a target that is offline */
+#define MIRROR_NS       (RT_S / 4)
+#define SCHEDULER_NS    (60 * RT_S) /* how often a job looks for a target that is offline */
 #define GROWING_RETRIES 3U
 
 static uint32_t peer_of(const struct site *site)
@@ -100,7 +101,7 @@ rt_time site_job_lead(struct site *site)
         announce(relation, REPLICA_STEP_OWN);
         return 0;
     }
-    return relation->has_parted ? RT_FOREVER : SITE_SECOND;
+    return relation->has_parted ? RT_FOREVER : RT_S;
 }
 
 /* Prepares the disks for a boot. An order to start the VM needs no answer from the job. */
@@ -115,7 +116,7 @@ RT_BLOCKS static const char *may_start(void *context)
     const rt_time deadline = rt_now(rt) + SITE_DISK_NS;
     enum rt_error err = take(relation, deadline);
     while (err != RT_OK && err != RT_INVALID && rt_now(rt) < deadline &&
-           rt_sleep_until(rt, rt_now(rt) + SITE_SECOND) == RT_OK &&
+           rt_sleep_until(rt, rt_now(rt) + RT_S) == RT_OK &&
            vms_state(relation->record) == VMS_STARTING) {
         err = take(relation, deadline);
     }
@@ -184,7 +185,7 @@ RT_BLOCKS static enum rt_error await_cut(struct site *site, rt_time deadline)
     const uint32_t awaited = job->awaited;
     while (sender->delivered < awaited && sender->failures == job->failures_before &&
            !site->closed && site_job_has_vm(site->relation)) {
-        const rt_time poll_at = rt_now(site->rt) + SITE_SECOND;
+        const rt_time poll_at = rt_now(site->rt) + RT_S;
         if (rt_now(site->rt) >= deadline) {
             return RT_TIMED_OUT;
         }

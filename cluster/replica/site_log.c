@@ -5,10 +5,11 @@
  * the disks. */
 #include "cluster/replica/site.h"
 
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 /* How long a write waits for room in the log buffer before the log is dropped. */
-#define BUFFER_WAIT_NS SITE_SECOND
+#define BUFFER_WAIT_NS RT_S
 
 int64_t site_log_bytes(const struct site *site)
 {

@@ -5,6 +5,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #define LOST_SITE REASON(IO_ERROR, "the node has no access to the journal")
@@ -385,7 +386,7 @@ RT_BLOCKS static void end_test_in_time(const struct job *job)
     struct site *site = job->site;
     rt_time end = rt_now(site->rt) + job->order.test_ns;
     while (site->test.request == job->order.request) {
-        rt_time next = rt_now(site->rt) + SITE_SECOND;
+        rt_time next = rt_now(site->rt) + RT_S;
         if (!site_host_speaks(job->relation)) {
             site_test_end(site, REASON(VM_LOST, "its node no longer owns the replica"));
         } else if (rt_now(site->rt) >= end) {
@@ -716,7 +717,7 @@ RT_BLOCKS static const char *await_turn(struct job *job)
         if (rt_now(rt) >= deadline && !site_host_speaks(job->relation)) {
             return SITE_NOT_OWNER;
         }
-        site_wait(rt, &job->site->changed, rt_now(rt) + SITE_SECOND);
+        site_wait(rt, &job->site->changed, rt_now(rt) + RT_S);
         why = reopen(job);
     }
     return why;

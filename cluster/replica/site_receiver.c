@@ -5,12 +5,13 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #define CONNECTIONS_MAX 4096u
 /* The timeout between requests. The sender reads its log in that time. */
-#define IDLE_NS    SITE_HOUR
-#define DIGESTS_NS (10 * SITE_SECOND) /* The longest scan for one answer with digests. */
+#define IDLE_NS    RT_HOUR
+#define DIGESTS_NS (10 * RT_S) /* The longest scan for one answer with digests. */
 
 struct verdict {
     enum replica_http_status status;

@@ -1,8 +1,9 @@
 /* cluster/replica/site_roles.c - changes of role, and the task that does what the state calls for. */
 #include "cluster/replica/site.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define MEDIA_POLL_NS (10 * SITE_SECOND)
+#define MEDIA_POLL_NS (10 * RT_S)
 
 /* Deletes all recovery points and unmerged changes, ends any test failover, and notes that the
  * disks are at `cut`. A failover can no longer be cancelled afterwards. */
@@ -106,7 +107,7 @@ RT_BLOCKS static bool await_start_request(struct site *site)
 {
     struct vms_vm *record = site->relation->record;
     while (!site->closed && site_is_active(site) &&
-           vms_await_commit(record, rt_now(site->rt) + SITE_SECOND) == RT_TIMED_OUT) {
+           vms_await_commit(record, rt_now(site->rt) + RT_S) == RT_TIMED_OUT) {
     }
     return site->closed || site_is_active(site);
 }

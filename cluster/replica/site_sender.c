@@ -5,15 +5,16 @@
 #include "cluster/replica/site.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
 
-#define DAY_NS           (24 * SITE_HOUR)
-#define HURRIED_RETRY_NS (SITE_SECOND / 200)
-#define RETRY_NS_MAX     (60 * SITE_SECOND)
-#define QUIESCE_NS       (10 * SITE_SECOND)
+#define DAY_NS           (24 * RT_HOUR)
+#define HURRIED_RETRY_NS (RT_S / 200)
+#define RETRY_NS_MAX     (60 * RT_S)
+#define QUIESCE_NS       (10 * RT_S)
 
 static rt_time point_interval(const struct site *site)
 {
@@ -498,22 +499,22 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
     char why[REPLICA_REASON_BYTES];
 
     if (err == RT_CANCELLED) {
-        return SITE_SECOND;
+        return RT_S;
     }
     /* A site that is starting, or moving between nodes, gets a few seconds. */
     if (status == REPLICA_HTTP_OTHER_NODE && rested < SITE_RETRY_NS) {
         RT_REACHED("the receiving site is starting or moving");
-        return rested + SITE_SECOND;
+        return rested + RT_S;
     }
     /* A planned failover or a move waits, and the replica still merges what came before. */
     if (status == REPLICA_HTTP_BUSY &&
         (vms_has(site->relation->record, VMS_FAILOVER) || site->job.awaited != 0)) {
         site_sender_succeeds(site);
-        return rested < SITE_SECOND ? rested + (rested / 4) + HURRIED_RETRY_NS : SITE_SECOND;
+        return rested < RT_S ? rested + (rested / 4) + HURRIED_RETRY_NS : RT_S;
     }
     if (err == RT_OK || err == RT_IN_USE || status == REPLICA_HTTP_BUSY) {
         site_sender_succeeds(site);
-        return err == RT_OK ? 0 : err == RT_IN_USE ? RETRY_NS_MAX : SITE_SECOND;
+        return err == RT_OK ? 0 : err == RT_IN_USE ? RETRY_NS_MAX : RT_S;
     }
 
     if (strcmp(site_call_why(call, err, why), sender->trouble) != 0) {
@@ -552,7 +553,7 @@ void site_sender(struct site *site)
         if (!is_aimed || (is_due && needs_turn(site) && !has_turn(site))) {
             site_wait(rt, &site->changed, RT_FOREVER); /* until site_sender_aim, or give_turn_up */
         } else if (!speaks) {
-            site_wait(rt, &site->changed, rt_now(rt) + SITE_SECOND);
+            site_wait(rt, &site->changed, rt_now(rt) + RT_S);
         } else if (is_due) {
             struct site_call call;
             site->sender.prompt = false;

@@ -1,22 +1,23 @@
 /* cluster/replica/site_transfer.c - sends what differs between two sites' disks, and a sealed log. */
 #include "cluster/replica/site.h"
 
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
 
 /* A request ends after this time, or at its byte limit. The replica then makes its position
  * durable. */
-#define REQUEST_NS_MAX (60 * SITE_SECOND)
+#define REQUEST_NS_MAX (60 * RT_S)
 /* After this time with nothing to send, an empty chunk shows that the sender is alive. */
-#define QUIET_NS_MAX (5 * SITE_SECOND)
+#define QUIET_NS_MAX (5 * RT_S)
 
 /* A busy TCP connection can starve the others of its host. So VMs that send to the same site take
  * turns of equal size, which adapts to last a few seconds. Two overlap, to keep the line busy. */
 #define TURNS_AT_ONCE  2u
 #define TURN_BYTES_MIN (UINT64_C(256) << 10)
-#define TURN_NS_MIN    (2 * SITE_SECOND)
-#define TURN_NS_MAX    (6 * SITE_SECOND)
+#define TURN_NS_MIN    (2 * RT_S)
+#define TURN_NS_MAX    (6 * RT_S)
 
 struct upload {
     struct turns *turns;

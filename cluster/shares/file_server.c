@@ -7,6 +7,7 @@
 #include "cluster/shares/ext4_files.h"
 #include "cluster/shares/share_disk.h"
 #include "cluster/shares/shares_records.h"
+#include "rt/basics.h"
 #include "rt/links.h"
 #include "rt/wire_bytes.h"
 #include "san/nfs/nfs_server.h"
@@ -17,7 +18,7 @@
 #include <string.h>
 
 #define ACTIVE_KEY "file-server/active"
-#define BEAT_NS    (SHARE_SECOND_NS / 2)
+#define BEAT_NS    (RT_S / 2)
 /* A hand-over needs a heartbeat of the partner within this time. */
 #define ALIVE_NS   (4 * BEAT_NS)
 #define COPY_BYTES 64u

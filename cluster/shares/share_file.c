@@ -2,11 +2,12 @@
 #include "cluster/base/format.h"
 #include "cluster/base/requests.h"
 #include "cluster/shares/shares_parts.h"
+#include "rt/basics.h"
 #include "san/iscsi/iscsi_pdu.h"
 
 #include <string.h>
 
-#define TEND_NS (10 * SHARE_SECOND_NS)
+#define TEND_NS (10 * RT_S)
 
 /* One user of a file. */
 struct user {

@@ -3,10 +3,11 @@
  * A request that pauses a VM lifts its pause before it ends. */
 #include "cluster/shares/shares_parts.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
-#define BACK_OFF_NS (SHARE_SECOND_NS / 100)
+#define BACK_OFF_NS (RT_S / 100)
 
 void mount_record(const struct mount *mount, enum shares_record kind, int64_t value,
                   const char *text)
@@ -108,7 +109,7 @@ enum rt_error hold_back_off(struct hold *hold)
 {
     struct rt *rt = hold->mount->rt;
     rt_time pause_ns = BACK_OFF_NS + (rt_now(rt) - hold->since) / 4;
-    rt_time until = rt_now(rt) + (pause_ns < SHARE_SECOND_NS ? pause_ns : SHARE_SECOND_NS);
+    rt_time until = rt_now(rt) + (pause_ns < RT_S ? pause_ns : RT_S);
     enum rt_error err =
         rt_sleep_until(rt, until < hold->wait.deadline ? until : hold->wait.deadline);
     return err != RT_OK                        ? err

@@ -4,6 +4,7 @@
 #include "cluster/shares/shares_parts.h"
 #include "cluster/storage/lun_permit.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 
 /* The highest version to try (S4). Beyond it, the other open has to end by itself. */
 #define LONE_VERSION_MAX 256u
@@ -79,7 +80,7 @@ RT_BLOCKS static enum rt_error confirm(struct hold *hold)
         return RT_DENIED;
     }
     const struct db_change unchanged = members_unchanged(members, self_of(members));
-    rt_time limit = rt_now(hold->mount->rt) + SHARE_SECOND_NS;
+    rt_time limit = rt_now(hold->mount->rt) + RT_S;
     enum rt_error err = db_commit(members_database(members), &unchanged, 1,
                                   limit < hold->wait.deadline ? limit : hold->wait.deadline);
     return err == RT_OK || err == RT_CANCELLED ? err : RT_WRONG_STATE;

@@ -6,12 +6,13 @@
 #include "cluster/storage/lun_fence.h"
 #include "cluster/storage/tenure.h"
 #include "cluster/vms/vms.h"
+#include "rt/basics.h"
 #include "san/nfs/nfs_client.h"
 #include "san/smb/smb_client.h"
 
 #include <string.h>
 
-#define GREETING_NS (10 * SHARE_SECOND_NS)
+#define GREETING_NS (10 * RT_S)
 
 /* Returns the mount that holds `disk`. It always exists, because the storage service has no
  * volume on a share that the node does not reach. */
@@ -195,7 +196,7 @@ static void keep_mounted(struct rt *rt, void *context)
         }
         files_tend(mount);
         mount_tend_vms(mount);
-    } while (rt_wait(rt, &mount->has_work, rt_now(rt) + SHARE_SECOND_NS) != RT_CANCELLED);
+    } while (rt_wait(rt, &mount->has_work, rt_now(rt) + RT_S) != RT_CANCELLED);
 }
 
 static bool start_mount(struct shares_service *service, const struct share_settings *settings)

@@ -6,6 +6,7 @@
 #include "cluster/base/tasks.h"
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -324,7 +325,7 @@ static enum rt_error run_request(void *context, uint32_t disk, struct rt_vm *gue
     }
     /* A guest that repeats a failed request at once would otherwise keep the node busy. */
     if (err != RT_OK && keeper->told_problem != 0) {
-        (void)!rt_sleep_until(keeper->rt, rt_now(keeper->rt) + SNAPSHOTS_S / 100);
+        (void)!rt_sleep_until(keeper->rt, rt_now(keeper->rt) + RT_S / 100);
     }
     return err;
 }

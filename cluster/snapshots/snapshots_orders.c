@@ -6,12 +6,13 @@
 
 #include "cluster/base/format.h"
 #include "cluster/base/format_size.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
 
 /* After this timeout the snapshot is only crash-consistent. */
-#define QUIESCE_NS (10 * SNAPSHOTS_S)
+#define QUIESCE_NS (10 * RT_S)
 
 enum rt_error snapshot_refuse(struct snapshot_order *order, const char *format, ...)
 {

@@ -18,7 +18,6 @@
 #define SNAPSHOT_PROBLEM_INCOMPLETE                                                                \
     REASON(INCOMPLETE, "its import was interrupted; import it again")
 
-#define SNAPSHOTS_S INT64_C(1000000000)
 /* What an import that has not ended, and each apply, add to keeper_digest. */
 #define DIGEST_OF_IMPORT 1U
 #define DIGEST_OF_APPLY  2U

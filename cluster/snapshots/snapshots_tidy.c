@@ -6,9 +6,10 @@
 
 #include "cluster/base/format.h"
 #include "cluster/base/tasks.h"
+#include "rt/basics.h"
 
-#define REST_NS  (SNAPSHOTS_S / 4)
-#define RETRY_NS (5 * SNAPSHOTS_S)
+#define REST_NS  (RT_S / 4)
+#define RETRY_NS (5 * RT_S)
 
 typedef enum rt_error chore(struct keeper *keeper, struct layer *layer);
 
@@ -257,7 +258,7 @@ void snapshots_wake_again(struct rt *rt, void *context)
         for (uint32_t i = 0; i < service->settings->vm_count; i++) {
             if (service->keepers[i].lacks_task) {
                 keeper_wake(&service->keepers[i]);
-                next = rt_now(rt) + SNAPSHOTS_S;
+                next = rt_now(rt) + RT_S;
             }
         }
     } while (rt_wait(rt, &service->no_task, next) != RT_CANCELLED);

@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/storage/layout.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 struct transfer {
@@ -29,7 +30,7 @@ RT_BLOCKS static enum rt_error pace(void *context, uint64_t bytes)
     if (keeper->closers > 0 || !keeper_has_disks(keeper)) {
         return RT_CANCELLED;
     }
-    transfer->due += (rt_time)(bytes * 8 * SNAPSHOTS_S / transfer->order->bits_per_second);
+    transfer->due += (rt_time)(bytes * 8 * RT_S / transfer->order->bits_per_second);
     transfer->due = transfer->due > now ? transfer->due : now;
     return transfer->due > now ? rt_sleep_until(keeper->rt, transfer->due) : RT_OK;
 }

@@ -2,6 +2,7 @@
 #include "cluster/snapshots/tree.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 #include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
@@ -143,7 +144,7 @@ static struct vhd_create_options describe(const struct tree *tree, const struct 
         .format = tree->disks[disk].format,
         .kind = layer->number == 0 ? VHD_DYNAMIC : VHD_DIFFERENCING,
         .bytes = tree->disks[disk].base.info.sectors * 512,
-        .created = (uint32_t)(rt_wall_clock(tree->rt) / 1000000000 - VHD_EPOCH_S),
+        .created = (uint32_t)(rt_wall_clock(tree->rt) / RT_S - VHD_EPOCH_S),
     };
     put_be64(options.identifier, tree->manifest.identity);
     put_be32(options.identifier + 8, disk + 1);

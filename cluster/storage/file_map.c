@@ -1,14 +1,10 @@
 /* cluster/storage/file_map.c - splits a request at the ends of extents. */
 #include "cluster/storage/file_map.h"
 
+#include "rt/basics.h"
 #include "san/iscsi/iscsi_pdu.h"
 
 #define HOLE UINT64_MAX
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 enum rt_error file_map_read(struct rt *rt, struct ext4 *fs, uint32_t inode, struct file_map *map,
                             rt_time deadline)
@@ -49,10 +45,10 @@ static uint64_t translate(const struct file_map *map, uint64_t sector, uint64_t 
     }
     const struct ext4_extent *extent = &map->extents[low];
     if (sector < extent->file_sector) {
-        *sectors = least(*sectors, extent->file_sector - sector);
+        *sectors = min_u64(*sectors, extent->file_sector - sector);
         return HOLE;
     }
-    *sectors = least(*sectors, extent->file_sector + extent->sectors - sector);
+    *sectors = min_u64(*sectors, extent->file_sector + extent->sectors - sector);
     return extent->medium_sector + sector - extent->file_sector;
 }
 
@@ -68,7 +64,7 @@ static enum rt_error run_on_hole(struct rt *rt, struct rt_disk_request *piece)
         return piece->op == RT_DISK_BLOCK_STATUS ? RT_OK : RT_DENIED;
     }
     for (uint64_t left = piece->sectors * 512; left > 0;) {
-        struct rt_slice slice = {.length = (uint32_t)least(left, RT_PAGE_BYTES)};
+        struct rt_slice slice = {.length = (uint32_t)min_u64(left, RT_PAGE_BYTES)};
         if (!iscsi_slices_reserve(rt, &piece->slices, 1) ||
             rt_page_make(rt, &source, 1, &slice.page) != RT_OK) {
             return RT_NO_MEMORY;
@@ -87,7 +83,7 @@ RT_BLOCKS static enum rt_error run_piece(struct rt *rt, const struct mapped_file
     bool reads = request->op == RT_DISK_READ, writes = request->op == RT_DISK_WRITE;
     struct rt_disk_request piece = {.op = request->op, .fua = request->fua};
     piece.sectors =
-        least(request->sectors - *done, reads || writes ? file->sectors_max : UINT64_MAX);
+        min_u64(request->sectors - *done, reads || writes ? file->sectors_max : UINT64_MAX);
     piece.sector = translate(file->map, request->sector + *done, &piece.sectors);
     RT_ASSERT(rt, piece.sectors > 0 && piece.sectors <= request->sectors - *done);
 

@@ -1,22 +1,17 @@
 /* cluster/storage/growing_file.c - grows a file in the background, and keeps its trailer. */
 #include "cluster/storage/growing_file.h"
 
+#include "rt/basics.h"
 #include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
 
 #include <string.h>
 
-#define SECOND_NS          INT64_C(1000000000)
 #define STEP_BYTES_MAX     (UINT64_C(1) << 30)
-#define FAST_GROWTH_NS     (10 * SECOND_NS) /* a step that is used up sooner is doubled */
+#define FAST_GROWTH_NS     (10 * RT_S) /* a step that is used up sooner is doubled */
 #define SCALED_STEP_BLOCKS UINT64_C(4)
-#define GROWTH_NS          (5 * SECOND_NS)
-#define SETTLE_WAIT_NS     (SECOND_NS / 10) /* How long settling waits for a growth in progress. */
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
+#define GROWTH_NS          (5 * RT_S)
+#define SETTLE_WAIT_NS     (RT_S / 10) /* How long settling waits for a growth in progress. */
 
 static enum rt_error run_file(struct rt *rt, void *context, struct rt_disk_request *request,
                               rt_time deadline)
@@ -55,11 +50,11 @@ RT_BLOCKS static enum rt_error grow(struct rt *rt, struct growing_file *growing,
     RT_ASSERT(rt, growing->growth == GROWTH_ASKING);
     bool is_fast = growing->grown_at != 0 && rt_now(rt) - growing->grown_at < FAST_GROWTH_NS;
     growing->step_bytes =
-        is_fast ? least(2 * growing->step_bytes, STEP_BYTES_MAX) : growing->step_bytes_min;
+        is_fast ? min_u64(2 * growing->step_bytes, STEP_BYTES_MAX) : growing->step_bytes_min;
     growing->grown_at = rt_now(rt);
     enum rt_error err = growing->file->kind->grow(
         growing->file, room_bytes + growing->trailer_bytes,
-        least(room_bytes + growing->step_bytes, growing->bytes_max), deadline);
+        min_u64(room_bytes + growing->step_bytes, growing->bytes_max), deadline);
     const struct vhd_file file = growing_file_view(growing);
     if (err == RT_OK && growing->trailer_bytes == 0) {
         growing->room_bytes = file.bytes;
@@ -195,7 +190,7 @@ static uint64_t least_step(const struct rt *rt, const struct vhd *vhd)
 {
     struct vhd_info info;
     vhd_info(vhd, &info);
-    return rt_is_scaled(rt) ? least(SCALED_STEP_BLOCKS * info.block_bytes, GROWING_STEP_BYTES_MIN)
+    return rt_is_scaled(rt) ? min_u64(SCALED_STEP_BLOCKS * info.block_bytes, GROWING_STEP_BYTES_MIN)
                             : GROWING_STEP_BYTES_MIN;
 }
 

@@ -1,7 +1,9 @@
 /* cluster/vms/vms_adoption.c - a VM changes its lone host without a hand-over (vm_entry.h E6). */
 #include "cluster/vms/vms_parts.h"
 
-#define IDLE_NS (120 * VMS_S) /* How long to wait for an abandoned hand-over to end. */
+#include "rt/basics.h"
+
+#define IDLE_NS (120 * RT_S) /* How long to wait for an abandoned hand-over to end. */
 
 /* Waits until the VM has no operations and its home is known. Returns false after IDLE_NS, or if
  * the wait fails. */

@@ -1,6 +1,7 @@
 /* cluster/vms/vms_authority.c - asks the authority and the veto of a VM (V5, V6), and is the
  * authority where there is no cluster. */
 #include "cluster/vms/vms_parts.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 /* The most host memory that a VM needs beyond its own pages, for tables and rounding. */
@@ -124,7 +125,7 @@ RT_BLOCKS static const char *start_here(struct vms_vm *vm)
     uint32_t life = vm->life;
     while (!vm->service->is_recalled || vm->is_marked || has_to_wait_for_memory(vm)) { /* V9 */
         RT_SOMETIMES(!vm->is_marked, "a start waits for guests that boot");
-        if (rt_sleep_until(rt, rt_now(rt) + VMS_S) != RT_OK || vm->life != life) {
+        if (rt_sleep_until(rt, rt_now(rt) + RT_S) != RT_OK || vm->life != life) {
             return REASON(SWITCHED_OFF, "it was turned off");
         }
     }
@@ -174,7 +175,7 @@ RT_BLOCKS static enum rt_error await_commit_here(void *context, rt_time deadline
     struct vms_vm *vm = context;
     while (vm->settings->starts_with_host && vms_store_entry(vm) != RT_OK) {
         struct rt *rt = vm->service->rt;
-        if (rt_sleep_until(rt, rt_now(rt) + (VMS_S / 10)) != RT_OK || rt_now(rt) >= deadline) {
+        if (rt_sleep_until(rt, rt_now(rt) + (RT_S / 10)) != RT_OK || rt_now(rt) >= deadline) {
             return RT_TIMED_OUT;
         }
     }

@@ -2,9 +2,10 @@
 
 #include "cluster/base/tasks.h"
 #include "cluster/vms/vms_parts.h"
+#include "rt/basics.h"
 
 /* The time between two locks, in which a waiting migration begins. */
-#define GAP_NS (VMS_S / 1000)
+#define GAP_NS RT_MS
 
 /* Carries out a job from `at` on, and returns when the next one may begin (J1). */
 RT_BLOCKS static rt_time run_job(struct vms_service *service, const struct backup_start *job,

@@ -2,6 +2,7 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/storage/storage_service.h"
+#include "rt/basics.h"
 
 rt_time vms_silence_ns(struct vms_vm *vm)
 {
@@ -63,7 +64,7 @@ enum rt_error vms_await_room(void *service, const struct storage_volume *volume,
             paused_at = rt_now(rt);
             vms_record(vm, VMS_RECORD_LACKS_ROOM, 0);
         }
-        err = rt_sleep_until(rt, rt_now(rt) + VMS_S);
+        err = rt_sleep_until(rt, rt_now(rt) + RT_S);
         err = err != RT_OK ? err : retry(request);
     }
     if (paused_at != RT_FOREVER) {

@@ -7,6 +7,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -165,7 +166,7 @@ RT_BLOCKS static bool await_boot_disk(struct vms_vm *vm, uint32_t life, rt_time 
     }
 
     while (goes_on && !spawn_detached(rt, "vm-boot-disk", read_boot_disk, vm)) {
-        goes_on = wait_in_boot(vm, life, rt_now(rt) + VMS_S);
+        goes_on = wait_in_boot(vm, life, rt_now(rt) + RT_S);
     }
     vm->reads_boot_disk |= goes_on;
     return goes_on && wait_in_boot(vm, life, 0);

@@ -3,6 +3,7 @@
 
 #include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms_parts.h"
+#include "rt/basics.h"
 
 #define SAVES_MAX 3U
 
@@ -153,7 +154,7 @@ void vms_regain_disks(struct vms_vm *vm, struct rt_vm *instance)
 {
     struct rt *rt = vm->service->rt;
     while (rt_vm_disks_acquire(rt, instance, rt_now(rt) + VMS_DISK_NS) != RT_OK &&
-           rt_sleep_until(rt, rt_now(rt) + VMS_S) == RT_OK && vm->instance == instance) {
+           rt_sleep_until(rt, rt_now(rt) + RT_S) == RT_OK && vm->instance == instance) {
     }
 }
 

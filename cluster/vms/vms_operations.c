@@ -1,9 +1,10 @@
 /* cluster/vms/vms_operations.c - the table of operations, and how they take turns (V3). */
 #include "cluster/vms/vms_parts.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 /* How long to wait for the authority. This outlasts a cluster's first election. */
-#define AUTHORITY_NS (10 * VMS_S)
+#define AUTHORITY_NS (10 * RT_S)
 
 static const struct {
     const char *name;
@@ -352,7 +353,7 @@ enum rt_error vms_await_storage_move(struct vms_operation *operation, uint32_t l
     struct vms_service *service = operation->vm->service;
     RT_ASSERT(service->rt, operation->begun && !operation->moves_storage);
     if (service->storage_moves >= limit) {
-        return vms_wait(service, rt_now(service->rt) + VMS_S) ? RT_TIMED_OUT : RT_CANCELLED;
+        return vms_wait(service, rt_now(service->rt) + RT_S) ? RT_TIMED_OUT : RT_CANCELLED;
     }
     operation->moves_storage = true;
     service->storage_moves++;

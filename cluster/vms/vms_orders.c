@@ -5,9 +5,10 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/base/tasks.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define RESTART_NS (300 * VMS_S) /* How long a cluster may take to boot the VM again. */
+#define RESTART_NS (300 * RT_S) /* How long a cluster may take to boot the VM again. */
 
 struct ending {
     enum rt_error err;

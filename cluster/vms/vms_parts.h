@@ -18,10 +18,10 @@
 #include "cluster/vms/vm_entry.h"
 #include "cluster/vms/vms.h"
 #include "cluster/vms/vms_records.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
-#define VMS_S       INT64_C(1000000000)
-#define VMS_DISK_NS (60 * VMS_S)
+#define VMS_DISK_NS (60 * RT_S)
 
 #define VMS_HAS_MOVED  REASON(OVERTAKEN, "the VM has moved to another node")
 #define VMS_DISOWNED   REASON(OVERTAKEN, "the VM has no node until a `force-luns` succeeds")

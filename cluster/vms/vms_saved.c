@@ -12,13 +12,14 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms_memory.h"
+#include "rt/basics.h"
 #include "rt/reason.h"
 
 #define SAVED_ID     UINT64_MAX /* no migration and no cluster uses it */
 #define BACKUP_ID    (UINT64_MAX - 1)
-#define CHANGE_NS    VMS_S
-#define SHUT_DOWN_NS (30 * VMS_S)
-#define PATIENCE_NS  (30 * VMS_S)
+#define CHANGE_NS    RT_S
+#define SHUT_DOWN_NS (30 * RT_S)
+#define PATIENCE_NS  (30 * RT_S)
 
 static rt_time in(const struct vms_vm *vm, rt_time ns)
 {
@@ -33,7 +34,7 @@ RT_BLOCKS static void remove_mark(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
     while (vms_store_entry(vm) != RT_OK) {
-        if (rt_sleep_until(rt, in(vm, VMS_S)) != RT_OK) {
+        if (rt_sleep_until(rt, in(vm, RT_S)) != RT_OK) {
             return;
         }
     }
@@ -268,7 +269,7 @@ struct rt_vm *vms_begin_backup(struct vms_vm *vm, struct vms_operation *operatio
     struct scsi_medium area;
     *operation = (struct vms_operation){.kind = VMS_SNAPSHOT,
                                         .doing = REASON(BUSY, "the VM is saved for a backup"),
-                                        .patience_ns = VMS_S};
+                                        .patience_ns = RT_S};
     if (vms_state(vm) != VMS_RUNNING ||
         !storage_saved_area(vm->service->storage, vm->settings->name, &area) ||
         vms_begin(vm, operation) != NULL) {

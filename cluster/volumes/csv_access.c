@@ -10,9 +10,10 @@
  * epoch. */
 #include "cluster/base/requests.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 /* Long enough for a session that was only reset to come back. */
-#define PATH_GRACE_NS (CSV_SECOND_NS / 4)
+#define PATH_GRACE_NS (RT_S / 4)
 
 /* ---- the path ------------------------------------------------------------------------------- */
 
@@ -274,17 +275,16 @@ static rt_time publish_pause(struct csv_volume *volume, struct wanted_access wan
         publish(volume, wanted.state, wanted.reason);
         volume->access.paused_at = now;
     } else if (is_draining(volume, wanted)) {
-        if (paused_ns >= CSV_SECOND_NS) {
+        if (paused_ns >= RT_S) {
             publish(volume, CSV_PAUSED, CSV_SLOW_REQUESTS);
             volume->access.paused_at = now;
         }
     } else if (paused_ns >= volume->settings->pause_after_ns) {
         publish(volume, CSV_OFFLINE, reason);
-    } else if (access->state != CSV_UNAVAILABLE &&
-               (lacks_coordinator || paused_ns >= CSV_SECOND_NS)) {
+    } else if (access->state != CSV_UNAVAILABLE && (lacks_coordinator || paused_ns >= RT_S)) {
         publish(volume, CSV_PAUSED, reason);
     }
-    return now + CSV_SECOND_NS;
+    return now + RT_S;
 }
 
 /* Does the routine work while I/O is not paused: records state and traffic, starts a backup's
@@ -301,10 +301,10 @@ RT_BLOCKS static rt_time tend_open_way(struct csv_volume *volume, struct wanted_
     if (wanted.state != CSV_REDIRECTED) {
         return RT_FOREVER;
     }
-    if (rt_now(volume->rt) - volume->access.carried.since >= CSV_SECOND_NS) {
+    if (rt_now(volume->rt) - volume->access.carried.since >= RT_S) {
         record_carried(volume);
     }
-    return volume->access.carried.since + CSV_SECOND_NS;
+    return volume->access.carried.since + RT_S;
 }
 
 /* Takes one step towards the wanted access mode. Returns when to run again. */
@@ -324,7 +324,7 @@ RT_BLOCKS static rt_time steer(struct csv_volume *volume)
     if (wanted_access_of(volume).state == CSV_DIRECT && csv_is_on_lun(volume) &&
         lun_register(rt, volume->lun, rt_now(rt) + CSV_STEP_NS) != RT_OK &&
         way_works(volume, access->way)) {
-        return rt_now(rt) + CSV_SECOND_NS;
+        return rt_now(rt) + RT_S;
     }
 
     struct wanted_access wanted = wanted_access_of(volume);
@@ -422,7 +422,7 @@ RT_BLOCKS static enum rt_error send_redirected(struct csv_hold *hold, struct rt_
     volume->access.changes += reply.bytes != volume->access.coordinator_logins;
     volume->access.coordinator_logins = reply.bytes;
     io->allocated = (reply.flags & CSV_FLAG_ALLOCATED) != 0;
-    io->allocated_sectors = csv_min(reply.sectors, io->sectors);
+    io->allocated_sectors = min_u64(reply.sectors, io->sectors);
 
     volume->access.carried.requests++;
     volume->access.carried.bytes += (int64_t)(request.data_bytes + reply.data_bytes);

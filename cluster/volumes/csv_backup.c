@@ -11,8 +11,9 @@
  * An incremental backup copies only the chunks that members report as changed (csv_changes.h). */
 #include "cluster/backup/backup_copy.h"
 #include "cluster/volumes/csv_coordinator.h"
+#include "rt/basics.h"
 
-#define FREEZE_NS (30 * CSV_SECOND_NS)
+#define FREEZE_NS (30 * RT_S)
 
 struct csv_copy {
     struct backup_copy chunks;

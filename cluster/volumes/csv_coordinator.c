@@ -10,14 +10,15 @@
 #include "cluster/volumes/csv_coordinator.h"
 #include "cluster/base/requests.h"
 
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
 
-#define HAND_OVER_NS (3 * CSV_SECOND_NS) /* How long a healthy predecessor gets to unmount. */
+#define HAND_OVER_NS (3 * RT_S) /* How long a healthy predecessor gets to unmount. */
 /* How often the key is checked, so that an idle coordinator notices its loss. */
-#define CHECK_NS   (10 * CSV_SECOND_NS)
-#define REMOUNT_NS (10 * CSV_SECOND_NS)
+#define CHECK_NS   (10 * RT_S)
+#define REMOUNT_NS (10 * RT_S)
 
 enum rt_error csv_coordinator_wait(struct csv_coordinator *coordinator, rt_time deadline)
 {
@@ -64,7 +65,7 @@ static enum rt_error run_metadata(struct rt *rt, void *context, struct rt_disk_r
     request->fua = request_changes_blocks(request);
     enum rt_error err = csv_coordinator_run(coordinator, request);
     (void)deadline;
-    while (err == RT_NO_SPACE && keeps_role(coordinator) && csv_back_off(rt, CSV_SECOND_NS)) {
+    while (err == RT_NO_SPACE && keeps_role(coordinator) && csv_back_off(rt, RT_S)) {
         err = csv_coordinator_run(coordinator, request);
     }
     coordinator->failed |= err != RT_OK;
@@ -184,7 +185,7 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     }
     while (stay_until(coordinator, rt_now(volume->rt) + CHECK_NS)) {
         if (volume->kind->check_key != NULL) {
-            volume->kind->check_key(volume->medium, rt_now(volume->rt) + CSV_SECOND_NS);
+            volume->kind->check_key(volume->medium, rt_now(volume->rt) + RT_S);
         }
     }
 
@@ -284,7 +285,7 @@ RT_BLOCKS static rt_time coordinate(struct csv_volume *volume)
     }
     release(&coordinator);
     if (coordinator.failed) {
-        (void)csv_back_off(rt, CSV_SECOND_NS);
+        (void)csv_back_off(rt, RT_S);
     }
     return rt_now(rt);
 }

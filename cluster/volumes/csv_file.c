@@ -3,6 +3,7 @@
 #include "cluster/base/requests.h"
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
@@ -168,7 +169,7 @@ RT_BLOCKS static enum rt_error open_on_medium(const struct csv_file *file, rt_ti
     struct csv_hold hold = hold_for(file, deadline);
     enum rt_error err = RT_OK;
     while (err == RT_OK && direct != NULL &&
-           direct->open(volume->medium, csv_within(volume->rt, CSV_SECOND_NS, deadline)) != RT_OK) {
+           direct->open(volume->medium, csv_within(volume->rt, RT_S, deadline)) != RT_OK) {
         err = csv_hold_wait(&hold, &volume->changed, CSV_NO_OSDS);
     }
     csv_hold_end(&hold);

@@ -3,9 +3,10 @@
 #include "cluster/storage/storage_service.h"
 #include "cluster/storage/tenure.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 /* The first wait for the map of a closed file to be returned. */
-#define RETURN_NS (CSV_SECOND_NS / 100)
+#define RETURN_NS (RT_S / 100)
 
 struct directory {
     struct folder folder;
@@ -59,7 +60,7 @@ static enum rt_error remove_file(struct folder *folder, const char *name, rt_tim
         enum rt_error err = find_path(folder, name, request.path);
         err = err != RT_OK ? err : csv_call(&hold, &request, &reply);
         csv_message_release(rt, &reply);
-        if (err != RT_IN_USE || pause_ns > CSV_SECOND_NS || !csv_back_off(rt, pause_ns)) {
+        if (err != RT_IN_USE || pause_ns > RT_S || !csv_back_off(rt, pause_ns)) {
             return err == RT_NOT_FOUND ? RT_OK : err;
         }
     }

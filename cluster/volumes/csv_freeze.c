@@ -1,12 +1,13 @@
 /* cluster/volumes/csv_freeze.c - a member's part in a backup: its VMs hold their writes for the snapshot. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
-#define QUIESCE_NS (10 * CSV_SECOND_NS)
+#define QUIESCE_NS (10 * RT_S)
 /* VMs resume after this time, whatever the coordinator does. */
-#define FROZEN_NS (60 * CSV_SECOND_NS)
+#define FROZEN_NS (60 * RT_S)
 
 struct freeze {
     struct csv_volume *volume;

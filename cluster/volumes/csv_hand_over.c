@@ -5,9 +5,10 @@
 #include "cluster/volumes/csv_hand_over.h"
 
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 /* How long a change of coordinator may take, in addition to the times that its settings give. */
-#define CHANGE_NS (30 * CSV_SECOND_NS)
+#define CHANGE_NS (30 * RT_S)
 
 struct departure {
     struct csv_service *service;
@@ -156,7 +157,7 @@ enum rt_error csv_hand_over(struct csv_service *service, uint32_t member,
             return result;
         }
         if (awaited->changes == seen) {
-            (void)!rt_wait(rt, &awaited->changed, csv_within(rt, CSV_SECOND_NS, deadline));
+            (void)!rt_wait(rt, &awaited->changed, csv_within(rt, RT_S, deadline));
         }
     }
 }

@@ -4,6 +4,7 @@
  * so a VM is never resumed here after it has gone to another node. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 /* Returns RT_OK while the request's result is needed, DENIED if the node was fenced, and
  * CANCELLED if the VM is gone or its disk is closing. */
@@ -60,7 +61,7 @@ enum rt_error csv_hold_wait(struct csv_hold *hold, struct rt_condition *conditio
         hold->waited = true;
         hold->since = rt_now(rt);
     }
-    enum rt_error err = rt_wait(rt, condition, csv_within(rt, CSV_SECOND_NS, hold->deadline));
+    enum rt_error err = rt_wait(rt, condition, csv_within(rt, RT_S, hold->deadline));
     if (err == RT_CANCELLED || (err == RT_OK && condition != &hold->volume->changed)) {
         return err;
     }

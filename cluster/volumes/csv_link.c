@@ -5,6 +5,7 @@
 #include "cluster/volumes/csv_coordinator.h"
 
 #include "cluster/members/round_trip.h"
+#include "rt/basics.h"
 
 /* A request may queue on its way to the coordinator, and again on the way from there to a drive.
  * Each way gets as many round trips as a request to a drive of a pool. */
@@ -199,7 +200,7 @@ RT_BLOCKS static rt_time attach_once(struct csv_volume *volume)
     while (was_up && is_current(volume) && rt_now(volume->rt) < again_at &&
            rt_wait(volume->rt, &volume->changed, again_at) == RT_OK) {
     }
-    return rt_now(volume->rt) + (was_up ? 0 : CSV_SECOND_NS);
+    return rt_now(volume->rt) + (was_up ? 0 : RT_S);
 }
 
 void csv_link_task(struct rt *rt, void *context)

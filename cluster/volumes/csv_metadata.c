@@ -6,6 +6,7 @@
  * the turn. */
 #include "cluster/base/format.h"
 #include "cluster/volumes/csv_coordinator.h"
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 #include <string.h>
@@ -101,7 +102,7 @@ RT_BLOCKS static enum rt_error reply_with_map(struct csv_coordinator *coordinato
                                               struct csv_message *reply)
 {
     struct ext4_extent extents[EXTENTS_AT_ONCE];
-    uint32_t at_once = (uint32_t)csv_min(
+    uint32_t at_once = (uint32_t)min_u64(
         EXTENTS_AT_ONCE, rt_threshold(coordinator->volume->rt, RT_THRESHOLD_MAP_EXTENTS));
     reply->inode = file->inode;
     reply->bytes = file->bytes;
@@ -143,7 +144,7 @@ static bool is_foreign(const char *name)
 {
     static const char endings[][8] = {".vhd", ".avhd", ".vhdx", ".avhdx", ".vmcx", ".vmrs",
                                       ".bin", ".vsv",  ".xml",  ".hrl",   ".iso"};
-    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(endings); i++) {
         if (ends_with(name, endings[i])) {
             return false;
         }
@@ -282,7 +283,7 @@ RT_BLOCKS static enum rt_error grow_file(struct csv_coordinator *coordinator,
     }
     ext4_info(coordinator->fs, &info);
     uint64_t ample = file.bytes + info.free_bytes / SPARE_SHARE / (1u << 20) * (1u << 20);
-    uint64_t bytes = csv_min(request->wanted_bytes, ample) / RT_PAGE_BYTES * RT_PAGE_BYTES;
+    uint64_t bytes = min_u64(request->wanted_bytes, ample) / RT_PAGE_BYTES * RT_PAGE_BYTES;
     bytes = bytes > request->bytes ? bytes : request->bytes;
     if (bytes > file.bytes) {
         err = ext4_allocate(coordinator->fs, file.inode, bytes, RT_FOREVER);

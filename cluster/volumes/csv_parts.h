@@ -28,13 +28,13 @@
 #include "cluster/volumes/csv_lanes.h"
 #include "cluster/volumes/csv_medium.h"
 #include "cluster/volumes/csv_records.h"
+#include "rt/basics.h"
 
-#define CSV_SECOND_NS INT64_C(1000000000)
-#define CSV_RETRY_NS  (CSV_SECOND_NS / 5)
+#define CSV_RETRY_NS (RT_S / 5)
 /* The timeout of a commit, a registration or a connection. */
-#define CSV_STEP_NS (5 * CSV_SECOND_NS)
+#define CSV_STEP_NS (5 * RT_S)
 /* The timeout of a request to the LUN or the coordinator. */
-#define CSV_IO_NS (60 * CSV_SECOND_NS)
+#define CSV_IO_NS (60 * RT_S)
 
 _Static_assert(CSV_PATH_BYTES == FOLDER_PATH_BYTES, "a directory of a volume is a folder");
 
@@ -144,11 +144,6 @@ struct csv_service {
 static inline bool csv_is_being_vacated(const struct csv_volume *volume)
 {
     return (volume->role.modes & CSV_MODE_MAINTENANCE) != 0 && volume->settings->maintenance_stops;
-}
-
-static inline uint64_t csv_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 static inline rt_time csv_within(struct rt *rt, rt_time duration_ns, rt_time deadline)

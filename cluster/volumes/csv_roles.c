@@ -11,13 +11,14 @@
 #include "cluster/groups/group_entry.h"
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
 #define ROLE_BYTES 38u
 /* How long the first choice of coordinators waits for all members. */
-#define FORM_NS          (2 * CSV_SECOND_NS)
-#define BALANCE_AFTER_NS (5 * CSV_SECOND_NS)
+#define FORM_NS          (2 * RT_S)
+#define BALANCE_AFTER_NS (5 * RT_S)
 
 static const char *key_of(char key[DB_KEY_BYTES], const char *kind, uint32_t number)
 {

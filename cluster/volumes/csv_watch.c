@@ -6,6 +6,7 @@
  * there is trouble or free space to check, and otherwise sleeps. */
 #include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_coordinator.h"
+#include "rt/basics.h"
 
 struct watched {
     struct vms_vm *vm;
@@ -73,7 +74,7 @@ RT_BLOCKS static void publish_room(struct csv_volume *volume)
     if ((info.free_bytes < volume->settings->pause_below_bytes) != is_nearly_full(volume)) {
         struct csv_role next = volume->role;
         next.modes ^= CSV_MODE_NEARLY_FULL;
-        (void)!csv_role_commit(volume, &next, rt_now(volume->rt) + CSV_SECOND_NS);
+        (void)!csv_role_commit(volume, &next, rt_now(volume->rt) + RT_S);
     }
 }
 
@@ -145,7 +146,7 @@ RT_BLOCKS static void vacate(struct watched *watched)
     struct rt *rt = watched->vacated->rt;
     if (vms_state(watched->vm) == VMS_RUNNING && vms_owns(watched->vm)) {
         RT_REACHED("a VM is shut down for the maintenance of its volume");
-        (void)!vms_set_power(watched->vm, VMS_SHUT_DOWN, rt_now(rt) + CSV_SECOND_NS);
+        (void)!vms_set_power(watched->vm, VMS_SHUT_DOWN, rt_now(rt) + RT_S);
     }
 }
 
@@ -240,7 +241,7 @@ RT_BLOCKS static bool await_look(struct watch *watch)
     enum rt_error err = RT_OK;
     while (err == RT_OK && !service->looks_at_once) {
         rt_time now = rt_now(service->rt);
-        rt_time beat = now + CSV_SECOND_NS - (now - since) % CSV_SECOND_NS;
+        rt_time beat = now + RT_S - (now - since) % RT_S;
         err = rt_wait(service->rt, &service->look_again, may_rest(watch) ? RT_FOREVER : beat);
     }
     service->looks_at_once = false;

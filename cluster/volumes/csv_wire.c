@@ -1,6 +1,8 @@
 /* cluster/volumes/csv_wire.c - encodes and decodes the heads of messages, by one table. */
 #include "cluster/volumes/csv_wire.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define OP(name)  (1u << CSV_##name)
@@ -56,7 +58,7 @@ void csv_encode(struct encoder *out, const struct csv_message *message)
     encode_u8(out, (uint8_t)(CSV_WIRE_VERSION << OP_BITS | message->op));
     encode_u32(out, message->tag);
 #pragma GCC unroll 32
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(fields); i++) {
         if (has(message, fields[i].ops)) {
             uint64_t value;
             memcpy(&value, (const char *)message + fields[i].offset, sizeof value);
@@ -120,7 +122,7 @@ bool csv_decode(struct decoder *in, uint64_t *list, struct csv_message *out)
     out->op = (enum csv_op)op;
     out->tag = decode_u32(in);
 #pragma GCC unroll 32
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(fields); i++) {
         uint64_t value = has(out, fields[i].ops) ? decode_u64(in) : 0;
         if (value > fields[i].max) {
             return false;

@@ -6,6 +6,7 @@
 #include "cpu/chipset/power.h"
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -150,8 +151,7 @@ static void on_sleep(void *context, enum chip_sleep how)
 
 void board_add_chipset(struct board *board, enum board_kind kind)
 {
-    struct board_chipset *chipset = calloc(1, sizeof *chipset);
-    SIM_ASSERT(chipset != NULL);
+    struct board_chipset *chipset = checked_calloc(1, sizeof *chipset);
     board->chipset = chipset;
     chipset->wires = (struct chip_wires){.board = board,
                                          .processors = board->processor_count,
@@ -163,8 +163,7 @@ void board_add_chipset(struct board *board, enum board_kind kind)
                                          .sleep = on_sleep};
 
     for (uint32_t i = 0; i < CHIPS; i++) {
-        chipset->chips[i] = calloc(1, kinds[i]->bytes);
-        SIM_ASSERT(chipset->chips[i] != NULL);
+        chipset->chips[i] = checked_calloc(1, kinds[i]->bytes);
         if (kinds[i]->power_on != NULL) {
             kinds[i]->power_on(chipset->chips[i], &chipset->wires);
         }

@@ -4,7 +4,7 @@
 #include "cpu/board/virtio.h"
 #include "cpu/devices/balloon_pages.h"
 #include "cpu/little_endian.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -129,8 +129,7 @@ struct virtio_balloon *virtio_balloon_new(struct board *board,
     /* The configuration is num_pages and actual. The device relies on neither: it counts pages. */
     static const struct virtio_kind kind = {
         .notified = notified, .reset = reset, .writable_bytes = 8};
-    struct virtio_balloon *balloon = calloc(1, sizeof *balloon);
-    SIM_ASSERT(balloon != NULL);
+    struct virtio_balloon *balloon = checked_calloc(1, sizeof *balloon);
     balloon_pages_init(&balloon->pages, board->memory, host);
     balloon->device = (struct virtio){
         .kind = &kind,

@@ -4,6 +4,7 @@
 #include "cpu/devices/scsi_disk.h"
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -230,8 +231,7 @@ struct virtio *virtio_scsi_new(struct board *board)
     };
     _Static_assert(sizeof config <= VIRTIO_CONFIG_BYTES, "the configuration fits");
 
-    struct controller *controller = calloc(1, sizeof *controller);
-    SIM_ASSERT(controller != NULL);
+    struct controller *controller = checked_calloc(1, sizeof *controller);
     struct virtio *device = &controller->storage.device;
     controller->storage = (struct virtio_storage){
         .device = {.kind = &kind,
@@ -244,7 +244,7 @@ struct virtio *virtio_scsi_new(struct board *board)
         .response_bytes = RESPONSE_BYTES,
     };
 
-    for (size_t i = 0; i < sizeof config / sizeof *config; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(config); i++) {
         put_le32(device->config + 4 * i, config[i]);
     }
 

@@ -4,6 +4,7 @@
 #include "cpu/chipset/power.h"
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -236,7 +237,7 @@ static uint32_t put_dsdt(struct pen *pen, const struct acpi_board *board)
     uint32_t scope = begin_object(pen, AML_SCOPE);
     put_text(pen, "\\_SB_");
     put_pci_root(pen, board);
-    for (size_t i = 0; i < sizeof isa / sizeof *isa; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(isa); i++) {
         put_device(pen, &isa[i]);
     }
     if (board->has_vmbus) {

@@ -1,5 +1,7 @@
 #include "cpu/chipset/apic.h"
 
+#include "sim/basics.h"
+
 enum {
     REGISTER_ID = 0x20,
     REGISTER_VERSION = 0x30,
@@ -449,7 +451,7 @@ static bool takes_bits(uint32_t offset, uint64_t *bits)
         {REGISTER_SELF, 0xff},
     };
     uint32_t index;
-    for (uint32_t i = 0; i < sizeof takes / sizeof *takes; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(takes); i++) {
         if (takes[i].offset == offset) {
             *bits = takes[i].bits;
             return true;

@@ -1,7 +1,7 @@
 /* cpu/devices/balloon_pages.c - the bitmap of a balloon. */
 #include "cpu/devices/balloon_pages.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,8 +19,7 @@ void balloon_pages_init(struct balloon_pages *pages, struct guest_mmu *memory,
         .host = *host,
         .ram_pages = (uint32_t)(guest_mmu_ram_bytes(memory) >> MMU_PAGE_SHIFT),
     };
-    pages->map = calloc(1, map_bytes(pages));
-    SIM_ASSERT(pages->map != NULL);
+    pages->map = checked_calloc(1, map_bytes(pages));
 }
 
 void balloon_pages_close(struct balloon_pages *pages)

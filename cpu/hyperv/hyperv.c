@@ -3,14 +3,14 @@
 #include "cpu/little_endian.h"
 #include "cpu/x86/x86_model.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
 struct hyperv *hyperv_new(const struct hyperv_options *options)
 {
     struct hyperv *hyperv =
-        calloc(1, sizeof *hyperv + options->processors * sizeof *hyperv->processors);
-    SIM_ASSERT(hyperv != NULL);
+        checked_calloc(1, sizeof *hyperv + options->processors * sizeof *hyperv->processors);
     hyperv->with = *options;
     for (uint32_t i = 0; i < options->processors; i++) {
         hyperv_synic_reset(&hyperv->processors[i]);
@@ -79,7 +79,7 @@ void hyperv_cpuid(const struct hyperv *hyperv, uint32_t leaf, struct x86_cpuid *
     if (leaf == 1) {
         answer->ecx |= HYPERVISOR_PRESENT;
     } else if (index < LEAF_RANGE) {
-        *answer = index < sizeof leaves / sizeof *leaves ? leaves[index] : (struct x86_cpuid){0};
+        *answer = index < ARRAY_LENGTH(leaves) ? leaves[index] : (struct x86_cpuid){0};
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -24,8 +25,7 @@ bool gpadl_begin(struct gpadl *gpadl, uint32_t handle, uint32_t bytes)
         return false;
     }
     *gpadl = (struct gpadl){.handle = handle, .bytes = bytes};
-    gpadl->pages = calloc(page_count(gpadl), sizeof *gpadl->pages);
-    SIM_ASSERT(gpadl->pages != NULL);
+    gpadl->pages = checked_calloc(page_count(gpadl), sizeof *gpadl->pages);
     return true;
 }
 

@@ -11,6 +11,7 @@
 #include "cpu/little_endian.h"
 #include "cpu/vmbus/ring.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -106,8 +107,7 @@ void vmbus_add_nic(struct vmbus *bus, uint32_t nic, const uint8_t mac[6], uint32
     struct adapter *adapter = vmbus_add(bus, VMBUS_NETWORK, nic);
     memcpy(adapter->mac, mac, sizeof adapter->mac);
     adapter->mtu = mtu;
-    adapter->sent = malloc(SENT_BYTES_MAX);
-    SIM_ASSERT(adapter->sent != NULL);
+    adapter->sent = checked_malloc(SENT_BYTES_MAX);
 }
 
 /* ---- to the guest ---- */

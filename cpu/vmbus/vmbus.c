@@ -3,6 +3,7 @@
 
 #include "cpu/vmbus/ring.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -29,8 +30,7 @@ void *vmbus_add(struct vmbus *bus, enum vmbus_device device, uint32_t number)
 {
     SIM_ASSERT(bus->channel_count < VMBUS_CHANNELS_MAX);
     SIM_ASSERT(!bus->is_connected);
-    struct vmbus_channel *channel = calloc(1, kinds[device]->bytes);
-    SIM_ASSERT(channel != NULL);
+    struct vmbus_channel *channel = checked_calloc(1, kinds[device]->bytes);
     bus->channels[bus->channel_count++] = channel;
     *channel = (struct vmbus_channel){.bus = bus,
                                       .kind = kinds[device],
@@ -54,8 +54,7 @@ static void remove_last(struct vmbus *bus)
 
 struct vmbus *vmbus_new(const struct vmbus_options *options)
 {
-    struct vmbus *bus = calloc(1, sizeof *bus);
-    SIM_ASSERT(bus != NULL);
+    struct vmbus *bus = checked_calloc(1, sizeof *bus);
     bus->with = *options;
     for (enum vmbus_device device = VMBUS_HEARTBEAT; device < VMBUS_DEVICES; device++) {
         if (kinds[device]->service != NULL) {

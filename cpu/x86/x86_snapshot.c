@@ -3,6 +3,7 @@
 #include "cpu/x86/x86_private.h"
 #include "cpu/x86/x86_svm.h"
 #include "mmu/guest_snapshot.h"
+#include "sim/basics.h"
 
 /* The members of a processor that are copied as they are. */
 #define FIELD(name)                                                                                \
@@ -25,7 +26,7 @@ void x86_snapshot_save(const struct x86 *cpu, struct state_writer *out)
     struct x86_statistics statistics;
     x86_statistics(cpu, &statistics);
     state_put_bytes(out, &statistics, sizeof statistics);
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(fields); i++) {
         state_put_bytes(out, (const char *)cpu + fields[i].offset, (uint32_t)fields[i].bytes);
     }
     guest_snapshot_save_tlb(cpu->own_memory, out);
@@ -37,7 +38,7 @@ void x86_snapshot_save(const struct x86 *cpu, struct state_writer *out)
 void x86_snapshot_load(struct x86 *cpu, struct state_reader *in)
 {
     guest_snapshot_get(in, &cpu->statistics, sizeof cpu->statistics);
-    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(fields); i++) {
         guest_snapshot_get(in, (char *)cpu + fields[i].offset, fields[i].bytes);
     }
     guest_snapshot_load_tlb(cpu->own_memory, in);

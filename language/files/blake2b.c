@@ -1,7 +1,7 @@
 #include "language/files/blake2b.h"
 
-#include "base/min_max.h"
 #include "cpu/little_endian.h"
+#include "sim/basics.h"
 
 #include <stdbool.h>
 #include <stdio.h>

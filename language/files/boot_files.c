@@ -1,6 +1,5 @@
 #include "language/files/boot_files.h"
 
-#include "base/min_max.h"
 #include "cpu/boot/symbols.h"
 #include "cpu/x86/x86_model.h"
 #include "language/files/derived_store.h"
@@ -15,6 +14,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

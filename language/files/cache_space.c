@@ -1,9 +1,9 @@
 #include "language/files/cache_space.h"
 
 #include "base/host_folder.h"
-#include "base/min_max.h"
 #include "language/files/cache_mark.h"
 #include "language/files/image_store.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <fcntl.h>

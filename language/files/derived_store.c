@@ -2,7 +2,7 @@
 
 #include "language/files/part_files.h"
 #include "language/files/sealed_store.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -44,8 +44,7 @@ static struct boot_file get_boot(bool uses_cache, struct content_hash key, boot_
             return each->boot;
         }
     }
-    struct known *added = malloc(sizeof *added);
-    SIM_ASSERT(added != NULL);
+    struct known *added = checked_malloc(sizeof *added);
     *added = (struct known){.next = known, .key = key, .uses_cache = uses_cache};
     known = added;
     if (uses_cache && sealed_store_get(&boots, key, &added->boot)) {

@@ -1,6 +1,8 @@
 /* language/files/image_format.c - the signatures of other tools' images and archives. */
 #include "language/files/image_format.h"
 
+#include "sim/basics.h"
+
 #include <string.h>
 #include <strings.h>
 
@@ -25,7 +27,7 @@ static const struct image_format formats[] = {
     {"a 7z archive", UNPACK, ".7z", 0, "7z\xbc\xaf\x27\x1c"},
     {"an OVA or tar archive", UNPACK, ".ova", 257, "ustar"},
 };
-#define FORMAT_COUNT (sizeof formats / sizeof formats[0])
+#define FORMAT_COUNT ARRAY_LENGTH(formats)
 
 const struct image_format *image_format_of(const uint8_t *head, size_t length)
 {

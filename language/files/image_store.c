@@ -8,6 +8,7 @@
 #include "language/files/image_packed.h"
 #include "language/files/image_scripts.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -33,7 +34,7 @@ const char *image_store_folder(struct arena *arena)
     static const char *const places[][2] = {{"ORRERY_IMAGES", ""},
                                             {"XDG_CACHE_HOME", "/orrery/images"},
                                             {"HOME", "/.cache/orrery/images"}};
-    for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(places); i++) {
         const char *folder = getenv(places[i][0]);
         if (folder != NULL && folder[0] != '\0') {
             return arena_print(arena, "%s%s%s", folder[0] == '/' ? "" : "./", folder, places[i][1]);
@@ -527,8 +528,7 @@ static struct boot_file initrd_of(const struct part_files *kernel)
             return each->file;
         }
     }
-    struct initrd *added = malloc(sizeof *added);
-    SIM_ASSERT(added != NULL);
+    struct initrd *added = checked_malloc(sizeof *added);
     *added = (struct initrd){
         initrds, kernel, with_agent(kernel->of[PART_INITRD], kernel->of[PART_MODULES].length > 0)};
     initrds = added;

@@ -1,9 +1,8 @@
 #include "language/files/part_files.h"
 
-#include "base/min_max.h"
 #include "language/files/blake2b.h"
 #include "language/files/sealed_store.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -306,8 +305,7 @@ static void free_part(struct part *part)
 
 static void keep_open(struct part *part)
 {
-    uint64_t *ids = realloc(open_ids, (open_count + 1) * sizeof *ids);
-    SIM_ASSERT(ids != NULL);
+    uint64_t *ids = checked_realloc(open_ids, (open_count + 1) * sizeof *ids);
     open_ids = ids;
     open_ids[open_count++] = part_files_id(part->folder);
     if (!is_named_by_digest(part)) { /* A sum does not depend on the order. */
@@ -330,8 +328,7 @@ static enum part_state open_at_stamp(const char *folder, struct content_hash sta
         }
     }
 
-    struct part *part = calloc(1, sizeof *part + strlen(folder) + 1);
-    SIM_ASSERT(part != NULL);
+    struct part *part = checked_calloc(1, sizeof *part + strlen(folder) + 1);
     memcpy(part->folder, folder, strlen(folder) + 1);
     int error = 0;
     for (enum part_file i = 0; i < PART_FILE_COUNT && error == 0; i++) {

@@ -4,6 +4,7 @@
 #include "language/files/host_links.h"
 #include "language/files/named_paths.h"
 #include "language/vms/scenario_images.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -271,7 +272,7 @@ static bool add_near_file(struct search *search, const struct named_path *named)
         return false;
     }
 
-    for (size_t i = 0; i < sizeof role_folders / sizeof *role_folders; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(role_folders); i++) {
         if (add_matches(search, named,
                         host_folder_join(named->scratch, search->file, role_folders[i]))) {
             return true;

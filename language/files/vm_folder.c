@@ -1,7 +1,6 @@
 /* language/files/vm_folder.c - reads the VHDs of exported VMs, and checks their chains. */
 #include "language/files/vm_folder.h"
 
-#include "base/min_max.h"
 #include "language/images/image_reader.h"
 #include "language/images/offline_node.h"
 #include "language/images/vhd_chain.h"
@@ -10,6 +9,7 @@
 #include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
 #include "rt/wire_bytes.h"
+#include "sim/basics.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -45,8 +45,7 @@ static bool fetch(void *context, const char *name, struct sparse_file *out)
 struct tree *vm_folder_tree(struct rt *rt, struct memory_folder *folder,
                             const struct scenario_vm *vm)
 {
-    struct tree *tree = calloc(1, sizeof *tree + vm->disk_count * sizeof(struct tree_disk));
-    SIM_ASSERT(tree != NULL);
+    struct tree *tree = checked_calloc(1, sizeof *tree + vm->disk_count * sizeof(struct tree_disk));
     struct tree_disk *disks = (struct tree_disk *)(tree + 1);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         disks[i].base.info.sectors = (uint64_t)vm->disks[i].size_bytes / 512;
@@ -115,9 +114,8 @@ bool vm_folders_read(struct vm_folders *out, struct replay_files *files,
                      const struct scenario *scenario, struct page_pool *pool, char *why,
                      size_t why_capacity)
 {
-    *out = (struct vm_folders){.vms = calloc(scenario->vm_count + 1, sizeof *out->vms),
+    *out = (struct vm_folders){.vms = checked_calloc(scenario->vm_count + 1, sizeof *out->vms),
                                .count = scenario->vm_count};
-    SIM_ASSERT(out->vms != NULL);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         out->vms[i].identity = page_digest(vm->name, strlen(vm->name));

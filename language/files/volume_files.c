@@ -1,7 +1,6 @@
 /* language/files/volume_files.c - makes the volumes of a scenario, with their VHDs. */
 #include "language/files/volume_files.h"
 
-#include "base/min_max.h"
 #include "cluster/ext4/ext4_hints.h"
 #include "cluster/replica/replica.h"
 #include "cluster/volumes/csv_wire.h"
@@ -19,6 +18,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/storage/used_data.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -209,8 +209,7 @@ static bool claim(struct maker *maker, const struct scenario_vm_disk *disk,
                       (writes ? disk : use->disk)->name, link->path,
                       (writes ? use->disk : disk)->name);
     }
-    struct use *use = malloc(sizeof *use);
-    SIM_ASSERT(use != NULL);
+    struct use *use = checked_malloc(sizeof *use);
     *use = (struct use){maker->uses, link->inode, writes, disk};
     maker->uses = use;
     return true;
@@ -432,8 +431,7 @@ static bool add_state_files(struct maker *maker)
 
 static void add_parent(struct maker *maker, const struct lodger *lodger, const char *path)
 {
-    struct volume_parent *parent = malloc(sizeof *parent + strlen(path) + 1);
-    SIM_ASSERT(parent != NULL);
+    struct volume_parent *parent = checked_malloc(sizeof *parent + strlen(path) + 1);
     *parent = (struct volume_parent){maker->out->parents, maker->on, lodger->vm};
     memcpy(parent->path, path, strlen(path) + 1);
     maker->out->parents = parent;
@@ -567,8 +565,7 @@ static bool make_volume(struct maker *maker, struct memory_disk *disk)
 /* Adds an area of zeroes, and returns its content. */
 static struct memory_disk *add_area(struct maker *maker, struct volume_area where, int64_t bytes)
 {
-    struct volume_area *area = malloc(sizeof *area);
-    SIM_ASSERT(area != NULL);
+    struct volume_area *area = checked_malloc(sizeof *area);
     *area = where;
     area->next = maker->out->areas;
     maker->out->areas = area;
@@ -671,9 +668,9 @@ static bool make_all(struct maker *maker)
         return true;
     }
     out->pool = page_pool_new();
-    out->volumes = calloc(scenario_file_system_count(scenario) + 1, sizeof *out->volumes);
-    out->unknown_disks = calloc(scenario_site_vm_count(scenario) + 1, sizeof *out->unknown_disks);
-    SIM_ASSERT(out->volumes != NULL && out->unknown_disks != NULL);
+    out->volumes = checked_calloc(scenario_file_system_count(scenario) + 1, sizeof *out->volumes);
+    out->unknown_disks =
+        checked_calloc(scenario_site_vm_count(scenario) + 1, sizeof *out->unknown_disks);
     bool ok = true;
     while (ok && out->volume_count < scenario_file_system_count(scenario)) {
         maker->on = scenario_file_system_at(scenario, out->volume_count);

@@ -2,12 +2,12 @@
  * machines. */
 #include "language/hosts/scenario_sites.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/scenario.h"
 #include "language/storage/scenario_storage.h"
 #include "nic/ip/routes.h"
+#include "sim/basics.h"
 
 uint32_t scenario_site_holding(const struct scenario *scenario, struct scenario_part part)
 {

@@ -1,9 +1,9 @@
 /* language/images/image_reader.c - uses san/vhd to find a disk's data in its file. */
 #include "language/images/image_reader.h"
 
-#include "base/min_max.h"
 #include "san/scsi/scsi_device.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,8 @@
 /* language/images/memory_folder.c - a list of named memory disks that can grow. */
 #include "language/images/memory_folder.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -33,8 +35,7 @@ struct memory_file *memory_folder_add(struct memory_folder *folder, const char *
 {
     static const struct folder_file_kind kind = {
         .run = run_file, .grow = grow_file, .close = close_file};
-    struct memory_file *file = calloc(1, sizeof *file + strlen(name) + 1);
-    SIM_ASSERT(file != NULL);
+    struct memory_file *file = checked_calloc(1, sizeof *file + strlen(name) + 1);
     file->file = (struct folder_file){.kind = &kind, .bytes = bytes};
     memcpy(file->name, name, strlen(name) + 1);
     memory_disk_init(&file->content, folder->pool, bytes);

@@ -1,8 +1,8 @@
 /* language/images/sparse_file.c - reads the pages of a file that are not zero. */
 #include "language/images/sparse_file.h"
 
-#include "base/min_max.h"
 #include "rt/wire_bytes.h"
+#include "sim/basics.h"
 #include "sim/file_lock.h"
 #include "sim/pages/page.h"
 

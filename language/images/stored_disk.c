@@ -1,8 +1,8 @@
 /* language/images/stored_disk.c - unpacks files and VHDs, extent by extent. */
 #include "language/images/stored_disk.h"
 
-#include "base/min_max.h"
 #include "rt/wire_bytes.h"
+#include "sim/basics.h"
 
 #define SECTOR_BYTES 512u
 

@@ -1,7 +1,7 @@
 /* language/images/vhd_chain.c - follows the parent locators of differencing VHDs. */
 #include "language/images/vhd_chain.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,9 +17,8 @@ struct opening {
  * there is no such file. */
 static struct vhd_chain *open_file(struct opening *opening, const char *beside, const char *path)
 {
-    struct vhd_chain *link = calloc(1, sizeof *link);
+    struct vhd_chain *link = checked_calloc(1, sizeof *link);
     const char *slash = strrchr(beside, '/');
-    SIM_ASSERT(link != NULL);
     int length = snprintf(link->path, sizeof link->path, "%.*s%s",
                           slash != NULL ? (int)(slash + 1 - beside) : 0, beside, path);
     if (length >= (int)sizeof link->path ||

@@ -6,6 +6,7 @@
 #include "san/scsi/scsi_device.h"
 #include "san/vhd/vhd_file.h"
 #include "san/vhd/vhd_format.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -79,7 +80,7 @@ static void explain_other_format(struct volume_image *image)
         vhd_file_read(&image->node.rt, &whole, 0, start, sizeof start, RT_FOREVER) != RT_OK) {
         return;
     }
-    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(formats); i++) {
         if (memcmp(start + formats[i].offset, formats[i].magic, strlen(formats[i].magic)) == 0) {
             size_t length = strlen(image->why);
             snprintf(image->why + length, sizeof image->why - length, "; it looks like %s",

@@ -4,6 +4,7 @@
 #include "language/vms/scenario_downloads.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -70,7 +71,7 @@ struct yaml_node *preparation_world(struct arena *arena, const struct scenario *
     if (root == NULL) {
         return NULL;
     }
-    for (size_t i = 0; i < sizeof keys_of_runs / sizeof *keys_of_runs; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys_of_runs); i++) {
         remove_keys(root, keys_of_runs[i].patterns);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -90,7 +91,7 @@ const char *preparation_description(struct arena *arena, const struct scenario *
     if (root == NULL) {
         return NULL;
     }
-    for (size_t i = 0; i < sizeof keys_of_sources / sizeof *keys_of_sources; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys_of_sources); i++) {
         remove_keys(root, keys_of_sources[i].patterns);
     }
     for (uint32_t i = 0; i < scenario->image_count; i++) {

@@ -5,6 +5,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/schema.h"
+#include "sim/basics.h"
 
 static bool has(const struct scenario_fault *fault, enum fault_kind kind)
 {
@@ -45,7 +46,7 @@ static void decide_line(struct scenario_fault *fault, struct diagnostics *diagno
     static const enum fault_kind of_nics[] = {FAULT_HANG, FAULT_STALL, FAULT_RING, FAULT_RESET};
     fault->target = SCENARIO_FAULT_LINK;
     fault->links = fault->lines;
-    for (size_t i = 0; i < sizeof of_nics / sizeof of_nics[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(of_nics); i++) {
         refuse(fault, fault_table[of_nics[i]].key->name, "is a fault of a NIC, and a line has none",
                diagnostics);
     }
@@ -77,7 +78,7 @@ static void divide_machines(struct scenario *scenario, struct scenario_fault *fa
     uint32_t count = scenario->node_count + scenario->client_count + scenario->controller_count;
     fault->between = room_for(scenario, count);
     fault->others = room_for(scenario, count);
-    for (size_t k = 0; k < sizeof kinds / sizeof kinds[0]; k++) {
+    for (size_t k = 0; k < ARRAY_LENGTH(kinds); k++) {
         for (uint32_t i = 0; i < scenario_part_count(scenario, kinds[k]); i++) {
             uint32_t site = scenario_site_holding(scenario, (struct scenario_part){kinds[k], i});
             append(site == fault->site ? &fault->between : &fault->others, kinds[k], i);

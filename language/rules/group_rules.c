@@ -10,7 +10,7 @@
 #include "language/rules/storage_rules.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -173,8 +173,7 @@ static void check_start_order(struct scenario *scenario, struct diagnostics *dia
 static void check_bundles(const struct scenario *scenario, struct diagnostics *diagnostics)
 {
     uint32_t *bundles = storage_companies(scenario);
-    uint32_t *sizes = calloc(scenario->vm_count + 1, sizeof *sizes);
-    SIM_ASSERT(sizes != NULL);
+    uint32_t *sizes = checked_calloc(scenario->vm_count + 1, sizeof *sizes);
 
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];

@@ -6,6 +6,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -25,7 +26,7 @@ static void refuse_keys_of_guests(const struct scenario_fault *fault,
                                   struct diagnostics *diagnostics)
 {
     static const char *const keys[] = {"error", "calls", "times"};
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (yaml_tree_get(fault->source, keys[i]) != NULL) {
             diagnostics_error(diagnostics, loader_place(fault->source, keys[i]),
                               "'%s' makes sense only for the calls of a VM", keys[i]);

@@ -8,6 +8,7 @@
 #include "language/timeline/item.h"
 #include "language/yaml/name_range.h"
 #include "language/yaml/yaml_tree.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -418,7 +419,7 @@ static void check_cluster(const struct scenario *scenario, const struct scenario
          "its VMs have no priority"},
     };
 
-    refuse(rows, sizeof rows / sizeof *rows, diagnostics);
+    refuse(rows, ARRAY_LENGTH(rows), diagnostics);
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct scenario_node *node = &scenario->nodes[cluster->nodes.items[i].index];
         refuse(&(struct refusal){node->version != cluster->version, node->source, "version",
@@ -443,7 +444,7 @@ static void check_resource(const struct scenario_vm *vm, struct diagnostics *dia
          "a node resets as a whole"},
         {own->protected_networks, own->source, "protected-networks", "leave it out"},
     };
-    refuse(rows, sizeof rows / sizeof *rows, diagnostics);
+    refuse(rows, ARRAY_LENGTH(rows), diagnostics);
 }
 
 /* Reports HA resources that share a LUN with one owner, and so could only move together. */

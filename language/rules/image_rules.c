@@ -11,6 +11,7 @@
 #include "language/storage/scenario_layout.h"
 #include "language/timeline/fallible_calls.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>
@@ -44,7 +45,7 @@ static void check_guest_path(const char *path, struct source_place place,
                           "expected the absolute path of a file or folder in the guest, as in "
                           "/etc/server.conf");
     }
-    for (size_t i = 0; i < sizeof mounted / sizeof *mounted; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(mounted); i++) {
         size_t length = strlen(mounted[i]);
         if (strncmp(path, mounted[i], length) == 0 && strchr("/", path[length]) != NULL) {
             diagnostics_error(diagnostics, place, "%s belongs to the guest's system", mounted[i]);
@@ -188,7 +189,7 @@ void image_rules_add_package(struct arena *arena, struct scenario_image *image, 
 static void add_system_packages(struct arena *arena, struct scenario_image *image)
 {
     static const char *const names[] = {"systemd", "systemd-sysv", "dbus", "udev", "kmod"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         image_rules_add_package(arena, image, names[i]);
     }
 }
@@ -278,7 +279,7 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
                                       vm->disks[0].size_bytes < XFS_BYTES_MIN))},
     };
 
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (keys[i].is_wrong) {
             diagnostics_error(diagnostics, loader_place(guest->source, keys[i].key),
                               "%s: a guest with an image %s", keys[i].key, keys[i].why);

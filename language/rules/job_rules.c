@@ -9,11 +9,11 @@
 #include "language/storage/scenario_places.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
+#include "sim/basics.h"
 
-#define MINUTE_NS (60 * SIM_S)
-#define DAY_NS    (1440 * MINUTE_NS)
-#define WEEK_NS   (7 * DAY_NS)
-#define USUAL_NS  (15 * MINUTE_NS)
+#define DAY_NS   (1440 * SIM_MINUTE)
+#define WEEK_NS  (7 * DAY_NS)
+#define USUAL_NS (15 * SIM_MINUTE)
 
 /* Reports the settings that only Hyper-V Replica has, and an interval that pvesr does not allow. */
 static void check_settings(const struct scenario_replica *replica, struct diagnostics *diagnostics)
@@ -32,7 +32,7 @@ static void check_settings(const struct scenario_replica *replica, struct diagno
         {"resync",
          resync->start != SCENARIO_RESYNC_AUTO || resync->from_ns > 0 || resync->for_ns < DAY_NS},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         if (rows[i].is_used) {
             diagnostics_error(diagnostics, loader_place(site->source, rows[i].key),
                               "%s: not possible in a Proxmox VE cluster; leave it out",
@@ -46,7 +46,7 @@ static void check_settings(const struct scenario_replica *replica, struct diagno
                           "first-copy: a replication job sends it at once, unless it is `done`");
     }
     if (site->every_ns != QUANTITY_ABSENT &&
-        (site->every_ns < MINUTE_NS || site->every_ns > WEEK_NS)) {
+        (site->every_ns < SIM_MINUTE || site->every_ns > WEEK_NS)) {
         diagnostics_error(diagnostics, loader_place(site->source, "every"),
                           "every: a replication job takes 1min to 168h");
     }

@@ -4,7 +4,7 @@
 #include "language/schema_maps.h"
 #include "language/timeline/action.h"
 
-#include "base/min_max.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 /* The limit on the sum of all VMs' maximums, because each node reserves address space for all of

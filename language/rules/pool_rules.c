@@ -2,7 +2,6 @@
 #include "language/rules/pool_rules.h"
 
 #include "base/follow_on_errors.h"
-#include "base/min_max.h"
 #include "base/report_text.h"
 #include "cluster/members/members.h"
 #include "cluster/pool/ceph.h"
@@ -13,6 +12,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -466,7 +466,7 @@ static void lay_out(struct scenario *scenario, struct scenario_cluster *cluster,
     }
 
     const struct pool_mirror *unfit = NULL;
-    for (size_t i = 0; i < sizeof attempts / sizeof *attempts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(attempts); i++) {
         if ((attempts[i].awaits_nodes && cluster->joins_later.count == 0) ||
             (attempts[i].fills_homes && !scenario_pool_is_ceph(pool))) {
             continue;

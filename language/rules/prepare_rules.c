@@ -7,6 +7,7 @@
 #include "language/vms/scenario_downloads.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -80,7 +81,7 @@ static void add_packages(struct scenario *scenario, uint32_t vm)
         {"python3-debian", has_playbook && is_trixie},
         {"gpgv", (has_playbook || fetches) && is_trixie},
     };
-    for (size_t i = 0; i < sizeof packages / sizeof *packages; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(packages); i++) {
         if (packages[i].is_needed && guest->image != NULL &&
             guest->image->kind == SCENARIO_DEBIAN) {
             image_rules_add_package(&scenario->arena,

@@ -5,6 +5,7 @@
 #include "language/rules/image_rules.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -114,7 +115,7 @@ static void check_program(const struct scenario *scenario, const struct scenario
                           struct diagnostics *diagnostics)
 {
     static const char *const commands[] = {"run", "setup", "ready", "user"};
-    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(commands); i++) {
         image_rules_check_command(program->source, commands[i], diagnostics);
     }
     for (uint32_t i = 0; i < program->offer_count; i++) {

@@ -6,6 +6,7 @@
 #include "language/loader.h"
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* Checks that a bandwidth share's minimum does not exceed its maximum, and that it sets no VLAN or
  * priority on a PPP network. */
@@ -58,7 +59,7 @@ static int64_t check_classes(struct scenario_network *network, struct diagnostic
         {&qos->other, 1, 0},
     };
     int64_t reserved_bps = 0;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         struct scenario_share *share = rows[i].share;
         int64_t weight = qos->like == SCENARIO_QOS_HYPER_V   ? rows[i].hyper_v
                          : qos->like == SCENARIO_QOS_VSPHERE ? rows[i].vsphere

@@ -2,11 +2,11 @@
 #include "base/follow_on_errors.h"
 #include "language/hosts/scenario_clusters.h"
 
-#include "base/min_max.h"
 #include "cluster/members/members.h"
 #include "language/hosts/scenario_sites.h"
 #include "language/loader.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 
 /* Each node keeps two copies of the cluster database on a disk witness. */
 #define WITNESS_BYTES_PER_NODE (INT64_C(1) << 20)

@@ -19,11 +19,11 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "san/vhd/vhd.h"
+#include "sim/basics.h"
 #include "vm/hypervisor/vm_instance.h"
 
 #include <string.h>
 
-#define MINUTES           (60 * SIM_S)
 #define JOURNAL_BYTES_MIN (16 * MIB)
 
 #define COMPLAIN(source, key, ...)                                                                 \
@@ -35,11 +35,11 @@ static void check_intervals(const struct scenario_replica *replica, struct diagn
 {
     const struct scenario_replica_site *second = &replica->second, *third = &replica->third;
     if (second->every_ns != QUANTITY_ABSENT && second->every_ns != 30 * SIM_S &&
-        second->every_ns != 5 * MINUTES && second->every_ns != 15 * MINUTES) {
+        second->every_ns != 5 * SIM_MINUTE && second->every_ns != 15 * SIM_MINUTE) {
         COMPLAIN(second->source, "every", "every: expected 30s, 5min or 15min");
     }
     if (third->to != NULL && third->every_ns != QUANTITY_ABSENT) {
-        if (third->every_ns != 5 * MINUTES && third->every_ns != 15 * MINUTES) {
+        if (third->every_ns != 5 * SIM_MINUTE && third->every_ns != 15 * SIM_MINUTE) {
             COMPLAIN(third->source, "every", "every: a third site takes 5min or 15min");
         } else if (third->every_ns < second->every_ns) {
             COMPLAIN(third->source, "every",

@@ -3,6 +3,7 @@
 
 #include "language/loader.h"
 #include "language/vms/working_set.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 #define PAGE                 ((int64_t)PAGE_BYTES)
@@ -37,9 +38,9 @@ static struct timed_phase decide_phase(const struct scenario_guest *guest,
                               "'daily' cannot be combined with 'at' or 'every'");
         }
         /* Yesterday's phase may last into the run. */
-        phase.start_ns = written->daily_ns - SCENARIO_DAY_NS -
+        phase.start_ns = written->daily_ns - SIM_DAY -
                          (given(guest->time_of_day_ns) ? guest->time_of_day_ns : 0);
-        phase.period_ns = SCENARIO_DAY_NS;
+        phase.period_ns = SIM_DAY;
     }
     if (phase.period_ns > 0 && phase.length_ns > phase.period_ns) {
         char period[QUANTITY_TEXT_BYTES];

@@ -1,6 +1,5 @@
 #include "language/scale/scale.h"
 
-#include "base/min_max.h"
 #include "cluster/migration/migration_wire.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
@@ -11,6 +10,7 @@
 #include "language/vms/scenario_vms.h"
 #include "san/disk/disk_request.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 #include <string.h>
@@ -88,7 +88,7 @@ static const struct exception {
     {"guest.io", "align", KEPT},
     {"guest.io", "rate", KEPT},
 };
-#define EXCEPTION_COUNT (sizeof exceptions / sizeof *exceptions)
+#define EXCEPTION_COUNT ARRAY_LENGTH(exceptions)
 
 /* Returns how a key is scaled: as its entry in `exceptions` says, or else by its unit (X1). */
 static enum scaling scaling_of(const struct schema_map *map, const struct schema_key *key)

@@ -1,6 +1,5 @@
 #include "language/scale/scale_disks.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/scale/scale.h"
 #include "language/schema_maps.h"
@@ -9,6 +8,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "san/disk/disk.h"
+#include "sim/basics.h"
 
 /* A piece is a write of one MiB. */
 #define HAND_OVER_PIECES 8

@@ -1,6 +1,5 @@
 #include "language/scale/scale_error_bounds.h"
 
-#include "base/min_max.h"
 #include "cluster/migration/migration_wire.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
@@ -12,6 +11,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "san/disk/disk.h"
+#include "sim/basics.h"
 
 /* A change of an error bound needs new evidence (scale_trust.h), from worlds that played no part in
  * choosing that bound. */

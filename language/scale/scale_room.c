@@ -5,7 +5,6 @@
  * really have plenty. */
 #include "language/scale/scale.h"
 
-#include "base/min_max.h"
 #include "base/share.h"
 #include "cluster/ext4/ext4.h"
 #include "cluster/pool/pool_layout.h"
@@ -20,6 +19,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "san/vhd/vhd.h"
+#include "sim/basics.h"
 
 #define VHDX_OVERHEAD_BYTES  (5 * MIB) /* The headers, log, metadata and block table of a VHDX. */
 #define OTHER_OVERHEAD_BYTES MIB       /* The room for the headers of any other format. */

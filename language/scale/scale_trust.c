@@ -1,11 +1,11 @@
 #include "language/scale/scale_trust.h"
 
-#include "base/min_max.h"
 #include "language/scale/scale.h"
 #include "language/scale/scale_error_bounds.h"
 #include "language/timeline/action.h"
 #include "language/timeline/fault_table.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <string.h>

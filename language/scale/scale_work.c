@@ -5,7 +5,6 @@
  * two. */
 #include "language/scale/scale.h"
 
-#include "base/min_max.h"
 #include "base/share.h"
 #include "cluster/pool/pool_layout.h"
 #include "cluster/replica/replica.h"
@@ -18,6 +17,7 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* The processor time that simulating each unit of work takes, in microseconds. */
 #define REQUEST_US         10

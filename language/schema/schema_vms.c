@@ -5,6 +5,7 @@
 #include "language/schema_maps.h"
 #include "language/vms/scenario_phases.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* ---- VMs ----------------------------------------------------------------------------------------------------------- */
 
@@ -533,7 +534,7 @@ static const struct schema_key guest_keys[] = {
      AT(scenario_guest, time_of_day_ns),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
-     .max = SCENARIO_DAY_NS,
+     .max = SIM_DAY,
      .derived = "midnight",
      .undrawn = UNDRAWN_GUEST,
      .meaning = "The time of day at which the run starts, for `daily` phases."},

@@ -1,7 +1,7 @@
 #include "language/timeline/test_template.h"
 
-#include "base/min_max.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -67,7 +67,7 @@ static uint32_t add_kind(const struct test_commands *commands, enum test_kind ki
 {
     static const uint32_t weights[] = {0, 1, 1, 4};
     for (uint32_t i = 0; i < test_commands_count(commands, kind); i++) {
-        uint32_t times = draws != NULL ? weights[draw(draws, sizeof weights / sizeof *weights)] : 1;
+        uint32_t times = draws != NULL ? weights[draw(draws, ARRAY_LENGTH(weights))] : 1;
         for (; times > 0; times--) {
             list[length++] = test_commands_pick(commands, kind, i);
         }

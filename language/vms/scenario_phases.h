@@ -5,11 +5,10 @@
 #ifndef ORRERY_LANGUAGE_SCENARIO_PHASES_H
 #define ORRERY_LANGUAGE_SCENARIO_PHASES_H
 
+#include "sim/basics.h"
 #include "vm/guest/phases.h"
 
 struct yaml_node;
-
-#define SCENARIO_DAY_NS (86400 * SIM_S)
 
 struct scenario_phase {
     const struct yaml_node *source;
@@ -35,7 +34,7 @@ struct scenario_phases {
                           "How long it lasts."),                                                   \
         SCHEMA_PHASE_TIME("every", every_ns, SIM_MS, YEAR, "once",                                 \
                           "Repeats it with this period."),                                         \
-        SCHEMA_PHASE_TIME("daily", daily_ns, 0, SCENARIO_DAY_NS, "none",                           \
+        SCHEMA_PHASE_TIME("daily", daily_ns, 0, SIM_DAY, "none",                                   \
                           "Time of day at which it begins each day, such as `8h 30min`. Replaces " \
                           "`at` and `every`.")
 

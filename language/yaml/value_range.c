@@ -2,6 +2,7 @@
 #include "language/yaml/value_range.h"
 
 #include "base/quantity.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -19,7 +20,7 @@ static bool parse(const char *low, const char *high, struct range *out)
         QUANTITY_CLOCK, QUANTITY_FACTOR, QUANTITY_SHARE, QUANTITY_DRIFT,
     };
     char why[QUANTITY_ERROR_BYTES];
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         out->kind = strchr(high, '%') != NULL ? QUANTITY_SHARE : kinds[i];
         if (quantity_parse(out->kind, low, &out->low, why) &&
             quantity_parse(out->kind, high, &out->high, why)) {

@@ -10,7 +10,7 @@
 #include "base/text_decoder.h"
 #include "base/utf8.h"
 #include "language/yaml/yaml_tree.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 enum { ESCAPE_BYTES = 6, PAIR_BYTES = 2 * ESCAPE_BYTES };
 
@@ -83,8 +83,7 @@ static void rewrite_pairs(char *text, size_t length)
 {
     yaml_parser_t scanner;
     yaml_token_t token;
-    char *masked = strdup(text);
-    SIM_ASSERT(masked != NULL);
+    char *masked = checked_strdup(text);
     if (!mask_pairs(masked) || !yaml_parser_initialize(&scanner)) {
         free(masked);
         return;

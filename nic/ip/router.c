@@ -4,6 +4,7 @@
 #include "nic/ip/ip_stack_private.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -186,8 +187,7 @@ const struct ip_stack *routers_stack(const struct routers *routers, uint32_t sub
 
 struct routers *routers_new(struct net *net, const struct routers_options *options)
 {
-    struct routers *routers = calloc(1, sizeof *routers);
-    SIM_ASSERT(routers != NULL);
+    struct routers *routers = checked_calloc(1, sizeof *routers);
     SIM_ASSERT(net->routes == NULL);
     routers->net = net;
     routers->options = *options;

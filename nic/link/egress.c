@@ -6,6 +6,7 @@
 #include "nic/link/undivided.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 #include "sim/kernel/tally.h"
 
@@ -131,8 +132,7 @@ static struct egress_queue *queue_of(struct egress *egress, const struct qos_flo
         slot = slot_of(egress, place.key);
     }
     if (*slot == NULL) {
-        struct egress_queue *queue = calloc(1, sizeof *queue);
-        SIM_ASSERT(queue != NULL);
+        struct egress_queue *queue = checked_calloc(1, sizeof *queue);
         fair_queue_init(&queue->fair, &egress->groups[place.group], place.share);
         queue->egress = egress;
         queue->key = place.key;
@@ -715,8 +715,7 @@ struct egress *egress_new(struct net *net, const struct egress_options *options)
 {
     static const struct qos_policy equal_shares;
     uint32_t origin = link_origin(options->link);
-    struct egress *egress = malloc(sizeof *egress);
-    SIM_ASSERT(egress != NULL);
+    struct egress *egress = checked_malloc(sizeof *egress);
     *egress = (struct egress){
         .bypass = {options->host, options->link},
         .net = net,

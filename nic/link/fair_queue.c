@@ -2,6 +2,7 @@
 #include "nic/link/fair_queue.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* Tags count bytes times this, divided by the weight. 64 bits last for 4 PiB on one link. */
 #define TAG_SCALE 4096u
@@ -88,11 +89,6 @@ static sim_time time_for(uint64_t bytes, uint64_t rate_bps)
     return (sim_time)((bytes * 8 * (uint64_t)SIM_S + rate_bps - 1) / rate_bps);
 }
 
-static sim_time later(sim_time a, sim_time b)
-{
-    return a > b ? a : b;
-}
-
 /* Advances the queue's start tag and its parent's virtual time for `times` transmissions of `bytes`
  * each, in inverse proportion to the queue's weight. */
 static void charge_weight(struct fair_queue *queue, uint64_t bytes, uint32_t times)
@@ -118,13 +114,13 @@ void fair_queue_charge(struct fair_queue *leaf, uint64_t bytes, sim_time now, si
         }
         if (minimum_of(queue) > 0) {
             sim_time cost = time_for(bytes, minimum_of(queue));
-            sim_time due = later(queue->minimum_due, now - slack_ns) + cost;
+            sim_time due = max_i64(queue->minimum_due, now - slack_ns) + cost;
             /* Limit the debt, so that a queue that had the link to itself keeps its guarantee. */
             sim_time latest = now + 2 * cost + slack_ns;
             queue->minimum_due = due < latest ? due : latest;
         }
         if (queue->share.maximum_bps > 0) {
-            queue->maximum_due = later(queue->maximum_due, now - slack_ns) +
+            queue->maximum_due = max_i64(queue->maximum_due, now - slack_ns) +
                                  time_for(bytes, queue->share.maximum_bps);
         }
     }

@@ -1,6 +1,8 @@
 /* nic/link/qos.c - classifies frames, and looks up their queues and tags. */
 #include "nic/link/qos.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 #define TAG_PRIORITY_SHIFT 13u
@@ -26,7 +28,7 @@ enum qos_class qos_class_of_ports(uint8_t protocol, uint16_t source, uint16_t de
         {IP_TCP, PORT_REPLICA, QOS_REPLICA},     {IP_TCP, PORT_SMB, QOS_STORAGE},
         {IP_TCP, PORT_NFS, QOS_STORAGE},         {IP_TCP, PORT_POOL, QOS_STORAGE},
     };
-    for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(services); i++) {
         if (services[i].protocol == protocol &&
             (services[i].port == source || services[i].port == destination)) {
             return services[i].traffic;

@@ -4,6 +4,7 @@
 #include "nic/link/nic.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -159,8 +160,7 @@ void team_link_changed(struct team *team, uint64_t cause)
 
 struct team *team_new(struct net *net, const struct team_options *options)
 {
-    struct team *team = malloc(sizeof *team);
-    SIM_ASSERT(team != NULL);
+    struct team *team = checked_malloc(sizeof *team);
     *team = (struct team){.net = net, .options = *options};
     return team;
 }

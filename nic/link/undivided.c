@@ -2,6 +2,7 @@
 
 #include "nic/link/link_private.h"
 #include "nic/trains.h"
+#include "sim/basics.h"
 #include "sim/kernel/tally.h"
 
 #include <stdlib.h>
@@ -18,11 +19,6 @@
 #define SHARE_MAX      990U
 #define LOOK_EVERY_NS  (100 * SIM_MS)
 
-static sim_time later(sim_time a, sim_time b)
-{
-    return a > b ? a : b;
-}
-
 /* ---- sharing the link (U2, U3) ---- */
 
 /* Periodically adjusts the rate of the divided traffic, to deduct the link time in `owed_ns`
@@ -31,7 +27,7 @@ static void repay(void *context)
 {
     struct undivided *lane = context;
     struct sim *sim = lane->link->net->sim;
-    lane->owed_ns = later(lane->owed_ns - (REPAY_EVERY_NS / WHOLE * lane->taken), 0);
+    lane->owed_ns = max_i64(lane->owed_ns - (REPAY_EVERY_NS / WHOLE * lane->taken), 0);
     const sim_time wanted = lane->owed_ns / (REPAY_NS / WHOLE) / TAKEN_STEP * TAKEN_STEP;
     const uint32_t taken = wanted < lane->share ? (uint32_t)wanted : lane->share;
     if (taken != lane->taken) {
@@ -53,14 +49,14 @@ static uint32_t share_of(const struct undivided *lane, enum qos_class traffic)
     }
     const struct fair_share *own = &lane->policy->classes[traffic].share;
     const struct fair_share *rival = &lane->policy->classes[QOS_MIGRATION].share;
-    const sim_time other = later(lane->policy->other.share.weight, 1);
+    const sim_time other = max_i64(lane->policy->other.share.weight, 1);
     const sim_time weight = own->weight > 0 ? own->weight : other;
     sim_time share = WHOLE * weight / (weight + (rival->weight > 0 ? rival->weight : other));
     if (own->weight + rival->weight == 0 && own->priority != rival->priority) {
         share = own->priority > rival->priority ? WHOLE : 0;
     }
-    share = later(share, (sim_time)(own->minimum_bps * WHOLE / lane->rate_bps));
-    return share > SHARE_MAX ? SHARE_MAX : (uint32_t)later(share, WHOLE - SHARE_MAX);
+    share = max_i64(share, (sim_time)(own->minimum_bps * WHOLE / lane->rate_bps));
+    return share > SHARE_MAX ? SHARE_MAX : (uint32_t)max_i64(share, WHOLE - SHARE_MAX);
 }
 
 /* Measures the link's utilization by divided traffic, at most once per LOOK_EVERY_NS. */
@@ -71,9 +67,9 @@ static void look_at_rivals(struct undivided *lane, sim_time now)
         return;
     }
     trains_touch_wire(&link->pace);
-    const sim_time busy_ns = link->statistics.busy_ns - later(link->pace.busy_until - now, 0);
+    const sim_time busy_ns = link->statistics.busy_ns - max_i64(link->pace.busy_until - now, 0);
     const sim_time used =
-        later(busy_ns - lane->looked_busy_ns, 0) / ((now - lane->looked_at) / WHOLE);
+        max_i64(busy_ns - lane->looked_busy_ns, 0) / ((now - lane->looked_at) / WHOLE);
     lane->rivalry = (uint32_t)(used < WHOLE ? used : WHOLE);
     lane->looked_at = now;
     lane->looked_busy_ns = busy_ns;
@@ -123,8 +119,8 @@ static sim_time book(struct undivided *lane, const struct frame *frame, struct b
             ticket_note_saturated(weights, booking.ticket);
         }
         lane->owed_ns += booking.service_ns * weights_scale(weights);
-        booking.service_ns = booking.service_ns * WHOLE / later(left, lane->share);
-        lane->share = (uint32_t)later(lane->share, left < SHARE_MAX ? left : SHARE_MAX);
+        booking.service_ns = booking.service_ns * WHOLE / max_i64(left, lane->share);
+        lane->share = (uint32_t)max_i64(lane->share, left < SHARE_MAX ? left : SHARE_MAX);
         if (!sim_event_queued(sim, lane->repay_event)) {
             sim_event_arm(sim, lane->repay_event, sim_now(sim));
         }
@@ -145,11 +141,11 @@ void undivided_send(struct undivided *lane, struct frame *frame)
     const sim_time takes_ns = (sim_time)((work + (real_bps / 2)) / real_bps);
     const bool is_weighted =
         frame->undivided && frame->payload_bytes > 0 && ticket_is_open(weights, frame->tcp.ticket);
-    frame->start = later(sim_now(sim), lane->busy_until);
+    frame->start = max_i64(sim_now(sim), lane->busy_until);
     frame->end = frame->start + takes_ns;
     if (is_weighted) {
         const struct booking booking = {frame->tcp.ticket, sim_now(sim), takes_ns};
-        frame->end = later(frame->end, book(lane, frame, booking));
+        frame->end = max_i64(frame->end, book(lane, frame, booking));
         lane->booked_ns += takes_ns * weights_scale(weights);
         ticket_cover(weights, booking.ticket, frame->end + link->delay_ns);
     }
@@ -160,7 +156,7 @@ void undivided_send(struct undivided *lane, struct frame *frame)
         lane->first = frame;
         sim_event_arm(sim, lane->arrival_event, frame->arrival);
     } else {
-        frame->arrival = later(frame->arrival, lane->last->arrival);
+        frame->arrival = max_i64(frame->arrival, lane->last->arrival);
         lane->last->next = frame;
     }
     lane->last = frame;
@@ -209,8 +205,7 @@ struct frame *undivided_cut(struct undivided *lane, sim_time sent_by)
 
 struct undivided *undivided_new(struct link *link)
 {
-    struct undivided *lane = calloc(1, sizeof *lane);
-    SIM_ASSERT(lane != NULL);
+    struct undivided *lane = checked_calloc(1, sizeof *lane);
     lane->link = link;
     lane->rate_bps = link->rate_bps;
     lane->arrival_event = sim_event_new(link->net->sim, link->origin, arrive, lane);

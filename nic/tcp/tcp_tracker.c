@@ -1,6 +1,6 @@
 #include "nic/tcp/tcp_tracker.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -107,8 +107,7 @@ static void make_room(struct tcp_tracker *tracker)
     } else if (tracker->count == tracker->capacity) {
         tracker->capacity = tracker->capacity > 0 ? 2 * tracker->capacity : FIRST_CAPACITY;
         struct tcp_tracked *grown =
-            realloc(tracker->connections, tracker->capacity * sizeof *grown);
-        SIM_ASSERT(grown != NULL);
+            checked_realloc(tracker->connections, tracker->capacity * sizeof *grown);
         tracker->connections = grown;
     }
 }

@@ -1,6 +1,8 @@
 /* nic/trains/link_trains.c - runs a link while trains use it, and converts it back to frames. */
 #include "nic/link/link_private.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 #define RUNS_AT_START 16u
@@ -69,8 +71,7 @@ static inline void pass_closed(struct link *link, sim_time now)
 static void grow_runs(struct link *link)
 {
     uint32_t capacity = link->runs == NULL ? RUNS_AT_START : 2 * (link->runs_mask + 1);
-    struct link_run *runs = calloc(capacity, sizeof *runs);
-    SIM_ASSERT(runs != NULL);
+    struct link_run *runs = checked_calloc(capacity, sizeof *runs);
     for (uint32_t i = link->runs_first; link->runs != NULL && i != link->runs_end; i++) {
         runs[i & (capacity - 1)] = link->runs[i & link->runs_mask];
     }

@@ -2,6 +2,8 @@
  * allow. */
 #include "nic/trains/train_tcp.h"
 
+#include "sim/basics.h"
+
 #define TIMER_SEGMENTS_MAX 4
 
 /* Returns whether an acknowledgment would have no effect other than moving the windows. */
@@ -27,7 +29,7 @@ TRAIN_INLINE uint64_t take_ack(struct tcp_connection *c, const struct train_segm
     if (SIM_UNLIKELY(tcp_cwnd_is_used(c, c->snd_max - una))) {
         tcp_congestion_acked(c, acked);
     }
-    return una + acked + least(c->cwnd, c->snd_wnd);
+    return una + acked + min_u64(c->cwnd, c->snd_wnd);
 }
 
 /* Returns whether the segment is an acknowledgment without data. The last acknowledgment of a
@@ -152,7 +154,7 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
     /* If this is false, finding the link busy would arm the timer or start the scheduler. */
     bool may_be_busy =
         egress_is_alone(c->pace->egress, &c->sender) &&
-        c->timer.deadline <= train_later(c->pace->busy_until, acks.next->arrival + patience) +
+        c->timer.deadline <= max_i64(c->pace->busy_until, acks.next->arrival + patience) +
                                  clock_offset - patience / 2;
 
     struct output output = output_begin(c->train, c->mss, tcp_advertise(c));
@@ -165,7 +167,7 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
             output.train->next.ts_echo = segment->ts_value;
         }
         acks.terms += train_term(segment);
-        uint64_t last_full = least(take_ack(c, segment, clock_offset) - c->mss, last_whole);
+        uint64_t last_full = min_u64(take_ack(c, segment, clock_offset) - c->mss, last_whole);
         sim_time now = segment->arrival;
         if (c->snd_nxt <= last_full && output.burst.busy_until <= now + patience) {
             output_data(&output, c, now, last_full, now + patience);
@@ -174,10 +176,9 @@ static __attribute__((noinline)) void take_acks_sending(struct tcp_connection *c
         if (SIM_LIKELY(c->snd_nxt <= last_full && may_be_busy)) {
             c->cwnd_limited = false;
             if (SIM_UNLIKELY(acks.next->arrival >= acks.until) &&
-                goes_on(c, &acks,
-                        train_earlier(beyond_timer, output.burst.busy_until - patience / 2)) &&
+                goes_on(c, &acks, min_i64(beyond_timer, output.burst.busy_until - patience / 2)) &&
                 pass_timer(&output, now, last_full)) {
-                acks.until = train_earlier(
+                acks.until = min_i64(
                     beyond_timer, train_arrivals_until(&c->train->timer, c->train->port->in_rank));
             }
             found_busy = output.burst.busy_until;
@@ -218,8 +219,8 @@ bool train_receive_acks(struct train *train, sim_time until, sim_time beyond_tim
     } else if (all_acknowledged && c->snd_nxt + c->mss <= train->back->whole_until &&
                tcp_window_edge(c) < c->rcv_adv + tcp_window_step(c) &&
                egress_is_bypassed(c->pace->egress, &c->sender)) {
-        acks.until = train_earlier(until, next_tick(c));
-        take_acks_sending(c, &acks, train_earlier(beyond_timer, next_tick(c)));
+        acks.until = min_i64(until, next_tick(c));
+        take_acks_sending(c, &acks, min_i64(beyond_timer, next_tick(c)));
     } else {
         return false;
     }

@@ -5,6 +5,7 @@
  * peers send next must wait for their links and then cross them. If that is not far enough, the
  * ports of the group advance in turns, as in a conservative parallel simulation. */
 #include "nic/trains/trains_private.h"
+#include "sim/basics.h"
 #include "sim/kernel/tally.h"
 
 /* A turn of the scheduler is at most a sixteenth of a MiB. */
@@ -73,7 +74,7 @@ static __attribute__((noinline)) bool forward_pair(struct train *a, struct train
     const uint32_t length = of_a->shape.length;
 
     for (const struct train *in = a->back->port->arriving; in != NULL; in = in->arriving_next) {
-        until = in != a && in != b ? train_earlier(until, next_at_switch(in)) : until;
+        until = in != a && in != b ? min_i64(until, next_at_switch(in)) : until;
     }
     if (of_b->arrival >= until || train_bytes(a, length) != train_bytes(b, length)) {
         return false;
@@ -158,7 +159,7 @@ TRAIN_INLINE void forward(const struct train_port *port, const struct sim_positi
 
 void train_timer_armed(const struct train *train)
 {
-    train->port->timers_from = train_earlier(train->port->timers_from, train->timer.time);
+    train->port->timers_from = min_i64(train->port->timers_from, train->timer.time);
 }
 
 /* Returns the port's train whose timer is due first, and sets `timers_from` to that time. */
@@ -194,7 +195,7 @@ TRAIN_INLINE struct train *find_arrival(struct train_port *port, sim_time *first
             continue;
         }
         sim_time at = train_next_at_receiver(in);
-        *second = train_earlier(*second, train_later(*first, at));
+        *second = min_i64(*second, max_i64(*first, at));
         if (at < *first) {
             *first = at;
             best = in;
@@ -225,7 +226,7 @@ TRAIN_INLINE void receive(struct train_port *port, const struct sim_position *li
             continue;
         }
         if (first < until) {
-            until = train_earlier(until, second);
+            until = min_i64(until, second);
             train_deliver(best, until, port->first->port_next == NULL ? beyond_timers : until);
             continue;
         }
@@ -270,7 +271,7 @@ static inline sim_time known_through(const struct train_port *port)
         SIM_UNLIKELY(port->passages != NULL) ? train_line_known_through(port) : SIM_NEVER;
     for (const struct train *in = port->feeders; in != NULL; in = in->feeder_next) {
         const struct train_port *peer = in->feeder;
-        known = train_earlier(known, train_port_next_start(peer) + peer->out->delay_ns);
+        known = min_i64(known, train_port_next_start(peer) + peer->out->delay_ns);
     }
     return known;
 }
@@ -282,7 +283,7 @@ TRAIN_INLINE void port_run(struct train_port *port, const struct sim_position *l
     } else if (port->first->port_next != NULL || !receive_undisturbed(port, limit)) {
         receive(port, limit);
     }
-    port->reached = train_later(port->reached, limit->time);
+    port->reached = max_i64(port->reached, limit->time);
 }
 
 /* Advances the port towards `target` as far as its input is known. Returns true if it reached
@@ -294,7 +295,7 @@ static bool port_advance(struct train_port *port, const struct sim_position *tar
     if (port->switched) {
         forward(port, through ? target : &known);
         /* Segments that reach the switch later will arrive after all those already forwarded. */
-        known.time = train_later(known.time, port->in->pace.busy_until + 1) + port->in->delay_ns;
+        known.time = max_i64(known.time, port->in->pace.busy_until + 1) + port->in->delay_ns;
     }
     port_run(port, known.time > target->time ? target : &known);
     return through;
@@ -312,7 +313,7 @@ static inline void port_give_way(struct train_port *port, const struct sim_posit
     }
     sim_time known = known_through(port) + (port->switched ? port->in->delay_ns : 0);
     const struct sim_position after_turn = {.time = port->turn.time + 1};
-    if (train_earlier(known, target->time) >= port->out->pace.busy_until) {
+    if (min_i64(known, target->time) >= port->out->pace.busy_until) {
         (void)port_advance(port, after_turn.time < target->time ? &after_turn : target);
     }
 }
@@ -322,21 +323,20 @@ static inline void port_give_way(struct train_port *port, const struct sim_posit
 static void skip_idle_time(struct train_group *group, sim_time until)
 {
     for (struct train_port *port = group->first; port != NULL; port = port->group_next) {
-        until = train_earlier(until, port->turn.time);
+        until = min_i64(until, port->turn.time);
         if (port->timers_from < until) {
-            until = train_earlier(until, find_timer(port)->timer.time);
+            until = min_i64(until, find_timer(port)->timer.time);
         }
         for (const struct train *train = port->arriving; train != NULL;
              train = train->arriving_next) {
             for (uint32_t hop = 0; hop < train->line_count; hop++) {
-                until = train_earlier(until, train_next_arrival(train, hop));
+                until = min_i64(until, train_next_arrival(train, hop));
             }
-            until = train_earlier(
-                until, train_earlier(next_at_switch(train), train_next_at_receiver(train)));
+            until = min_i64(until, min_i64(next_at_switch(train), train_next_at_receiver(train)));
         }
     }
     for (struct train_port *port = group->first; port != NULL; port = port->group_next) {
-        port->reached = train_later(port->reached, until);
+        port->reached = max_i64(port->reached, until);
     }
 }
 

@@ -6,6 +6,8 @@
  * acknowledgments make room for. */
 #include "nic/trains/trains_private.h"
 
+#include "sim/basics.h"
+
 /* Beyond whole_until a segment may have as little as one byte in each slice. */
 #define SHORT_SEGMENT_BYTES FRAME_SLICES_MAX
 
@@ -44,7 +46,7 @@ sim_time train_line_known_through(const struct train_port *line)
     for (const struct train_passage *passage = line->passages; passage != NULL;
          passage = passage->next) {
         const struct train_port *before = port_before(passage);
-        known = train_earlier(known, train_port_next_start(before) + before->out->delay_ns);
+        known = min_i64(known, train_port_next_start(before) + before->out->delay_ns);
     }
     return known;
 }
@@ -97,8 +99,7 @@ sim_time train_arrival_over_lines(const struct train *train, uint32_t hop, sim_t
             bytes_between(train, train_entered(train, hop), end, overhead) + unsent_bytes;
         sim_time start = hop <= train->line_count ? train_port_next_start(link->pace.port)
                                                   : link->pace.busy_until;
-        at = train_later(at + sending_ns(link, own + overhead, 0),
-                         start + sending_ns(link, all, 0)) +
+        at = max_i64(at + sending_ns(link, own + overhead, 0), start + sending_ns(link, all, 0)) +
              link->delay_ns;
     }
     return at;
@@ -167,7 +168,7 @@ static sim_time ration_ends(const struct train_passage *passage)
                  : ration->frames_whole * mss + 1 +
                        (ration->frames - ration->frames_whole) * short_bytes_per_frame(train);
     sim_time sent = windows_reach(train, train->carried + bytes, ration->growth_every);
-    return train_later(sent, train_port_next_start(train->port)) +
+    return max_i64(sent, train_port_next_start(train->port)) +
            way_ns(passage, 0, is_whole ? mss : 0);
 }
 
@@ -225,7 +226,7 @@ static uint64_t bytes_unrationed(const struct train *train, sim_time *horizon)
         back->lines_await = true;
         return bytes;
     }
-    *horizon = train_earlier(*horizon, train_arrival_of_next(back));
+    *horizon = min_i64(*horizon, train_arrival_of_next(back));
     return bytes + (uint64_t)(back->end - back->first + 1) * link_padded(train->header_bytes);
 }
 
@@ -250,7 +251,7 @@ sim_time train_line_has_room_until(struct train_port *line, sim_time now, sim_ti
         for (struct train_passage *other = first->next; other != NULL; other = other->next) {
             first = other->ration.until < first->ration.until ? other : first;
         }
-        at = train_later(at, first->ration.until);
+        at = max_i64(at, first->ration.until);
         if (at > horizon) {
             return horizon;
         }

@@ -6,6 +6,8 @@
  * and the acknowledgments are numbered afterwards in the order in which they were sent. */
 #include "nic/trains/train_tcp.h"
 
+#include "sim/basics.h"
+
 #define MERGED_TRAINS_MAX 8u
 
 /* Returns whether the order of the train's acknowledgments and of those of `first` affects only
@@ -27,7 +29,7 @@ static sim_time alike_until(const struct train *train, sim_time until)
     for (uint32_t i = train->first; i != train->forwarded; i++) {
         const struct train_segment *segment = train_at(train, i);
         if (segment->shape.word != shape || segment->arrival >= until) {
-            return train_earlier(until, segment->arrival);
+            return min_i64(until, segment->arrival);
         }
     }
     return until;
@@ -68,7 +70,7 @@ bool train_deliver_merged(struct train *first, sim_time until)
 
     struct merged_train trains[MERGED_TRAINS_MAX] = {{.data = first}};
     uint32_t count = 1;
-    until = train_earlier(until, next_tick(first->route.receiver));
+    until = min_i64(until, next_tick(first->route.receiver));
     for (struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
         if (in == first || train_next_at_receiver(in) >= until) {
             continue;
@@ -92,7 +94,7 @@ bool train_deliver_merged(struct train *first, sim_time until)
         const uint32_t in_flight = acks->end - acks->first;
         pace->busy_until = idle_since;
         train_receive_data(trains[i].data, until);
-        busy_until = train_later(busy_until, pace->busy_until);
+        busy_until = max_i64(busy_until, pace->busy_until);
         trains[i].next_ack = acks->first + in_flight;
         end_id += acks->end - trains[i].next_ack;
     }

@@ -5,6 +5,7 @@
 #include "nic/trains/trains_private.h"
 
 #include "nic/ip/routes.h"
+#include "sim/basics.h"
 
 /* If a group averages fewer arrivals per advance than this, plain frames are cheaper. */
 #define ARRIVALS_PER_ADVANCE 2u
@@ -47,14 +48,14 @@ static sim_time arrival_of(const struct train *train, uint32_t index)
     sim_time in_line = next->arrival > link->pace.busy_until
                            ? next->arrival + sending_ns(link, bytes, 0)
                            : link->pace.busy_until + sending_ns(link, bytes, link->carry);
-    return train_later(alone, in_line) + link->delay_ns;
+    return max_i64(alone, in_line) + link->delay_ns;
 }
 
 /* Returns the earliest time at which the train can start sending another segment. */
 static sim_time next_start(const struct train *train)
 {
-    return train_later(train_port_next_start(train->port),
-                       egress_lane_capped_until(&train->route.lane));
+    return max_i64(train_port_next_start(train->port),
+                   egress_lane_capped_until(&train->route.lane));
 }
 
 /* Returns the earliest arrival of the last of `bytes` unsent bytes, if sending begins at `start`
@@ -62,7 +63,7 @@ static sim_time next_start(const struct train *train)
 static sim_time arrival_of_unsent(const struct train *train, sim_time start, uint64_t bytes)
 {
     const struct link *out = train->port->out;
-    sim_time at = train_later(start, next_start(train)) +
+    sim_time at = max_i64(start, next_start(train)) +
                   sending_ns(out, bytes + overhead_bytes(train, out), 0) + out->delay_ns;
     if (SIM_UNLIKELY(train->line_count > 0)) {
         return train_arrival_over_lines(train, 0, at, train->end, bytes + train->header_bytes);
@@ -164,7 +165,7 @@ TRAIN_INLINE sim_time lower_to_wanted(sim_time at, struct train *train, uint64_t
         train->awaited = true;
         return at;
     }
-    return train_earlier(at, arrival_of_data(train, sequence));
+    return min_i64(at, arrival_of_data(train, sequence));
 }
 
 /* ---- waking readers and writers ---- */
@@ -188,7 +189,7 @@ TRAIN_INLINE sim_time lower_to_writer(sim_time at, const struct train *train, bo
     if (woken < at && !(in_crowd && woken > 0)) {
         woken = train_arrival_of_ack(train, sequence);
     }
-    return train_earlier(at, woken);
+    return min_i64(at, woken);
 }
 
 /* If sends_crowd holds for all feeders of the port, returns the earliest arrival of a segment
@@ -204,10 +205,10 @@ static sim_time arrival_of_next_turn(const struct train_port *port)
         sim_time last = feeder->out->pace.busy_until + feeder->out->delay_ns;
         for (const struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
             if (in->feeder == feeder && in->first != in->end) {
-                last = train_later(last, arrival_of(in, in->end - 1));
+                last = max_i64(last, arrival_of(in, in->end - 1));
             }
         }
-        at = train_earlier(at, last + 1);
+        at = min_i64(at, last + 1);
     }
     return at;
 }
@@ -219,7 +220,7 @@ static sim_time lower_to_users(struct train_port *port, sim_time at, sim_time no
     sim_time next_turn = arrival_of_next_turn(port);
     port->crowded = next_turn > now;
     if (port->crowded) {
-        at = train_earlier(at, next_turn);
+        at = min_i64(at, next_turn);
         for (struct train *in = port->arriving; in != NULL; in = in->arriving_next) {
             if (in->reader != NULL) {
                 train_reader_prepare(in->reader, in->first != in->end);
@@ -265,12 +266,12 @@ static sim_time review_window(struct train *train, sim_time at)
 static sim_time review_timers(const struct tcp_connection *c, sim_time now)
 {
     sim_time probe =
-        train_later(c->deadlines[TCP_DEADLINE_KEEP_ALIVE], c->last_received + c->keep_alive);
-    sim_time local = train_earlier(probe, train_earlier(c->deadlines[TCP_DEADLINE_RETRANSMIT],
-                                                        c->deadlines[TCP_DEADLINE_NEWS]));
+        max_i64(c->deadlines[TCP_DEADLINE_KEEP_ALIVE], c->last_received + c->keep_alive);
+    sim_time local = min_i64(
+        probe, min_i64(c->deadlines[TCP_DEADLINE_RETRANSMIT], c->deadlines[TCP_DEADLINE_NEWS]));
     sim_time at = now + c->profile->rto_min_ns / 2;
     if (c->train->drifts || local <= at + c->train->clock_offset) {
-        at = train_earlier(at, machine_global_time(c->layer->machine, local) - 1);
+        at = min_i64(at, machine_global_time(c->layer->machine, local) - 1);
     }
     return at > now ? at : 0;
 }
@@ -344,7 +345,7 @@ static sim_time review_scheduler(struct train_port *port, uint32_t trains_waitin
     struct sim *sim = port->trains->net->sim;
     bool defer = egress_waiting(port->egress) == trains_waiting;
     sim_time at = SIM_NEVER, turn = defer ? 0 : sim_event_time(sim, egress_event(port->egress));
-    if (turn > train_later(now, port->out->pace.busy_until)) {
+    if (turn > max_i64(now, port->out->pace.busy_until)) {
         defer = turn - 1 > now;
         at = defer ? turn - 1 : is_through(port, now) ? SIM_NEVER : 0;
     }
@@ -379,14 +380,13 @@ static sim_time review_line(struct train_port *line, sim_time now)
         feed_bps += passage->train->route.links[passage->hop]->rate_bps;
     }
     sim_time at =
-        review_queue(link, train_later(link->pace.busy_until - now, 0), burst_bytes, feed_bps);
+        review_queue(link, max_i64(link->pace.busy_until - now, 0), burst_bytes, feed_bps);
     if (at < now + TRAIN_LAG_NS_MAX) {
         train_group_touch(line->group);
-        at = train_later(at, train_line_has_room_until(line, now, now + TRAIN_LAG_NS_MAX));
+        at = max_i64(at, train_line_has_room_until(line, now, now + TRAIN_LAG_NS_MAX));
     }
-    return at > now + sending_ns(link, ROUTES_LINE_MTU, 0) / 4
-               ? train_earlier(at, now + TRAIN_LAG_NS_MAX)
-               : 0;
+    return at > now + sending_ns(link, ROUTES_LINE_MTU, 0) / 4 ? min_i64(at, now + TRAIN_LAG_NS_MAX)
+                                                               : 0;
 }
 
 static uint64_t largest_frame_bytes(const struct train_port *port)
@@ -428,9 +428,9 @@ static sim_time review(struct train_port *port, sim_time now)
         }
 
         train->written = train->sender->snd_end;
-        at = train_earlier(at, review_window(train, at));
+        at = min_i64(at, review_window(train, at));
         port->has_writers |= train->sender->starved || train->sender->user->drained != NULL;
-        at = train_earlier(at, review_timers(train->sender, now));
+        at = min_i64(at, review_timers(train->sender, now));
         /* Each sender may also add a short remainder of data in several segments, and an
          * acknowledgment. */
         burst_bytes += train->route.model.wire_bytes + FRAME_SLICES_MAX * train_bytes(train, 0);
@@ -442,18 +442,17 @@ static sim_time review(struct train_port *port, sim_time now)
         feed_burst_bytes += 2 * frame_bytes;
     }
 
-    at = train_earlier(at, review_scheduler(port, waiting, now));
-    at = train_earlier(at, review_held(port, burst_bytes, now));
+    at = min_i64(at, review_scheduler(port, waiting, now));
+    at = min_i64(at, review_held(port, burst_bytes, now));
     if (port->switched) {
-        at = train_earlier(at, review_queue(in, train_later(in->pace.busy_until - now, 0),
-                                            feed_burst_bytes, feed_bps));
+        at = min_i64(at, review_queue(in, max_i64(in->pace.busy_until - now, 0), feed_burst_bytes,
+                                      feed_bps));
     }
 
     /* Data keeps the backlog within `patience_ns`, and acknowledgments are no larger than the
      * data that they answer. */
-    return train_earlier(
-        at, review_queue(out, train_later(out->pace.busy_until - now, out->pace.patience_ns),
-                         burst_bytes, in->rate_bps));
+    return min_i64(at, review_queue(out, max_i64(out->pace.busy_until - now, out->pace.patience_ns),
+                                    burst_bytes, in->rate_bps));
 }
 
 /* ---- the plan ---- */

@@ -1,6 +1,8 @@
 /* nic/trains/train_send.c - how TCP sends into a train. */
 #include "nic/trains/train_tcp.h"
 
+#include "sim/basics.h"
+
 /* Has the effect of calling tcp_mark for each full segment from SND.NXT to `end`. */
 static inline void mark_segments(struct tcp_connection *c, uint64_t end)
 {
@@ -54,7 +56,7 @@ static enum row judge_row(const struct tcp_connection *c, uint32_t at, uint32_t 
             return ROW_IS_OPEN;
         }
         const struct slice *slice = rope_at(rope, at);
-        bytes += (uint32_t)least(slice->length, (uint64_t)(INNER_SLICES - pages) * PAGE_BYTES);
+        bytes += (uint32_t)min_u64(slice->length, (uint64_t)(INNER_SLICES - pages) * PAGE_BYTES);
         pages += slice_pages(*slice);
         if (pages > INNER_SLICES && bytes < c->mss) {
             return ROW_IS_SHORT;
@@ -80,10 +82,10 @@ void train_find_whole(struct train *train)
         const uint64_t end = train->search_sequence + slice->length;
         /* A multi-page slice ends at a page boundary, and only its last pages can begin a
          * sequence that is too short. */
-        bool fills = least(slice->length, PAGE_BYTES) >= c->mss;
-        uint64_t pages = fills ? 0 : least(slice_pages(*slice), (c->mss - 1u) / PAGE_BYTES + 1);
+        bool fills = min_u64(slice->length, PAGE_BYTES) >= c->mss;
+        uint64_t pages = fills ? 0 : min_u64(slice_pages(*slice), (c->mss - 1u) / PAGE_BYTES + 1);
         for (; pages > 0; pages--) {
-            uint32_t bytes = (uint32_t)least(slice->length, pages * PAGE_BYTES);
+            uint32_t bytes = (uint32_t)min_u64(slice->length, pages * PAGE_BYTES);
             enum row row = end - bytes > c->snd_nxt
                                ? judge_row(c, train->search_slice, (uint32_t)pages, bytes)
                                : ROW_FILLS;
@@ -116,11 +118,11 @@ bool train_send_data(struct train *train, uint64_t last_full)
     uint32_t cost = train_bytes(train, c->mss) + ETH_OVERHEAD_BYTES;
     if (in_turn) {
         last_full =
-            least(last_full, c->snd_nxt + (uint64_t)(c->sender.credit_bytes - 1) / cost * c->mss);
+            min_u64(last_full, c->snd_nxt + (uint64_t)(c->sender.credit_bytes - 1) / cost * c->mss);
     }
 
     struct output output = output_begin(train, c->mss, tcp_advertise(c));
-    last_full = least(last_full, output_limit(&output));
+    last_full = min_u64(last_full, output_limit(&output));
     if (in_turn) {
         output_turn(&output, c, now, last_full);
     } else {

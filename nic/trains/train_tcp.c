@@ -1,6 +1,8 @@
 /* nic/trains/train_tcp.c - hands the segments of a train to TCP: singly, or as a run of data. */
 #include "nic/trains/train_tcp.h"
 
+#include "sim/basics.h"
+
 #define SUM_STRIDE 4 /* segments whose times are summed in one step */
 
 TRAIN_INLINE void move_payload(struct train *train, uint64_t length)
@@ -106,8 +108,8 @@ TRAIN_INLINE struct train_arrivals find_run(const struct train *train, sim_time 
 {
     const struct train_segment *first = train_at(train, train->first), *segment = first;
     const struct train_segment *stop =
-        first + least(least(most, train->forwarded - train->first),
-                      train->mask + 1 - (train->first & train->mask));
+        first + min_u64(min_u64(most, train->forwarded - train->first),
+                        train->mask + 1 - (train->first & train->mask));
     uint64_t terms = 0;
     if (stop - first >= SUM_STRIDE && train_are_alike(train, first, stop - 1)) {
         struct train_sums sums = {0};
@@ -319,7 +321,7 @@ void train_receive_data(struct train *train, sim_time until)
 void train_deliver(struct train *train, sim_time until, sim_time beyond_timer)
 {
     if (train_begins_run_of_data(train)) {
-        receive_data(train, train_earlier(until, next_tick(train->route.receiver)));
+        receive_data(train, min_i64(until, next_tick(train->route.receiver)));
     } else if (!train_receive_acks(train, until, beyond_timer)) {
         train_deliver_one(train);
     }

@@ -6,6 +6,7 @@
 #define ORRERY_NIC_TRAIN_TCP_H
 
 #include "nic/trains/trains_private.h"
+#include "sim/basics.h"
 
 /* A ring is enlarged when it has fewer free entries than this. */
 #define FREE_SEGMENTS_MIN 64u
@@ -21,11 +22,6 @@ struct output {
     uint32_t room;
 };
 
-static inline uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 /* Prepares to append segments with `length` bytes of payload, and enlarges the ring if
  * necessary. */
 TRAIN_INLINE struct output output_open(struct train *train, uint16_t length, sim_time now)
@@ -38,7 +34,7 @@ TRAIN_INLINE struct output output_open(struct train *train, uint16_t length, sim
         .train = train,
         .burst = link_burst_begin(train->port->out, train_bytes(train, length), now),
         .place = train_at(train, train->end),
-        .room = (uint32_t)least(unused, train->mask + 1 - (train->end & train->mask)),
+        .room = (uint32_t)min_u64(unused, train->mask + 1 - (train->end & train->mask)),
     };
 }
 
@@ -98,7 +94,8 @@ TRAIN_INLINE uint32_t output_end(const struct output *output, sim_time last)
 TRAIN_INLINE uint64_t output_limit(const struct output *output)
 {
     const struct tcp_connection *c = output->train->sender;
-    return least(output->train->whole_until, c->snd_nxt + (uint64_t)output->room * c->mss) - c->mss;
+    return min_u64(output->train->whole_until, c->snd_nxt + (uint64_t)output->room * c->mss) -
+           c->mss;
 }
 
 /* Sends full segments that begin by `last_full`, until the link is busy beyond `busy_max`. */

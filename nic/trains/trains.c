@@ -1,6 +1,8 @@
 /* nic/trains/trains.c - when trains start and stop. */
 #include "nic/trains/trains_private.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 #define SEGMENTS_AT_START 256u
@@ -16,8 +18,7 @@
 /* Allocates zeroed memory, and asserts success. */
 static void *take(size_t bytes)
 {
-    void *memory = calloc(1, bytes);
-    SIM_ASSERT(memory != NULL);
+    void *memory = checked_calloc(1, bytes);
     return memory;
 }
 
@@ -67,7 +68,7 @@ static struct train_port *port_new(struct trains *trains, struct link *out, stru
         .egress = out->pace.egress,
         .turn = {.time = SIM_NEVER},
         .timers_from = SIM_NEVER,
-        .ns_per_mib = (uint64_t)train_earlier(sending_ns(out, UINT64_C(1) << 20, 0), SIM_S),
+        .ns_per_mib = (uint64_t)min_i64(sending_ns(out, UINT64_C(1) << 20, 0), SIM_S),
         .event = sim_event_new(sim, in->origin, train_port_on_event, port),
         .group = group,
     };

@@ -7,6 +7,7 @@
 #include "nic/link/link_private.h"
 #include "nic/tcp/tcp_private.h"
 #include "nic/trains/train_reader.h"
+#include "sim/basics.h"
 
 #define TRAIN_LINES_MAX 6u
 #define TRAIN_LINKS_MAX (2 + TRAIN_LINES_MAX)
@@ -163,14 +164,6 @@ struct trains {
     uint64_t arrivals; /* The total arrivals of the groups that have been freed. */
 };
 
-static inline sim_time train_earlier(sim_time a, sim_time b)
-{
-    return a < b ? a : b;
-}
-static inline sim_time train_later(sim_time a, sim_time b)
-{
-    return a > b ? a : b;
-}
 static inline struct train_segment *train_at(const struct train *train, uint32_t index)
 {
     return &train->segments[index & train->mask];
@@ -244,7 +237,7 @@ static inline sim_time train_arrivals_until(const struct sim_position *position,
 /* Returns the earliest time at which the port can start sending another segment. */
 static inline sim_time train_port_next_start(const struct train_port *port)
 {
-    return train_later(port->out->pace.busy_until, port->reached);
+    return max_i64(port->out->pace.busy_until, port->reached);
 }
 
 /* The cap that keeps the product in sending_ns within 64 bits. Capping is safe, since it only

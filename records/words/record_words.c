@@ -1,6 +1,7 @@
 #include "records/words/record_words.h"
 
 #include "records/words/rows.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -11,7 +12,7 @@ static const struct record_words *const tables[] = {
 
 const struct record_words *record_words_at(uint32_t index)
 {
-    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(tables); i++) {
         for (const struct record_words *row = tables[i]; row->kind != NULL; row++) {
             if (index-- == 0) {
                 return row;
@@ -23,7 +24,7 @@ const struct record_words *record_words_at(uint32_t index)
 
 const struct record_words *record_words_find(const char *kind)
 {
-    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(tables); i++) {
         for (const struct record_words *row = tables[i]; row->kind != NULL; row++) {
             if (strcmp(row->kind, kind) == 0) {
                 return row;

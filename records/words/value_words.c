@@ -4,6 +4,7 @@
 #include "cluster/groups/groups_records.h"
 #include "cluster/volumes/csv_records.h"
 #include "records/results.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -133,7 +134,7 @@ static const struct value_words rows[] = {
 
 const struct value_words *value_words_at(uint32_t index)
 {
-    return index < sizeof rows / sizeof *rows ? &rows[index] : NULL;
+    return index < ARRAY_LENGTH(rows) ? &rows[index] : NULL;
 }
 
 const char *value_word_of(const char *kind, const char *field, int64_t value)

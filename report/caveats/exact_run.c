@@ -1,10 +1,10 @@
 #include "report/caveats/exact_run.h"
 
-#include "base/min_max.h"
 #include "checks/judge/estimates/judge_doubt.h"
 #include "checks/verdict/caveat.h"
 #include "language/scale/scale.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,6 +7,7 @@
 #include "report/caveats/report_versions.h"
 #include "report/caveats/scale_note.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -110,7 +111,7 @@ static const struct {
     {print_model, print_short_model},
     {print_scale, print_scale},
 };
-#define NOTES (sizeof notes / sizeof *notes)
+#define NOTES ARRAY_LENGTH(notes)
 _Static_assert(NOTES <= MODEL_NOTE_LINES, "each note has a line");
 
 static uint32_t lines_of(note_printer *print, const struct run_result *result)

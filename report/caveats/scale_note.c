@@ -1,6 +1,5 @@
 #include "report/caveats/scale_note.h"
 
-#include "base/min_max.h"
 #include "checks/judge/estimates/judge_class.h"
 #include "checks/judge/estimates/judge_trust.h"
 #include "language/part_names.h"
@@ -11,6 +10,7 @@
 #include "report/caveats/exact_run.h"
 #include "report/report_docs.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <jansson.h>
 

@@ -1,7 +1,6 @@
 #include "report/cluster/maintenance_window.h"
 
 #include "base/clock_time.h"
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/cluster/judge_postcopy.h"
@@ -21,6 +20,7 @@
 #include "report/cluster/window_doubts.h"
 #include "report/report_private.h"
 #include "report/summary/order_totals.h"
+#include "sim/basics.h"
 #include "viz/history/history_patches.h"
 
 static void insert(struct maintenance_window *window, struct window_period **list,
@@ -560,8 +560,8 @@ const char *window_clock(const struct maintenance_window *window, sim_time at,
 
 sim_time window_clock_of_run(const struct maintenance_window *window)
 {
-    const sim_time clock = (window->clock - window->from) % CLOCK_DAY_NS;
-    return clock > 0 ? clock : clock + CLOCK_DAY_NS;
+    const sim_time clock = (window->clock - window->from) % SIM_DAY;
+    return clock > 0 ? clock : clock + SIM_DAY;
 }
 
 sim_time window_length_of(const struct maintenance_window *window,
@@ -590,7 +590,7 @@ struct report_text window_headline(const struct maintenance_window *window)
     char until[REPORT_FIGURE_BYTES];
     char figure[REPORT_FIGURE_BYTES];
     clock_time_text(window->clock, false, from);
-    clock_time_text(window->clock + length + CLOCK_MINUTE_NS - 1, false, until);
+    clock_time_text(window->clock + length + SIM_MINUTE - 1, false, until);
     report_add(&text, "%s", window->is_blocked ? "The work is blocked. " : "");
     if (window->why_open != NULL) {
         report_add(&text, "The window begins at %s, and is not over when the run ends at %s: %s.",

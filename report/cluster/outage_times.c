@@ -1,8 +1,8 @@
 #include "report/cluster/outage_times.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "language/hosts/scenario_machines.h"
+#include "sim/basics.h"
 
 /* Returns for how long between `from` and `until` the cluster had no quorum. */
 static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_time from,

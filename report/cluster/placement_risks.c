@@ -1,10 +1,10 @@
 #include "report/cluster/placement_risks.h"
 
 #include "base/arena.h"
-#include "base/min_max.h"
 #include "language/hosts/scenario_groups.h"
 #include "language/rules/ha_rules.h"
 #include "language/storage/scenario_replica.h"
+#include "sim/basics.h"
 #include "viz/history/history_patches.h"
 
 #include <string.h>

@@ -9,6 +9,7 @@
 #include "language/rules/ha_rules.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -445,7 +446,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
         teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
     }
 
-    for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(sentences); i++) {
         struct report_text last = {0};
         uint32_t count = 0, unlike = 0;
         for (const struct cluster_event *event = subject->facts->events; event != NULL;
@@ -602,7 +603,7 @@ static bool concerns(const struct run_result *result)
     static const char *const topics[] = {"quorum",  "votes",           ".membership",
                                          ".leader", ".elections",      ".fenced",
                                          ".remov",  ".cluster-service"};
-    for (size_t i = 0; i < sizeof topics / sizeof topics[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(topics); i++) {
         if (any_expectation_mentions(result->scenario, topics[i])) {
             return true;
         }

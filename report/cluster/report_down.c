@@ -12,6 +12,7 @@
 #include "report/summary/name_list.h"
 #include "report/summary/teller.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -112,9 +113,8 @@ static struct row row_of(const struct run_result *result, const struct outage *o
 /* Returns the rows of the listed outages, the worst first. The caller frees the array. */
 static struct row *rows_of(const struct run_result *result, uint32_t count)
 {
-    struct row *rows = calloc(count, sizeof *rows);
+    struct row *rows = checked_calloc(count, sizeof *rows);
     struct row *row = rows;
-    SIM_ASSERT(rows != NULL);
     for (const struct outage *o = judge_outages(result->judge); o != NULL; o = o->next) {
         if (is_listed(o)) {
             *row++ = row_of(result, o);
@@ -184,7 +184,7 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
     sim_time longest_named = 0;
     SIM_ASSERT(names != NULL);
 
-    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
@@ -294,8 +294,7 @@ void report_tell_longest_outages(const struct teller *teller)
 {
     const uint32_t count = teller->scenario->vm_count;
     const struct outage **longest =
-        (const struct outage **)calloc((size_t)count + 1, sizeof(const struct outage *));
-    SIM_ASSERT(longest != NULL);
+        (const struct outage **)checked_calloc((size_t)count + 1, sizeof(const struct outage *));
     for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
         const sim_time known =
             longest[o->vm] != NULL ? outage_length(teller->judge, longest[o->vm]) : SIM_S - 1;

@@ -7,7 +7,7 @@
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
 #include "report/summary/name_list.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -110,8 +110,8 @@ static void tell_gap(const struct teller *teller, uint32_t index, const struct l
 static void tell(const struct teller *teller)
 {
     const struct scenario *scenario = teller->scenario;
-    const char **clients = (const char **)calloc(scenario->client_count + 1, sizeof *clients);
-    SIM_ASSERT(clients != NULL);
+    const char **clients =
+        (const char **)checked_calloc(scenario->client_count + 1, sizeof *clients);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         struct longest longest = {.scenario = scenario, .clients = clients};
         judge_each_gap(teller->judge, vm, find_longest, &longest);

@@ -16,7 +16,7 @@
 #include "report/sections.h"
 #include "report/summary/name_list.h"
 #include "rt/reason.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -98,9 +98,8 @@ static void add_name_list(struct report_text *text, const struct names *names)
     if (names->count <= NAMES_TOLD) {
         return;
     }
-    const char **list = (const char **)calloc(names->count, sizeof *list);
+    const char **list = (const char **)checked_calloc(names->count, sizeof *list);
     uint32_t count = 0;
-    SIM_ASSERT(list != NULL);
     for (const struct seen_name *each = names->seen; each != NULL; each = each->next) {
         list[count++] = each->name;
     }
@@ -638,7 +637,7 @@ static struct report_table *moves_table(const struct report_page *page)
     struct report_table *table = report_table_new("rlllrl");
     char figure[REPORT_FIGURE_BYTES];
 
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

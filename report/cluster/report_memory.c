@@ -9,7 +9,7 @@
 #include "language/vms/scenario_memory.h"
 #include "language/vms/scenario_vms.h"
 #include "report/report_private.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -171,7 +171,7 @@ static void tell(const struct teller *teller)
                           .harm = is_asked || teller->scenario->cluster_count == 0 ? HARM_NONE
                                                                                    : HARM_NO_NEWS});
     }
-    for (size_t row = 0; row < sizeof problems / sizeof *problems; row++) {
+    for (size_t row = 0; row < ARRAY_LENGTH(problems); row++) {
         tell_problem(teller, row);
     }
 }
@@ -244,9 +244,8 @@ static struct report_table *vm_table(const struct run_result *result, uint32_t r
                                            "least", "most",    "short for"};
     struct report_table *table = new_table(headings);
     uint32_t count = result->scenario->vm_count;
-    struct ranked *order = calloc(count, sizeof *order);
+    struct ranked *order = checked_calloc(count, sizeof *order);
     char figure[REPORT_FIGURE_BYTES];
-    SIM_ASSERT(order != NULL);
 
     for (uint32_t i = 0; i < count; i++) {
         const struct judge_memory *vm = of_vm(result->judge, i);
@@ -289,7 +288,7 @@ static bool concerns(const struct run_result *result)
 {
     bool has_problem = false;
     for (uint32_t vm = 0; vm < result->scenario->vm_count; vm++) {
-        for (size_t row = 0; row < sizeof problems / sizeof *problems; row++) {
+        for (size_t row = 0; row < ARRAY_LENGTH(problems); row++) {
             /* A guest is short of memory for a moment while it boots, or its demand grows. */
             const int64_t least = problems[row].how_much == short_ns ? SIM_S : 1;
             has_problem |= problems[row].how_much(result->judge, of_vm(result->judge, vm)) >= least;

@@ -3,6 +3,7 @@
 #include "checks/judge/judge_item.h"
 #include "language/hosts/scenario_machines.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <sys/param.h>
 
@@ -35,7 +36,7 @@ static void show(struct report_page *page)
         return;
     }
     struct report_table *table = report_table_new("lrrrrrl");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

@@ -2,6 +2,7 @@
 #include "checks/judge/network/judge_sharing.h"
 #include "language/hosts/scenario_networks.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 /* A traffic class that competed for a NIC for less time than this gets no row. */
 #define SHOWN_NS_MIN (100 * SIM_MS)
@@ -32,7 +33,7 @@ static struct report_table *new_table(void)
     static const char *const headings[] = {"shared NIC", "class",     "for",
                                            "share",      "bandwidth", "at its maximum"};
     struct report_table *table = report_table_new("llrrrr");
-    for (size_t i = 0; i < sizeof headings / sizeof headings[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

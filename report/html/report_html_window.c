@@ -1,5 +1,4 @@
 /* report/html/report_html_window.c - the tables of a maintenance window, for a change request. */
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
@@ -14,7 +13,7 @@
 #include "report/cluster/window_doubts.h"
 #include "report/html/report_html_private.h"
 #include "report/summary/name_list.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -93,8 +92,7 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
     }
 
     const enum joining joining = count > SINGLE_ROWS_MAX ? columns.joining : JOIN_NONE;
-    struct row *rows = calloc(count, sizeof *rows);
-    SIM_ASSERT(rows != NULL);
+    struct row *rows = checked_calloc(count, sizeof *rows);
     for (const struct window_period *period = first; period != NULL; period = period->next) {
         struct row *row = rows;
         while (row < rows + row_count && !fits(row, period, joining)) {
@@ -112,7 +110,7 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
     }
 
     struct report_table *table = report_table_new("rrrll");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

@@ -9,6 +9,7 @@
 #include "language/vms/working_set.h"
 #include "nic/frame.h"
 #include "nic/link/link.h"
+#include "sim/basics.h"
 
 #define NAMES_MAX 4u
 
@@ -120,7 +121,7 @@ static uint32_t next_flow(const struct run_result *result, uint32_t from)
     static const enum scenario_action_kind kinds[] = {SCENARIO_BULK, SCENARIO_VIDEO,
                                                       SCENARIO_REQUEST};
     uint32_t first = SIM_NONE;
-    for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+    for (size_t k = 0; k < ARRAY_LENGTH(kinds); k++) {
         uint32_t item = judge_next_of(result->judge, kinds[k], from);
         first = item < first ? item : first;
     }

@@ -9,6 +9,7 @@
 #include "language/vms/scenario_vms.h"
 #include "language/vms/working_set.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -17,7 +18,7 @@
 #define ROUNDS_MAX 5000u
 /* The most phase changes of a write rate that are followed in one round. */
 #define PHASE_STEPS_MAX 1000u
-#define TIME_NS_MAX     (365 * SCENARIO_DAY_NS)
+#define TIME_NS_MAX     (365 * SIM_DAY)
 
 struct fluid {
     enum migration_decision decision; /* that of the last round */
@@ -178,10 +179,9 @@ struct precopy_estimate precopy_estimate(const struct precopy_case *given)
     const struct scenario_vm *vm = given->vm;
     uint32_t rest = vm->guest.all_writer_count * SLICES;
     struct fluid fluid = {.given = given,
-                          .waiting = calloc((size_t)rest + 1, sizeof *fluid.waiting),
+                          .waiting = checked_calloc((size_t)rest + 1, sizeof *fluid.waiting),
                           .slice_count = rest + 1,
                           .now = given->starts};
-    SIM_ASSERT(fluid.waiting != NULL);
 
     for (uint32_t i = 0; i < rest; i++) {
         fluid.waiting[i] = precopy_tracked_bytes(vm, &given->writers[i / SLICES]) / SLICES;

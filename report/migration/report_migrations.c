@@ -11,7 +11,7 @@
 #include "report/migration/contention.h"
 #include "report/report_private.h"
 #include "report/sections.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,7 +74,7 @@ struct report_table *report_pre_copy_rounds(const struct run_result *result, uin
     static const char *const headings[] = {"round", "pages",       "sent",
                                            "time",  "dirty pages", "predicted downtime"};
     struct report_table *table = report_table_new("rrrrrr");
-    for (uint32_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);
@@ -218,8 +218,7 @@ static bool began_before(const struct run_result *result, uint32_t item, uint32_
  * frees the list. */
 static uint32_t *migrations_in_order(const struct run_result *result, uint32_t *count)
 {
-    uint32_t *items = calloc((size_t)result->scenario->item_count + 1, sizeof *items);
-    SIM_ASSERT(items != NULL);
+    uint32_t *items = checked_calloc((size_t)result->scenario->item_count + 1, sizeof *items);
     *count = 0;
     /* This list is sorted by when the sources received the orders, so few entries move. */
     const struct judge_items moves = judge_moves_around(result->judge, 0, SIM_NEVER);
@@ -286,7 +285,7 @@ struct report_table *report_migrations(const struct run_result *result, uint32_t
     }
 
     struct report_table *table = report_table_new(waits ? "llllrrrrrrll" : "llllrrrrrll");
-    for (uint32_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         if (waits || i != WAITED) {
             report_cell(table, "%s", headings[i]);
         }

@@ -4,6 +4,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 static void add_waits(struct report_text *text, const struct judge_postcopy *postcopy,
                       struct postcopy_times times)
@@ -86,7 +87,7 @@ static struct report_table *new_table(void)
     static const char *const headings[] = {"post-copy", "pause",  "pages",   "missing", "at risk",
                                            "waits",     "waited", "longest", "breaks"};
     struct report_table *table = report_table_new("lrrrrrrrr");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

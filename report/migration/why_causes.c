@@ -9,6 +9,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 #include "report/migration/precopy_estimate.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 
@@ -232,7 +233,7 @@ static bool slows_a_link_of(const struct why_facts *facts, const struct scenario
     const struct scenario *scenario = facts->result->scenario;
     const uint32_t nodes[] = {facts->m->from_node, facts->m->to_node};
     bool slows = fault_is(fault, FAULT_SLOWS), concerns = false;
-    for (size_t i = 0; i < sizeof nodes / sizeof *nodes; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(nodes); i++) {
         uint32_t link = scenario_link_find(
             scenario, (struct scenario_part){SCENARIO_NODE, nodes[i]}, facts->m->network);
         concerns |= link != SIM_NONE && fault_concerns_link(scenario, fault, link);

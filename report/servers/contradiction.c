@@ -8,6 +8,7 @@
 #include "report/report_private.h"
 #include "report/summary/item_words.h"
 #include "report/summary/leading_failure.h"
+#include "sim/basics.h"
 #include "viz/paint/display.h"
 
 #include <inttypes.h>
@@ -379,7 +380,7 @@ static sim_time failure_of_oracles(const struct run_result *result)
                                           ORACLE_SURVIVAL};
     sim_time first = SIM_NEVER;
     const struct leading_failure lead = leading_failure_of(result);
-    for (size_t i = 0; i < sizeof oracles / sizeof *oracles; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(oracles); i++) {
         if (lead.oracle == oracles[i]) {
             return lead.at;
         }

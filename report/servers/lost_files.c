@@ -4,6 +4,7 @@
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "records/log_lines.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -33,7 +34,7 @@ static bool is_bookkeeping(const char *path)
     static const char *const patterns[] = {
         "*.pid", "*/pid",      "*.lock",     "*.lck", "*/LOCK", "*/lock",        "*/lock.*",
         "*/LOG", "*/LOG.old*", "/var/log/*", "*.out", "*.err",  "*/hsperfdata_*"};
-    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(patterns); i++) {
         if (fnmatch(patterns[i], path, 0) == 0) {
             return true;
         }
@@ -145,7 +146,7 @@ static struct lost_file weigh(const struct run_result *result, const struct judg
                             MAX(file->data.last, file->name.last) >= clues->work_from,
                             file->has_data,
                             file->seen.look == GUEST_OPENS_TO_READ};
-    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(reasons); i++) {
         entry.weight = (2 * entry.weight) + reasons[i];
     }
     return entry;
@@ -388,7 +389,7 @@ struct report_table *lost_files_table(const struct scenario *scenario, const str
         return NULL;
     }
     struct report_table *table = report_table_new("rllll");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

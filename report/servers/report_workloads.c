@@ -10,6 +10,7 @@
 #include "report/servers/contradiction.h"
 #include "report/servers/report_services.h"
 #include "report/servers/report_templates.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -551,7 +552,7 @@ static bool draw(const struct run_result *result, uint32_t *next, struct display
 {
     static bool (*const pictures[])(const struct run_result *, uint32_t, struct display *) = {
         client_timeline_draw, client_timeline_draw_detail, draw_contradiction};
-    const uint32_t count = sizeof pictures / sizeof *pictures;
+    const uint32_t count = ARRAY_LENGTH(pictures);
     bool is_drawn = false;
     for (; !is_drawn && *next / count < result->scenario->item_count; ++*next) {
         const uint32_t item = *next / count;

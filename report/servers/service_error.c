@@ -1,5 +1,7 @@
 #include "report/servers/service_error.h"
 
+#include "sim/basics.h"
+
 #include <string.h>
 
 #define FINAL_NS     SIM_S
@@ -89,7 +91,7 @@ static enum log_gravity gravity_of_crash(const char *text)
 {
     static const char *const signs[] = {"Segmentation fault", "Bus error", "Illegal instruction",
                                         "Floating point exception", " F> "};
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(signs); i++) {
         if (strstr(text, signs[i]) != NULL) {
             return LOG_FATAL;
         }

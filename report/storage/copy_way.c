@@ -5,6 +5,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/storage/scenario_storage.h"
 #include "san/disk/disk.h"
+#include "sim/basics.h"
 
 /* The shares of a part's rate between which it was full. Headers and round trips take some of it,
  * and a scaled run is inexact. */
@@ -44,7 +45,7 @@ void copy_way_add_network(struct copy_way *way, const struct scenario *scenario,
         }
     }
     const uint32_t ends[] = {near, far};
-    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(ends); i++) {
         copy_way_add(way, scenario, scenario->networks[ends[i]].rate_bps, "the network ",
                      scenario->networks[ends[i]].label.shown);
     }

@@ -1,7 +1,6 @@
 /* report/storage/disk_waits.c - finds dead paths and missing coordinators behind a wait for a disk. */
 #include "report/storage/disk_waits.h"
 
-#include "base/min_max.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_volumes.h"
 #include "language/hosts/scenario_clusters.h"
@@ -10,6 +9,7 @@
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* report/storage/fault_log.c - finds the faults that cut a machine off, or struck its paths to storage. */
 #include "report/storage/fault_log.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
@@ -10,6 +9,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/scenario_timeline.h"
 #include "report/summary/item_words.h"
+#include "sim/basics.h"
 
 static struct period period_by_judge(const void *judge, uint32_t item)
 {
@@ -123,7 +123,7 @@ static bool strikes(const struct scenario *scenario, const struct scenario_item 
                 (fault_has_part(&fault->others, node) && has_its_array(path, &fault->between)));
     }
     const struct scenario_part ends[] = {node, {SCENARIO_CONTROLLER, path.controller}};
-    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(ends); i++) {
         const uint32_t link = scenario_link_find(scenario, ends[i], path.network);
         if (link != SIM_NONE && fault_concerns_link(scenario, fault, link)) {
             return true;

@@ -1,5 +1,4 @@
 /* report/storage/report_copies.c - says what has limited a long copy or repair. */
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_mirrors.h"
@@ -20,6 +19,7 @@
 #include "report/storage/copy_way.h"
 #include "report/summary/teller.h"
 #include "san/disk/disk.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -208,7 +208,7 @@ static int64_t limit_bps(const struct scenario *scenario, int64_t rate_bps,
     int64_t bps = depth * bits * SIM_S / disk->latency_ns;
     const sim_time wire_ns = place.is_remote ? bits * SIM_S / scale_host_bps(scenario) : 0;
     const int64_t reached_bps = depth * bits * SIM_S / (disk->latency_ns + wire_ns);
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
         bps = others[i] > 0 && others[i] < 2 * reached_bps ? 0 : bps;
     }
     return bps;
@@ -360,8 +360,7 @@ static void tell_repair(const struct teller *teller)
 void report_tell_copies(const struct teller *teller)
 {
     const struct scenario *scenario = teller->scenario;
-    for (const struct copy_kind *kind = kinds; kind < kinds + (sizeof kinds / sizeof *kinds);
-         kind++) {
+    for (const struct copy_kind *kind = kinds; kind < kinds + ARRAY_LENGTH(kinds); kind++) {
         const struct scenario_item *longest = NULL;
         sim_time longest_ns = LONG_NS;
         for (uint32_t i = 0; i < scenario->item_count; i++) {

@@ -12,6 +12,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -69,7 +70,7 @@ static void visit_all(const struct run_result *result, const struct visitor *vis
             {"merge", snapshots != NULL && snapshots->merge_ns > 0},
             {"export", snapshots != NULL && snapshots->exported_bytes > 0},
         };
-        for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
             if (rows[i].ran) {
                 visit_vm(result->judge, visitor, rows[i].work, vm);
             }

@@ -8,6 +8,7 @@
 #include "language/expression/expectation_reads.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 /* The text names VMs of which at least this share of the reads found no data. */
 #define TOLD_FROM_PERCENT 10U
@@ -18,7 +19,7 @@ static bool is_about_load(const struct run_result *result)
 {
     static const char *const figures[] = {"io.latency*", "io.done", "io.read"};
     bool is_read = result->scenario->item_count == 0;
-    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(figures); i++) {
         is_read |= any_expectation_reads(result->scenario, ANY_PART, figures[i]);
     }
     return is_read;

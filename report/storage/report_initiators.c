@@ -3,6 +3,7 @@
 #include "language/storage/scenario_initiators.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 
@@ -35,7 +36,7 @@ static void add_row(struct report_table *table, const char *name,
     const int64_t counts[] = {guest->paths, guest->reads, guest->writes, guest->conflicts};
     char gap[REPORT_FIGURE_BYTES];
     report_cell(table, "%s", name);
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
         report_cell(table, "%" PRId64, counts[i]);
     }
     report_cell(table, "%s", report_time(guest->gap_ns, gap));
@@ -53,7 +54,7 @@ static void show(struct report_page *page)
         return;
     }
     struct report_table *table = report_table_new("lrrrrr");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

@@ -6,6 +6,7 @@
 #include "language/storage/scenario_storage.h"
 #include "report/report_private.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 static sim_time unhealthy_ns(const struct judge_mirror *mirror)
 {
@@ -149,7 +150,7 @@ static void show(struct report_page *page)
 
         if (table == NULL) {
             table = report_table_new("llrrrrr");
-            for (size_t k = 0; k < sizeof headings / sizeof *headings; k++) {
+            for (size_t k = 0; k < ARRAY_LENGTH(headings); k++) {
                 report_cell(table, "%s", headings[k]);
             }
             report_row(table, NULL);
@@ -158,7 +159,7 @@ static void show(struct report_page *page)
         report_cell(table, "%s", scenario->volumes[i]->label.shown);
         report_cell(table, "%s", judge_mirror_health(page->result->judge, i));
         report_cell(table, "%d", (int)scenario->volumes[i]->copies);
-        for (size_t k = 0; k < sizeof times / sizeof *times; k++) {
+        for (size_t k = 0; k < ARRAY_LENGTH(times); k++) {
             report_cell(table, "%s", times[k] > 0 ? report_time(times[k], figure) : "-");
         }
         report_cell(table, "%s", report_size(mirror->repaired_bytes, figure));

@@ -10,6 +10,7 @@
 #include "report/report_private.h"
 #include "report/sections.h"
 #include "report/storage/lost_writes.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -308,7 +309,7 @@ static void show(struct report_page *page)
     }
 
     struct report_table *table = report_table_new("llllrrrr");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

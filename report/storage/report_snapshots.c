@@ -2,6 +2,7 @@
 #include "checks/judge/storage/judge_snapshots.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 /* Below this mean size of a piece, the number of requests dominates the time of a merge. */
 #define SCATTERED_BYTES (UINT64_C(256) << 10)
@@ -52,7 +53,7 @@ static void show_trees(struct report_page *page)
     const struct scenario *scenario = page->result->scenario;
     struct report_table *table = report_table_new("lllrr");
     uint32_t rows = 0;
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

@@ -3,6 +3,7 @@
 #include "checks/judge/storage/judge_layouts.h"
 #include "language/timeline/scenario_timeline.h"
 #include "report/sections.h"
+#include "sim/basics.h"
 
 #define TOLD_MAX 3u
 
@@ -53,7 +54,7 @@ static struct report_table *new_table(void)
     static const char *const headings[] = {"storage move", "rounds", "copied",  "recopied",
                                            "mirrored",     "rate",   "I/O held"};
     struct report_table *table = report_table_new("lrrrrrr");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

@@ -10,7 +10,7 @@
 #include "report/report_private.h"
 #include "report/sections.h"
 #include "report/summary/name_list.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,8 +74,7 @@ static void tell_paused_vms(const struct teller *teller, uint32_t volume)
     const char *name = NULL;
     uint32_t count = 0, still = 0;
     const char **names =
-        (const char **)calloc(2 * ((size_t)teller->scenario->vm_count + 1), sizeof *names);
-    SIM_ASSERT(names != NULL);
+        (const char **)checked_calloc(2 * ((size_t)teller->scenario->vm_count + 1), sizeof *names);
 
     for (uint32_t i = 0; i < teller->scenario->vm_count; i++) {
         const struct judge_held_vm *vm = judge_held_vm(teller->judge, i);

@@ -4,6 +4,7 @@
 #include "checks/judge/judge.h"
 #include "language/timeline/action.h"
 #include "language/yaml/yaml_tree.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -23,7 +24,7 @@ static bool is_worth_saying(const struct scenario *scenario, const struct yaml_n
     if (value->kind != YAML_NODE_SCALAR) {
         return false;
     }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (strcmp(value->key, keys[i]) == 0) {
             return true;
         }

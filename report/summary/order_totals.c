@@ -1,23 +1,21 @@
 /* report/summary/order_totals.c - sums up the orders of a run. */
 #include "report/summary/order_totals.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "report/summary/item_words.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
 uint32_t order_count_unmoved(const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
-    bool *is_unmoved = calloc((size_t)scenario->vm_count + 1, sizeof *is_unmoved);
+    bool *is_unmoved = checked_calloc((size_t)scenario->vm_count + 1, sizeof *is_unmoved);
     uint32_t count = 0;
-    SIM_ASSERT(is_unmoved != NULL);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const struct judge_item *facts = judge_item(result->judge, i);

@@ -3,6 +3,7 @@
 
 #include "report/summary/name_list.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -36,8 +37,7 @@ void sentences_add(struct sentences *all, const struct report_text *text,
 {
     if (all->count == all->capacity) {
         all->capacity = (2 * all->capacity) + 32;
-        struct sentence *items = realloc(all->items, all->capacity * sizeof *items);
-        SIM_ASSERT(items != NULL);
+        struct sentence *items = checked_realloc(all->items, all->capacity * sizeof *items);
         all->items = items;
     }
 
@@ -342,9 +342,8 @@ void sentences_join(struct sentences *all)
             name_count++;
         }
     }
-    const char **names = (const char **)calloc(name_count + 1, sizeof *names);
+    const char **names = (const char **)checked_calloc(name_count + 1, sizeof *names);
     uint32_t kept = 0;
-    SIM_ASSERT(names != NULL);
     link_likes(all);
     for (uint32_t i = 0; i < all->count; i++) {
         if (!all->items[i].is_joined) {

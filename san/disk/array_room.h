@@ -4,6 +4,7 @@
 #define ORRERY_SAN_DISK_ARRAY_ROOM_H
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/types.h"
 
 #include <stdlib.h>
@@ -18,8 +19,7 @@ static inline void *array_with_room(void *items, uint32_t count, uint32_t *capac
     }
     SIM_ASSERT(count < UINT32_MAX / 2);
     *capacity = count + (count < 4096 ? count + 64 : count / 8);
-    void *larger = realloc(items, *capacity * item_bytes);
-    SIM_ASSERT(larger != NULL);
+    void *larger = checked_realloc(items, *capacity * item_bytes);
     return larger;
 }
 

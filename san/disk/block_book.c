@@ -1,6 +1,7 @@
 #include "san/disk/block_book.h"
 
 #include "san/disk/array_room.h"
+#include "sim/basics.h"
 
 #include <stddef.h>
 #include <stdlib.h>
@@ -42,8 +43,7 @@ static void *duplicate(const void *items, size_t bytes)
     if (bytes == 0) {
         return NULL;
     }
-    void *copy = malloc(bytes);
-    SIM_ASSERT(copy != NULL);
+    void *copy = checked_malloc(bytes);
     return memcpy(copy, items, bytes);
 }
 
@@ -129,8 +129,7 @@ uint32_t block_book_add(struct block_book *book, uint64_t page, uint32_t crc)
     if (4 * (book->count + 1) > 3 * book->slot_count) {
         free(book->slots);
         book->slot_count = book->slot_count == 0 ? 128 : 2 * book->slot_count;
-        book->slots = calloc(book->slot_count, sizeof *book->slots);
-        SIM_ASSERT(book->slots != NULL);
+        book->slots = checked_calloc(book->slot_count, sizeof *book->slots);
         for (uint32_t i = 0; i < book->count; i++) {
             enter(book, i);
         }

@@ -3,6 +3,7 @@
 
 #include "san/disk/array_room.h"
 #include "san/disk/page_index.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -32,8 +33,7 @@ struct block_history {
 
 struct block_history *block_history_new(struct block_witness *witness)
 {
-    struct block_history *history = calloc(1, sizeof *history);
-    SIM_ASSERT(history != NULL);
+    struct block_history *history = checked_calloc(1, sizeof *history);
     history->witness = witness;
     history->attached = true;
     history->per_page = block_witness_per_page(witness);
@@ -96,8 +96,8 @@ void block_history_detach(struct block_history *history)
 {
     take_new_places(history);
     SIM_ASSERT(history->attached);
-    history->pages = calloc(history->place_count / history->per_page + 1, sizeof *history->pages);
-    SIM_ASSERT(history->pages != NULL);
+    history->pages =
+        checked_calloc(history->place_count / history->per_page + 1, sizeof *history->pages);
     for (uint32_t first = 0; first < history->place_count; first += history->per_page) {
         history->pages[first / history->per_page] = page_of(history, first);
         page_index_set(&history->index, page_of(history, first), first);

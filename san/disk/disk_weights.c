@@ -4,6 +4,8 @@
  * long it would have queued behind all the requests that the scale leaves out. */
 #include "san/disk/disk_private.h"
 
+#include "sim/basics.h"
+
 /* The longest backlog that a write cache hides. Without this limit, the cache of a run at scale
  * N would hide N times as much. */
 #define HIDDEN_NS_MAX (250 * SIM_MS)
@@ -20,11 +22,6 @@ struct passage {
     sim_time at, queued_ns;
     sim_time slowest_ns; /* The longest service of any stage. */
 };
-
-static sim_time least(sim_time a, sim_time b)
-{
-    return a < b ? a : b;
-}
 
 /* Books the request on a stage that serves `width` requests at once, and advances its time. */
 static void pass(struct passage *passage, struct calendar *stage, sim_time takes_ns, sim_time width)
@@ -58,9 +55,10 @@ static sim_time positioning_ns(const struct passage *passage)
     const uint64_t byte = passage->request->sector * DISK_SECTOR_BYTES;
     const uint64_t head = disk->calendars->head;
     const sim_time half_turn_ns = disk->medium.turn_ns / 2;
-    const sim_time waiting = least(backlog_ns(passage, &disk->calendars->reads) /
-                                       (half_turn_ns + transfer_ns(passage, disk->model.read_rate)),
-                                   disk->model.queue_depth);
+    const sim_time waiting =
+        min_i64(backlog_ns(passage, &disk->calendars->reads) /
+                    (half_turn_ns + transfer_ns(passage, disk->model.read_rate)),
+                disk->model.queue_depth);
     const uint64_t distance = byte > head ? byte - head : head - byte;
     if (distance > 0 && byte == disk->calendars->ends[passage->request->op != DISK_READ]) {
         /* The elevator serves all waiting requests of a sequential stream with one seek. */
@@ -106,9 +104,10 @@ static void pass_behind(struct passage *passage, bool writes)
     const sim_time fitting = (sim_time)(passage->disk->model.cache_bytes / DISK_SECTOR_BYTES /
                                         passage->request->sectors);
     const sim_time hidden_ns =
-        writes ? least(own_ns * fitting, own_ns + (HIDDEN_NS_MAX / weights_scale(passage->weights)))
-               : 0;
-    const sim_time waited_ns = behind.queued_ns - least(hidden_ns, behind.queued_ns);
+        writes
+            ? min_i64(own_ns * fitting, own_ns + (HIDDEN_NS_MAX / weights_scale(passage->weights)))
+            : 0;
+    const sim_time waited_ns = behind.queued_ns - min_i64(hidden_ns, behind.queued_ns);
     passage->queued_ns += waited_ns;
     passage->at += waited_ns;
 }
@@ -133,7 +132,7 @@ static void count_busy(const struct passage *passage)
     const sim_time from = now + ticket_bill(passage->weights, passage->request->ticket).rest_ns;
     const sim_time until = from + ((passage->at - now) * weights_scale(passage->weights));
     if (until > calendars->busy_until) {
-        calendars->busy_ns += least(until - from, until - calendars->busy_until);
+        calendars->busy_ns += min_i64(until - from, until - calendars->busy_until);
         calendars->busy_until = until;
     }
 }

@@ -10,6 +10,7 @@
 
 #include "san/disk/extent_tree.h"
 #include "san/disk/page_index.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -21,11 +22,6 @@
 struct extent_layers {
     struct extent_tree ground, patches;
 };
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* ---- extents ---- */
 
@@ -52,8 +48,7 @@ void extent_skip(struct extent *extent, uint64_t count)
 
 void extent_map_init(struct extent_map *map, struct page_pool *pool)
 {
-    *map = (struct extent_map){.pool = pool, .layers = malloc(sizeof *map->layers)};
-    SIM_ASSERT(map->layers != NULL);
+    *map = (struct extent_map){.pool = pool, .layers = checked_malloc(sizeof *map->layers)};
     *map->layers = (struct extent_layers){{.pool = pool}, {.pool = pool}};
 }
 
@@ -123,7 +118,7 @@ uint64_t extent_map_difference(const struct extent_map *a, const struct extent_m
         }
         bool are_flat = ours.shape <= EXTENT_SAME && theirs.shape <= EXTENT_SAME;
         bool are_runs = ours.shape == EXTENT_RUN && theirs.shape == EXTENT_RUN;
-        page += are_flat || are_runs ? least(ours.count, theirs.count) : 1;
+        page += are_flat || are_runs ? min_u64(ours.count, theirs.count) : 1;
     }
     return page;
 }

@@ -2,6 +2,8 @@
  * extents. */
 #include "san/disk/extent_tree.h"
 
+#include "sim/basics.h"
+
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,11 +47,6 @@ struct extent_stripes {
     struct page page, gap; /* holds a reference to the gap */
     uint64_t stripe_pages;
 };
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* ---- bodies ---- */
 
@@ -173,7 +170,7 @@ static struct extent_position search(struct extent_tree *tree, uint64_t page)
     }
     const struct leaf *leaf = branch->leaves[at.leaf];
     uint64_t last_key =
-        (least(page, EXTENT_PAGES_MAX - 1) << FIRST_SHIFT) + (UINT64_C(1) << FIRST_SHIFT) - 1;
+        (min_u64(page, EXTENT_PAGES_MAX - 1) << FIRST_SHIFT) + (UINT64_C(1) << FIRST_SHIFT) - 1;
     if (at.slot == 0 || !is_holder(leaf->keys, leaf->count, at.slot - 1, last_key)) {
         at.slot = rank(leaf->keys, leaf->count, last_key);
     }
@@ -250,12 +247,11 @@ static struct extent_branch *add_branch(struct extent_tree *tree, uint32_t numbe
         tree->branch_capacity = 2 * tree->branch_capacity + 4;
         tree->branches = (struct extent_branch **)realloc(
             (void *)tree->branches, tree->branch_capacity * sizeof(struct extent_branch *));
-        tree->starts = realloc(tree->starts, tree->branch_capacity * sizeof *tree->starts);
-        SIM_ASSERT(tree->branches != NULL && tree->starts != NULL);
+        tree->starts = checked_realloc(tree->starts, tree->branch_capacity * sizeof *tree->starts);
+        SIM_ASSERT(tree->branches != NULL);
     }
     move_branches(tree, number + 1, number);
-    tree->branches[number] = malloc(sizeof(struct extent_branch));
-    SIM_ASSERT(tree->branches[number] != NULL);
+    tree->branches[number] = checked_malloc(sizeof(struct extent_branch));
     tree->branches[number]->count = 0;
     return tree->branches[number];
 }
@@ -265,8 +261,7 @@ static struct leaf *add_leaf(struct extent_branch *branch, uint32_t number)
 {
     SIM_ASSERT(branch->count < BRANCH_LEAVES);
     move_leaves(branch, number + 1, branch, number);
-    branch->leaves[number] = malloc(sizeof(struct leaf));
-    SIM_ASSERT(branch->leaves[number] != NULL);
+    branch->leaves[number] = checked_malloc(sizeof(struct leaf));
     branch->leaves[number]->count = 0;
     return branch->leaves[number];
 }
@@ -423,10 +418,10 @@ struct extent extent_tree_at(struct extent_tree *tree, uint64_t page, uint64_t e
     SIM_ASSERT(page < end);
     struct extent_position at = seek(tree, page);
     struct body body = body_at(tree, at, page);
-    struct extent extent = {.first = page, .count = least(body.count, end - page)};
+    struct extent extent = {.first = page, .count = min_u64(body.count, end - page)};
     if (body.count == 0) {
         bool is_last = !step_to_next(tree, &at);
-        extent.count = (is_last ? end : least(first_in(leaf_at(tree, at), at.slot), end)) - page;
+        extent.count = (is_last ? end : min_u64(first_in(leaf_at(tree, at), at.slot), end)) - page;
     } else if (body.shape != EXTENT_STRIPES) {
         extent.shape = body.shape;
         extent.page.v = body.value;
@@ -483,12 +478,12 @@ uint64_t extent_tree_change(struct extent_tree *tree, uint64_t page, uint64_t en
     while (step_to_next(tree, &at)) {
         for (const struct leaf *leaf = leaf_at(tree, at); at.slot < leaf->count; at.slot++) {
             if (first_in(leaf, at.slot) != reached || reached >= end) {
-                return least(reached, end);
+                return min_u64(reached, end);
             }
             reached += count_in(leaf, at.slot);
         }
     }
-    return least(reached, end);
+    return min_u64(reached, end);
 }
 
 /* ---- writing ---- */
@@ -512,7 +507,7 @@ static void carve(struct extent_tree *tree, uint64_t first, uint64_t end)
     }
     while (step_to_next(tree, &at) && first_in(leaf_at(tree, at), at.slot) < end) {
         struct leaf *leaf = leaf_at(tree, at);
-        uint64_t count = least(count_in(leaf, at.slot), end - first_in(leaf, at.slot));
+        uint64_t count = min_u64(count_in(leaf, at.slot), end - first_in(leaf, at.slot));
         tree->used -= count;
         if (count == count_in(leaf, at.slot)) {
             take_out(tree, at);
@@ -589,8 +584,7 @@ static uint64_t value_of_stripes(struct extent_tree *tree, const struct extent *
     uint32_t count = tree->stripes_count;
     if (count == 0 || memcmp(&tree->stripes[count - 1], &wanted, sizeof wanted) != 0) {
         SIM_ASSERT(count >> (64 - ROW_SHIFT) == 0);
-        tree->stripes = realloc(tree->stripes, (count + 1) * sizeof wanted);
-        SIM_ASSERT(tree->stripes != NULL);
+        tree->stripes = checked_realloc(tree->stripes, (count + 1) * sizeof wanted);
         tree->stripes[tree->stripes_count++] = wanted;
         (void)page_ref(tree->pool, wanted.gap);
     }

@@ -4,12 +4,14 @@
  * program's rename, the share is searched for it. So a handle lasts as long as its file. */
 #include "san/nfs/nfs_parts.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define HANDLE_BYTES 16u
 #define NAMES_MAX    262144u
 #define DEPTH_MAX    (SHARE_PATH_BYTES / 2 + 1) /* The most components that a path can have. */
-#define MISSING_NS   (5 * SHARE_SECOND_NS)
+#define MISSING_NS   (5 * RT_S)
 /* The files that a connection may keep open, however many the others have. */
 #define FILES_OWN  256u
 #define IDLE_LOOKS 4u

@@ -4,6 +4,7 @@
  * forgotten. Attributes that an answer may leave out are left out where they would cost a look-up. */
 #include "san/nfs/nfs_parts.h"
 
+#include "rt/basics.h"
 #include "san/scsi/scsi_device.h"
 
 #include <string.h>
@@ -17,7 +18,7 @@ static void put_attributes(struct share_message *out, const struct share_status 
                            uint64_t system)
 {
     uint64_t time = status->modified_at > 0 ? (uint64_t)status->modified_at : 0;
-    time = time / SHARE_SECOND_NS << 32 | time % SHARE_SECOND_NS;
+    time = time / RT_S << 32 | time % RT_S;
     SHARE_PUT(out, {4, status->is_directory ? NFS_DIRECTORY : NFS_REGULAR},
               {4, status->is_directory ? 0777 : 0666}, {4, 1}, {8, 0}, {8, status->bytes},
               {8, status->bytes}, {8, 0}, {8, system}, {8, status->id}, {8, time}, {8, time},
@@ -73,8 +74,7 @@ static uint32_t set_attributes(struct nfs_request *request, struct nfs_object *o
 {
     uint64_t bytes = take_size(&request->in), time = (uint64_t)object->status.modified_at;
     bool is_guarded = share_take32(&request->in) != 0;
-    if (is_guarded &&
-        share_take(&request->in, 8) != (time / SHARE_SECOND_NS << 32 | time % SHARE_SECOND_NS)) {
+    if (is_guarded && share_take(&request->in, 8) != (time / RT_S << 32 | time % RT_S)) {
         return NFS_NOT_SYNC;
     }
     uint32_t status = request->in.failed ? NFS_INVAL : set_size(request, object, bytes);

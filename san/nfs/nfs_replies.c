@@ -4,11 +4,13 @@
  * content. */
 #include "san/nfs/nfs_parts.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define REPLIES_MAX 1024u
 #define REPLY_BYTES 160u
-#define KEEP_NS     (180 * SHARE_SECOND_NS) /* Linux repeats a call after 60 s */
+#define KEEP_NS     (180 * RT_S) /* Linux repeats a call after 60 s */
 
 struct nfs_reply {
     struct nfs_reply *next;

@@ -1,6 +1,8 @@
 /* san/nfs/nfs_server.c - takes calls, and answers those of MOUNT and the portmapper. */
 #include "san/nfs/nfs_parts.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define CALL_BYTES       32u /* The size of a call's header, up to the body of the credential. */
@@ -111,7 +113,7 @@ static const struct program {
  * end. */
 RT_BLOCKS static bool answer(struct nfs_request *request, const struct rpc_call *call)
 {
-    const struct program *program = programs, *end = programs + sizeof programs / sizeof *programs;
+    const struct program *program = programs, *end = programs + ARRAY_LENGTH(programs);
     struct share_message *out = request->out;
     while (program < end && program->number != call->program) {
         program++;

@@ -1,6 +1,7 @@
 /* san/nfs/nfs_wire.c - the header of a call, opaque data and statuses. */
 #include "san/nfs/nfs_wire.h"
 
+#include "rt/basics.h"
 #include "san/share/share_server.h"
 
 struct share_reader nfs_take_opaque(struct share_reader *in, uint32_t bytes_max)
@@ -50,7 +51,7 @@ static const struct {
 uint32_t nfs_status_of(enum rt_error err)
 {
     err = err == RT_WRONG_STATE ? RT_DENIED : err; /* JUKEBOX would have clients try for ever */
-    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(statuses); i++) {
         if (statuses[i].err == err) {
             return statuses[i].status;
         }
@@ -60,7 +61,7 @@ uint32_t nfs_status_of(enum rt_error err)
 
 enum rt_error nfs_error_of(uint32_t status)
 {
-    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(statuses); i++) {
         if (statuses[i].status == status) {
             return statuses[i].err;
         }

@@ -1,10 +1,12 @@
 /* san/share/share_client.c - connects to a file server, and pairs requests with their answers. */
 #include "san/share/share_client.h"
 
-#define CONNECT_NS (2 * SHARE_SECOND_NS)
-#define RETRY_NS   (SHARE_SECOND_NS / 4) /* The pause between two attempts to connect. */
-#define QUIET_NS   (2 * SHARE_SECOND_NS) /* The silence after which a ping is sent (K3). */
-#define PING_NS    (3 * SHARE_SECOND_NS) /* The timeout of the ping. */
+#include "rt/basics.h"
+
+#define CONNECT_NS (2 * RT_S)
+#define RETRY_NS   (RT_S / 4) /* The pause between two attempts to connect. */
+#define QUIET_NS   (2 * RT_S) /* The silence after which a ping is sent (K3). */
+#define PING_NS    (3 * RT_S) /* The timeout of the ping. */
 /* Of so many rounds through the portals, one waits long enough for a distant server. */
 #define ROUNDS_PER_LONG_WAIT 8U
 #define GREETING_ROUND_TRIPS 8 /* More than the handshake of either protocol takes. */
@@ -40,7 +42,7 @@ static enum rt_error wait_until(struct rt *rt, struct rt_condition *condition,
 
 enum rt_error share_wait_on(struct rt *rt, struct rt_condition *condition, struct share_wait *wait)
 {
-    return wait_until(rt, condition, wait, rt_now(rt) + SHARE_SECOND_NS);
+    return wait_until(rt, condition, wait, rt_now(rt) + RT_S);
 }
 
 /* ---- calls ---- */

@@ -1,6 +1,8 @@
 /* san/share/share_server.c - listeners, connections and the store of a file server. */
 #include "san/share/share_server.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define CONNECTIONS_MAX 1024u
@@ -10,7 +12,7 @@
 #define WORKING_MIN   4u
 #define BACKLOG       64u
 /* The send timeout, for a client that does not read. */
-#define ANSWER_NS    (60 * SHARE_SECOND_NS)
+#define ANSWER_NS    (60 * RT_S)
 #define KEY_BYTES    64u
 #define RECORD_BYTES (SHARE_PATH_BYTES + 256u)
 
@@ -193,8 +195,7 @@ static void accept_all(struct rt *rt, void *context)
             rt_accept(rt, portal->listener, end_idle(portal->server), &stream, &peer);
         if (err == RT_OK) {
             admit(portal->server, stream, peer.ip4);
-        } else if (err == RT_CANCELLED ||
-                   rt_sleep_until(rt, rt_now(rt) + SHARE_SECOND_NS / 10) != RT_OK) {
+        } else if (err == RT_CANCELLED || rt_sleep_until(rt, rt_now(rt) + RT_S / 10) != RT_OK) {
             break;
         }
     }

@@ -1,6 +1,7 @@
 /* san/share/share_wire.c - reads and writes fields, and frames messages. */
 #include "san/share/share_wire.h"
 
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 #include "san/iscsi/iscsi_pdu.h"
 
@@ -8,11 +9,6 @@
 
 #define LAST_FRAGMENT 0x80000000u /* RFC 5531 11, Record Marking Standard */
 #define SHORT_BYTES   512u        /* A message up to this size is read entirely into its head. */
-
-static uint32_t least(uint64_t a, uint32_t b)
-{
-    return a < b ? (uint32_t)a : b;
-}
 
 /* ---- reading fields ---- */
 
@@ -176,7 +172,7 @@ enum rt_error share_slices_add(struct rt *rt, struct rt_slices *out, const uint8
         return RT_NO_MEMORY;
     }
     for (uint64_t at = 0; at < length; at += RT_PAGE_BYTES) {
-        struct rt_slice slice = {.length = least(length - at, RT_PAGE_BYTES)};
+        struct rt_slice slice = {.length = (uint32_t)min_u64(length - at, RT_PAGE_BYTES)};
         const struct rt_slice parts[] = {
             {.bytes = bytes != NULL ? bytes + at : zeroes, .length = slice.length},
             {.bytes = zeroes, .length = RT_PAGE_BYTES - slice.length}};
@@ -223,9 +219,10 @@ RT_BLOCKS static enum rt_error read_head(struct rt_stream *const *stream, struct
     uint8_t *at = extend(out, length);
     enum rt_error err = at != NULL ? RT_OK : RT_NO_MEMORY;
     for (uint32_t done = 0; done < length && err == RT_OK; done += RT_PAGE_BYTES) {
-        err = *stream == NULL ? RT_CANCELLED
-                              : rt_read_bytes(out->rt, *stream, at + done,
-                                              least(length - done, RT_PAGE_BYTES), RT_FOREVER);
+        err = *stream == NULL
+                  ? RT_CANCELLED
+                  : rt_read_bytes(out->rt, *stream, at + done,
+                                  (uint32_t)min_u64(length - done, RT_PAGE_BYTES), RT_FOREVER);
     }
     return err;
 }
@@ -236,7 +233,7 @@ RT_BLOCKS static enum rt_error read_data(struct rt_stream *const *stream, struct
                                          uint32_t length)
 {
     for (uint32_t step = length; out->data_bytes < length;) {
-        uint32_t piece = least(length - out->data_bytes, step);
+        uint32_t piece = (uint32_t)min_u64(length - out->data_bytes, step);
         enum rt_error err = *stream == NULL
                                 ? RT_CANCELLED
                                 : rt_read_exact(out->rt, *stream, piece, &out->data, RT_FOREVER);
@@ -278,7 +275,8 @@ enum rt_error share_receive(struct rt_stream *const *stream, const struct share_
         }
 
         for (uint32_t wanted; err == RT_OK;) {
-            wanted = least(framing->measure_head(context, share_message_reader(out)), length);
+            wanted = (uint32_t)min_u64(framing->measure_head(context, share_message_reader(out)),
+                                       length);
             if (wanted <= out->length) {
                 return read_data(stream, out, length - out->length);
             }

@@ -9,7 +9,6 @@
 
 #include "san/share/share_files.h"
 
-#define SHARE_SECOND_NS     INT64_C(1000000000)
 #define SHARE_MESSAGE_BYTES (SHARE_IO_BYTES + 4096u)
 #define SHARE_SMALL_BYTES   320u
 

@@ -1,6 +1,7 @@
 /* san/smb/smb_client.c - builds the client's requests and parses their responses. */
 #include "san/smb/smb_client.h"
 
+#include "rt/basics.h"
 #include "san/smb/smb_wire.h"
 
 #include <string.h>
@@ -164,7 +165,7 @@ RT_BLOCKS static enum rt_error connect_tree(struct smb_client *client, struct sh
     SHARE_PUT(x.out, {2, 9}, {2, 0}, {2, SMB_HEADER_BYTES + 8}, {2, 0});
     const char *const parts[] = {"//", options->server, "/", options->share};
     uint32_t bytes = 0;
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
         bytes += smb_put_text(x.out, parts[i]);
     }
     share_patch(x.out, SMB_HEADER_BYTES + 6, (struct share_field){2, bytes});

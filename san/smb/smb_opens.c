@@ -1,11 +1,12 @@
 /* san/smb/smb_opens.c - the opens of a share, from when they are granted until they are closed. */
 #include "san/smb/smb_parts.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
-#define PREFIX    "smb/"
-#define FORMAT    1u
-#define NS_PER_MS INT64_C(1000000)
+#define PREFIX "smb/"
+#define FORMAT 1u
 
 static struct rt *rt_of(const struct smb_share *share)
 {
@@ -180,7 +181,7 @@ void smb_disconnect_open(struct smb_share *share, struct smb_open *open, bool ke
     open->connection = NULL;
     open->session = 0;
     open->break_ends_at = 0;
-    open->expires_at = keeps ? rt_now(rt_of(share)) + open->grant.timeout_ms * NS_PER_MS : 0;
+    open->expires_at = keeps ? rt_now(rt_of(share)) + open->grant.timeout_ms * RT_MS : 0;
     rt_signal_all(rt_of(share), &share->changed);
     rt_signal_all(rt_of(share), &share->server->base.changed);
 }
@@ -279,7 +280,7 @@ void smb_expire_opens(struct rt *rt, void *context)
     struct smb_server *server = context;
     enum rt_error err = RT_OK;
     while (!server->base.stops && err != RT_CANCELLED) {
-        rt_time next = expire(server), soon = rt_now(rt) + SHARE_SECOND_NS;
+        rt_time next = expire(server), soon = rt_now(rt) + RT_S;
         if (!server->base.stops) {
             err = rt_wait(rt, &server->base.changed, next > soon ? next : soon);
         }

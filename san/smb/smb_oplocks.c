@@ -5,10 +5,12 @@
  * requests never have to. */
 #include "san/smb/smb_parts.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
-#define BREAK_NS          (35 * SHARE_SECOND_NS)
-#define BREAK_POLL_NS     (SHARE_SECOND_NS / 50)
+#define BREAK_NS          (35 * RT_S)
+#define BREAK_POLL_NS     (RT_S / 50)
 #define LEASE_BYTES       32u
 #define LEASE_V2_BYTES    52u
 #define LEASE_IS_BREAKING 2u

@@ -1,6 +1,7 @@
 /* san/smb/smb_wire.c - headers, create contexts, text and statuses. */
 #include "san/smb/smb_wire.h"
 
+#include "rt/basics.h"
 #include "san/share/share_server.h"
 
 #include <string.h>
@@ -192,7 +193,7 @@ static const struct {
 
 uint32_t smb_status_of(enum rt_error err)
 {
-    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(statuses); i++) {
         if (statuses[i].err == err) {
             return statuses[i].status;
         }
@@ -202,7 +203,7 @@ uint32_t smb_status_of(enum rt_error err)
 
 enum rt_error smb_error_of(uint32_t status)
 {
-    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(statuses); i++) {
         if (statuses[i].status == status) {
             return statuses[i].err;
         }

@@ -125,14 +125,6 @@ struct vhdx {
     uint32_t flaw_count;
 };
 
-static inline uint64_t vhdx_least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-static inline uint64_t vhdx_most(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 static inline uint64_t vhdx_round_up(uint64_t value, uint64_t unit)
 {
     return (value + unit - 1) / unit * unit;

@@ -4,6 +4,7 @@
  * pages are read on demand into the direct-mapped cache `bitmaps`. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
 #include "rt/thresholds.h"
 
 #define PAGE_BITS (UINT64_C(8) * VHDX_PAGE_BYTES)
@@ -24,7 +25,7 @@ static uint64_t run_length(const struct vhdx_page *page, uint64_t first, uint64_
         others = vhdx_get64(page->bytes + at / 8) ^ alike;
     }
     at += others != 0 ? (uint64_t)__builtin_ctzll(others) : 64;
-    return vhdx_least(at - first, count);
+    return min_u64(at - first, count);
 }
 
 /* Reads a bitmap page into its slot, committing first if the old page is dirty. If that page
@@ -56,7 +57,7 @@ RT_BLOCKS static enum rt_error fetch(struct vhdx *x, struct vhdx_page **slot, ui
 RT_BLOCKS static enum rt_error find_page(struct vhdx *x, uint64_t sector, rt_time deadline,
                                          struct vhdx_page **out)
 {
-    uint64_t kept = vhdx_least(VHDX_BITMAP_PAGES, rt_threshold(x->rt, RT_THRESHOLD_BITMAP_PAGES));
+    uint64_t kept = min_u64(VHDX_BITMAP_PAGES, rt_threshold(x->rt, RT_THRESHOLD_BITMAP_PAGES));
     struct vhdx_page **slot = &x->bitmaps[sector / PAGE_BITS % kept];
     uint32_t block = (uint32_t)(sector * x->vhd->sector_bytes / x->vhd->block_bytes);
     uint64_t entry = vhdx_entry(x, vhdx_bitmap_index(x, block));
@@ -83,7 +84,7 @@ enum rt_error vhdx_read_bits(struct vhdx *x, uint64_t sector, uint64_t *count, b
     enum rt_error err = find_page(x, sector, deadline, &page);
     if (err == RT_OK) {
         *bit = bit_of(page, first);
-        *count = run_length(page, first, vhdx_least(*count, PAGE_BITS - first), *bit);
+        *count = run_length(page, first, min_u64(*count, PAGE_BITS - first), *bit);
     }
     return err;
 }
@@ -94,7 +95,7 @@ enum rt_error vhdx_write_bits(struct vhdx *x, uint64_t sector, uint64_t count, b
     enum rt_error err = RT_OK;
     while (err == RT_OK && count > 0) {
         struct vhdx_page *page = NULL;
-        uint64_t first = sector % PAGE_BITS, part = vhdx_least(count, PAGE_BITS - first);
+        uint64_t first = sector % PAGE_BITS, part = min_u64(count, PAGE_BITS - first);
         err = find_page(x, sector, deadline, &page);
         /* Zeroes are logged even if the bits read as zero, because a remote medium may still
          * lose them. */

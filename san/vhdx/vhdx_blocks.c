@@ -7,6 +7,8 @@
  *     present                     its data */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 static uint64_t block_sectors(const struct vhd *vhd)
@@ -67,7 +69,7 @@ enum rt_error vhdx_look(struct rt *rt, struct vhd *vhd, uint64_t sector, uint64_
                         bool *own, rt_time deadline)
 {
     uint64_t in_block = block_sectors(vhd), scale = scale_of(vhd);
-    uint64_t count = vhdx_least(*sectors, in_block - sector % in_block);
+    uint64_t count = min_u64(*sectors, in_block - sector % in_block);
     uint64_t alike = (sector % scale + count + scale - 1) / scale;
     bool bit = true;
     RT_ASSERT(rt, (sector + *sectors) * VHD_SECTOR_BYTES <= vhd->bytes);
@@ -81,12 +83,12 @@ enum rt_error vhdx_look(struct rt *rt, struct vhd *vhd, uint64_t sector, uint64_
     if (!vhdx_has_data(entry)) {
         uint32_t end = (uint32_t)((sector + *sectors + in_block - 1) / in_block);
         *own = is_own(vhd, entry);
-        *sectors = vhdx_least(*sectors,
-                              end_of_gap(vhd, (uint32_t)(sector / in_block), end, *own) * in_block -
-                                  sector);
+        *sectors =
+            min_u64(*sectors,
+                    end_of_gap(vhd, (uint32_t)(sector / in_block), end, *own) * in_block - sector);
         return RT_OK;
     }
-    uint64_t bytes = vhdx_least(count, alike * scale - sector % scale) * VHD_SECTOR_BYTES;
+    uint64_t bytes = min_u64(count, alike * scale - sector % scale) * VHD_SECTOR_BYTES;
     (void)vhdx_replay_clears(vhd->state, file_offset(vhd, sector), &bytes);
     *sectors = bytes / VHD_SECTOR_BYTES;
     *own = bit || vhdx_state_of(entry) == VHDX_PRESENT;

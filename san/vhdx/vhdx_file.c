@@ -1,6 +1,8 @@
 /* san/vhdx/vhdx_file.c - file I/O, checksums, GUIDs and locks. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 bool vhdx_is_zero(const uint8_t *bytes, size_t length)
@@ -10,7 +12,7 @@ bool vhdx_is_zero(const uint8_t *bytes, size_t length)
 
 uint64_t vhdx_file_bytes(const struct vhdx *x)
 {
-    return vhdx_most(x->vhd->file.bytes, x->replay.file_bytes);
+    return max_u64(x->vhd->file.bytes, x->replay.file_bytes);
 }
 
 enum rt_error vhdx_read(const struct vhdx *x, uint64_t at, uint8_t *out, uint32_t length,
@@ -18,13 +20,13 @@ enum rt_error vhdx_read(const struct vhdx *x, uint64_t at, uint8_t *out, uint32_
 {
     const struct vhd_file *file = &x->vhd->file;
     uint64_t end = file->bytes - file->bytes % VHD_SECTOR_BYTES;
-    uint32_t stored = at < end ? (uint32_t)vhdx_least(length, end - at) : 0;
+    uint32_t stored = at < end ? (uint32_t)min_u64(length, end - at) : 0;
     enum rt_error err = stored > 0 ? vhd_file_read(x->rt, file, at, out, stored, deadline) : RT_OK;
     memset(out + stored, 0, length - stored);
     for (uint32_t i = 0; i < x->replay.count; i++) {
         const struct vhdx_update *update = &x->replay.updates[i];
-        uint64_t from = vhdx_most(at, update->span.at);
-        uint64_t to = vhdx_least(at + length, update->span.at + update->span.bytes);
+        uint64_t from = max_u64(at, update->span.at);
+        uint64_t to = min_u64(at + length, update->span.at + update->span.bytes);
         if (from < to && update->page != NULL) {
             memcpy(out + (from - at), update->page + (from - update->span.at), to - from);
         } else if (from < to) {

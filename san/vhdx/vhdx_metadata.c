@@ -1,6 +1,8 @@
 /* san/vhdx/vhdx_metadata.c - the metadata region: a table of items, followed by their data. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define ITEMS_BYTES_MAX (32u << 20) /* The most metadata that is copied from one disk to another. */
@@ -252,7 +254,7 @@ RT_BLOCKS static enum rt_error add_others(struct vhdx_items *items, const struct
     }
     enum rt_error err =
         vhdx_read(from, from->metadata_region.at, table, VHDX_DIRECTORY_BYTES, deadline);
-    uint64_t count = vhdx_least(vhdx_get16(table + VHDX_ITEMS_COUNT), VHDX_DIRECTORY_MAX);
+    uint64_t count = min_u64(vhdx_get16(table + VHDX_ITEMS_COUNT), VHDX_DIRECTORY_MAX);
     for (uint32_t i = 0; err == RT_OK && i < count; i++) {
         const uint8_t *item = table + field_of(i);
         uint32_t flags = vhdx_get32(item + VHDX_ITEM_FLAGS),

@@ -1,6 +1,8 @@
 /* san/vhdx/vhdx_open.c - opens, checks and repairs VHDX files, and defines the driver. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 void vhdx_derive(struct vhdx *x)
@@ -13,7 +15,7 @@ void vhdx_derive(struct vhdx *x)
     vhd->bytes = metadata->bytes;
     vhd->sector_bytes = metadata->sector_bytes;
     vhd->physical_sector_bytes =
-        (uint32_t)vhdx_most(metadata->physical_sector_bytes, metadata->sector_bytes);
+        (uint32_t)max_u64(metadata->physical_sector_bytes, metadata->sector_bytes);
     vhd->block_bytes = metadata->block_bytes;
     vhd->block_count = (uint32_t)vhd_blocks_of(metadata->bytes, metadata->block_bytes);
     x->chunk_blocks =

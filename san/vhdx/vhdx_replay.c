@@ -3,6 +3,8 @@
  * The log is a ring, and an entry may wrap around its end. Positions in it are in 4 KiB sectors. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define LOG_BYTES_MAX   (64 * VHDX_MIB) /* The size limit of a log that is in use. */
@@ -166,7 +168,7 @@ static bool take_updates(const struct ring *ring, uint32_t entry)
             return false;
         }
         replay->updates[replay->count++] = (struct vhdx_update){span, page};
-        replay->file_bytes = vhdx_most(replay->file_bytes, span.at + span.bytes);
+        replay->file_bytes = max_u64(replay->file_bytes, span.at + span.bytes);
     }
     return true;
 }
@@ -267,14 +269,14 @@ bool vhdx_replay_clears(const struct vhdx *x, uint64_t at, uint64_t *bytes)
     if (at >= stored) {
         return true;
     }
-    *bytes = vhdx_least(*bytes, stored - at);
+    *bytes = min_u64(*bytes, stored - at);
     for (uint32_t i = 0; i < x->replay.count; i++) {
         const struct vhdx_span span = x->replay.updates[i].span;
         if (at < span.at) {
-            *bytes = vhdx_least(*bytes, span.at - at);
+            *bytes = min_u64(*bytes, span.at - at);
         } else if (at < span.at + span.bytes) {
             RT_ASSERT(x->rt, x->replay.updates[i].page == NULL);
-            *bytes = vhdx_least(*bytes, span.at + span.bytes - at);
+            *bytes = min_u64(*bytes, span.at + span.bytes - at);
             return true;
         }
     }

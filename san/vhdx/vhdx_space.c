@@ -6,6 +6,8 @@
  * log is empty. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 /* ---- the map ---- */
 
 /* A bit for each MiB of the file that is in use. */
@@ -26,7 +28,7 @@ static bool take(struct map *map, struct vhdx_span span)
     for (uint64_t at = span.at; at < span.at + span.bytes; at += VHDX_MIB) {
         is_free = is_free && !is_taken(map, at);
         map->bits[at / VHDX_MIB / 8] |= (uint8_t)(1u << at / VHDX_MIB % 8);
-        map->end = vhdx_most(map->end, at + VHDX_MIB);
+        map->end = max_u64(map->end, at + VHDX_MIB);
     }
     return is_free;
 }
@@ -83,7 +85,7 @@ static const char *take_block(const struct vhdx *x, struct map *map, uint32_t in
         vhdx_state_of(vhdx_entry(x, vhdx_bitmap_index(x, block))) != VHDX_PRESENT) {
         return "block # is partly present, but has no sector bitmap";
     }
-    uint64_t needed = vhdx_least(span.bytes, x->vhd->bytes - block * span.bytes);
+    uint64_t needed = min_u64(span.bytes, x->vhd->bytes - block * span.bytes);
     if (span.at > vhdx_file_bytes(x) || needed > vhdx_file_bytes(x) - span.at) {
         return "block # is at $, and ends beyond the end of the file";
     }
@@ -171,11 +173,11 @@ static enum rt_error find_end(const struct vhdx *x, uint64_t *out)
 {
     struct map map;
     enum rt_error err = survey_again(x, &map);
-    *out = vhdx_most(map.end, vhdx_round_up(x->replay.file_bytes, VHDX_MIB));
+    *out = max_u64(map.end, vhdx_round_up(x->replay.file_bytes, VHDX_MIB));
     for (uint32_t index = vhdx_next_entry(x, 0); index != UINT32_MAX;
          index = vhdx_next_entry(x, index + 1)) {
         const struct vhdx_span span = span_of(x, index);
-        *out = keeps_place(x, index) ? vhdx_most(*out, span.at + span.bytes) : *out;
+        *out = keeps_place(x, index) ? max_u64(*out, span.at + span.bytes) : *out;
     }
     rt_free(x->rt, map.bits);
     return err;
@@ -185,7 +187,7 @@ enum rt_error vhdx_judge_space(struct vhdx *x, struct vhd_findings *findings)
 {
     struct map map;
     enum rt_error err = survey(x, findings, &map);
-    x->end = vhdx_most(map.end, vhdx_round_up(vhdx_file_bytes(x), VHDX_MIB));
+    x->end = max_u64(map.end, vhdx_round_up(vhdx_file_bytes(x), VHDX_MIB));
     rt_free(x->rt, map.bits);
     return err;
 }
@@ -211,7 +213,7 @@ enum rt_error vhdx_disown_spare_room(struct rt *rt, struct vhd *vhd, struct vhd_
     RT_ASSERT(rt, x->log.sequence == 0); /* Log entries would record the longer file. */
     enum rt_error err = find_end(x, &end);
     x->end = err == RT_OK ? end : x->end;
-    vhd->file.bytes = vhdx_least(vhd->file.bytes, x->end);
+    vhd->file.bytes = min_u64(vhd->file.bytes, x->end);
     out->used_bytes = vhd->file.bytes;
     out->full_bytes = x->end + missing_bytes(x);
     return err;
@@ -420,7 +422,7 @@ RT_BLOCKS static enum rt_error move(struct vhdx *x, uint32_t index, struct vhdx_
         return vhdx_move_table(x, (struct vhdx_span){to, from.bytes}, deadline);
     }
     uint64_t stored =
-        vhdx_least(from.bytes, (file->bytes - from.at) / VHD_SECTOR_BYTES * VHD_SECTOR_BYTES);
+        min_u64(from.bytes, (file->bytes - from.at) / VHD_SECTOR_BYTES * VHD_SECTOR_BYTES);
     enum rt_error err = vhd_file_copy(x->rt, file, from.at, to, stored, deadline);
     return err != RT_OK
                ? err
@@ -477,7 +479,7 @@ enum rt_error vhdx_compact(struct rt *rt, struct vhd *vhd, uint64_t *freed_bytes
     err = err != RT_OK ? err : vhdx_empty_log(x, deadline);
     err = err != RT_OK ? err : pack(x, deadline);
     err = err != RT_OK ? err : cut(x, deadline);
-    *freed_bytes = before - vhdx_least(before, vhd->file.bytes);
+    *freed_bytes = before - min_u64(before, vhd->file.bytes);
     vhd_leave_alone(rt, vhd);
     return err;
 }

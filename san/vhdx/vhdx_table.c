@@ -5,6 +5,8 @@
  * The table of a large disk has hundreds of MiB, so uniform pages without offsets are not kept. */
 #include "san/vhdx/vhdx.h"
 
+#include "rt/basics.h"
+
 #include <string.h>
 
 #define READ_PAGES 256u
@@ -57,7 +59,7 @@ uint32_t vhdx_next_entry(const struct vhdx *x, uint32_t index)
 {
     for (uint32_t number = index / VHDX_PAGE_ENTRIES; number < x->table_pages; number++) {
         if (x->table[number] != NULL) {
-            return (uint32_t)vhdx_most(index, (uint64_t)number * VHDX_PAGE_ENTRIES);
+            return (uint32_t)max_u64(index, (uint64_t)number * VHDX_PAGE_ENTRIES);
         }
     }
     return UINT32_MAX;
@@ -176,11 +178,11 @@ enum rt_error vhdx_load_table(struct vhdx *x, struct vhd_findings *findings, rt_
                                   vhdx_entry_count(x, x->vhd->block_count)));
         return RT_INVALID;
     }
-    uint8_t *bytes = rt_alloc(x->rt, vhdx_least(pages, READ_PAGES) * VHDX_PAGE_BYTES);
+    uint8_t *bytes = rt_alloc(x->rt, min_u64(pages, READ_PAGES) * VHDX_PAGE_BYTES);
     enum rt_error err = bytes != NULL ? make_room(x, pages) : RT_NO_MEMORY;
     for (uint32_t number = 0; err == RT_OK && number < pages;) {
         err = skip_zeroes(x, &number, deadline);
-        uint32_t count = (uint32_t)vhdx_least(pages - number, READ_PAGES);
+        uint32_t count = (uint32_t)min_u64(pages - number, READ_PAGES);
         err = err != RT_OK
                   ? err
                   : vhdx_read(x, page_at(x, number), bytes, count * VHDX_PAGE_BYTES, deadline);

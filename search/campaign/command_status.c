@@ -1,6 +1,8 @@
 /* search/campaign/command_status.c - ranks exit statuses by severity. */
 #include "search/campaign/command_status.h"
 
+#include "sim/basics.h"
+
 #include <stddef.h>
 
 int command_worse(int a, int b)
@@ -10,7 +12,7 @@ int command_worse(int a, int b)
     if (a > COMMAND_SIGNAL_BASE || b > COMMAND_SIGNAL_BASE) {
         return a > b ? a : b;
     }
-    for (size_t i = 0; i < sizeof by_severity / sizeof by_severity[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(by_severity); i++) {
         if (a == by_severity[i] || b == by_severity[i]) {
             return by_severity[i];
         }

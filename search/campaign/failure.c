@@ -10,7 +10,7 @@
 #include "report/servers/report_workloads.h"
 #include "report/servers/server_cause.h"
 #include "search/campaign/command_status.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -142,8 +142,7 @@ static void insert(struct failures *list, uint32_t index, const struct failure *
             return;
         }
     }
-    struct failure *items = realloc(list->items, (list->count + 1) * sizeof *items);
-    SIM_ASSERT(items != NULL);
+    struct failure *items = checked_realloc(list->items, (list->count + 1) * sizeof *items);
     memmove(items + index + 1, items + index, (list->count - index) * sizeof *items);
     items[index] = *failure;
     *list = (struct failures){items, list->count + 1};

@@ -3,7 +3,7 @@
 
 #include "base/utf8.h"
 #include "checks/verdict/caveat.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/paint/xml_text.h"
 
 #include <stdlib.h>
@@ -38,8 +38,7 @@ void junit_attribute(FILE *out, const char *name, const char *value)
 static void put_classname(FILE *out, const char *file)
 {
     size_t leading = strspn(file, "./");
-    char *name = strdup(file[leading] != '\0' ? file + leading : file);
-    SIM_ASSERT(name != NULL);
+    char *name = checked_strdup(file[leading] != '\0' ? file + leading : file);
     char *suffix = strrchr(name, '.');
     if (suffix != NULL && strchr(suffix, '/') == NULL) {
         *suffix = '\0';

@@ -8,6 +8,7 @@
 #include "language/yaml/name_range.h"
 #include "report/report_docs.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -124,7 +125,7 @@ static bool is_noticed(const struct property_row *row)
     static const char *const properties[] = {"outcome", "failed", "total-time", "quorum",
                                              "without-quorum"};
     bool is = row->lack != LACK_NONE && row->gauge != GAUGE_EVENTS && row->gauge != GAUGE_LATENCY;
-    for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(properties); i++) {
         is |= strcmp(row->name, properties[i]) == 0;
     }
     return is;
@@ -152,9 +153,8 @@ static bool is_outcome(const char *metric)
 static struct move make_move(const struct metric_moves *moves, const char *metric,
                              json_t *old_value, json_t *new_value)
 {
-    struct move move = {strdup(metric), json_incref(old_value), json_incref(new_value),
+    struct move move = {checked_strdup(metric), json_incref(old_value), json_incref(new_value),
                         .relative_change = INFINITY};
-    SIM_ASSERT(move.metric != NULL);
     if (old_value == NULL) {
         move.relative_change = 0;
     } else if (json_is_integer(new_value) && json_integer_value(old_value) != 0) {
@@ -264,8 +264,7 @@ static char *describe_violation(const struct moved_run *run)
     if (more > 0) {
         report_add(&text, "; %zu more moved too far", more);
     }
-    char *sentence = strdup(text.bytes);
-    SIM_ASSERT(sentence != NULL);
+    char *sentence = checked_strdup(text.bytes);
     return sentence;
 }
 
@@ -304,12 +303,10 @@ char *metric_moves_add(struct metric_moves *moves, const char *run, json_t *old_
     qsort(moved.moves, moved.count, sizeof *moved.moves, compare_moves);
     if (moves->run_count == moves->run_capacity) {
         moves->run_capacity = (2 * moves->run_capacity) + 16;
-        struct moved_run *runs = realloc(moves->runs, moves->run_capacity * sizeof *runs);
-        SIM_ASSERT(runs != NULL);
+        struct moved_run *runs = checked_realloc(moves->runs, moves->run_capacity * sizeof *runs);
         moves->runs = runs;
     }
-    moved.name = strdup(run);
-    SIM_ASSERT(moved.name != NULL);
+    moved.name = checked_strdup(run);
     moves->runs[moves->run_count++] = moved;
     return moved.moves[0].exceeded != NULL ? describe_violation(&moved) : NULL;
 }

@@ -15,6 +15,7 @@
 #include "search/fuzz/trials/booted.h"
 #include "search/fuzz/trials/shrink_losses.h"
 #include "search/fuzz/trials/uncached.h"
+#include "sim/basics.h"
 #include "sim/durable_name.h"
 
 #include <errno.h>
@@ -166,7 +167,7 @@ static void write_scenario(struct fuzz *fuzz, const struct fuzz_subject *subject
 static void remove_stale_files(struct fuzz *fuzz, const struct fuzz_finding *finding)
 {
     static const char *const stale[] = {"passing.yaml", "run.orr", "passing.orr", "guests.log"};
-    for (size_t i = 0; i < sizeof stale / sizeof stale[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(stale); i++) {
         (void)unlink(path_in(fuzz, finding, stale[i]));
     }
 }

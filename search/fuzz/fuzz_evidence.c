@@ -3,6 +3,7 @@
 #include "checks/judge/cluster/skip_reasons.h"
 #include "search/campaign/command_status.h"
 #include "search/fuzz/finding.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 
@@ -93,7 +94,7 @@ void fuzz_evidence_print(const struct fuzz_subject *subject, FILE *out,
     if (subject->unjudged_folder != NULL) {
         report_add(&texts[UNJUDGED], "; examples are in %s", subject->unjudged_folder);
     }
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         if (texts[i].length > 0) {
             print_line(out, texts[i].bytes);
         }

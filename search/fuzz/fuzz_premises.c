@@ -8,6 +8,7 @@
 #include "language/load/portable.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
+#include "sim/basics.h"
 #include "sim/recording/recorder.h"
 
 #include <inttypes.h>
@@ -71,7 +72,7 @@ static uint32_t possible_groups(const struct scenario *scenario, const struct pl
 static uint64_t version_of(struct arena *arena, struct yaml_node *root, const struct worlds *worlds)
 {
     static const char *const ignored[] = {"strict", "accept", "name", "report", "best", "sweep"};
-    for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(ignored); i++) {
         yaml_tree_remove(root, ignored[i]);
     }
 

@@ -23,6 +23,7 @@
 #include "search/fuzz/trials/guest_tracer.h"
 #include "search/fuzz/trials/parked.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -171,8 +172,7 @@ static uint32_t begin_generation(struct search *search)
         GENERATION_MIN + (search->generation_begin / GENERATION_GROWTH_DIVISOR), GENERATION_MAX);
     struct chance chance = chance_key(subject->rules.seed, "fuzz.parent", "");
     free(search->parents);
-    search->parents = calloc(size, sizeof *search->parents);
-    SIM_ASSERT(search->parents != NULL);
+    search->parents = checked_calloc(size, sizeof *search->parents);
     for (uint32_t i = 0; i < size; i++) {
         if (i % PARENT_CHOICES == PARENT_NONE) {
             continue;
@@ -198,8 +198,7 @@ static uint32_t begin_archive_generation(struct search *search)
                       ARCHIVE_GENERATION_MAX);
     archive_prune(&subject->archive);
     free(search->children);
-    search->children = calloc(size, sizeof *search->children);
-    SIM_ASSERT(search->children != NULL);
+    search->children = checked_calloc(size, sizeof *search->children);
     for (uint32_t i = 0; i < size; i++) {
         search->children[i].branch =
             archive_choose(&subject->archive, subject->rules.seed, plan_number(search, i));
@@ -787,10 +786,10 @@ static void open_search(struct search *search)
     search->schedule =
         schedule_new(&subject->rules, &subject->worlds,
                      needs_earlier_plans ? subject->tried->after + 1 : search->plan_to_print);
-    search->drafts = (const struct draft **)calloc(SCHEDULE_EPOCH, sizeof(const struct draft *));
-    search->draft_parents =
-        (const struct plan_parent **)calloc(SCHEDULE_EPOCH, sizeof(const struct plan_parent *));
-    SIM_ASSERT(search->drafts != NULL && search->draft_parents != NULL);
+    search->drafts =
+        (const struct draft **)checked_calloc(SCHEDULE_EPOCH, sizeof(const struct draft *));
+    search->draft_parents = (const struct plan_parent **)checked_calloc(
+        SCHEDULE_EPOCH, sizeof(const struct plan_parent *));
     search->round = search->fuzz->options.given_drafts;
     search->round_left = search->round != NULL ? (uint32_t)search->count : 0;
 }

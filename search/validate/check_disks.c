@@ -1,11 +1,11 @@
 /* search/validate/check_disks.c - which nodes reach each LUN, how fast, and over how many paths. */
 #include "search/validate/lun_probe.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/storage_rules.h"
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* search/validate/check_losses.c - single points of failure: each network, each node and the
  * witness fail, each in a trial of its own. */
-#include "base/min_max.h"
 #include "language/storage/scenario_places.h"
 #include "search/validate/trial.h"
+#include "sim/basics.h"
 
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_memory.h"

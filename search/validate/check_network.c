@@ -1,8 +1,8 @@
 /* search/validate/check_network.c - pings between all nodes, with small and with full frames. */
-#include "base/min_max.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
 #include "search/validate/trial.h"
+#include "sim/basics.h"
 
 #define PING_COUNT         20u /* More pings find rarer losses, and take longer. */
 #define PING_TIMEOUT_NS    (5 * SIM_S)

@@ -1,12 +1,12 @@
 /* search/validate/check_pool.c - the capacity of a pool, its reserve, and its fault domains.
  *
  * Microsoft advises a reserve of one drive per node, up to four drives. */
-#include "base/min_max.h"
 #include "cluster/pool/pool_layout.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_sites.h"
 #include "search/validate/check_ceph.h"
 #include "search/validate/checks.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* search/validate/check_replicas.c - checks whether the sites of replicas have the memory, the
  * space and the line capacity to take over. These checks calculate their results, because a
  * trial would have to last hours. */
-#include "base/min_max.h"
 #include "base/share.h"
 #include "cluster/groups/placement.h"
 #include "cluster/replica/replica.h"
@@ -15,6 +14,7 @@
 #include "language/storage/scenario_storage.h"
 #include "nic/ip/routes.h"
 #include "search/validate/checks.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>

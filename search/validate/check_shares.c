@@ -2,12 +2,12 @@
  * their file server, and how much room the shares have left. */
 #include "search/validate/trial.h"
 
-#include "base/min_max.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

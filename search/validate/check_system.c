@@ -1,11 +1,11 @@
 /* search/validate/check_system.c - the cluster while nothing fails: clocks, membership, shared
  * volumes, and where VMs can run. */
-#include "base/min_max.h"
 #include "checks/judge/storage/judge_volumes.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
 #include "nic/link/team.h"
 #include "search/validate/trial.h"
+#include "sim/basics.h"
 
 #include "checks/judge/cluster/judge_cluster.h"
 #include "cluster/groups/placement.h"
@@ -332,7 +332,7 @@ static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
         {OBSTACLE_MEMORY, "for lack of memory", "Give the nodes more `memory` than the VM has."},
     };
     bool cannot_fail_over = __builtin_popcount(by_obstacle[OBSTACLE_NONE]) < 2;
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         bool is_intended = rows[i].obstacle == OBSTACLE_NOT_POSSIBLE;
         if (by_obstacle[rows[i].obstacle] != 0 && (cannot_fail_over || !is_intended)) {
             add_finding(v, cannot_fail_over && !is_intended ? CHECK_FAIL : CHECK_WARNING, vm->name,

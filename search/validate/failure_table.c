@@ -1,11 +1,11 @@
 /* search/validate/failure_table.c - the results of single failures as a table, the worst first. */
-#include "base/min_max.h"
 #include "checks/verdict/caveat.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/part_labels.h"
 #include "language/scale/scale_error_bounds.h"
 #include "language/vms/scenario_vms.h"
 #include "search/validate/failures.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>

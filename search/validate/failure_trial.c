@@ -1,6 +1,5 @@
 /* search/validate/failure_trial.c - fails and repairs one part, and measures the effect on the
  * VMs. */
-#include "base/min_max.h"
 #include "checks/checkup/checkup.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_health.h"
@@ -13,6 +12,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "search/validate/failures.h"
+#include "sim/basics.h"
 #include "testbed/run/timeline/timeline_branch.h"
 #include "testbed/run/timeline/timeline_item.h"
 

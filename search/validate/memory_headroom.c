@@ -7,8 +7,8 @@
  * the node that the report names. */
 #include "search/validate/trial.h"
 
-#include "base/min_max.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 

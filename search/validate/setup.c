@@ -7,6 +7,7 @@
 #include "language/timeline/action.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 
 #include <stdlib.h>
@@ -100,7 +101,7 @@ void setup_remove_replicas(const struct scenario *scenario, struct yaml_node *ro
 void setup_keep_steps(struct yaml_node *root, enum setup_step last)
 {
     static const char *const judge_keys[] = {"end", "expect", "sweep", "report", "best", "strict"};
-    for (size_t i = 0; i < sizeof judge_keys / sizeof *judge_keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(judge_keys); i++) {
         yaml_tree_remove(root, judge_keys[i]);
     }
     for (uint32_t step = last + 1; step < STEP_TIMELINE; step++) {

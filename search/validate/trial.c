@@ -1,7 +1,6 @@
 /* search/validate/trial.c - builds trials, lets their time pass, and runs jobs on their nodes. */
 #include "search/validate/trial.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_groups.h"
 #include "language/load/yaml_set.h"
@@ -10,6 +9,7 @@
 #include "language/storage/replica_jobs.h"
 #include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
+#include "sim/basics.h"
 #include "testbed/world/services/service_groups.h"
 
 #include <string.h>

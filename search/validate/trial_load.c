@@ -3,6 +3,7 @@
 #include "search/validate/trial.h"
 
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -47,7 +48,7 @@ void trial_keep_load(const struct validator *v, enum trial_load load, struct are
         struct yaml_node *old_guest = yaml_tree_remove(node, "guest");
         struct yaml_node *guest = parse(arena, diagnostics, "{io: []}");
         for (size_t k = first_kept; old_guest != NULL && vm->guest.machine == SCENARIO_MODEL &&
-                                    k < sizeof kept_keys / sizeof kept_keys[0];
+                                    k < ARRAY_LENGTH(kept_keys);
              k++) {
             struct yaml_node *value = yaml_tree_remove(old_guest, kept_keys[k]);
             if (value != NULL) {

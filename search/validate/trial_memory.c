@@ -3,11 +3,11 @@
  *
  * A trial is short, so each guest gets a constant demand: its demand at the time when the total
  * of all guests peaks. */
-#include "base/min_max.h"
 #include "language/load/yaml_set.h"
 #include "language/vms/scenario_memory.h"
 #include "language/vms/scenario_vms.h"
 #include "search/validate/trial.h"
+#include "sim/basics.h"
 
 #define CHANGES_MAX 1000u /* The maximum number of demand changes that are examined. */
 

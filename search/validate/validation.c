@@ -5,7 +5,7 @@
 
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -74,7 +74,7 @@ static const struct check_row checks[] = {
     {"system.placement", check_placement, NEEDS_VMS, "matched each VM with each node"},
     {"system.spare-memory", check_spare_memory, NEEDS_VMS, "crashed each node that runs VMs"},
 };
-#define CHECK_COUNT (sizeof checks / sizeof *checks)
+#define CHECK_COUNT ARRAY_LENGTH(checks)
 
 /* ---- words ---- */
 
@@ -519,8 +519,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
                           .signal = options->signal != NULL ? options->signal : &local_signal,
                           .on_progress = options->on_progress,
                           .progress_context = options->progress_context,
-                          .validation = calloc(1, sizeof *v.validation)};
-    SIM_ASSERT(v.validation != NULL);
+                          .validation = checked_calloc(1, sizeof *v.validation)};
     arena_init(&v.validation->arena);
     v.validation->file = WORDS(&v, "%s", options->file);
     if (!setup_open(&v, options, errors)) {

@@ -7,6 +7,7 @@
 #include "report/caveats/scale_note.h"
 #include "report/html/report_html.h"
 #include "report/report.h"
+#include "sim/basics.h"
 #include "viz/paint/xml_text.h"
 
 #include <ctype.h>
@@ -209,7 +210,7 @@ static void print_headrooms(const struct headroom *headroom, FILE *out,
         return;
     }
     struct report_table *table = report_table_new("llll");
-    for (size_t i = 0; i < sizeof headings / sizeof *headings; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(headings); i++) {
         report_cell(table, "%s", headings[i]);
     }
     report_row(table, NULL);

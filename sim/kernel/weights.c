@@ -1,6 +1,7 @@
 #include "sim/kernel/weights.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,20 +33,9 @@ struct weights {
     struct account accounts[UINT16_MAX + 1];
 };
 
-static sim_time later(sim_time a, sim_time b)
-{
-    return a > b ? a : b;
-}
-
-static sim_time earlier(sim_time a, sim_time b)
-{
-    return a < b ? a : b;
-}
-
 void weights_open(struct sim *sim, uint32_t scale)
 {
-    struct weights *weights = calloc(1, sizeof *weights);
-    SIM_ASSERT(weights != NULL);
+    struct weights *weights = checked_calloc(1, sizeof *weights);
     SIM_ASSERT(scale > 1);
     weights->sim = sim;
     weights->scale = scale;
@@ -111,7 +101,7 @@ static sim_time next_relief(const struct weights *weights, sim_time now)
 {
     sim_time next = SIM_NEVER;
     for (uint32_t i = 0; i < weights->relief_count && i < RELIEFS_MAX; i++) {
-        next = weights->reliefs[i] > now ? earlier(next, weights->reliefs[i]) : next;
+        next = weights->reliefs[i] > now ? min_i64(next, weights->reliefs[i]) : next;
     }
     return next;
 }
@@ -155,22 +145,22 @@ static struct account *account_of(struct weights *weights, struct ticket ticket)
         account->origin += gap_ns;
         account->outages_ns += gap_ns;
     }
-    account->covered_until += later(gap_ns, 0);
+    account->covered_until += max_i64(gap_ns, 0);
     return account->outages_ns <= OUTAGES_NS_MAX ? account : NULL;
 }
 
 /* Converts a real instant to the account's stretched time. */
 static sim_time stretched(const struct weights *weights, const struct account *account, sim_time at)
 {
-    return earlier(account->origin + (later(at - account->origin, 0) * weights->scale),
-                   later(account->relief_at, at));
+    return min_i64(account->origin + (max_i64(at - account->origin, 0) * weights->scale),
+                   max_i64(account->relief_at, at));
 }
 
 void ticket_cover(struct weights *weights, struct ticket ticket, sim_time until)
 {
     struct account *account = account_of(weights, ticket);
     if (account != NULL) {
-        account->covered_until = later(account->covered_until, until);
+        account->covered_until = max_i64(account->covered_until, until);
     }
 }
 
@@ -187,16 +177,16 @@ void ticket_note_slowed(struct weights *weights, struct ticket ticket)
 void ticket_cover_past(struct weights *weights, struct ticket ticket)
 {
     struct account *account = &weights->accounts[ticket.v];
-    account->covered_until = later(account->covered_until, sim_now(weights->sim));
+    account->covered_until = max_i64(account->covered_until, sim_now(weights->sim));
 }
 
 void ticket_held_lock(struct weights *weights, struct booking held, sim_time *free_at)
 {
     struct account *account = account_of(weights, held.ticket);
     if (account != NULL && held.at >= account->origin && held.service_ns > 0) {
-        *free_at = earlier(later(*free_at, held.at) + (held.service_ns * weights->scale),
-                           later(account->relief_at, *free_at));
-        account->locked_until = later(account->locked_until, *free_at);
+        *free_at = min_i64(max_i64(*free_at, held.at) + (held.service_ns * weights->scale),
+                           max_i64(account->relief_at, *free_at));
+        account->locked_until = max_i64(account->locked_until, *free_at);
     }
 }
 
@@ -208,7 +198,7 @@ struct ticket_bill ticket_bill(struct weights *weights, struct ticket ticket)
         return (struct ticket_bill){0};
     }
     const sim_time end = stretched(weights, account, now);
-    const sim_time locked_ns = later(account->locked_until - end, 0);
+    const sim_time locked_ns = max_i64(account->locked_until - end, 0);
     return (struct ticket_bill){.rest_ns = end + locked_ns - now,
                                 .queued_ns = account->queued_ns,
                                 .locked_ns = locked_ns,
@@ -273,7 +263,7 @@ static struct calendar_span take(struct calendar *calendar, struct calendar_span
     uint32_t end = first;
     for (; end < calendar->count && calendar->spans[end].from < busy.until; end++) {
         const struct calendar_span *span = &calendar->spans[end];
-        busy.until += span->until - later(span->from, wanted.from);
+        busy.until += span->until - max_i64(span->from, wanted.from);
         busy.from = span->from < busy.from ? span->from : busy.from;
     }
     splice(calendar, first, end, 1);
@@ -294,12 +284,12 @@ sim_time calendar_book(struct weights *weights, struct calendar *calendar, struc
     const sim_time from = stretched(weights, account, booking.at);
     const sim_time begins = account->relief_at != SIM_NEVER ? free_from(calendar, from) : from;
     const sim_time length =
-        earlier(booking.service_ns * weights->scale, later(account->relief_at - begins, 1));
+        min_i64(booking.service_ns * weights->scale, max_i64(account->relief_at - begins, 1));
     const struct calendar_span busy = take(calendar, (struct calendar_span){from, from + length});
     const sim_time waited_ns = (busy.until - from - length) / weights->scale;
     SIM_ASSERT(waited_ns >= 0); /* W2 */
-    account->queued_ns = later(account->queued_ns, waited_ns);
-    account->saturated |= from - busy.from > later(SATURATED_NS, SATURATED_SERVICES * length);
+    account->queued_ns = max_i64(account->queued_ns, waited_ns);
+    account->saturated |= from - busy.from > max_i64(SATURATED_NS, SATURATED_SERVICES * length);
     return booking.at + waited_ns + booking.service_ns;
 }
 

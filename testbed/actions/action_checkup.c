@@ -2,11 +2,11 @@
  * fires its orders. */
 #include "testbed/actions/order.h"
 
-#include "base/min_max.h"
 #include "checks/checkup/checkup.h"
 #include "checks/judge/cluster/skip_reasons.h"
 #include "checks/judge/facts.h"
 #include "language/schema_maps.h"
+#include "sim/basics.h"
 #include "testbed/actions/action_placement.h"
 #include "testbed/actions/checkup_survey.h"
 #include "vm/guest/io_records.h"

@@ -1,10 +1,10 @@
 /* testbed/actions/action_exec.c - `exec`: runs a command in guests with an image. */
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/values.h"
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
 #include "report/servers/report_services.h"
+#include "sim/basics.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/agents/numbers.h"
 #include "testbed/run/timeline/timeline_item.h"

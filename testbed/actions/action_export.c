@@ -1,12 +1,12 @@
 /* testbed/actions/action_export.c - `export`, `import` and `restore`: copy a VM's files to a
  * folder, or back from a folder or a backup. */
-#include "base/min_max.h"
 #include "cluster/base/format.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/item.h"
+#include "sim/basics.h"
 #include "testbed/actions/backup_target.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/snapshot_order.h"

@@ -1,7 +1,6 @@
 /* testbed/actions/action_migrate.c - `live-migrate` and `quick-migrate`. Migrations are the main
  * subject of the report, which describes them together (report/summary/report_happened.c). */
 #include "base/follow_on_errors.h"
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/network/judge_wires.h"
 #include "checks/judge/values.h"
@@ -18,6 +17,7 @@
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/actions/migration_order.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/world/storage/world_layouts.h"

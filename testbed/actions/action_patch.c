@@ -13,6 +13,7 @@
 #include "language/vms/scenario_vms.h"
 #include "report/summary/name_list.h"
 #include "report/summary/teller.h"
+#include "sim/basics.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/run/orders/drain_plan.h"
@@ -378,9 +379,9 @@ static void tell_node(const struct teller *teller, const struct patched_node *no
 static void tell_left_away(const struct teller *teller, const struct patched_node *node)
 {
     const struct scenario *scenario = teller->scenario;
-    const char **names = (const char **)calloc((size_t)scenario->vm_count + 1, sizeof *names);
+    const char **names =
+        (const char **)checked_calloc((size_t)scenario->vm_count + 1, sizeof *names);
     uint32_t count = 0;
-    SIM_ASSERT(names != NULL);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         if (judge_patch_left_away(teller->judge, node, vm)) {
             names[count++] = scenario->vms[vm].label.shown;

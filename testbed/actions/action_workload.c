@@ -1,6 +1,5 @@
 /* testbed/actions/action_workload.c - `workload`: operations on servers, whose history is
  * checked. workload_run.c drives a workload, and report/servers/report_workloads.c reports it. */
-#include "base/min_max.h"
 #include "checks/judge/readings.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/loader.h"
@@ -10,6 +9,7 @@
 #include "language/timeline/test_template.h"
 #include "language/vms/scenario_vms.h"
 #include "records/guest_records.h"
+#include "sim/basics.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/workload_run.h"
 #include "testbed/actions/workload_sessions.h"
@@ -371,7 +371,7 @@ static void check_template(const struct scenario *scenario, struct scenario_work
     static const char *const keys[] = {"list",    "read",     "open",
                                        "members", "outlasts", "recovers-within"};
     bool has_container = false;
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (yaml_tree_get(workload->source, keys[i]) != NULL) {
             diagnostics_error(diagnostics, loader_place(workload->source, keys[i]),
                               "%s: a workload with a 'template' has no such key", keys[i]);
@@ -425,7 +425,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
     image_rules_check_vm(scenario, workload->source, workload->vm, diagnostics);
     image_rules_check_command(workload->source, "user", diagnostics);
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (commands[i] != NULL) {
             image_rules_check_command(workload->source, keys[i], diagnostics);
             check_placeholders(workload, keys[i], commands[i], diagnostics);

@@ -1,7 +1,6 @@
 /* testbed/actions/order.c - gives orders to nodes, and ends them. */
 #include "testbed/actions/order.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/values.h"
@@ -10,6 +9,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/item.h"
 #include "report/summary/teller.h"
+#include "sim/basics.h"
 #include "testbed/world/services/node_services.h"
 
 #include <stdarg.h>

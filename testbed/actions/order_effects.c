@@ -11,6 +11,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/actions/replica_order.h"
 
 #include <stdlib.h>
@@ -376,7 +377,7 @@ static void state_link_binding(void *context, struct scenario_part link)
     const struct effects *order = context;
     const struct scenario_item *item = order->item;
     static const char *const uses[] = {"host", "cluster", "migration", "iscsi", "vms"};
-    for (size_t i = 0; i < sizeof uses / sizeof uses[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(uses); i++) {
         if (item_chooses(item, "use", uses[i])) {
             effects_add(order, (struct stated_effect){
                                    {ASPECT_UNBOUND, link.index, effects_name_index(uses[i])},

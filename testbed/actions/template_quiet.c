@@ -1,11 +1,11 @@
 #include "testbed/actions/template_quiet.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_templates.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/agents/agents.h"
 
 #include <inttypes.h>

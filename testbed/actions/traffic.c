@@ -9,6 +9,7 @@
 #include "language/loader.h"
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* One end of the traffic. Its IP stack and clock are looked up at each use, because those of a
  * VM move with the VM. */
@@ -184,7 +185,7 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
     }
 
     report_time(wait.until - wait.from, figure);
-    for (size_t i = 0; i < sizeof ends / sizeof *ends && gist.length == 0; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(ends) && gist.length == 0; i++) {
         const struct scenario_part machine = machine_of(teller->judge, ends[i], wait);
         struct report_text why = {0};
         if (fault_log_add_cut_off(&why, &log, machine, way.over, wait)) {

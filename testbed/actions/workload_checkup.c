@@ -1,12 +1,12 @@
 #include "testbed/actions/workload_checkup.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_members.h"
 #include "checks/judge/servers/judge_recovery.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/agents/agents.h"
 
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 #include "testbed/actions/workload_continuation.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/vms/scenario_images.h"
+#include "sim/basics.h"
 #include "testbed/world/world.h"
 
 #include <fnmatch.h>

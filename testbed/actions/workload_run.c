@@ -1,8 +1,8 @@
 #include "testbed/actions/workload_run.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/vms/scenario_images.h"
+#include "sim/basics.h"
 #include "testbed/actions/workload_checkup.h"
 #include "testbed/actions/workload_continuation.h"
 #include "testbed/actions/workload_sessions.h"

@@ -1,10 +1,10 @@
 #include "testbed/actions/workload_sessions.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_services.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/agents/numbers.h"
 
 #include <fnmatch.h>
@@ -74,8 +74,7 @@ static void keep_line(struct session *session, const char *line)
     }
     if (length >= session->capacity) {
         session->capacity = 2 * length;
-        char *output = realloc(request->output, session->capacity);
-        SIM_ASSERT(output != NULL);
+        char *output = checked_realloc(request->output, session->capacity);
         request->output = output;
     }
     snprintf(request->output + request->output_length, strlen(line) + 2, "%s\n", line);

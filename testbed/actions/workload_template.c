@@ -1,10 +1,10 @@
 #include "testbed/actions/workload_template.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_templates.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/actions/entrypoint_clients.h"
 #include "testbed/actions/template_listing.h"
 #include "testbed/actions/template_quiet.h"

@@ -12,7 +12,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_resources.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <jansson.h>
@@ -226,7 +226,7 @@ static size_t foreign_length(const char *at, size_t left, bool in_text)
 {
     static const char *const numbers[] = {"nan", "infinity", "inf"};
     size_t taken = 0;
-    for (size_t i = 0; !in_text && i < sizeof numbers / sizeof *numbers; i++) {
+    for (size_t i = 0; !in_text && i < ARRAY_LENGTH(numbers); i++) {
         if (left >= strlen(numbers[i]) && strncasecmp(at, numbers[i], strlen(numbers[i])) == 0) {
             return strlen(numbers[i]);
         }
@@ -245,8 +245,7 @@ static size_t foreign_length(const char *at, size_t left, bool in_text)
  * `details`. The result is never a valid operation, because all numbers become reals. */
 static json_t *read_leniently(const char *bytes, size_t length, struct span details)
 {
-    char *copy = malloc(length + 1);
-    SIM_ASSERT(copy != NULL);
+    char *copy = checked_malloc(length + 1);
     size_t used = 0;
     bool in_text = false;
     for (size_t at = 0, taken = 0; at < length; at += taken) {

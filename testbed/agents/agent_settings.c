@@ -7,6 +7,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/storage/scenario_initiators.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "vm/hypervisor/vm_instance.h"
 
 #include <arpa/inet.h>
@@ -210,7 +211,7 @@ void agent_print_service(const struct agent *agent, const struct vm_spec *spec, 
     struct setting_printer printer = {.out = out, .vm = agent->vm, .spec = spec};
     fill_service_words(program, &printer.words);
     fprintf(out, "%s%c", program->user != NULL ? program->user : "", '\0');
-    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(commands); i++) {
         char *command = fill_in(agent->vm, spec, commands[i] != NULL ? commands[i] : "",
                                 printer.words.of_commands);
         if (i == 0 && command[0] != '\0') {

@@ -2,6 +2,7 @@
 
 #include "cpu/x86/x86_channel.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/agents/container_partitions.h"
 #include "testbed/agents/failing_calls.h"
@@ -484,8 +485,7 @@ static void keep_output(struct agent_job *job, const char *bytes, size_t length)
 {
     job->is_cut |= job->output_length + length > AGENTS_OUTPUT_MAX;
     if (!job->is_cut) {
-        char *output = realloc(job->output, job->output_length + length + 1);
-        SIM_ASSERT(output != NULL);
+        char *output = checked_realloc(job->output, job->output_length + length + 1);
         memcpy(output + job->output_length, bytes, length);
         job->output = output;
         job->output_length += length;
@@ -756,16 +756,14 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
     if (!scenario_has_channels(scenario)) {
         return NULL;
     }
-    struct agents *agents = malloc(sizeof *agents);
-    SIM_ASSERT(agents != NULL);
+    struct agents *agents = checked_malloc(sizeof *agents);
     *agents = (struct agents){
         .scenario = scenario,
         .recorder = recorder,
         .vms = vms,
         .record_base = recorder_add_kinds(recorder, guest_record_kinds, GUEST_RECORDS),
-        .buffer = calloc(CHANNEL_BYTES_MAX + 1, 1),
+        .buffer = checked_calloc(CHANNEL_BYTES_MAX + 1, 1),
     };
-    SIM_ASSERT(agents->buffer != NULL);
     arena_init(&agents->arena);
     agents->of_vm =
         (struct agent **)arena_alloc(&agents->arena, scenario->vm_count * sizeof(void *));

@@ -1,5 +1,6 @@
 #include "testbed/agents/guest_files.h"
 
+#include "sim/basics.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/linux_change.h"
 #include "testbed/agents/unsynced_files.h"
@@ -344,7 +345,7 @@ static void follow_usual_links(char *path)
     static const struct {
         const char *link, *target;
     } links[] = {{"/var/run", "/run"}, {"/var/lock", "/run/lock"}};
-    for (size_t i = 0; i < sizeof links / sizeof *links; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(links); i++) {
         const char *rest = path_below(path, links[i].link);
         if (rest != NULL) { /* No target is longer than its link. */
             memmove(mempcpy(path, links[i].target, strlen(links[i].target)), rest,
@@ -436,7 +437,7 @@ static const struct followed_call *row_of(const struct guest_files *files,
                                           const struct x86_thread *on)
 {
     const uint64_t number = on->general[X86_EAX];
-    const bool is_followed = number < sizeof rows / sizeof *rows && rows[number].role != IGNORED &&
+    const bool is_followed = number < ARRAY_LENGTH(rows) && rows[number].role != IGNORED &&
                              (rows[number].role != ASKS || files->watched_count > 0);
     return is_followed ? &rows[number] : NULL;
 }

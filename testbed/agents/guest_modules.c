@@ -1,5 +1,6 @@
 #include "testbed/agents/guest_modules.h"
 
+#include "sim/basics.h"
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/linux_thread.h"
 
@@ -107,7 +108,7 @@ void guest_modules_hear_line(struct agent *agent, const char *line)
         return;
     }
 
-    for (size_t i = 0; i < sizeof complaints / sizeof *complaints; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(complaints); i++) {
         if (fnmatch(complaints[i].pattern, line, 0) == 0) {
             const char *before = complaints[i].before;
             const char *rest = before != NULL ? strstr(line, before) + strlen(before) : "";

@@ -1,8 +1,7 @@
 #include "testbed/agents/guest_profile.h"
 
 #include "base/json_output.h"
-#include "base/min_max.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,10 +32,9 @@ uint32_t profile_table_find(struct profile_table *table, const char *name, const
     }
 
     if (index == table->count) {
-        struct profile_row *rows = realloc(table->rows, (index + 1) * sizeof *rows);
-        SIM_ASSERT(rows != NULL);
-        rows[index] = (struct profile_row){.name = strdup(name), .service = strdup(service)};
-        SIM_ASSERT(rows[index].name != NULL && rows[index].service != NULL);
+        struct profile_row *rows = checked_realloc(table->rows, (index + 1) * sizeof *rows);
+        rows[index] =
+            (struct profile_row){.name = checked_strdup(name), .service = checked_strdup(service)};
         *table = (struct profile_table){rows, index + 1};
     }
     return index;

@@ -1,7 +1,7 @@
 #include "testbed/agents/linux_kernel.h"
 
 #include "cpu/little_endian.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <linux/btf.h>
 #include <stdlib.h>
@@ -135,8 +135,7 @@ struct table {
 static struct table copy_table(const struct guest_mmu *memory, uint64_t first, uint64_t end)
 {
     size_t size = end - first <= TABLE_BYTES_MAX ? end - first : 0;
-    uint8_t *bytes = calloc(size + sizeof(uint32_t), 1);
-    SIM_ASSERT(bytes != NULL);
+    uint8_t *bytes = checked_calloc(size + sizeof(uint32_t), 1);
     return (struct table){bytes, guest_peek(memory, first, bytes, size)};
 }
 
@@ -247,8 +246,7 @@ static void index_types(struct types *types)
     size_t end = at + FIELD(types, 0, btf_header, type_len);
     types->strings = header + FIELD(types, 0, btf_header, str_off);
     types->places =
-        calloc((types->table.size / sizeof(struct btf_type)) + 2, sizeof *types->places);
-    SIM_ASSERT(types->places != NULL);
+        checked_calloc((types->table.size / sizeof(struct btf_type)) + 2, sizeof *types->places);
     for (types->count = 1; at < end && at < types->table.size; types->count++) {
         size_t info = FIELD(types, at, btf_type, info), kind = info >> 24 & (KINDS - 1);
         types->places[types->count] = at;

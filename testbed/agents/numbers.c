@@ -1,6 +1,6 @@
 #include "testbed/agents/numbers.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/agents/agents_private.h"
 
 #include <errno.h>
@@ -19,10 +19,10 @@ bool numbers_is_one(const char *line)
 
 struct numbers numbers_printed(const struct agent_job *job)
 {
-    struct numbers numbers = {.values = calloc((job->output_length / 2) + 1, sizeof(int64_t)),
+    struct numbers numbers = {.values =
+                                  checked_calloc((job->output_length / 2) + 1, sizeof(int64_t)),
                               .are_all = !job->is_cut,
                               .other = "more than 16 MiB"};
-    SIM_ASSERT(numbers.values != NULL);
     const char *line = job->output != NULL ? job->output : "", *end = line + job->output_length;
     while (numbers.are_all && (line += strspn(line, BLANKS "\n")) < end) {
         char *behind = NULL;

@@ -1,6 +1,7 @@
 #include "testbed/calls/call_census.h"
 
 #include "rt/reason.h"
+#include "sim/basics.h"
 #include "sim/recording/recorder.h"
 #include "testbed/world/world.h"
 
@@ -225,7 +226,7 @@ struct call_census *call_census_new(struct world *world,
     census->world = world;
     census->judge = judge;
     census->judge_context = context;
-    for (size_t k = 0; k < sizeof kinds / sizeof kinds[0]; k++) {
+    for (size_t k = 0; k < ARRAY_LENGTH(kinds); k++) {
         for (uint32_t i = 0; i < scenario_part_count(world->scenario, kinds[k]); i++) {
             struct tapped *tapped = arena_alloc(&world->arena, sizeof *tapped);
             *tapped = (struct tapped){census, {kinds[k], i}, census->tapped};

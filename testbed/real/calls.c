@@ -2,6 +2,7 @@
 #include "testbed/real/calls.h"
 
 #include "rt/posix_node.h"
+#include "sim/basics.h"
 #include "testbed/real/clock.h"
 #include "testbed/real/growth.h"
 
@@ -96,8 +97,7 @@ void calls_tell(struct calls *calls, uint32_t machine, world_node_call *call, co
     struct backlog *backlog = &calls->backlogs[machine];
     size_t piece_bytes = sizeof backlog->all->data;
     size_t count = (bytes / piece_bytes) + 1;
-    struct told *all = realloc(backlog->all, (backlog->count + count) * sizeof *all);
-    SIM_ASSERT(all != NULL);
+    struct told *all = checked_realloc(backlog->all, (backlog->count + count) * sizeof *all);
     backlog->all = all;
     for (size_t at = 0; at <= bytes; at += piece_bytes) {
         bool is_last = bytes - at < piece_bytes;
@@ -177,8 +177,7 @@ static bool await_release(const struct process *process)
 static bool show(const struct process *process, const struct shown *head, const void *data,
                  size_t bytes)
 {
-    struct shown *shown = calloc(1, sizeof *shown + bytes);
-    SIM_ASSERT(shown != NULL);
+    struct shown *shown = checked_calloc(1, sizeof *shown + bytes);
     *shown = *head;
     memcpy(shown->data, data, bytes);
     process_tell(process, NEWS_SHOW, shown, sizeof *shown + bytes);
@@ -239,8 +238,7 @@ static void make_call(void *context)
  * piece. */
 static void take_piece(struct process *process, struct inbox *inbox, const struct told *told)
 {
-    uint8_t *data = realloc(inbox->data, inbox->bytes + sizeof told->data);
-    SIM_ASSERT(data != NULL);
+    uint8_t *data = checked_realloc(inbox->data, inbox->bytes + sizeof told->data);
     memcpy(data + inbox->bytes, told->data, sizeof told->data);
     *inbox = (struct inbox){told->call, data, inbox->bytes + sizeof told->data};
     if (told->call != NULL) {

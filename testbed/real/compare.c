@@ -3,6 +3,7 @@
 #include "checks/judge/values.h"
 #include "language/expression/expectation_reads.h"
 #include "language/part_names.h"
+#include "sim/basics.h"
 #include "testbed/real/real.h"
 
 #include <stdlib.h>
@@ -39,7 +40,7 @@ static bool is_race(const struct property_row *row)
 static bool is_outcome(const struct property_row *row)
 {
     bool is = is_word(row) || row->type == PROPERTY_FLAG;
-    for (size_t i = 0; i < sizeof outcome_counts / sizeof outcome_counts[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(outcome_counts); i++) {
         is = is || property_is(row, outcome_counts[i]);
     }
     return is && !is_race(row);

@@ -4,6 +4,7 @@
 #include "language/load/portable.h"
 #include "language/load/scenario_growth.h"
 #include "language/scenario_load.h"
+#include "sim/basics.h"
 #include "testbed/run/timeline/timeline_item.h"
 
 #include <pthread.h>
@@ -49,9 +50,8 @@ static void *load(void *context)
 {
     const struct plan *plan = context;
     const struct growth *growth = plan->growth;
-    char *text = malloc(TEXT_BYTES_MAX);
+    char *text = checked_malloc(TEXT_BYTES_MAX);
     uint32_t version = 0, length = 0;
-    SIM_ASSERT(text != NULL);
     do {
         version = growth->version;
         length = growth->length;

@@ -2,6 +2,8 @@
  * reassembles them. */
 #include "testbed/real/news.h"
 
+#include "sim/basics.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -58,8 +60,7 @@ void news_send_record(const struct plan *plan, uint32_t machine, struct news_rec
 
 struct news_reader *news_reader_new(const struct plan *plan)
 {
-    struct news_reader *reader = calloc(1, sizeof *reader);
-    SIM_ASSERT(reader != NULL);
+    struct news_reader *reader = checked_calloc(1, sizeof *reader);
     reader->pipe = plan->news[0];
     return reader;
 }
@@ -83,8 +84,7 @@ static bool read_more(struct news_reader *reader)
     }
     if (reader->capacity - reader->end < READ_BYTES) {
         reader->capacity = (2 * reader->capacity) + READ_BYTES;
-        uint8_t *bytes = realloc(reader->bytes, reader->capacity);
-        SIM_ASSERT(bytes != NULL);
+        uint8_t *bytes = checked_realloc(reader->bytes, reader->capacity);
         reader->bytes = bytes;
     }
     ssize_t count = read(reader->pipe, reader->bytes + reader->end, READ_BYTES);
@@ -111,8 +111,7 @@ static void join(struct joined *joined, const uint8_t *bytes, size_t length)
 {
     if (joined->length + length >= joined->capacity) {
         joined->capacity = 2 * joined->capacity + PIPE_BUF;
-        joined->bytes = realloc(joined->bytes, joined->capacity);
-        SIM_ASSERT(joined->bytes != NULL);
+        joined->bytes = checked_realloc(joined->bytes, joined->capacity);
     }
     memcpy(joined->bytes + joined->length, bytes, length);
     joined->length += length;

@@ -1,6 +1,8 @@
 /* testbed/real/roll.c - follows instances through their records and leases. */
 #include "testbed/real/roll.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 struct entry {
@@ -53,8 +55,7 @@ static struct entry **find(struct roll *roll, int64_t number)
 
 static void add(struct roll *roll, const struct news_record *record)
 {
-    struct entry *entry = malloc(sizeof *entry);
-    SIM_ASSERT(entry != NULL);
+    struct entry *entry = checked_malloc(sizeof *entry);
     *entry =
         (struct entry){.next = roll->first,
                        .world = roll->world,

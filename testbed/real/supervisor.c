@@ -8,6 +8,7 @@
 #include "checks/judge/network/judge_wires.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 #include "testbed/real/calls.h"
 #include "testbed/real/departures.h"
 #include "testbed/real/files.h"
@@ -65,7 +66,7 @@ static void blind_to_arrays(struct supervisor *supervisor)
 {
     static const enum oracle all[] = {ORACLE_FENCES, ORACLE_ANSWERS, ORACLE_RESERVED,
                                       ORACLE_ONE_COORDINATOR};
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(all); i++) {
         blind(supervisor, all[i]);
     }
 }
@@ -435,7 +436,7 @@ static void attach(void *context, struct timeline *timeline, struct oracles *ora
     supervisor->follow_event = sim_event_new(world->sim, world->control_origin, on_follow, context);
     supervisor->last_event = sim_event_new(world->sim, world->control_origin, on_follow, context);
     sim_event_arm(world->sim, supervisor->last_event, SIM_NEVER - 1);
-    for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(changes); i++) {
         uint32_t kind = recorder_kind_find(world->recorder, changes[i]);
         SIM_ASSERT(kind != SIM_NONE);
         recorder_listen(world->recorder, kind, on_fault, supervisor);

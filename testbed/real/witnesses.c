@@ -2,6 +2,7 @@
  * supervisor. */
 #include "testbed/real/witnesses.h"
 
+#include "sim/basics.h"
 #include "testbed/real/process.h"
 #include "vm/guest/io_records.h"
 
@@ -54,8 +55,7 @@ static void relay_disk(void *context, enum block_call call, uint64_t ticket,
     bool has_data = r->op == DISK_READ ? call == BLOCK_END : call == BLOCK_BEGIN;
     const struct rope *data = has_data ? &r->data : &none.data;
     struct disk_news *news =
-        malloc(sizeof *news + data->count * sizeof(struct slice) + data->bytes);
-    SIM_ASSERT(news != NULL);
+        checked_malloc(sizeof *news + data->count * sizeof(struct slice) + data->bytes);
     *news = (struct disk_news){relay->spec, relay->disk, call,      r->op,     r->error,
                                r->fua,      ticket,      r->sector, r->sectors};
     size_t length = write_slices(relay->process->world->pages, data, (uint8_t *)(news + 1));
@@ -117,8 +117,7 @@ static void begin(struct witnesses *witnesses, const struct news *news,
                   struct block_witness *witness)
 {
     const struct disk_news *told = news->bytes;
-    struct open_request *open = malloc(sizeof *open);
-    SIM_ASSERT(open != NULL);
+    struct open_request *open = checked_malloc(sizeof *open);
     *open = (struct open_request){
         .next = witnesses->requests[news->machine],
         .witness = witness,

@@ -2,6 +2,7 @@
 #include "testbed/real/writes.h"
 
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/real/files.h"
 
 #include <stdlib.h>
@@ -103,8 +104,7 @@ static void submit_request(struct rt *rt, struct rt_disk *disk, struct rt_disk_r
     while (opened->disk != disk) {
         opened = opened->next;
     }
-    struct write *write = malloc(sizeof *write);
-    SIM_ASSERT(write != NULL);
+    struct write *write = checked_malloc(sizeof *write);
     *write = (struct write){.copy = *request, .original = request, .place = opened->place};
     write->copy.completed = &write->completed;
     request->done = false;

@@ -1,9 +1,9 @@
 #include "testbed/run/run_auto.h"
 
-#include "base/min_max.h"
 #include "language/scale/scale.h"
 #include "report/caveats/exact_run.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 

@@ -1,12 +1,12 @@
 #include "testbed/run/run_estimate.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* What is overdue, such as a migration in its later rounds, is expected to take a quarter longer
  * than it has so far. */

@@ -1,5 +1,7 @@
 #include "testbed/run/run_scale.h"
 
+#include "sim/basics.h"
+
 #include <string.h>
 
 /* The fields whose unit does not say whether they are multiplied. */
@@ -39,7 +41,7 @@ static const struct {
 /* Returns whether a quick estimate multiplies this field of a record by the scale. */
 static bool is_multiplied(const struct record_kind *kind, const struct record_field *field)
 {
-    for (size_t i = 0; i < sizeof exceptions / sizeof *exceptions; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(exceptions); i++) {
         if (strcmp(exceptions[i].kind, kind->name) == 0 &&
             (exceptions[i].field == NULL || strcmp(exceptions[i].field, field->name) == 0)) {
             return exceptions[i].is_multiplied;

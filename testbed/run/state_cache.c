@@ -3,6 +3,7 @@
 #include "base/terminal.h"
 #include "language/files/derived_store.h"
 #include "language/files/sealed_store.h"
+#include "sim/basics.h"
 #include "testbed/agents/agents.h"
 #include "testbed/run/start_stage.h"
 #include "testbed/world/world.h"
@@ -90,7 +91,7 @@ enum state_cache_role state_cache_role_of(const char *path)
     static const char *const names[] = {"minimal.yaml", "plan.yaml", "passing.yaml", "run.orr",
                                         "passing.orr"};
     bool is_finding = false;
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         is_finding |= strcmp(basename(path), names[i]) == 0;
     }
     return is_finding ? STATE_CACHE_EXAMINED : STATE_CACHE_ORDINARY;

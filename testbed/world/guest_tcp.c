@@ -3,7 +3,7 @@
 #include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_places.h"
 #include "nic/tcp/tcp_tracker.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/agents/profile_log.h"
 #include "vm/pc/pc_frame_tap.h"
 
@@ -46,7 +46,7 @@ static struct scenario_part machine_with_address(const struct world *world, stru
 {
     static const enum scenario_part_kind kinds[] = {SCENARIO_VM, SCENARIO_CONTROLLER,
                                                     SCENARIO_CLIENT, SCENARIO_NODE};
-    for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
+    for (size_t k = 0; k < ARRAY_LENGTH(kinds); k++) {
         for (struct scenario_part part = {kinds[k], 0};
              part.index < scenario_part_count(world->scenario, part.kind); part.index++) {
             const struct scenario_indices *nics = scenario_part_nics(world->scenario, part);
@@ -250,8 +250,7 @@ static bool tell_listeners(const struct world *world, const struct guest_segment
 static void insert_copy(struct transit **link, struct transit transit)
 {
     transit.next = *link;
-    *link = malloc(sizeof **link);
-    SIM_ASSERT(*link != NULL);
+    *link = checked_malloc(sizeof **link);
     **link = transit;
 }
 

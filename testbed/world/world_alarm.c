@@ -3,6 +3,7 @@
 #include "cluster/migration/migration_records.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 #include "testbed/world/world_private.h"
 #include "vm/guest/disk_probe.h"
 
@@ -79,7 +80,7 @@ void world_connect_alarm(struct world *world)
     if (world->alarm == NULL) {
         return;
     }
-    for (size_t i = 0; i < sizeof omens / sizeof *omens; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(omens); i++) {
         const uint32_t kind = recorder_kind_find(world->recorder, omens[i]);
         SIM_ASSERT(kind != SIM_NONE);
         recorder_listen(world->recorder, kind, on_omen, world);

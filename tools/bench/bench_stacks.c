@@ -2,6 +2,7 @@
 
 #include "search/fuzz/trials/booted.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/run/run.h"
 
 #include <stdlib.h>
@@ -16,8 +17,7 @@ struct bench_stack_cost *bench_stack_run(struct run *run)
     enum run_state state = RUN_GOES_ON;
     for (size_t count = 1; state == RUN_GOES_ON; count++) {
         struct rusage usage;
-        struct bench_stack_cost *more = realloc(samples, count * sizeof *samples);
-        SIM_ASSERT(more != NULL);
+        struct bench_stack_cost *more = checked_realloc(samples, count * sizeof *samples);
         samples = more;
         state = run_go(run, ((sim_time)count * SAMPLE_NS) - 1);
         getrusage(RUSAGE_SELF, &usage);

@@ -1,6 +1,7 @@
 #include "tools/compose/compose.h"
 
 #include "base/host_folder.h"
+#include "sim/basics.h"
 #include "tools/compose/compose_writer.h"
 
 #include <fnmatch.h>
@@ -81,7 +82,7 @@ static void note_undefined_names(struct compose_writer *writer)
 static void mark_rest_of_project(struct compose_writer *writer)
 {
     static const char *const used[] = {"name", "version", "services", "secrets", "configs"};
-    for (size_t i = 0; i < sizeof used / sizeof *used; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(used); i++) {
         (void)compose_take(writer->reader, writer->project, used[i]);
     }
     if (json_object_size(compose_take(writer->reader, writer->project, "networks")) > 1) {
@@ -124,7 +125,7 @@ static const char *write_scenario(struct compose_writer *writer,
                                           &writer->vms, &writer->ready};
     const char *name = NULL, *texts[sizeof parts / sizeof(void *)];
     const json_t *service = NULL;
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         compose_text_open(parts[i]);
     }
 
@@ -145,7 +146,7 @@ static const char *write_scenario(struct compose_writer *writer,
     writer->reader->place = request->files[0];
     mark_rest_of_project(writer);
 
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         texts[i] = compose_text_close(writer->arena, parts[i]);
     }
     return arena_print(

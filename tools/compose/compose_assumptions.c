@@ -1,6 +1,8 @@
 /* tools/compose/compose_assumptions.c - what an import leaves out of a project, as `assumptions`. */
 #include "tools/compose/compose_writer.h"
 
+#include "sim/basics.h"
+
 #include <fnmatch.h>
 #include <string.h>
 
@@ -39,7 +41,7 @@ void compose_leave_out(struct compose_writer *writer, const char *what, const ch
 {
     const struct entry *entry = entries;
     while (!matches(entry->keys, what) && !matches(entry->reasons, why) &&
-           entry + 1 < entries + (sizeof entries / sizeof *entries)) {
+           entry + 1 < entries + ARRAY_LENGTH(entries)) {
         entry++;
     }
     if (json_object_get(writer->omissions, entry->name) == NULL) {
@@ -77,7 +79,7 @@ const char *compose_assumptions(struct compose_writer *writer)
     (void)fputs("# A run names those that bear on it. Delete what you have made up for, or do not "
                 "need.\nassumptions:\n",
                 text.out);
-    for (size_t i = 0; i < sizeof entries / sizeof *entries; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(entries); i++) {
         const json_t *notes = json_object_get(writer->omissions, entries[i].name);
         if (notes != NULL) {
             print_entry(text.out, &entries[i], notes);

@@ -2,6 +2,7 @@
 #include "tools/compose/compose_reader.h"
 
 #include "base/host_folder.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -226,7 +227,7 @@ void compose_normalize(struct compose_reader *reader, json_t *service, const cha
 {
     const char *place = reader->place;
     check_shape(reader, service, MAP | 1U << JSON_NULL, "here");
-    for (const struct form *form = forms; form < forms + (sizeof forms / sizeof *forms); form++) {
+    for (const struct form *form = forms; form < forms + ARRAY_LENGTH(forms); form++) {
         json_t *value = json_object_get(service, form->key);
         if (value != NULL && !json_is_null(value)) {
             reader->place = arena_print(reader->arena, "%s.%s", place, form->key);

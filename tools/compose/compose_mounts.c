@@ -2,6 +2,7 @@
 #include "tools/compose/compose_writer.h"
 
 #include "base/host_folder.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -208,7 +209,7 @@ void compose_add_mounts(struct compose_writer *writer, json_t *service,
     const json_t *in_memory = compose_take(writer->reader, service, "tmpfs");
     const char *target = NULL;
     mounts->lines = "";
-    for (size_t i = 0; i < sizeof sections / sizeof *sections; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(sections); i++) {
         json_t *all = compose_take(writer->reader, service, sections[i]), *mount = NULL;
         json_object_foreach(all, target, mount)
         {

@@ -3,6 +3,8 @@
  * Spec: Docker's Compose file reference, "Services", `pre_start`. */
 #include "tools/compose/compose_writer.h"
 
+#include "sim/basics.h"
+
 /* The keys that a step does not inherit: they say how the service itself is run, reached and watched. */
 static const char *const own_keys[] = {
     "build",    "command",  "container_name", "deploy",     "develop",
@@ -15,7 +17,7 @@ static json_t *service_of_step(struct compose_writer *writer, const char *name, 
 {
     json_t *job =
         compose_own(writer->reader, json_deep_copy(json_object_get(writer->services, name)));
-    for (size_t i = 0; i < sizeof own_keys / sizeof *own_keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(own_keys); i++) {
         json_object_del(job, own_keys[i]);
     }
     json_object_set_new(job, "healthcheck", json_pack("{ss}", "disable", "true"));

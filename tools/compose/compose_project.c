@@ -2,6 +2,7 @@
 #include "tools/compose/compose_reader.h"
 
 #include "base/host_folder.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -286,8 +287,7 @@ static json_t *with_override(struct source source, const char *const *given)
                                             "docker-compose.override.yml",
                                             "docker-compose.override.yaml"};
     json_t *files = list_of(source.reader, given);
-    for (size_t i = 0; i < sizeof overrides / sizeof *overrides && json_array_size(files) == 1;
-         i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(overrides) && json_array_size(files) == 1; i++) {
         if (is_among(basename(given[0]), "?(docker-)compose.y?(a)ml") &&
             access(path_in(source, overrides[i]), F_OK) == 0) {
             json_array_append_new(files, json_string_nocheck(path_in(source, overrides[i])));

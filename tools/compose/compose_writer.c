@@ -3,6 +3,7 @@
 #include "base/diagnostics.h"
 #include "base/host_folder.h"
 #include "base/utf8.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -146,7 +147,7 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
     json_object_foreach(map, key, value)
     {
         const char *path = arena_print(writer->arena, "%s%s", prefix, key), *why = "";
-        for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(reasons); i++) {
             why = fnmatch(reasons[i][0], path, FNM_EXTMATCH) == 0 ? reasons[i][1] : why;
         }
         if (json_is_null(value) || strncmp(key, "x-", 2) == 0) {

@@ -6,6 +6,7 @@
 #include "search/campaign/checkpoint.h"
 #include "search/campaign/command_status.h"
 #include "search/campaign/failure.h"
+#include "sim/basics.h"
 #include "testbed/run/timeline/timeline_branch.h"
 
 #include <string.h>
@@ -13,7 +14,7 @@
 #define FAULTS_MAX   4U
 #define INSTANTS_MAX (2 * FAULTS_MAX + 2)
 #define HALVINGS_MAX 16U
-#define FUTURES      (sizeof futures / sizeof *futures)
+#define FUTURES      ARRAY_LENGTH(futures)
 
 static const struct {
     const char *title;

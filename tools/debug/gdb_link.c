@@ -1,6 +1,6 @@
 #include "tools/debug/gdb_link.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -72,8 +72,7 @@ void gdb_link_send(struct gdb_link *link, const char *bytes, size_t length)
 {
     uint8_t sum = 0;
     free(link->last);
-    char *out = link->last = malloc((2 * length) + sizeof "$#00");
-    SIM_ASSERT(out != NULL);
+    char *out = link->last = checked_malloc((2 * length) + sizeof "$#00");
     *out++ = '$';
     for (size_t i = 0; i < length; i++) {
         bool is_special = bytes[i] != '\0' && strchr("$#}*", bytes[i]) != NULL;

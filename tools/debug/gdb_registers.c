@@ -1,6 +1,7 @@
 #include "tools/debug/gdb_registers.h"
 
 #include "cpu/little_endian.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -134,7 +135,7 @@ static void put_all(struct walk *walk, uint64_t features)
     say(walk, "<feature name='org.gnu.gdb.i386.core'>" FLAGS_TYPE);
     put_general(walk);
     put_number(walk, "eflags", "flags", core->eflags, 4);
-    for (size_t i = 0; i < sizeof segments / sizeof *segments; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(segments); i++) {
         put_number(walk, segments[i].name, "int32", core->segments[segments[i].number].selector, 4);
     }
     put_x87(walk);

@@ -1,6 +1,7 @@
 #include "tools/debug/gdb_server.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/debug/gdb_link.h"
 #include "tools/debug/gdb_linux.h"
 
@@ -592,7 +593,7 @@ static void answer(struct gdb_server *server, const char *packet)
     size_t length = 0;
     FILE *out = open_memstream(&bytes, &length);
     SIM_ASSERT(out != NULL);
-    for (size_t i = 0; i < sizeof requests / sizeof *requests; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(requests); i++) {
         if (take_text(&packet, requests[i].start)) {
             (void)fputs(requests[i].answer != NULL ? requests[i].answer(server, packet, out)
                                                    : requests[i].always,
@@ -608,8 +609,7 @@ static void answer(struct gdb_server *server, const char *packet)
 
 struct gdb_server *gdb_server_open(int input, int output)
 {
-    struct gdb_server *server = calloc(1, sizeof *server);
-    SIM_ASSERT(server != NULL);
+    struct gdb_server *server = checked_calloc(1, sizeof *server);
     memset(server->files, -1, sizeof server->files);
     gdb_link_open(&server->link, input, output);
     return server;

@@ -3,6 +3,7 @@
 #include "base/shell_word.h"
 #include "search/campaign/jobs.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/run/state_cache.h"
 #include "tools/debug/guest_command.h"
 #include "vm/pc/pc.h"
@@ -114,8 +115,7 @@ static int file_of(struct guest_process *process, const char *path)
     }
     if (each == NULL && is_worth_asking(process, path)) {
         struct report_text ignored = {0};
-        each = malloc(sizeof *each + strlen(path) + 1);
-        SIM_ASSERT(each != NULL);
+        each = checked_malloc(sizeof *each + strlen(path) + 1);
         each->next = process->files;
         each->file = ask_branch(
             (struct question){.process = process, .text = path, .ask = ask_file, .why = &ignored});
@@ -208,8 +208,7 @@ bool guest_process_find(struct guest_process *process, struct run *run, uint32_t
         return false;
     }
     size_t length = (size_t)lseek(file, 0, SEEK_END);
-    char *text = process->maps = calloc(length + 1, 1), *at = NULL;
-    SIM_ASSERT(text != NULL);
+    char *text = process->maps = checked_calloc(length + 1, 1), *at = NULL;
     (void)!pread(file, &process->identity, sizeof process->identity, 0);
     (void)!pread(file, text, length, sizeof process->identity);
     (void)close(file);

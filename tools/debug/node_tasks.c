@@ -3,6 +3,7 @@
 #include "base/terminal.h"
 #include "cpu/boot/symbols.h"
 #include "search/campaign/command_status.h"
+#include "sim/basics.h"
 #include "sim/machine/task_view.h"
 #include "testbed/world/services/service_crash.h"
 #include "testbed/world/world.h"
@@ -55,7 +56,7 @@ static const struct {
     uint32_t in_gdb;
 } kept[] = {{REG_R15, 15},      {REG_R14, 14},      {REG_R13, 13},     {REG_R12, 12},
             {REG_RBX, X86_EBX}, {REG_RBP, X86_EBP}, {REG_RSP, X86_ESP}};
-#define KEPT_COUNT (sizeof kept / sizeof *kept)
+#define KEPT_COUNT ARRAY_LENGTH(kept)
 
 static ucontext_t home;
 static struct thread *volatile traced;
@@ -237,7 +238,7 @@ static void add_calls(struct report_text *text, const struct tasks *tasks,
     for (int i = 1; i < thread->frame_count && shown < CALLS_SHOWN; i++) {
         bool is_shown = symbols_find(&tasks->program,
                                      (uintptr_t)thread->frames[i] - 1 - tasks->loaded_at, name);
-        for (size_t j = 0; j < sizeof skipped / sizeof *skipped; j++) {
+        for (size_t j = 0; j < ARRAY_LENGTH(skipped); j++) {
             is_shown = is_shown && strncmp(name, skipped[j], strlen(skipped[j])) != 0;
         }
         if (is_shown) {

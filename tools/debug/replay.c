@@ -2,7 +2,7 @@
 
 #include "base/terminal.h"
 #include "search/campaign/command_status.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -412,8 +412,7 @@ static void on_passing(void *context)
 
 struct replay *replay_new(const struct replay_options *options, struct instant instant)
 {
-    struct replay *replay = calloc(1, sizeof *replay);
-    SIM_ASSERT(replay != NULL);
+    struct replay *replay = checked_calloc(1, sizeof *replay);
     replay->with = *options;
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     copy_watch(options->run, options->vm);

@@ -12,7 +12,7 @@
 #include "language/vms/scenario_vms.h"
 #include "records/power_state.h"
 #include "report/storage/fault_log.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
@@ -513,8 +513,7 @@ static struct wait longest_recorded(const struct explained *run, const struct in
     struct search search = {
         .run = run, .incident = *incident, .owner = SIM_NONE, .last_fault = SIM_NEVER};
     struct record record;
-    search.of_members = calloc((2 * machines) + 1, sizeof *search.of_members);
-    SIM_ASSERT(search.of_members != NULL);
+    search.of_members = checked_calloc((2 * machines) + 1, sizeof *search.of_members);
     search.of_quorum = search.of_members + machines;
     if (incident->kind == INCIDENT_DOWN) {
         read_failover(&search);

@@ -3,7 +3,7 @@
 
 #include "checks/judge/servers/judge_workloads.h"
 #include "records/guest_records.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@ static bool next_of_history(struct recording *recording, struct record *record,
 {
     static const enum guest_record kinds[] = {GUEST_OPERATION, GUEST_LISTED, GUEST_STEP};
     while (recording_next(recording, record)) {
-        for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
             *kind = kinds[i];
             if (strcmp(recording_kind(recording, record->kind)->name,
                        guest_record_kinds[*kind].name) == 0) {
@@ -239,8 +239,7 @@ void export_for_elle(FILE *out, struct recording *recording, const struct export
     count->records = history->events;
     complete_open_operations(history);
     renumber_processes(history);
-    uint32_t *owners = calloc(history->events + 1, sizeof *owners);
-    SIM_ASSERT(owners != NULL);
+    uint32_t *owners = checked_calloc(history->events + 1, sizeof *owners);
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         owners[operation->invoked] = i;

@@ -3,6 +3,7 @@
 
 #include "records/results.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -76,7 +77,7 @@ static const struct {
 static enum order_outcome outcome_of(const char *sentence)
 {
     size_t length = strcspn(sentence, ":");
-    for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(outcomes); i++) {
         for (const char *const *lead = outcomes[i].leads; *lead != NULL; lead++) {
             if (strlen(*lead) == length && strncmp(*lead, sentence, length) == 0) {
                 return outcomes[i].outcome;
@@ -88,7 +89,7 @@ static enum order_outcome outcome_of(const char *sentence)
 
 static uint32_t cause_of(const char *sentence)
 {
-    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(causes); i++) {
         for (const char *const *phrase = causes[i].phrases; *phrase != NULL; phrase++) {
             if (strstr(sentence, *phrase) != NULL) {
                 return causes[i].cause;

@@ -1,5 +1,7 @@
 #include "tools/import/columns.h"
 
+#include "sim/basics.h"
+
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
@@ -23,7 +25,7 @@ int64_t column_unit(const char *name)
         {"b", 1},
         {"bytes", 1},
     };
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(units); i++) {
         if (strcasecmp(name, units[i].name) == 0) {
             return units[i].bytes;
         }

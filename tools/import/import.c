@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "language/scenario_load.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/assumptions.h"
 #include "tools/import/inventory.h"
 #include "tools/import/proxmox.h"
@@ -33,8 +34,7 @@ static char *from_code_page(struct inventory *inventory, const char *file, char 
                             size_t length)
 {
     size_t room = 3 * length;
-    char *converted = malloc(room + 1), *end = converted;
-    SIM_ASSERT(converted != NULL);
+    char *converted = checked_malloc(room + 1), *end = converted;
     iconv_t converter = iconv_open("UTF-8", "WINDOWS-1252");
     bool opened = (intptr_t)converter != -1;
     if (!opened || iconv(converter, &text, &length, &end, &room) == (size_t)-1) {
@@ -243,8 +243,7 @@ struct import_result import_scenario(const struct import_file *files, uint32_t c
                                      const char *cluster)
 {
     SIM_ASSERT(count > 0);
-    struct inventory *inventory = malloc(sizeof *inventory);
-    SIM_ASSERT(inventory != NULL);
+    struct inventory *inventory = checked_malloc(sizeof *inventory);
     struct import_result result = {.inventory = inventory};
     inventory_init(inventory);
     read_files(inventory, files, count);

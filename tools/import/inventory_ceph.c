@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/min_max.h"
 #include "base/quantity.h"
+#include "sim/basics.h"
 
 #define OSD_BYTES_MAX  (63 * INVENTORY_TIB)
 #define REGION_KIB_MIN 64

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/min_max.h"
 #include "base/quantity.h"
+#include "sim/basics.h"
 
 #define NETWORKS_MAX 6u /* a cluster has at most 8, and two may be added for storage */
 #define BUILD_2022   20348

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/min_max.h"
 #include "base/quantity.h"
+#include "sim/basics.h"
 
 #define HOST_RESERVE (8 * INVENTORY_GIB)
 
@@ -53,7 +53,7 @@ static const char *cpu_named(const char *processor)
         {"intel/core2", "*Core(TM)2*"},
     };
 
-    for (size_t i = 0; processor != NULL && i < sizeof models / sizeof models[0]; i++) {
+    for (size_t i = 0; processor != NULL && i < ARRAY_LENGTH(models); i++) {
         if (fnmatch(models[i].pattern, processor, FNM_CASEFOLD) == 0 ||
             is_spelling(processor, models[i].cpu)) {
             return models[i].cpu;

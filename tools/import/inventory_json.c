@@ -11,6 +11,7 @@
 
 #include "base/json_size.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/row.h"
 
 #define FORMAT      "orrery-inventory"
@@ -185,8 +186,7 @@ static void read_object(const struct entry *entry, const struct table_kind *kind
     const char *name;
     json_t *value;
     uint32_t position = 0;
-    struct row_header *header = malloc(sizeof *header);
-    SIM_ASSERT(header != NULL);
+    struct row_header *header = checked_malloc(sizeof *header);
     header->count = 0;
     json_object_foreach(object, name, value)
     {

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "sim/basics.h"
 
 /* Keys are kept short, because a drain joins its own name to a VM's name. */
 #define STEM_BYTES  32u
@@ -131,12 +132,12 @@ void inventory_name_parts(struct inventory *inventory)
                  {INVENTORY_NETWORKS, "network"}};
 
     struct names names = {inventory, json_object()};
-    for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(reserved); i++) {
         ask_for(&names, "", reserved[i]);
         ask_for(&names, "reserved ", reserved[i]);
     }
 
-    for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(order); i++) {
         INVENTORY_EACH(part, part, inventory->parts[order[i].kind]) {
             name_part(&names, part, "", order[i].word, part->name);
         }
@@ -153,10 +154,10 @@ void inventory_name_parts(struct inventory *inventory)
         /* A LUN is named after its volume, and so must not collide with these other parts of the
          * array. */
         static const char *const others[] = {"quorum", "disk1", "controller1", "controller2"};
-        for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
             ask_for(&names, scope, others[i]);
         }
-        for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(reserved); i++) {
             ask_for(&names, scope, reserved[i]);
         }
 

@@ -5,10 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/min_max.h"
 #include "base/quantity.h"
 #include "base/utf8.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/proxmox_ceph.h"
 
 #define POOL_BYTES_MAX (64 * INVENTORY_TIB)

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/min_max.h"
+#include "sim/basics.h"
 #include "tools/import/proxmox_ceph.h"
 
 #define VM_DISKS_MAX    256u

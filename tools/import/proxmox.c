@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/basics.h"
 #include "tools/import/import.h"
 #include "tools/import/proxmox_ceph.h"
 #include "tools/import/proxmox_parts.h"
@@ -291,7 +292,7 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
 
     struct inventory *inventory = pve->inventory;
     struct inventory_storage *storage = arena_alloc(&inventory->arena, sizeof *storage);
-    for (size_t i = 0; i < sizeof shared_types / sizeof shared_types[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(shared_types); i++) {
         is_shared |= strcmp(type, shared_types[i]) == 0;
     }
 
@@ -438,7 +439,7 @@ static void add_storage_network(struct proxmox *pve)
     INVENTORY_EACH(section, section, sections) {
         const bool holds_disks = proxmox_storage(pve, section->name)->volume != NULL ||
                                  strcmp(section->type, "iscsi") == 0;
-        for (size_t i = 0; holds_disks && address == NULL && i < sizeof keys / sizeof *keys; i++) {
+        for (size_t i = 0; holds_disks && address == NULL && i < ARRAY_LENGTH(keys); i++) {
             address = proxmox_text_get(section, keys[i]);
         }
     }
@@ -466,7 +467,7 @@ static void read_ha_settings(struct proxmox *pve, const struct inventory_section
     const char *crs = proxmox_text_get(keys, "crs"), *fencing = proxmox_text_get(keys, "fencing");
     int64_t workers = number_of(pve, keys, "max_workers", 0);
 
-    for (size_t i = 0; policy != NULL && i < sizeof policies / sizeof policies[0]; i++) {
+    for (size_t i = 0; policy != NULL && i < ARRAY_LENGTH(policies); i++) {
         if (strcmp(policy, policies[i]) == 0) {
             inventory_set(inventory, part, "ha.shutdown-policy", policies[i]);
         }

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/min_max.h"
+#include "sim/basics.h"
 
 #define DEFAULT_SIZE     3
 #define DEFAULT_MIN_SIZE 2
@@ -159,13 +159,13 @@ static void note_if_left_out(const struct reader *reader, const char *key, bool 
                                            "mon_osd_report_timeout", "osd_heartbeat_interval",
                                            "osd_max_backfills",      "osd_recovery_*",
                                            "osd_mclock_profile",     "osd_crush_chooseleaf_type"};
-    for (size_t i = 0; is_for_some && i < sizeof followed / sizeof *followed; i++) {
+    for (size_t i = 0; is_for_some && i < ARRAY_LENGTH(followed); i++) {
         if (strcmp(followed[i], key) == 0) {
             inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS,
                            "the %s of single daemons", followed[i]);
         }
     }
-    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(patterns); i++) {
         if (fnmatch(patterns[i], key, 0) == 0) {
             inventory_note(reader->inventory, reader->part, TOPIC_CEPH_DETAILS, "%s", patterns[i]);
         }

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 
 #include "language/hosts/cpu_table.h"
+#include "sim/basics.h"
 #include "tools/import/proxmox_parts.h"
 
 #define DEFAULT_MODEL    "kvm64"
@@ -51,7 +52,7 @@ static const enum scenario_cpu guesses[] = {SCENARIO_CPU_ICE_LAKE, SCENARIO_CPU_
 /* Returns the model that has this name in QEMU, or NULL. */
 static const struct cpu_model *model_named(const char *name)
 {
-    for (size_t i = 0; i < sizeof models / sizeof *models; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(models); i++) {
         if (fnmatch(models[i].pattern, name, FNM_EXTMATCH) == 0) {
             return &models[i];
         }
@@ -97,7 +98,7 @@ static uint32_t count_unfit(const struct proxmox *pve, const struct inventory_ho
 static enum scenario_cpu likely_cpu(const struct proxmox *pve, const struct inventory_host *host)
 {
     enum scenario_cpu best = guesses[0];
-    for (size_t i = 1; i < sizeof guesses / sizeof *guesses; i++) {
+    for (size_t i = 1; i < ARRAY_LENGTH(guesses); i++) {
         const uint32_t unfit = count_unfit(pve, host, guesses[i]);
         const uint32_t fewest = count_unfit(pve, host, best);
         if (unfit < fewest || (unfit == fewest &&

@@ -3,6 +3,8 @@
 
 #include "tools/import/proxmox_parts.h"
 
+#include "sim/basics.h"
+
 #define PRIORITY_MAX 1000
 
 /* Returns the guest with an ID such as "vm:100" or "100", or NULL. */
@@ -23,7 +25,7 @@ static struct inventory_guest *guest_of(const struct proxmox *pve, const char *s
 static const char *state_named(const char *word)
 {
     static const char *const states[] = {"started", "stopped", "disabled", "ignored"};
-    for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(states); i++) {
         if (strcmp(word, states[i]) == 0) {
             return states[i];
         }

@@ -1,5 +1,7 @@
 #include "tools/import/proxmox_text.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -218,7 +220,7 @@ bool proxmox_text_flag(struct inventory *inventory, const struct inventory_secti
     if (value == NULL || *value == '\0') {
         return value != NULL || absent;
     }
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
         if (strcasecmp(value, words[i]) == 0) {
             return i % 2 == 1;
         }

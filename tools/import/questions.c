@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/min_max.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/proxmox_ceph.h"
 
 /* The most hosts in one question, because the number of drains times the number of VMs is

@@ -9,6 +9,7 @@
 #include "base/diagnostics.h"
 #include "base/numeral.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #define CELL_BYTES      512u /* Longer cells are truncated. */
 #define COMPLAINT_BYTES 768u
@@ -70,8 +71,7 @@ void row_header_add(struct row_header *header, const char *title, size_t length)
 struct row *row_new(struct inventory *inventory, const struct table_kind *kind, const char *file,
                     const struct row_header *header)
 {
-    struct row *row = calloc(1, sizeof *row + header->count * sizeof row->columns[0]);
-    SIM_ASSERT(row != NULL);
+    struct row *row = checked_calloc(1, sizeof *row + header->count * sizeof row->columns[0]);
     row->inventory = inventory;
     row->kind = kind;
     row->file = file;
@@ -389,7 +389,7 @@ static void clear_placeholders(struct row *row)
                                        FIELD_TYPE, FIELD_PLATFORM, FIELD_ID};
     static const char *const signs[] = {"?",  "??", "???",   "tbd",   "unknown",
                                         "\"", "''", "ditto", "#ref!", NULL};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         struct column *column = row->fields[names[i]];
         /* "NA" may well be the cluster of North America. */
         if (column != NULL && strcasecmp(column->cell, "na") != 0 &&

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/row.h"
 
 #define DELIMITERS       ",;\t|"
@@ -279,8 +280,7 @@ static void read_those_of(struct reading *reading, struct inventory_list tables,
 
 void table_read_all(struct inventory *inventory, struct inventory_list tables)
 {
-    struct reading *reading = calloc(1, sizeof *reading);
-    SIM_ASSERT(reading != NULL);
+    struct reading *reading = checked_calloc(1, sizeof *reading);
     reading->inventory = inventory;
     INVENTORY_EACH(table, table, tables) {
         reading->table = table;

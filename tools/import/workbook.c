@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/import/xml_archive.h"
 
 #define ROWS_MAX     1048576u /* The same limit as in Excel. */
@@ -67,8 +67,7 @@ static void append(struct workbook *book, struct buffer *buffer, const void *byt
     }
     if (buffer->length + count >= buffer->room) {
         buffer->room = 2 * (buffer->length + count) + 1;
-        buffer->bytes = realloc(buffer->bytes, buffer->room);
-        SIM_ASSERT(buffer->bytes != NULL);
+        buffer->bytes = checked_realloc(buffer->bytes, buffer->room);
     }
     if (bytes != NULL) {
         memcpy(buffer->bytes + buffer->length, bytes, count);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #define CHUNK_BYTES      (256u << 10)
 #define PARSER_BYTES_MAX ((size_t)8 << 20)
@@ -148,8 +149,7 @@ static bool check_parts(struct xml_archive *archive, bool unpacks)
 struct xml_archive *xml_archive_open(struct inventory *inventory, const char *file,
                                      const char *bytes, size_t length)
 {
-    struct xml_archive *archive = calloc(1, sizeof *archive);
-    SIM_ASSERT(archive != NULL);
+    struct xml_archive *archive = checked_calloc(1, sizeof *archive);
     archive->inventory = inventory;
     archive->file = file;
     archive->bytes = bytes;

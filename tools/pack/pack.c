@@ -13,6 +13,7 @@
 #include "language/load/portable.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_print.h"
+#include "sim/basics.h"
 #include "tools/pack/pack_inputs.h"
 #include "tools/pack/pack_recorded.h"
 #include "tools/pack/pack_summary.h"
@@ -157,7 +158,7 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
                                    (uint32_t)recording_digest(list, strlen(list)));
     add(packer, (struct pack_member){.name = name, .text = list});
 
-    for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(sources); i++) {
         yaml_tree_remove(node, sources[i]);
     }
     for (struct yaml_node *file = first_in(node, "files"); file != NULL; file = file->next) {
@@ -196,7 +197,7 @@ static const char *add_prepared(struct packer *packer, const struct scenario *sc
 
     const char *name = arena_print(packer->arena, "images/%s", basename(folder));
     add_folder(packer, folder, "disk", name);
-    for (size_t i = 0; i < sizeof sources / sizeof *sources; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(sources); i++) {
         yaml_tree_remove(node, sources[i]);
     }
     put_text(packer->arena, node, "packed", name);
@@ -392,7 +393,7 @@ static bool add_scenario(struct packer *packer, const char *path,
 static bool add_finding(struct packer *packer, const char *folder, const char *recording)
 {
     static const char *const scenarios[] = {PLAYED, "minimal.yaml", "plan.yaml"};
-    for (size_t i = 0; i < sizeof scenarios / sizeof *scenarios; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(scenarios); i++) {
         const char *path = arena_print(packer->arena, "%s/%s", folder, scenarios[i]);
         if (access(path, F_OK) == 0 && !add_scenario(packer, path, &packer->failing)) {
             return false;

@@ -1,11 +1,12 @@
 #include "tools/pack/pack_signals.h"
 
+#include "sim/basics.h"
 #include "testbed/run/run.h"
 
 #include <signal.h>
 
 static const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
-#define NUMBER_COUNT (sizeof numbers / sizeof *numbers)
+#define NUMBER_COUNT ARRAY_LENGTH(numbers)
 
 static struct sigaction previous[NUMBER_COUNT];
 static volatile sig_atomic_t pending;

@@ -1,13 +1,13 @@
 #include "tools/prepare/answers.h"
 
 #include "base/host_folder.h"
-#include "base/min_max.h"
 #include "base/terminal.h"
 #include "base/text_ends.h"
 #include "base/text_file.h"
 #include "base/url_mask.h"
 #include "language/files/prepare_inputs.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/world/world.h"
 #include "tools/prepare/playbook_outline.h"
@@ -305,7 +305,7 @@ static struct boot_file answer(void *context, uint32_t vm, const char *question)
     arena_init(&answers->scratch);
     answers->asking_vm = vm;
 
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         if (text_begins_with(question, kinds[i].start)) {
             return kinds[i].answer(answers, question + strlen(kinds[i].start));
         }

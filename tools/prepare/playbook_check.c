@@ -6,6 +6,7 @@
 #include "base/text_file.h"
 #include "language/vms/scenario_downloads.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "tools/prepare/playbook_file.h"
 
 #include <fnmatch.h>
@@ -184,7 +185,7 @@ static void check_role(struct checker *checker, struct place place,
     }
 
     static const char *const folders[] = {"meta", "defaults", "vars", "tasks", "handlers"};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(folders); i++) {
         const char *folder = beside(checker, place.playbook,
                                     arena_print(checker->arena, "roles/%s/%s", name, folders[i]));
         const char *file = *host_folder_paths(checker->arena, folder, "main.y?(a)ml");

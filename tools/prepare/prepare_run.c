@@ -6,6 +6,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/world/storage/world_volumes.h"
 #include "tools/prepare/answers.h"
 #include "tools/prepare/progress.h"
@@ -37,8 +38,9 @@ static void add_entry(struct saved *saved, const char *name, struct memory_disk 
         memory_disk_read(content, at, bytes, length);
         has_memory = sparse_file_add(&builder, at, bytes, length);
     }
-    struct prepared_entry *entries = realloc(saved->entries, (saved->count + 1) * sizeof *entries);
-    SIM_ASSERT(has_memory && entries != NULL);
+    struct prepared_entry *entries =
+        checked_realloc(saved->entries, (saved->count + 1) * sizeof *entries);
+    SIM_ASSERT(has_memory);
     entries[saved->count++] =
         (struct prepared_entry){.name = name, .content = {builder.bytes, builder.length}};
     saved->entries = entries;

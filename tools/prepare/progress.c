@@ -6,6 +6,7 @@
 #include "language/vms/scenario_vms.h"
 #include "records/guest_observations.h"
 #include "records/guest_records.h"
+#include "sim/basics.h"
 #include "testbed/run/observers/guest_log.h"
 #include "vm/pc/pc_records.h"
 
@@ -168,7 +169,7 @@ static void hear_program(struct progress *progress, const struct record *record)
 
     /* A long line arrives in pieces. */
     snprintf(joined, sizeof joined, "%s%s", progress->previous_line, line);
-    for (const struct hint *hint = hints; hint < hints + (sizeof hints / sizeof *hints); hint++) {
+    for (const struct hint *hint = hints; hint < hints + ARRAY_LENGTH(hints); hint++) {
         if ((progress->hint == NULL || hint < progress->hint) && matches(hint->pattern, joined)) {
             progress->hint = hint;
         }
@@ -268,7 +269,7 @@ struct progress *progress_open(struct arena *arena, struct checkpoints *checkpoi
         .plays_without_hosts = "",
         .hosts = arena_alloc(arena, world->scenario->vm_count * sizeof *progress->hosts)};
 
-    for (size_t i = 0; i < sizeof heard / sizeof *heard; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(heard); i++) {
         recorder_listen(world->recorder, recorder_kind_find(world->recorder, heard[i].kind->name),
                         heard[i].listener, progress);
     }

@@ -1,7 +1,7 @@
 #include "tools/session/branches.h"
 
 #include "language/scenario_load.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -23,8 +23,7 @@ struct branches {
  * present state. */
 static void push(struct branches *branches, sim_time end)
 {
-    struct state *state = malloc(sizeof *state);
-    SIM_ASSERT(state != NULL);
+    struct state *state = checked_malloc(sizeof *state);
     *state = (struct state){branches->present, draft_orders(branches->draft), end, false};
     branches->present = state;
 }
@@ -44,8 +43,7 @@ struct branches *branches_new(const struct scenario *scenario, struct report_tex
     if (draft == NULL) {
         return NULL;
     }
-    struct branches *branches = calloc(1, sizeof *branches);
-    SIM_ASSERT(branches != NULL);
+    struct branches *branches = checked_calloc(1, sizeof *branches);
     branches->draft = draft;
     push(branches, DRAFT_OWN_END);
     return branches;

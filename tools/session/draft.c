@@ -7,7 +7,7 @@
 #include "language/scenario_load.h"
 #include "language/timeline/action.h"
 #include "language/timeline/scenario_timeline.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/crc32c.h"
 
 #include <stdlib.h>
@@ -103,8 +103,7 @@ struct draft *draft_new(const struct scenario *scenario, bool ignore_files, stru
         report_add(why, "%s has a sweep, which is many runs; orders go to one", scenario->file);
         return NULL;
     }
-    struct draft *draft = calloc(1, sizeof *draft);
-    SIM_ASSERT(draft != NULL);
+    struct draft *draft = checked_calloc(1, sizeof *draft);
     draft->sources = diagnostics_new();
     draft->orders = json_array();
     draft->named = json_object();

@@ -4,7 +4,7 @@
 #include "language/record_names.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/yaml/name_range.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/session/aftermath.h"
 #include "tools/session/listing.h"
 
@@ -352,8 +352,7 @@ static enum rpc_error call_save(struct method_call *call)
         return RPC_NOT_WRITTEN;
     }
     free(server->saved);
-    server->saved = strdup(path);
-    SIM_ASSERT(server->saved != NULL);
+    server->saved = checked_strdup(path);
     server->saved_at = session_now(server->session);
     char hash[17];
     json_object_set_new(call->result, "hash",

@@ -7,6 +7,7 @@
 #include "search/campaign/output_write.h"
 #include "search/campaign/repeat_command.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -147,8 +148,7 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
     char changed[1024];
     if (!image_store_is_intact(changed, sizeof changed)) { /* The verdict would mean nothing. */
         terminal_complain("%s", changed);
-        char *no_report = strdup("");
-        SIM_ASSERT(no_report != NULL);
+        char *no_report = checked_strdup("");
         return (struct outcome){COMMAND_WRONG_INPUT, "", no_report};
     }
 

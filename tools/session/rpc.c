@@ -2,6 +2,7 @@
 
 #include "base/json_output.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tools/session/listing.h"
 #include "tools/session/methods.h"
 
@@ -127,8 +128,7 @@ void rpc_receive(struct rpc_client *client, const char *bytes, size_t length)
     size_t waiting = waiting_bytes(client);
     if (client->input_end + length > client->input_capacity) {
         client->input_capacity = 2 * (waiting + length);
-        char *input = malloc(client->input_capacity);
-        SIM_ASSERT(input != NULL);
+        char *input = checked_malloc(client->input_capacity);
         if (waiting > 0) {
             memcpy(input, client->input + client->input_start, waiting);
         }

@@ -6,6 +6,7 @@
 #include "language/scenario_load.h"
 #include "report/caveats/exact_run.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/run/run_auto.h"
 #include "testbed/world/world.h"
 #include "tools/session/draft.h"
@@ -158,8 +159,7 @@ static void choose_scale(struct session *session, struct scenario *scenario)
 
 struct session *session_new(const struct session_options *options, struct report_text *why)
 {
-    struct session *session = calloc(1, sizeof *session);
-    SIM_ASSERT(session != NULL);
+    struct session *session = checked_calloc(1, sizeof *session);
     session->options = *options;
     session->draft = draft_new(options->scenario, options->recording != NULL, why);
     struct scenario *scenario =

@@ -18,6 +18,7 @@
 #include "records/run_records.h"
 #include "records/transfer_records.h"
 #include "san/disk/disk_records.h"
+#include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/pc/pc_records.h"
@@ -58,7 +59,7 @@ __extension__ static const struct declared_kind kinds[] = {
 
 const struct declared_kind *declared_kind_find(const char *name)
 {
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         if (strcmp(kinds[i].name, name) == 0) {
             return &kinds[i];
         }

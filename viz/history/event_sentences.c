@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "cluster/migration/migration_records.h"
+#include "sim/basics.h"
 #include "viz/history/step_words.h"
 
 #include <ctype.h>
@@ -27,7 +28,7 @@ static bool is_frequent(const char *name)
         "node.guests",       "vm.work",          "fault.hits",        "share.writer",
         "backup.compared",   "clock.changed",    "processor.changed", "migration.pace",
         "vm.throttled"};
-    for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(names); i++) {
         if (strcmp(name, names[i]) == 0) {
             return true;
         }

@@ -1,8 +1,8 @@
 /* viz/history/move_rounds.c - infers the round that has no record. */
 #include "viz/history/move_rounds.h"
 
-#include "base/min_max.h"
 #include "cluster/migration/migration_records.h"
+#include "sim/basics.h"
 #include "viz/history/view_facts.h"
 
 uint32_t move_round_count(const struct history_move *move)

@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -40,12 +41,11 @@ static void add_value(struct reader *reader, const char *path, const char *text)
     struct run_inputs *inputs = reader->inputs;
     const size_t path_bytes = strlen(path) + 1, text_bytes = strlen(text) + 1;
     if ((inputs->count & (inputs->count - 1)) == 0) {
-        void *grown = realloc(inputs->values, (2 * inputs->count + 1) * sizeof *inputs->values);
-        SIM_ASSERT(grown != NULL);
+        void *grown =
+            checked_realloc(inputs->values, (2 * inputs->count + 1) * sizeof *inputs->values);
         inputs->values = grown;
     }
-    char *both = malloc(path_bytes + text_bytes);
-    SIM_ASSERT(both != NULL);
+    char *both = checked_malloc(path_bytes + text_bytes);
     memcpy(both, path, path_bytes);
     memcpy(both + path_bytes, text, text_bytes);
     inputs->values[inputs->count++] = (struct run_value){both, both + path_bytes};
@@ -115,8 +115,7 @@ void run_inputs_read(struct run_inputs *inputs, const struct recording *recordin
     }
     yaml_event_delete(&reader.event);
     yaml_parser_delete(&reader.parser);
-    inputs->sorted = calloc(inputs->count + 1, sizeof *inputs->sorted);
-    SIM_ASSERT(inputs->sorted != NULL);
+    inputs->sorted = checked_calloc(inputs->count + 1, sizeof *inputs->sorted);
     for (uint32_t i = 0; i < inputs->count; i++) {
         inputs->sorted[i] = inputs->values[i];
     }

@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "rt/record_list.h"
+#include "sim/basics.h"
 #include "viz/history/history_book.h"
 
 #include <ctype.h>
@@ -27,7 +28,7 @@ const struct step_rule *step_rule_of_kind(const struct record_kind *kind)
     if (row != NULL) {
         return row->steps;
     }
-    for (size_t i = 0; i < sizeof routine_kinds / sizeof routine_kinds[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(routine_kinds); i++) {
         if (fnmatch(routine_kinds[i], kind->name, 0) == 0) {
             return &routine;
         }

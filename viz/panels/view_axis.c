@@ -2,6 +2,7 @@
 #include "base/clock_time.h"
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
 
@@ -65,7 +66,7 @@ static void tick_text(const struct view *view, sim_time at, sim_time step,
                       char out[REPORT_FIGURE_BYTES])
 {
     if (view->clock != 0) {
-        clock_time_text((view->clock + at) % CLOCK_DAY_NS, step % MINUTE != 0, out);
+        clock_time_text((view->clock + at) % SIM_DAY, step % MINUTE != 0, out);
         return;
     }
     if (step % MINUTE == 0) {

@@ -7,6 +7,7 @@
  * last. With many VMs, those with similar failovers share one bar, which shows the longest. Bars
  * that have no room for a name are drawn thin. */
 #include "base/report_text.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/panels/view_parts.h"
 
@@ -64,7 +65,7 @@ static int compare(const void *one, const void *other)
     const int64_t keys[][2] = {
         {p->planned, q->planned}, {a->rank, b->rank},     {q->until - q->from, p->until - p->from},
         {p->vm, q->vm},           {p->source, q->source}, {p->from, q->from}};
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (keys[i][0] != keys[i][1]) {
             return keys[i][0] < keys[i][1] ? -1 : 1;
         }

@@ -9,7 +9,7 @@
  * tick at its target. */
 #include "base/report_text.h"
 #include "cluster/orders/orders_records.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/history_patches.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
@@ -163,8 +163,7 @@ static void draw_states(struct chart *chart, const struct history_machine *host,
 static void draw_memory(const struct chart *chart, uint32_t machine, struct box box)
 {
     const struct history *history = chart->view->history;
-    uint64_t *gains = calloc((size_t)box.width + 2, sizeof *gains), bytes = 0;
-    SIM_ASSERT(gains != NULL);
+    uint64_t *gains = checked_calloc((size_t)box.width + 2, sizeof *gains), bytes = 0;
 
     /* Each column first gets the change in memory there; the running sum is then drawn. */
     for (uint32_t number = 0; number < history->vm_count; number++) {
@@ -374,8 +373,7 @@ void view_patch(struct display *display, const struct view *view, struct box box
     struct box below = parts_cut_bottom(&rest.bar, parts_em(view, AXIS));
     rest.figure = parts_cut_right(&rest.bar, parts_em(view, VIEW_FAILOVERS_MARGIN));
     struct chart chart = {display, view, parts_axis_place(view, &rest.bar, &rest.label), 0,
-                          calloc(history->machine_count, sizeof *chart.middle)};
-    SIM_ASSERT(chart.middle != NULL);
+                          checked_calloc(history->machine_count, sizeof *chart.middle)};
     int32_t top = rest.bar.y, pitch = rest.bar.height / rows;
     pitch = pitch < parts_em(view, ROW_MOST) ? pitch : parts_em(view, ROW_MOST);
 

@@ -1,7 +1,7 @@
 #include "viz/panels/view_postcopy.h"
 
-#include "base/min_max.h"
 #include "base/report_text.h"
+#include "sim/basics.h"
 #include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_strip.h"

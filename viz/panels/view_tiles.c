@@ -1,6 +1,6 @@
 /* VMs as tiles in their nodes (viz/panels/view_scene.h). A name is written whole, or not at all. */
-#include "base/min_max.h"
 #include "base/report_text.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_memory.h"

@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/story/scores.h"
 
 #include <stdlib.h>
@@ -42,9 +43,8 @@ static int compare_entries(const void *one, const void *other)
 static struct side side_open(const struct story *story, const struct story *first)
 {
     struct side side = {.story = story, .items = story->steps.items, .count = story->steps.count};
-    side.sorted = calloc(side.count + 1, sizeof *side.sorted);
-    side.partners = calloc(side.count + 1, sizeof *side.partners);
-    SIM_ASSERT(side.sorted != NULL && side.partners != NULL);
+    side.sorted = checked_calloc(side.count + 1, sizeof *side.sorted);
+    side.partners = checked_calloc(side.count + 1, sizeof *side.partners);
     for (uint32_t i = 0; i < side.count; i++) {
         side.sorted[i] = (struct entry){side.items[i].shape, side.items[i].at, i};
         side.partners[i] = SIM_NONE;
@@ -343,8 +343,7 @@ static void add_extras(struct comparison *comparison, const struct side *second)
 
 struct comparison *comparison_new(const struct story *a, const struct story *b)
 {
-    struct comparison *comparison = calloc(1, sizeof *comparison);
-    SIM_ASSERT(comparison != NULL);
+    struct comparison *comparison = checked_calloc(1, sizeof *comparison);
     struct side sides[COMPARISON_SIDES] = {side_open(a, a), side_open(b, a)};
     comparison->stories[0] = a;
     comparison->stories[1] = b;

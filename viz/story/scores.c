@@ -1,7 +1,7 @@
 /* viz/story/scores.c - finds the parts and the causes of a failure, and scores steps by them. */
 #include "viz/story/scores.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
 
@@ -342,10 +342,9 @@ int32_t *scores_new(const struct steps *steps, const struct history_mark *failur
                               .history = history,
                               .wrong_at = wrong_at,
                               .origin_count = recording_origin_count(history->recording)};
-    int32_t *scores = calloc(steps->count + 1, sizeof *scores);
-    inquiry.relations = calloc(inquiry.origin_count + 1, sizeof *inquiry.relations);
-    inquiry.is_cause = calloc(steps->count + 1, sizeof *inquiry.is_cause);
-    SIM_ASSERT(scores != NULL && inquiry.relations != NULL && inquiry.is_cause != NULL);
+    int32_t *scores = checked_calloc(steps->count + 1, sizeof *scores);
+    inquiry.relations = checked_calloc(inquiry.origin_count + 1, sizeof *inquiry.relations);
+    inquiry.is_cause = checked_calloc(steps->count + 1, sizeof *inquiry.is_cause);
 
     while (inquiry.before < steps->count && steps->items[inquiry.before].at <= wrong_at) {
         inquiry.before++;

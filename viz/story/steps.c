@@ -6,7 +6,7 @@
 #include "cluster/orders/orders_records.h"
 #include "records/fault_words.h"
 #include "records/run_records.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_replicas.h"
@@ -361,10 +361,9 @@ void steps_read(struct steps *steps, struct history *history, sim_time wrong_at)
 {
     struct reader reader = {.steps = steps, .book = (struct history_book *)(void *)history};
     uint32_t kinds = recording_kind_count(history->recording);
-    const struct step_rule **rules = calloc(kinds + 1, sizeof(const struct step_rule *));
+    const struct step_rule **rules = checked_calloc(kinds + 1, sizeof(const struct step_rule *));
     size_t bytes = ((size_t)history->event_count + 1) * sizeof *steps->of_event;
-    *steps = (struct steps){.history = history, .of_event = malloc(bytes)};
-    SIM_ASSERT(rules != NULL && steps->of_event != NULL);
+    *steps = (struct steps){.history = history, .of_event = checked_malloc(bytes)};
     memset(steps->of_event, 0xff, bytes); /* Set every entry to SIM_NONE. */
     for (uint32_t i = 0; i < kinds; i++) {
         rules[i] = step_rule_of_kind(recording_kind(history->recording, i));

@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/story/scores.h"
 
 #include <fnmatch.h>
@@ -238,9 +239,8 @@ void story_choose(struct story *story, uint32_t room)
 {
     SIM_ASSERT(room >= 1 && room <= STORY_LINES_MAX);
     struct choice choice = {.story = story, .count = steps_in_reach(story)};
-    choice.left = calloc(choice.count + 1, sizeof *choice.left);
-    choice.told_in = calloc(choice.count + 1, sizeof *choice.told_in);
-    SIM_ASSERT(choice.left != NULL && choice.told_in != NULL);
+    choice.left = checked_calloc(choice.count + 1, sizeof *choice.left);
+    choice.told_in = checked_calloc(choice.count + 1, sizeof *choice.told_in);
     for (uint32_t i = 0; i < choice.count; i++) {
         choice.left[i] = story->scores[i];
         choice.told_in[i] = SIM_NONE;
@@ -291,8 +291,7 @@ struct story *story_new(struct history *history)
 
 struct story *story_of_failure(struct history *history, const struct history_mark *failure)
 {
-    struct story *story = calloc(1, sizeof *story);
-    SIM_ASSERT(story != NULL);
+    struct story *story = checked_calloc(1, sizeof *story);
     story->failure = failure;
     story->wrong_at = story->failure != NULL ? history_wrong_at(story->failure) : history->end;
     steps_read(&story->steps, history, story->wrong_at);

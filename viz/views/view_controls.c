@@ -1,4 +1,5 @@
 /* viz/views/view_controls.c - the buttons for time, and the hint at what the mouse can do. */
+#include "sim/basics.h"
 #include "viz/panels/view_parts.h"
 #include "viz/views/views.h"
 
@@ -55,7 +56,7 @@ void view_buttons(struct display *display, const struct view *view, struct box *
 {
     const bool is_narrow =
         row->width < parts_em(view, WORDS_LEAST) || row->width - kept < parts_em(view, WORDS_WIDTH);
-    for (size_t i = sizeof buttons / sizeof *buttons; i-- > 0;) {
+    for (size_t i = ARRAY_LENGTH(buttons); i-- > 0;) {
         const char *words = is_narrow ? buttons[i].brief : buttons[i].words;
         if (words != NULL && (!buttons[i].shift || view->history->move_count > 0)) {
             draw_button(display, view, &buttons[i], words, row);

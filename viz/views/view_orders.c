@@ -2,6 +2,7 @@
 
 #include "base/report_text.h"
 #include "records/fault_target_text.h"
+#include "sim/basics.h"
 #include "viz/panels/view_parts.h"
 
 #include <stdlib.h>
@@ -58,7 +59,7 @@ static const struct {
     {ARRAY, "Disks: stuck", "'fault':{'disk':'&/*','stuck':true}"},
     {ARRAY, "Controller: lose power", "'fault':{'machine':'@','crash':true}"},
 };
-#define OFFERS (sizeof offers / sizeof offers[0])
+#define OFFERS ARRAY_LENGTH(offers)
 
 /* ---- the menu of a part ----------------------------------------------------------------------- */
 

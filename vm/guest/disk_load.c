@@ -1,9 +1,9 @@
 #include "vm/guest/disk_load.h"
 
+#include "sim/basics.h"
 #include "vm/guest/stagger.h"
 
 #define PPB              UINT64_C(1000000000)
-#define HOUR_NS          (3600 * SIM_S)
 #define LOAD_SHIFT       41U
 #define BOOT_SHIFT       33U
 #define REST_NS          (100 * SIM_MS) /* After a failure, so as not to spin on a lost disk. */
@@ -183,8 +183,8 @@ static sim_time follow_phases(struct load *load, sim_time now)
         return SIM_NEVER;
     }
     sim_time run_time = sim_now(machine_sim(load->disks->place.machine)), until = SIM_NEVER;
-    sim_time step = HOUR_NS / phases_value(&places->phases, (int64_t)places->touches_per_hour,
-                                           run_time, &until);
+    sim_time step = SIM_HOUR / phases_value(&places->phases, (int64_t)places->touches_per_hour,
+                                            run_time, &until);
     sim_time burst = load->spec->burst > 1 ? load->spec->burst : 1;
     sim_time rest = (sim_time)(load->touch.done % (uint64_t)burst);
     /* The rest of a burst stays due, and the next one follows at the new rate. */
@@ -272,7 +272,7 @@ static uint64_t count_at_full_size(const struct load *load)
 {
     const sim_time ns =
         machine_now(load->disks->place.machine) - load->start_ns + load->full_lead_ns;
-    return ns > 0 ? (uint64_t)((((load_wide)(ns + 1) * load->spec->full_per_hour) - 1) / HOUR_NS)
+    return ns > 0 ? (uint64_t)((((load_wide)(ns + 1) * load->spec->full_per_hour) - 1) / SIM_HOUR)
                   : 0;
 }
 
@@ -285,7 +285,7 @@ static sim_time next_at_full_size(void *context, bool writes)
     const uint64_t count = count_at_full_size(load);
     const load_wide number = writes ? next_write(load, count) : count;
     return load->start_ns - load->full_lead_ns +
-           (sim_time)((number + 1) * HOUR_NS / load->spec->full_per_hour);
+           (sim_time)((number + 1) * SIM_HOUR / load->spec->full_per_hour);
 }
 
 /* The numbers of the load's requests whose locations a test request uses. A write uses the
@@ -368,7 +368,7 @@ void disk_load_begin_sampling(struct load *load)
     load->samples = disk_samples_new(&disks->place, load->spec->depth);
     if (is_quiet(load) && disks->spec->staggered) {
         load->full_lead_ns = stagger_lead(disks->place.machine, "guest.disk-phase", load->index,
-                                          HOUR_NS / (sim_time)load->spec->full_per_hour);
+                                          SIM_HOUR / (sim_time)load->spec->full_per_hour);
     }
     struct disk_probe_options options = {
         .alarm = disks->spec->alarm,

@@ -1,6 +1,7 @@
 #include "vm/guest/disk_probe.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/kernel/tally.h"
 #include "vm/guest/stagger.h"
 
@@ -138,9 +139,9 @@ static void on_due(void *context)
 
 struct disk_probe *disk_probe_new(const struct disk_probe_options *options)
 {
-    struct disk_probe *probe = malloc(sizeof *probe + (options->depth * sizeof *probe->slots));
+    struct disk_probe *probe =
+        checked_malloc(sizeof *probe + (options->depth * sizeof *probe->slots));
     const sim_time now = machine_now(options->guest);
-    SIM_ASSERT(probe != NULL);
     *probe = (struct disk_probe){
         .with = *options,
         .next = options->alarm->first,
@@ -275,8 +276,7 @@ void disk_alarm_departure(struct disk_alarm *alarm, uint32_t origin)
 
 struct disk_alarm *disk_alarm_new(struct sim *sim, uint32_t origin)
 {
-    struct disk_alarm *alarm = malloc(sizeof *alarm);
-    SIM_ASSERT(alarm != NULL);
+    struct disk_alarm *alarm = checked_malloc(sizeof *alarm);
     *alarm = (struct disk_alarm){.sim = sim, .event = sim_event_new(sim, origin, sound, alarm)};
     alarm->departure_event = sim_event_new(sim, origin, plan_departures, alarm);
     return alarm;

@@ -1,13 +1,14 @@
 #include "vm/guest/disk_samples.h"
 
+#include "sim/basics.h"
 #include "vm/guest/disk_stall.h"
 
 #include <stdlib.h>
 
 struct disk_samples *disk_samples_new(const struct guest_disk_place *place, uint32_t depth)
 {
-    struct disk_samples *samples = calloc(1, sizeof *samples + (depth * sizeof *samples->items));
-    SIM_ASSERT(samples != NULL);
+    struct disk_samples *samples =
+        checked_calloc(1, sizeof *samples + (depth * sizeof *samples->items));
     samples->place = place;
     return samples;
 }

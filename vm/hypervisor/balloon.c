@@ -2,7 +2,7 @@
 #include "vm/hypervisor/balloon_private.h"
 
 #include "mmu/missing_pages.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/kernel/tally.h"
 #include "sim/planted.h"
 
@@ -14,14 +14,9 @@
 /* A guest that is above its target and returns no page for this long counts as refusing. */
 #define REFUSAL_NS (5 * SIM_S)
 
-static uint64_t larger(uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
-
 static uint64_t paged(const struct balloon *balloon)
 {
-    return larger(balloon->usable, balloon->assigned) - balloon->assigned;
+    return max_u64(balloon->usable, balloon->assigned) - balloon->assigned;
 }
 
 sim_time balloon_now(const struct balloon *balloon)
@@ -93,8 +88,8 @@ void balloon_resized(struct balloon *balloon, uint64_t usable)
         }
     }
     balloon->usable = usable;
-    if (balloon->assigned > larger(usable, balloon->target)) {
-        (void)assign(balloon, larger(usable, balloon->target));
+    if (balloon->assigned > max_u64(usable, balloon->target)) {
+        (void)assign(balloon, max_u64(usable, balloon->target));
     }
 }
 
@@ -180,7 +175,7 @@ uint64_t balloon_next_absent(const struct balloon *balloon, uint64_t page)
         return UINT64_MAX;
     }
     if (!has_holes(balloon)) {
-        return larger(page, balloon->usable);
+        return max_u64(page, balloon->usable);
     }
     const uint64_t pages = vm_memory_page_count(vm_instance_memory(balloon->instance));
     while (page < pages && !holds(balloon, page)) {
@@ -196,7 +191,7 @@ uint64_t balloon_next_absent(const struct balloon *balloon, uint64_t page)
  * smart paging slows it here. */
 static int64_t speed_ppb(const struct balloon *balloon)
 {
-    uint64_t used = larger(balloon->usable, balloon->spec->pc == NULL ? balloon->demand : 0);
+    uint64_t used = max_u64(balloon->usable, balloon->spec->pc == NULL ? balloon->demand : 0);
     if (used <= balloon->assigned) {
         return GUEST_CPU_WHOLE;
     }
@@ -270,8 +265,7 @@ void balloon_set_limits(struct balloon *balloon, const struct rt_memory_limits *
 struct balloon *balloon_new(struct vm_instance *instance, uint64_t assigned)
 {
     const struct vm_spec *spec = vm_instance_spec(instance);
-    struct balloon *balloon = calloc(1, sizeof *balloon);
-    SIM_ASSERT(balloon != NULL);
+    struct balloon *balloon = checked_calloc(1, sizeof *balloon);
     *balloon = (struct balloon){
         .instance = instance,
         .spec = spec,
@@ -339,7 +333,7 @@ bool balloon_load(struct balloon *balloon, struct state_reader *reader)
     uint64_t owes_since = state_get_u64(&section);
     uint8_t driver = state_get_u8(&section);
     if (!state_reader_done(&section) || usable == 0 || target == 0 || target > assigned ||
-        larger(assigned, usable) > balloon->spec->guest.page_count || demand >> 40 != 0 ||
+        max_u64(assigned, usable) > balloon->spec->guest.page_count || demand >> 40 != 0 ||
         owes_since > (uint64_t)balloon_now(balloon) || driver == RT_BALLOON_STATIC ||
         driver > RT_BALLOON_MISSING || !assign(balloon, assigned)) {
         return false;

@@ -4,15 +4,11 @@
  * The driver takes new memory at once, and gives memory up at a limited rate. */
 #include "vm/hypervisor/balloon_private.h"
 
+#include "sim/basics.h"
 #include "sim/planted.h"
 #include "vm/guest/usable_pages.h"
 
 #define STEP_NS (100 * SIM_MS)
-
-static sim_time sooner(sim_time a, sim_time b)
-{
-    return a < b ? a : b;
-}
 
 /* Fills the pages that a guest gains between two sizes, or clears those that it gives up. */
 static void change_pages(const struct balloon *balloon, uint64_t from, uint64_t to)
@@ -71,7 +67,7 @@ static sim_time follow_target(struct balloon *balloon)
     if (settings->driver == BALLOON_REFUSES) {
         return balloon->driver == RT_BALLOON_REFUSES ? SIM_NEVER : BALLOON_POLL_NS;
     }
-    sim_time worked = sooner(balloon_now(balloon) - balloon->owes_since, STEP_NS);
+    sim_time worked = min_i64(balloon_now(balloon) - balloon->owes_since, STEP_NS);
     uint64_t step = settings->inflate_pages_per_s * (uint64_t)worked / SIM_S;
     uint64_t owed = balloon->usable - balloon->target;
     resize(balloon, balloon->usable - (step < owed ? step : owed));
@@ -101,5 +97,5 @@ sim_time balloon_model_turn(struct balloon *balloon)
         balloon->driver = settings->driver == BALLOON_NONE ? RT_BALLOON_MISSING : RT_BALLOON_WORKS;
     }
     sim_time change = update_demand(balloon);
-    return sooner(change, follow_target(balloon));
+    return min_i64(change, follow_target(balloon));
 }

@@ -1,5 +1,6 @@
 #include "vm/hypervisor/demand_paging.h"
 
+#include "sim/basics.h"
 #include "sim/machine/stall.h"
 #include "vm/guest/guest_paging.h"
 #include "vm/hypervisor/vm_instance_private.h"
@@ -121,14 +122,13 @@ static void sleep_in_access(void *context, uint64_t index)
 
 static void open_paging(struct vm_instance *instance, bool has_origin)
 {
-    struct demand_paging *paging = calloc(1, sizeof *paging);
-    SIM_ASSERT(paging != NULL);
+    struct demand_paging *paging = checked_calloc(1, sizeof *paging);
     paging->awaited = DEMAND_PAGING_NO_PAGE;
     paging->long_wait_event =
         sim_event_new(sim_of(instance), instance->spec->origin, on_long_wait, instance);
     if (has_origin) {
-        paging->expected = calloc(instance->spec->guest.page_count, sizeof *paging->expected);
-        SIM_ASSERT(paging->expected != NULL);
+        paging->expected =
+            checked_calloc(instance->spec->guest.page_count, sizeof *paging->expected);
     }
 
     instance->paging = paging;

@@ -1,6 +1,7 @@
 /* vm/hypervisor/memory_witness.c - the states of disks, and the images of memory. */
 #include "vm/hypervisor/memory_witness.h"
 
+#include "sim/basics.h"
 #include "sim/pages/content_hash.h"
 #include "vm/hypervisor/vm_instance_private.h"
 
@@ -36,8 +37,8 @@ struct memory_witness {
 void memory_witness_open(struct vm_world *world)
 {
     struct memory_witness *witness =
-        calloc(1, sizeof *witness + world->spec_count * sizeof *witness->specs);
-    SIM_ASSERT(witness != NULL && world->instances == NULL);
+        checked_calloc(1, sizeof *witness + world->spec_count * sizeof *witness->specs);
+    SIM_ASSERT(world->instances == NULL);
     world->memory_witness = witness;
 }
 
@@ -175,8 +176,7 @@ void memory_witness_saves(const struct vm_instance *instance)
         instance->image != NULL) {
         return;
     }
-    struct memory_image *image = malloc(sizeof *image);
-    SIM_ASSERT(image != NULL);
+    struct memory_image *image = checked_malloc(sizeof *image);
     *image = (struct memory_image){.older = *images_of(instance),
                                    .instance = instance->number,
                                    .paused_at = machine_now(instance->machine),

@@ -2,6 +2,7 @@
 #include "vm/hypervisor/vm_instance_private.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/balloon.h"
 #include "vm/hypervisor/demand_paging.h"
@@ -89,8 +90,7 @@ static void attach_guest(struct vm_instance *instance)
     const struct vm_spec *spec = instance->spec;
     struct vm_world *world = instance->host->world;
     size_t index = (size_t)(spec - world->specs);
-    struct disk_port *ports = calloc(spec->disk_count + 1, sizeof *ports);
-    SIM_ASSERT(ports != NULL);
+    struct disk_port *ports = checked_calloc(spec->disk_count + 1, sizeof *ports);
     fill_ports(instance, ports);
     instance->guest = guest_new(&spec->guest, instance->machine, instance->memory, instance->stack,
                                 instance->tcp, &instance->host->cores);
@@ -270,8 +270,7 @@ enum vm_error vm_instance_create_with(struct vm_host *host, const struct vm_spec
     }
     dirty_log_set_unit(vm_memory_log(memory), spec->guest.dirty_unit_pages);
 
-    struct vm_instance *instance = calloc(1, sizeof *instance);
-    SIM_ASSERT(instance != NULL);
+    struct vm_instance *instance = checked_calloc(1, sizeof *instance);
     instance->host = host;
     instance->spec = spec;
     instance->number = world->next_instance++;

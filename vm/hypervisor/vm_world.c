@@ -2,6 +2,7 @@
 #include "vm/hypervisor/vm_instance_private.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/hypervisor/memory_witness.h"
@@ -34,8 +35,7 @@ void vm_world_init(struct vm_world *world, struct net *net, const struct vm_spec
         world->memory_record_base =
             recorder_add_kinds(net->recorder, memory_record_kinds, MEMORY_RECORD_KINDS);
     }
-    world->ran_last = calloc(spec_count > 0 ? spec_count : 1, sizeof(struct vm_host *));
-    SIM_ASSERT(world->ran_last != NULL);
+    world->ran_last = checked_calloc(spec_count > 0 ? spec_count : 1, sizeof(struct vm_host *));
 }
 
 /* Returns the smallest unit that the guest may write to a disk. */
@@ -55,13 +55,11 @@ void vm_world_add_disks(struct vm_world *world)
 {
     SIM_ASSERT(world->instances == NULL && world->receipts == NULL);
     world->receipts =
-        calloc(world->spec_count * (size_t)GUEST_DISK_LOADS_MAX, sizeof *world->receipts);
-    world->witnesses = calloc(world->spec_count, sizeof(struct block_witness **));
-    SIM_ASSERT(world->receipts != NULL && world->witnesses != NULL);
+        checked_calloc(world->spec_count * (size_t)GUEST_DISK_LOADS_MAX, sizeof *world->receipts);
+    world->witnesses = checked_calloc(world->spec_count, sizeof(struct block_witness **));
     for (uint32_t i = 0; i < world->spec_count; i++) {
         world->witnesses[i] =
-            calloc(world->specs[i].disk_count + 1, sizeof(struct block_witness *));
-        SIM_ASSERT(world->witnesses[i] != NULL);
+            checked_calloc(world->specs[i].disk_count + 1, sizeof(struct block_witness *));
         for (uint32_t disk = 0; disk < world->specs[i].disk_count; disk++) {
             world->witnesses[i][disk] =
                 block_witness_new(world->net->pages, block_size_of(&world->specs[i], disk));
@@ -143,8 +141,8 @@ void vm_world_forget_origin(struct vm_world *world, const struct vm_spec *spec)
 static void give_number(struct vm_world *world, size_t number, struct vm_instance *instance)
 {
     if ((number & (number - 1)) == 0) {
-        world->numbered = realloc(world->numbered, 2 * number * sizeof(struct vm_instance *));
-        SIM_ASSERT(world->numbered != NULL);
+        world->numbered =
+            checked_realloc(world->numbered, 2 * number * sizeof(struct vm_instance *));
     }
     world->numbered[number] = instance;
 }
@@ -188,8 +186,7 @@ void vm_world_delist(struct vm_instance *instance)
 void vm_world_record_pages(struct vm_world *world, const struct vm_spec *spec)
 {
     SIM_ASSERT(world->instances == NULL && world->page_writers == NULL);
-    world->page_writers = calloc(world->spec_count, sizeof(uint16_t *));
-    SIM_ASSERT(world->page_writers != NULL);
+    world->page_writers = checked_calloc(world->spec_count, sizeof(uint16_t *));
     for (uint32_t i = 0; i < world->spec_count; i++) {
         if (spec == NULL || spec == &world->specs[i]) {
             world->page_writers[i] = page_writers_new(world->specs[i].guest.page_count);

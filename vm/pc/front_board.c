@@ -5,6 +5,7 @@
 #include "cpu/board/board_snapshot.h"
 #include "cpu/board/watchdog.h"
 #include "san/disk/disk_request.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -174,8 +175,7 @@ static void *reply_bytes(struct board_front *front, struct message *reply, size_
     if (length >= front->reply_capacity) {
         free(front->reply_bytes);
         front->reply_capacity = length + PAGE_BYTES;
-        front->reply_bytes = malloc(front->reply_capacity);
-        SIM_ASSERT(front->reply_bytes != NULL);
+        front->reply_bytes = checked_malloc(front->reply_capacity);
     }
     reply->bytes = front->reply_bytes;
     reply->length = (uint32_t)length;

@@ -4,6 +4,7 @@
 #include "cpu/board/board_processors.h"
 #include "cpu/board/board_snapshot.h"
 #include "cpu/board/watchdog.h"
+#include "sim/basics.h"
 #include "vm/pc/saved_boot.h"
 
 #include <stdlib.h>
@@ -244,8 +245,7 @@ void front_check(const struct board_front *front)
 static void deliver_disk(struct board_front *front, const struct message *event)
 {
     const uint64_t *n = event->numbers;
-    struct shown_request *shown = malloc(sizeof *shown);
-    SIM_ASSERT(shown != NULL);
+    struct shown_request *shown = checked_malloc(sizeof *shown);
     *shown = (struct shown_request){{.tag = (uint32_t)n[1],
                                      .op = (enum board_disk_op)n[2],
                                      .sector = n[3],
@@ -328,8 +328,7 @@ static void hold(void *context, bool is_held)
 
 struct board_front *front_new(const struct board_options *options, const struct boot_options *boot)
 {
-    struct board_front *front = malloc(sizeof *front);
-    SIM_ASSERT(front != NULL);
+    struct board_front *front = checked_malloc(sizeof *front);
     *front = (struct board_front){.board = board_new(options),
                                   .options = *options,
                                   .boot = boot,

@@ -1,6 +1,7 @@
 #include "vm/pc/journal.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,8 +42,7 @@ void journal_add(struct journal *journal, const struct message *message)
     const size_t needed = journal->length + HEAD_BYTES_MAX + message->length;
     if (needed > journal->capacity) {
         journal->capacity = 2 * needed;
-        journal->bytes = realloc(journal->bytes, journal->capacity);
-        SIM_ASSERT(journal->bytes != NULL);
+        journal->bytes = checked_realloc(journal->bytes, journal->capacity);
     }
     uint64_t *last = journal->last[message->kind];
     uint8_t *at = journal->bytes + journal->length;

@@ -1,5 +1,6 @@
 #include "vm/pc/memo.h"
 
+#include "sim/basics.h"
 #include "sim/machine/fiber.h"
 #include "vm/pc/memo_segment.h"
 
@@ -378,8 +379,7 @@ void memo_ask(struct memo *memo, const struct message *request, struct message *
 struct memo *memo_new(struct memo_store *store, const struct memo_sides *sides,
                       struct content_hash making)
 {
-    struct memo *memo = calloc(1, sizeof *memo);
-    SIM_ASSERT(memo != NULL);
+    struct memo *memo = checked_calloc(1, sizeof *memo);
     memo->store = store;
     memo->sides = *sides;
     memo->subject = (struct memo_subject){sides->board, sides->memory, NULL};

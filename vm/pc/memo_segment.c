@@ -2,6 +2,7 @@
 
 #include "cpu/board/board_snapshot.h"
 #include "mmu/guest_snapshot.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -91,8 +92,7 @@ static void put(const struct memo_store *store, const struct memo_draft *draft,
     if (!pays(store, draft, head.journal_bytes + head.state_bytes + (page_count * PAGE_BYTES))) {
         return;
     }
-    struct boot_file *parts = malloc((PART_PAGES + page_count) * sizeof *parts);
-    SIM_ASSERT(parts != NULL);
+    struct boot_file *parts = checked_malloc((PART_PAGES + page_count) * sizeof *parts);
     parts[PART_HEAD] = (struct boot_file){(const uint8_t *)&head, sizeof head};
     parts[PART_JOURNAL] = (struct boot_file){draft->journal->bytes, head.journal_bytes};
     parts[PART_STATE] = (struct boot_file){state->bytes, head.state_bytes};
@@ -112,8 +112,7 @@ void memo_segment_offer(const struct memo_store *store, const struct memo_draft 
         return;
     }
     const uint8_t **pages =
-        (const uint8_t **)malloc(vm_memory_page_count(subject->memory) * sizeof(uint8_t *));
-    SIM_ASSERT(pages != NULL);
+        (const uint8_t **)checked_malloc(vm_memory_page_count(subject->memory) * sizeof(uint8_t *));
     const size_t count =
         guest_snapshot_save_ram(board_memory(subject->board), subject->base, &state, pages);
     if (board_snapshot_save(subject->board, &state)) {

@@ -3,6 +3,7 @@
 #include "cpu/board/board_processors.h"
 #include "cpu/x86/translator/translator.h"
 #include "mmu/missing_pages.h"
+#include "sim/basics.h"
 #include "sim/machine/fiber.h"
 #include "vm/pc/pc_private.h"
 
@@ -56,8 +57,7 @@ static void go_on(void *context)
 void pc_paging_begin(struct pc *pc)
 {
     SIM_ASSERT(!pc->started && pc->paging == NULL);
-    struct pc_paging *paging = calloc(1, sizeof *paging);
-    SIM_ASSERT(paging != NULL);
+    struct pc_paging *paging = checked_calloc(1, sizeof *paging);
     paging->stacks = fiber_pool_new(STACK_BYTES);
     paging->fiber = paging->stacks != NULL ? fiber_new(paging->stacks, run_jobs, pc) : NULL;
     if (paging->fiber == NULL) {
@@ -95,8 +95,7 @@ static void enqueue(struct pc_paging *paging, struct pc_job job)
 {
     if (paging->count == paging->capacity) {
         paging->capacity = (2 * paging->capacity) + 8;
-        struct pc_job *grown = realloc(paging->jobs, paging->capacity * sizeof *grown);
-        SIM_ASSERT(grown != NULL);
+        struct pc_job *grown = checked_realloc(paging->jobs, paging->capacity * sizeof *grown);
         paging->jobs = grown;
     }
     paging->jobs[paging->count++] = job;

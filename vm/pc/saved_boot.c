@@ -7,6 +7,7 @@
 #include "cpu/x86/x86_model.h"
 #include "san/disk/disk_request.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/pages/page_borrow.h"
 
 #include <stdlib.h>
@@ -189,8 +190,7 @@ static void make(const void *context, struct state_writer *out)
 
     const struct order *order = context;
     struct board_options options = *order->options;
-    struct maker *m = calloc(1, sizeof *m);
-    SIM_ASSERT(m != NULL);
+    struct maker *m = checked_calloc(1, sizeof *m);
     const uint64_t draws = chance_draws();
     uint64_t page_count = vm_memory_page_count(options.memory);
 
@@ -240,7 +240,7 @@ struct content_hash saved_boot_key(const struct board_options *o, const struct b
     struct state_writer all;
     state_writer_init(&all);
     state_put_bytes(&all, numbers, sizeof numbers);
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(texts); i++) {
         state_put_bytes(&all, texts[i], (uint32_t)strlen(texts[i]));
     }
     for (uint32_t i = 0; i < o->nic_count; i++) {

@@ -1,7 +1,6 @@
 /* checks/judge/cluster/judge_groups.c - outages of VMs, and the moves that a cluster makes by itself. */
 #include "checks/judge/cluster/judge_groups.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/host_pauses.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_private.h"
@@ -20,6 +19,7 @@
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "rt/reason.h"
+#include "sim/basics.h"
 #include "vm/pc/pc.h"
 #include "vm/pc/pc_records.h"
 #include "vm/vm_records.h"

@@ -14,6 +14,7 @@
 #include "records/run_records.h"
 #include "rt/reason.h"
 #include "san/disk/disk_records.h"
+#include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/vm_records.h"
 
@@ -327,7 +328,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->health.is_off = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->health.booted_at = arena_alloc(arena, scenario->node_count * sizeof(sim_time));
     state->health.has_lied = arena_alloc(arena, scenario->disk_count * sizeof(bool));
-    for (size_t i = 0; i < sizeof machines / sizeof machines[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(machines); i++) {
         uint32_t count = scenario_part_count(scenario, machines[i]);
         sim_time *since = arena_alloc(arena, count * sizeof *since);
         for (uint32_t k = 0; k < count; k++) {

@@ -1,5 +1,4 @@
 /* What records say of migrations and of the VMs that they move. */
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/judge_private.h"
@@ -13,6 +12,7 @@
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <stdio.h>

@@ -1,11 +1,11 @@
 #include "checks/judge/cluster/judge_postcopy.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/values.h"
 #include "cluster/migration/migration_records.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 extern const struct facts facts_postcopy;

@@ -6,6 +6,7 @@
 #include "cluster/migration/migration_records.h"
 #include "records/run_records.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -65,8 +66,8 @@ static void take_round(void *context, const struct record *record)
     size_t count = precopy->round_count++;
     (void)record;
     if ((count & (count - 1)) == 0) {
-        void *grown = realloc(precopy->after_round, (2 * count + 1) * sizeof precopy->recent);
-        SIM_ASSERT(grown != NULL);
+        void *grown =
+            checked_realloc(precopy->after_round, (2 * count + 1) * sizeof precopy->recent);
         precopy->after_round = grown;
     }
     memcpy(precopy->after_round[count], precopy->recent, sizeof precopy->recent);
@@ -84,8 +85,8 @@ static void take_stream(void *context, const struct record *record)
 {
     struct judge_precopy *precopy = context;
     const struct migration_stream_fields *said = record_fields(record);
-    void *grown = realloc(precopy->streams, (precopy->stream_count + 1) * sizeof *precopy->streams);
-    SIM_ASSERT(grown != NULL);
+    void *grown =
+        checked_realloc(precopy->streams, (precopy->stream_count + 1) * sizeof *precopy->streams);
     precopy->streams = grown;
     precopy->streams[precopy->stream_count++] =
         (struct judge_stream){*said, record_says(record, PACKED_AT_TARGET)};

@@ -1,6 +1,5 @@
 #include "checks/judge/estimates/judge_class.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/estimates/judge_error_bounds.h"
@@ -22,6 +21,7 @@
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "nic/net_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <string.h>

@@ -1,6 +1,5 @@
 #include "checks/judge/estimates/judge_error_bounds.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
@@ -12,6 +11,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 

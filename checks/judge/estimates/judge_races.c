@@ -1,6 +1,5 @@
 #include "checks/judge/estimates/judge_races.h"
 
-#include "base/min_max.h"
 #include "base/share.h"
 #include "checks/judge/estimates/judge_error_bounds.h"
 #include "checks/judge/judge_private.h"
@@ -11,6 +10,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
+#include "sim/basics.h"
 
 bool judge_is_timed_order(const struct scenario_item *item)
 {

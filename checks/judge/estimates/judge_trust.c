@@ -1,12 +1,12 @@
 #include "checks/judge/estimates/judge_trust.h"
 
-#include "base/min_max.h"
 #include "checks/judge/estimates/judge_class.h"
 #include "checks/judge/estimates/judge_error_bounds.h"
 #include "checks/judge/judge_private.h"
 #include "language/scale/scale.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include "language/expression/expected_harm.h"
 #include "language/property_table.h"
 #include "language/storage/scenario_places.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -127,8 +127,7 @@ static void append(struct covers *covers, struct cover cover)
 {
     if (covers->count == covers->capacity) {
         covers->capacity = (2 * covers->capacity) + 1;
-        struct cover *larger = realloc(covers->items, covers->capacity * sizeof *larger);
-        SIM_ASSERT(larger != NULL);
+        struct cover *larger = checked_realloc(covers->items, covers->capacity * sizeof *larger);
         covers->items = larger;
     }
     covers->items[covers->count++] = cover;

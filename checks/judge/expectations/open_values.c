@@ -1,7 +1,6 @@
 /* checks/judge/expectations/open_values.c - applies the rules of language/finality.h to a finished run. */
 #include "checks/judge/expectations/open_values.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/expectations/covers.h"
@@ -21,6 +20,7 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -1,7 +1,6 @@
 /* checks/judge/expectations/unrest.c - finds what is unsettled in a world. */
 #include "checks/judge/expectations/unrest.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
@@ -13,6 +12,7 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -94,7 +94,7 @@ static bool find_absent_vm(const struct judge *judge, enum unrest_scope scope,
 bool unrest_find(const struct judge *judge, enum unrest_scope scope, struct report_text *open)
 {
     bool is_found = find_absent_vm(judge, scope, open);
-    for (size_t i = 0; i < sizeof unrests / sizeof *unrests && !is_found; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(unrests) && !is_found; i++) {
         is_found = unrests[i].scope <= scope && find_restless_part(judge, &unrests[i], open);
     }
     return is_found;

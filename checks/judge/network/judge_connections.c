@@ -9,7 +9,7 @@
 #include "cluster/migration/migration_wire.h"
 #include "language/timeline/scenario_timeline.h"
 #include "nic/net_records.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -57,8 +57,7 @@ void judge_socket_opened(struct judge *judge, uint32_t node, const struct record
         }
     }
     struct judge_socket *sockets =
-        realloc(judge->sockets, (judge->socket_count + 1) * sizeof *sockets);
-    SIM_ASSERT(sockets != NULL);
+        checked_realloc(judge->sockets, (judge->socket_count + 1) * sizeof *sockets);
     sockets[judge->socket_count++] = socket;
     judge->sockets = sockets;
 }

@@ -4,7 +4,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_private.h"
 #include "nic/net_records.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -43,8 +43,7 @@ static struct reachability_periods outages_of(const struct judge *judge, uint32_
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
         count += o->vm == vm;
     }
-    struct reachability_periods all = {calloc(count + 1, sizeof *all.items), 0};
-    SIM_ASSERT(all.items != NULL);
+    struct reachability_periods all = {checked_calloc(count + 1, sizeof *all.items), 0};
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
         if (o->vm == vm) {
             all.items[all.count++] = (struct reachability_period){o->began, o->ended};

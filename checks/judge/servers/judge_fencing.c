@@ -1,9 +1,9 @@
 #include "checks/judge/servers/judge_fencing.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/values.h"
 #include "language/vms/scenario_fencing.h"
+#include "sim/basics.h"
 #include "vm/pc/pc_records.h"
 #include "vm/vm_records.h"
 

@@ -1,12 +1,12 @@
 #include "checks/judge/servers/judge_recovery.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_images.h"
 #include "records/guest_fault_words.h"
+#include "sim/basics.h"
 
 static bool has_kind(const struct scenario_item *item, enum fault_kind kind)
 {

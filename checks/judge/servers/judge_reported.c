@@ -6,7 +6,7 @@
 #include "cluster/migration/migration_records.h"
 #include "records/guest_records.h"
 #include "records/results.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,8 +74,8 @@ static struct judge_round *add_round(struct judge_reported *move)
 {
     size_t count = move->round_count++;
     if ((count & (count - 1)) == 0) {
-        struct judge_round *grown = realloc(move->rounds, ((2 * count) + 1) * sizeof *grown);
-        SIM_ASSERT(grown != NULL);
+        struct judge_round *grown =
+            checked_realloc(move->rounds, ((2 * count) + 1) * sizeof *grown);
         move->rounds = grown;
     }
     move->rounds[count] = (struct judge_round){0};

@@ -1,10 +1,10 @@
 #include "checks/judge/servers/judge_resources.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/servers/holders.h"
 #include "checks/judge/values.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 extern const struct facts facts_resources;
 

@@ -1,9 +1,9 @@
 #include "checks/judge/servers/judge_templates.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/servers/judge_services.h"
 #include "language/timeline/action.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <stdlib.h>

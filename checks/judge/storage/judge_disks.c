@@ -1,6 +1,5 @@
 #include "checks/judge/storage/judge_disks.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
@@ -8,6 +7,7 @@
 #include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 

@@ -1,10 +1,10 @@
 #include "checks/judge/storage/judge_initiators.h"
 
-#include "base/min_max.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/values.h"
 #include "language/storage/scenario_initiators.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 extern const struct facts facts_initiators;
 

@@ -1,7 +1,6 @@
 /* checks/oracles/cluster/ha_priorities.c - compares the places of HA resources with their rules. */
 #include "checks/oracles/cluster/ha_priorities.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -9,6 +8,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/rules/ha_rules.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #define FAILBACK_ROUNDS   8 /* A VM rests for six rounds after a migration that has failed. */
 #define VM_OVERHEAD_BYTES (INT64_C(4) << 20) /* for large pages and page tables */

@@ -4,13 +4,13 @@
  * node loses quorum. That record may come before or after the leader's record of the expiry. */
 #include "checks/oracles/trackers/clusters.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/settling.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/scenario_timeline.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 #define PPB_PER_PPM 1000
 

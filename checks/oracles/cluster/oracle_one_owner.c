@@ -5,7 +5,6 @@
  * A forced quorum may reuse epochs that only the other partition had committed. After a forced
  * quorum, the cluster's epochs are therefore no longer checked, but booting still requires
  * quorum. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/instances.h"
 #include "cluster/groups/groups_records.h"
 #include "cluster/members/members_records.h"
@@ -16,6 +15,7 @@
 #include "language/storage/scenario_replica.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <inttypes.h>

@@ -7,12 +7,12 @@
  * join a running cluster, but need not form one. */
 #include "checks/oracles/trackers/clusters.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/migration/migration_records.h"
 #include "language/hosts/scenario_clusters.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -7,7 +7,6 @@
  *
  * The result of a checkup (checks/checkup/checkup.h) also counts for this oracle. A checkup
  * does not accept the reasons that the cluster reports. So do the rules of ha_priorities.h. */
-#include "base/min_max.h"
 #include "base/report_text.h"
 #include "checks/oracles/cluster/ha_priorities.h"
 #include "checks/oracles/trackers/instances.h"
@@ -26,6 +25,7 @@
 #include "language/vms/scenario_vms.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 /* The time to run a VM again, before time_limit adds what depends on the scenario. */

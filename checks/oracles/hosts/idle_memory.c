@@ -6,7 +6,6 @@
  *      all of them.
  *  I2. No VM is refused for lack of memory while the idle memory is enough for that VM too, and
  *      no other VM competes for it. */
-#include "base/min_max.h"
 #include "checks/judge/cluster/memory_ledger.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
@@ -15,6 +14,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "sim/pages/page.h"
 #include "vm/hypervisor/balloon.h"
 

@@ -3,12 +3,12 @@
  *
  * While a change is in progress, and after a change that did not finish, the disk may be in
  * either state. */
-#include "base/min_max.h"
 #include "checks/oracles/oracle.h"
 #include "cluster/disks/disks_records.h"
 #include "cluster/replica/replica_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 

@@ -1,7 +1,6 @@
 /* checks/oracles/hosts/oracle_leaks.c - neither a run nor a migration leaks resources.
  *
  * A node is judged only if it runs and has had time to settle (settling.h). */
-#include "base/min_max.h"
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -15,6 +14,7 @@
 #include "nic/net.h"
 #include "nic/net_records.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 
@@ -323,7 +323,7 @@ static void take_leaks(void *context, const struct record *record)
 {
     struct oracle_run *oracle = context;
     static const char *const resource_names[] = {"frames", "literal pages", "fibers", "events"};
-    for (uint32_t i = 0; i < sizeof resource_names / sizeof *resource_names; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(resource_names); i++) {
         oracle_check(oracle, record->time, record->values[i] == 0,
                      "alive after everything was taken down: %s, %" PRId64, resource_names[i],
                      record->values[i]);

@@ -14,7 +14,6 @@
  *      exception, a target that cannot read a saved VM leaves it to the source, which may give
  *      up while the disturbance lasts.
  *  V4. A VM that was already paused before stop-copy stays paused if its source takes it back. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -30,6 +29,7 @@
 #include "nic/net_records.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 /* The fixed part of the time limit, and the extra time for initiators to log in again (V2). */

@@ -10,7 +10,6 @@
  *  U4. An interruption whose time is not up at the end leaves the oracle undecided.
  *  U5. A guest that panics, is reset or is booted anew has not survived, unless U3 holds. Nor has
  *      one whose QEMU ended while it ran: it either goes on from an older state, or fails U2. */
-#include "base/min_max.h"
 #include "checks/judge/servers/holders.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/migration/migration_records.h"
@@ -19,6 +18,7 @@
 #include "records/reported_migration.h"
 #include "records/results.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 

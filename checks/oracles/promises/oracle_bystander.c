@@ -5,7 +5,6 @@
  * after a pause, within the timeout of settling.h. An affected VM becomes a bystander again some
  * time later, so this oracle also checks that it recovers. A PC may stop by itself, so only its
  * requests are judged. */
-#include "base/min_max.h"
 #include "base/report_text.h"
 #include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/impact.h"
@@ -17,6 +16,7 @@
 #include "nic/net_records.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
 #include "vm/vm_records.h"

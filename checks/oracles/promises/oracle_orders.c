@@ -4,7 +4,6 @@
  * fault and the last progress. A reported success must be backed by evidence in the records
  * between the order's start and its end. postconditions_orders.c judges what must hold afterwards,
  * and true_causes.c and stated_outcomes.c judge the orders that do not succeed. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -23,6 +22,7 @@
 #include "records/action_end.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <string.h>

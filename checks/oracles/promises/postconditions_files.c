@@ -8,6 +8,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "records/action_end.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -121,8 +122,7 @@ void postconditions_files_start(struct postconditions_files *files, const struct
                                 const struct scenario_item *order)
 {
     static const char *const keys[] = {"path", "to"};
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0] && action_has(order, ACTION_CHANGES_FILES);
-         i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys) && action_has(order, ACTION_CHANGES_FILES); i++) {
         struct tracked_file *file = find_or_add_file(files, oracle, order, keys[i]);
         if (file != NULL) {
             file->orders++;

@@ -7,7 +7,6 @@
  *  S2. A node that was resumed, also by a return, is not left paused.
  *  S3. A VM of a cluster runs only on its possible owners.
  *  S4. Files are where their orders have left them (postconditions_files.h). */
-#include "base/min_max.h"
 #include "checks/oracles/promises/postconditions_files.h"
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/impact.h"
@@ -21,6 +20,7 @@
 #include "records/action_end.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 struct vm_promises {

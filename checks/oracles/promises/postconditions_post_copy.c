@@ -3,9 +3,9 @@
  *
  *  P1. Each page arrives as the source had it when it paused the VM.
  *  P2. Pages keep coming while nothing disturbs the VM or the way between its two nodes. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <inttypes.h>

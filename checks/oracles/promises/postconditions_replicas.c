@@ -7,7 +7,6 @@
  *      nodes can communicate.
  *  P3. After replication is paused at the primary, no cycle completes until there is another
  *      order for the VM's replica or disks. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
@@ -24,6 +23,7 @@
 #include "records/action_end.h"
 #include "records/run_records.h"
 #include "rt/reason.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 #include <string.h>

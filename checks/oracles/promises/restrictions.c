@@ -4,13 +4,13 @@
  *  R1. The restrictions that an operation puts on a VM end with the operation: a throttle, the
  *      dirty log, and a hold on the VM's writes or on its dynamic memory.
  *  R2. A VM that resumes on another host announces its addresses there. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
 #include "checks/spare/spare_waits.h"
 #include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/vm_records.h"

@@ -13,7 +13,6 @@
  *  R4. A scenario that states outcomes thereby says that its equipment is set up to work. While it
  *      is steady, nothing in it is out of reach, offline or stalled, and no state, holder or limit
  *      keeps a plain order from being carried out. */
-#include "base/min_max.h"
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/impact.h"
@@ -27,6 +26,7 @@
 #include "nic/net_records.h"
 #include "records/action_end.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/vm_records.h"
 
 #include <string.h>

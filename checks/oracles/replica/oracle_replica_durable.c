@@ -3,6 +3,7 @@
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/replica/replica_records.h"
 #include "language/storage/scenario_replica.h"
+#include "sim/basics.h"
 
 /* The last cuts that one site has received and merged for one VM. */
 struct cuts {
@@ -26,7 +27,7 @@ static void take_step(void *context, const struct record *record)
     if (record_says(record, REPLICA_STEP_RECEIVED)) {
         cuts->is_acknowledged = true;
     }
-    for (size_t i = 0; i < sizeof undoing_steps / sizeof undoing_steps[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(undoing_steps); i++) {
         if (record_says(record, undoing_steps[i])) {
             cuts->is_acknowledged = false;
         }

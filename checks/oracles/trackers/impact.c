@@ -2,7 +2,6 @@
  * on. */
 #include "checks/oracles/trackers/impact.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/impact_private.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/losses.h"
@@ -12,6 +11,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
+#include "sim/basics.h"
 
 /* Returns the time of the last disruption of the node or its links. */
 static sim_time last_node_disruption(const struct node_impact *node)

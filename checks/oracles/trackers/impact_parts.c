@@ -2,11 +2,11 @@
  * into series. */
 #include "checks/oracles/trackers/impact_private.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 
 void impact_apply(struct disruptions *disruptions, struct impact_change change)
 {

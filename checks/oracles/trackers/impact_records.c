@@ -1,7 +1,6 @@
 /* checks/oracles/trackers/impact_records.c - turns the records of a run into disruptions. */
 #include "checks/oracles/trackers/impact_private.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"
@@ -21,6 +20,7 @@
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "rt/reason.h"
+#include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/vm_records.h"
 

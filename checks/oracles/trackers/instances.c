@@ -7,6 +7,7 @@
 #include "cluster/snapshots/snapshots_records.h"
 #include "language/timeline/scenario_timeline.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "vm/pc/pc.h"
 #include "vm/pc/pc_records.h"
 #include "vm/vm_records.h"
@@ -82,8 +83,7 @@ static void add_instance(struct vm_instances *vm, struct instance added)
     SIM_ASSERT(find_instance(vm, added.number) == NULL);
     if (vm->count == vm->capacity) {
         vm->capacity = vm->capacity == 0 ? INITIAL_CAPACITY : vm->capacity * 2;
-        vm->items = realloc(vm->items, vm->capacity * sizeof *vm->items);
-        SIM_ASSERT(vm->items != NULL);
+        vm->items = checked_realloc(vm->items, vm->capacity * sizeof *vm->items);
     }
     vm->items[vm->count++] = added;
 }

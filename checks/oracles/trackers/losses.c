@@ -2,7 +2,6 @@
  * VM. */
 #include "checks/oracles/trackers/losses.h"
 
-#include "base/min_max.h"
 #include "checks/spare/spare.h"
 #include "checks/spare/spare_waits.h"
 #include "cluster/orders/orders_records.h"
@@ -13,6 +12,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 #define LOSSES_MAX 32U /* With more lost parts than this, the tracker no longer applies. */
 

@@ -2,7 +2,6 @@
  * orders. */
 #include "checks/oracles/trackers/settling.h"
 
-#include "base/min_max.h"
 #include "checks/oracles/trackers/settling_private.h"
 #include "checks/spare/spare.h"
 #include "cluster/members/members_records.h"
@@ -23,6 +22,7 @@
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "san/disk/disk_records.h"
+#include "sim/basics.h"
 
 #include <limits.h>
 

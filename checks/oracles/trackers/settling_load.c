@@ -2,7 +2,6 @@
  * delays that explains (C3). */
 #include "checks/oracles/trackers/settling_private.h"
 
-#include "base/min_max.h"
 #include "checks/spare/spare.h"
 #include "checks/spare/spare_waits.h"
 #include "language/hosts/scenario_machines.h"
@@ -13,6 +12,7 @@
 #include "nic/net_records.h"
 #include "records/run_records.h"
 #include "san/disk/disk_records.h"
+#include "sim/basics.h"
 
 #include <limits.h>
 

@@ -2,7 +2,6 @@
  * timeouts of a VM. */
 #include "checks/oracles/trackers/tolerable.h"
 
-#include "base/min_max.h"
 #include "checks/spare/spare.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
@@ -14,6 +13,7 @@
 #include "language/timeline/call_table.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/fault_table.h"
+#include "sim/basics.h"
 
 /* The delay of a fault that never ends. No fault counts for more. */
 #define DELAY_MAX_NS (3600 * SIM_S)

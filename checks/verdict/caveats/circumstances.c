@@ -29,6 +29,7 @@
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -189,7 +190,7 @@ static void survey_disk_fault(struct survey *s, const struct scenario_fault *fau
                                              FAULT_MISDIRECTED_WRITES, FAULT_STALE_READS};
     for (uint32_t i = 0; i < fault->disks.count; i++) {
         const struct scenario_disk *disk = s->scenario->disks[fault->disks.items[i].index];
-        for (size_t k = 0; disk->is_pooled && k < sizeof silent / sizeof *silent; k++) {
+        for (size_t k = 0; disk->is_pooled && k < ARRAY_LENGTH(silent); k++) {
             look_from(s, disk->machine.index);
             note(s, MET_WRONG_DATA_IN_POOL, fault->value[silent[k]] != QUANTITY_ABSENT);
         }

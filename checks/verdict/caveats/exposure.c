@@ -1,7 +1,6 @@
 /* checks/verdict/caveats/exposure.c - compares what items act on with what the subjects of expectations use. */
 #include "checks/verdict/caveats/exposure.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
@@ -17,7 +16,7 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -247,13 +246,11 @@ static void subjects_open(struct subjects *s, const struct uncovered *uncovered,
                            .has_only_orders = true,
                            .has_only_moves = true,
                            .from = SIM_NEVER};
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         s->has[kinds[i]] =
-            calloc((size_t)scenario_part_count(scenario, kinds[i]) + 1, sizeof(bool));
-        SIM_ASSERT(s->has[kinds[i]] != NULL);
+            checked_calloc((size_t)scenario_part_count(scenario, kinds[i]) + 1, sizeof(bool));
     }
-    s->left_at = calloc((size_t)scenario->node_count + 1, sizeof *s->left_at);
-    SIM_ASSERT(s->left_at != NULL);
+    s->left_at = checked_calloc((size_t)scenario->node_count + 1, sizeof *s->left_at);
 
     for (uint32_t i = 0; i < uncovered->covers.count; i++) {
         if (is_in_group(s, &uncovered->covers.items[i])) {

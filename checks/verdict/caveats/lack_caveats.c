@@ -3,7 +3,7 @@
 #include "checks/verdict/caveats/caveat_sources.h"
 #include "language/part_labels.h"
 #include "language/vms/scenario_vms.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -244,9 +244,8 @@ void lack_caveats_add(struct verdict_list *list, const struct uncovered *uncover
     add_total(list, uncovered, CAVEAT_OUTAGE, TOTAL_PAUSED);
     add_total(list, uncovered, CAVEAT_DISK_ERRORS, TOTAL_FAILED_REQUESTS);
 
-    const struct lack_interval **lacks = (const struct lack_interval **)calloc(
+    const struct lack_interval **lacks = (const struct lack_interval **)checked_calloc(
         uncovered->open.count, sizeof(const struct lack_interval *));
-    SIM_ASSERT(lacks != NULL);
     for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
         add_cases(list, uncovered, kind, lacks);
     }

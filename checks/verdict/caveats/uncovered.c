@@ -10,6 +10,7 @@
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -171,7 +172,7 @@ enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack)
  * the VM itself. */
 static uint32_t harms_measured(const char *action, const char *property)
 {
-    for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(questions); i++) {
         const char *wanted = questions[i].action;
         if ((wanted == NULL || action == NULL ? wanted == action
                                               : fnmatch(wanted, action, 0) == 0) &&
@@ -489,9 +490,8 @@ struct uncovered uncovered_open(const struct run_evidence *run)
         .is_swept = scenario->sweep.source != NULL &&
                     judge_action_start(run->judge, scenario->sweep.item) != SIM_NEVER,
     };
-    uint32_t *covered = calloc((size_t)scenario->vm_count + 1, sizeof *covered);
+    uint32_t *covered = checked_calloc((size_t)scenario->vm_count + 1, sizeof *covered);
     SIM_ASSERT(s.is_failed_order != NULL);
-    SIM_ASSERT(covered != NULL);
 
     for (uint32_t i = 0; i < s.covers.count; i++) {
         cover_harms(&s, &s.covers.items[i], covered);

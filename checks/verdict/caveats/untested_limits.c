@@ -1,7 +1,6 @@
 /* checks/verdict/caveats/untested_limits.c - the table of the occasions that quantities need. */
 #include "checks/verdict/caveats/untested_limits.h"
 
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
@@ -15,6 +14,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <fnmatch.h>
 

@@ -1,6 +1,5 @@
 /* checks/verdict/caveats/weak_limits.c - finds expectations about VMs that hold, and say less than they
  * seem to. */
-#include "base/min_max.h"
 #include "base/quantity.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
@@ -16,6 +15,7 @@
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -1,6 +1,8 @@
 /* cluster/members/raft/raft.c - terms, roles, and the way of messages into Raft and out of it. */
 #include "cluster/members/raft/raft_private.h"
 
+#include "rt/basics.h"
+
 void raft_init(struct raft *raft, const struct raft_options *options, rt_time now)
 {
     RT_REQUIRE(options->self < RAFT_NODES_MAX);
@@ -113,7 +115,7 @@ void raft_doubt(struct raft *raft, rt_time at)
 
 rt_time raft_next_tick(const struct raft *raft)
 {
-    return time_min(raft->wake_at, raft->polls_at);
+    return min_i64(raft->wake_at, raft->polls_at);
 }
 
 void raft_tick(struct raft *raft, rt_time now)

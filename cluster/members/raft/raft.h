@@ -37,14 +37,6 @@
 /* An instant before all others, from which differences do not overflow. */
 #define RAFT_LONG_AGO (INT64_MIN / 4)
 
-static inline rt_time time_min(rt_time a, rt_time b)
-{
-    return a < b ? a : b;
-}
-static inline rt_time time_max(rt_time a, rt_time b)
-{
-    return a > b ? a : b;
-}
 static inline uint64_t raft_generation(uint64_t term_or_index)
 {
     return term_or_index >> 32;

@@ -1,6 +1,8 @@
 /* cluster/members/raft/raft_election.c - pre-votes and votes, of nodes and of the witness. */
 #include "cluster/members/raft/raft_private.h"
 
+#include "rt/basics.h"
+
 /* Nodes stand in the order of their numbers, voters first, so that votes are seldom split. */
 rt_time raft_election_delay(const struct raft *raft)
 {
@@ -219,7 +221,7 @@ void raft_take_vote_request(struct raft *raft, const struct raft_message *reques
  * votes again and again. So a candidate waits a round trip for each rival that comes before it. */
 static void take_refusal(struct raft *raft, const struct raft_message *reply)
 {
-    rt_time round_trip_ns = time_min(raft->now - raft->role_since, raft->options.quorum_ns);
+    rt_time round_trip_ns = min_i64(raft->now - raft->role_since, raft->options.quorum_ns);
     if (raft->role == RAFT_CANDIDATE && round_trip_ns > raft_retry_ns(raft) &&
         reply->from < raft->options.self && !set_has(raft->refused, reply->from)) {
         RT_REACHED("a candidate lets a distant rival go first");

@@ -1,6 +1,8 @@
 /* cluster/members/raft/raft_follower.c - takes entries and snapshots from a leader or a witness. */
 #include "cluster/members/raft/raft_private.h"
 
+#include "rt/basics.h"
+
 static void commit_up_to(struct raft *raft, uint64_t index)
 {
     if (index > raft->commit) {
@@ -84,7 +86,7 @@ static void take_snapshot(struct raft *raft, const struct raft_message *request,
  * one if the election timeout has passed even so. */
 static void hear_leader(struct raft *raft, const struct raft_message *request)
 {
-    raft->leader_heard_at = time_max(raft->leader_heard_at, raft->now - request->overdue_ns);
+    raft->leader_heard_at = max_i64(raft->leader_heard_at, raft->now - request->overdue_ns);
     if (raft->role == RAFT_PRE_CANDIDATE &&
         raft->now - raft->leader_heard_at >= raft->options.election_ns) {
         return;

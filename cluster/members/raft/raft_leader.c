@@ -5,6 +5,8 @@
  * again. */
 #include "cluster/members/raft/raft_private.h"
 
+#include "rt/basics.h"
+
 #define UNCOMMITTED_MAX 64u
 
 static uint64_t last_index(const struct raft *raft)
@@ -100,7 +102,7 @@ void raft_leader_tick(struct raft *raft)
         bool worth_retry =
             peer == RAFT_WITNESS
                 ? raft->confirmed_at < raft->round_at || raft->commit < last_index(raft)
-                : progress->urgent && raft->now - time_max(raft->heard_at[peer], raft->role_since) <
+                : progress->urgent && raft->now - max_i64(raft->heard_at[peer], raft->role_since) <
                                           raft->options.quorum_ns + raft->options.heartbeat_ns;
         if (worth_retry) {
             raft->due |= all & set_of(peer);
@@ -111,7 +113,7 @@ void raft_leader_tick(struct raft *raft)
         raft->due = all;
     }
     raft->wake_at =
-        time_min(raft->now + raft_retry_ns(raft), raft->round_at + raft->options.heartbeat_ns);
+        min_i64(raft->now + raft_retry_ns(raft), raft->round_at + raft->options.heartbeat_ns);
 }
 
 void raft_take_append_reply(struct raft *raft, const struct raft_message *reply)
@@ -121,7 +123,7 @@ void raft_take_append_reply(struct raft *raft, const struct raft_message *reply)
         reply->sent_at > raft->now || reply->position.index > last_index(raft)) {
         return;
     }
-    progress->acked = time_max(progress->acked, reply->sent_at);
+    progress->acked = max_i64(progress->acked, reply->sent_at);
     if (reply->accepted && reply->position.index > progress->match) {
         progress->match = reply->position.index;
     }
@@ -188,7 +190,7 @@ rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at)
     for (uint32_t i = 0; i < RAFT_PEERS; i++) {
         acks[i] = i == peer ? at : raft->progress[i].acked;
     }
-    return time_max(raft->confirmed_at, majority_value(raft, acks, raft_voters(raft)));
+    return max_i64(raft->confirmed_at, majority_value(raft, acks, raft_voters(raft)));
 }
 
 /* Returns how far the log would be committed if the witness had all of it, or 0 if not into this
@@ -221,7 +223,7 @@ static uint32_t punctual_nodes(const struct raft *raft)
     uint32_t punctual = 0;
     for (uint32_t peer = 0; peer < RAFT_NODES_MAX; peer++) {
         rt_time acked =
-            time_max(raft->progress[peer].acked, raft->role_since - raft->options.heartbeat_ns);
+            max_i64(raft->progress[peer].acked, raft->role_since - raft->options.heartbeat_ns);
         if (raft->now - acked < raft->options.heartbeat_ns + raft_retry_ns(raft) / 2) {
             punctual |= set_of(peer);
         }
@@ -315,7 +317,7 @@ bool raft_leader_message(struct raft *raft, struct raft_message *out)
             out->serial = ++raft->serial;
             out->sent_at = raft->now;
             rt_time waited = raft->now - raft->majority_at;
-            out->overdue_ns = time_max(out->overdue_ns, waited - raft->options.heartbeat_ns);
+            out->overdue_ns = max_i64(out->overdue_ns, waited - raft->options.heartbeat_ns);
             return true;
         }
     }

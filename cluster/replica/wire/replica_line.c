@@ -2,6 +2,7 @@
 #include "cluster/replica/wire/replica_line.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 
 #include <string.h>
 
@@ -135,7 +136,7 @@ RT_BLOCKS static enum rt_error put_paced(struct replica_line *line, uint32_t cou
         rt_time earliest = rt_now(line->rt) - PACE_SLACK_NS;
         line->paced_until = line->paced_until > earliest ? line->paced_until : earliest;
         err = put(line, line->slices + i, count - i < PACED_SLICES ? count - i : PACED_SLICES);
-        line->paced_until += (rt_time)((line->bytes - before) * 8 * 1000000000 / line->rate_bps);
+        line->paced_until += (rt_time)((line->bytes - before) * 8 * RT_S / line->rate_bps);
         if (err == RT_OK) {
             err = rt_sleep_until(line->rt, line->paced_until);
         }

@@ -2,6 +2,7 @@
 #include "cluster/replica/wire/replica_wire.h"
 
 #include "cluster/base/format.h"
+#include "rt/basics.h"
 #include "rt/wire_bytes.h"
 
 #include <string.h>
@@ -35,7 +36,7 @@ static const struct {
     {"Replica-Claim0", AT(claims[0])},  {"Replica-Claim1", AT(claims[1])},
     {"Replica-Claim2", AT(claims[2])},  {"Replica-Cause", AT(cause)},
 };
-#define HEADERS (sizeof headers / sizeof *headers)
+#define HEADERS ARRAY_LENGTH(headers)
 /* The number of headers that the checksum always covers. Later headers count only if present, so
  * every release accepts a message without them. */
 #define FIRST_HEADERS 15u

@@ -5,6 +5,7 @@
 
 #include "cpu/x86/x86_functions.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* EXITINFO1 of a port access. Sizes have one bit each, so they are numbers of bytes. */
 #define PORT_REPEATED      8u
@@ -61,7 +62,7 @@ bool svm_allows_msr(struct x86 *cpu, bool writes)
     }
 
     /* A register outside of the map is always intercepted. */
-    for (uint32_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
+    for (uint32_t i = 0; i < ARRAY_LENGTH(ranges); i++) {
         const uint32_t offset = X86_R32(X86_ECX) - ranges[i];
         if (offset < MSRS_OF_RANGE && !map_has(cpu, cpu->svm->control.msr_map,
                                                (2 * (i * MSRS_OF_RANGE + offset)) + writes, 1)) {

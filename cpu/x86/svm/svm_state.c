@@ -4,13 +4,13 @@
 #include "mmu/guest_snapshot.h"
 #include "mmu/nested_paging.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
 struct svm *svm_new(void)
 {
-    struct svm *svm = calloc(1, sizeof *svm);
-    SIM_ASSERT(svm != NULL);
+    struct svm *svm = checked_calloc(1, sizeof *svm);
     return svm;
 }
 

@@ -2,6 +2,7 @@
 
 #include "cpu/little_endian.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 enum { REX = 0x40, REX_B = 0x41, REX_X = 0x42, REX_R = 0x44, REX_W = 0x48 };
 
@@ -28,7 +29,7 @@ static void put_opcode(struct emitter *e, uint32_t opcode, uint32_t bytes, uint3
     SIM_ASSERT(at + EMIT_BYTES_MAX <= e->end);
     const uint32_t parts[] = {bytes == 2 ? 0x66 : 0, opcode >> 16, rex | (bytes == 8 ? REX_W : 0),
                               map > 0 ? 0x0f : 0, map > 1 ? 0x34 + 2 * map : 0};
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
         *at = (uint8_t)parts[i];
         at += parts[i] != 0;
     }

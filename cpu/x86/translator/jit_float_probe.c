@@ -5,6 +5,7 @@
 #include "cpu/x86/vector/x86_vector.h"
 #include "cpu/x86/x86_vex.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -147,8 +148,7 @@ bool jit_float_probe(struct emitter scratch, const struct jit_instruction *i)
     uint32_t sources = row->compute == x86_vector_fused ? 3 : 2;
     uint32_t cases = MODES * SPECIALS * SPECIALS * (sources == 3 ? SPECIALS : 1);
 
-    struct x86 *cpu = calloc(1, sizeof *cpu);
-    SIM_ASSERT(cpu != NULL);
+    struct x86 *cpu = checked_calloc(1, sizeof *cpu);
     cpu->cr4 = X86_CR4_OSFXSR | X86_CR4_OSXSAVE;
     cpu->xcr0 = X86_XCR0_ALL;
     x86_set_arithmetic_flags(cpu, 0);

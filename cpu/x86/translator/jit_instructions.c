@@ -2,6 +2,7 @@
 
 #include "cpu/x86/translator/emitter.h"
 #include "cpu/x86/x86_vex.h"
+#include "sim/basics.h"
 
 struct row {
     uint16_t first, last; /* opcodes, as x86_instruction has them */
@@ -223,7 +224,7 @@ static uint8_t immediate_bytes(const struct x86_row *row, uint32_t bytes)
  * if any. The emitter is NULL if that entry does not accept it. */
 static void describe_general(struct jit_instruction *i)
 {
-    for (const struct row *row = rows; row < rows + sizeof rows / sizeof *rows; row++) {
+    for (const struct row *row = rows; row < rows + ARRAY_LENGTH(rows); row++) {
         if (i->opcode - row->first <= (uint32_t)(row->last - row->first) &&
             (row->digits & DIGIT(x86_digit(&i->op))) != 0 && (row->sizes & i->bytes) != 0) {
             i->reg = row->reg;

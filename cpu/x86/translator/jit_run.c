@@ -9,6 +9,7 @@
 #include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_vex.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #if defined(__x86_64__)
@@ -511,8 +512,7 @@ struct x86 *jit_new_processor(bool has_64_bit_mode)
 {
     bool translates =
         has_64_bit_mode && chosen != X86_TRANSLATE_NOTHING && x86_translator_is_available();
-    struct x86 *cpu = calloc(1, translates ? sizeof(struct jit_processor) : sizeof *cpu);
-    SIM_ASSERT(cpu != NULL);
+    struct x86 *cpu = checked_calloc(1, translates ? sizeof(struct jit_processor) : sizeof *cpu);
     cpu->translates = translates;
     if (translates && cache->scrambles != (chosen == X86_TRANSLATE_SCRAMBLED)) {
         cache->scrambles = !cache->scrambles;

@@ -7,6 +7,7 @@
 #include "cpu/x86/translator/jit_float.h"
 #include "cpu/x86/vector/x86_vector.h"
 #include "cpu/x86/x86_vex.h"
+#include "sim/basics.h"
 
 #define VZEROUPPER 0x77f8c5u
 
@@ -177,7 +178,7 @@ static void emit_vector(struct jit_builder *b, const struct jit_instruction *i)
 static bool is_listed(const struct x86_vector_row *row, const struct jit_instruction *i)
 {
     bool found = i->opcode == PCMPISTRI || jit_is_float(i);
-    for (size_t k = 0; k < sizeof listed / sizeof *listed; k++) {
+    for (size_t k = 0; k < ARRAY_LENGTH(listed); k++) {
         found |= row->compute == listed[k];
     }
     return found && row->reg != X86_MMX && row->rm != X86_MMX &&

@@ -1,6 +1,8 @@
 /* cpu/x86/vector/x86_vector_table.c - the instructions of MMX, SSE and AVX. Opcode maps: SDM Vol. 2, appendix A. */
 #include "cpu/x86/vector/x86_vector.h"
 
+#include "sim/basics.h"
+
 struct entry {
     struct x86_vector_row row; /* Must be the first member. */
     uint16_t opcode;           /* Bits 14:12 hold ModRM.reg, if that extends the opcode. */
@@ -184,7 +186,7 @@ static const struct entry entries[] = {
 };
 /* clang-format on */
 
-#define ENTRIES (sizeof entries / sizeof *entries)
+#define ENTRIES ARRAY_LENGTH(entries)
 #define BUCKETS 1024u
 
 /* An index of the entries by opcode. It holds their numbers from 1, in the order of the table. */

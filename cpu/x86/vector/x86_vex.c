@@ -1,6 +1,7 @@
 #include "cpu/x86/x86_vex.h"
 
 #include "cpu/x86/vector/x86_vector.h"
+#include "sim/basics.h"
 
 enum { NONE = 1, P66 = 2, PF3 = 4, PF2 = 8, PACKED = NONE | P66, SCALAR = PF3 | PF2, ANY = 15 };
 
@@ -128,7 +129,7 @@ static const struct form forms[] = {
 static const struct form *form_of(uint8_t prefix, uint32_t opcode)
 {
     uint32_t bit = prefix == 0 ? NONE : prefix == 0x66 ? P66 : prefix == 0xf3 ? PF3 : PF2;
-    for (const struct form *form = forms; form < forms + sizeof forms / sizeof *forms; form++) {
+    for (const struct form *form = forms; form < forms + ARRAY_LENGTH(forms); form++) {
         if (opcode >= form->first && opcode <= form->last && (form->prefixes & bit) != 0) {
             return form;
         }

@@ -2,7 +2,7 @@
 
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/trials/trial.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -35,12 +35,11 @@ struct archived_plan *archive_add_plan(struct archive *archive, const struct dra
     if (first_start == SIM_NEVER) {
         return NULL;
     }
-    struct archived_plan *kept = calloc(1, sizeof *kept + (plan->count * sizeof *kept->faults));
-    SIM_ASSERT(kept != NULL);
+    struct archived_plan *kept =
+        checked_calloc(1, sizeof *kept + (plan->count * sizeof *kept->faults));
     kept->root = (struct draft){
         .step = root->step, .number = root->number, .starts_settled = root->starts_settled};
-    kept->items = strdup(items);
-    SIM_ASSERT(kept->items != NULL);
+    kept->items = checked_strdup(items);
     kept->first_start = first_start;
     kept->fault_count = plan->count;
     for (uint32_t i = 0; i < plan->count; i++) {

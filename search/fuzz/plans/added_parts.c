@@ -1,7 +1,6 @@
 /* search/fuzz/plans/added_parts.c - adds a VM, disks and loads to a world, and sizes its volumes. */
 #include "search/fuzz/plans/added_parts.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/scale/scale.h"
@@ -10,6 +9,7 @@
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 
 #include <inttypes.h>
@@ -155,9 +155,9 @@ static void add_io_load(struct sketch *sketch, uint64_t choice, bool covers_disk
     }
     scenario_free(scenario);
     end = roundup(end, LOAD_ALIGNMENT_BYTES);
-    const char *io = arena_print(&sketch->arena, "io: [{%s, start: %" PRId64 "B%s}]",
-                                 loads[choice % (sizeof loads / sizeof loads[0])], end,
-                                 covers_disk ? "" : ", span: 272KiB");
+    const char *io =
+        arena_print(&sketch->arena, "io: [{%s, start: %" PRId64 "B%s}]",
+                    loads[choice % ARRAY_LENGTH(loads)], end, covers_disk ? "" : ", span: 272KiB");
     (void)added_parts_try(sketch, "vms/*/guest", "ledgers", io);
 }
 

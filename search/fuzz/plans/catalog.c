@@ -2,6 +2,7 @@
 #include "search/fuzz/plans/catalog.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -512,8 +513,8 @@ const struct catalog_row catalog[] = {
      "! fault: {machine: $H, crash: true, for: $D}"},
 };
 
-const uint32_t catalog_count = sizeof catalog / sizeof catalog[0];
-_Static_assert(sizeof catalog / sizeof catalog[0] <= CATALOG_ROWS_MAX, "the catalog is too long");
+const uint32_t catalog_count = ARRAY_LENGTH(catalog);
+_Static_assert(ARRAY_LENGTH(catalog) <= CATALOG_ROWS_MAX, "the catalog is too long");
 
 uint32_t catalog_named(const char *name)
 {
@@ -549,7 +550,7 @@ uint32_t catalog_refusal(uint64_t port)
                 {5445, "volume-refused"},
                 {80, "replica-refused"},
                 {3260, "iscsi-refused"}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         if (rows[i].port == port) {
             return catalog_named(rows[i].name);
         }
@@ -562,11 +563,11 @@ uint32_t catalog_interruption(uint64_t turn)
     static const char *const names[] = {
         "node-crash",  "node-freeze", "array-crash", "link-down",       "node-reboot",
         "node-freeze", "link-delay",  "isolation",   "controller-down", "disk-errors"};
-    return catalog_named(names[turn % (sizeof names / sizeof names[0])]);
+    return catalog_named(names[turn % ARRAY_LENGTH(names)]);
 }
 
 uint32_t catalog_stall(uint64_t turn)
 {
     static const char *const names[] = {"link-delay", "disk-latency", "node-delay", "disk-stuck"};
-    return catalog_named(names[turn % (sizeof names / sizeof names[0])]);
+    return catalog_named(names[turn % ARRAY_LENGTH(names)]);
 }

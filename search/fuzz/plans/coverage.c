@@ -1,7 +1,7 @@
 /* search/fuzz/plans/coverage.c - a sorted table of features. */
 #include "search/fuzz/plans/coverage.h"
 
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,22 +39,19 @@ struct feature *coverage_feature(struct coverage *coverage, enum feature_kind ki
     if (coverage->count == coverage->capacity) {
         coverage->capacity = 2 * coverage->capacity + INITIAL_CAPACITY;
         struct feature *features =
-            realloc(coverage->features, coverage->capacity * sizeof *features);
-        SIM_ASSERT(features != NULL);
+            checked_realloc(coverage->features, coverage->capacity * sizeof *features);
         coverage->features = features;
     }
     struct feature *feature = &coverage->features[low];
     memmove(feature + 1, feature, (coverage->count++ - low) * sizeof *feature);
-    *feature = (struct feature){.kind = kind, .name = strdup(name)};
-    SIM_ASSERT(feature->name != NULL);
+    *feature = (struct feature){.kind = kind, .name = checked_strdup(name)};
     return feature;
 }
 
 void coverage_offer_parent(struct feature *feature, const struct plan_parent *parent)
 {
     if (feature->parent == NULL) {
-        feature->parent = malloc(sizeof *parent);
-        SIM_ASSERT(feature->parent != NULL);
+        feature->parent = checked_malloc(sizeof *parent);
     } else if (feature->parent->plan.count < parent->plan.count) {
         return;
     }

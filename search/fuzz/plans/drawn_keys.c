@@ -4,6 +4,7 @@
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/safe_values.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 
 #include <string.h>
@@ -57,8 +58,7 @@ struct drawn_keys drawn_keys_choose(struct sketch *sketch, const struct scenario
 {
     /* Sparse worlds let each key have its effect, and dense ones combine keys. */
     static const uint32_t odds[] = {20, 10, 5};
-    uint64_t density =
-        chance_below(chance_key(seed, "fuzz.density", ""), 0, sizeof odds / sizeof odds[0]);
+    uint64_t density = chance_below(chance_key(seed, "fuzz.density", ""), 0, ARRAY_LENGTH(odds));
     struct chooser c = {&sketch->arena, world, seed, odds[density], {NULL, 0}};
     c.keys.items = arena_alloc(c.arena, DRAWN_KEYS_MAX * sizeof *c.keys.items);
     schema_each_map(choose_in_map, &c);

@@ -1,12 +1,11 @@
 /* search/fuzz/plans/edits.c - lists and applies the simplifications of a scenario's tree. */
 #include "search/fuzz/plans/edits.h"
 
-#include "base/min_max.h"
 #include "language/timeline/test_template.h"
 #include "language/yaml/name_range.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/inputs.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,8 +21,7 @@ static void add_edit(struct edits *edits, struct edit edit)
 {
     if (edits->count == edits->capacity) {
         edits->capacity = 2 * edits->capacity + CAPACITY_MIN;
-        struct edit *items = realloc(edits->items, edits->capacity * sizeof *items);
-        SIM_ASSERT(items != NULL);
+        struct edit *items = checked_realloc(edits->items, edits->capacity * sizeof *items);
         edits->items = items;
     }
     edits->items[edits->count++] = edit;
@@ -292,7 +290,7 @@ static void add_world_edits(struct edits *edits, bool is_thorough)
         {"thresholds", false},
     };
     bool has_clusters = yaml_tree_get(edits->sketch->root, "clusters") != NULL;
-    for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(sections); i++) {
         struct yaml_node *section = yaml_tree_get(edits->sketch->root, sections[i].key);
         if (section == NULL) {
             continue;

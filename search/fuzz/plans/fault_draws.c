@@ -1,8 +1,8 @@
 /* search/fuzz/plans/fault_draws.c - draws one fault: its kind, target, start and duration. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -124,18 +124,18 @@ sim_time planner_draw_duration(struct planner *p)
 
 sim_time planner_draw_server_duration(struct planner *p)
 {
-    sim_time window = min_i64(p->rules->servers.end - p->rules->servers.begin, MINUTE_NS);
+    sim_time window = min_i64(p->rules->servers.end - p->rules->servers.begin, SIM_MINUTE);
     sim_time long_ns = max_i64(window, 2 * SIM_S);
     sim_time medium_ns = min_i64(long_ns, max_i64(window / 4, 5 * SIM_S));
     const sim_time limits[] = {SIM_S / 2, medium_ns, medium_ns, long_ns};
-    return SIM_MS + draw_time(p, limits[draw(p, sizeof limits / sizeof limits[0])]);
+    return SIM_MS + draw_time(p, limits[draw(p, ARRAY_LENGTH(limits))]);
 }
 
 sim_time planner_draw_cluster_duration(struct planner *p)
 {
-    const sim_time scales[] = {100 * SIM_MS, 2 * SIM_S, 10 * SIM_S,
-                               20 * SIM_S,   MINUTE_NS, p->rules->window_ns / 4};
-    return SIM_MS + draw_time(p, scales[draw(p, sizeof scales / sizeof scales[0])]);
+    const sim_time scales[] = {100 * SIM_MS, 2 * SIM_S,  10 * SIM_S,
+                               20 * SIM_S,   SIM_MINUTE, p->rules->window_ns / 4};
+    return SIM_MS + draw_time(p, scales[draw(p, ARRAY_LENGTH(scales))]);
 }
 
 sim_time planner_draw_near(struct planner *p, sim_time moment)

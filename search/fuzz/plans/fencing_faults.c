@@ -3,6 +3,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "language/vms/scenario_fencing.h"
+#include "sim/basics.h"
 
 /* The outage has to outlast the few seconds in which a cluster notices it. */
 #define OUTAGE_NS_MIN  (5 * SIM_S)
@@ -58,7 +59,7 @@ bool planner_maybe_add_fencing_faults(struct planner *p)
         return false;
     }
     sim_time at = planner_draw_start(p);
-    if (!try_row(p, outages[draw(p, sizeof outages / sizeof *outages)], vm, at)) {
+    if (!try_row(p, outages[draw(p, ARRAY_LENGTH(outages))], vm, at)) {
         return false;
     }
     (void)try_row(p, draw_device_fault(p, vm), vm, at);

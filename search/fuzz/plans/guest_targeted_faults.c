@@ -2,10 +2,10 @@
  * server, or a preemption schedule for its threads. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/schema.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_file_faults.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

@@ -1,12 +1,12 @@
 #include "search/fuzz/plans/hard_guests.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/scale/scale.h"
 #include "language/scenario_load.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/drawn_keys.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 #include "sim/pages/page.h"
 
@@ -118,8 +118,7 @@ static void never_converge(const struct choice *c)
 {
     static const char *const remedies[] = {"abort",  "abort",    "abort",
                                            "switch", "throttle", "post-copy"};
-    const uint64_t remedy =
-        chance_below(c->chance, DRAW_VARIANT, sizeof remedies / sizeof remedies[0]);
+    const uint64_t remedy = chance_below(c->chance, DRAW_VARIANT, ARRAY_LENGTH(remedies));
     const int64_t bytes = max_i64(c->vm->startup_bytes, GUEST_BYTES_MIN);
     (void)try_change(
         c, arena_print(&c->sketch->arena,
@@ -215,7 +214,7 @@ void hard_guests_draw(struct sketch *sketch, uint32_t seed)
         return; /* This spares the loads. */
     }
 
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         struct choice c = {sketch, .chance = chance_key(seed, "fuzz.hard-guests", kinds[i].name)};
         if (!chance_hit(c.chance, DRAW_IS_CHOSEN, 1, kinds[i].odds)) {
             continue;

@@ -8,6 +8,7 @@
 #include "language/storage/scenario_shares.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 /* An outage lasts from 8 s to about four minutes, with equal shares for each doubling. That covers
  * the timeouts of iSCSI's pings (10 s), of SCSI commands (30 s) and of a session's recovery (120 s). */
@@ -98,7 +99,7 @@ bool planner_add_initiator_fault(struct planner *p)
 
     const struct path path = draw_path(p);
     uint32_t before = p->plan.count;
-    struct injection next = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof *rows)])};
+    struct injection next = {.row = catalog_named(rows[draw(p, ARRAY_LENGTH(rows))])};
     if (path.lun == SIM_NONE && next.row == catalog_named("path-lost")) {
         next.row = catalog_named("array-route"); /* The other row drops only iSCSI. */
     }

@@ -1,7 +1,6 @@
 /* search/fuzz/plans/injection.c - fills in a pattern of the catalog. */
 #include "search/fuzz/plans/injection.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/storage/scenario_layout.h"
@@ -15,6 +14,7 @@
 #include "search/fuzz/plans/server_containers.h"
 #include "search/fuzz/plans/servers.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 
 #include <inttypes.h>
@@ -49,7 +49,7 @@ uint32_t injection_target_count(const struct scenario *scenario, enum scenario_p
         return scenario_part_count(scenario, kind);
     }
     uint32_t count = 0;
-    for (size_t i = 0; i < sizeof machine_kinds / sizeof machine_kinds[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(machine_kinds); i++) {
         count += scenario_part_count(scenario, machine_kinds[i]);
     }
     return count;

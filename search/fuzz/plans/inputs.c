@@ -1,11 +1,11 @@
 #include "search/fuzz/plans/inputs.h"
 
-#include "base/min_max.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/edits.h"
 #include "search/fuzz/plans/planner.h"
 #include "search/fuzz/plans/server_templates.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -122,7 +122,7 @@ static bool is_inheritable(const struct yaml_node *item)
     static const char *const actions[] = {"reseed", "fault",        "power",        "exec",
                                           "burst",  "live-migrate", "quick-migrate"};
     const struct yaml_node *name = yaml_tree_get(item, "as");
-    for (size_t i = 0; i < sizeof actions / sizeof *actions; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(actions); i++) {
         const struct yaml_node *action = yaml_tree_get(item, actions[i]);
         if (action != NULL) {
             return action->kind == YAML_NODE_MAPPING && name != NULL &&

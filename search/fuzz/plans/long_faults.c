@@ -5,6 +5,7 @@
 #include "language/hosts/scenario_networks.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/budget.h"
+#include "sim/basics.h"
 
 /* The duration of a long fault. The oracles wait longer in a world with an array. */
 #define LONG_FAULT_NS            (130 * SIM_S)
@@ -71,7 +72,7 @@ static void add_degradation(struct planner *p)
 {
     static const char *const rows[] = {"link-one-way", "network-one-way", "link-far",
                                        "network-far"};
-    struct injection next = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof rows[0])])};
+    struct injection next = {.row = catalog_named(rows[draw(p, ARRAY_LENGTH(rows))])};
     if (planner_allows_row(p, &catalog[next.row])) {
         next.start.at = planner_draw_start(p);
         next.target = planner_draw_target(p, next.row, "");
@@ -87,7 +88,7 @@ static void add_outage_twice(struct planner *p)
     static const char *const rows[] = {"link-down", "link-down", "link-one-way", "node-freeze"};
     const uint32_t vm = draw(p, p->scenario->vm_count), before = p->plan.count;
     const struct scenario_part host = {SCENARIO_NODE, p->scenario->vms[vm].node};
-    struct injection outage = {.row = catalog_named(rows[draw(p, sizeof rows / sizeof rows[0])]),
+    struct injection outage = {.row = catalog_named(rows[draw(p, ARRAY_LENGTH(rows))]),
                                .duration = long_duration(p->scenario)};
     if (!planner_allows_row(p, &catalog[outage.row])) {
         return;

@@ -3,6 +3,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #define STEPS_MAX 3U
 
@@ -34,7 +35,7 @@ static const struct overlap {
       {"array-crash", OWNER_ARRAY, 75, 80}}},
     {20000, {{"node-freeze", OWNER_HOST, 0, 100}, {"array-crash", OWNER_ARRAY, 75, 80}}},
 };
-#define OVERLAPS (sizeof overlaps / sizeof overlaps[0])
+#define OVERLAPS ARRAY_LENGTH(overlaps)
 
 static bool allows_all_steps(const struct planner *p, const struct overlap *overlap)
 {

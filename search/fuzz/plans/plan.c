@@ -1,7 +1,6 @@
 /* search/fuzz/plans/plan.c - builds a plan from the steps of its draft. */
 #include "search/fuzz/plans/plan.h"
 
-#include "base/min_max.h"
 #include "language/scenario_load.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_images.h"
@@ -13,6 +12,7 @@
 #include "search/fuzz/plans/settings.h"
 #include "search/fuzz/plans/shortened_timeline.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -20,8 +20,8 @@
 /* How often the ranges are drawn to find a valid world. Each attempt costs a load. */
 #define WORLD_ATTEMPTS 64U
 /* The default recovery times (docs/guides/testing/fuzzing.md). A replica's is counted in its intervals. */
-#define RECOVERY_NS                MINUTE_NS
-#define RECOVERY_WITH_ARRAY_NS     (3 * MINUTE_NS)
+#define RECOVERY_NS                SIM_MINUTE
+#define RECOVERY_WITH_ARRAY_NS     (3 * SIM_MINUTE)
 #define RECOVERY_REPLICA_INTERVALS 3
 
 /* Draws values for the scenario's ranges and loads that world into the sketch. A mutated plan
@@ -175,8 +175,7 @@ struct planner *planner_new(struct sketch *sketch, const struct worlds *worlds,
 {
     SIM_ASSERT(rules->faults_max <= PLAN_FAULTS_MAX);
     SIM_ASSERT(rules->families != 0);
-    struct planner *p = malloc(sizeof *p);
-    SIM_ASSERT(p != NULL);
+    struct planner *p = checked_malloc(sizeof *p);
     *p = (struct planner){.sketch = sketch, .worlds = worlds, .rules = rules};
     add_with_ancestors(p, draft);
     return p;

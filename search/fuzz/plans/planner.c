@@ -2,7 +2,6 @@
  * moves the end of the run. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_load.h"
 #include "language/timeline/scenario_timeline.h"
@@ -12,6 +11,7 @@
 #include "search/fuzz/plans/drawn_keys.h"
 #include "search/fuzz/plans/server_containers.h"
 #include "search/fuzz/plans/server_effects.h"
+#include "sim/basics.h"
 
 #include <string.h>
 #include <sys/param.h>

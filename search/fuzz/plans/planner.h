@@ -11,7 +11,6 @@
 #include "search/fuzz/plans/plan.h"
 #include "sim/chance.h"
 
-#define MINUTE_NS (60 * SIM_S)
 /* A part counts as down for this long after its fault. */
 #define REJOIN_NS (10 * SIM_S)
 /* The longest aimed fault (P7, P8); it exceeds the usual lease. */

@@ -2,7 +2,7 @@
  * mutated parent, or a pattern of related faults. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
+#include "sim/basics.h"
 
 #include <sys/param.h>
 
@@ -154,7 +154,7 @@ static bool add_repeated_faults(struct planner *p)
         return false;
     }
     const struct injection *first = &p->plan.injections[before];
-    sim_time pause = one_in(p, 2) && first->duration < MINUTE_NS
+    sim_time pause = one_in(p, 2) && first->duration < SIM_MINUTE
                          ? draw_time(p, REJOIN_NS)
                          : REJOIN_NS + draw_time(p, SETTLE_NS);
     if (plan_kind(p->rules)->has_cheap_runs &&

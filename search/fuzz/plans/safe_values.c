@@ -1,8 +1,8 @@
 /* search/fuzz/plans/safe_values.c - expands the `safe` of a row into its values. */
 #include "search/fuzz/plans/safe_values.h"
 
-#include "base/min_max.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 

@@ -5,6 +5,7 @@
 #include "search/fuzz/plans/settings.h"
 #include "search/fuzz/plans/shortened_timeline.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/recording/recorder.h"
 
 #include <stdlib.h>
@@ -139,9 +140,8 @@ static struct draft *add_draft(struct schedule *s, struct draft draft)
     struct drafts *pending = &s->pending;
     if (pending->count == pending->capacity) {
         pending->capacity = 2 * pending->capacity + INITIAL_CAPACITY;
-        const struct draft **items = (const struct draft **)realloc(
+        const struct draft **items = (const struct draft **)checked_realloc(
             (void *)pending->items, pending->capacity * sizeof(const struct draft *));
-        SIM_ASSERT(items != NULL);
         pending->items = items;
     }
     draft.number = next_plan_number(s);
@@ -517,9 +517,8 @@ void schedule_add_cluster_points(struct schedule *schedule, const struct draft *
     if (count == 0) {
         return;
     }
-    struct injection_point *aligned = malloc(count * sizeof *aligned);
-    struct candidate *candidates = malloc(count * CALL_FAULT_KINDS * sizeof *candidates);
-    SIM_ASSERT(aligned != NULL && candidates != NULL);
+    struct injection_point *aligned = checked_malloc(count * sizeof *aligned);
+    struct candidate *candidates = checked_malloc(count * CALL_FAULT_KINDS * sizeof *candidates);
     memcpy(aligned, points, count * sizeof *aligned);
     uint32_t listed = list_candidates(schedule, tracing_run, aligned, (uint32_t)count, candidates);
     add_targeted_group(schedule, tracing_run, aligned, candidates, listed);
@@ -708,8 +707,7 @@ const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *c
 struct schedule *schedule_new(const struct plan_rules *rules, const struct worlds *worlds,
                               uint64_t first)
 {
-    struct schedule *s = calloc(1, sizeof *s);
-    SIM_ASSERT(s != NULL);
+    struct schedule *s = checked_calloc(1, sizeof *s);
     s->rules = rules;
     s->worlds = worlds;
     s->next = first - ((first - 1) % SCHEDULE_EPOCH);

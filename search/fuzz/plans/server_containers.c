@@ -3,6 +3,7 @@
 #include "checks/judge/judge_observations.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 #include "testbed/run/run.h"
 
@@ -123,7 +124,7 @@ static bool parts_server_node(const struct catalog_row *row)
 {
     static const char *const names[] = {"server-isolated", "server-cut-off", "server-deaf",
                                         "servers-minority", "partition"};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(names); i++) {
         if (strcmp(row->name, names[i]) == 0) {
             return true;
         }

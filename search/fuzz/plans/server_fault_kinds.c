@@ -3,6 +3,7 @@
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/injection.h"
 #include "search/fuzz/plans/servers.h"
+#include "sim/basics.h"
 
 const struct server_fault_kind server_fault_kinds[] = {
     [SERVER_FAULT_KILL] = {"kill", "service-kill", "servers-kill",
@@ -22,8 +23,8 @@ const struct server_fault_kind server_fault_kinds[] = {
     {"wrong clock", "guest-clock", NULL, 0, 2, 1},
 };
 
-const uint32_t server_fault_kind_count = sizeof server_fault_kinds / sizeof *server_fault_kinds;
-_Static_assert(sizeof server_fault_kinds / sizeof *server_fault_kinds <= 32, "a bit for each kind");
+const uint32_t server_fault_kind_count = ARRAY_LENGTH(server_fault_kinds);
+_Static_assert(ARRAY_LENGTH(server_fault_kinds) <= 32, "a bit for each kind");
 
 bool server_fault_kind_fits(const struct server_fault_kind *kind, const struct scenario *scenario,
                             uint32_t vm)

@@ -1,8 +1,8 @@
 /* search/fuzz/plans/server_offers.c - adds the commands that services offer to a plan. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/vms/scenario_images.h"
+#include "sim/basics.h"
 
 /* A command starts up to this long before a fault, so that the fault can interrupt it. */
 #define LEAD_NS_MAX  (SIM_S / 2)

@@ -1,9 +1,9 @@
 /* search/fuzz/plans/server_pair_faults.c - adds the faults of pairs (server_pairs.h) to a plan. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_pairs.h"
+#include "sim/basics.h"
 
 #include <sys/param.h>
 
@@ -178,7 +178,7 @@ static sim_time start_of_episode(const struct episode *e, const struct pair_step
     const struct server_fault_kind *kinds[] = {step->pair->event, step->pair->fault, last->fault};
     const enum pair_member members[] = {step->pair->event_member, step->pair->fault_member,
                                         last->fault_member};
-    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(members); i++) {
         const uint32_t vm = e->vms[members[i]];
         if (kinds[i] != NULL && vm != SIM_NONE && members[i] != PAIR_ALL &&
             catalog_has(&catalog[catalog_named(kinds[i]->row)], CATALOG_TAKES_DOWN) &&

@@ -3,6 +3,7 @@
 #include "search/fuzz/plans/planner.h"
 
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 /* A long partition lasts from 2 s to about a minute, with equal shares for each doubling. That
  * covers the timeouts of elections and of failure detectors. */
@@ -37,7 +38,7 @@ static struct injection draw_partition(struct planner *p, uint32_t node)
 {
     static const char *const shapes[] = {"server-isolated", "server-isolated", "server-cut-off",
                                          "server-deaf",     "partition",       "servers-minority"};
-    uint32_t nodes = servers_count_nodes(p->scenario), count = sizeof shapes / sizeof *shapes;
+    uint32_t nodes = servers_count_nodes(p->scenario), count = ARRAY_LENGTH(shapes);
     if (nodes < SERVERS_MINORITY_NODES_MIN) {
         count--;
     }

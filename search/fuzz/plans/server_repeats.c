@@ -1,5 +1,6 @@
 #include "search/fuzz/plans/server_repeats.h"
 
+#include "sim/basics.h"
 #include "sim/chance.h"
 #include "sim/recording/recorder.h"
 
@@ -45,7 +46,7 @@ static uint32_t first_alike(uint32_t row)
         {"preempt", "preempt-briefly"},
         {"stutter", "all-stutter"},
     };
-    for (size_t i = 0; i < sizeof groups / sizeof *groups; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(groups); i++) {
         for (const char *const *name = groups[i]; *name != NULL; name++) {
             if (strcmp(*name, catalog[row].name) == 0) {
                 return catalog_named(groups[i][0]);

@@ -1,9 +1,9 @@
 /* search/fuzz/plans/server_shape_faults.c - adds the faults of a shape (server_shapes.h) to a plan. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_recovery.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <sys/param.h>
 
@@ -142,7 +142,7 @@ static bool strike_successor(struct planner *p, uint32_t successor, struct injec
 {
     static const char *const rows[] = {"service-kill", "server-isolated", "service-pause",
                                        "node-crash"};
-    const uint32_t count = sizeof rows / sizeof *rows, first = draw(p, count);
+    const uint32_t count = ARRAY_LENGTH(rows), first = draw(p, count);
     outage.start.at = p->plan.absence.until + draw_time(p, SIM_S);
     struct injection later = outage;
     later.start.at += REJOIN_NS;

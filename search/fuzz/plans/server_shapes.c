@@ -1,7 +1,7 @@
 #include "search/fuzz/plans/server_shapes.h"
 
-#include "base/min_max.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 
 #include <sys/param.h>
@@ -98,7 +98,7 @@ static void add_hand_over_faults(struct stage *stage)
                   {HAND_OVER_LAST_REQUEST, SEGMENT_FAULT_RESET},
                   {HAND_OVER_LAST_REQUEST, SEGMENT_FAULT_RECEIVER_POWER_CUT}};
     const struct servers_window *window = &stage->shapes->rules->servers;
-    for (size_t i = 0; i < sizeof faults / sizeof *faults && !stage->shapes->has_ranges; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(faults) && !stage->shapes->has_ranges; i++) {
         const struct injection_point *point = &window->leaders.hand_over[faults[i].segment];
         if (point_is_segment(point) && point->at < window->end) {
             add(stage, FAMILY_CALLS,
@@ -208,7 +208,7 @@ uint32_t server_shapes_next(struct server_shapes *shapes, const struct draft *wo
                           .from = servers_fork_time(window, slot),
                           .drafts = out,
                           .rival = shapes->rival};
-    while (stage.count == 0 && shapes->stage < sizeof stages / sizeof *stages) {
+    while (stage.count == 0 && shapes->stage < ARRAY_LENGTH(stages)) {
         stages[shapes->stage++](&stage);
     }
     return stage.count;

@@ -14,6 +14,7 @@
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_disks.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -318,7 +319,7 @@ uint32_t servers_weight(const struct catalog_row *row)
         {"write-back-power-cut", 7},
     };
 
-    for (size_t i = 0; i < sizeof weights / sizeof *weights; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(weights); i++) {
         if (strcmp(weights[i].name, row->name) == 0) {
             return weights[i].weight;
         }

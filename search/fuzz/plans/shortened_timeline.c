@@ -2,13 +2,13 @@
  * removes the later items. */
 #include "search/fuzz/plans/shortened_timeline.h"
 
-#include "base/min_max.h"
 #include "language/scenario_load.h"
 #include "language/timeline/action.h"
 #include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/added_parts.h"
 #include "search/fuzz/plans/plan.h"
 #include "search/fuzz/plans/settings.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

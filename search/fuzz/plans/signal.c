@@ -1,6 +1,7 @@
 #include "search/fuzz/plans/signal.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,12 +30,10 @@ void *signal_table_find(const struct signal_table *table, uint64_t key)
 static void grow(struct signal_table *table)
 {
     table->capacity = (2 * table->capacity) + CAPACITY_MIN;
-    char *entries = realloc(table->entries, table->capacity * table->entry_bytes);
-    SIM_ASSERT(entries != NULL);
+    char *entries = checked_realloc(table->entries, table->capacity * table->entry_bytes);
     table->entries = entries;
     free(table->slots);
-    table->slots = calloc(2 * (size_t)table->capacity, sizeof *table->slots);
-    SIM_ASSERT(table->slots != NULL);
+    table->slots = checked_calloc(2 * (size_t)table->capacity, sizeof *table->slots);
     for (uint32_t i = 0; i < table->count; i++) {
         *slot_of(table, ((const struct signal *)signal_table_at(table, i))->key) = i + 1;
     }

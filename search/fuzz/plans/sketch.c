@@ -7,6 +7,7 @@
 #include "language/yaml/yaml_flow.h"
 #include "language/yaml/yaml_print.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -107,7 +108,7 @@ bool sketch_is_undo(const struct yaml_node *item)
 void sketch_copy_plan(struct sketch *sketch, const struct sketch *from)
 {
     static const char *const keys[] = {"seed", "end"};
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         const struct yaml_node *value = yaml_tree_get(from->root, keys[i]);
         if (value != NULL) {
             sketch_set(sketch, keys[i], yaml_flow_text(&sketch->arena, value));
@@ -239,7 +240,7 @@ const char *sketch_text(struct sketch *sketch)
 {
     /* These keys are printed last and in this order, whenever they were added. */
     static const char *const last_keys[] = {"timeline", "end", "expect"};
-    for (size_t i = 0; i < sizeof last_keys / sizeof last_keys[0]; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(last_keys); i++) {
         struct yaml_node *node = yaml_tree_remove(sketch->root, last_keys[i]);
         if (node != NULL) {
             yaml_tree_put(sketch->root, last_keys[i], node->key_place, node);

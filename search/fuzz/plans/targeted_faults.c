@@ -2,9 +2,9 @@
  * orders that follow it. */
 #include "search/fuzz/plans/planner.h"
 
-#include "base/min_max.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -57,14 +57,14 @@ static uint32_t draw_peer(struct planner *p, const struct injection_point *point
 static uint32_t draw_network_cut(struct planner *p)
 {
     static const char *const names[] = {"isolation", "node-unplugged", "link-down", "link-one-way"};
-    return catalog_named(names[draw(p, sizeof names / sizeof names[0])]);
+    return catalog_named(names[draw(p, ARRAY_LENGTH(names))]);
 }
 
 /* Returns a random row that stops the order or its VM. Only a migration can be cancelled. */
 static uint32_t draw_order_stop(struct planner *p, const struct scenario_item *order)
 {
     static const char *const names[] = {"cancel", "cancel", "vm-crash", "vm-pause", "restart"};
-    enum { CANCEL_COUNT = 2, NAME_COUNT = sizeof names / sizeof names[0] };
+    enum { CANCEL_COUNT = 2, NAME_COUNT = ARRAY_LENGTH(names) };
     uint32_t first = scenario_action_moves_one(order->kind) ? 0 : CANCEL_COUNT;
     return catalog_named(names[first + draw(p, NAME_COUNT - first)]);
 }
@@ -221,7 +221,7 @@ static enum follow_up draw_follow_up(struct planner *p, const struct injection_p
 {
     static const enum follow_up choices[] = {RESTART_SAME_MACHINE, RESTART_ANY_NODE, CRASH_ARRAY,
                                              GIVE_ANY_ORDER,       REPEAT_ORDER,     REPEAT_ORDER};
-    enum follow_up follow_up = choices[draw(p, sizeof choices / sizeof choices[0])];
+    enum follow_up follow_up = choices[draw(p, ARRAY_LENGTH(choices))];
     if (has_failed_to_write && !one_in(p, 3)) {
         bool is_node =
             injection_part(p->scenario, CATALOG_MACHINE, point->machine).kind == SCENARIO_NODE;

@@ -1,6 +1,7 @@
 #include "search/fuzz/regression/decision.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -13,8 +14,7 @@
 /* Returns the probability that fewer than `failed` of `judged` neighbours fail at this rate. */
 static uint64_t chance_of_fewer(uint32_t failed, uint32_t judged, uint64_t rate)
 {
-    uint64_t *exactly = calloc(failed, sizeof *exactly);
-    SIM_ASSERT(exactly != NULL);
+    uint64_t *exactly = checked_calloc(failed, sizeof *exactly);
     exactly[0] = CERTAIN;
     for (uint32_t i = 0; i < judged; i++) {
         for (uint32_t k = failed; k-- > 0;) {

@@ -3,6 +3,7 @@
 #include "base/text_file.h"
 #include "base/utf8.h"
 #include "language/load/portable.h"
+#include "sim/basics.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -130,7 +131,7 @@ void statement_write(struct yaml_patch *patch, const struct statement *statement
     };
 
     const char *all = "";
-    for (size_t i = 0; i < sizeof entries / sizeof *entries; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(entries); i++) {
         if (entries[i][1] != NULL && finding != NULL) {
             yaml_patch_set(patch, finding, entries[i][0], entries[i][1], NULL);
         } else if (entries[i][1] != NULL) {

@@ -1,10 +1,10 @@
 #include "search/fuzz/trials/event_watch.h"
 
-#include "base/min_max.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/timeline/scenario_timeline.h"
+#include "sim/basics.h"
 
 /* Returns when a service of the VM first became ready after `since`, or `since` if none did. */
 static sim_time next_ready(const struct judge *judge, uint32_t vm, sim_time since)

@@ -5,6 +5,7 @@
 #include "search/fuzz/trials/path_pattern.h"
 #include "search/fuzz/trials/point_samples.h"
 #include "search/fuzz/trials/segment_tracer.h"
+#include "sim/basics.h"
 #include "testbed/agents/guest_calls.h"
 #include "testbed/world/world.h"
 
@@ -43,7 +44,7 @@ struct guest_tracer {
 static bool is_pseudo_file(const char *path)
 {
     static const char *const prefixes[] = {"/proc/", "/sys/", "/dev/", "/.orrery/"};
-    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(prefixes); i++) {
         if (strncmp(path, prefixes[i], strlen(prefixes[i])) == 0) {
             return true;
         }
@@ -155,8 +156,7 @@ void guest_tracer_prepare(struct run *run)
 struct guest_tracer *guest_tracer_new(struct run *run, sim_time from, sim_time until)
 {
     const struct world *world = run_world(run);
-    struct guest_tracer *tracer = calloc(1, sizeof *tracer);
-    SIM_ASSERT(tracer != NULL);
+    struct guest_tracer *tracer = checked_calloc(1, sizeof *tracer);
     arena_init(&tracer->arena);
     tracer->sim = world->sim;
     tracer->segments =

@@ -1,9 +1,9 @@
 #include "search/fuzz/trials/leader_watch.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "search/fuzz/trials/segment_tracer.h"
+#include "sim/basics.h"
 #include "testbed/world/guest_tcp.h"
 
 #include <sys/param.h>

@@ -13,6 +13,7 @@
 #include "report/report.h"
 #include "rt/probes.h"
 #include "search/campaign/failure.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -255,8 +256,7 @@ static struct record_traits classify(const struct record_kind *kind)
 
 struct observer *observer_new(const struct scenario *scenario, struct recorder *recorder)
 {
-    struct observer *observer = calloc(1, sizeof *observer);
-    SIM_ASSERT(observer != NULL);
+    struct observer *observer = checked_calloc(1, sizeof *observer);
     arena_init(&observer->arena);
     observer->scenario = scenario;
     observer->recorder = recorder;
@@ -333,7 +333,7 @@ static void add_workload_remarks(struct observer *observer, const struct run_res
     const uint32_t counts[] = {set->lost.count, set->invented.count, set->duplicated.count,
                                set->vanished.count};
     const char *name = result->scenario->timeline[item].name;
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(counts); i++) {
         const char *metric = arena_print(&observer->arena, "%s.%s", name, metrics[i]);
         const bool is_covered = any_expectation_reads(
             result->scenario, (struct scenario_part){SCENARIO_ACTION, item}, metrics[i]);

@@ -1,12 +1,12 @@
 #include "search/fuzz/trials/parked.h"
 
 #include "base/child_process.h"
-#include "base/min_max.h"
 #include "cpu/x86/translator/translator.h"
 #include "language/scenario_load.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/edits.h"
 #include "search/fuzz/trials/memory_budget.h"
+#include "sim/basics.h"
 #include "sim/kernel/large_pages.h"
 
 #include <errno.h>

@@ -1,6 +1,5 @@
 #include "search/fuzz/trials/settle.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"
@@ -10,6 +9,7 @@
 #include "language/vms/scenario_fencing.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/world/world.h"
 
 /* The polling interval. It is not a round number, because paced guests would always be busy at

@@ -3,6 +3,7 @@
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/action.h"
 #include "search/fuzz/plans/injection.h"
+#include "sim/basics.h"
 #include "testbed/calls/call_census.h"
 #include "testbed/world/world.h"
 
@@ -192,8 +193,7 @@ static void on_call(void *context, struct call_site *site, uint32_t peer_ip4)
 
 struct tracer *tracer_new(struct run *run, sim_time from, sim_time until)
 {
-    struct tracer *tracer = calloc(1, sizeof *tracer);
-    SIM_ASSERT(tracer != NULL);
+    struct tracer *tracer = checked_calloc(1, sizeof *tracer);
     struct world *world = run_world(run);
     *tracer = (struct tracer){
         .run = run, .world = world, .from = from, .until = until, .last = &tracer->first};

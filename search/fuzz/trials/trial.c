@@ -2,7 +2,6 @@
  * order. */
 #include "search/fuzz/trials/trial.h"
 
-#include "base/min_max.h"
 #include "base/terminal.h"
 #include "cpu/x86/translator/translator.h"
 #include "language/files/image_store.h"
@@ -10,6 +9,7 @@
 #include "search/fuzz/trials/parked.h"
 #include "search/fuzz/trials/trial_child.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/kernel/large_pages.h"
 #include "testbed/run/state_cache.h"
 
@@ -464,8 +464,8 @@ struct trial_verdict trial_run(struct trial_runner *runner, const struct trial_b
         sizeof *trials.shared + (batch->count * sizeof(struct trial_worker));
     trials.shared =
         mmap(NULL, shared_bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    trials.job_starts = calloc(batch->count + 1, sizeof *trials.job_starts);
-    SIM_ASSERT(trials.shared != MAP_FAILED && trials.job_starts != NULL);
+    trials.job_starts = checked_calloc(batch->count + 1, sizeof *trials.job_starts);
+    SIM_ASSERT(trials.shared != MAP_FAILED);
     x86_translator_before_fork();
     run_jobs(&trials);
     free(trials.job_starts);

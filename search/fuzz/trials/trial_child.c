@@ -5,7 +5,6 @@
  * points, and the number of those. */
 #include "search/fuzz/trials/trial_child.h"
 
-#include "base/min_max.h"
 #include "base/utf8.h"
 #include "checks/judge/cluster/judge_health.h"
 #include "checks/judge/cluster/judge_owners.h"
@@ -28,6 +27,7 @@
 #include "search/fuzz/trials/signal_watch.h"
 #include "search/fuzz/trials/tracer.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/agents/profile_log.h"
 #include "testbed/run/state_cache.h"
 #include "testbed/world/services/service_crash.h"

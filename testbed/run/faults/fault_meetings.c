@@ -1,7 +1,6 @@
 /* testbed/run/faults/fault_meetings.c - looks at the targets of a fault when it begins and ends. */
 #include "testbed/run/faults/fault_meetings.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_services.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
@@ -9,6 +8,7 @@
 #include "language/timeline/fault_meeting.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "sim/machine/failed_allocations.h"
 #include "testbed/agents/failing_calls.h"
 #include "testbed/run/faults/fault_private.h"

@@ -1,7 +1,7 @@
 #include "testbed/run/observers/event_tally.h"
 
 #include "base/terminal.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "sim/kernel/tally.h"
 
 #include <inttypes.h>
@@ -60,8 +60,7 @@ static void count_event(void *context, struct sim_purpose purpose)
 
 struct event_tally *event_tally_new(struct sim *sim)
 {
-    struct event_tally *tally = calloc(1, sizeof *tally);
-    SIM_ASSERT(tally != NULL);
+    struct event_tally *tally = checked_calloc(1, sizeof *tally);
     sim_set_tally(sim, count_event, tally);
     return tally;
 }

@@ -7,6 +7,7 @@
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
 #include "records/guest_records.h"
+#include "sim/basics.h"
 #include "vm/pc/pc_records.h"
 
 #include <inttypes.h>
@@ -131,7 +132,7 @@ void guest_log_open(struct world *world, uint32_t vm, FILE *const *out)
     };
     struct guest_log *log = arena_alloc(&world->arena, sizeof *log);
     *log = (struct guest_log){world, vm, out};
-    for (size_t i = 0; i < sizeof heard / sizeof *heard && world->agents != NULL; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(heard) && world->agents != NULL; i++) {
         recorder_listen(world->recorder, recorder_kind_find(world->recorder, heard[i].kind->name),
                         heard[i].listener, log);
     }

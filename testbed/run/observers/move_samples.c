@@ -7,6 +7,7 @@
 #include "language/hosts/scenario_qos.h"
 #include "language/timeline/scenario_timeline.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -60,8 +61,7 @@ static void on_step(void *context, const struct record *record)
         return;
     }
     size_t links = 2 * (size_t)links_per_node(samples, (uint32_t)item);
-    struct watch *watch = calloc(1, sizeof *watch + links * sizeof watch->seen[0]);
-    SIM_ASSERT(watch != NULL);
+    struct watch *watch = checked_calloc(1, sizeof *watch + links * sizeof watch->seen[0]);
     *watch = (struct watch){samples->watches, (uint32_t)item, SIM_NEVER};
     samples->watches = watch;
 }
@@ -69,8 +69,7 @@ static void on_step(void *context, const struct record *record)
 struct move_samples *move_samples_new(struct world *world, const struct judge *judge)
 {
     struct move_samples *samples =
-        calloc(1, sizeof *samples + world->scenario->node_count * sizeof samples->nodes[0]);
-    SIM_ASSERT(samples != NULL);
+        checked_calloc(1, sizeof *samples + world->scenario->node_count * sizeof samples->nodes[0]);
     *samples = (struct move_samples){.world = world, .judge = judge, .next = SIM_NEVER};
     if (world->scenario->item_room > 0) {
         samples->next = INTERVAL_NS; /* a migration may yet be added */

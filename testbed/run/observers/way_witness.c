@@ -1,10 +1,10 @@
 #include "testbed/run/observers/way_witness.h"
 
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/scenario_replica.h"
 #include "language/timeline/scenario_timeline.h"
 #include "records/reachability.h"
+#include "sim/basics.h"
 #include "testbed/run/observers/run_parts.h"
 #include "testbed/run/observers/way_probe.h"
 #include "vm/vm_records.h"
@@ -59,8 +59,7 @@ static void add_cut(struct cuts *cuts, struct cut cut)
 {
     if (cuts->count == cuts->capacity) {
         cuts->capacity = 2 * cuts->capacity + 2;
-        cuts->items = realloc(cuts->items, cuts->capacity * sizeof *cuts->items);
-        SIM_ASSERT(cuts->items != NULL);
+        cuts->items = checked_realloc(cuts->items, cuts->capacity * sizeof *cuts->items);
     }
     cuts->items[cuts->count++] = cut;
 }

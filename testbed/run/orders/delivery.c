@@ -5,14 +5,13 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/item.h"
+#include "sim/basics.h"
 #include "testbed/run/timeline/timeline_item.h"
 #include "testbed/world/services/service_groups.h"
 #include "testbed/world/services/service_members.h"
 
 #include <stdio.h>
 #include <string.h>
-
-#define MINUTE_NS (60 * SIM_S)
 
 struct deliveries {
     struct world *world;
@@ -454,7 +453,7 @@ static void give_up(struct delivery *delivery, const struct world_machine *node,
                   REASON(NODE_DOWN,
                          "%s has %s for %d min; the order may still take effect if it comes back"),
                   node->name, node->frozen ? "hung" : "been down",
-                  (int)(ORDER_TIMEOUT_NS / MINUTE_NS));
+                  (int)(ORDER_TIMEOUT_NS / SIM_MINUTE));
     } else if (stage == STAGE_HALF_DONE) {
         FINISH_AS(delivery, OUTCOME_FAILED, "%s %s%s", node->name, why, delivery->remark);
     } else if (is_fenced && item_target_vm(timeline_scenario_item(delivery->item)) != SIM_NONE) {

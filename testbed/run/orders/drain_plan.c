@@ -11,7 +11,7 @@
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
 #include "rt/reason.h"
-#include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_groups.h"
 #include "testbed/world/services/stand_in.h"
@@ -146,8 +146,7 @@ bool drain_plan_goes_before(const struct scenario_vm *a, const struct scenario_v
 static void gather(struct drain *drain)
 {
     const struct scenario *scenario = scenario_of(drain);
-    drain->moves = calloc(scenario->vm_count + 1, sizeof *drain->moves);
-    SIM_ASSERT(drain->moves != NULL);
+    drain->moves = checked_calloc(scenario->vm_count + 1, sizeof *drain->moves);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         if (!is_to_move(drain, vm)) {
             continue;
@@ -317,8 +316,7 @@ static bool stays_by_setting(const struct drain *drain, const struct move *move)
 static void choose_all(struct drain *drain)
 {
     uint32_t nodes = scenario_of(drain)->node_count;
-    uint64_t *free_bytes = calloc(nodes, sizeof *free_bytes);
-    SIM_ASSERT(free_bytes != NULL);
+    uint64_t *free_bytes = checked_calloc(nodes, sizeof *free_bytes);
     for (uint32_t i = 0; i < nodes; i++) {
         (void)world_ask(drain->world, i, look_at_room, &free_bytes[i], sizeof free_bytes[i]);
     }

@@ -4,6 +4,7 @@
 
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "sim/basics.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_groups.h"
 
@@ -321,8 +322,7 @@ void given_order_start(struct timeline_item *item, struct given_order *given)
         return;
     }
     size_t bytes = sizeof(struct request) + (given->order.move_count * sizeof(struct order_move));
-    struct request *request = malloc(bytes);
-    SIM_ASSERT(request != NULL);
+    struct request *request = checked_malloc(bytes);
     *request = (struct request){.order = given->order, .terms = given->terms};
     for (uint32_t i = 0; i < given->order.move_count; i++) {
         request->moves[i] = given->order.moves[i];

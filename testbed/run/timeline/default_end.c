@@ -2,7 +2,6 @@
 #include "testbed/run/timeline/default_end.h"
 
 #include "base/child_process.h"
-#include "base/min_max.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/expectations/unrest.h"
 #include "checks/judge/facts.h"
@@ -16,6 +15,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/run/run.h"
 #include "testbed/run/timeline/timeline.h"
 #include "testbed/run/timeline/timeline_branch.h"

@@ -1,10 +1,10 @@
 #include "testbed/run/timeline/health_check.h"
 
-#include "base/min_max.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/agents/agents.h"
 #include "testbed/run/timeline/timeline_branch.h"
 #include "testbed/run/timeline/timeline_item.h"

@@ -3,10 +3,11 @@
 
 #include "language/user_services.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #define ADDRESS(name) &node_service_##name,
 static const struct node_service *const table[] = {NODE_SERVICES(ADDRESS)};
-#define SERVICES (sizeof table / sizeof table[0])
+#define SERVICES ARRAY_LENGTH(table)
 
 /* A service on one machine. */
 struct service_slot {

@@ -4,6 +4,7 @@
 #include "base/report_text.h"
 #include "language/files/part_files.h"
 #include "sim/assert_hook.h"
+#include "sim/basics.h"
 #include "sim/machine/task.h"
 
 #include <signal.h>
@@ -23,7 +24,7 @@ static const struct {
     {SIGSEGV, "segmentation fault"}, {SIGBUS, "bus error"}, {SIGFPE, "arithmetic exception"},
     {SIGILL, "illegal instruction"}, {SIGTRAP, "trap"},     {SIGABRT, "it called abort"},
 };
-#define FATAL_COUNT (sizeof fatal / sizeof fatal[0])
+#define FATAL_COUNT ARRAY_LENGTH(fatal)
 
 static struct sigaction former[FATAL_COUNT];
 static void (*diverted)(const char *cause);

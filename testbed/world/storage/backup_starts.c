@@ -1,12 +1,12 @@
 #include "testbed/world/storage/backup_starts.h"
 
 #include "base/clock_time.h"
-#include "base/min_max.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/backup_jobs.h"
 #include "language/timeline/action.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 static sim_time start_of_window(const struct scenario *scenario)
 {
@@ -32,11 +32,11 @@ static void add_job(struct arena *arena, const struct scenario *scenario,
 
     const int64_t day = scenario->window_date != NULL ? calendar_parse_date(scenario->window_date)
                                                       : CALENDAR_NO_DAY;
-    const int64_t clock = clock_time_parse(scenario->window_start) / CLOCK_MINUTE_NS;
+    const int64_t clock = clock_time_parse(scenario->window_start) / SIM_MINUTE;
     /* A job of the window's first minute has its first lock before the first migration begins. */
     const sim_time begin = start_of_window(scenario) - 1;
     for (int64_t minute = 1 - CALENDAR_DAY_MINUTES; minute < CALENDAR_DAY_MINUTES; minute++) {
-        const sim_time at = begin + (minute * CLOCK_MINUTE_NS);
+        const sim_time at = begin + (minute * SIM_MINUTE);
         while (*link != NULL && (*link)->at <= at) {
             link = &(*link)->next;
         }

@@ -1,8 +1,8 @@
 #include "testbed/world/storage/world_initiators.h"
 
-#include "base/min_max.h"
 #include "language/storage/scenario_initiators.h"
 #include "rt/wire_bytes.h"
+#include "sim/basics.h"
 #include "testbed/world/world_private.h"
 
 #include <string.h>

@@ -5,6 +5,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_groups.h"
 #include "testbed/world/services/service_vms.h"
@@ -139,7 +140,7 @@ static void look_at_layout(struct world_machine *node, void *data)
     view->is_changing = vms_disks_are_busy(record);
     view->migrates = vms_has(record, VMS_MIGRATION);
     view->out_of_reach = far != NULL ? (uint32_t)(far - layout->settings->locations) : SIM_NONE;
-    SIM_ASSERT(layout->current->part_count <= sizeof view->parts / sizeof view->parts[0]);
+    SIM_ASSERT(layout->current->part_count <= ARRAY_LENGTH(view->parts));
     for (uint32_t i = 0; i < layout->current->part_count; i++) {
         view->parts[i].bytes = layout_size(layout->current, i);
         view->parts[i].location = layout->current->locations[i];

@@ -6,6 +6,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -87,9 +88,8 @@ static void fill_lun(struct world *world, const uint32_t *numbers, uint32_t lun,
 {
     const struct scenario *scenario = world->scenario;
     const struct scenario_lun *of = scenario->luns[lun];
-    uint32_t *list = calloc(scenario->vm_count + 1, sizeof *list);
+    uint32_t *list = checked_calloc(scenario->vm_count + 1, sizeof *list);
     uint32_t owner = SIM_NONE, first_count = 0, count = 0;
-    SIM_ASSERT(list != NULL);
     if (!of->shared && of->cluster == SIM_NONE) {
         owner = add_vms(world, numbers, lun, lives_on_at_first, list, &count);
         first_count = count;

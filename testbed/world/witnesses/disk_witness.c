@@ -1,13 +1,13 @@
 /* testbed/world/witnesses/disk_witness.c - reads stored disks, and compares them with block witnesses. */
 #include "testbed/world/witnesses/disk_witness.h"
 
-#include "base/min_max.h"
 #include "cluster/disks/disks_records.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "records/fault_kinds.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 #include "testbed/world/storage/world_layouts.h"
 #include "testbed/world/witnesses/snapshots_private.h"
 #include "testbed/world/witnesses/stored_vm.h"
@@ -116,7 +116,7 @@ void disk_reader_changes(struct disk_reader *reader, struct block_fill fill,
                          void (*visit)(void *context, uint64_t page), void *context)
 {
     const uint64_t borders[] = {0, fill.first, fill.first + fill.count, UINT64_MAX};
-    for (size_t range = 1; range < sizeof borders / sizeof *borders && !fill.unknown; range++) {
+    for (size_t range = 1; range < ARRAY_LENGTH(borders) && !fill.unknown; range++) {
         uint64_t first = borders[range - 1], end = min_u64(borders[range], pages_of(reader));
         if (first < end) {
             changes_in_range(reader, &fill, first, end, visit, context);

@@ -3,6 +3,7 @@
  * each other in whole pages, and with the written data byte by byte. */
 #include "cluster/pool/ceph.h"
 #include "language/hosts/scenario_clusters.h"
+#include "sim/basics.h"
 #include "testbed/world/storage/world_mirrors.h"
 
 #include <inttypes.h>
@@ -433,7 +434,7 @@ static void see_choice(struct world_mirror *mirror, const struct pool_sight *sig
 {
     struct drive_set added = {{0}};
     bool has_more = false;
-    for (size_t i = 0; i < sizeof added.words / sizeof *added.words; i++) {
+    for (size_t i = 0; i < ARRAY_LENGTH(added.words); i++) {
         added.words[i] = sight->current->words[i] & ~mirror->current.words[i];
         has_more |= added.words[i] != 0;
     }

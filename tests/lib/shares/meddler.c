@@ -4,6 +4,7 @@
 #include "san/nfs/nfs_wire.h"
 #include "san/smb/smb_wire.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "tests/lib/shares/rig.h"
 #include "tests/lib/shares/user.h"
 
@@ -70,7 +71,7 @@ RT_BLOCKS static void pass_on(struct rt *rt, struct meddler *m, enum way way)
         if (way == m->way && next_byte(m) >= 224) {
             spoil(m, &message, 0);
         }
-        (void)!share_send(&m->lines[1 - way], &framing, &message, SHARE_SECOND_NS);
+        (void)!share_send(&m->lines[1 - way], &framing, &message, RT_S);
         share_message_close(&message);
     }
     share_message_close(&message);

@@ -1,5 +1,6 @@
 /* Tests the guarantees of smb_server.h, nfs_server.h and share_client.h by running our clients
  * against our servers. */
+#include "sim/basics.h"
 #include "tests/lib/dice.h"
 #include "tests/lib/shares/meddler.h"
 #include "tests/lib/shares/rig.h"
@@ -168,9 +169,9 @@ static void wait_for_expiry(struct rig *rig, struct party *old, struct party *ne
     next->file.instance = 8;
     cr_assert_eq(user_open(next->client, &next->file), RT_WRONG_STATE);
     share_line_end(rig->rt, &old->client->line);
-    cr_assert_eq(rt_sleep_until(rig->rt, rt_now(rig->rt) + 179 * SHARE_SECOND_NS), RT_OK);
+    cr_assert_eq(rt_sleep_until(rig->rt, rt_now(rig->rt) + 179 * RT_S), RT_OK);
     cr_assert_eq(user_open(next->client, &next->file), RT_WRONG_STATE);
-    cr_assert_eq(rt_sleep_until(rig->rt, rt_now(rig->rt) + 2 * SHARE_SECOND_NS), RT_OK);
+    cr_assert_eq(rt_sleep_until(rig->rt, rt_now(rig->rt) + 2 * RT_S), RT_OK);
     cr_assert_eq(user_open(next->client, &next->file), RT_OK);
     cr_assert_eq(resume(old), RT_CLOSED);
 }
