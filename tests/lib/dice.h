@@ -1,6 +1,6 @@
 /* tests/lib/dice.h - seeded random numbers, and the size of a randomised test. */
-#ifndef ORRERY_TESTS_RAFT_DICE_H
-#define ORRERY_TESTS_RAFT_DICE_H
+#ifndef ORRERY_TESTS_LIB_DICE_H
+#define ORRERY_TESTS_LIB_DICE_H
 
 #include <stdint.h>
 #include <stdlib.h>

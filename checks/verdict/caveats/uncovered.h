@@ -12,8 +12,8 @@
  *  U6. Neither does one that another lack stands for, such as a stall while the VM was down.
  *  U7. A sweep exists to disturb the run. Once its fault has started, only lost data and lacks that
  *      last until the end need a cover. */
-#ifndef ORRERY_REPORT_UNCOVERED_H
-#define ORRERY_REPORT_UNCOVERED_H
+#ifndef ORRERY_CHECKS_VERDICT_CAVEATS_UNCOVERED_H
+#define ORRERY_CHECKS_VERDICT_CAVEATS_UNCOVERED_H
 
 #include "checks/judge/expectations/covers.h"
 #include "checks/service/run_service.h"
