@@ -200,7 +200,7 @@ static const struct schema_key image_keys[] = {
      .meaning =
          "Its guests behave as installed hosts: systemd alone starts and restarts units, every "
          "module of the kernel loads on demand, and the first disk is the root "
-         "(docs/guides/testing/installed.md)."},
+         "(docs/guides/testing/systemd.md)."},
     {.name = "files",
      LIST_AT(scenario_image, files, file_count),
      .type = SCHEMA_MAP_LIST,
