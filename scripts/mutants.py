@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how many mechanical one-line changes of cluster/ and san/ the tests notice.
 
-Works in a copy of the tree, and goes on where it stopped. See docs/internals/mutants.md.
+Works in a copy of the tree, and goes on where it stopped. See docs/internals/testing.md.
 """
 import argparse
 import hashlib

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the relations between verdicts (docs/internals/relations.md), and that `best` skips a failed order.
+# Tests the relations between verdicts (docs/internals/testing.md), and that `best` skips a failed order.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests relations between verdicts, over scenario files and drawn worlds. See docs/internals/relations.md.
+"""Tests relations between verdicts, over scenario files and drawn worlds. See docs/internals/testing.md.
 
 A relation is a module of this folder. Its function check(subject) returns what is wrong, or raises LeftOut.
 """
