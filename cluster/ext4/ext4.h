@@ -19,7 +19,7 @@
  *      DENIED from then on.
  *
  * Paths begin at the root, with "/" between their names. Symbolic links are not followed.
- * ext4_parts.h draws the inside; docs/internals/ext4.md lists features and limits. */
+ * ext4_parts.h draws the inside; docs/guides/tools/disk-tools.md lists features and limits. */
 #ifndef ORRERY_CLUSTER_EXT4_EXT4_H
 #define ORRERY_CLUSTER_EXT4_EXT4_H
 
