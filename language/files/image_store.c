@@ -268,6 +268,9 @@ static uint32_t add_stored_files(const struct scenario_image *image, struct imag
     return stored;
 }
 
+/* In format 1 the small texts among the inputs were empty, so such a part must not be used. */
+#define INPUTS_FORMAT 2U
+
 bool image_store_inputs_part(struct arena *arena, const struct scenario *scenario,
                              const struct scenario_image *image, const char *const *inputs,
                              size_t root_length, struct image_part *out, char *why, size_t capacity)
@@ -284,7 +287,7 @@ bool image_store_inputs_part(struct arena *arena, const struct scenario *scenari
     if (!name_files(arena, scenario, out, why, capacity)) {
         return false;
     }
-    name_part(arena, out, FORMAT, mix_text(mix_text(0, out->name), tag));
+    name_part(arena, out, INPUTS_FORMAT, mix_text(mix_text(0, out->name), tag));
     return true;
 }
 

@@ -1,4 +1,9 @@
-"""Applies `prepare.skip` and `prepare.packages` to the tasks of a playbook. ansible_hosts.py imports it."""
+"""Applies `prepare.skip` and `prepare.packages` to the tasks of a playbook.
+
+ansible_hosts.py imports this module, which then wraps two methods of Ansible. No documented kind of plugin can skip a task by
+its name, or act on a host just before `ansible.builtin.apt` does. tests/scripts/software-downloads.sh tests both
+wrappers with Ansible 2.14 and 2.19.
+"""
 
 from __future__ import annotations
 

@@ -59,7 +59,7 @@ tree_of_files() { # PATH...
 }
 
 # The first line of $tag has the number of the image's own files. The other paths are the inputs of a playbook, which share
-# a folder, and have their names in the further lines. The guest gets their small texts later (late_inputs.py).
+# a folder, and have their names in the further lines.
 tree_of_inputs() { # PATH...
     local lines folder path
     mapfile -t lines <<<"$tag"
@@ -69,8 +69,6 @@ tree_of_inputs() { # PATH...
     for path in "${lines[@]:1}"; do
         mkdir -p "$(dirname "$folder/$path")" && copy_plainly "$1" "$folder/$path" && shift || exit 1
     done
-    (cd "$folder" && find . -name ansible_collections -prune -o -type f -links 1 -size -128k ! -name '*.py' \
-        \( -name '*.yml' -o -name '*.yaml' -o -name '*.j2' -o -path '*/templates/*' -o -path '*/files/*' \) -exec truncate -s 0 {} +)
 }
 
 # Lists the assertions of /opt/antithesis/catalog beside the root, and tells a container's SDK for Python where they are.

@@ -215,14 +215,12 @@ run_playbook() {
         ANSIBLE_DISPLAY_OK_HOSTS=1 ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=1 ANSIBLE_PIPELINING=1 ANSIBLE_SSH_TRANSFER_METHOD=piped \
         ANSIBLE_SSH_ARGS='-o BatchMode=yes' ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_TIMEOUT=60 ANSIBLE_LOCAL_TEMP=$own/ansible \
         ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3 ANSIBLE_REMOTE_USER=root
-    # A warning of Ansible 2.19 quotes its task, and would so make the guest read the whole file early.
     export ANSIBLE_DEPRECATION_WARNINGS=0
-    if [ -d $own/given ]; then set -- /usr/bin/python3 $own/late_inputs.py; else set -- ansible-playbook; fi
-    launch "$@" ${inventory:+-i "$inventory"} -i $own/groups -e @$own/vars.yml "$program"
+    launch ansible-playbook ${inventory:+-i "$inventory"} -i $own/groups -e @$own/vars.yml "$program"
 }
 
 control() {
-    if [ -d $own/given ]; then # late_inputs.py writes to the inputs.
+    if [ -d $own/given ]; then # A playbook may write among its inputs, whose disk is read-only.
         mkdir $own/inputs $own/written $own/work
         mount -t overlay -o lowerdir=$own/given,upperdir=$own/written,workdir=$own/work overlay $own/inputs
     fi

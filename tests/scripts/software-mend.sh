@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# After a mend, a preparation executes little, and gives the same disks as one without the state cache.
-# Tasks that are loaded late run as those of a whole file do.
+# After a further item of `skip` or `downloads`, a preparation executes little. An edited template takes effect.
+# The disks are the same as without the state cache.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -18,34 +18,16 @@ END
 build_images it.yaml
 mkdir -p cache/{names,parts} && ln -s "$ORRERY_IMAGES"/names/{kernel,debian}-* cache/names/
 export ORRERY_IMAGES=$scratch/cache ORRERY_OFFLINE=1 ORRERY_STATE_CACHE=verbose
-printf '%s\n' 'prepare:' '  from: db1' '  playbook: site.yml' '  arguments: [--skip-tags, unwanted]' >>it.yaml
+printf '%s\n' 'prepare:' '  from: db1' '  playbook: site.yml' >>it.yaml
 
-mkdir -p roles/it/{tasks,handlers,templates}
-echo '- {name: handler, debug: }' >roles/it/tasks/handler.yml
-echo '- import_tasks: ../tasks/handler.yml' >roles/it/handlers/main.yml
-echo '- {name: included, debug: }' >roles/it/tasks/more.yml
-echo '{{ inventory_hostname }}' >roles/it/templates/name.j2
-cat >roles/it/tasks/main.yml <<'END'
-- name: first
-  raw: |
-    test {{ lookup('template', 'name.j2') | trim }} = $(hostname)
-  notify: handler
-- {name: unwanted, fail: , tags: unwanted}
-- block:
-    - {name: include, include_tasks: more.yml, when: inventory_hostname == 'db2'}
-    - {name: fails, fail: , when: inventory_hostname == 'db1'}
-    - {name: rest, debug: }
-  rescue:
-    - {name: rescues, debug: }
-  always:
-    - {name: always, debug: }
-END
+mkdir templates
+echo false >templates/command.j2
 cat >site.yml <<'END'
 - hosts: all
   gather_facts: false
-  roles: [it]
-  post_tasks:
-    - {name: edited, raw: "false"}
+  tasks:
+    - {name: edited, raw: "{{ lookup('template', 'command.j2') }}"}
+    - {name: writes among the inputs, debug: {msg: "{{ lookup('password', 'templates/secret') }}"}, run_once: true}
     - {name: skipped, fail: }
     - {name: fetches, raw: "wget -t 1 -O - https://example.org/a | grep content"}
 - hosts: nobody
@@ -61,11 +43,11 @@ expect_cheap() { # STATUS MESSAGE
 }
 expect_exit 2 "$orrery" image it.yaml
 first=$(executed)
-order=$(sed -nE 's/^ +[0-9]+ s  (TASK|RUNNING HANDLER) \[(it : )?(.*)\]/\3/p' out | xargs)
-[[ $order == 'first include included fails rest rescues always handler edited' ]] || fail "the tasks were $order"
+expect_said 'The step was TASK [edited]'
 
-sed -i 's/"false"}/"true"}\n    - {name: added, debug: }/' site.yml
-expect_cheap 2 'The step was TASK [skipped]'
+echo 'true ' >templates/command.j2 # The file keeps its size.
+expect_exit 2 "$orrery" image it.yaml
+expect_said 'The step was TASK [skipped]'
 echo '  skip: [skip*, misspelt]' >>it.yaml
 expect_cheap 2 '    downloads: ["https://example.org/a"]'
 echo content >a.txt

@@ -1,21 +1,16 @@
 #include "tools/prepare/answers.h"
 
-#include "base/host_folder.h"
 #include "base/terminal.h"
 #include "base/text_ends.h"
-#include "base/text_file.h"
 #include "base/url_mask.h"
-#include "language/files/prepare_inputs.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/world/world.h"
-#include "tools/prepare/playbook_outline.h"
 #include "tools/prepare/served_files.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -26,10 +21,9 @@
 
 struct answers {
     struct agents_answerer answerer;
-    struct arena *arena, scratch; /* The latter lasts for one question. */
+    struct arena *arena, scratch; /* `scratch` is emptied before each question. */
     const struct scenario *scenario;
     struct checkpoints *checkpoints;
-    struct prepare_inputs inputs;
     const struct download_entry *entries;
     const struct served_file *files;
     uint32_t asking_vm;
@@ -37,13 +31,14 @@ struct answers {
     bool *has_skipped; /* For each item of `skip`. */
     const char *missing_lines[MISSING_LINES_MAX];
     uint32_t missing_count;
-    const char *missing_packages; /* Those of the last step that lacked any, each behind ", ". */
+    /* The unlisted packages that step `missing_packages_step` asked for, as in ", nginx, acl". */
+    const char *missing_packages;
     uint64_t missing_packages_step;
 };
 
 static const struct boot_file refusal = {0};
 
-/* NULL is a refusal. */
+/* Returns a text as an answer, or a refusal if `text` is NULL. */
 static struct boot_file text_answer(const char *text)
 {
     return (struct boot_file){(const uint8_t *)text, text != NULL ? strlen(text) : 0};
@@ -60,6 +55,7 @@ static uint64_t take_number(const char **text)
 
 /* ---- downloads ---- */
 
+/* Remembers and prints a line that the user has to add to `prepare`, unless the line is known. */
 static void note_missing(struct answers *answers, const char *line)
 {
     for (uint32_t i = 0; i < answers->missing_count; i++) {
@@ -125,7 +121,8 @@ static struct boot_file answer_endpoints(struct answers *answers, const char *no
 
 /* ---- packages ---- */
 
-/* Returns the lists of the packages that match a word of apt, or NULL. With an `image`, only those for it count. */
+/* Returns the entries of apt's package index for an argument of apt such as "nginx=1.22", or NULL if
+ * `prepare.packages` has no such package. With an `image`, only that image's entries count. */
 static const char *index_of(struct answers *answers, const char *word,
                             const struct scenario_image *image)
 {
@@ -147,20 +144,21 @@ static bool is_installed(struct answers *answers, const char *word)
     const struct scenario *scenario = answers->scenario;
     const char *line =
         arena_print(&answers->scratch, "\n%.*s\t", (int)strcspn(word, "<>=/:"), word);
-    bool is = true;
-    for (uint32_t i = 0; is && i < scenario->prepare.hosts.count; i++) {
+    bool all_have_it = true;
+    for (uint32_t i = 0; all_have_it && i < scenario->prepare.hosts.count; i++) {
         const struct scenario_image *image =
             scenario->vms[scenario->prepare.hosts.items[i].index].guest.image;
         const char *folders[IMAGE_PARTS];
         const struct part_files *root = NULL;
         char why[WHY_BYTES];
-        is = image_store_locate(&answers->scratch, scenario, image, folders, why, sizeof why) &&
-             part_files_open(folders[IMAGE_ROOT], &root) == PART_SOUND &&
-             root->of[PART_VERSIONS].length > 0 &&
-             memmem(root->of[PART_VERSIONS].bytes, root->of[PART_VERSIONS].length, line,
-                    strlen(line)) != NULL;
+        all_have_it =
+            image_store_locate(&answers->scratch, scenario, image, folders, why, sizeof why) &&
+            part_files_open(folders[IMAGE_ROOT], &root) == PART_SOUND &&
+            root->of[PART_VERSIONS].length > 0 &&
+            memmem(root->of[PART_VERSIONS].bytes, root->of[PART_VERSIONS].length, line,
+                   strlen(line)) != NULL;
     }
-    return is;
+    return all_have_it;
 }
 
 /* Notes a package that a task wants, because apt names only the first that it lacks. */
@@ -195,10 +193,10 @@ static struct boot_file answer_index(struct answers *answers, const char *word)
         index_of(answers, word, answers->scenario->vms[answers->asking_vm].guest.image));
 }
 
-/* ---- tasks and inputs ---- */
+/* ---- skipped tasks ---- */
 
 /* Returns whether an item of `skip` matches a name. Only `*` is special in it. */
-static bool stands_for(struct arena *arena, const char *item, const char *name)
+static bool skip_item_matches(struct arena *arena, const char *item, const char *name)
 {
     char *pattern = arena_alloc(arena, (2 * strlen(item)) + 1);
     for (char *end = pattern; *item != '\0'; *end++ = *item++) {
@@ -212,77 +210,11 @@ static struct boot_file answer_skips(struct answers *answers, const char *name)
     const struct scenario_prepare *prepare = &answers->scenario->prepare;
     bool skips = false;
     for (uint32_t i = 0; i < prepare->skipped_task_count; i++) {
-        if (stands_for(&answers->scratch, prepare->skipped_tasks[i].text, name)) {
+        if (skip_item_matches(&answers->scratch, prepare->skipped_tasks[i].text, name)) {
             skips = answers->has_skipped[i] = true;
         }
     }
     return skips ? text_answer("") : refusal;
-}
-
-/* Returns the real path of an input, or NULL if the name leads elsewhere, also by a link (Q2). */
-static const char *path_of_input(struct answers *answers, const char *name)
-{
-    const struct prepare_inputs *inputs = &answers->inputs;
-    const char *path =
-        arena_print(&answers->scratch, "%.*s%s", (int)inputs->root_length, inputs->program, name);
-    char real[PATH_MAX], holder[PATH_MAX];
-    if (answers->asking_vm != answers->scenario->prepare.from || realpath(path, real) == NULL ||
-        text_file_is_pipe(real)) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < inputs->count; i++) {
-        if (realpath(inputs->paths[i], holder) != NULL &&
-            host_folder_within(holder, real) != NULL) {
-            return arena_print(&answers->scratch, "%s", real);
-        }
-    }
-    return NULL;
-}
-
-/* A zero follows the bytes. */
-static struct boot_file answer_input(struct answers *answers, const char *name)
-{
-    const char *path = path_of_input(answers, name);
-    struct text_error error;
-    size_t length = 0;
-    char *bytes = path != NULL ? text_file_bytes(path, PIECE_BYTES, &length, &error) : NULL;
-    if (bytes == NULL) {
-        return refusal;
-    }
-    const char *copy = arena_copy(&answers->scratch, bytes, length);
-    free(bytes);
-    return (struct boot_file){(const uint8_t *)copy, length};
-}
-
-static struct playbook_outline outline_of(struct answers *answers, const char *name)
-{
-    const struct boot_file file = answer_input(answers, name);
-    const char *text = (const char *)file.bytes;
-    return text != NULL && strlen(text) == file.length
-               ? playbook_outline(&answers->scratch, name, text)
-               : (struct playbook_outline){0};
-}
-
-static struct boot_file answer_outline(struct answers *answers, const char *name)
-{
-    return text_answer(outline_of(answers, name).text);
-}
-
-static struct boot_file answer_task(struct answers *answers, const char *words)
-{
-    const uint64_t index = take_number(&words);
-    const uint64_t group = take_number(&words);
-    const struct playbook_outline outline = outline_of(answers, words);
-    return outline.text != NULL
-               ? text_answer(playbook_outline_task(&answers->scratch, &outline, group, index))
-               : refusal;
-}
-
-static struct boot_file answer_pause(struct answers *answers, const char *nothing)
-{
-    (void)nothing;
-    checkpoints_announce_step(answers->checkpoints);
-    return text_answer("");
 }
 
 /* ---- the whole ---- */
@@ -297,8 +229,6 @@ static struct boot_file answer(void *context, uint32_t vm, const char *question)
         {"read ", answer_read},          {"ports ", answer_ports},
         {"endpoints", answer_endpoints}, {"offers ", answer_offers},
         {"index ", answer_index},        {"skips ", answer_skips},
-        {"input ", answer_input},        {"outline ", answer_outline},
-        {"task ", answer_task},          {"pause", answer_pause},
     };
     struct answers *answers = context;
     arena_close(&answers->scratch);
@@ -326,8 +256,7 @@ struct answers *answers_open(struct arena *arena, const struct scenario *scenari
         .checkpoints = checkpoints,
         .has_skipped = arena_alloc(arena, scenario->prepare.skipped_task_count * sizeof(bool)),
         .missing_packages = ""};
-    if (!prepare_inputs_find(arena, scenario, &answers->inputs, why, sizeof why) ||
-        !download_store_open(arena, scenario, &parts, why, sizeof why)) {
+    if (!download_store_open(arena, scenario, &parts, why, sizeof why)) {
         terminal_complain("%s", why);
         return NULL;
     }

@@ -1,18 +1,22 @@
-/* tools/prepare/answers.h - answers the questions of a preparation's guests (testbed/agents/agent_questions.h).
+/* tools/prepare/answers.h - gives the guests of a preparation their downloads and packages, and tells
+ * Ansible which tasks to skip.
  *
- *     size URL, size-for-apt URL   the size in digits; empty if apt can do without the file
- *     read OFFSET URL              a piece of the file
- *     ports HOST, endpoints        see served_files.h
- *     offers PACKAGE               empty, if `prepare.packages` has it
- *     index PACKAGE                its list for the apt of the asking guest
- *     skips NAME                   empty, if `prepare.skip` has it
- *     input PATH                   the content of an input
- *     outline PATH                 see playbook_outline.h
- *     task INDEX GROUP PATH        likewise; empty after the last task of the group
- *     pause                        empty; a step is about to be fetched (checkpoints.h)
+ * A guest asks with a line of text (testbed/agents/agent_questions.h), and gets bytes or a refusal. For
+ * example, when a step runs `wget URL`, the guest asks "size URL" and then "read 0 URL".
  *
- *  Q1. An answer says no more than was asked, so that a mend elsewhere leaves it as it is.
- *  Q2. Guests get only fetched parts of the cache, and files within the inputs. Nothing is fetched for them. */
+ *     Question           Answer
+ *     size URL           the size of the file in digits
+ *     size-for-apt URL   the same, but empty if the file is missing and apt can do without it
+ *     read OFFSET URL    a piece of the file
+ *     ports HOST         the ports on which the host has files (served_files.h)
+ *     endpoints          the addresses and ports on which the guest has to listen (served_files.h)
+ *     offers PACKAGE     empty if `prepare.packages` has the package, else a refusal
+ *     index PACKAGE      the package's entries for the package index of the guest's apt
+ *     skips NAME         empty if `prepare.skip` matches the name of the task, else a refusal
+ *
+ *  Q1. An answer says no more than was asked. When the user adds a download, all earlier answers
+ *      therefore stay the same, and the next attempt can replay the earlier steps (checkpoints.h).
+ *  Q2. Guests get only files that are already in the cache. No question causes a download. */
 #ifndef ORRERY_TOOLS_PREPARE_ANSWERS_H
 #define ORRERY_TOOLS_PREPARE_ANSWERS_H
 

@@ -16,19 +16,11 @@ void checkpoints_init(struct checkpoints *checkpoints, struct run *run)
     state_cache_use(run, STATE_CACHE_REPEATED);
 }
 
-void checkpoints_announce_step(struct checkpoints *checkpoints)
-{
-    if (!checkpoints->is_announced) {
-        checkpoints->is_announced = checkpoints->is_due = true;
-        checkpoints->steps++;
-        run_halt(checkpoints->run);
-    }
-}
-
 void checkpoints_begin_step(struct checkpoints *checkpoints)
 {
-    checkpoints_announce_step(checkpoints);
-    checkpoints->is_announced = false;
+    checkpoints->is_due = true;
+    checkpoints->steps++;
+    run_halt(checkpoints->run);
 }
 
 void checkpoints_hold(struct checkpoints *checkpoints)

@@ -277,7 +277,7 @@ static void check_play(struct checker *checker, struct place place,
     check_hosts(checker, place, playbook_get(play, "hosts"));
     check_list(checker, place, playbook_get(play, "roles"), check_role);
     for (const struct playbook_node *each = play->first_child; each != NULL; each = each->next) {
-        if (playbook_word_is_in(each->key, PLAYBOOK_TASK_LISTS " handlers")) {
+        if (playbook_word_is_in(each->key, "pre_tasks tasks post_tasks handlers")) {
             check_list(checker, place, each, check_task);
         }
     }

@@ -13,7 +13,6 @@ struct reader {
     struct arena *arena;
     yaml_parser_t parser;
     struct playbook_file file;
-    size_t last_line;
     bool has_stopped;
 };
 
@@ -33,9 +32,7 @@ static struct playbook_node *node_of(struct reader *reader, const yaml_event_t *
         node.kind = event->data.sequence_start.tag == NULL ? PLAYBOOK_LIST : PLAYBOOK_OPAQUE;
     } else if (event->type == YAML_MAPPING_START_EVENT) {
         node.kind = event->data.mapping_start.tag == NULL ? PLAYBOOK_MAP : PLAYBOOK_OPAQUE;
-    } else if (event->type == YAML_ALIAS_EVENT) {
-        reader->file.has_aliases = true;
-    } else {
+    } else if (event->type != YAML_ALIAS_EVENT) {
         return NULL;
     }
     return memcpy(arena_alloc(reader->arena, sizeof node), &node, sizeof node);
@@ -52,9 +49,6 @@ static struct playbook_node *read_node(struct reader *reader, uint32_t depth)
     }
     struct playbook_node *node = node_of(reader, &event);
     const yaml_event_type_t type = event.type;
-    if (event.end_mark.index > event.start_mark.index) {
-        reader->last_line = event.end_mark.line - (event.end_mark.column == 0);
-    }
     yaml_event_delete(&event);
     if (node == NULL) {
         return NULL;
@@ -71,7 +65,6 @@ static struct playbook_node *read_node(struct reader *reader, uint32_t depth)
         }
         end = &(*end)->next;
     }
-    node->last_line = reader->last_line;
     return node;
 }
 

@@ -6,22 +6,17 @@
 
 #include "base/arena.h"
 
-/* The keys of a play that hold its tasks, as a list for playbook_word_is_in. */
-#define PLAYBOOK_TASK_LISTS "pre_tasks tasks post_tasks"
-
 struct playbook_node {
     /* An alias, and a value with a tag, are opaque. */
     enum { PLAYBOOK_TEXT, PLAYBOOK_LIST, PLAYBOOK_MAP, PLAYBOOK_OPAQUE } kind;
     const char *key, *text; /* Either is empty if there is none. */
-    size_t line, column,
-        last_line; /* They count from 0. The last line is that of its last text or bracket. */
+    size_t line, column;    /* Both count from 0. */
     struct playbook_node *first_child, *next;
 };
 
 struct playbook_file {
     const struct playbook_node *root; /* NULL if the text is empty, wrong or too deep. */
-    bool has_aliases;
-    const char *error; /* "LINE:COLUMN: problem", or NULL. */
+    const char *error;                /* "LINE:COLUMN: problem", or NULL. */
 };
 
 struct playbook_file playbook_file_parse(struct arena *arena, const char *text);

@@ -4,8 +4,8 @@
  *
  * The preparation is an ordinary run of language/load/preparation_world.h with the default seed. Its
  * service and its two commands are the steps of packaging/image/prepare.sh. The inputs are further
- * `files` of the controlling guest's image, below /run, so they leave nothing on a disk. Downloads,
- * and most texts of a playbook, reach the guests only when they ask (answers.h).
+ * `files` of the controlling guest's image, below /run, so they leave nothing on a disk. Downloads
+ * reach the guests only when they ask (answers.h).
  *
  *  P1. Disks are saved only if the program has ended with status 0, all hosts have then powered off,
  *      and no input has changed meanwhile. Until then they exist only in memory. */
@@ -20,8 +20,8 @@ enum { PREPARE_PROGRAM_ITEM, PREPARE_SHUTDOWN_ITEM };
 /* Returns the scenario of the preparation, which the caller frees, and prints its inputs. Prints a
  * message and returns NULL on failure. */
 struct scenario *prepare_scenario(struct arena *arena, const struct scenario *scenario);
-/* Describes the parts of the controlling guest's image in the preparation. That with its files has the inputs.
- * Fails like image_store_parts. */
+/* Describes the parts of the controlling guest's image in the preparation. The part IMAGE_FILES has the
+ * inputs. Fails like image_store_parts. */
 SIM_CHECKED bool prepare_controller_parts(struct arena *arena, const struct scenario *scenario,
                                           const struct scenario *preparation,
                                           struct image_part parts[IMAGE_PARTS], char *why,

@@ -64,8 +64,10 @@ static const char *host_names(const struct writer *writer, const struct yaml_nod
 
 /* ---- the files of the guests ---- */
 
-/* Returns whether the playbook is run by packaging/image/late_inputs.py, which needs Debian's Ansible. */
-static bool has_late_inputs(const struct scenario *scenario)
+/* Returns whether the inputs come as one folder, over which prepare.sh mounts an overlay. A playbook
+ * may then write among its inputs, as the lookup `password` does. Otherwise each input is mounted
+ * read-only. */
+static bool has_writable_inputs(const struct scenario *scenario)
 {
     return scenario->prepare.playbook != NULL &&
            scenario->vms[scenario->prepare.from].guest.image->kind == SCENARIO_DEBIAN;
@@ -191,8 +193,7 @@ static void add_files(const struct writer *writer, struct yaml_node *images)
         }
     }
 
-    if (has_late_inputs(writer->scenario)) {
-        add_file(writer, controller, FOLDER "late_inputs.py", "text", late_inputs_py);
+    if (has_writable_inputs(writer->scenario)) {
         /* prepare_controller_parts puts a folder with all inputs in the place of this file. */
         add_file(writer, controller, FOLDER "given", "from", writer->inputs.program);
     }
@@ -204,7 +205,7 @@ static void add_files(const struct writer *writer, struct yaml_node *images)
     fputs("  its inputs are", stderr);
     for (uint32_t i = writer->inputs.count; i-- > 0;) {
         const char *path = writer->inputs.paths[i];
-        if (!has_late_inputs(writer->scenario)) {
+        if (!has_writable_inputs(writer->scenario)) {
             add_file(writer, controller, path_in_guest(writer, path), "from", path);
         }
         terminal_print(stderr, " %s%s", path + writer->inputs.root_length, i > 0 ? "," : "");
@@ -273,7 +274,7 @@ bool prepare_controller_parts(struct arena *arena, const struct scenario *scenar
                            capacity)) {
         return false;
     }
-    return !has_late_inputs(scenario) ||
+    return !has_writable_inputs(scenario) ||
            (prepare_inputs_find(arena, scenario, &inputs, why, capacity) &&
             image_store_inputs_part(arena, scenario, scenario->vms[vm].guest.image, inputs.paths,
                                     inputs.root_length, &parts[IMAGE_FILES], why, capacity));
