@@ -64,7 +64,7 @@ static struct bystander *bystander_of(const struct oracle_run *oracle, uint32_t 
 /* Returns whether the VM is undamaged, and no disruption that may do this harm has affected it
  * from IMPACT_GRACE_NS before `since` until now. */
 static bool is_unaffected_since(const struct oracle_run *oracle, uint32_t vm, sim_time since,
-                                enum harm harm)
+                                enum fault_harm harm)
 {
     return impact_last_harmful(oracle, vm, harm) < since - IMPACT_GRACE_NS &&
            !damage_affects_vm(oracle, vm);
@@ -72,7 +72,8 @@ static bool is_unaffected_since(const struct oracle_run *oracle, uint32_t vm, si
 
 /* Returns whether a fault, an order or damage explains harm that the VM has suffered, and if so
  * notes the skip reason. */
-static bool has_skip_reason(struct oracle_run *oracle, uint32_t vm, sim_time since, enum harm harm)
+static bool has_skip_reason(struct oracle_run *oracle, uint32_t vm, sim_time since,
+                            enum fault_harm harm)
 {
     enum skip_reason reason =
         damage_affects_vm(oracle, vm) ? SKIP_DAMAGED : impact_skip_reason(oracle, vm, since);

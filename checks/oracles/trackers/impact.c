@@ -155,7 +155,7 @@ sim_time impact_last_affected(const struct oracle_run *oracle, uint32_t index)
     return max_i64(max_i64(last_disrupted(vm->direct), dependencies), exposed_until);
 }
 
-sim_time impact_last_harmful(const struct oracle_run *oracle, uint32_t index, enum harm harm)
+sim_time impact_last_harmful(const struct oracle_run *oracle, uint32_t index, enum fault_harm harm)
 {
     const struct impact_state *state = oracle_state_of(oracle, &impact_tracker);
     const struct scenario *scenario = oracle->scenario;

@@ -49,7 +49,7 @@
  * never was. */
 sim_time impact_last_affected(const struct oracle_run *oracle, uint32_t vm);
 /* Like impact_last_affected, but counts only disruptions that may do this harm to the VM (T6). */
-sim_time impact_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum harm harm);
+sim_time impact_last_harmful(const struct oracle_run *oracle, uint32_t vm, enum fault_harm harm);
 /* Like impact_last_affected, but counts only disruptions whose target is the VM, its node or a link of its
  * node. */
 sim_time impact_last_targeted(const struct oracle_run *oracle, uint32_t vm);

@@ -177,7 +177,7 @@ static bool exceeds_pause_limit(const struct severity *severity, const struct sc
 }
 
 bool severity_justifies_harm(const struct severity *severity, const struct scenario *scenario,
-                             const struct scenario_vm *vm, enum harm harm)
+                             const struct scenario_vm *vm, enum fault_harm harm)
 {
     bool may_fail_requests = severity->may_fail_requests ||
                              exceeds_disk_timeout(severity, scenario) ||

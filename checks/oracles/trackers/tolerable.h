@@ -21,7 +21,8 @@
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
 
-enum harm { HARM_TO_MEMORY, HARM_TO_REQUESTS };
+/* What a fault may do to a VM: lose its memory, or fail its disk requests. */
+enum fault_harm { HARM_TO_MEMORY, HARM_TO_REQUESTS };
 
 /* The combined effect of a series of faults. Initialize it with {0}. */
 struct severity {
@@ -39,6 +40,6 @@ void severity_add_fault(struct severity *severity, const struct scenario *scenar
 /* Returns whether the accumulated faults exceed what the VM must tolerate, so that `harm` is no
  * violation (E1 to E5). */
 bool severity_justifies_harm(const struct severity *severity, const struct scenario *scenario,
-                             const struct scenario_vm *vm, enum harm harm);
+                             const struct scenario_vm *vm, enum fault_harm harm);
 
 #endif
