@@ -1,4 +1,8 @@
-/* language/accepted_caveats.h - the entries of a scenario's `accept`. */
+/* language/accepted_caveats.h - checks and matches a scenario's `accept`, the list of caveats that the
+ * user knows about.
+ *
+ * An entry is the word of a kind of caveat, perhaps with a subject or a glob. For example,
+ * `missing-module` and `missing-module/l*` both accept the caveat "missing-module/loop". */
 #ifndef ORRERY_LANGUAGE_ACCEPTED_CAVEATS_H
 #define ORRERY_LANGUAGE_ACCEPTED_CAVEATS_H
 

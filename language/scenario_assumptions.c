@@ -74,77 +74,77 @@ const struct yaml_node *assumption_value(const struct scenario *scenario, struct
 }
 
 /* Returns whether the case still holds for a part that the scenario has (A1). */
-static bool holds_for(struct scenario *scenario, const struct assumption_case *one,
+static bool holds_for(struct scenario *scenario, const struct assumption_case *the_case,
                       struct scenario_part part, const struct diagnostics *diagnostics)
 {
-    if (one->key == NULL) {
+    if (the_case->key == NULL) {
         return true;
     }
-    const struct yaml_node *given = assumption_value(scenario, part, one->key);
-    if (given == NULL || one->value == NULL) {
-        return given == NULL && one->value == NULL;
+    const struct yaml_node *given = assumption_value(scenario, part, the_case->key);
+    if (given == NULL || the_case->value == NULL) {
+        return given == NULL && the_case->value == NULL;
     }
 
-    const uint32_t own = one->source->place.source;
-    const bool is_restated =
-        given->place.source != own && !diagnostics_is_base(diagnostics, given->place.source, own);
-    return !is_restated && strcmp(yaml_flow_text(&scenario->arena, given), one->value) == 0;
+    const uint32_t case_source = the_case->source->place.source;
+    const bool is_restated = given->place.source != case_source &&
+                             !diagnostics_is_base(diagnostics, given->place.source, case_source);
+    return !is_restated && strcmp(yaml_flow_text(&scenario->arena, given), the_case->value) == 0;
 }
 
 /* Warns of a name or a key that the case's own file does not have. In a file that another extends,
  * a correction may have removed it. */
-static void check_spelling(const struct scenario *scenario, const struct assumption_case *one,
+static void check_spelling(const struct scenario *scenario, const struct assumption_case *the_case,
                            const char *name, struct diagnostics *diagnostics)
 {
     const struct scenario_part part = scenario_find(scenario, name);
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
-    if (name[0] == '\0' || one->source->place.source != 0) {
+    if (name[0] == '\0' || the_case->source->place.source != 0) {
         return;
     }
 
     if (part.kind == SCENARIO_NO_PART) {
-        diagnostics_warning(diagnostics, one->source->place,
+        diagnostics_warning(diagnostics, the_case->source->place,
                             "this case gives no caveat for %s: no part has that name",
                             diagnostics_quote(name, quoted));
-    } else if (one->key != NULL && one->value != NULL &&
-               assumption_value(scenario, part, one->key) == NULL) {
-        diagnostics_warning(diagnostics, one->source->place,
+    } else if (the_case->key != NULL && the_case->value != NULL &&
+               assumption_value(scenario, part, the_case->key) == NULL) {
+        diagnostics_warning(diagnostics, the_case->source->place,
                             "this case gives no caveat for '%s', which has no key %s", name,
-                            diagnostics_quote(one->key, quoted));
+                            diagnostics_quote(the_case->key, quoted));
     }
 }
 
 /* Keeps the parts for which the case still holds. Returns whether anything is left of it. */
-static bool settle_case(struct scenario *scenario, struct assumption_case *one,
+static bool settle_case(struct scenario *scenario, struct assumption_case *the_case,
                         struct diagnostics *diagnostics)
 {
-    if (one->names == NULL) {
-        return one->note != NULL;
+    if (the_case->names == NULL) {
+        return the_case->note != NULL;
     }
     struct arena *arena = &scenario->arena;
-    const size_t length = strlen(one->names);
-    char *rest = arena_copy(arena, one->names, length);
+    const size_t length = strlen(the_case->names);
+    char *rest = arena_copy(arena, the_case->names, length);
     char *kept = arena_alloc(arena, length + 1);
-    one->names = kept;
-    one->parts.items = arena_alloc(arena, ((length / 2) + 1) * sizeof *one->parts.items);
+    the_case->names = kept;
+    the_case->parts.items = arena_alloc(arena, ((length / 2) + 1) * sizeof *the_case->parts.items);
 
     while (rest != NULL) {
         const char *name = strsep(&rest, SEPARATORS);
         const struct scenario_part part = scenario_find(scenario, name);
-        check_spelling(scenario, one, name, diagnostics);
-        if (part.kind != SCENARIO_NO_PART && holds_for(scenario, one, part, diagnostics)) {
-            kept = stpcpy(stpcpy(kept, one->parts.count > 0 ? " " : ""), name);
-            one->parts.items[one->parts.count++] = part;
+        check_spelling(scenario, the_case, name, diagnostics);
+        if (part.kind != SCENARIO_NO_PART && holds_for(scenario, the_case, part, diagnostics)) {
+            kept = stpcpy(stpcpy(kept, the_case->parts.count > 0 ? " " : ""), name);
+            the_case->parts.items[the_case->parts.count++] = part;
         }
     }
 
-    one->key = one->value = NULL;
-    return one->parts.count > 0;
+    the_case->key = the_case->value = NULL;
+    return the_case->parts.count > 0;
 }
 
 /* Keeps the cases that still hold. Returns whether anything is left of the assumption. */
-static bool settle(struct scenario *scenario, struct scenario_assumption *assumption,
-                   struct diagnostics *diagnostics)
+static bool settle_assumption(struct scenario *scenario, struct scenario_assumption *assumption,
+                              struct diagnostics *diagnostics)
 {
     /* `NAME: null` remains in the corrections when a later import no longer has the name. */
     if (assumption->source == NULL) {
@@ -170,16 +170,16 @@ void assumptions_settle(struct scenario *scenario, struct diagnostics *diagnosti
     const uint32_t count = scenario->assumption_count;
     scenario->assumption_count = 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (settle(scenario, &scenario->assumptions[i], diagnostics)) {
+        if (settle_assumption(scenario, &scenario->assumptions[i], diagnostics)) {
             scenario->assumptions[scenario->assumption_count++] = scenario->assumptions[i];
         }
     }
 }
 
-static bool case_names(const struct assumption_case *one, struct scenario_part part)
+static bool case_names(const struct assumption_case *the_case, struct scenario_part part)
 {
-    for (uint32_t i = 0; i < one->parts.count; i++) {
-        if (scenario_same_part(one->parts.items[i], part)) {
+    for (uint32_t i = 0; i < the_case->parts.count; i++) {
+        if (scenario_same_part(the_case->parts.items[i], part)) {
             return true;
         }
     }

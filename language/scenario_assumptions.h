@@ -1,11 +1,15 @@
-/* language/scenario_assumptions.h - what a scenario guesses about a real system, or leaves out.
+/* language/scenario_assumptions.h - keeps track of what a scenario only guesses about a real system, or
+ * leaves out, until the user corrects it.
  *
- * The rules S1 to S6 of scenario.h hold here.
+ * For example, an import does not know how fast the VMs write to their memory. It writes a guess into
+ * each VM, and an *assumption* with a *case* that lists these VMs, the key `guest.dirty` and the
+ * guessed value. When the user sets that key for one VM, the case *ends* for that VM, and gives no more
+ * caveats about it. The rules S1 to S6 of scenario.h hold for these structs.
  *
- *  A1. A case ends for a part that the scenario does not have, and for one whose `key` has another
- *      value than the case's. It also ends if a later file or an option gives the key any value.
- *  A2. A loaded scenario has only the assumptions, cases and parts that have not ended. Its cases
- *      have no `key` and no `value`, since a resolved scenario spells its values otherwise (S6). */
+ *  A1. A case ends for a part that the scenario does not have, and for a part whose `key` differs from
+ *      the case's `value`. It also ends if a later file or an option gives the key any value.
+ *  A2. A loaded scenario has only the assumptions, cases and parts that have not ended. Its cases have
+ *      no `key` and no `value`, because a resolved scenario may spell the same value differently (S6). */
 #ifndef ORRERY_LANGUAGE_SCENARIO_ASSUMPTIONS_H
 #define ORRERY_LANGUAGE_SCENARIO_ASSUMPTIONS_H
 

@@ -27,7 +27,8 @@ static bool has_named_part(struct arena *arena, const char *cache)
     return false;
 }
 
-/* Hidden files and empty folders do not count. Nor does what a cache keeps after its last part is gone. */
+/* Returns whether the folder has no files of the user. Hidden files and empty folders do not count, nor
+ * do the folders that remain in a cache after its last part was removed. */
 static bool is_empty(struct arena *arena, const char *cache)
 {
     const char *pattern = has_entry(arena, cache, "names") ? "!(.*|lost+found|checked|building.*)"

@@ -1,12 +1,13 @@
-/* language/files/cache_mark.h - tells whether the folder of the cache (image_store.h) is Orrery's own.
+/* language/files/cache_mark.h - keeps Orrery from removing files in a folder that is not its own cache.
  *
- * $ORRERY_IMAGES may name any folder, and a user's file may have a name like those of the cache.
+ * $ORRERY_IMAGES may name any folder, such as the user's home, and a file there may happen to have a
+ * name like those of the cache (image_store.h). So a small file, the *mark*, says whose folder it is.
  *
  *  M1. Files are removed only from a folder that has the file CACHE_MARK_OWN.
- *  M2. A folder gets that mark if it is empty, or if it has a link to a part under a name that Orrery generates.
- *      The caches of releases without marks are of the second kind.
- *  M3. Any other folder gets CACHE_MARK_SHARED before the first build, so that it never passes for such
- *      a cache. It keeps images, but no files of sealed_store.h, because nothing would limit those. */
+ *  M2. A folder gets CACHE_MARK_OWN if it is empty, or if it is the cache of a release without marks.
+ *      Such a cache is known by a link in CACHE/names that matches CACHE_PART_NAMES.
+ *  M3. Any other folder gets CACHE_MARK_SHARED before the first build, so that M2 does not apply to it
+ *      later. A shared folder keeps images, but no files of sealed_store.h, which would pile up there. */
 #ifndef ORRERY_LANGUAGE_CACHE_MARK_H
 #define ORRERY_LANGUAGE_CACHE_MARK_H
 

@@ -14,7 +14,7 @@ struct lister {
     struct arena *arena;
     const struct scenario *scenario;
     struct download_parts *parts;
-    const char *error; /* The last one, or NULL. */
+    const char *error; /* The message of the last error, or NULL. */
 };
 
 static const char *or_empty(const char *text)
@@ -49,7 +49,7 @@ static const char *masked_url(struct arena *arena, const char *url)
     return masked;
 }
 
-/* Other builds use the part by `option`, unless that is NULL. */
+/* Appends a part to the list. `option` is the option of build.sh that takes such a part, or NULL. */
 static struct download_part *add_part(struct lister *lister, struct image_fetch fetch,
                                       const char *option)
 {
@@ -117,14 +117,16 @@ static void add_sources(struct lister *lister, const struct scenario_image *imag
     add_downloads(lister, image->debs, image->deb_count);
 }
 
-/* Returns the words of the packages for an image, with the present names of other parts or with their
- * older ones. The image's own repositories are at `sources`. Those of `prepare` begin the list. */
+/* Returns the arguments with which build.sh fetches `prepare.packages` for an image: the image's root,
+ * its release, all repositories, and the packages. `sources` points to the image's own repositories;
+ * the repositories of `prepare` are the first parts of the lister. With `is_older`, the parts have the
+ * names that an earlier release gave them. */
 static const char **package_words(const struct lister *lister, const struct scenario_image *image,
                                   const struct image_part *root,
                                   const struct download_part *sources, bool is_older)
 {
     const struct scenario_prepare *prepare = &lister->scenario->prepare;
-    const struct download_part *own = lister->parts->all;
+    const struct download_part *of_prepare = lister->parts->all;
     const size_t most = (size_t)lister->parts->count + prepare->package_count + 3;
     const char **words = (const char **)arena_alloc(lister->arena, most * sizeof *words),
                **end = words;
@@ -133,7 +135,7 @@ static const char **package_words(const struct lister *lister, const struct scen
         *end++ = DOWNLOAD_STORE_TRIXIE;
     }
     for (uint32_t i = 0; i < prepare->repository_count; i++) {
-        *end++ = is_older ? own[i].older_option : own[i].option;
+        *end++ = is_older ? of_prepare[i].older_option : of_prepare[i].option;
     }
     for (uint32_t i = 0; i < image->repository_count; i++) {
         *end++ = is_older ? sources[i].older_option : sources[i].option;

@@ -1,13 +1,19 @@
-/* language/files/download_store.h - the parts of the cache (image_store.h) that hold fetched files.
+/* language/files/download_store.h - finds the cached copies of the files, apt repositories and packages
+ * that a scenario lists for its images or its preparation.
  *
- * Such a part has *entries*. Its file `disk` has their bytes, and `versions` a line "OFFSET LENGTH KEY"
- * for each. packaging/image/downloads.sh writes them:
+ * For example, `prepare: {downloads: [URL]}` needs one part of the image cache (image_store.h). This
+ * module gives that part its name, `orrery image` fetches it with packaging/image/downloads.sh, and
+ * this module then reads it for the guests.
  *
- *     download     the file, whose key is its URL, with a hidden query (hidden_query.h)
- *     repository   the key and the signed lists by their URLs; `source`, `key` and, if the
- *                  key is pinned, `fingerprint` for later builds
- *     packages     the files of `prepare.packages` for one image, by their URLs; and for each package
- *                  `index:NAME`, which lists for apt those of its files that are Debian's */
+ * A part consists of *entries*, each with a key. The part's file `disk` has the bytes of all entries,
+ * and its file `versions` has a line "OFFSET LENGTH KEY" for each entry.
+ *
+ *     Kind of part   Its entries
+ *     download       The file. The key is its URL with the query hidden (hidden_query.h).
+ *     repository     The signing key and the signed lists, under their URLs. Later builds read
+ *                    `source`, `key` and, if the scenario pins the key, `fingerprint`.
+ *     packages       The files of `prepare.packages` for one image, under their URLs. For each
+ *                    package, `index:NAME` tells apt about the files that come from Debian. */
 #ifndef ORRERY_LANGUAGE_DOWNLOAD_STORE_H
 #define ORRERY_LANGUAGE_DOWNLOAD_STORE_H
 
@@ -19,26 +25,28 @@
 
 struct download_part {
     struct image_part part;
-    const char *words;                  /* What it is, for the user. */
-    const char *option;                 /* The word by which another build uses it, or NULL. */
-    const char *older_option;           /* The same word with the part's `older_name`. */
+    const char *words; /* For messages, as in "the copy of URL". */
+    /* The option with which build.sh uses this part for another part, as in "--deb=NAME", or NULL. */
+    const char *option;
+    const char *older_option;           /* The same option with the part's `older_name`. */
     const struct scenario_image *image; /* The image that packages are for, or NULL. */
     /* Only download_store_open sets these. */
     const char *digest;
     const struct part_files *files;
 };
 
-/* A part comes after those that its build uses. */
+/* A list in the order of building: a part comes after the parts that it is built from. */
 struct download_parts {
     struct download_part *all;
     uint32_t count;
 };
 
-/* These describe the parts that an image is built from, and those that a preparation can fetch. They
- * return false and a message in `why` if a local file cannot be read. */
+/* Lists the repositories and package files from which an image is built. Returns false and a message in
+ * `why` if a local file cannot be read. */
 SIM_CHECKED bool download_store_of_image(struct arena *arena, const struct scenario *scenario,
                                          const struct scenario_image *image,
                                          struct download_parts *out, char *why, size_t capacity);
+/* Lists the parts from which the guests of the preparation can download. Fails in the same way. */
 SIM_CHECKED bool download_store_of_preparation(struct arena *arena, const struct scenario *scenario,
                                                struct download_parts *out, char *why,
                                                size_t capacity);
@@ -50,7 +58,7 @@ struct download_entry {
     struct download_entry *next;
     const char *key;
     struct boot_file content;
-    const struct scenario_image *image; /* That of its part. */
+    const struct scenario_image *image; /* The `image` of the entry's part. */
 };
 
 /* Returns the entries of open parts, in their order. */

@@ -1,5 +1,7 @@
-/* language/files/host_links.h - where the symbolic links lead in a folder that a guest gets. The folder is
- * copied with its links as they are, so one that leaves it may lead nowhere in the guest. */
+/* language/files/host_links.h - examines the symbolic links in a folder that is copied into a guest.
+ *
+ * Links are copied as they are. So a link such as conf/app.yml -> ../../shared/app.yml works on this
+ * machine, but leads nowhere in the guest unless its target is copied too. */
 #ifndef ORRERY_LANGUAGE_HOST_LINKS_H
 #define ORRERY_LANGUAGE_HOST_LINKS_H
 
@@ -16,9 +18,10 @@ struct scenario_image;
 struct host_link {
     const char *text; /* NULL if the path is no link. */
     const char *real; /* The target, or NULL if that is no file or folder. */
-    /* The link's folder joined with its text, if the text is relative and that path is the target too. */
+    /* The link's folder joined with its text, without resolving other links. NULL if the text is
+     * absolute, or if that path does not lead to the target. */
     const char *lexical;
-    bool leads_above;  /* The target holds the link. */
+    bool leads_above;  /* The target is a folder that contains the link. */
     bool is_of_system; /* The text begins with a folder that a guest has too, such as /usr. */
 };
 

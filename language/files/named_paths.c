@@ -12,10 +12,10 @@
 /* A line of ansible.cfg whose words are paths. */
 #define PATH_SETTING "*([a-z_])@(_path|_paths|_plugins|_file|library)*([ \t])[=:]*"
 
-/* What stands for a folder of the project. */
+/* Variables of Ansible and of shells that stand for a folder of the project. */
 static const char *const anchors[] = {"playbook_dir", "inventory_dir", "role_path", "$0",
                                       "${0",          "BASH_SOURCE",   "$PWD",      NULL};
-/* What is followed by a path of the controlling guest. */
+/* Words after which a path on the controlling guest usually follows. */
 static const char *const path_keys[] = {"src:",   "src=",          " dir:",    "{dir:",
                                         " dir=",  "include_vars:", "filetree", "first_found",
                                         "'file'", "scp -r",        NULL};
@@ -28,6 +28,7 @@ static bool has_any(const char *line, const char *const *words)
     return *words != NULL;
 }
 
+/* Returns the length of a line up to a '#' that begins the line or follows a blank. */
 static size_t length_before_comment(const char *line)
 {
     const char *at = strchr(line, '#');
@@ -66,8 +67,9 @@ static bool continues_folder(const struct named_path *named, const char *at)
     return before > named->line && before[-1] == '$';
 }
 
-/* Passes on the pattern that begins at `at`, if there is one. A pattern such as "*.yml" would match much
- * that is not meant, so it needs a literal beginning or another sign that it is about local files. */
+/* Calls `take` for the word at `at` if it has wildcards or variables, with `*` for each variable. A
+ * pattern such as "*.yml" would match much that is not meant, so it needs a literal beginning or
+ * another sign that it is about local files. */
 static void take_pattern(const struct named_path_reader *reader, struct named_path named,
                          const char *at)
 {
@@ -104,9 +106,12 @@ void named_paths_in_line(struct named_path_reader *reader, const char *line)
     reader->expands_patterns |= strstr(line, "fileglob") != NULL;
 
     for (const char *at = line; *at != '\0';) {
+        /* The slash after a variable is skipped, so that the rest counts as a relative path. */
         const bool is_continued = continues_folder(&named, at);
         const bool begins_word = at == line || strchr(PATH_LETTERS "*?}", at[-1]) == NULL;
-        at += is_continued;
+        if (is_continued) {
+            at++;
+        }
         const size_t length = strspn(at, PATH_LETTERS);
 
         if (length > 0 && *at != '/') {
@@ -120,6 +125,7 @@ void named_paths_in_line(struct named_path_reader *reader, const char *line)
             take_pattern(reader, named, at);
         }
 
+        /* Step over the word, a variable of the shell, or a single character. */
         if (length > 0 || is_continued) {
             at += length;
         } else {

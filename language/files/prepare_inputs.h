@@ -23,7 +23,8 @@ struct prepare_inputs {
     const char *program, *inventory; /* The latter may be NULL. */
     const char *configuration;       /* The ansible.cfg, or NULL. */
     const char **warnings; /* Sentences about what the guest does not get. NULL ends the list. */
-    size_t root_length;    /* That of the folder which holds them all, with its last slash. */
+    /* The length of the path of the folder that holds all inputs, with its last slash. */
+    size_t root_length;
 };
 
 /* Returns false and a message in `why` if an input is missing, or there are too many. */

@@ -54,8 +54,9 @@ void sealed_store_release(struct boot_file content)
     }
 }
 
-/* Gets what the seals of this store have as their `program`. Returns false if that cannot be known. */
-static bool get_program(const struct sealed_store *store, struct content_hash *out)
+/* Gets the value for a seal's `program`: the hash of this executable, or 0 if any executable may use
+ * the store's files. Returns false if the executable cannot be read. */
+static bool get_program_hash(const struct sealed_store *store, struct content_hash *out)
 {
     static struct content_hash hash;
     static bool is_known;
@@ -106,7 +107,7 @@ bool sealed_store_get(const struct sealed_store *store, struct content_hash key,
     const bool is_own = status.st_uid == geteuid() && (status.st_mode & (S_IWGRP | S_IWOTH)) == 0;
     /* The checksum comes last, because it takes long. */
     const bool is_usable = is_own && read_seal(file, &seal) && content_hash_equal(seal.key, key) &&
-                           get_program(store, &program) &&
+                           get_program_hash(store, &program) &&
                            content_hash_equal(seal.program, program) &&
                            seal.checksum == crc32c(0, file.bytes, file.length - sizeof seal);
     if (is_usable) {
@@ -170,7 +171,7 @@ void sealed_store_put(const struct sealed_store *store, struct content_hash key,
         seal.length += content->pieces[i].length;
     }
     const uint64_t bytes = seal.length + (seal.source_count * sizeof(uint64_t)) + sizeof seal;
-    if (!get_program(store, &seal.program) || !cache_space_make_room(store->folder, bytes)) {
+    if (!get_program_hash(store, &seal.program) || !cache_space_make_room(store->folder, bytes)) {
         return;
     }
 
@@ -195,12 +196,13 @@ static bool may_come_from(const char *path, const void *context)
     struct stat status;
     struct seal seal;
     const struct boot_file file = map_file(path, O_NOFOLLOW, &status);
-    bool may = !read_seal(file, &seal);
-    for (uint64_t i = 0; !may && i < seal.source_count; i++) {
-        may = memcmp(file.bytes + seal.length + (i * sizeof source), &source, sizeof source) == 0;
+    bool is_suspect = !read_seal(file, &seal);
+    for (uint64_t i = 0; !is_suspect && i < seal.source_count; i++) {
+        is_suspect =
+            memcmp(file.bytes + seal.length + (i * sizeof source), &source, sizeof source) == 0;
     }
     sealed_store_release(file);
-    return may;
+    return is_suspect;
 }
 
 void sealed_store_forget(const struct sealed_store *store, uint64_t source)

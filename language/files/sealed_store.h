@@ -1,12 +1,17 @@
-/* language/files/sealed_store.h - keeps files that a run can make again, beside the images, as CACHE/FOLDER/KEY.
+/* language/files/sealed_store.h - stores files that only save time, such as the memory of a booted
+ * guest, in the image cache as CACHE/FOLDER/KEY.
+ *
+ * A caller that does not get a file simply computes its content again. So a file needs no sync; instead
+ * it ends with a *seal*, which has its key, its length and a checksum. The *sources* of a file are the
+ * parts of images from which the content was computed.
  *
  *     │ content │ the IDs of its sources │ seal │
  *
  *  K1. A file is used only if its seal shows that it is complete and has the key that was asked for.
  *  K2. A file appears under its name atomically, so processes may share a folder.
- *  K3. The time of a file is that of its last use. cache_space.h decides which files stay.
- *  K4. Content is loaded into the process without further checks, and may be the memory of a guest.
- *      So a file is used only if it belongs to this user and nobody else may write it. */
+ *  K3. Each use updates a file's modification time, by which cache_space.h decides which files stay.
+ *  K4. Content is loaded into the process without further checks, and may be the memory of a guest. So
+ *      a file is used only if it belongs to this user and nobody else may write it. */
 #ifndef ORRERY_LANGUAGE_SEALED_STORE_H
 #define ORRERY_LANGUAGE_SEALED_STORE_H
 

@@ -1,4 +1,5 @@
-/* language/load/alternatives.h - keys of which only one may be given, across files. */
+/* language/load/alternatives.h - lets a file replace a key of the file that it extends by another key
+ * that excludes the first. A plain merge would keep both keys, which is an error. */
 #ifndef ORRERY_LANGUAGE_ALTERNATIVES_H
 #define ORRERY_LANGUAGE_ALTERNATIVES_H
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns whether the file can be read, and takes its paths from its own folder. */
+/* Returns whether the file can be read, and names no origin itself (O1). */
 static bool is_origin(const char *path)
 {
     struct text_error error;
@@ -43,14 +43,15 @@ static const char *find_below(struct arena *arena, const char *folder, const cha
     return NULL;
 }
 
+/* Returns the absolute path of the origin's folder, or NULL if the origin is not found (O1). */
 static const char *find_project(struct scenario_tree *tree, const struct yaml_node *scenario,
                                 struct diagnostics *diagnostics)
 {
     char folder[PATH_MAX];
-    const char *own = yaml_extends_join(&tree->arena, tree->directory,
-                                        scenario->directory != NULL ? scenario->directory : ".");
+    const char *finding_folder = yaml_extends_join(
+        &tree->arena, tree->directory, scenario->directory != NULL ? scenario->directory : ".");
     const char *found = NULL;
-    for (char *end = realpath(own, folder) != NULL ? strchr(folder, '\0') : NULL;
+    for (char *end = realpath(finding_folder, folder) != NULL ? strchr(folder, '\0') : NULL;
          end != NULL && found == NULL; end = strrchr(folder, '/')) {
         *end = '\0';
         found = find_below(&tree->arena, folder, scenario->text);

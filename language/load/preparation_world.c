@@ -12,7 +12,8 @@
 
 #define DEPTH_MAX 5
 
-/* A path of patterns through a tree. The items of a list have the empty key. */
+/* Selects keys of a YAML tree, with one extended pattern of fnmatch(3) for each level. The pattern ""
+ * matches the items of a list. For example, {"images", "*", "digest"} selects each image's digest. */
 struct key_path {
     const char *patterns[DEPTH_MAX + 1];
 };
@@ -27,7 +28,8 @@ static const struct key_path keys_of_runs[] = {
       "@(services|healthy|units-may-crash|console|reset|reboot-time|commit-interval)"}},
 };
 
-/* The content of files and the digests of images and downloads stand for these keys. */
+/* These keys say where files come from. The description omits them, because the name of the prepared
+ * disks covers the content instead (D1 of language/files/prepared_store.h). */
 static const struct key_path keys_of_sources[] = {
     {{"images", "*", "!(files)"}},
     {{"images", "*", "files", "", "from"}},

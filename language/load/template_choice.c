@@ -26,7 +26,8 @@ static const char *path_of_workload(struct arena *arena, const struct scenario *
     return count == 1 ? path : NULL;
 }
 
-/* Returns that path for a file, or NULL if the file is wrong or varies a name `template`. */
+/* Loads a file, and returns path_of_workload for its first cell. Returns NULL if the file has an error,
+ * or if its `vary` has a name `template`. */
 static const char *find_workload(struct arena *arena, const char *file,
                                  const struct scenario_options *options)
 {

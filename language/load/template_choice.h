@@ -1,8 +1,12 @@
-/* language/load/template_choice.h - the test template that a `--cell` chooses.
+/* language/load/template_choice.h - turns `--cell template=NAME` into assignments that choose a test
+ * template.
  *
- * A search names the runs of a project's templates `template=NAME` and `template=NAME/COMMAND`, as if
- * the scenario varied them. Such a piece of a choice sets the keys `template` and `first` of the
- * scenario's only workload with a template. A name `template` of `vary` takes precedence. */
+ * A search tries each test template of a project, and names these runs as if the scenario had `vary`.
+ * To repeat one, the user gives for example `--cell size=3,template=bank/first_fill`. This module
+ * leaves `size=3` as the cell, and sets the workload's keys `template: bank` and `first: first_fill`.
+ *
+ * That needs a scenario with exactly one workload that has a template. If the scenario's `vary` has a
+ * name `template`, the cell keeps its usual meaning. */
 #ifndef ORRERY_LANGUAGE_TEMPLATE_CHOICE_H
 #define ORRERY_LANGUAGE_TEMPLATE_CHOICE_H
 

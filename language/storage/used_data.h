@@ -1,4 +1,6 @@
-/* language/storage/used_data.h - the patterns that stand for a disk's `used` data. */
+/* language/storage/used_data.h - gives the content of a VM's disk that has, for example, `used: 10GiB`:
+ * so many bytes at the end of the disk are pattern pages (sim/pages/page.h), which need no memory for
+ * their bytes. */
 #ifndef ORRERY_LANGUAGE_USED_DATA_H
 #define ORRERY_LANGUAGE_USED_DATA_H
 

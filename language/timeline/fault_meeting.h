@@ -1,7 +1,9 @@
-/* language/timeline/fault_meeting.h - what each kind of fault has to meet in order to test anything.
+/* language/timeline/fault_meeting.h - says for each kind of fault how a run finds out whether the fault
+ * had any effect.
  *
- * testbed/run/faults/fault_meetings.c counts what no other record shows, and checks/verdict/fault_caveats.c
- * objects to a fault that has met nothing. */
+ * A fault *meets* the things that it acts on. For example, a link that is down meets the frames that
+ * are sent on it. If no frame was sent, the fault has tested nothing, and the verdict gets a caveat.
+ * testbed/run/faults/fault_meetings.c counts the meetings that no other record shows. */
 #ifndef ORRERY_LANGUAGE_FAULT_MEETING_H
 #define ORRERY_LANGUAGE_FAULT_MEETING_H
 

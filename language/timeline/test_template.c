@@ -53,6 +53,7 @@ uint32_t test_commands_pick(const struct test_commands *commands, enum test_kind
     return SIM_NONE;
 }
 
+/* Returns whether the template has a driver that may run more than once. */
 static bool has_repeated_drivers(const struct test_commands *commands)
 {
     return test_commands_count(commands, TEST_PARALLEL_DRIVER) +
@@ -63,35 +64,38 @@ static bool has_repeated_drivers(const struct test_commands *commands)
 /* Appends the commands of a kind to a list, and returns its new length. With `draws`, each is
  * appended a random number of times. */
 static uint32_t add_kind(const struct test_commands *commands, enum test_kind kind,
-                         struct draws *draws, uint32_t *list, uint32_t length)
+                         struct draws *draws, uint32_t *candidates, uint32_t length)
 {
     static const uint32_t weights[] = {0, 1, 1, 4};
     for (uint32_t i = 0; i < test_commands_count(commands, kind); i++) {
         uint32_t times = draws != NULL ? weights[draw(draws, ARRAY_LENGTH(weights))] : 1;
         for (; times > 0; times--) {
-            list[length++] = test_commands_pick(commands, kind, i);
+            candidates[length++] = test_commands_pick(commands, kind, i);
         }
     }
     return length;
 }
 
-/* Writes the steps of a schedule. It begins with `singleton` unless that is SIM_NONE, and otherwise
- * with another driver. The commands come in turn if `is_plain` is set, and else at random. */
-static void draw_steps(const struct scenario_workload *as, const struct test_commands *commands,
-                       struct draws *draws, uint32_t singleton, bool is_plain,
-                       struct test_schedule *out)
+/* Writes the steps of a schedule. The first step is the command `singleton`, or another driver if that
+ * is SIM_NONE. With `is_plain` the commands take turns. Otherwise each step is drawn from a list of
+ * candidates, in which a command stands 0, 1 or 4 times. */
+static void draw_steps(const struct scenario_workload *workload,
+                       const struct test_commands *commands, struct draws *draws,
+                       uint32_t singleton, bool is_plain, struct test_schedule *out)
 {
-    uint32_t list[4 * TEST_COMMANDS_MAX], drivers = 0;
-    struct draws *weighs = is_plain ? NULL : draws;
-    while (singleton == SIM_NONE && drivers == 0 && has_repeated_drivers(commands)) {
-        drivers = add_kind(commands, TEST_PARALLEL_DRIVER, weighs, list, 0);
-        drivers = add_kind(commands, TEST_SERIAL_DRIVER, weighs, list, drivers);
+    uint32_t candidates[4 * TEST_COMMANDS_MAX], driver_count = 0;
+    struct draws *weight_draws = is_plain ? NULL : draws;
+    while (singleton == SIM_NONE && driver_count == 0 && has_repeated_drivers(commands)) {
+        driver_count = add_kind(commands, TEST_PARALLEL_DRIVER, weight_draws, candidates, 0);
+        driver_count =
+            add_kind(commands, TEST_SERIAL_DRIVER, weight_draws, candidates, driver_count);
     }
-    const uint32_t length = add_kind(commands, TEST_ANYTIME, weighs, list, drivers);
+    const uint32_t length =
+        add_kind(commands, TEST_ANYTIME, weight_draws, candidates, driver_count);
 
-    /* The pauses that are not 0 have the mean that makes `every` the mean of all. */
+    /* Some steps have no pause, so the other pauses are longer. The mean of all is then `every`. */
     const uint64_t pause_ms_max =
-        (uint64_t)(as->every_ns / SIM_MS) * 2 * TOGETHER_EVERY / (TOGETHER_EVERY - 1);
+        (uint64_t)(workload->every_ns / SIM_MS) * 2 * TOGETHER_EVERY / (TOGETHER_EVERY - 1);
     sim_time after = TEST_FIRST_STEP_NS;
 
     out->count = 0;
@@ -99,14 +103,14 @@ static void draw_steps(const struct scenario_workload *as, const struct test_com
         out->steps[out->count++] = (struct test_step){after, singleton};
     }
     for (uint32_t i = 0; length > 0 && out->count < TEST_STEPS_MAX &&
-                         (i == 0 || after < as->for_ns || (is_plain && i < length));
+                         (i == 0 || after < workload->for_ns || (is_plain && i < length));
          i++) {
         uint64_t index =
-            is_plain ? i % length : draw(draws, i == 0 && drivers > 0 ? drivers : length);
-        out->steps[out->count++] = (struct test_step){after, list[index]};
+            is_plain ? i % length : draw(draws, i == 0 && driver_count > 0 ? driver_count : length);
+        out->steps[out->count++] = (struct test_step){after, candidates[index]};
         if (draw(draws, TOGETHER_EVERY) != 0) {
             after += (sim_time)draw(draws, pause_ms_max + 1) * SIM_MS;
-            after = min_i64(after, max_i64(as->for_ns, TEST_FIRST_STEP_NS));
+            after = min_i64(after, max_i64(workload->for_ns, TEST_FIRST_STEP_NS));
         }
     }
 }
@@ -114,20 +118,22 @@ static void draw_steps(const struct scenario_workload *as, const struct test_com
 void test_schedule_plain(const struct scenario *scenario, uint32_t item,
                          const struct test_commands *commands, struct test_schedule *out)
 {
-    const struct scenario_workload *as = scenario_workload_of(&scenario->timeline[item]);
+    const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[item]);
     struct draws draws = {
         chance_key((uint64_t)scenario->seed, "template", scenario->timeline[item].name), 0};
     uint32_t singleton = has_repeated_drivers(commands)
                              ? SIM_NONE
                              : test_commands_pick(commands, TEST_SINGLETON_DRIVER, 0);
-    draw_steps(as, commands, &draws, singleton, true, out);
+    draw_steps(workload, commands, &draws, singleton, true, out);
     uint32_t last = test_commands_pick(commands, TEST_FINALLY, 0);
     out->last = (struct test_step){
-        as->for_ns, last != SIM_NONE ? last : test_commands_pick(commands, TEST_EVENTUALLY, 0)};
+        workload->for_ns,
+        last != SIM_NONE ? last : test_commands_pick(commands, TEST_EVENTUALLY, 0)};
 }
 
-void test_schedule_draw(const struct scenario_workload *as, const struct test_commands *commands,
-                        struct chance chance, bool keeps_drivers, struct test_schedule *out)
+void test_schedule_draw(const struct scenario_workload *workload,
+                        const struct test_commands *commands, struct chance chance,
+                        bool keeps_drivers, struct test_schedule *out)
 {
     struct draws draws = {chance, 0};
     uint32_t singleton =
@@ -135,11 +141,11 @@ void test_schedule_draw(const struct scenario_workload *as, const struct test_co
     if (has_repeated_drivers(commands) && (keeps_drivers || draw(&draws, SINGLETON_EVERY) != 0)) {
         singleton = SIM_NONE;
     }
-    draw_steps(as, commands, &draws, singleton, false, out);
+    draw_steps(workload, commands, &draws, singleton, false, out);
     uint32_t eventually = test_commands_count(commands, TEST_EVENTUALLY);
     uint64_t turn =
         draw(&draws, max_u64(eventually + test_commands_count(commands, TEST_FINALLY), 1));
     out->last = (struct test_step){
-        as->for_ns,
+        workload->for_ns,
         test_commands_pick(commands, turn < eventually ? TEST_EVENTUALLY : TEST_FINALLY, turn)};
 }

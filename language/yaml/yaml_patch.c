@@ -19,6 +19,7 @@ struct yaml_patch yaml_patch_begin(struct arena *arena, const char *text)
     return (struct yaml_patch){arena, text, root, .has_failed = root == NULL};
 }
 
+/* Returns the byte of the text at a line and column. Columns count characters of UTF-8. */
 static const char *locate(const struct yaml_patch *patch, struct source_place place)
 {
     const size_t mark = strlen(BYTE_ORDER_MARK);
@@ -49,6 +50,7 @@ static size_t written_length(const char *at, const char *text)
     return 0;
 }
 
+/* Notes that `length` bytes at `at` become `text`. The patch fails if two replacements overlap. */
 static void add_splice(struct yaml_patch *patch, const char *at, size_t length, const char *text)
 {
     struct yaml_splice **link = &patch->splices;
