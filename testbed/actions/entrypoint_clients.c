@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* Every message has this, and so have the names of the SDKs' packages, some after a capital. */
+/* Matches both "antithesis" and "Antithesis", as in the protocol's messages and the SDKs' names. */
 #define PROTOCOL_WORD "ntithesis"
 
 /* The exit statuses of PROBE_COMMAND. */
@@ -26,7 +26,7 @@ enum activity { UNKNOWN, LISTENS = 10, IS_SILENT, HAS_SENT };
 struct container_probe {
     struct agent_job job; /* Must be the first member: on_answer casts the job to its probe. */
     uint32_t vm, service;
-    bool had_finished; /* When it was first asked. */
+    bool had_finished; /* The container had finished when it was first asked. */
     uint32_t activity;
 };
 
@@ -35,19 +35,19 @@ struct container_probe {
 static bool guest_mentions_protocol(struct world *world, uint32_t vm)
 {
     const struct scenario_guest *guest = &world->scenario->vms[vm].guest;
-    bool does = false;
+    bool mentions = false;
     for (uint32_t i = 0; i < guest->program_count; i++) {
-        does |=
+        mentions |=
             strstr(yaml_flow_text(&world->arena, guest->programs[i].source), PROTOCOL_WORD) != NULL;
     }
     for (uint32_t i = 0; i < guest->image->file_count; i++) {
         const char *text = guest->image->files[i].text;
-        does |= text != NULL && strstr(text, PROTOCOL_WORD) != NULL;
+        mentions |= text != NULL && strstr(text, PROTOCOL_WORD) != NULL;
     }
-    for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS && !does; i++) {
-        does = part_files_disk_has(world->vms.specs[vm].pc->boot.read_only[i], PROTOCOL_WORD);
+    for (uint32_t i = 0; i < BOOT_READ_ONLY_DISKS && !mentions; i++) {
+        mentions = part_files_disk_has(world->vms.specs[vm].pc->boot.read_only[i], PROTOCOL_WORD);
     }
-    return does;
+    return mentions;
 }
 
 bool entrypoints_mention_protocol(struct world *world)

@@ -1,10 +1,14 @@
-/* testbed/actions/entrypoint_clients.h - finds out what the containers of a project without a test
- * template are doing.
+/* testbed/actions/entrypoint_clients.h - tells the clients from the servers in a project without a test
+ * template, and finds out whether the clients have begun their work.
  *
- * A *client* is a container that runs and listens on no port. It is *silent* until it has sent a packet.
+ * In such a project the load comes from a container's own entrypoint, which may, for example, sleep for
+ * 30 s first. Faults during that time would test nothing. So a small command looks at the sockets and
+ * packet counters of each container. A container that runs and listens on no port is a *client*, and is
+ * *silent* until it has sent a packet.
  *
- *  E1. The clients are *late* if a server or a finished job has reported the setup, some container
- *      listens, and there are clients, all of them silent. The workload has then not begun yet. */
+ *  E1. The clients are *late* if some container listens, there are clients, and all clients are silent.
+ *      The workload has then not begun yet. That does not hold if `setup_complete` came from a VM whose
+ *      only service is a client. */
 #ifndef ORRERY_TESTBED_ENTRYPOINT_CLIENTS_H
 #define ORRERY_TESTBED_ENTRYPOINT_CLIENTS_H
 
@@ -30,9 +34,9 @@ bool entrypoint_clients_have_answered(const struct entrypoint_clients *clients);
 bool entrypoint_clients_fill_vm(const struct entrypoint_clients *clients, uint32_t vm);
 /* Records each VM whose running containers all listen, and each isolated container that is a client. */
 void entrypoint_clients_say_servers(const struct entrypoint_clients *clients);
-/* E1, by the latest answers. */
+/* Returns whether the clients are late by their latest answers (E1). */
 bool entrypoint_clients_are_late(const struct entrypoint_clients *clients);
-/* Does nothing if `clients` is all zeros. */
+/* Frees the commands. Does nothing if `clients` is all zeros. */
 void entrypoint_clients_close(struct entrypoint_clients *clients);
 
 #endif

@@ -68,7 +68,8 @@ void template_quiet_hear(struct timeline_item *item, struct quiet_request **wait
     sim_event_arm(world->sim, item->event, sim_now(world->sim));
 }
 
-/* Returns whether a fault is under way. An item that a condition has made due may end one. */
+/* Returns whether a fault is under way. An item that its condition has made due counts too, because it
+ * may be the order that ends a fault. */
 static bool has_fault(const struct timeline *timeline)
 {
     const struct scenario *scenario = timeline->world->scenario;

@@ -1,10 +1,13 @@
-/* testbed/actions/template_quiet.h - the quiet periods that commands of a test template ask for with
- * $ANTITHESIS_STOP_FAULTS (packaging/image/stop_faults.sh).
+/* testbed/actions/template_quiet.h - lets a command of a test template ask for a time without faults,
+ * for example to check that the servers recover.
+ *
+ * The command runs `$ANTITHESIS_STOP_FAULTS 10` (packaging/image/stop_faults.sh). That program returns
+ * when a *quiet period* of 10 s begins.
  *
  *  Q1. A request waits until no fault is under way and all VMs run. No fault is cut short, so the
  *      faults of a finding last as long as its scenario says.
- *  Q2. Then the period is recorded, and the program returns. The timeline holds back what becomes
- *      due until the period is over (judge_quiet_until), and does not count calls and segments.
+ *  Q2. During the quiet period the timeline holds back the items that become due (judge_quiet_until),
+ *      and does not count calls and segments for triggers.
  *  Q3. The decision ignores items with a later `at`, so plans can still fork from the run.
  *
  * Spec: Antithesis documentation, "Fault injection". */

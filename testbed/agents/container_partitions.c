@@ -17,7 +17,7 @@ struct parted_pair {
 struct change {
     struct agent *agent;
     uint32_t address;
-    int32_t step; /* 1 or -1 */
+    bool begins;
 };
 
 /* ---- faults ---- */
@@ -38,7 +38,7 @@ static void change_pair(const struct change *change, uint32_t peer)
         **link = (struct parted_pair){.addresses = {low, high}};
     }
 
-    (*link)->fault_count += change->step;
+    (*link)->fault_count += change->begins ? 1 : -1;
     SIM_ASSERT((*link)->fault_count >= 0);
 }
 
@@ -71,7 +71,7 @@ void container_partitions_change(struct agents *agents, const struct scenario_fa
         const struct change change = {
             .agent = agents->of_vm[vm],
             .address = guest->programs[scenario_program_find(guest, fault->service)].ip4,
-            .step = begins ? 1 : -1};
+            .begins = begins};
         for (uint32_t k = 0; k < fault->peer_count; k++) {
             change_peer(&change, fault->peers[k].text);
         }
@@ -81,6 +81,7 @@ void container_partitions_change(struct agents *agents, const struct scenario_fa
 
 /* ---- orders ---- */
 
+/* Returns the first pair whose rules the guest has to add or delete, or NULL. */
 static struct parted_pair *first_due(const struct agent *agent)
 {
     struct parted_pair *pair = agent->parted;

@@ -1,9 +1,11 @@
-/* testbed/agents/container_partitions.h - parts an isolated container from some of its peers.
+/* testbed/agents/container_partitions.h - cuts the network between an isolated container and the
+ * `peers` of a fault, for example between two replicas that run in the same VM.
  *
- * A guest routes all packets of its containers, also those between two of them. So a partition is
- * two routing rules of the type `blackhole` for each address of a peer, one for each direction.
+ * A guest routes all packets of its containers, also between two containers. So a partition consists of
+ * routing rules of the type `blackhole` in the guest, one for each address of a peer and each
+ * direction. The agent gets one order for each pair of addresses whose rules have to change.
  *
- *  P1. A pair of addresses is parted while any fault parts it.
+ *  P1. Two addresses stay separated until the last fault that separates them has ended.
  *  P2. A guest that boots gets the rules again, before its services start. */
 #ifndef ORRERY_TESTBED_CONTAINER_PARTITIONS_H
 #define ORRERY_TESTBED_CONTAINER_PARTITIONS_H

@@ -20,16 +20,18 @@
 /* systemd tries some modules with these options at each boot, and does without them. */
 #define OPTIONS_OF_SYSTEMD "-abq"
 
-/* Returns whether modprobe is to load nothing that matters if it has this option. */
-static bool is_other_use(const char *option)
+/* Returns whether a modprobe with this option may fail although no needed module is missing, as with
+ * --remove. */
+static bool makes_failure_harmless(const char *option)
 {
     return fnmatch("@(" OPTIONS_OF_SYSTEMD
                    "|-*([a-zA-Z])[rlnD]*([a-zA-Z])|--remove|--dry-run|--first-time|--show*)",
                    option, FNM_EXTMATCH) == 0;
 }
 
-/* Returns the module that a command line of modprobe was to load, or NULL. It is "" if there were
- * several. */
+/* Returns the module that a command line of modprobe was to load, "" if there were several, or NULL if
+ * none was needed. Each of the `words` ends with a zero byte. The kernel's own calls have "--" before
+ * the name. */
 static const char *module_of(const char *words, size_t length)
 {
     const char *word = words, *end = words + length;
@@ -40,7 +42,7 @@ static const char *module_of(const char *words, size_t length)
     const char *module = NULL;
     bool is_by_kernel = false;
     while (word < end && (word += strlen(word) + 1) < end) {
-        if (is_other_use(word)) {
+        if (makes_failure_harmless(word)) {
             return NULL;
         }
         is_by_kernel |= strcmp(word, "--") == 0;

@@ -1,6 +1,10 @@
-/* testbed/agents/guest_modules.h - notices the kernel modules that a guest asks for in vain.
+/* testbed/agents/guest_modules.h - notices when a guest needs a kernel module that its image lacks, so
+ * that the verdict can have a caveat.
  *
- * It only reads. In an image without modules, the agent reports the requests of the kernel. */
+ * For example, `ip link add b type bond` makes the kernel ask for the module "rtnl-link-bond". Three
+ * things show that a module is missing: a modprobe that fails, a complaint in the output, and, in an
+ * image without any modules, a request of the kernel that the agent reports. Watching changes nothing
+ * in the guest. */
 #ifndef ORRERY_TESTBED_GUEST_MODULES_H
 #define ORRERY_TESTBED_GUEST_MODULES_H
 
@@ -9,7 +13,7 @@ struct x86_thread;
 
 /* Looks at a system call, which may be the exit of a modprobe that has failed. */
 void guest_modules_see_call(struct agent *agent, const struct x86_thread *on);
-/* Takes such a report of the agent. */
+/* Takes the agent's report that the kernel has asked for a module. */
 void guest_modules_hear_request(struct agent *agent, const char *alias);
 /* Looks at a line of output, which may be a complaint about a module. */
 void guest_modules_hear_line(struct agent *agent, const char *line);

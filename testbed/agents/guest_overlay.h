@@ -1,5 +1,9 @@
-/* testbed/agents/guest_overlay.h - notices when a guest with a disk needs a plain file system, and has
- * an overlay. It only reads. */
+/* testbed/agents/guest_overlay.h - notices when a guest fails at something only because its root is an
+ * overlay file system, so that the verdict can have a caveat.
+ *
+ * Linux refuses three things on such a root that work on an installed host: a swap file, an NFS export,
+ * and the upper layer of another overlay, as Docker needs one. This module watches the system calls and
+ * the output of guests with a disk, and changes nothing in them. */
 #ifndef ORRERY_TESTBED_GUEST_OVERLAY_H
 #define ORRERY_TESTBED_GUEST_OVERLAY_H
 

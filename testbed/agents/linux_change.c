@@ -72,9 +72,10 @@ bool linux_change_move_trap(const struct linux_kernel *kernel, const struct x86_
 
 /* ---- what a change needs ---- */
 
-/* Returns up to which offset a file needs no more space. The rest of its last block does not count,
- * so that a few small appends meet what a longer run would meet at the end of that block. Of the
- * blocks beyond the file's size, one may be an index, and more are preallocated. */
+/* Returns the offset up to which a file can be written on a full disk. That is the file's size, or the
+ * end of its preallocated blocks. A single block beyond the size may be an index block, and so is no
+ * preallocation. The free rest of the last block is ignored on purpose: a short run with small appends
+ * then gets the ENOSPC that a longer run would get at the end of that block. */
 static uint64_t room_of(const struct linux_change *change, uint64_t inode)
 {
     const uint64_t size = field_of(change, inode, INODE_SIZE);
@@ -82,9 +83,12 @@ static uint64_t room_of(const struct linux_change *change, uint64_t inode)
     return allocated > roundup(size, BLOCK_BYTES) + BLOCK_BYTES ? allocated : size;
 }
 
-/* Returns how many bytes of a write precede the point at which the space can run out, or 0. That is
- * the first new block within the write. A smaller write is cut where a block could end if the write
- * came later in the file, which spares a file's first write and aligned records. */
+/* Returns how many bytes a short write stores on a full disk, or 0 if the write cannot be short. `room`
+ * is the result of room_of.
+ *
+ * A write that reaches into a new block is cut at the start of that block. A smaller append is cut near
+ * its middle, as if a block ended there. The cut keeps the alignment of the write, so records of 512
+ * bytes at multiples of 512 are never cut. Nor is a small write at the start of a file. */
 static uint64_t bytes_that_fit(uint64_t offset, uint64_t bytes, uint64_t room)
 {
     const uint64_t to_block = roundup(MAX(room, offset + 1), BLOCK_BYTES) - offset;
@@ -183,7 +187,8 @@ void linux_change_refuse(const struct linux_change *change, int64_t error)
                             .arguments = {(uint64_t)-error}};
 }
 
-/* The two functions have the same fourth argument, so a part of a first buffer goes to vfs_write. */
+/* A vectored write that is cut within its first buffer becomes a call of vfs_write. That works because
+ * both functions have the offset as their fourth argument. */
 void linux_change_shorten(const struct linux_change *change)
 {
     const uint64_t *general = change->on->general;

@@ -1,8 +1,12 @@
-/* testbed/agents/linux_change.h - stops a Linux thread where the kernel is about to change or sync a
- * file, and makes that fail.
+/* testbed/agents/linux_change.h - makes a system call of a Linux guest fail that changes or syncs a
+ * file, for example a write(2) with ENOSPC.
  *
- * The kernel has then looked up the path, so ENOENT and EEXIST keep their precedence. Guest memory
- * is only read, and its content may be arbitrary. */
+ * When the call begins, the caller sets a *trap* on the kernel function that will make the change, such
+ * as vfs_write. The simulated processor stops the thread there. The caller then gets a description of
+ * the change, and lets the function run, return an error, or write fewer bytes.
+ *
+ * At the trap the kernel has already looked up the path, so ENOENT and EEXIST keep their precedence.
+ * Guest memory is only read, and its content may be arbitrary. */
 #ifndef ORRERY_TESTBED_LINUX_CHANGE_H
 #define ORRERY_TESTBED_LINUX_CHANGE_H
 
@@ -31,10 +35,11 @@ void linux_change_set_trap(const struct running_thread *thread, enum file_operat
 
 /* At X86_TAP_TRAPPED, moves a trap that precedes the change to the next function. Returns whether it did. */
 bool linux_change_move_trap(const struct linux_kernel *kernel, const struct x86_thread *on);
-/* Otherwise describes the change. `inode` is that of the call's descriptor. */
+/* Describes the change at a trap that was not moved. `inode` is the file of the call's descriptor. */
 struct linux_change linux_change_at_trap(const struct linux_kernel *kernel,
                                          const struct x86_thread *on, enum file_operation operation,
                                          struct linux_inode inode);
+/* Makes the trapped function return an error such as LINUX_EIO, without running. */
 void linux_change_refuse(const struct linux_change *change, int64_t error);
 /* Lets a write store only its `short_bytes`. */
 void linux_change_shorten(const struct linux_change *change);

@@ -4,7 +4,7 @@
 #include "sim/basics.h"
 #include "testbed/agents/agents_private.h"
 
-/* Prepared disks hold these letters. */
+/* The kinds of notes. Users' prepared disks have these letters, which therefore must not change. */
 static const struct {
     char letter;
     enum guest_observation in_preparation, in_run;

@@ -1,8 +1,12 @@
-/* testbed/agents/write_back.h - makes a guest write a chosen part of its unsynced changes to its first
- * disk, so that a power cut keeps that part.
+/* testbed/agents/write_back.h - carries out the fault `write-back`: a guest writes a random part of its
+ * unsynced changes to its first disk, so that a power cut keeps only that part.
  *
- * The run reads the dirty pages from the kernel's memory, and chooses among them. A script in the
- * guest then asks the kernel to write them, so the disk has only states that the file system makes. */
+ * For example, a server has written a log and a data file, and synced neither. With `some-files`, the
+ * data file may survive the power cut while the log does not.
+ *
+ * This module reads from the guest kernel's memory which pages are dirty, and chooses among them. A
+ * shell script in the guest then asks the kernel to write the chosen pages. The disk therefore gets
+ * only states that the real file system can produce. */
 #ifndef ORRERY_TESTBED_WRITE_BACK_H
 #define ORRERY_TESTBED_WRITE_BACK_H
 

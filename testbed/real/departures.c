@@ -31,7 +31,7 @@ static struct departure *departure_of(const struct process *process,
     return process->plan->departures[vm_instance_spec(instance) - process->world->vms.specs];
 }
 
-static struct content_hash state_of(const struct vm_instance *instance)
+static struct content_hash digest_of_state(const struct vm_instance *instance)
 {
     struct state_writer writer;
     state_writer_init(&writer);
@@ -43,8 +43,8 @@ static struct content_hash state_of(const struct vm_instance *instance)
 }
 
 /* Returns the digest of one page, which is the same in every process. */
-static struct content_hash mark_of(const struct page_pool *pool, struct vm_instance *instance,
-                                   uint64_t index)
+static struct content_hash digest_of_page(const struct page_pool *pool,
+                                          struct vm_instance *instance, uint64_t index)
 {
     return content_hash_of_page(pool, vm_memory_peek(vm_instance_memory(instance), index));
 }
@@ -53,9 +53,9 @@ void departures_note(const struct process *process, struct vm_instance *instance
 {
     struct departure *departure = departure_of(process, instance);
     departure->instance = 0;
-    departure->state = state_of(instance);
+    departure->state = digest_of_state(instance);
     for (uint64_t i = 0; i < vm_instance_spec(instance)->guest.page_count; i++) {
-        departure->pages[i] = mark_of(process->world->pages, instance, i);
+        departure->pages[i] = digest_of_page(process->world->pages, instance, i);
     }
     departure->instance = vm_instance_number(instance);
 }
@@ -69,11 +69,12 @@ void departures_compare(const struct process *process, int64_t *values)
         return;
     }
     for (uint64_t i = vm_instance_spec(instance)->guest.page_count; i-- > 0;) {
-        if (!content_hash_equal(departure->pages[i], mark_of(process->world->pages, instance, i))) {
+        if (!content_hash_equal(departure->pages[i],
+                                digest_of_page(process->world->pages, instance, i))) {
             values[PAGES_DIFFER]++;
             values[FIRST_PAGE] = (int64_t)i;
         }
     }
-    values[STATE_DIFFERS] = !content_hash_equal(departure->state, state_of(instance));
+    values[STATE_DIFFERS] = !content_hash_equal(departure->state, digest_of_state(instance));
     values[COMPARABLE] = departure->instance == values[FROM];
 }

@@ -1,18 +1,19 @@
-/* testbed/run/run_auto.h - `scale: auto` goes on from an estimate that does not decide.
+/* testbed/run/run_auto.h - implements `scale: auto`: if a cheap, scaled estimate cannot decide the
+ * verdict, a finer estimate or the exact run follows.
  *
- *     options ──► estimate ──► run_auto_follow ──true──► the same options, now exact ──► exact run
- *                    ▲               │ true
- *                    └─ finer scale ─┘
+ * For example, the estimate gives a downtime of 290 ms with a margin of 40 ms, and the limit is 300 ms.
+ * After each run the caller calls run_auto_follow. While that returns true, it has changed the options,
+ * and the caller runs again with them.
  *
- * The exact run is an ordinary run at the scale 1, with the outputs of the estimate, which it
- * replaces. Its recording and its `repeat` command have that scale. report/caveats/exact_run.h decides
- * whether it is needed. */
+ * The exact run is an ordinary run at the scale 1. Its outputs replace those of the estimate, and its
+ * recording and its `repeat` command have the scale 1. report/caveats/exact_run.h decides whether it is
+ * needed. */
 #ifndef ORRERY_TESTBED_RUN_AUTO_H
 #define ORRERY_TESTBED_RUN_AUTO_H
 
 #include "testbed/run/run.h"
 
-/* What the options of the next run point to. Begin with all zero. */
+/* Owns the scenario and the text that changed options point to. Initialize it with {0}. */
 struct run_auto {
     /* Shallow copies, which borrow from the scenario of the first estimate. They take turns, because
      * a finished run still uses its own. `next` is the one that the options have. */
@@ -29,8 +30,9 @@ void run_auto_go_exact(struct run_auto *state, struct run_options *options);
  * exact run, and returns true. That run has to fit the scenario's `exact-limit`. */
 bool run_auto_follow(struct run_auto *state, struct run_options *options,
                      const struct run_result *result);
-/* The same for callers that cannot replace their outputs, or that make many runs: it makes the
- * estimates itself, without outputs. For a whole sweep, the limit applies to all points together. */
+/* Makes estimates without outputs until the options have their final scale, and returns whether they
+ * have changed. This is for callers that cannot replace their outputs, or that make many runs. For a
+ * whole sweep, `exact-limit` applies to all points together. */
 bool run_auto_settle(struct run_auto *state, struct run_options *options);
 /* Predicts the processor time of an exact run that has to be chosen before it begins, because it
  * cannot be repeated. The prediction is for the scenario's own timeline and end, or for an hour if

@@ -35,35 +35,51 @@ static uint32_t vm_of_command(const struct scenario *scenario, struct scenario_p
     return workload != NULL ? workload->vm : SIM_NONE;
 }
 
-/* In place of a service: the line is output of a command or, if its origin is a VM, of its journal. */
-enum { OF_JOURNAL = -2 };
+/* Who has written a line, beyond what the origin of its record says. */
+struct author {
+    enum {
+        BY_SERVICE,
+        BY_PROGRAM, /* A command, or the guest's journal. */
+        BY_OTHER,   /* The console, a fault or an event. */
+    } kind;
+    int64_t service; /* With BY_SERVICE, the index of the service in its VM. */
+};
 
-/* Prints one log line, unless it is filtered out. `service` is negative if the line is not from a
- * service. */
-static void print_line(const struct guest_log *log, const struct record *record, int64_t service,
-                       const char *lead, const char *text)
+static const struct author by_program = {.kind = BY_PROGRAM};
+static const struct author by_other = {.kind = BY_OTHER};
+
+/* Prints one line of the log, unless the log is limited to a VM whose programs did not write it. */
+static void print_line(const struct guest_log *log, const struct record *record,
+                       struct author author, const char *lead, const char *text)
 {
-    const char *path = sim_origin_path(log->world->sim, record->origin);
-    struct scenario_part part = judge_part_named(log->world->scenario, path);
-    bool of_service = service >= 0 && part.kind == SCENARIO_VM;
-    if (*log->out == NULL || (log->vm != SIM_NONE &&
-                              (of_service || (part.kind == SCENARIO_VM && service == OF_JOURNAL)
-                                   ? part.index
-                                   : vm_of_command(log->world->scenario, part, text)) != log->vm)) {
+    if (*log->out == NULL) {
         return;
     }
+
+    const struct scenario *scenario = log->world->scenario;
+    const char *path = sim_origin_path(log->world->sim, record->origin);
+    const struct scenario_part part = judge_part_named(scenario, path);
+    if (log->vm != SIM_NONE) {
+        const bool is_from_vm = part.kind == SCENARIO_VM && author.kind != BY_OTHER;
+        const uint32_t vm = is_from_vm ? part.index : vm_of_command(scenario, part, text);
+        if (vm != log->vm) {
+            return;
+        }
+    }
+
+    const bool has_service = part.kind == SCENARIO_VM && author.kind == BY_SERVICE;
+    const char *service =
+        has_service ? scenario->vms[part.index].guest.programs[author.service].name : "";
     terminal_print(*log->out, "%4" PRId64 ".%06" PRId64 " %s%s%s%s%s\n", record->time / SIM_S,
-                   record->time % SIM_S / SIM_US, path, of_service ? "/" : "",
-                   of_service ? log->world->scenario->vms[part.index].guest.programs[service].name
-                              : "",
-                   lead, text);
+                   record->time % SIM_S / SIM_US, path, has_service ? "/" : "", service, lead,
+                   text);
 }
 
 static void on_output(void *context, const struct record *record)
 {
     const struct guest_output_fields *said = record_fields(record);
-    print_line(context, record, said->service >= 0 ? said->service : OF_JOURNAL, ": ",
-               record->text);
+    const struct author by_service = {BY_SERVICE, said->service};
+    print_line(context, record, said->service >= 0 ? by_service : by_program, ": ", record->text);
 }
 
 static void on_service(void *context, const struct record *record)
@@ -72,12 +88,12 @@ static void on_service(void *context, const struct record *record)
     char text[64];
     snprintf(text, sizeof text, said->status != 0 ? "%s, status %" PRId64 : "%s",
              guest_state_words(said->state), said->status);
-    print_line(context, record, said->service, " ", text);
+    print_line(context, record, (struct author){BY_SERVICE, said->service}, " ", text);
 }
 
 static void on_text(void *context, const struct record *record)
 {
-    print_line(context, record, -1, ": ", record->text);
+    print_line(context, record, by_other, ": ", record->text);
 }
 
 static void on_test(void *context, const struct record *record)
@@ -94,25 +110,25 @@ static void on_test(void *context, const struct record *record)
              : said->event == GUEST_TEST_ENDS ? "ends, status %" PRId64 ": "
                                               : "is killed: ",
              said->status);
-    print_line(log, record, -1, lead, record->text);
+    print_line(log, record, by_other, lead, record->text);
 }
 
 static void on_health(void *context, const struct record *record)
 {
     const struct guest_health_fields *said = record_fields(record);
     if (said->event == GUEST_HEALTH_LINE) {
-        print_line(context, record, OF_JOURNAL, " healthy: ", record->text);
+        print_line(context, record, by_program, " healthy: ", record->text);
     }
 }
 
 static void on_fault(void *context, const struct record *record)
 {
-    print_line(context, record, -1, " begins: ", record->text);
+    print_line(context, record, by_other, " begins: ", record->text);
 }
 
 static void on_fault_end(void *context, const struct record *record)
 {
-    print_line(context, record, -1, " ends: ", record->text);
+    print_line(context, record, by_other, " ends: ", record->text);
 }
 
 void guest_log_open(struct world *world, uint32_t vm, FILE *const *out)

@@ -21,10 +21,10 @@
 struct command {
     struct command *next;
     uint32_t vm;
-    const struct scenario_healthy *as;
+    const struct scenario_healthy *settings;
     struct agent_job job;
     char output[OUTPUT_BYTES];
-    size_t length; /* That of the whole output. */
+    size_t length; /* The length of the whole output, which may exceed the buffer. */
 };
 
 struct health_check {
@@ -32,23 +32,24 @@ struct health_check {
     struct world *world;
     struct command *commands;
     enum { AWAITS_FAULTS, AWAITS_SERVICES, PAUSES, ASKS, IS_OVER } state;
-    sim_time shortest_ns, longest_ns; /* Of the timeouts. */
+    sim_time shortest_timeout_ns, longest_timeout_ns;
     sim_time began_at, round_at;
     uint32_t round;
 };
 
-static void say(const struct health_check *check, const struct command *command,
-                enum guest_health event, int64_t status, const char *text)
+static void record_event(const struct health_check *check, const struct command *command,
+                         enum guest_health event, int64_t status, const char *text)
 {
     char line[RECORD_TEXT_MAX + 1];
     agents_say(check->world->agents, GUEST_HEALTH, check->world->vm_specs[command->vm].origin,
                (const int64_t[]){event, status}, agent_clean(text, strlen(text), line));
 }
 
-static void say_of_all(const struct health_check *check, enum guest_health event, const char *text)
+static void record_for_all(const struct health_check *check, enum guest_health event,
+                           const char *text)
 {
     for (const struct command *each = check->commands; each != NULL; each = each->next) {
-        say(check, each, event, 0, text);
+        record_event(check, each, event, 0, text);
     }
 }
 
@@ -81,13 +82,13 @@ static void start_attempt(const struct health_check *check, struct command *comm
     struct agents *agents = check->world->agents;
     agents_forget(agents, &command->job);
     command->length = 0;
-    command->job =
-        (struct agent_job){.vm = command->vm,
-                           .origin = check->world->vm_specs[command->vm].origin,
-                           .command = agents_command(agents, command->vm, command->as->run, NULL),
-                           .hears = keep_output,
-                           .ended = ignore_end,
-                           .context = command};
+    command->job = (struct agent_job){
+        .vm = command->vm,
+        .origin = check->world->vm_specs[command->vm].origin,
+        .command = agents_command(agents, command->vm, command->settings->run, NULL),
+        .hears = keep_output,
+        .ended = ignore_end,
+        .context = command};
     agents_run(agents, &command->job);
 }
 
@@ -97,8 +98,8 @@ static bool has_succeeded(const struct command *command)
 }
 
 /* Records the lines between two offsets of the output, without their indentation. */
-static void say_lines(const struct health_check *check, const struct command *command, size_t from,
-                      size_t to)
+static void record_lines(const struct health_check *check, const struct command *command,
+                         size_t from, size_t to)
 {
     char line[OUTPUT_BYTES + 1];
     size_t length = 0;
@@ -108,23 +109,23 @@ static void say_lines(const struct health_check *check, const struct command *co
             length += length > 0 || (unsigned char)line[0] > ' ';
         } else if (length > 0) {
             line[length] = '\0';
-            say(check, command, GUEST_HEALTH_LINE, 0, line);
+            record_event(check, command, GUEST_HEALTH_LINE, 0, line);
             length = 0;
         }
     }
 }
 
-static void say_failed_attempt(const struct health_check *check, const struct command *command)
+static void record_failed_attempt(const struct health_check *check, const struct command *command)
 {
-    say(check, command, GUEST_HEALTH_ATTEMPT_FAILS,
-        command->job.state == JOB_EXITED ? (int64_t)command->job.status : -1, "");
+    record_event(check, command, GUEST_HEALTH_ATTEMPT_FAILS,
+                 command->job.state == JOB_EXITED ? (int64_t)command->job.status : -1, "");
     if (command->length <= OUTPUT_BYTES) {
-        say_lines(check, command, 0, command->length);
+        record_lines(check, command, 0, command->length);
         return;
     }
-    say_lines(check, command, 0, OUTPUT_BYTES / 2);
-    say(check, command, GUEST_HEALTH_LINE, 0, "...");
-    say_lines(check, command, command->length - (OUTPUT_BYTES / 2), command->length);
+    record_lines(check, command, 0, OUTPUT_BYTES / 2);
+    record_event(check, command, GUEST_HEALTH_LINE, 0, "...");
+    record_lines(check, command, command->length - (OUTPUT_BYTES / 2), command->length);
 }
 
 /* ---- the steps ---- */
@@ -157,9 +158,9 @@ static void begin(struct health_check *check, sim_time now)
     (void)timeline_branch(check->timeline, &(struct timeline_branch){.calls_off_all = true});
     check->began_at = now;
     check->state = AWAITS_SERVICES;
-    say_of_all(check, GUEST_HEALTH_BEGINS, "");
+    record_for_all(check, GUEST_HEALTH_BEGINS, "");
     if (judge_servers_are_hindered(check->timeline->judge, &why)) {
-        say_of_all(check, GUEST_HEALTH_NOT_JUDGED, why.bytes);
+        record_for_all(check, GUEST_HEALTH_NOT_JUDGED, why.bytes);
         check->state = IS_OVER;
     }
 }
@@ -170,7 +171,7 @@ static bool round_goes_on(const struct health_check *check, sim_time now)
     bool goes_on = false;
     for (struct command *each = check->commands; each != NULL; each = each->next) {
         const bool is_open = each->job.state == JOB_WAITS || each->job.state == JOB_RUNS;
-        if (is_open && now - check->round_at >= each->as->timeout_ns / 2) {
+        if (is_open && now - check->round_at >= each->settings->timeout_ns / 2) {
             agents_cancel(check->world->agents, &each->job);
             each->job.state = JOB_LOST;
         } else {
@@ -191,15 +192,15 @@ static void conclude(const struct health_check *check, const struct command *com
     } else if (judge_servers_are_hindered(judge, &text) ||
                judge_servers_have_skip_reason(judge, &text)) {
         outcome = GUEST_HEALTH_NOT_JUDGED;
-    } else if (now - check->began_at < command->as->timeout_ns) {
+    } else if (now - check->began_at < command->settings->timeout_ns) {
         report_add(&text, "the `healthy` of another guest failed first");
     } else {
         outcome = GUEST_HEALTH_FAILED;
         report_add(&text, "the `healthy` of %s did not succeed in %s without faults",
                    check->world->scenario->vms[command->vm].name,
-                   report_time(command->as->timeout_ns, figure));
+                   report_time(command->settings->timeout_ns, figure));
     }
-    say(check, command, outcome, 0, text.bytes);
+    record_event(check, command, outcome, 0, text.bytes);
 }
 
 /* Records the attempts that have failed, and then gives the verdict or schedules the next round. */
@@ -208,8 +209,8 @@ static void end_round(struct health_check *check, sim_time now)
     sim_time limit = SIM_NEVER;
     for (const struct command *each = check->commands; each != NULL; each = each->next) {
         if (!has_succeeded(each)) {
-            say_failed_attempt(check, each);
-            limit = min_i64(limit, check->began_at + each->as->timeout_ns);
+            record_failed_attempt(check, each);
+            limit = min_i64(limit, check->began_at + each->settings->timeout_ns);
         }
     }
     if (limit != SIM_NEVER && now < limit) {
@@ -235,7 +236,7 @@ bool health_check_goes_on(struct health_check *check)
         begin(check, now);
     }
     if (check->state == AWAITS_SERVICES &&
-        (now - check->began_at >= check->shortest_ns / 2 ||
+        (now - check->began_at >= check->shortest_timeout_ns / 2 ||
          !judge_servers_are_unready(check->timeline->judge, &ignored))) {
         check->state = PAUSES;
     }
@@ -259,15 +260,16 @@ bool health_check_goes_on(struct health_check *check)
 struct health_check *health_check_new(struct timeline *timeline)
 {
     struct world *world = timeline->world;
-    struct health_check check = {.timeline = timeline, .world = world, .shortest_ns = SIM_NEVER};
+    struct health_check check = {
+        .timeline = timeline, .world = world, .shortest_timeout_ns = SIM_NEVER};
     for (uint32_t vm = world->scenario->vm_count; vm-- > 0;) {
-        const struct scenario_healthy *as = &world->scenario->vms[vm].guest.healthy;
-        if (as->run != NULL) {
+        const struct scenario_healthy *settings = &world->scenario->vms[vm].guest.healthy;
+        if (settings->run != NULL) {
             struct command *command = arena_alloc(&world->arena, sizeof *command);
-            *command = (struct command){.next = check.commands, .vm = vm, .as = as};
+            *command = (struct command){.next = check.commands, .vm = vm, .settings = settings};
             check.commands = command;
-            check.shortest_ns = min_i64(check.shortest_ns, as->timeout_ns);
-            check.longest_ns = max_i64(check.longest_ns, as->timeout_ns);
+            check.shortest_timeout_ns = min_i64(check.shortest_timeout_ns, settings->timeout_ns);
+            check.longest_timeout_ns = max_i64(check.longest_timeout_ns, settings->timeout_ns);
         }
     }
     return check.commands != NULL
@@ -277,7 +279,7 @@ struct health_check *health_check_new(struct timeline *timeline)
 
 sim_time health_check_overtime(const struct health_check *check)
 {
-    return check != NULL ? 2 * check->longest_ns : 0;
+    return check != NULL ? 2 * check->longest_timeout_ns : 0;
 }
 
 void health_check_close(struct health_check *check)

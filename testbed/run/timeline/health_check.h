@@ -1,13 +1,17 @@
-/* testbed/run/timeline/health_check.h - repeats the guests' `healthy` at the end of a run until it succeeds.
+/* testbed/run/timeline/health_check.h - checks at the end of a run that the guests have recovered, by
+ * repeating each guest's command `healthy`, such as `pg_isready`, until all succeed.
  *
  *     the scenario's end ──► faults end ──► services are ready ──► a round ──► pause ──► the next round
  *
- *  H1. The check waits for the faults, repairs and items that are due before `at-most`. An end with
- *      `at` waits for none. After that, no item starts.
- *  H2. A round runs the command of each guest. The check holds when all succeed in one round.
- *  H3. It fails when an attempt fails that ends after the command's timeout. An attempt is given up
- *      after half of that timeout. The run outlasts its `at-most` for this.
- *  H4. It gives no verdict where the checkup of a workload gives none (judge_servers.h). */
+ *  H1. The check first waits for the faults, repairs and items that are due before the end's `at-most`.
+ *      With `end: {at: TIME}` it waits for none. Once the check has begun, no item starts.
+ *  H2. A round makes one *attempt* in each guest. The check holds when all attempts of one round
+ *      succeed.
+ *  H3. The check fails when an attempt fails after the command's `timeout` has passed since the check
+ *      began. A single attempt is given up after half of that timeout. The run may exceed its `at-most`
+ *      for this.
+ *  H4. The check gives no verdict in the cases in which a workload's checkup gives none
+ *      (judge_servers.h). */
 #ifndef ORRERY_TESTBED_HEALTH_CHECK_H
 #define ORRERY_TESTBED_HEALTH_CHECK_H
 

@@ -11,9 +11,10 @@
 
 #include <ctype.h>
 
-/* The latest ends of one service. */
+/* A series of ends of one service, in a row and with the same hash_of_exit. */
 struct series {
-    uint64_t way, usual_way; /* Hashes of how it ended last, and last before the first fault. */
+    /* The hashes of the series' ends, and of the service's last end before the first fault (L5). */
+    uint64_t exit_hash, healthy_exit_hash;
     int64_t length;
     sim_time ended_at;
 };
@@ -31,7 +32,7 @@ struct start_limit {
 };
 
 /* Returns a hash of the service's last status and last line, without digits. */
-static uint64_t way_of_end(const struct judge_service *service)
+static uint64_t hash_of_exit(const struct judge_service *service)
 {
     const struct judge_lines *words = &service->last_words;
     const char *line = words->count > 0 ? words->lines[(words->count - 1) % JUDGE_LAST_LINES] : "";
@@ -46,6 +47,8 @@ static uint64_t way_of_end(const struct judge_service *service)
     return recorder_name_hash(letters) + (uint64_t)service->status;
 }
 
+/* Notes when a VM sends as the client of a TCP connection (L4). Returns false, which lets the segment
+ * pass. */
 static bool on_segment(void *context, const struct guest_segment *segment)
 {
     const struct start_limit *limit = context;
@@ -109,24 +112,25 @@ static int64_t count_end(struct start_limit *limit, uint32_t vm, uint32_t number
     const struct judge_service *service =
         &judge_inside(limit->timeline->judge, vm)->services[number];
     struct series *series = &limit->vms[vm].services[number];
-    const uint64_t way = way_of_end(service);
+    const uint64_t exit_hash = hash_of_exit(service);
     if (faults.first == SIM_NEVER) {
-        series->usual_way = way;
+        series->healthy_exit_hash = exit_hash;
     }
-    if (way == series->usual_way || !service->was_ready || !is_undisturbed(limit->timeline) ||
-        has_starting_neighbor(limit, vm, number)) {
+    if (exit_hash == series->healthy_exit_hash || !service->was_ready ||
+        !is_undisturbed(limit->timeline) || has_starting_neighbor(limit, vm, number)) {
         series->length = 0;
         return 0;
     }
-    const bool continues = way == series->way && series->ended_at >= faults.last &&
+    const bool continues = exit_hash == series->exit_hash && series->ended_at >= faults.last &&
                            series->ended_at >= limit->vms[vm].asked_at;
     series->length = continues ? series->length + 1 : 1;
-    series->way = way;
+    series->exit_hash = exit_hash;
     series->ended_at = service->ended_at;
     listen_to_segments(limit);
     return series->length;
 }
 
+/* Counts the end of a service, and ends the run if the service has reached its `start-limit`. */
 static void take_service(void *context, const struct record *record)
 {
     struct start_limit *limit = context;

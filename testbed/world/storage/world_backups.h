@@ -1,12 +1,14 @@
-/* testbed/world/storage/world_backups.h - the catalog of backups: their chains, and the space of repositories.
+/* testbed/world/storage/world_backups.h - plays the backup software's catalog: it keeps what each
+ * backup has copied, and checks that a restore would give the volume as it was at the snapshot.
  *
- * A *chain* is the backups of one volume to one target, from a full one on. The catalog keeps the
- * volume as a restore would put it together from the chain. It survives all faults. A share counts
+ * A *chain* is a full backup of one volume to one target, with the incremental backups after it. The
+ * catalog keeps the image that a restore would assemble from the chain. If the tracking of changes
+ * misses a block, that image differs from the volume. The catalog survives all faults. A share counts
  * as a volume here, and its controller as the coordinator.
  *
  *  B1. Only a backup that has succeeded extends or replaces its chain.
- *  B2. A chain gets only what the coordinator has copied. The volume's true content is used for the
- *      comparison, and for the backup that is assumed to precede the run.
+ *  B2. A chain gets only what the coordinator has copied. The volume's true content is used only for
+ *      the comparison, and for a backup that is assumed to precede the run.
  *  B3. A repository's disk fills from its start. Only failed backups are deleted, and their space is
  *      used first. */
 #ifndef ORRERY_TESTBED_WORLD_BACKUPS_H
@@ -29,8 +31,9 @@ struct world_backup {
     bool is_deleted;
     struct backup_space *space; /* The chunks that it takes in the repository. */
     struct backup_mark base, mark;
-    /* The chain with this backup, the volume at the snapshot, and what the repository's disk must
-     * hold of this backup. Each has the size 0 while it is not in use. */
+    /* `image` is what a restore of the chain with this backup gives, `truth` is the volume at the
+     * snapshot, and `sent` is what the repository's disk must hold of this backup. Each has the size 0
+     * while it is not in use. */
     struct memory_disk image, truth, sent;
 };
 
@@ -48,8 +51,9 @@ struct world_backup *world_backup_of(const struct world *world, uint32_t item);
 const struct backup_mark *world_backup_find_base(struct world_backup *backup, int64_t changed_ppb);
 /* Returns whether the chunk is in the outdated share of the base. */
 bool world_backup_lacks(const struct world_backup *backup, uint64_t chunk);
-/* Call it at the instant of the snapshot. */
+/* Notes the volume's true content. Call this at the instant of the snapshot. */
 void world_backup_snapshot(struct world_backup *backup, const struct backup_snapshot *taken);
+/* Makes a chunk of the backup's image empty. */
 void world_backup_clear(struct world_backup *backup, uint64_t chunk);
 /* Adds a part of the volume to the backup. With a repository, changes `write->sector` to the part's
  * place on that disk, or returns NO_SPACE. */

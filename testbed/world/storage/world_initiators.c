@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+/* Tracks the longest time between two events. */
 struct gaps {
     sim_time last_at; /* 0 before the first event. */
     sim_time longest_ns;

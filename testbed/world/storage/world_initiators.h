@@ -1,5 +1,6 @@
-/* testbed/world/storage/world_initiators.h - records what guests do with the LUNs that are presented to
- * them. For other LUNs, these functions do nothing. */
+/* testbed/world/storage/world_initiators.h - counts the SCSI commands of guests that log in to a LUN
+ * themselves, and records their reservations. The report can then show, for example, when a fenced
+ * guest was first refused. For a LUN that is presented to no guest, these functions do nothing. */
 #ifndef ORRERY_TESTBED_WORLD_INITIATORS_H
 #define ORRERY_TESTBED_WORLD_INITIATORS_H
 
