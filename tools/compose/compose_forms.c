@@ -1,4 +1,6 @@
-/* tools/compose/compose_forms.c - the short forms of a service's keys become long ones. */
+/* tools/compose/compose_forms.c - rewrites the short forms of a Compose service's keys as long forms,
+ * so that later steps need to know only one form. For example, `environment: [A=1]` becomes
+ * `environment: {A: "1"}`. */
 #include "tools/compose/compose_reader.h"
 
 #include "base/host_folder.h"
@@ -11,24 +13,46 @@
 
 /* ---- commands ---- */
 
+/* Returns the character that a backslash and `letter` stand for. */
+static char unescaped(char letter)
+{
+    switch (letter) {
+    case 'n':
+        return '\n';
+    case 't':
+        return '\t';
+    default:
+        return letter;
+    }
+}
+
 /* Copies one word of a command into `word`, and returns the text after it. Quotes group
  * characters and are dropped; `...` and $(...) group characters and are kept. */
 static const char *read_word(struct compose_reader *reader, const char *at, char *word)
 {
-    char closing = '\0', *end = word;
+    char closing = '\0'; /* The character that ends the open group, if there is one. */
+    char *end = word;
     for (; *at != '\0' && (closing != '\0' || strchr(BLANKS ";&|<>", *at) == NULL); at++) {
         if (*at == '\\' && closing != '\'' && at[1] != '\0') {
             at++;
-            *end++ = (char)(*at == 'n' ? '\n' : *at == 't' ? '\t' : *at);
+            *end++ = unescaped(*at);
             continue;
         }
-        bool opens = closing == '\0' &&
-                     (strchr("\"'`", *at) != NULL || (*at == '(' && end > word && end[-1] == '$'));
-        if (!(opens || *at == closing) || strchr("\"'", *at) == NULL) {
+
+        const bool is_quote = *at == '"' || *at == '\'';
+        const bool is_dropped = is_quote && (closing == '\0' || *at == closing);
+        if (*at == closing) {
+            closing = '\0';
+        } else if (closing == '\0' && (is_quote || *at == '`')) {
+            closing = *at;
+        } else if (closing == '\0' && *at == '(' && end > word && end[-1] == '$') {
+            closing = ')';
+        }
+        if (!is_dropped) {
             *end++ = *at;
         }
-        closing = (char)(opens ? (*at == '(' ? ')' : *at) : *at == closing ? '\0' : closing);
     }
+
     if (closing != '\0') {
         compose_fail(reader, "a closing %c is missing", closing);
     }
@@ -152,6 +176,8 @@ static void add_volume(struct item item)
 
 enum { TEXT = 1 << JSON_STRING, LIST = 1 << JSON_ARRAY, MAP = 1 << JSON_OBJECT };
 
+/* The types that a key of a service and the items of its list may have. With `add`, the list becomes a
+ * map. */
 static const struct form {
     const char *key;
     unsigned shapes, item_shapes;

@@ -1,7 +1,10 @@
-/* tools/import/proxmox_conflicts.c - finds the HA rules that Proxmox VE disables.
+/* tools/import/proxmox_conflicts.c - leaves out the HA rules that Proxmox VE itself disables because
+ * they conflict, such as one that keeps two VMs together and one that keeps them apart.
  *
- * It checks all rules first, and then ignores each that takes part in a conflict. A scenario with
- * such rules would be refused (language/rules/ha_rules.c).
+ * A rule either names nodes, or has a positive or negative affinity between VMs. VMs that positive
+ * rules tie together are *partners*. Like Proxmox VE, this file checks all rules first, and then drops
+ * each rule that takes part in a conflict. A scenario with such rules would be refused
+ * (language/rules/ha_rules.c).
  *
  * Spec: ha-manager(1), "Rule Conflicts and Errors". */
 #include <string.h>
@@ -55,97 +58,104 @@ static bool has_priorities(const struct inventory_rule *rule)
     return false;
 }
 
-static void drop_both(struct conflicts *all, struct inventory_rule *a, struct inventory_rule *b)
+static void drop_both(struct conflicts *conflicts, struct inventory_rule *a,
+                      struct inventory_rule *b)
 {
-    inventory_append_once(all->inventory, &all->dropped, a);
-    inventory_append_once(all->inventory, &all->dropped, b);
+    inventory_append_once(conflicts->inventory, &conflicts->dropped, a);
+    inventory_append_once(conflicts->inventory, &conflicts->dropped, b);
 }
 
 /* Returns the VMs with all that positive rules tie to them, directly or not. */
-static struct inventory_list with_partners(const struct conflicts *all, struct inventory_list vms)
+static struct inventory_list with_partners(const struct conflicts *conflicts,
+                                           struct inventory_list vms)
 {
     struct inventory_list set = {0};
-    add_all(all->inventory, &set, vms);
+    add_all(conflicts->inventory, &set, vms);
     INVENTORY_EACH(vm, vm, set) {
-        INVENTORY_EACH(rule, rule, all->rules) {
+        INVENTORY_EACH(rule, rule, conflicts->rules) {
             if (is_positive(rule) && has(rule->vms, vm)) {
-                add_all(all->inventory, &set, rule->vms);
+                add_all(conflicts->inventory, &set, rule->vms);
             }
         }
     }
     return set;
 }
 
-/* Partners may have only one rule with nodes, and no negative rule among them. */
-static void check_positive(struct conflicts *all, struct inventory_rule *rule)
+/* Drops a positive rule, with the rules that it conflicts with, if its partners have more than one rule
+ * with nodes, or if a negative rule separates two of them. */
+static void check_positive(struct conflicts *conflicts, struct inventory_rule *rule)
 {
-    const struct inventory_list partners = with_partners(all, rule->vms);
+    const struct inventory_list partners = with_partners(conflicts, rule->vms);
     struct inventory_rule *with_nodes = NULL;
-    INVENTORY_EACH(rule, other, all->rules) {
+    INVENTORY_EACH(rule, other, conflicts->rules) {
         const uint32_t common = is_positive(other) ? 0 : count_common(other->vms, partners);
         if (other->affinity != NULL && common > 1) {
-            drop_both(all, rule, other);
+            drop_both(conflicts, rule, other);
         } else if (other->affinity == NULL && common > 0) {
             if (with_nodes != NULL) {
-                drop_both(all, rule, other);
-                drop_both(all, rule, with_nodes);
+                drop_both(conflicts, rule, other);
+                drop_both(conflicts, rule, with_nodes);
             }
             with_nodes = other;
         }
     }
 }
 
-/* Rivals need a node each, in the cluster and among those that their rules name. */
-static void check_negative(struct conflicts *all, struct inventory_rule *rule, uint32_t host_count)
+/* Drops a negative rule if its VMs cannot each have a node: in the cluster, or among the nodes that
+ * other rules restrict them to. In the second case those rules are dropped too. */
+static void check_negative(struct conflicts *conflicts, struct inventory_rule *rule,
+                           uint32_t host_count)
 {
     struct inventory_list involved = {0};
     struct inventory_list hosts = {0};
-    uint32_t bound = 0;
-    INVENTORY_EACH(rule, other, all->rules) {
-        const uint32_t common =
-            other->affinity == NULL ? count_common(rule->vms, with_partners(all, other->vms)) : 0;
+    uint32_t restricted_vms = 0;
+    INVENTORY_EACH(rule, other, conflicts->rules) {
+        const uint32_t common = other->affinity == NULL
+                                    ? count_common(rule->vms, with_partners(conflicts, other->vms))
+                                    : 0;
         if (common > 0) {
-            bound += common;
-            add_all(all->inventory, &hosts, other->hosts);
-            inventory_append(all->inventory, &involved, other);
+            restricted_vms += common;
+            add_all(conflicts->inventory, &hosts, other->hosts);
+            inventory_append(conflicts->inventory, &involved, other);
         }
     }
 
-    if (bound > hosts.count) {
-        add_all(all->inventory, &all->dropped, involved);
+    if (restricted_vms > hosts.count) {
+        add_all(conflicts->inventory, &conflicts->dropped, involved);
     }
-    if (bound > hosts.count || rule->vms.count > host_count) {
-        inventory_append_once(all->inventory, &all->dropped, rule);
+    if (restricted_vms > hosts.count || rule->vms.count > host_count) {
+        inventory_append_once(conflicts->inventory, &conflicts->dropped, rule);
     }
 }
 
-/* A resource may have one rule with nodes, and beside an affinity that may have one priority. */
-static void check_nodes(struct conflicts *all, struct inventory_rule *rule)
+/* Drops a rule with nodes, and each other rule with nodes for one of its VMs. If its nodes have
+ * different priorities, it conflicts in the same way with each rule of affinity for one of its VMs. */
+static void check_nodes(struct conflicts *conflicts, struct inventory_rule *rule)
 {
-    INVENTORY_EACH(rule, other, all->rules) {
+    INVENTORY_EACH(rule, other, conflicts->rules) {
         if (other != rule && (other->affinity == NULL || has_priorities(rule)) &&
             count_common(rule->vms, other->vms) > 0) {
-            drop_both(all, rule, other);
+            drop_both(conflicts, rule, other);
         }
     }
 }
 
 void proxmox_drop_conflicts(struct proxmox *pve)
 {
-    struct conflicts all = {.inventory = pve->inventory, .rules = pve->cluster->rules};
-    INVENTORY_EACH(rule, rule, all.rules) {
+    struct conflicts conflicts = {.inventory = pve->inventory, .rules = pve->cluster->rules};
+    INVENTORY_EACH(rule, rule, conflicts.rules) {
         if (rule->affinity == NULL) {
-            check_nodes(&all, rule);
+            check_nodes(&conflicts, rule);
         } else if (is_positive(rule)) {
-            check_positive(&all, rule);
+            check_positive(&conflicts, rule);
         } else {
-            check_negative(&all, rule, pve->hosts.count);
+            check_negative(&conflicts, rule, pve->hosts.count);
         }
     }
 
     pve->cluster->rules = (struct inventory_list){0};
-    INVENTORY_EACH(rule, rule, all.rules) {
-        if (has(all.dropped, rule)) {
+    INVENTORY_EACH(rule, rule, conflicts.rules) {
+        if (has(conflicts.dropped, rule)) {
             inventory_warn(pve->inventory, TOPIC_IDLE,
                            "the HA rule %s, which Proxmox VE disables for a conflict", rule->name);
         } else {

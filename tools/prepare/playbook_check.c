@@ -45,7 +45,8 @@ typedef void item_check(struct checker *checker, struct place place,
                         const struct playbook_node *item);
 static item_check check_task, check_role;
 
-/* `message` begins with the line. */
+/* Prints an error, or a warning if Ansible may never read the place. `message` begins with
+ * "LINE:COLUMN:". */
 static void report(struct checker *checker, struct place place, const char *message)
 {
     terminal_complain("%s%s:%s", place.is_certain ? "" : "warning: ",
@@ -54,11 +55,11 @@ static void report(struct checker *checker, struct place place, const char *mess
 }
 
 static void report_name(struct checker *checker, struct place place,
-                        const struct playbook_node *node, const char *name, const char *rest)
+                        const struct playbook_node *node, const char *name, const char *complaint)
 {
     report(checker, place,
            arena_print(checker->arena, "%zu:%zu: '%s' %s", node->line + 1, node->column + 1, name,
-                       rest));
+                       complaint));
 }
 
 /* ---- files ---- */
@@ -80,7 +81,7 @@ static void list_paths(struct checker *checker)
 }
 
 /* Returns whether any file or folder of the inputs has this name, with or without an extension. */
-static bool has_anywhere(const struct checker *checker, const char *name)
+static bool inputs_have_name(const struct checker *checker, const char *name)
 {
     const char *start = arena_print(checker->arena, "/%s", name);
     for (const struct input_path *path = checker->paths; path != NULL; path = path->next) {
@@ -93,7 +94,8 @@ static bool has_anywhere(const struct checker *checker, const char *name)
     return false;
 }
 
-/* Returns a relative name without variables or arguments, or NULL. In a map it is the value of `key`. */
+/* Returns the text of a node if it is a relative name without variables or arguments, and otherwise
+ * NULL. If the node is a map, its value for `key` is taken. */
 static const char *literal_of(const struct playbook_node *node, const char *key)
 {
     node = node != NULL && node->kind == PLAYBOOK_MAP ? playbook_get(node, key) : node;
@@ -143,17 +145,19 @@ static void check_list(struct checker *checker, struct place place,
     }
 }
 
-/* Reports a role or a file that cannot be anywhere. */
+/* Reports a role or a file whose name occurs nowhere in the inputs, unless the image or a collection
+ * may supply it. */
 static void check_existence(struct checker *checker, struct place place,
-                            const struct playbook_node *node, const char *name, const char *rest)
+                            const struct playbook_node *node, const char *name,
+                            const char *complaint)
 {
     const bool may_be_of_collection =
         checker->has_collections && fnmatch("*.y?(a)ml", name, FNM_EXTMATCH) != 0;
     place.is_certain &= !may_be_of_collection;
     if (checker->is_image_plain && strchr(".", basename(name)[0]) == NULL &&
-        !has_anywhere(checker, basename(name)) &&
+        !inputs_have_name(checker, basename(name)) &&
         !(may_be_of_collection && fnmatch("*.*.*", name, 0) == 0)) {
-        report_name(checker, place, node, name, rest);
+        report_name(checker, place, node, name, complaint);
     }
 }
 
@@ -207,7 +211,7 @@ static void check_key(struct checker *checker, struct place place, const struct 
     const bool is_too_new =
         kind == PLAYBOOK_NEW_MODULE && checker->image->release != SCENARIO_TRIXIE;
     if ((kind != PLAYBOOK_UNKNOWN && !is_too_new) || !checker->is_image_plain ||
-        has_anywhere(checker, arena_print(checker->arena, "%s.py", playbook_short_key(key)))) {
+        inputs_have_name(checker, arena_print(checker->arena, "%s.py", playbook_short_key(key)))) {
         return;
     }
 
@@ -221,7 +225,7 @@ static void check_key(struct checker *checker, struct place place, const struct 
                     "guest `release: trixie`");
     } else if (has_module) {
         report_name(checker, place, task, key, "is no keyword of a task");
-    } else if (!checker->has_collections && !has_anywhere(checker, playbook_short_key(key))) {
+    } else if (!checker->has_collections && !inputs_have_name(checker, playbook_short_key(key))) {
         report_name(checker, place, task, key,
                     "is no module of ansible-core; Debian's package `ansible` in the image of the "
                     "controlling guest has the usual collections");
@@ -294,7 +298,7 @@ bool playbook_check(struct arena *arena, const struct scenario *scenario,
                               .is_image_plain = image->kind == SCENARIO_DEBIAN};
     list_paths(&checker);
 
-    checker.has_collections = has_anywhere(&checker, "ansible_collections");
+    checker.has_collections = inputs_have_name(&checker, "ansible_collections");
     for (uint32_t i = 0; i < image->package_count; i++) {
         const char *name = image->packages[i].text;
         checker.has_collections |= fnmatch("*@(ansible|debops)*", name, FNM_EXTMATCH) == 0 &&

@@ -1,7 +1,9 @@
-/* tools/prepare/playbook_check.h - finds the mistakes of a playbook that need neither an image nor a boot.
+/* tools/prepare/playbook_check.h - finds mistakes in a playbook, such as a missing role or a misspelt
+ * keyword, before minutes are spent on building images and booting guests.
  *
- * It follows plays, roles and imports by their literal names, and evaluates nothing. What Ansible would certainly
- * refuse is an error. What depends on a dynamic include is a warning, and so is a play without hosts. */
+ * The check follows plays, roles and imports by their literal names, and evaluates no variables. A
+ * mistake that Ansible would certainly refuse is an error. A mistake behind a dynamic include is a
+ * warning, and so is a play without hosts. */
 #ifndef ORRERY_TOOLS_PREPARE_PLAYBOOK_CHECK_H
 #define ORRERY_TOOLS_PREPARE_PLAYBOOK_CHECK_H
 

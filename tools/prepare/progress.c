@@ -80,7 +80,7 @@ struct progress {
     /* Ansible goes on with the other hosts, so the last failed task need not be the last one. */
     char failed_task[LINE_BYTES];
     char play[LINE_BYTES];
-    const char *plays_without_hosts; /* Each follows a space. */
+    const char *plays_without_hosts; /* Their names, as in " [web] [db]". */
     char failed_host[LINE_BYTES]; /* As in "[db1]", until the host runs another task; else empty. */
     bool has_step_failed, has_exited;
     const struct hint *hint, *failed_task_hint;
@@ -150,18 +150,22 @@ static void copy_masked(struct progress *progress, const char *piece, char out[L
     }
 }
 
+/* Takes a line that the script or playbook has printed: notes the start or failure of a step, looks for
+ * a hint, and shows the line. */
 static void hear_program(struct progress *progress, const struct record *record)
 {
     const bool is_playbook = progress->request->scenario->prepare.playbook != NULL;
     char line[LINE_BYTES], joined[2 * LINE_BYTES];
     copy_masked(progress, record->text, line);
+
+    /* Ansible begins a step with "TASK [name] ****", and a shell's trace with "+ command". */
     if (is_playbook && matches("[A-Z]* [*][*][*]*", line)) {
         *strstr(line, " ***") = '\0';
     }
     if (matches(is_playbook ? "@(TASK|RUNNING HANDLER) *" : "+([+]) *", line)) {
         begin_step(progress, line + strspn(line, "+ "));
     } else if (is_playbook && matches("@(fatal: *|failed: *|...ignoring)", line)) {
-        progress->has_step_failed = line[0] == 'f';
+        progress->has_step_failed = !matches("...ignoring", line);
     }
     if (is_playbook) {
         follow_plays(progress, line);
@@ -341,6 +345,8 @@ bool progress_has_failed_step(const struct progress *progress)
     return progress->failed_host[0] != '\0';
 }
 
+/* Returns whether the task to blame is not the last one, because other hosts went on after it had
+ * failed. */
 static bool has_failed_earlier(const struct progress *progress)
 {
     return progress->has_exited && !progress->has_step_failed && progress->failed_task[0] != '\0';
