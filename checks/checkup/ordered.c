@@ -100,20 +100,20 @@ static int compare_changes(const void *a, const void *b)
                             ((const struct change *)b)->subject);
 }
 
-void ordered_open(struct ordered *ordered, const struct situation *s)
+void ordered_open(struct ordered *ordered, const struct situation *situation)
 {
     *ordered = (struct ordered){0};
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
-        const struct scenario_item *item = &s->scenario->timeline[i];
-        const struct judge_item *observed = judge_item(s->judge, i);
+    for (uint32_t i = 0; i < situation->scenario->item_count; i++) {
+        const struct scenario_item *item = &situation->scenario->timeline[i];
+        const struct judge_item *observed = judge_item(situation->judge, i);
         bool is_refused = observed->ended_at != SIM_NEVER && observed->outcome == OUTCOME_REFUSED;
         if (observed->started_at != SIM_NEVER && !is_refused && item_is_order(item) &&
             action_of(item)->effects->state != NULL) {
             action_of(item)->effects->state(
-                &(struct effects){s->scenario, s->judge, item, i, ordered});
+                &(struct effects){situation->scenario, situation->judge, item, i, ordered});
         }
     }
-    unordered_add_changes(ordered, s);
+    unordered_add_changes(ordered, situation);
     if (ordered->count > 0) {
         /* No answer depends on the order of one subject's changes. */
         qsort(ordered->changes, ordered->count, sizeof *ordered->changes, compare_changes);

@@ -1,14 +1,16 @@
-/* checks/checkup/ordered.h - the values that each subject may have, after the orders and faults
- * so far. Private to this folder.
+/* checks/checkup/ordered.h - works out which states a checkup accepts after the orders and faults so
+ * far. Private to this folder.
  *
- * The initial state, each effect of an order, and each side effect of a fault is a *change* of one
- * subject within a span of time. A change is *certain* if it has surely taken place.
+ * For example, if a VM was stopped and afterwards started, it must be on. If the two orders overlapped,
+ * it may be on or off.
  *
- *  F1. A change is *superseded* by a certain change of its subject that began when it was over,
- *      or that began later if both are IN_TURN.
- *  F2. A subject may have the value of any change that is not superseded. So orders that overlap
- *      may take effect in either order.
- *      A change that is IF_OVERLAPPED counts only if that of another order overlaps it.
+ * The initial state, each effect of an order (effects.h), and each side effect of a fault is a *change*
+ * of one subject within a span of time. A change is *certain* if it has surely taken place.
+ *
+ *  F1. A change is *superseded* by a certain change of the same subject that began after the first was
+ *      over. If both are IN_TURN, it is enough that the certain change began later.
+ *  F2. A subject may have the value of any change that is not superseded. A change that is
+ *      IF_OVERLAPPED counts only if a change by another order overlaps it.
  *  F3. A subject without a certain change may have any value. */
 #ifndef ORRERY_CHECKS_ORDERED_H
 #define ORRERY_CHECKS_ORDERED_H
@@ -32,7 +34,7 @@ struct ordered {
 };
 
 /* Collects the changes up to the situation's instant. ordered_close frees them. */
-void ordered_open(struct ordered *ordered, const struct situation *s);
+void ordered_open(struct ordered *ordered, const struct situation *situation);
 void ordered_close(struct ordered *ordered);
 void ordered_add(struct ordered *ordered, struct change change);
 
@@ -45,6 +47,6 @@ const struct subject *ordered_next_subject(const struct ordered *ordered, uint32
 
 /* Adds the changes that no order makes: the initial state, and what faults and the cluster's own
  * decisions may do (unordered.c). */
-void unordered_add_changes(struct ordered *ordered, const struct situation *s);
+void unordered_add_changes(struct ordered *ordered, const struct situation *situation);
 
 #endif

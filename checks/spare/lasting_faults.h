@@ -1,10 +1,14 @@
-/* checks/spare/lasting_faults.h - what a world can still do under a fault that takes no part down.
+/* checks/spare/lasting_faults.h - decides what a cluster must still achieve while a network fault lasts
+ * that takes no part down, such as loss, a partition or a delay.
  *
- *  L1. A node's link that loses every frame, even in one direction only, counts as down. A member of
- *      a team does not, because the team keeps using it while it has a carrier.
- *  L2. A partition of one node on one network costs at most that node's link.
- *  L3. Clusters and VMs have to bear a delay that is short beside their timeouts, on networks
- *      without disk requests. Copies may then take any time. */
+ * spare.h knows only parts that are up or down. This module reduces such faults to those terms where
+ * that is safe. For example, 100 % loss on a node's only link counts as that link being down.
+ *
+ *  L1. A node's link that loses every frame, even in one direction only, counts as down. A member of a
+ *      team does not, because the team keeps using it while it has a carrier.
+ *  L2. A partition of one node on one network is at most as bad as the loss of that node's link.
+ *  L3. Clusters and VMs must keep working under a delay that is short compared with their timeouts, if
+ *      the network carries no disk requests. Copies may then take any time. */
 #ifndef ORRERY_CHECKS_LASTING_FAULTS_H
 #define ORRERY_CHECKS_LASTING_FAULTS_H
 

@@ -1,5 +1,8 @@
-/* checks/judge/estimates/judge_races.h - whether the events of a scaled run could come in another order in the
- * exact run.
+/* checks/judge/estimates/judge_races.h - finds events of a scaled run that are so close in time that
+ * the exact run could have them in the other order.
+ *
+ * For example, a migration ends at an estimated 59 s, and its source is shut down at 60 s. A small
+ * error then changes the outcome, so the estimate cannot be trusted (judge_class.h).
  *
  * `slack_percent` says how far an instant may move, in percent of its error bound. The run must be
  * over. */

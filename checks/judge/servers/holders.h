@@ -1,5 +1,6 @@
-/* checks/judge/servers/holders.h - which VMs hold each of the scenario's `resources`. The judge and the
- * oracles `one-holder` and `survival` ask here.
+/* checks/judge/servers/holders.h - tracks which VMs hold each of the scenario's `resources`, such as
+ * the role of the primary. The judge and the oracles `one-holder` and `survival` all use this module,
+ * so that they agree.
  *
  *  H1. A VM holds a resource from its report `holds` until its report `releases`. To repeat a
  *      report changes nothing.
@@ -24,8 +25,8 @@ struct holder_change {
 
 typedef void holders_listener(void *context, struct holder_change change);
 
-/* What happens to a VM, whether it holds anything or not. It dies as in H2, and loses a service that a
- * fault or its shutdown kills. It returns when it has booted or is resumed. */
+/* Something that happens to a VM, whether or not it holds a resource. A VM *dies* as in H2, *loses a
+ * service* that a fault or its shutdown kills, and *returns* when it has booted or is resumed. */
 struct holder_event {
     enum holder_event_kind {
         HOLDER_DIES,

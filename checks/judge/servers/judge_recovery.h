@@ -1,11 +1,13 @@
-/* checks/judge/servers/judge_recovery.h - whether servers accept changes again by themselves once a fault of
- * their storage has ended.
+/* checks/judge/servers/judge_recovery.h - checks that servers accept writes again by themselves once a
+ * full disk has room again.
  *
  *     a change succeeds ── the fault ──┬── changes fail ── the limit ── a change fails ──┬── a restart
  *                                      └──────────────── the quiet period ───────────────┘
  *
- * Only a lack of space counts, since it is right to stop after an I/O error. The quiet period lasts until
- * the next fault or command. Nothing is concluded unless a change has succeeded since the previous one. */
+ * The *quiet period* lasts from the end of the fault until the next fault or command. The *limit* is
+ * the workload's `recovers-within`. Only a lack of space is judged, because a server may rightly stop
+ * after an I/O error. A fault is judged only if a change has succeeded between the previous disturbance
+ * and the fault. */
 #ifndef ORRERY_CHECKS_JUDGE_RECOVERY_H
 #define ORRERY_CHECKS_JUDGE_RECOVERY_H
 
@@ -16,7 +18,9 @@
 
 enum recovery_demand {
     RECOVERY_AT_ALL, /* Some change succeeds in the quiet period, however late. */
-    RECOVERY_IN_TIME, /* It does so before any fails after the limit, and does not take that long itself. */
+    /* A change succeeds before any change that began after the limit fails, and takes no longer than
+     * the limit itself. */
+    RECOVERY_IN_TIME,
 };
 
 /* A quiet period in which the servers have not met the demand. */
@@ -26,7 +30,8 @@ struct missed_recovery {
     sim_time until;    /* SIM_NEVER if the period has not ended. */
 };
 
-/* Returns the first such period. One that has no change after `limit_ns` shows nothing. */
+/* Returns the first quiet period in which the workload's servers have not met the demand. A period in
+ * which no change ended after `limit_ns` shows nothing. */
 struct missed_recovery judge_missed_recovery(const struct judge *judge, uint32_t workload,
                                              sim_time limit_ns, enum recovery_demand demand);
 

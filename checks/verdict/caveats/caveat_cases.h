@@ -1,7 +1,8 @@
-/* checks/verdict/caveats/caveat_cases.h - joins the cases of one kind of caveat.
+/* checks/verdict/caveats/caveat_cases.h - joins caveats of one kind about several parts, so that ten
+ * VMs with the same trouble give one caveat that ends in "with 9 similar cases".
  *
- * If several parts have a case that is not accepted, they share one caveat without a subject, and
- * the first case speaks for all. Each part whose case is accepted has a caveat of its own. */
+ * The joined caveat has the words of the first case, and no subject. A case that the scenario accepts
+ * is not joined, but gets a caveat of its own. */
 #ifndef ORRERY_CHECKS_CAVEAT_CASES_H
 #define ORRERY_CHECKS_CAVEAT_CASES_H
 
