@@ -1,4 +1,6 @@
-/* search/fuzz/fuzz_evidence.h - what the plans of a scenario have shown, and what they have not. */
+/* search/fuzz/fuzz_evidence.h - counts how thoroughly the plans without a failure were judged, so that
+ * a search does not claim more than it has tested. The summary then has lines such as "not fully
+ * judged: unfinished 3". */
 #ifndef ORRERY_SEARCH_FUZZ_EVIDENCE_H
 #define ORRERY_SEARCH_FUZZ_EVIDENCE_H
 

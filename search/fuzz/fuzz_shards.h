@@ -1,8 +1,10 @@
-/* search/fuzz/fuzz_shards.h - which shards of merged results are whole, unfinished or missing.
+/* search/fuzz/fuzz_shards.h - checks that merged results have all shards of their search, so that a
+ * lost CI job cannot pass unnoticed. For example, a merge of the shards 1/3 and 3/3 reports that 2/3 is
+ * missing.
  *
- * The merge that first reads a shard judges it. A later merge that adds further shards does not judge
- * it again, because a resumed campaign never fills an old gap. Files that were all merged before are
- * judged by their latest shards. */
+ * A gap is reported by the merge that first reads the shards around it. A later merge that adds new
+ * shards does not report the gap again, because a resumed search never fills it. If all files were
+ * merged before, their latest shards are checked. */
 #ifndef ORRERY_SEARCH_FUZZ_SHARDS_H
 #define ORRERY_SEARCH_FUZZ_SHARDS_H
 
@@ -11,7 +13,7 @@
 /* After the last file of a merge: gives each subject the results of its shards, and names on
  * standard error those that were not judged. */
 void fuzz_shards_judge(struct fuzz *fuzz);
-/* After that: notes in each subject that the file at `path` could not be read. */
+/* Notes in each subject that the file at `path` could not be read. Call this after fuzz_shards_judge. */
 void fuzz_shards_add_damaged(struct fuzz *fuzz, const char *path);
 
 #endif

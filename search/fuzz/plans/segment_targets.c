@@ -9,11 +9,11 @@
 #define KINDS_MAX      1024U /* Bounds the memory, and the search for each targeted fault. */
 #define RECOVERY_EVERY 3U    /* One fault in this many goes to a recovery. */
 #define TRACED_FAULTS  4U    /* The most tracing runs in a round, beside those of S4. */
-#define TRACED_RESETS  8U    /* The most of those in a round. */
+#define TRACED_RESETS  8U    /* The most tracing runs of S4 in a round. */
 /* The percentage of a round's targeted faults that go to segments (S3). */
 #define SHARE_BESIDE_STORAGE 20U
 #define SHARE_ALONE          80U
-/* In a rank, a try at the same kind of point has this weight, on top of 1 for its family. */
+/* An earlier try at the same kind adds this weight to a rank, and a try anywhere in its family adds 1. */
 #define RANK_TRIES_WEIGHT 2U
 /* A rank's random factor lies between this and its double. */
 #define JITTER_MIN 16U
@@ -57,9 +57,9 @@ static const uint32_t priorities[TCP_PHASES][SEGMENT_FAULT_KINDS] = {
 };
 static const uint32_t last_data_priorities[SEGMENT_FAULT_KINDS] = {4, 1, 2, 1, 2};
 
-static uint64_t draw(struct segment_targets *t, uint64_t bound)
+static uint64_t draw(struct segment_targets *targets, uint64_t bound)
 {
-    return chance_below(t->chance, t->draws++, bound);
+    return chance_below(targets->chance, targets->draws++, bound);
 }
 
 /* ---- points ---- */
@@ -70,10 +70,10 @@ static bool is_same_family(const struct segment_point *a, const struct segment_p
            a->is_last_data == b->is_last_data && (a->is_last_data || a->phase == b->phase);
 }
 
-static struct segment_kind *find_kind(const struct segment_targets *t,
+static struct segment_kind *find_kind(const struct segment_targets *targets,
                                       const struct injection_point *point, bool is_recovery)
 {
-    struct segment_kind *kind = t->kinds;
+    struct segment_kind *kind = targets->kinds;
     while (kind != NULL && (kind->is_recovery != is_recovery ||
                             strcmp(kind->samples[0].point.kind, point->kind) != 0)) {
         kind = kind->next;
@@ -82,34 +82,34 @@ static struct segment_kind *find_kind(const struct segment_targets *t,
 }
 
 /* Adds a kind without samples for the point. Returns NULL if there is no room. */
-static struct segment_kind *add_kind(struct segment_targets *t, const struct segment_point *point,
-                                     bool is_recovery)
+static struct segment_kind *add_kind(struct segment_targets *targets,
+                                     const struct segment_point *point, bool is_recovery)
 {
-    if (t->kind_count == KINDS_MAX) {
+    if (targets->kind_count == KINDS_MAX) {
         return NULL;
     }
-    struct segment_kind *kind = arena_alloc(t->arena, sizeof *kind);
+    struct segment_kind *kind = arena_alloc(targets->arena, sizeof *kind);
     kind->family = kind;
     kind->is_recovery = is_recovery;
-    for (const struct segment_kind *other = t->kinds; other != NULL; other = other->next) {
+    for (const struct segment_kind *other = targets->kinds; other != NULL; other = other->next) {
         if (other->is_recovery == is_recovery &&
             is_same_family(&other->samples[0].point.segment, point)) {
             kind->family = other->family;
         }
     }
-    kind->next = t->kinds;
-    t->kinds = kind;
-    t->kind_count++;
+    kind->next = targets->kinds;
+    targets->kinds = kind;
+    targets->kind_count++;
     return kind;
 }
 
 /* Returns whether a point of a run with a fault belongs to the recovery from that fault (S2). */
-static bool is_of_recovery(const struct segment_targets *t, const struct draft *tracing_run,
+static bool is_of_recovery(const struct segment_targets *targets, const struct draft *tracing_run,
                            const struct injection_point *point)
 {
     bool is_reconnection = point_is_segment(&tracing_run->point) &&
                            point->segment.is_of_new_connection && !point->segment.is_of_client;
-    return is_reconnection || find_kind(t, point, false) == NULL;
+    return is_reconnection || find_kind(targets, point, false) == NULL;
 }
 
 void segment_targets_add_point(struct segment_targets *targets, const struct draft *tracing_run,
@@ -138,10 +138,10 @@ void segment_targets_add_point(struct segment_targets *targets, const struct dra
 /* ---- faults ---- */
 
 /* Returns a random sample at which the fault kind has not been tried, or NULL. */
-static struct sample *draw_untried_sample(struct segment_targets *t, struct segment_kind *kind,
-                                          enum segment_fault_kind fault)
+static struct sample *draw_untried_sample(struct segment_targets *targets,
+                                          struct segment_kind *kind, enum segment_fault_kind fault)
 {
-    const uint64_t count = MIN(kind->times_seen, SAMPLES), first = draw(t, count);
+    const uint64_t count = MIN(kind->times_seen, SAMPLES), first = draw(targets, count);
     for (uint64_t i = 0; i < count; i++) {
         struct sample *sample = &kind->samples[(first + i) % count];
         if (!sample->was_tried[fault]) {
@@ -165,7 +165,7 @@ static bool cuts_other_machine(const struct segment_point *point, enum segment_f
 /* Returns the rank of a fault kind at a kind of point, with a random factor. A lower rank is tried
  * sooner, but 0 is never tried. The first connection between two servers usually controls the
  * others, so it is preferred. */
-static uint64_t draw_rank(struct segment_targets *t, const struct segment_kind *kind,
+static uint64_t draw_rank(struct segment_targets *targets, const struct segment_kind *kind,
                           enum segment_fault_kind fault)
 {
     const struct segment_point *point = &kind->samples[0].point.segment;
@@ -178,7 +178,7 @@ static uint64_t draw_rank(struct segment_targets *t, const struct segment_kind *
         priority *= 2;
     }
     uint32_t tries = (RANK_TRIES_WEIGHT * kind->tries[fault]) + kind->family->family_tries[fault];
-    return (JITTER_MIN + draw(t, JITTER_MIN)) * priority * (1 + tries);
+    return (JITTER_MIN + draw(targets, JITTER_MIN)) * priority * (1 + tries);
 }
 
 struct choice {
@@ -188,17 +188,17 @@ struct choice {
     uint64_t rank;
 };
 
-/* Returns the best next fault (S1) among the kinds of recoveries, or else among the others. */
-static struct choice choose(struct segment_targets *t, bool is_recovery)
+/* Returns the best next fault (S1) among the kinds whose `is_recovery` has the given value. */
+static struct choice choose(struct segment_targets *targets, bool is_recovery)
 {
     struct choice best = {.rank = UINT64_MAX};
-    for (struct segment_kind *kind = t->kinds; kind != NULL; kind = kind->next) {
+    for (struct segment_kind *kind = targets->kinds; kind != NULL; kind = kind->next) {
         if (kind->is_recovery != is_recovery) {
             continue;
         }
         for (enum segment_fault_kind fault = 0; fault < SEGMENT_FAULT_KINDS; fault++) {
-            uint64_t rank = draw_rank(t, kind, fault);
-            struct sample *sample = draw_untried_sample(t, kind, fault);
+            uint64_t rank = draw_rank(targets, kind, fault);
+            struct sample *sample = draw_untried_sample(targets, kind, fault);
             if (sample != NULL && rank > 0 && rank < best.rank) {
                 best = (struct choice){kind, sample, fault, rank};
             }
@@ -217,11 +217,11 @@ static bool is_worth_tracing(const struct choice *choice)
 }
 
 /* Returns whether the fault's plan is to be a tracing run, and then counts it as one. */
-static bool take_trace(struct segment_targets *t, const struct choice *choice)
+static bool take_trace(struct segment_targets *targets, const struct choice *choice)
 {
     struct segment_kind *family = choice->kind->family;
     const bool is_first_reset = choice->fault == SEGMENT_FAULT_RESET && !family->has_traced_reset;
-    uint64_t *left = is_first_reset ? &t->resets_left : &t->traces_left;
+    uint64_t *left = is_first_reset ? &targets->resets_left : &targets->traces_left;
     if (*left == 0 || !is_worth_tracing(choice)) {
         return false;
     }

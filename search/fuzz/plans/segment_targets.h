@@ -1,14 +1,18 @@
-/* search/fuzz/plans/segment_targets.h - chooses the targeted faults at TCP segments for the rounds
- * of server_rounds.h.
+/* search/fuzz/plans/segment_targets.h - chooses at which TCP segment a plan strikes, and with which
+ * fault, for the rounds of server_rounds.h.
  *
- *  S1. Each fault goes to the pair of fault kind and kind of point that has been tried least,
- *      weighted by what such a fault tends to reveal. No fault kind is tried twice at one segment.
- *  S2. A kind belongs to a recovery if only runs with a fault have seen it. So does each segment of
- *      a connection that a server opens after a fault at a segment, because a protocol that
- *      resumes often does so on its old port.
- *  S3. Where servers sync files or write to disks, those points keep most of the targeted faults.
- *  S4. A reset makes servers connect again, but often only in one phase of their protocol. So one
- *      reset is traced for each port, direction and phase, whatever else its round traces. */
+ * For example, one plan resets a replica's connection in place of its first data, and another drops the
+ * last ACK of a handshake. *Tracing runs* list the segments that occur, sorted into *kinds* by
+ * connection, direction and phase. Kinds with the same port, direction and phase form a *family*.
+ *
+ *  S1. The next plan takes the combination of a fault and a kind of segment that has been tried least,
+ *      weighted by how often such a fault reveals bugs. No fault is tried twice at the same segment.
+ *  S2. Some plans add a second fault during the *recovery* from a first. A kind belongs to a recovery
+ *      if only runs with a fault have seen it. So does each segment of a connection that a server opens
+ *      after a fault at a segment, because a protocol often resumes on its old port.
+ *  S3. If the servers sync files or write to disks, most targeted faults are left for those calls.
+ *  S4. A reset makes servers connect again, but often only in one phase of their protocol. So the first
+ *      reset of each family is a tracing run, in addition to the round's other tracing runs. */
 #ifndef ORRERY_SEARCH_SEGMENT_TARGETS_H
 #define ORRERY_SEARCH_SEGMENT_TARGETS_H
 

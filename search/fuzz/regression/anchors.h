@@ -1,11 +1,15 @@
-/* search/fuzz/regression/anchors.h - ties the items of a finding to the progress of its software.
+/* search/fuzz/regression/anchors.h - replaces the fixed times in a finding by conditions, so that its
+ * faults still strike at the right moment when the software gets faster or slower.
  *
- *  A1. A time becomes a delay after the last event before it: an operation that began or was
- *      acknowledged, a new holder of a resource, a VM that became ready, or the start or end of an item.
- *      The item so keeps its instant.
- *  A2. Anchors stay only if the run then fails with the same message. If that is not so for all
- *      together, the first ANCHORS_TRIED_ALONE are tried one by one.
- *  A3. It costs a run up to the last item, and one run for each try. */
+ * For example, `at: 12.304s` becomes `when: load.acknowledged >= 40, delay: 3ms`. The condition with
+ * its delay is the item's *anchor*.
+ *
+ *  A1. The condition names the last event before the item: an operation that began or was acknowledged,
+ *      a new holder of a resource, a VM that became ready, or the start or end of an item. The delay is
+ *      chosen so that the item starts at the same instant as before.
+ *  A2. Anchors are kept only if the run still fails with the same message. If it does not with all
+ *      anchors together, the first ANCHORS_TRIED_ALONE anchors are added one by one.
+ *  A3. Finding the events costs one run up to the last item, and each try of A2 costs another run. */
 #ifndef ORRERY_SEARCH_ANCHORS_H
 #define ORRERY_SEARCH_ANCHORS_H
 
@@ -24,7 +28,8 @@ struct anchors {
     } items[ANCHORS_MAX];
 };
 
-/* Anchors the sketch, whose run has `verdict`, and updates the run hash there. The call blocks. */
+/* Writes anchors into the sketch, and returns them. `verdict` is the verdict of the sketch's run, and
+ * gets the new run hash. The call blocks. */
 struct anchors anchors_add(struct trial_runner *runner, struct sketch *sketch,
                            struct trial_verdict *verdict);
 /* Writes the same anchors into the text that the sketch was made from. */

@@ -1,8 +1,13 @@
-/* search/fuzz/regression/decision.h - how many passing neighbours show that a finding is fixed.
+/* search/fuzz/regression/decision.h - computes how many neighbours of a finding (neighbours.h) have to
+ * pass before its bug counts as fixed.
+ *
+ * The rarer the failure was, the more are needed. If all of 10 neighbours failed, 10 passes are enough.
+ * If only one of 10 failed, it takes several hundred.
  *
  *  D1. The rate at which neighbours failed is taken at its lower bound of 90 % confidence (Clopper and
- *      Pearson). That is halved, since an edit can make a bug rarer.
- *  D2. A fix is shown by so many passes in a row that this rate would have given a failure with 99 %.
+ *      Pearson). That bound is halved, because an edit can make a bug rarer without fixing it.
+ *  D2. So many neighbours have to pass in a row that a bug with this rate would have shown with a
+ *      probability of 99 %.
  *  D3. All arithmetic is in integers, and rounds towards more neighbours. */
 #ifndef ORRERY_SEARCH_DECISION_H
 #define ORRERY_SEARCH_DECISION_H

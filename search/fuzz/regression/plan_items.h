@@ -1,6 +1,8 @@
-/* search/fuzz/regression/plan_items.h - the items that a search has added to a finding, and their triggers.
+/* search/fuzz/regression/plan_items.h - finds in a saved finding the timeline items that the search has
+ * added, and the keys that say when each starts.
  *
- * A saved file shows them only by their names: `fuzz` and a digit or a hyphen. */
+ * Only its name tells such an item from the user's own: `fuzz` followed by a digit or a hyphen, as in
+ * `fuzz1` or `fuzz-seed`. */
 #ifndef ORRERY_SEARCH_PLAN_ITEMS_H
 #define ORRERY_SEARCH_PLAN_ITEMS_H
 
@@ -20,7 +22,8 @@ const char *plan_item_name(const struct yaml_node *item);
 struct plan_trigger plan_item_trigger(struct yaml_node *item);
 /* Returns the quantity in a node, or 0 if the node is NULL or has none. */
 int64_t plan_items_quantity(const struct yaml_node *node, enum quantity_kind kind);
-/* Makes the added items the injected ones, or none of them if another item follows one. */
+/* Sets `sketch->injected` to the number of added items, without those that undo a fault. Injected items
+ * have to be the last of the timeline, so it sets 0 if the user has put an item after them. */
 void plan_items_mark(struct sketch *sketch);
 
 #endif

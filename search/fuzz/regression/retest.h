@@ -1,13 +1,19 @@
-/* search/fuzz/regression/retest.h - tests a saved finding on the software as it is now.
+/* search/fuzz/regression/retest.h - decides for `orrery test` whether the bug of a saved finding is
+ * fixed in the present software.
+ *
+ * That the finding's own plan passes proves little, because any edit shifts the timing. So variations
+ * of the plan, its neighbours (neighbours.h), have to pass too.
  *
  *  R1. If the plan fails, that one run is the result.
- *  R2. Otherwise neighbours run until one fails, or until enough have passed (decision.h). One that
- *      fails runs again from time 0, and is the result.
- *  R3. If the plan has no verdict, the finding has no rate, or the neighbours are used up, the result
- *      is UNKNOWN.
- *  R4. After a recorded fix, RETEST_FEW passes are enough, and none for the recorded run. That does not
- *      hold if the user gives a number of neighbours or records the fix again.
- *  R5. A finding that does not state its failure is an ordinary run, unless it is to be rated. */
+ *  R2. Otherwise neighbours run until one fails, or until enough have passed (decision.h). A neighbour
+ *      that fails runs again from time 0, and is the result.
+ *  R3. The result is UNKNOWN if the plan has no verdict, if the finding states no rate of failing
+ *      neighbours, or if too few of the allowed neighbours pass.
+ *  R4. Once the file records a fix, RETEST_FEW passes are enough. None is needed if the plan still has
+ *      the recorded run hash. That does not hold if the user gives a number of neighbours or records
+ *      the fix again.
+ *  R5. A finding that does not state its failure is an ordinary run, unless the user has it rated or
+ *      records a fix. */
 #ifndef ORRERY_SEARCH_RETEST_H
 #define ORRERY_SEARCH_RETEST_H
 

@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-/* Returns whether the restart that a plan has added to the fault has ended the period. */
+/* Returns whether the period without recovery ended at the restart that the plan has put after the
+ * fault. */
 static bool ends_by_restart(const struct scenario *scenario, const struct judge *judge,
                             struct missed_recovery missed)
 {
