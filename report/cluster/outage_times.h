@@ -1,4 +1,5 @@
-/* report/cluster/outage_times.h - what the downtime of a VM that restarted was spent on. */
+/* report/cluster/outage_times.h - divides the downtime of a VM that restarted into its phases, such as
+ * detecting the failure and booting. */
 #ifndef ORRERY_REPORT_OUTAGE_TIMES_H
 #define ORRERY_REPORT_OUTAGE_TIMES_H
 

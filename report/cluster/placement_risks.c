@@ -9,7 +9,8 @@
 
 #include <string.h>
 
-/* Sets of hosts have a bit for each member of the cluster. */
+/* A set of hosts has a bit for each member of the cluster, and a single host is a set with one bit.
+ * `set & -set` is the first host of a set, and `set &= set - 1` removes that host. */
 #define SET_BITS 32U
 
 struct placed_vm {
@@ -34,6 +35,7 @@ struct survey {
     int64_t free_bytes[SET_BITS];
 };
 
+/* Returns the scenario's index of the first host of a set that is not empty. */
 static uint32_t node_of_first(const struct survey *survey, uint32_t set)
 {
     return survey->cluster->members[__builtin_ctz(set)].machine;
@@ -90,6 +92,7 @@ static void look_at(struct survey *survey, sim_time at)
     }
 }
 
+/* Sets each VM's `rivals` to the hosts of the VMs with which it must not share a host. */
 static void find_rivals(const struct survey *survey)
 {
     const struct placed_vm *end = survey->vms + survey->history->vm_count;

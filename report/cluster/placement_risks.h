@@ -1,10 +1,15 @@
-/* report/cluster/placement_risks.h - finds when placement rules would keep a VM down after a crash of its host.
+/* report/cluster/placement_risks.h - finds the periods of a run in which a VM could not have restarted
+ * if its host had crashed, because of its placement rules.
+ *
+ * For example, db may run only on node1 and node2. While node2 is being patched, db is at risk, however
+ * much memory node3 has free.
  *
  *  R1. The rules are possible owners, strict anti-affinity, the HA rules of Proxmox VE, and the
  *      networks, storage and processor that the VM needs.
- *  R2. A VM is at risk if they bar it from a host in service, and no other such host has room for it.
- *  R3. The VMs of a host that the rules restrict share that room: those with the fewest hosts take it
- *      first. Its other VMs, and the preemption of VMs, are not considered. */
+ *  R2. A VM is at risk if the rules bar it from some host in service, and no allowed host in service
+ *      has enough free memory.
+ *  R3. The restricted VMs of a crashed host compete for that memory, and the VMs with the fewest
+ *      allowed hosts choose first. Unrestricted VMs and the preemption of VMs are not considered. */
 #ifndef ORRERY_REPORT_PLACEMENT_RISKS_H
 #define ORRERY_REPORT_PLACEMENT_RISKS_H
 

@@ -16,9 +16,9 @@
 /* One end of a migration, during a span of time. */
 struct view {
     const struct run_result *result;
-    const struct judge_migration *m;
+    const struct judge_migration *migration;
     uint32_t vm;
-    bool target;
+    bool is_target;
     sim_time from, until;
 };
 
@@ -32,14 +32,14 @@ static uint64_t other_bytes(const struct judge_load *load)
 static struct view view_of(const struct run_result *result, uint32_t item,
                            const struct judge_load ends[2])
 {
-    const struct judge_migration *m = judge_migration(result->judge, item);
+    const struct judge_migration *migration = judge_migration(result->judge, item);
     return (struct view){
         .result = result,
-        .m = m,
+        .migration = migration,
         .vm = result->scenario->timeline[item].action.migrate.vm,
-        .target = other_bytes(&ends[1]) > other_bytes(&ends[0]),
-        .from = m->step_at[JUDGE_PRE_COPY],
-        .until = m->ended ? m->ended_at : result->simulated_ns,
+        .is_target = other_bytes(&ends[1]) > other_bytes(&ends[0]),
+        .from = migration->step_at[JUDGE_PRE_COPY],
+        .until = migration->ended ? migration->ended_at : result->simulated_ns,
     };
 }
 
@@ -48,7 +48,7 @@ static uint64_t percent_of_link(const struct view *view, const struct judge_load
 {
     return load->time_ns == 0 ? 0
                               : report_percent(report_bps(bytes, (sim_time)load->time_ns),
-                                               (uint64_t)view->m->way->rate_bps);
+                                               (uint64_t)view->migration->way->rate_bps);
 }
 
 /* ---- which traffic --------------------------------------------------------------------------- */
@@ -94,7 +94,7 @@ static uint32_t node_of(const struct view *view, struct scenario_part part)
     }
     const struct judge_vm *vm = judge_vm(view->result->judge, part.index);
     bool moved_later = vm->arrived_at != SIM_NEVER && vm->arrived_at > view->from;
-    return is_migrating_vm(view, part) ? view->m->from_node
+    return is_migrating_vm(view, part) ? view->migration->from_node
            : moved_later               ? vm->left_node
                                        : vm->node;
 }
@@ -105,14 +105,14 @@ static bool competes(const struct view *view, uint32_t item)
 {
     struct flow flow = flow_of(&view->result->scenario->timeline[item]);
     const char *how = NULL;
-    if (flow.network != view->m->network ||
+    if (flow.network != view->migration->network ||
         judge_action_start(view->result->judge, item) >= view->until ||
         judge_action_end(view->result->judge, item, &how) <= view->from) {
         return false;
     }
     uint32_t sender = node_of(view, flow.sender), receiver = node_of(view, flow.receiver);
-    return sender != receiver &&
-           (view->target ? receiver == view->m->to_node : sender == view->m->from_node);
+    return sender != receiver && (view->is_target ? receiver == view->migration->to_node
+                                                  : sender == view->migration->from_node);
 }
 
 /* Returns the first item from `from` on that has a flow, or SIM_NONE. */
@@ -150,9 +150,9 @@ void contention_add_names(const struct run_result *result, uint32_t item,
                           const struct contention *contention, struct report_text *text)
 {
     struct view view = view_of(result, item, judge_precopy(result->judge, item)->total);
-    bool unnamed = contention->other_percent > contention->storage_percent + 1;
+    bool has_other_traffic = contention->other_percent > contention->storage_percent + 1;
     uint32_t count = 0;
-    for (uint32_t i = next_flow(result, 0); unnamed && i != SIM_NONE;
+    for (uint32_t i = next_flow(result, 0); has_other_traffic && i != SIM_NONE;
          i = next_flow(result, i + 1)) {
         if (competes(&view, i) && count++ < NAMES_MAX) {
             report_add(text, "%s%s", count > 1 ? ", " : "", result->scenario->timeline[i].name);
@@ -160,11 +160,11 @@ void contention_add_names(const struct run_result *result, uint32_t item,
     }
     if (count > NAMES_MAX) {
         report_add(text, " and %u more", count - NAMES_MAX);
-    } else if (count == 0 && unnamed) {
+    } else if (count == 0 && has_other_traffic) {
         report_add(text, "replicas or guests");
     }
     if (contention->storage_percent > 0) {
-        report_add(text, "%sstorage I/O", unnamed ? ", and " : "");
+        report_add(text, "%sstorage I/O", has_other_traffic ? ", and " : "");
     }
 }
 
@@ -186,16 +186,16 @@ struct contention contention_of(const struct run_result *result, uint32_t item)
 {
     const struct judge_load *ends = judge_precopy(result->judge, item)->total;
     struct view view = view_of(result, item, ends);
-    const struct judge_load *load = &ends[view.target];
-    const uint32_t nodes[2] = {view.m->from_node, view.m->to_node};
+    const struct judge_load *load = &ends[view.is_target];
+    const uint32_t nodes[2] = {view.migration->from_node, view.migration->to_node};
     struct contention out = {
-        .link_node = nodes[view.target],
+        .link_node = nodes[view.is_target],
         .migration_percent = percent_of_link(&view, load, load->migration_bytes),
         .other_percent = percent_of_link(&view, load, other_bytes(load)),
         .storage_percent = percent_of_link(&view, load, load->storage_bytes),
         .migration_bps = report_bps(ends[0].migration_bytes, (sim_time)ends[0].time_ns),
-        .has_qos = view.m->network != SIM_NONE &&
-                   result->scenario->networks[view.m->network].qos.source != NULL,
+        .has_qos = view.migration->network != SIM_NONE &&
+                   result->scenario->networks[view.migration->network].qos.source != NULL,
     };
     out.only_own_clients = out.other_percent > 0 &&
                            out.storage_percent < CONTENTION_TRAFFIC_PERCENT && is_only_own(&view);
@@ -221,11 +221,13 @@ static uint64_t migrations_on_link(const struct view *view)
         judge_moves_around(view->result->judge, view->until, view->until);
     for (uint32_t n = 0; n < moves.count; n++) {
         uint32_t i = moves.items[n];
-        const struct judge_migration *m = judge_migration(view->result->judge, i);
-        count +=
-            m != view->m && m->ordered && m->network == view->m->network &&
-            (view->target ? m->to_node == view->m->to_node : m->from_node == view->m->from_node) &&
-            m->step_at[JUDGE_PRE_COPY] < view->until && (!m->ended || m->ended_at > view->until);
+        const struct judge_migration *migration = judge_migration(view->result->judge, i);
+        count += migration != view->migration && migration->ordered &&
+                 migration->network == view->migration->network &&
+                 (view->is_target ? migration->to_node == view->migration->to_node
+                                  : migration->from_node == view->migration->from_node) &&
+                 migration->step_at[JUDGE_PRE_COPY] < view->until &&
+                 (!migration->ended || migration->ended_at > view->until);
     }
     return count;
 }
@@ -235,7 +237,7 @@ static uint64_t migrations_on_link(const struct view *view)
 static uint64_t paused_bps(const struct view *view, const struct judge_load *load,
                            const struct migration_policy *policy, uint64_t capacity_bps)
 {
-    const struct scenario_network *network = view->m->way;
+    const struct scenario_network *network = view->migration->way;
     uint64_t rate = (uint64_t)network->rate_bps;
     uint64_t staying = report_bps(is_only_own(view) ? load->storage_bytes : other_bytes(load),
                                   (sim_time)load->time_ns);
@@ -256,8 +258,8 @@ sim_time contention_downtime(const struct run_result *result, uint32_t item, uin
 {
     const struct judge_load *ends = judge_precopy(result->judge, item)->after_round[round];
     struct view view = view_of(result, item, ends);
-    const struct judge_load *load = &ends[view.target];
-    const struct judge_round *ended = &view.m->rounds[round];
+    const struct judge_load *load = &ends[view.is_target];
+    const struct judge_round *ended = &view.migration->rounds[round];
     if (ended->pause_if_stopped == 0 ||
         percent_of_link(&view, load, other_bytes(load)) < CONTENTION_TRAFFIC_PERCENT) {
         return ended->pause_if_stopped;

@@ -1,4 +1,6 @@
-/* report/migration/contention.h - what competed with a migration for its links and cores. */
+/* report/migration/contention.h - measures how much of a migration's link went to other traffic, and
+ * how much of its hosts' cores went to guests. The report can then say, for example, that a bulk
+ * transfer slowed the migration down. */
 #ifndef ORRERY_REPORT_CONTENTION_H
 #define ORRERY_REPORT_CONTENTION_H
 

@@ -28,7 +28,8 @@ static const char *last_component(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-/* The ending `.log` says nothing, since write-ahead logs have it too. */
+/* Returns whether a path is that of a pid file, a lock or a text log. The ending `.log` is not in the
+ * list, because write-ahead logs have it too. */
 static bool is_bookkeeping(const char *path)
 {
     static const char *const patterns[] = {
@@ -48,8 +49,9 @@ static bool is_module_cache(const char *path)
            strstr(path, "-compile-cache") != NULL;
 }
 
-/* A name such as "log" or "5" may stand in an error by chance. So the name alone counts only if it
- * has a letter and the file has been looked at. */
+/* Returns whether the service's error names the file. A name such as "log" or "5" may stand in an error
+ * by chance. So a name without its folder counts only if it is no number, and a program has accessed
+ * the file. */
 static bool is_named(const struct judge_unsynced *file, const struct lost_files_clues *clues)
 {
     const char *name = last_component(file->path);
@@ -93,7 +95,8 @@ static bool fits_operations(const struct judge_unsynced *file,
     return !has_changes(contradiction);
 }
 
-/* Of the unsynced calls, only the times of the first and the last are known. */
+/* Returns whether the first or the last unsynced call of a change was made during the operation. The
+ * times of the calls between these are not known. */
 static bool is_during(const struct guest_unsynced_fields *change, const struct operation *operation)
 {
     return (operation->is.at <= change->first && change->first <= operation->completed_at) ||

@@ -1,15 +1,19 @@
-/* report/servers/lost_files.h - puts the files that power cuts put at risk in the order of how much they
- * matter to a failure, and words them.
+/* report/servers/lost_files.h - ranks the files that were not synced at a power cut by how likely each
+ * is to have caused a failure, and describes them for the report.
  *
- *  L1. A file matters if the failed service names it in its error, or if a program reads it or asks
- *      for it after the boot, unless its name is that of a pid file, a lock, a text log or
- *      a cache of compiled modules.
- *  L2. Where operations contradict each other, it must also have been unsynced when one of them was
- *      acknowledged.
- *  L3. Files whose paths differ only in numbers or hashes, and that lost the same, are one entry.
- *  L4. Among files that rank equal otherwise, one comes first that was written during a change and
- *      was still unsynced when that was acknowledged. The alphabet decides the rest.
- *  L5. A file that a service only complains about ranks behind one that fits L2. */
+ * A power cut usually discards dozens of files. For example, a write-ahead log that the server reads
+ * after the boot should come first, and its pid file last.
+ *
+ *  L1. A file *matters* if the suspected service names it in its error. It also matters if a program
+ *      reads it or asks for it after the boot, unless it is named like a pid file, a lock, a text log
+ *      or a cache of compiled modules.
+ *  L2. If the failure is a contradiction between operations, a file that no error names must also have
+ *      been unsynced when one of those operations was acknowledged.
+ *  L3. Files whose paths differ only in numbers or hashes, and that lost the same kind of change, are
+ *      one entry.
+ *  L4. Among files of equal weight, a file comes first that was written during an operation and was
+ *      still unsynced when the operation was acknowledged. The alphabet decides the rest.
+ *  L5. A file that a working service only complains about ranks behind a file that fits L2. */
 #ifndef ORRERY_REPORT_LOST_FILES_H
 #define ORRERY_REPORT_LOST_FILES_H
 

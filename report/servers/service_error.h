@@ -1,10 +1,13 @@
-/* report/servers/service_error.h - finds the line in a service's output that tells why it failed.
+/* report/servers/service_error.h - picks from a service's output the line that best tells why the
+ * service failed, for example "FATAL: invalid checkpoint record" rather than the "shutting down" after
+ * it.
  *
  *  S1. For an end of a service, only the output since its last start counts.
- *  S2. Among the lines of the last second before its end, the gravest wins; then one that tells of
- *      damage; then the latest. Without such a line, the latest earlier one is taken that is an
- *      error or tells of damage.
- *  S3. Before an end, the name of a fatal signal counts as a fatal error. */
+ *  S2. Among the lines of the last second before the end, the gravest is taken. Among equally grave
+ *      lines, a line that tells of damaged data is preferred, and then the latest. If that second has
+ *      no complaint, the latest earlier line is taken that is an error or tells of damage.
+ *  S3. Before an end, the name of a fatal signal, such as "Segmentation fault", counts as a fatal
+ *      error. */
 #ifndef ORRERY_REPORT_SERVICE_ERROR_H
 #define ORRERY_REPORT_SERVICE_ERROR_H
 
@@ -24,7 +27,7 @@ const struct judge_happening *service_last_end(const struct judge *judge, uint32
                                                uint32_t service, sim_time until);
 /* Returns the error before this end of a service. */
 struct service_error service_error_before(const struct judge_happening *end);
-/* Does the same without S3. */
+/* Works like service_error_before, but gives the names of signals no weight (S3). */
 struct service_error service_error_by_words(const struct judge_happening *end);
 /* Appends the last few lines before this end, each in quotation marks, and returns their number. */
 uint32_t service_error_add_last_lines(struct report_text *text, const struct judge_happening *end);

@@ -7,8 +7,8 @@
 #include "san/disk/disk.h"
 #include "sim/basics.h"
 
-/* The shares of a part's rate between which it was full. Headers and round trips take some of it,
- * and a scaled run is inexact. */
+/* A part was the bottleneck if the copy's rate lay between these percentages of the part's rate.
+ * Headers and round trips take some of that rate, and a scaled run is inexact. */
 #define FULL_PERCENT   70U
 #define BEYOND_PERCENT 110U
 

@@ -1,7 +1,11 @@
-/* report/storage/copy_way.h - compares the rate of a copy with what the parts of its way can carry.
+/* report/storage/copy_way.h - finds the bottleneck of a copy, such as a backup, among the disks,
+ * networks and lines on its way.
  *
- *  W1. A part is blamed only if the copy has used most of it.
- *  W2. A part that is slower than the copy was did not carry it alone, and does not count. */
+ * For example, a copy ran at 90 Mbit/s over a line of 100 Mbit/s. The report then says that it "was
+ * limited by the line radio".
+ *
+ *  W1. The slowest part is blamed only if the copy has used most of that part's rate.
+ *  W2. A part that is clearly slower than the copy cannot have carried the copy alone, and is ignored. */
 #ifndef ORRERY_REPORT_COPY_WAY_H
 #define ORRERY_REPORT_COPY_WAY_H
 
@@ -12,12 +16,14 @@
 struct copy_way {
     uint64_t bytes; /* 0 if the amount is unknown. */
     sim_time took_ns;
-    /* The slowest part so far. Its name is `lead` and `name`; `bps` is 0 if there is none. */
+    /* The slowest part so far; `bps` is 0 if there is none. `lead` precedes its name, as in "the line
+     * ". */
     uint64_t bps;
     const char *lead, *name;
 };
 
-/* Adds a limit, as the scenario has it. One that is not positive is no limit. */
+/* Adds a part with a rate at the scenario's scale. A rate that is not positive means that there is no
+ * limit. */
 void copy_way_add(struct copy_way *way, const struct scenario *scenario, int64_t bps,
                   const char *lead, const char *name);
 /* Adds the slowest network or line between two machines with these NICs. */
@@ -25,7 +31,7 @@ void copy_way_add_network(struct copy_way *way, const struct scenario *scenario,
                           const struct scenario_indices *from, const struct scenario_indices *to);
 /* Returns how fast a disk reads or writes in sequence, at the scenario's scale. */
 int64_t copy_way_disk_bps(const struct scenario *scenario, uint32_t disk, bool writes);
-/* Adds that rate. `disk` may be SIM_NONE. */
+/* Adds a disk with the rate of copy_way_disk_bps. `disk` may be SIM_NONE. */
 void copy_way_add_disk(struct copy_way *way, const struct scenario *scenario, uint32_t disk,
                        bool writes);
 

@@ -1,7 +1,8 @@
-/* report/storage/fault_log.h - answers which faults struck a part while something waited.
+/* report/storage/fault_log.h - looks for a fault that explains why a machine had to wait, for example
+ * the crash of the switch that its only link is on.
  *
- * The report and `orrery explain` name such a cause only if this module finds it. Each gives it the
- * times at which the items of the timeline began and ended in the run. */
+ * The report and `orrery explain` blame such a fault only if this module finds it. Each supplies a
+ * function that says when an item of the timeline began and ended. */
 #ifndef ORRERY_REPORT_FAULT_LOG_H
 #define ORRERY_REPORT_FAULT_LOG_H
 
