@@ -9,11 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Reasons in the records cluster.member and group.stops. */
-#define MEMBER_LEFT            3
-#define STOPS_BY_ADMINISTRATOR 3
-#define STOPS_WITH_ITS_NODE    6
-
 /* ---- who a record is about ---- */
 
 /* Returns the member that wrote the record, or NULL. */
@@ -206,7 +201,7 @@ static void take_member(struct history_book *book, const struct record *record)
     if (said->version >= state->version) {
         state->phase = (enum history_phase)phase;
         state->version = said->version;
-        state->left = said->reason == MEMBER_LEFT;
+        state->left = said->reason == OUT_LEFT;
     }
 
     if (is_news) {
@@ -364,7 +359,7 @@ static void take_owned(struct history_book *book, const struct record *record)
 static void take_stops(struct history_book *book, const struct record *record)
 {
     const struct group_stops_fields *said = record_fields(record);
-    bool in_order = said->reason == STOPS_BY_ADMINISTRATOR || said->reason == STOPS_WITH_ITS_NODE;
+    bool in_order = said->reason == REASON_ADMINISTRATOR || said->reason == REASON_HOST_SHUT_DOWN;
     if (said->reason == REASON_QUORUM_LOST) {
         history_outages_quorum_lost(book, record);
     }
