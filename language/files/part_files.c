@@ -42,7 +42,8 @@ struct part {
     char folder[];
 };
 
-static struct part *open_parts, *volatile checked_part; /* The latter is not open yet. */
+/* `checked_part` is the part that is being checked, and is not among the open parts yet. */
+static struct part *open_parts, *volatile checked_part;
 static struct sigaction former_action;
 static uint64_t *open_ids;
 static struct content_hash unnamed_stamps;
@@ -177,7 +178,7 @@ static bool add_file(struct blake2b *hash, struct part *part, enum part_file whi
 }
 
 /* Adds the files from `first` on to a hash. Returns whether its digest is then the part's name. */
-static bool ends_as_named(struct part *part, struct blake2b hash, enum part_file first)
+static bool digest_is_name(struct part *part, struct blake2b hash, enum part_file first)
 {
     char digits[BLAKE2B_DIGITS + 1];
     for (enum part_file i = first; i < PART_FILE_COUNT; i++) {
@@ -220,7 +221,7 @@ static bool lacks_only_user(struct part *part, const struct blake2b *after_disk)
         struct blake2b hash = *after_disk;
         blake2b_add(&hash, user, strlen(user));
         blake2b_add(&hash, "\n", 1);
-        if (ends_as_named(part, hash, PART_VERSIONS)) {
+        if (digest_is_name(part, hash, PART_VERSIONS)) {
             return true;
         }
     }
@@ -233,7 +234,7 @@ static bool matches_name(struct part *part)
     struct blake2b hash;
     blake2b_init(&hash);
     return add_file(&hash, part, PART_DISK) &&
-           (ends_as_named(part, hash, PART_DISK + 1) ||
+           (digest_is_name(part, hash, PART_DISK + 1) ||
             (part->status[PART_USER].st_mode == 0 && lacks_only_user(part, &hash)));
 }
 
@@ -404,13 +405,13 @@ const char *part_files_changed(void)
 
 static bool contains(struct boot_file file, const char *word)
 {
-    bool does = false;
-    for (uint64_t at = 0; at < file.length && !does; at += CHUNK_BYTES) {
+    bool is_found = false;
+    for (uint64_t at = 0; at < file.length && !is_found; at += CHUNK_BYTES) {
         const size_t length = min_u64(CHUNK_BYTES + strlen(word), file.length - at);
-        does = memmem(file.bytes + at, length, word, strlen(word)) != NULL;
+        is_found = memmem(file.bytes + at, length, word, strlen(word)) != NULL;
         (void)madvise((void *)(file.bytes + at), length, MADV_DONTNEED);
     }
-    return does;
+    return is_found;
 }
 
 bool part_files_disk_has(struct boot_file disk, const char *word)

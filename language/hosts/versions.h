@@ -4,8 +4,8 @@
  * scenario leaves out and warns of what the version would refuse (load/loader_versions.c), the
  * report names the rows that decided an outcome, and docs/reference/versions.md prints the table.
  *
- *  W1. A version is nothing but defaults: no code beyond this table asks which one a scenario has.
- *      Only `proxmox` also switches on the rules of its HA manager (rules/ha_rules.h).
+ *  W1. A version changes a run only through these defaults. The exception is `proxmox`, which also turns
+ *      on what only Proxmox VE has, such as its HA manager (language/rules/ha_rules.h).
  *  W2. A default is written as a scenario would write it, and passes the same checks.
  *  W3. Each row has a source, and a scenario in scenarios/versions that shows it. */
 #ifndef ORRERY_LANGUAGE_VERSIONS_H

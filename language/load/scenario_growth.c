@@ -115,46 +115,46 @@ static bool is_new_name(const struct scenario_name *name, uint32_t first)
 /* Returns whether an excerpt suffices for adding its new items. It checks what the loader cannot
  * see in an excerpt: names that are taken, the limits of a timeline, and where earlier items
  * have left disks. */
-static bool is_enough(const struct scenario *scenario, const struct scenario *excerpt,
-                      uint32_t first)
+static bool excerpt_suffices(const struct scenario *scenario, const struct scenario *excerpt,
+                             uint32_t first)
 {
-    bool is = scenario->item_count + (excerpt->item_count - first) <= TIMELINE_MOVES_MAX;
+    bool suffices = scenario->item_count + (excerpt->item_count - first) <= TIMELINE_MOVES_MAX;
     bool has_layouts = false;
-    for (uint32_t i = 0; i < excerpt->name_count && is; i++) {
-        is = !is_new_name(&excerpt->names[i], first) ||
-             scenario_find(scenario, excerpt->names[i].name).kind == SCENARIO_NO_PART;
+    for (uint32_t i = 0; i < excerpt->name_count && suffices; i++) {
+        suffices = !is_new_name(&excerpt->names[i], first) ||
+                   scenario_find(scenario, excerpt->names[i].name).kind == SCENARIO_NO_PART;
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         has_layouts = has_layouts || scenario->vms[i].layout != NULL;
     }
-    for (uint32_t i = first; i < excerpt->item_count && is; i++) {
-        is = !has_layouts || action_of(&excerpt->timeline[i])->declare == NULL;
+    for (uint32_t i = first; i < excerpt->item_count && suffices; i++) {
+        suffices = !has_layouts || action_of(&excerpt->timeline[i])->declare == NULL;
     }
-    return is;
+    return suffices;
 }
 
 bool scenario_can_grow(const struct scenario *scenario, const struct scenario *load, uint32_t first,
                        enum scenario_growth growth)
 {
     SIM_ASSERT(first <= scenario->item_count && first <= load->item_count);
-    bool can = load->item_count - first <= scenario->item_room &&
-               (first == scenario->item_count || is_enough(scenario, load, first));
-    for (uint32_t i = 0; i < load->item_count && can; i++) {
+    bool can_grow = load->item_count - first <= scenario->item_room &&
+                    (first == scenario->item_count || excerpt_suffices(scenario, load, first));
+    for (uint32_t i = 0; i < load->item_count && can_grow; i++) {
         const struct scenario_item *item = &load->timeline[i];
         if (i >= first) {
-            can = can_be_added(item, growth);
+            can_grow = can_be_added(item, growth);
         } else if (item->when != NULL) {
-            can = reads_same_parts(scenario->timeline[number_of(scenario, load, first, i)].when,
-                                   item->when);
+            can_grow = reads_same_parts(
+                scenario->timeline[number_of(scenario, load, first, i)].when, item->when);
         }
     }
-    for (uint32_t i = 0; i < scenario->vm_count && can; i++) {
-        can = is_same_vm(&scenario->vms[i], &load->vms[i]);
+    for (uint32_t i = 0; i < scenario->vm_count && can_grow; i++) {
+        can_grow = is_same_vm(&scenario->vms[i], &load->vms[i]);
     }
-    for (uint32_t i = 0; i < scenario->expect_count && can; i++) {
-        can = watches_same_parts(&scenario->expect[i], &load->expect[i]);
+    for (uint32_t i = 0; i < scenario->expect_count && can_grow; i++) {
+        can_grow = watches_same_parts(&scenario->expect[i], &load->expect[i]);
     }
-    return can && suits_backups(scenario, load);
+    return can_grow && suits_backups(scenario, load);
 }
 
 /* ---- growing ---------------------------------------------------------------------------------- */
@@ -168,9 +168,9 @@ static void take_items(struct scenario *scenario, const struct scenario *from, u
 
 /* Frees the older lenders that have no item in progress, because each lender holds a whole
  * world. Their items are replaced by those of the newest lender, which is the first in the list. */
-static void return_items(struct scenario *scenario,
-                         bool (*is_under_way)(const void *context, uint32_t item),
-                         const void *context)
+static void free_idle_lenders(struct scenario *scenario,
+                              bool (*is_under_way)(const void *context, uint32_t item),
+                              const void *context)
 {
     struct scenario *newest = scenario->lenders;
     uint32_t end = newest->item_count;
@@ -277,7 +277,7 @@ void scenario_grow(struct scenario *scenario, struct scenario *load, uint32_t fi
     load->lenders = scenario->lenders;
     scenario->lenders = load;
     if (first == scenario->item_count) {
-        return_items(scenario, is_under_way, context);
+        free_idle_lenders(scenario, is_under_way, context);
         take_whole(scenario, load);
     } else {
         take_excerpt(scenario, load, first);

@@ -1,4 +1,5 @@
-/* language/load/scenario_growth.h - a scenario that gets more items while it runs.
+/* language/load/scenario_growth.h - adds items to the timeline of a scenario that is already running,
+ * for example an order that the user gives in a session.
  *
  * The file is loaded again with the items appended, so the loader checks and completes them like
  * any other item. The running scenario then takes the items from that load, which is called

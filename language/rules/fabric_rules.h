@@ -1,4 +1,5 @@
-/* language/rules/fabric_rules.h - Fibre Channel and SAS carry storage and nothing else. */
+/* language/rules/fabric_rules.h - sets the defaults of storage fabrics, which are networks of Fibre
+ * Channel or SAS, and refuses any other traffic on them, such as a migration or the NIC of a VM. */
 #ifndef ORRERY_LANGUAGE_FABRIC_RULES_H
 #define ORRERY_LANGUAGE_FABRIC_RULES_H
 

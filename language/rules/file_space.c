@@ -80,14 +80,15 @@ int64_t file_space_taken(const struct scenario_vm_disk *disk, int64_t left_bytes
 
 /* ---- places that are overcommitted ---- */
 
+/* A disk of a machine, or a LUN, that holds disks of VMs. All figures are bytes. */
 struct place {
     const char *name;
     int64_t size, whole, least; /* `whole` and `least` are sums over the place's disks. */
     int64_t saved;              /* The space for the saved state of the VMs on the place. */
-    bool keeps_room;
+    bool keeps_room;            /* A VM on the place needs free space for journals or snapshots. */
 };
 
-struct lodger {
+struct placed_disk {
     struct scenario_vm_disk *disk;
     struct place *place;
 };
@@ -133,8 +134,8 @@ static bool has_snapshots(const struct scenario *scenario)
 
 /* Adds the VM's disks to the sums of their places, and lists them in `out`. Returns how many
  * were listed. */
-static uint32_t lodge(const struct scenario *scenario, struct place *places,
-                      const struct scenario_vm *vm, struct lodger *out)
+static uint32_t place_disks_of(const struct scenario *scenario, struct place *places,
+                               const struct scenario_vm *vm, struct placed_disk *out)
 {
     uint32_t count = 0;
     for (struct scenario_vm_disk *disk = vm->disks;
@@ -152,7 +153,7 @@ static uint32_t lodge(const struct scenario *scenario, struct place *places,
         if (count == 0 && is_saved_here && vm->memory_bytes > 0) {
             place->saved += (int64_t)saved_vm_area_bytes((uint64_t)vm->memory_bytes);
         }
-        out[count++] = (struct lodger){disk, place};
+        out[count++] = (struct placed_disk){disk, place};
     }
     return count;
 }
@@ -163,29 +164,29 @@ static bool is_overcommitted(const struct place *place)
 }
 
 /* Returns the space that a dynamic disk gets on an overcommitted place. */
-static int64_t share_of(const struct lodger *lodger, bool keeps_room)
+static int64_t share_of(const struct placed_disk *placed_disk, bool keeps_room)
 {
-    const struct place *place = lodger->place;
-    int64_t least = file_space_least(lodger->disk), spare = place->size - place->least;
+    const struct place *place = placed_disk->place;
+    int64_t least = file_space_least(placed_disk->disk), spare = place->size - place->least;
     if (spare < 0) {
         return least; /* so the error names the first disk that has no room */
     }
     spare -= place->saved <= spare / 2 ? place->saved : 0;
     spare -= keeps_room || place->keeps_room ? spare / KEPT_SHARE : 0;
     wide share =
-        (wide)spare * (file_space_whole(lodger->disk) - least) / (place->whole - place->least);
+        (wide)spare * (file_space_whole(placed_disk->disk) - least) / (place->whole - place->least);
     return least + (int64_t)share / PAGE * PAGE;
 }
 
 void file_space_share_out(struct scenario *scenario)
 {
     uint32_t count = 0;
-    bool pins = false;
+    bool must_pin = false;
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         count += scenario_site_vm(scenario, i)->disk_count;
     }
 
-    struct lodger *lodgers = arena_alloc(&scenario->arena, count * sizeof *lodgers);
+    struct placed_disk *placed_disks = arena_alloc(&scenario->arena, count * sizeof *placed_disks);
     struct place *places = arena_alloc(
         &scenario->arena, (scenario->disk_count + scenario->lun_count) * sizeof *places);
     for (uint32_t i = 0; i < scenario->disk_count + scenario->lun_count; i++) {
@@ -199,19 +200,23 @@ void file_space_share_out(struct scenario *scenario)
 
     count = 0;
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
-        count += lodge(scenario, places, scenario_site_vm(scenario, i), lodgers + count);
+        count +=
+            place_disks_of(scenario, places, scenario_site_vm(scenario, i), placed_disks + count);
     }
 
     bool keeps_room = has_snapshots(scenario);
-    for (const struct lodger *lodger = lodgers; lodger < lodgers + count; lodger++) {
-        if (lodger->place->whole > lodger->place->size && scenario_as_grows(lodger->disk->as)) {
-            lodger->disk->share_bytes = share_of(lodger, keeps_room);
-            pins = pins || is_overcommitted(lodger->place);
+    for (const struct placed_disk *placed_disk = placed_disks; placed_disk < placed_disks + count;
+         placed_disk++) {
+        if (placed_disk->place->whole > placed_disk->place->size &&
+            scenario_as_grows(placed_disk->disk->as)) {
+            placed_disk->disk->share_bytes = share_of(placed_disk, keeps_room);
+            must_pin = must_pin || is_overcommitted(placed_disk->place);
         }
     }
 
     /* Pin each local disk to the place on which it was counted, or the shares would not hold. */
-    for (const struct lodger *lodger = lodgers; pins && lodger < lodgers + count; lodger++) {
-        lodger->disk->place = lodger->place->name;
+    for (const struct placed_disk *placed_disk = placed_disks;
+         must_pin && placed_disk < placed_disks + count; placed_disk++) {
+        placed_disk->disk->place = placed_disk->place->name;
     }
 }
