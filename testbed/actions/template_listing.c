@@ -10,8 +10,8 @@
 
 /* The declarations of the image's assertions, as packaging/image/catalog.py writes them. */
 #define CATALOG_FILE "/.orrery/image/catalog/declarations.jsonl"
-/* Reports those. It then prints "x TEMPLATE/NAME" for each file that can be executed, and
- * "- TEMPLATE/NAME" for any other. */
+/* The command that lists a guest's templates. It first reports the declarations of CATALOG_FILE. It
+ * then prints "x TEMPLATE/NAME" for each executable file, and "- TEMPLATE/NAME" for any other file. */
 #define LIST_COMMAND                                                                               \
     "[ ! -e " CATALOG_FILE " ] || /.orrery/bin/orrery-report <" CATALOG_FILE "; "                  \
     "cd " TEST_TEMPLATES_FOLDER " 2>/dev/null || exit 0; for f in */*; do "                        \
@@ -31,10 +31,10 @@ struct listed_file {
 struct agent_job template_job(struct timeline_item *item, uint32_t vm, uint32_t service,
                               char *command)
 {
-    const struct scenario_workload *as = timeline_arguments(item);
+    const struct scenario_workload *workload = timeline_arguments(item);
     return (struct agent_job){.vm = vm,
                               .origin = item->timeline->world->action_origins[item->number],
-                              .user = as->user,
+                              .user = workload->user,
                               .command = command,
                               .like_service = service != SIM_NONE ? service + 1 : 0};
 }
@@ -85,7 +85,7 @@ static void ask_guest(struct template_listing *listing, uint32_t vm)
 void template_listing_begin(struct template_listing *listing, struct timeline_item *item)
 {
     struct world *world = item->timeline->world;
-    const struct scenario_workload *as = timeline_arguments(item);
+    const struct scenario_workload *workload = timeline_arguments(item);
     size_t most = 0;
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         most += 1 + world->scenario->vms[vm].guest.program_count;
@@ -93,7 +93,8 @@ void template_listing_begin(struct template_listing *listing, struct timeline_it
     listing->item = item;
     listing->jobs = arena_alloc(&world->arena, most * sizeof *listing->jobs);
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
-        if (world->scenario->vms[vm].guest.image != NULL && (as->vm == SIM_NONE || as->vm == vm)) {
+        if (world->scenario->vms[vm].guest.image != NULL &&
+            (workload->vm == SIM_NONE || workload->vm == vm)) {
             ask_guest(listing, vm);
         }
     }
@@ -111,8 +112,8 @@ uint32_t template_listing_awaited(struct template_listing *listing)
     return awaited;
 }
 
-/* Returns whether the VM has a command with this name already. A plan names a command by these two, so
- * it runs in the first container of the VM that has it. */
+/* Returns whether the VM already has a command with this name. A plan identifies a command only by its
+ * VM and its name, so the command runs in the first container of the VM that has it. */
 static bool is_listed(const struct test_commands *commands, uint32_t vm, const char *name)
 {
     for (uint32_t i = 0; i < commands->count; i++) {
@@ -156,8 +157,8 @@ static bool next_any_file(const char **text, struct listed_file *file)
     return false;
 }
 
-/* Does the same for the files that are named as commands. */
-static bool next_file(const char **text, struct listed_file *file)
+/* Works like next_any_file, but skips the files whose names are not those of commands. */
+static bool next_command_file(const char **text, struct listed_file *file)
 {
     while (next_any_file(text, file)) {
         if (test_kind_of(file->name) != TEST_KINDS) {
@@ -170,19 +171,19 @@ static bool next_file(const char **text, struct listed_file *file)
 /* Tells the judge of the executable files in an answer that may be misspelt commands. */
 static void find_ignored(struct timeline_item *item, const char *text)
 {
-    const struct scenario_workload *as = timeline_arguments(item);
+    const struct scenario_workload *workload = timeline_arguments(item);
     struct listed_file file;
     while (next_any_file(&text, &file)) {
         if (file.is_executable && test_kind_of(file.name) == TEST_KINDS &&
             strncmp(file.name, HELPER_PREFIX, strlen(HELPER_PREFIX)) != 0 &&
-            fnmatch(as->template, file.template, 0) == 0) {
+            fnmatch(workload->template, file.template, 0) == 0) {
             judge_add_ignored(item->timeline->judge, item->number, file.template, file.name);
         }
     }
 }
 
 /* Appends a name to a list of names, unless it is there or the list is long. */
-static void note(struct report_text *list, const char *name)
+static void add_name(struct report_text *list, const char *name)
 {
     size_t length = strlen(name);
     for (const char *at = list->bytes; (at = strstr(at, name)) != NULL; at++) {
@@ -213,8 +214,9 @@ static bool has_finished(const struct template_listing *listing, const struct ag
                                               .has_finished;
 }
 
-/* Returns whether a container has finished, and one that still runs has the same commands. A job that
- * only shares the client's image lacks its variables and mounts. */
+/* Returns whether a container has finished, and a running container has the same commands. The finished
+ * one is then probably a setup job with the client's image, but without the client's variables and
+ * mounts. */
 static bool is_superseded(const struct template_listing *listing, const struct agent_job *job)
 {
     for (uint32_t i = 0; i < listing->job_count && has_finished(listing, job); i++) {
@@ -229,15 +231,15 @@ static bool is_superseded(const struct template_listing *listing, const struct a
 
 void template_listing_read(struct template_listing *listing)
 {
-    const struct scenario_workload *as = timeline_arguments(listing->item);
+    const struct scenario_workload *workload = timeline_arguments(listing->item);
     struct test_commands *commands = &listing->commands;
     struct listed_file file;
 
     /* Of the templates that match, the one whose name sorts first is chosen. */
     for (uint32_t i = 0; i < listing->job_count; i++) {
         find_ignored(listing->item, listing->jobs[i].output);
-        for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
-            if (fnmatch(as->template, file.template, 0) == 0 &&
+        for (const char *text = listing->jobs[i].output; next_command_file(&text, &file);) {
+            if (fnmatch(workload->template, file.template, 0) == 0 &&
                 (listing->name[0] == '\0' || strcmp(file.template, listing->name) < 0)) {
                 memcpy(listing->name, file.template, sizeof listing->name);
             }
@@ -248,14 +250,14 @@ void template_listing_read(struct template_listing *listing)
         if (is_superseded(listing, &listing->jobs[i])) {
             continue;
         }
-        for (const char *text = listing->jobs[i].output; next_file(&text, &file);) {
+        for (const char *text = listing->jobs[i].output; next_command_file(&text, &file);) {
             if (strcmp(file.template, listing->name) != 0) {
-                note(&listing->others, file.template);
-                if (fnmatch(as->template, file.template, 0) == 0) {
+                add_name(&listing->others, file.template);
+                if (fnmatch(workload->template, file.template, 0) == 0) {
                     add_match(&listing->matches, file.template);
                 }
             } else if (!file.is_usable || commands->count == TEST_COMMANDS_MAX) {
-                note(&listing->unusable, file.name);
+                add_name(&listing->unusable, file.name);
             } else if (!is_listed(commands, listing->jobs[i].vm, file.name)) {
                 commands->items[commands->count].vm = listing->jobs[i].vm;
                 commands->items[commands->count].service = service_of(&listing->jobs[i]);

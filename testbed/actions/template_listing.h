@@ -1,4 +1,9 @@
-/* testbed/actions/template_listing.h - finds the commands of a test template in the guests. */
+/* testbed/actions/template_listing.h - finds out which test templates and commands the guests have
+ * (language/timeline/test_template.h).
+ *
+ * A shell command lists TEST_TEMPLATES_FOLDER in each VM and container. A file such as
+ * bank/parallel_driver_transfer is a command of the template `bank`. Among the templates that match the
+ * workload's pattern, the first in the alphabet is chosen. */
 #ifndef ORRERY_TESTBED_TEMPLATE_LISTING_H
 #define ORRERY_TESTBED_TEMPLATE_LISTING_H
 

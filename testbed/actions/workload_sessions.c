@@ -36,7 +36,7 @@ struct session {
 };
 
 struct workload_sessions {
-    const struct scenario_workload *as;
+    const struct scenario_workload *workload;
     struct world *world;
     uint32_t origin;
     uint64_t marks;
@@ -82,10 +82,10 @@ static void keep_line(struct session *session, const char *line)
 }
 
 /* Rules out a session that has printed an unexpected line, and fails its request (N2). */
-static void spoil(struct workload_sessions *all, struct session *session, const char *line)
+static void spoil(struct workload_sessions *sessions, struct session *session, const char *line)
 {
     session->is_spoiled = true;
-    agents_log_line(all->world->agents, &session->job, line);
+    agents_log_line(sessions->world->agents, &session->job, line);
     if (session->request != NULL) {
         session->request->output_length = 0;
         keep_line(session, line);
@@ -94,36 +94,38 @@ static void spoil(struct workload_sessions *all, struct session *session, const 
 }
 
 /* Takes a line that the command of `open` has printed. */
-static void hear_answer(struct workload_sessions *all, struct session *session, const char *line)
+static void hear_answer(struct workload_sessions *sessions, struct session *session,
+                        const char *line)
 {
-    const struct scenario_workload *as = all->as;
+    const struct scenario_workload *workload = sessions->workload;
     bool is_asked = session->request != NULL;
     if (is_asked && strcmp(line, session->mark) == 0) {
-        end_request(session, session->changes && as->ok != NULL && !session->has_ok);
+        end_request(session, session->changes && workload->ok != NULL && !session->has_ok);
     } else if (is_asked && session->changes &&
-               (as->ok != NULL ? matches(as->ok, line) : strcmp(line, "OK") == 0)) {
+               (workload->ok != NULL ? matches(workload->ok, line) : strcmp(line, "OK") == 0)) {
         session->has_ok = true;
     } else if (is_asked && numbers_is_one(line)) {
         keep_line(session, line);
-    } else if (line[0] != '\0' && !matches(as->ignore, line)) {
-        spoil(all, session, line);
+    } else if (line[0] != '\0' && !matches(workload->ignore, line)) {
+        spoil(sessions, session, line);
     }
 }
 
 /* Takes a line of Python's client. A mark has an empty line before it, in case that the user's code
  * has left a line unfinished. */
-static void hear_python(struct workload_sessions *all, struct session *session, const char *line)
+static void hear_python(struct workload_sessions *sessions, struct session *session,
+                        const char *line)
 {
     if (session->request != NULL && strcmp(line, session->mark) == 0) {
         end_request(session, 0);
     } else if (line[0] != '\0' && !matches("orrery-+([0-9])", line)) {
-        agents_log_line(all->world->agents, &session->job, line);
+        agents_log_line(sessions->world->agents, &session->job, line);
     }
 }
 
 static void hear_line(struct session *session)
 {
-    struct workload_sessions *all = session->job.context;
+    struct workload_sessions *sessions = session->job.context;
     bool is_cut = session->length >= LINE_BYTES;
     size_t length = is_cut ? LINE_BYTES - 1 : session->length;
     while (length > 0 && strchr(BLANKS, session->line[length - 1]) != NULL) {
@@ -132,12 +134,12 @@ static void hear_line(struct session *session)
     session->line[length] = '\0';
     session->length = 0;
     const char *line = session->line + strspn(session->line, BLANKS);
-    if (all->as->python != NULL) {
-        hear_python(all, session, session->line);
-    } else if (is_cut && !matches(all->as->ignore, line)) {
-        spoil(all, session, line);
+    if (sessions->workload->python != NULL) {
+        hear_python(sessions, session, session->line);
+    } else if (is_cut && !matches(sessions->workload->ignore, line)) {
+        spoil(sessions, session, line);
     } else {
-        hear_answer(all, session, line);
+        hear_answer(sessions, session, line);
     }
 }
 
@@ -158,10 +160,10 @@ static void on_output(struct agent_job *job, bool is_error, const char *bytes, s
 static void on_ended(struct agent_job *job)
 {
     struct session *session = (struct session *)job;
-    const struct workload_sessions *all = job->context;
+    const struct workload_sessions *sessions = job->context;
     if (session->length > 0 && !session->is_spoiled) {
         session->line[min_u64(session->length, LINE_BYTES - 1)] = '\0';
-        agents_log_line(all->world->agents, job, session->line);
+        agents_log_line(sessions->world->agents, job, session->line);
     }
     session->is_spoiled = true;
     if (session->request != NULL) {
@@ -171,56 +173,59 @@ static void on_ended(struct agent_job *job)
 
 /* ---- sessions ---- */
 
-/* Returns the name that tells the sessions of an operation's server from others. */
-static const char *session_name(const struct workload_sessions *all, const char *server)
+/* Returns the name under which the sessions for a server are kept. It is "" if `open` has no {server},
+ * because all servers then share their sessions. */
+static const char *session_name(const struct workload_sessions *sessions, const char *server)
 {
-    return all->as->open != NULL && strstr(all->as->open, "{server}") != NULL ? server : "";
+    return sessions->workload->open != NULL && strstr(sessions->workload->open, "{server}") != NULL
+               ? server
+               : "";
 }
 
-static uint32_t index_of(const struct workload_sessions *all, const char *name)
+static uint32_t index_of(const struct workload_sessions *sessions, const char *name)
 {
     uint32_t index = 0;
-    while (name[0] != '\0' && index < all->as->servers.count &&
-           strcmp(name, scenario_part_name(all->world->scenario, all->as->servers.items[index])) !=
-               0) {
+    while (name[0] != '\0' && index < sessions->workload->servers.count &&
+           strcmp(name, scenario_part_name(sessions->world->scenario,
+                                           sessions->workload->servers.items[index])) != 0) {
         index++;
     }
     return index;
 }
 
-static void kill_session(struct workload_sessions *all, struct session *session)
+static void kill_session(struct workload_sessions *sessions, struct session *session)
 {
     if (session->is_spoiled) {
-        all->reopens_at[session->index] = sim_now(all->world->sim) + REOPEN_NS;
+        sessions->reopens_at[session->index] = sim_now(sessions->world->sim) + REOPEN_NS;
     }
     if (session->is_open) {
-        agents_cancel(all->world->agents, &session->job);
-        agents_forget(all->world->agents, &session->job);
+        agents_cancel(sessions->world->agents, &session->job);
+        agents_forget(sessions->world->agents, &session->job);
         *session = (struct session){0};
     }
 }
 
 /* Returns the command that starts a session. The caller frees it. */
-static char *command_of(const struct workload_sessions *all, const char *server)
+static char *command_of(const struct workload_sessions *sessions, const char *server)
 {
-    const struct scenario_workload *as = all->as;
-    const char *text =
-        as->python == NULL
-            ? as->open
-            : arena_print(&all->world->arena,
-                          "ORRERY_WORKLOAD='%" PRId64 " %" PRId64 " %" PRId64 " %" PRId64
-                          "' exec python3 -u %s",
-                          as->every_ns, as->timeout_ns, as->clients, as->accounts, as->python);
-    return agents_command(all->world->agents, as->vm, text,
+    const struct scenario_workload *workload = sessions->workload;
+    const char *text = workload->python == NULL
+                           ? workload->open
+                           : arena_print(&sessions->world->arena,
+                                         "ORRERY_WORKLOAD='%" PRId64 " %" PRId64 " %" PRId64
+                                         " %" PRId64 "' exec python3 -u %s",
+                                         workload->every_ns, workload->timeout_ns,
+                                         workload->clients, workload->accounts, workload->python);
+    return agents_command(sessions->world->agents, workload->vm, text,
                           (const char *[]){"{server}", server, NULL});
 }
 
 /* Returns an idle session for the server. If there is none, it starts one in a free place, or else
  * in that of another server's idle session. */
-static struct session *session_for(struct workload_sessions *all, const char *server)
+static struct session *session_for(struct workload_sessions *sessions, const char *server)
 {
     struct session *place = NULL;
-    for (struct session *each = all->first; each < all->end; each++) {
+    for (struct session *each = sessions->first; each < sessions->end; each++) {
         if (each->request != NULL) {
             continue;
         }
@@ -230,50 +235,50 @@ static struct session *session_for(struct workload_sessions *all, const char *se
         place = place == NULL || (place->is_open && !each->is_open) ? each : place;
     }
     SIM_ASSERT(place != NULL);
-    kill_session(all, place);
-    place->job = (struct agent_job){.vm = all->as->vm,
-                                    .origin = all->origin,
-                                    .user = all->as->user,
-                                    .command = command_of(all, server),
+    kill_session(sessions, place);
+    place->job = (struct agent_job){.vm = sessions->workload->vm,
+                                    .origin = sessions->origin,
+                                    .user = sessions->workload->user,
+                                    .command = command_of(sessions, server),
                                     .is_fed = true,
                                     .is_repeated = true,
                                     .hears = on_output,
                                     .ended = on_ended,
-                                    .context = all};
+                                    .context = sessions};
     place->is_open = true;
     place->server = server;
-    place->index = index_of(all, server);
-    place->opened_at = sim_now(all->world->sim);
-    agents_run(all->world->agents, &place->job);
+    place->index = index_of(sessions, server);
+    place->opened_at = sim_now(sessions->world->sim);
+    agents_run(sessions->world->agents, &place->job);
     return place;
 }
 
 /* Returns the lines of a request, and what makes the session print its mark. The caller frees them. */
-static char *input_of(const struct workload_sessions *all, const char *lines, const char *mark)
+static char *input_of(const struct workload_sessions *sessions, const char *lines, const char *mark)
 {
-    const struct scenario_workload *as = all->as;
+    const struct scenario_workload *workload = sessions->workload;
     size_t length = strlen(lines);
     while (length > 0 && strchr(BLANKS, lines[length - 1]) != NULL) {
         length--;
     }
-    const char *echo = as->python != NULL                       ? "{mark}"
-                       : as->echo != NULL                       ? as->echo
+    const char *echo = workload->python != NULL                 ? "{mark}"
+                       : workload->echo != NULL                 ? workload->echo
                        : length > 0 && lines[length - 1] == ';' ? "select '{mark}';"
                                                                 : "echo {mark}";
-    char *last =
-        agents_command(all->world->agents, as->vm, echo, (const char *[]){"{mark}", mark, NULL});
+    char *last = agents_command(sessions->world->agents, workload->vm, echo,
+                                (const char *[]){"{mark}", mark, NULL});
     char *input = NULL;
-    int printed = asprintf(&input, "%s%c%s\n", lines, as->python != NULL ? ' ' : '\n', last);
+    int printed = asprintf(&input, "%s%c%s\n", lines, workload->python != NULL ? ' ' : '\n', last);
     SIM_ASSERT(printed > 0);
     free(last);
     return input;
 }
 
-bool workload_sessions_admit(const struct workload_sessions *all, const char *server)
+bool workload_sessions_admit(const struct workload_sessions *sessions, const char *server)
 {
-    const char *name = session_name(all, server);
+    const char *name = session_name(sessions, server);
     int64_t busy = 0;
-    for (const struct session *each = all->first; each < all->end; each++) {
+    for (const struct session *each = sessions->first; each < sessions->end; each++) {
         if (each->is_open && strcmp(each->server, name) == 0) {
             if (each->request == NULL) {
                 return true;
@@ -281,92 +286,96 @@ bool workload_sessions_admit(const struct workload_sessions *all, const char *se
             busy++;
         }
     }
-    return all->as->open == NULL ||
-           (busy * all->server_count < all->as->clients &&
-            sim_now(all->world->sim) >= all->reopens_at[index_of(all, name)]);
+    return sessions->workload->open == NULL ||
+           (busy * sessions->server_count < sessions->workload->clients &&
+            sim_now(sessions->world->sim) >= sessions->reopens_at[index_of(sessions, name)]);
 }
 
-void workload_sessions_ask(struct workload_sessions *all, struct agent_job *request,
+void workload_sessions_ask(struct workload_sessions *sessions, struct agent_job *request,
                            const struct operation_event *operation)
 {
-    workload_sessions_tidy(all);
-    struct session *session = session_for(all, session_name(all, operation->server));
-    snprintf(session->mark, sizeof session->mark, "orrery-%" PRIu64, ++all->marks);
+    workload_sessions_tidy(sessions);
+    struct session *session = session_for(sessions, session_name(sessions, operation->server));
+    snprintf(session->mark, sizeof session->mark, "orrery-%" PRIu64, ++sessions->marks);
     session->request = request;
     session->changes = operation->f != OPERATION_LIST && operation->f != OPERATION_READ;
     session->has_ok = false;
     session->capacity = 0;
-    agents_feed(all->world->agents, &session->job, input_of(all, request->command, session->mark));
+    agents_feed(sessions->world->agents, &session->job,
+                input_of(sessions, request->command, session->mark));
 }
 
-void workload_sessions_abandon(struct workload_sessions *all, struct agent_job *request)
+void workload_sessions_abandon(struct workload_sessions *sessions, struct agent_job *request)
 {
-    for (struct session *each = all->first; each < all->end; each++) {
+    for (struct session *each = sessions->first; each < sessions->end; each++) {
         if (each->request == request) {
             request->state = each->job.input != NULL ? JOB_WAITS : JOB_RUNS;
             each->request = NULL;
-            each->is_spoiled = all->as->python == NULL;
+            each->is_spoiled = sessions->workload->python == NULL;
         }
     }
-    workload_sessions_tidy(all);
+    workload_sessions_tidy(sessions);
 }
 
-void workload_sessions_tidy(struct workload_sessions *all)
+void workload_sessions_tidy(struct workload_sessions *sessions)
 {
-    for (struct session *each = all->first; each < all->end; each++) {
+    for (struct session *each = sessions->first; each < sessions->end; each++) {
         if (each->is_spoiled) {
-            kill_session(all, each);
+            kill_session(sessions, each);
         }
     }
 }
 
-void workload_sessions_renew(struct workload_sessions *all, const struct judge *judge)
+void workload_sessions_renew(struct workload_sessions *sessions, const struct judge *judge)
 {
-    const struct scenario *scenario = all->world->scenario;
+    const struct scenario *scenario = sessions->world->scenario;
     sim_time stopped_at = 0;
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         for (uint32_t i = 0; i < scenario->vms[vm].guest.program_count; i++) {
             stopped_at = max_i64(stopped_at, judge_inside(judge, vm)->services[i].ready_until);
         }
     }
-    for (struct session *each = all->first; each < all->end && all->as->open != NULL; each++) {
+    for (struct session *each = sessions->first;
+         each < sessions->end && sessions->workload->open != NULL; each++) {
         if (each->request == NULL && each->opened_at <= stopped_at) {
-            kill_session(all, each);
+            kill_session(sessions, each);
         }
     }
 }
 
-void workload_sessions_end(struct workload_sessions *all)
+void workload_sessions_end(struct workload_sessions *sessions)
 {
-    for (struct session *each = all->first; each < all->end; each++) {
-        kill_session(all, each);
+    for (struct session *each = sessions->first; each < sessions->end; each++) {
+        kill_session(sessions, each);
     }
 }
 
-void workload_sessions_close(struct workload_sessions *all)
+void workload_sessions_close(struct workload_sessions *sessions)
 {
-    for (struct session *each = all->first; each < all->end; each++) {
-        agents_forget(all->world->agents, &each->job);
+    for (struct session *each = sessions->first; each < sessions->end; each++) {
+        agents_forget(sessions->world->agents, &each->job);
     }
 }
 
 struct workload_sessions *workload_sessions_new(struct timeline_item *item)
 {
-    const struct scenario_workload *as = timeline_arguments(item);
+    const struct scenario_workload *workload = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    size_t count = as->python != NULL ? 1
-                   : as->open != NULL
-                       ? (size_t)min_i64(as->clients + as->servers.count, SESSIONS_MAX)
+    size_t count = workload->python != NULL ? 1
+                   : workload->open != NULL
+                       ? (size_t)min_i64(workload->clients + workload->servers.count, SESSIONS_MAX)
                        : 0;
-    struct workload_sessions *all = arena_alloc(&world->arena, sizeof *all);
-    *all = (struct workload_sessions){
-        .as = as,
+    struct workload_sessions *sessions = arena_alloc(&world->arena, sizeof *sessions);
+    *sessions = (struct workload_sessions){
+        .workload = workload,
         .world = world,
         .origin = world->action_origins[item->number],
-        .first = arena_alloc(&world->arena, (count + 1) * sizeof *all->first)};
-    all->end = all->first + count;
-    all->server_count =
-        session_name(all, "any")[0] != '\0' ? (uint32_t)max_u64(as->servers.count, 1) : 1;
-    all->reopens_at = arena_alloc(&world->arena, (as->servers.count + 1) * sizeof *all->reopens_at);
-    return all;
+        .first = arena_alloc(&world->arena, (count + 1) * sizeof *sessions->first)};
+    sessions->end = sessions->first + count;
+    sessions->server_count = session_name(sessions, "any")[0] != '\0'
+                                 ? (uint32_t)max_u64(workload->servers.count, 1)
+                                 : 1;
+    sessions->reopens_at =
+        arena_alloc(&world->arena, (workload->servers.count + 1) * sizeof *sessions->reopens_at);
+    return sessions;
 }

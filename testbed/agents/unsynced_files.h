@@ -1,11 +1,16 @@
-/* testbed/agents/unsynced_files.h - the files of one boot of a guest whose data or names may not be
- * on its disks yet.
+/* testbed/agents/unsynced_files.h - keeps a table of the files that a guest has changed and not yet
+ * synced, so that a report can say what a power cut has discarded.
  *
- *  U1. Data count as discarded only if the kernel has a dirty page of the file, and a name only if
- *      its transaction of ext4's journal is still open.
- *  U2. A name is left out once its transaction is committed, whatever caused the commit.
- *  U3. Any other change is listed as not synced, unless a sync has covered it, or may have.
- *  U4. A full table first forgets the files that are on the disk, and then the oldest change. */
+ * A file's *data* and its *name* reach the disk separately. For example, a server writes and syncs
+ * state.tmp, and renames it to state. The data are then safe, but the name is not. guest_files.h
+ * reports the system calls, and this module also reads the guest kernel's memory. A table covers one
+ * boot.
+ *
+ *  U1. Data count as discarded only if the kernel has a dirty page of the file. A name counts as
+ *      discarded only if its transaction of ext4's journal is still open.
+ *  U2. A name is safe once its transaction is committed, whatever caused the commit.
+ *  U3. Any other change is listed as perhaps discarded, unless a sync has covered it or may have.
+ *  U4. A full table first forgets the files that are safe, and then those with the oldest changes. */
 #ifndef ORRERY_TESTBED_UNSYNCED_FILES_H
 #define ORRERY_TESTBED_UNSYNCED_FILES_H
 
@@ -21,7 +26,8 @@ struct file_call {
     uint32_t service; /* The caller's service, or SIM_NONE. */
     char program[GUEST_PROGRAM_BYTES];
     sim_time at;
-    /* The places of its start and of its return among all such events of the guest, from 1. */
+    /* The sequence numbers of the call's start and return, among the starts and returns of the guest's
+     * calls. They count from 1. */
     uint64_t began, ended;
     uint64_t volume;
     uint32_t open_transaction; /* As struct linux_journal had it at the start. */
@@ -54,30 +60,31 @@ struct unsynced_change {
 };
 
 /* Returns the file with this inode, or NULL. */
-struct unsynced_file *unsynced_files_find(struct unsynced_files *all, struct linux_inode inode);
+struct unsynced_file *unsynced_files_find(struct unsynced_files *table, struct linux_inode inode);
 /* Returns the file of this path, which is added if it is new. `inode` is zero if it is not known.
  * The pointer is valid until the next call. */
-struct unsynced_file *unsynced_files_add(struct unsynced_files *all, const char *path,
+struct unsynced_file *unsynced_files_add(struct unsynced_files *table, const char *path,
                                          struct linux_inode inode, sim_time now);
 void unsynced_files_write(struct unsynced_file *file, const struct file_call *call);
-void unsynced_files_create(struct unsynced_files *all, const char *path,
+void unsynced_files_create(struct unsynced_files *table, const char *path,
                            const struct file_call *call);
-void unsynced_files_remove(struct unsynced_files *all, const char *path,
+void unsynced_files_remove(struct unsynced_files *table, const char *path,
                            const struct file_call *call);
 /* Renames a file, or a folder with all that it contains. */
-void unsynced_files_rename(struct unsynced_files *all, const char *from, const char *to,
+void unsynced_files_rename(struct unsynced_files *table, const char *from, const char *to,
                            const struct file_call *call);
 /* Syncs the data and the name of a file. */
 void unsynced_files_sync(struct unsynced_file *file, const struct file_call *call);
 /* Syncs the name of a folder, and the names in it. */
-void unsynced_files_sync_folder(struct unsynced_files *all, const char *path,
+void unsynced_files_sync_folder(struct unsynced_files *table, const char *path,
                                 const struct file_call *call);
 /* Syncs the call's volume, or every volume if that is 0. */
-void unsynced_files_sync_volume(struct unsynced_files *all, const struct file_call *call);
+void unsynced_files_sync_volume(struct unsynced_files *table, const struct file_call *call);
 
 /* Writes the changes of a file that a power cut would put at risk now, and returns their number. */
-uint32_t unsynced_files_at_risk(const struct unsynced_files *all, const struct unsynced_file *file,
-                                sim_time now, struct unsynced_change out[2]);
+uint32_t unsynced_files_at_risk(const struct unsynced_files *table,
+                                const struct unsynced_file *file, sim_time now,
+                                struct unsynced_change out[2]);
 
 /* Returns the rest of `path` if it is `folder` or lies below it, and otherwise NULL. */
 const char *path_below(const char *path, const char *folder);

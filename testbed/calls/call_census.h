@@ -1,4 +1,6 @@
-/* testbed/calls/call_census.h - sorts the calls of a world's software into kinds, and counts them.
+/* testbed/calls/call_census.h - counts the calls that node software makes to rt/rt.h, sorted by where
+ * they come from. A fault can then strike, for example, at the third disk request that a certain
+ * function makes on node1.
  *
  *  C1. A kind consists of the call's name, the function and the task that make it, its object,
  *      and the task's latest record. All are strings without numbers or names of VMs and nodes,

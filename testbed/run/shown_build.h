@@ -1,4 +1,9 @@
-/* testbed/run/shown_build.h - which build of the images a recording or a finding shows. */
+/* testbed/run/shown_build.h - tells the user when an image has been built again since a recording or a
+ * finding was made.
+ *
+ * For example, the user fixes the server and then debugs an old recording. The repeated run takes the
+ * recorded build if the cache still has it, and a sentence says which build the user sees. A build is
+ * known by its digest. */
 #ifndef ORRERY_TESTBED_SHOWN_BUILD_H
 #define ORRERY_TESTBED_SHOWN_BUILD_H
 
@@ -10,12 +15,13 @@
  * `recording` may be NULL; it is read from its start. */
 const char **shown_build_digests(struct arena *arena, struct recording *recording,
                                  const struct scenario *scenario);
-/* Before a new run: gives it the recorded images if their files have changed and the cache still has
- * them. Appends a sentence for each image that has changed since the recording or the finding. */
+/* Chooses the images for repeating a run: a changed image is replaced by the recorded build, if the
+ * cache has that. Appends a sentence for each image that has changed since the recording or the
+ * finding. */
 void shown_build_choose(struct report_text *text, struct recording *recording,
                         struct scenario *scenario);
-/* After a run: appends a sentence for each image that its scenario names by a digest, or that has
- * changed since. */
+/* Appends a sentence with the recorded build of each image that has changed since the recording, or
+ * that the scenario names by a digest. */
 void shown_build_describe(struct report_text *text, struct recording *recording,
                           struct scenario *scenario);
 
