@@ -1,4 +1,8 @@
-/* tools/compose/compose_mounts.c - volumes become folders on a guest's disk; bind mounts, secrets and configs become `files`. */
+/* tools/compose/compose_mounts.c - translates what a Compose service mounts. A volume becomes a folder
+ * on the guest's disk. A bind mount, a secret or a config becomes an item of the image's `files`.
+ *
+ * If several containers share a VM, each *store*, which is a named volume or a path of the host, lies
+ * once below GUEST_FOLDER, and each container mounts it from there. */
 #include "tools/compose/compose_writer.h"
 
 #include "base/host_folder.h"
@@ -10,7 +14,7 @@
 
 #define GUEST_FOLDER "/volumes" /* A guest keeps here what its isolated containers mount. */
 
-/* What a container is to see at a path. */
+/* One mount: the container sees the path `within` of `store` at `target`. */
 struct view {
     const char *target;
     const char *store, *within; /* The store is "" if no other view can have it. */
@@ -19,17 +23,17 @@ struct view {
 
 static bool can_mount(struct compose_writer *writer, const char *target)
 {
-    bool can = fnmatch("/?(proc|sys|dev)", target, FNM_EXTMATCH | FNM_LEADING_DIR) != 0;
-    if (!can) {
+    bool is_allowed = fnmatch("/?(proc|sys|dev)", target, FNM_EXTMATCH | FNM_LEADING_DIR) != 0;
+    if (!is_allowed) {
         compose_leave_out(writer, target, "it belongs to the guest's system");
     }
-    return can;
+    return is_allowed;
 }
 
-/* Returns the path at which the guest has to get what a view shows, or NULL if it has that already. For
- * an isolated container it also adds the mount. */
-static const char *place(struct compose_writer *writer, struct compose_mounts *mounts,
-                         struct view view)
+/* Returns the path at which the guest has to get the view's store, or NULL if the guest already has
+ * that store. For an isolated container it also adds the mount. */
+static const char *place_in_guest(struct compose_writer *writer, struct compose_mounts *mounts,
+                                  struct view view)
 {
     if (mounts->paths == NULL) {
         return view.target;
@@ -61,8 +65,9 @@ static void add_tmpfs(struct compose_writer *writer, struct compose_mounts *moun
     }
 }
 
-/* Records that the VM mounts a single file of the host. Such a file is nearly always a configuration,
- * so it does not bring services into one VM. If another VM has it and either may write, that is marked. */
+/* Notes that the VM mounts a single file of the host. Such a file is nearly always a configuration, so
+ * services that share it still get separate VMs. It warns if another VM has the file too, and either
+ * may write. */
 static void note_file(struct compose_writer *writer, const struct compose_mounts *mounts,
                       struct view view)
 {
@@ -101,7 +106,7 @@ static void add_host_file(struct compose_writer *writer, struct compose_mounts *
     if (S_ISREG(file.st_mode)) {
         note_file(writer, mounts, view);
     }
-    const char *path = place(writer, mounts, view);
+    const char *path = place_in_guest(writer, mounts, view);
     if (path == NULL) {
         return;
     }
@@ -119,7 +124,7 @@ static void add_host_file(struct compose_writer *writer, struct compose_mounts *
 static void add_folder(struct compose_writer *writer, struct compose_mounts *mounts,
                        struct view view, bool is_of_host)
 {
-    const char *path = place(writer, mounts, view);
+    const char *path = place_in_guest(writer, mounts, view);
     struct stat file;
     if (path == NULL) {
         return;
@@ -190,7 +195,8 @@ static void add_content(struct compose_writer *writer, struct compose_mounts *mo
         const char *owner =
             arena_print(writer->arena, "%s:%s", uid != NULL ? compose_string(uid) : "0",
                         gid != NULL ? compose_string(gid) : "0");
-        const char *path = place(writer, mounts, (struct view){target, "", "", true, false});
+        const char *path =
+            place_in_guest(writer, mounts, (struct view){target, "", "", true, false});
         fprintf(mounts->files.out, "      - {text: %s, to: %s, owner: %s, mode: %s}\n",
                 compose_quoted(writer, compose_member(content, "content")),
                 compose_quoted(writer, path), compose_quoted(writer, owner),

@@ -1,7 +1,9 @@
-/* tools/import/inventory_compare.c - reads what only several rows together show.
+/* tools/import/inventory_compare.c - finds inconsistencies between the rows of a table that a person
+ * has written, such as two spellings of one host.
  *
- * A person's list may spell one host in two ways. Taken as it is, it would gain a host, whose memory
- * would hide a lack. Only a domain is safe to ignore; other likenesses give a warning. */
+ * If "hv1" and "hv1.example.com" became two hosts, the cluster would seem to have more memory than it
+ * has. Names that differ only by a domain are merged. Other similar names, such as "hv01" and "HV-1",
+ * give a warning. */
 #include "tools/import/inventory.h"
 
 #include <ctype.h>
@@ -105,7 +107,7 @@ static void merge_twins(struct inventory *inventory)
 /* ---- names that look alike ---- */
 
 /* Returns a name without its domain, a remark in brackets, case, punctuation and leading zeros. */
-static const char *reduced(struct inventory *inventory, const char *name)
+static const char *simplified_name(struct inventory *inventory, const char *name)
 {
     const size_t length = inventory_short_length(name);
     char *plain = arena_alloc(&inventory->arena, length + 1);
@@ -128,7 +130,7 @@ static void warn_of_likenesses(struct inventory *inventory, enum inventory_kind 
 {
     json_t *seen = json_object();
     INVENTORY_EACH(part, part, inventory->parts[kind]) {
-        const char *plain = reduced(inventory, part->name);
+        const char *plain = simplified_name(inventory, part->name);
         const char *other = json_string_value(json_object_get(seen, plain));
         const bool is_listed = kind == INVENTORY_HOSTS
                                    ? ((struct inventory_host *)part)->is_listed

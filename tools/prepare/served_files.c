@@ -19,6 +19,7 @@ struct served_file {
     struct boot_file content;
 };
 
+/* Returns the path of a URL with its escapes decoded, and without "./" and repeated slashes. */
 static const char *plain_path(struct arena *arena, const char *path)
 {
     char *plain = arena_alloc(arena, strlen(path) + 2), *end = stpcpy(plain, "/");
@@ -81,6 +82,7 @@ struct boot_file served_files_find(struct arena *arena, const struct served_file
 
 /* ---- what the scenario lacks ---- */
 
+/* Returns whether a file `name` is served from the same folder as the URL. */
 static bool has_beside(struct arena *arena, const struct served_file *files, const char *url,
                        const char *name)
 {
@@ -134,6 +136,7 @@ const char *served_files_missing_line(struct arena *arena, const struct served_f
 
 /* ---- hosts ---- */
 
+/* Returns a list of the form " a b " with the word added, unless the list has it. `list` may be NULL. */
 static const char *with_word(struct arena *arena, const char *list, const char *word)
 {
     list = list != NULL ? list : " ";

@@ -18,10 +18,11 @@ struct boot_file served_files_find(struct arena *arena, const struct served_file
  * URL, and can do without it. */
 const char *served_files_missing_line(struct arena *arena, const struct served_file *files,
                                       const char *url, bool is_for_apt);
-/* Returns the ports of a host with spaces around them, or NULL if it has no file. */
+/* Returns the ports on which a host has files, as in " 80 8443 ", or NULL if it has none. 80 also
+ * stands for 443. */
 const char *served_files_ports(struct arena *arena, const struct served_file *files,
                                const char *host);
-/* Returns likewise "HOST:PORT" for each host that is an address or localhost. */
+/* Returns a list such as " 10.0.0.5:80 localhost:8080 " of the hosts that need no name server, or NULL. */
 const char *served_files_endpoints(struct arena *arena, const struct served_file *files);
 
 #endif
