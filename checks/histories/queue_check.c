@@ -4,11 +4,12 @@
 
 /* What is known about one value. */
 struct tally {
-    int64_t value;          /* Must be first, for op_history_compare_values. */
-    uint32_t enqueued;      /* The enqueues that may have succeeded. */
-    uint32_t dequeued;      /* The dequeues that have succeeded. */
-    uint32_t removed;       /* Those and the ones with an unknown outcome that name the value. */
-    uint32_t first_invoked; /* The event at which the first of those enqueues began. */
+    int64_t value;     /* Must be first, for op_history_compare_values. */
+    uint32_t enqueued; /* The enqueues that may have succeeded. */
+    uint32_t dequeued; /* The dequeues that have succeeded. */
+    /* The dequeues of the value that have succeeded or have an unknown outcome. */
+    uint32_t removed;
+    uint32_t first_invoked; /* The event at which the first counted enqueue began. */
     bool is_of_checkup;
 };
 
@@ -19,12 +20,13 @@ struct checker {
     struct set_check *out;
 };
 
-static struct tally *tally_of(const struct checker *c, const struct operation *operation)
+static struct tally *tally_of(const struct checker *checker, const struct operation *operation)
 {
-    return bsearch(&operation->is.value, c->tallies, c->count, sizeof *c->tallies,
+    return bsearch(&operation->is.value, checker->tallies, checker->count, sizeof *checker->tallies,
                    op_history_compare_values);
 }
 
+/* Returns whether the operation is an acknowledged enqueue, whose value the queue has to deliver. */
 static bool is_owed(const struct operation *operation)
 {
     return operation->is.f == OPERATION_ENQUEUE && operation->is.type == OPERATION_OK &&
@@ -32,22 +34,22 @@ static bool is_owed(const struct operation *operation)
 }
 
 /* Makes a tally for the value of each operation, and counts the enqueues. */
-static void count_enqueues(struct checker *c)
+static void count_enqueues(struct checker *checker)
 {
-    const struct op_history *history = c->history;
+    const struct op_history *history = checker->history;
     for (uint32_t i = 0; i < history->count; i++) {
-        c->tallies[i].value = history->operations[i].is.value;
+        checker->tallies[i].value = history->operations[i].is.value;
     }
-    qsort(c->tallies, history->count, sizeof *c->tallies, op_history_compare_values);
+    qsort(checker->tallies, history->count, sizeof *checker->tallies, op_history_compare_values);
     for (uint32_t i = 0; i < history->count; i++) {
-        if (i == 0 || c->tallies[i].value != c->tallies[c->count - 1].value) {
-            c->tallies[c->count++] = c->tallies[i];
+        if (i == 0 || checker->tallies[i].value != checker->tallies[checker->count - 1].value) {
+            checker->tallies[checker->count++] = checker->tallies[i];
         }
     }
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *each = &history->operations[i];
         if (each->is.f == OPERATION_ENQUEUE && each->is.type != OPERATION_FAIL) {
-            struct tally *tally = tally_of(c, each);
+            struct tally *tally = tally_of(checker, each);
             tally->first_invoked = tally->enqueued == 0 ? each->invoked : tally->first_invoked;
             tally->enqueued++;
             tally->is_of_checkup = each->is_checkup;
@@ -56,11 +58,11 @@ static void count_enqueues(struct checker *c)
 }
 
 /* Counts a dequeue that names a value, and notes the value if no enqueue is left to explain it. */
-static void count_dequeue(const struct checker *c, uint32_t index)
+static void count_dequeue(const struct checker *checker, uint32_t index)
 {
-    const struct operation *dequeue = &c->history->operations[index];
-    struct tally *tally = tally_of(c, dequeue);
-    struct set_check *out = c->out;
+    const struct operation *dequeue = &checker->history->operations[index];
+    struct tally *tally = tally_of(checker, dequeue);
+    struct set_check *out = checker->out;
     tally->removed++;
     if (dequeue->is.type != OPERATION_OK) {
         return;
@@ -79,38 +81,38 @@ static void count_dequeue(const struct checker *c, uint32_t index)
 }
 
 /* Counts the dequeues, and finds the one that shows the queue to be drained (Q2). */
-static void count_dequeues(const struct checker *c)
+static void count_dequeues(const struct checker *checker)
 {
     uint32_t last_owed = 0;
-    for (uint32_t i = 0; i < c->history->count; i++) {
-        const struct operation *each = &c->history->operations[i];
+    for (uint32_t i = 0; i < checker->history->count; i++) {
+        const struct operation *each = &checker->history->operations[i];
         if (is_owed(each)) {
             last_owed = each->completed > last_owed ? each->completed : last_owed;
-            c->out->list = HISTORY_NEVER;
+            checker->out->list = HISTORY_NEVER;
         } else if (each->is.f != OPERATION_DEQUEUE || each->is.type == OPERATION_FAIL) {
             continue;
         } else if (each->is.has_value) {
-            count_dequeue(c, i);
+            count_dequeue(checker, i);
         } else if (each->is.type == OPERATION_OK && each->invoked >= last_owed) {
-            c->out->list = i;
+            checker->out->list = i;
         }
     }
 }
 
 /* Collects the acknowledged values that no dequeue names, and applies Q3. */
-static void find_lost(const struct checker *c)
+static void find_lost(const struct checker *checker)
 {
-    struct set_check *out = c->out;
-    const uint32_t drained = c->history->operations[out->list].completed;
+    struct set_check *out = checker->out;
+    const uint32_t drained = checker->history->operations[out->list].completed;
     uint32_t unknown = 0;
-    for (uint32_t i = 0; i < c->history->count; i++) {
-        const struct operation *each = &c->history->operations[i];
+    for (uint32_t i = 0; i < checker->history->count; i++) {
+        const struct operation *each = &checker->history->operations[i];
         unknown += each->is.f == OPERATION_DEQUEUE && each->is.type == OPERATION_INFO &&
                    !each->is.has_value && each->invoked < drained;
         if (!is_owed(each)) {
             continue;
         }
-        struct tally *tally = tally_of(c, each);
+        struct tally *tally = tally_of(checker, each);
         out->owed++;
         if (tally->removed > 0) {
             tally->removed--;
@@ -126,14 +128,14 @@ static void find_lost(const struct checker *c)
 
 void queue_check(const struct op_history *history, struct set_check *out)
 {
-    struct checker c = {.history = history,
-                        .tallies = op_history_array(history->count, sizeof *c.tallies),
-                        .out = out};
+    struct checker checker = {.history = history,
+                              .tallies = op_history_array(history->count, sizeof *checker.tallies),
+                              .out = out};
     *out = (struct set_check){.list = HISTORY_NEVER};
-    count_enqueues(&c);
-    count_dequeues(&c);
+    count_enqueues(&checker);
+    count_dequeues(&checker);
     if (out->list != HISTORY_NEVER) {
-        find_lost(&c);
+        find_lost(&checker);
     }
-    free(c.tallies);
+    free(checker.tallies);
 }

@@ -43,7 +43,8 @@ static void take_program(void *context, const struct record *record)
     snprintf(((struct state *)context)->program, GUEST_PROGRAM_BYTES, "%s", record->text);
 }
 
-/* The two changes of one file follow each other. */
+/* Notes an unsynced change of a file's data or name. If a file has both, their records follow each
+ * other. */
 static void take_unsynced(void *context, const struct record *record)
 {
     const struct guest_unsynced_fields *said = record_fields(record);
@@ -91,6 +92,7 @@ static void conclude(struct judge_unsynced *file)
     }
 }
 
+/* Notes that a program has accessed an unsynced file after the boot, and what it found. */
 static void take_looks(void *context, const struct record *record)
 {
     const struct guest_looks_fields *said = record_fields(record);

@@ -1,8 +1,10 @@
-/* checks/judge/judge_evidence.h - the facts that help to find out why servers failed: the files
- * that power cuts put at risk, and how operations failed. No verdict depends on them.
+/* checks/judge/judge_evidence.h - collects clues to why servers failed: the files that were not synced
+ * at a power cut, and the errors with which operations failed. The report words them, and no verdict
+ * depends on them.
  *
- *  E1. A change that the guest's kernel did not show as discarded counts as such once a program
- *      finds its effect missing after the boot. */
+ *  E1. The guest's kernel does not always show whether a power cut discarded a change. Such a change
+ *      counts as discarded once a program finds its effect missing after the boot, for example a new
+ *      file that is not there. */
 #ifndef ORRERY_CHECKS_JUDGE_EVIDENCE_H
 #define ORRERY_CHECKS_JUDGE_EVIDENCE_H
 
@@ -18,9 +20,11 @@ struct judge_unsynced {
     bool has_data, has_name;
     struct guest_unsynced_fields data, name;
     int64_t size; /* Its size at the power cut, or -1. */
-    /* The closest look after the boot, and what any look found of the state after the power cut. */
+    /* The most direct access to the file after the boot, and the state in which a program found the
+     * file. */
     struct guest_looks_fields seen;
-    /* The programs that made these changes and that look, or "". */
+    /* The programs that changed the data, changed the name, and accessed the file after the boot; or
+     * "". */
     char data_by[GUEST_PROGRAM_BYTES], name_by[GUEST_PROGRAM_BYTES], seen_by[GUEST_PROGRAM_BYTES];
 };
 
@@ -28,7 +32,7 @@ struct judge_unsynced {
 struct judge_failures {
     struct judge_failures *next;
     struct guest_operation_fails_fields how;
-    const char *error; /* That of the first of them; the others differ only in numbers. */
+    const char *error; /* The first operation's error. The other errors differ only in numbers. */
     uint32_t count;
 };
 
