@@ -1,10 +1,13 @@
-/* search/fuzz/fuzz_templates.h - a subject for each test template, and for each `first` command.
+/* search/fuzz/fuzz_templates.h - extends a search to all test templates of a project, and to all their
+ * `first` commands.
  *
- * A run has one template and at most one `first` command, and only a run can tell which there are.
- * So the run without faults of a subject adds the subjects for the others, as if the scenario varied
- * them. Their cell ends in `template=NAME` or `template=NAME/COMMAND`. A scenario with `ranges`, or
- * with several workloads that have a template, gets no further subjects. `--cell` chooses a
- * subject by such a cell (language/load/template_choice.h). */
+ * A run uses one template and at most one `first` command, and only a run can tell which ones the
+ * guests have. If the run without faults finds the templates `bank` and `queue`, it runs `bank`, and
+ * this module adds a subject (struct fuzz_subject) with the cell `template=queue`, as if the scenario
+ * had `vary`. A further `first` command gets the cell `template=NAME/COMMAND`. `--cell` takes these
+ * names too (language/load/template_choice.h).
+ *
+ * A scenario with `ranges`, or with several workloads that have a template, gets no further subjects. */
 #ifndef ORRERY_SEARCH_FUZZ_TEMPLATES_H
 #define ORRERY_SEARCH_FUZZ_TEMPLATES_H
 

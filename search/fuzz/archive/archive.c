@@ -15,7 +15,8 @@
 #define WEIGHT_MAX        (UINT64_C(1) << 44)
 #define SEEN_MAX          10000U
 
-/* A user who writes an assertion says what is worth reaching, while many new lines mean nothing. */
+/* How much effort each kind of signal gets, with shares in units of 1/SHARE_WHOLE. Assertions get most,
+ * because their author says what is worth reaching. Many new lines of output mean nothing. */
 static const struct {
     uint32_t share;        /* The share of children while a signal of this kind is promising. */
     uint32_t children_max; /* It is promising for so many children. */
@@ -238,8 +239,8 @@ static bool is_promising(const struct archive *archive, const struct archive_ent
            entry->seen < entry->found + kinds[entry->signal.kind].children_max;
 }
 
-/* Returns how likely the entry is among those of its kind (A4). A child repeats the faults before the
- * signal, so these make it dearer. */
+/* Returns the entry's weight in the draw among its kind (A4). Each fault before the signal lowers the
+ * weight, because a child has to simulate that fault again. */
 static uint64_t weight_of(const struct archive_entry *entry)
 {
     if (entry->plan == NULL) {

@@ -31,23 +31,24 @@ struct chooser {
 
 static void choose_in_map(void *context, const struct schema_map *map)
 {
-    struct chooser *c = context;
+    struct chooser *chooser = context;
     for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
         if (key->safe == NULL || key->required || key->group != 0) {
             continue;
         }
-        const struct chance chance = chance_key(c->seed, map->name, key->name);
-        if (!chance_hit(chance, DRAW_IS_CHOSEN, 1, key->drawn_often ? FREQUENT_ODDS : c->odds)) {
+        const struct chance chance = chance_key(chooser->seed, map->name, key->name);
+        if (!chance_hit(chance, DRAW_IS_CHOSEN, 1,
+                        key->drawn_often ? FREQUENT_ODDS : chooser->odds)) {
             continue;
         }
-        uint32_t values = safe_value_count(key, c->world);
-        if (values > 0 && c->keys.count < DRAWN_KEYS_MAX) {
+        uint32_t values = safe_value_count(key, chooser->world);
+        if (values > 0 && chooser->keys.count < DRAWN_KEYS_MAX) {
             uint32_t index = (uint32_t)chance_below(chance, DRAW_VALUE, values);
-            c->keys.items[c->keys.count++] = (struct drawn_key){
+            chooser->keys.items[chooser->keys.count++] = (struct drawn_key){
                 .map = map,
                 .key = key,
-                .value = safe_value(c->arena, key, c->world, index),
+                .value = safe_value(chooser->arena, key, chooser->world, index),
                 .alternates = chance_hit(chance, DRAW_ALTERNATES, 1, ALTERNATING_ODDS)};
         }
     }
@@ -59,10 +60,10 @@ struct drawn_keys drawn_keys_choose(struct sketch *sketch, const struct scenario
     /* Sparse worlds let each key have its effect, and dense ones combine keys. */
     static const uint32_t odds[] = {20, 10, 5};
     uint64_t density = chance_below(chance_key(seed, "fuzz.density", ""), 0, ARRAY_LENGTH(odds));
-    struct chooser c = {&sketch->arena, world, seed, odds[density], {NULL, 0}};
-    c.keys.items = arena_alloc(c.arena, DRAWN_KEYS_MAX * sizeof *c.keys.items);
-    schema_each_map(choose_in_map, &c);
-    return c.keys;
+    struct chooser chooser = {&sketch->arena, world, seed, odds[density], {NULL, 0}};
+    chooser.keys.items = arena_alloc(chooser.arena, DRAWN_KEYS_MAX * sizeof *chooser.keys.items);
+    schema_each_map(choose_in_map, &chooser);
+    return chooser.keys;
 }
 
 /* ---- writing ---- */
@@ -92,14 +93,15 @@ static const struct yaml_node *value_of(const struct schema_map *map, const stru
 
 /* Returns whether the node has the keys that `safe_beside` and `after` ask for, and none of those
  * that `safe_beside` rules out. */
-static bool has_neighbours(struct key_writer *w, const struct schema_map *map,
-                           const struct schema_key *key, const struct yaml_node *node)
+static bool fits_other_keys(struct key_writer *writer, const struct schema_map *map,
+                            const struct schema_key *key, const struct yaml_node *node)
 {
     for (const char *at = key->safe_beside; at != NULL && *at != '\0'; at += strspn(at, " ")) {
         bool must_lack = *at == '!';
         at += must_lack ? 1 : 0;
         size_t length = strcspn(at, " ");
-        if ((value_of(map, node, arena_copy(&w->sketch->arena, at, length)) == NULL) != must_lack) {
+        if ((value_of(map, node, arena_copy(&writer->sketch->arena, at, length)) == NULL) !=
+            must_lack) {
             return false;
         }
         at += length;
@@ -132,91 +134,93 @@ static bool may_set(const struct drawn_key *drawn, const struct yaml_node *node,
 }
 
 /* Writes the drawn key, and the keys that come with its value, unless the node has one of them. */
-static void write_key(struct key_writer *w, struct drawn_key *drawn, struct yaml_node *node)
+static void write_key(struct key_writer *writer, struct drawn_key *drawn, struct yaml_node *node)
 {
     const struct schema_key *key = drawn->key;
-    if (!may_set(drawn, node, key->name) || !has_neighbours(w, drawn->map, key, node)) {
+    if (!may_set(drawn, node, key->name) || !fits_other_keys(writer, drawn->map, key, node)) {
         return;
     }
     if (drawn->visits++ % 2 == 1 && drawn->alternates) {
         return;
     }
-    const char *text = arena_print(&w->sketch->arena, "{%s: %s}", key->name, drawn->value);
-    struct yaml_node *first = sketch_parse(w->sketch, text)->first_child;
+    const char *text = arena_print(&writer->sketch->arena, "{%s: %s}", key->name, drawn->value);
+    struct yaml_node *first = sketch_parse(writer->sketch, text)->first_child;
     for (const struct yaml_node *each = first; each != NULL; each = each->next) {
         if (!may_set(drawn, node, each->key)) {
             return;
         }
     }
-    drawn_keys_expand_short_form(w->sketch, drawn->map, node);
+    drawn_keys_expand_short_form(writer->sketch, drawn->map, node);
     for (struct yaml_node *each = first, *next = NULL; each != NULL; each = next) {
         next = each->next;
         each->next = NULL;
         yaml_tree_put(node, each->key, (struct source_place){0}, each);
     }
-    w->has_written = true;
+    writer->has_written = true;
 }
 
-static void write_below(struct key_writer *w, const struct schema_map *map, struct yaml_node *node);
+static void write_below(struct key_writer *writer, const struct schema_map *map,
+                        struct yaml_node *node);
 
 /* Writes into the maps that `key` holds in `node`. A missing map is created if its row allows that,
  * and kept if it gets a key. */
-static void write_into_value(struct key_writer *w, const struct schema_map *map,
+static void write_into_value(struct key_writer *writer, const struct schema_map *map,
                              const struct schema_key *key, struct yaml_node *node)
 {
     struct yaml_node *value = yaml_tree_get(node, key->name);
     if (value != NULL && key->type == SCHEMA_MAP) {
-        write_below(w, key->map, value);
+        write_below(writer, key->map, value);
     } else if (value != NULL) {
         for (struct yaml_node *each = value->first_child; each != NULL; each = each->next) {
-            write_below(w, key->map, each);
+            write_below(writer, key->map, each);
         }
-    } else if (safe_values_are(key, SCHEMA_ANY) && has_neighbours(w, map, key, node)) {
-        value = new_map(w->sketch);
-        write_below(w, key->map, value);
+    } else if (safe_values_are(key, SCHEMA_ANY) && fits_other_keys(writer, map, key, node)) {
+        value = new_map(writer->sketch);
+        write_below(writer, key->map, value);
         if (value->child_count > 0) {
-            drawn_keys_expand_short_form(w->sketch, map, node);
+            drawn_keys_expand_short_form(writer->sketch, map, node);
             yaml_tree_put(node, key->name, (struct source_place){0}, value);
         }
     }
 }
 
 /* Writes the drawn keys of `map` into `node`, and those of other maps below it. */
-static void write_below(struct key_writer *w, const struct schema_map *map, struct yaml_node *node)
+static void write_below(struct key_writer *writer, const struct schema_map *map,
+                        struct yaml_node *node)
 {
     bool is_short_form =
         node->kind == YAML_NODE_SCALAR && !yaml_tree_is_null(node) && map->shorthand != NULL;
     if (map->undrawn != NULL || (node->kind != YAML_NODE_MAPPING && !is_short_form)) {
         return;
     }
-    for (uint32_t i = 0; i < w->keys.count; i++) {
-        if (w->keys.items[i].map == map) {
-            write_key(w, &w->keys.items[i], node);
+    for (uint32_t i = 0; i < writer->keys.count; i++) {
+        if (writer->keys.items[i].map == map) {
+            write_key(writer, &writer->keys.items[i], node);
         }
     }
     for (uint32_t i = 0, count = schema_key_count(map); i < count; i++) {
         const struct schema_key *key = schema_key_at(map, i);
         if (key->map != NULL && (key->undrawn == NULL || key->safe != NULL)) {
-            write_into_value(w, map, key, node);
+            write_into_value(writer, map, key, node);
         }
     }
 }
 
 bool drawn_keys_write(struct sketch *sketch, struct drawn_keys keys)
 {
-    struct key_writer w = {sketch, keys, false};
+    struct key_writer writer = {sketch, keys, false};
     for (uint32_t i = 0; i < keys.count; i++) {
         keys.items[i].visits = 0;
     }
-    write_below(&w, &schema_scenario, sketch->root);
-    return w.has_written;
+    write_below(&writer, &schema_scenario, sketch->root);
+    return writer.has_written;
 }
 
 /* ---- injected items ---- */
 
 /* Draws keys for the maps among the values of `node`, which fills `map`, and writes them. The maps
  * of faults are followed further, and those of policies are not. */
-static bool draw_below(struct sketch *sketch, struct chooser *c, const struct schema_map *map,
+static bool draw_below(struct sketch *sketch, struct chooser *chooser, const struct schema_map *map,
                        struct yaml_node *node)
 {
     bool has_written = false;
@@ -226,12 +230,12 @@ static bool draw_below(struct sketch *sketch, struct chooser *c, const struct sc
         if (key->type != SCHEMA_MAP || key->group == 0 || key->undrawn != NULL) {
             continue;
         }
-        has_written |= draw_below(sketch, c, key->map, child);
-        c->keys.count = 0;
-        choose_in_map(c, key->map);
-        struct key_writer w = {sketch, c->keys, false};
-        write_below(&w, key->map, child);
-        has_written |= w.has_written;
+        has_written |= draw_below(sketch, chooser, key->map, child);
+        chooser->keys.count = 0;
+        choose_in_map(chooser, key->map);
+        struct key_writer writer = {sketch, chooser->keys, false};
+        write_below(&writer, key->map, child);
+        has_written |= writer.has_written;
     }
     return has_written;
 }
@@ -240,16 +244,16 @@ const char *drawn_keys_of_items(struct sketch *sketch, const struct scenario *wo
                                 const char *text, uint32_t seed)
 {
     struct drawn_key room[DRAWN_KEYS_MAX];
-    struct chooser c = {&sketch->arena, world, seed, ITEM_ODDS, {room, 0}};
+    struct chooser chooser = {&sketch->arena, world, seed, ITEM_ODDS, {room, 0}};
     const struct schema_map *map = schema_key_find(&schema_scenario, "timeline")->map;
-    struct yaml_node *items = sketch_parse(sketch, arena_print(c.arena, "[%s]", text));
+    struct yaml_node *items = sketch_parse(sketch, arena_print(chooser.arena, "[%s]", text));
     bool has_written = false;
     for (struct yaml_node *item = items->first_child; item != NULL; item = item->next) {
-        has_written |= draw_below(sketch, &c, map, item);
+        has_written |= draw_below(sketch, &chooser, map, item);
     }
     if (!has_written) {
         return NULL;
     }
-    const char *list = yaml_flow_text(c.arena, items);
-    return arena_copy(c.arena, list + 1, strlen(list) - 2);
+    const char *list = yaml_flow_text(chooser.arena, items);
+    return arena_copy(chooser.arena, list + 1, strlen(list) - 2);
 }

@@ -1,9 +1,13 @@
-/* search/fuzz/plans/drawn_keys.h - draws keys from the rows of the schema, and writes them into a
- * world or into injected items.
+/* search/fuzz/plans/drawn_keys.h - sets random optional keys in a searched scenario and in the items
+ * that a plan adds, so that a search also tries settings that the user has left at their defaults.
+ *
+ * The values are the `safe` values in the rows of the schema. For example, a row with `.safe = "1s|5s"`
+ * gets 1 s in some worlds, 5 s in others, and its default in most.
  *
  *  D1. Each world draws its own random subset of the rows (swarm testing), and one value for each.
- *  D2. A key is written only where the scenario has left it out, except as `safe_beside` allows.
- *  D3. Required keys and the members of groups say what a map is, and are never added.
+ *  D2. A key is written only where the scenario has left it out, except as the row's `safe_beside`
+ *      allows.
+ *  D3. Required keys and keys of a `group` are never added, because they decide what a map means.
  *  D4. A key that was written into a world has the line 0 as its place. */
 #ifndef ORRERY_SEARCH_DRAWN_KEYS_H
 #define ORRERY_SEARCH_DRAWN_KEYS_H

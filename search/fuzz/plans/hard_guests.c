@@ -20,11 +20,11 @@
 
 /* A busy or ballooned guest has at least this much memory, which is several batches. */
 #define GUEST_BYTES_MIN (768 * KIB)
-/* How often a second so much of a busy guest is copied, and how often it is rewritten. A round
- * then takes longer than the threshold of any policy. */
+/* How often per second a migration can copy GUEST_BYTES_MIN, and how often a busy guest rewrites them.
+ * A round of pre-copy then takes longer than the threshold of any policy. */
 #define COPIES_PER_S   2
 #define REWRITES_PER_S 8
-/* Larger hosts are made this small before a guest fills one, which would otherwise be dear. */
+/* Hosts are shrunk to this size before a guest fills one, because large guests are slow to simulate. */
 #define FULL_HOST_BYTES (16 * MIB)
 /* A host gives memory to VMs in regions of this size, and needs one more for their page tables. */
 #define REGION_BYTES (2 * MIB)
@@ -85,58 +85,61 @@ static uint32_t count_overfull(const struct scenario *scenario)
 
 /* Merges top-level keys into the sketch. Returns false, and changes nothing, if the loader objects
  * or a further node would be overfull. */
-static bool try_change(const struct choice *c, const char *keys)
+static bool try_change(const struct choice *choice, const char *keys)
 {
-    struct sketch *sketch = c->sketch;
+    struct sketch *sketch = choice->sketch;
     struct yaml_node *saved = sketch_save(sketch);
     merge(sketch, &schema_scenario, sketch->root,
           sketch_parse(sketch, arena_print(&sketch->arena, "{%s}", keys)));
 
     struct scenario *scenario = sketch_load_tree(sketch);
-    const bool is_valid = scenario != NULL && count_overfull(scenario) <= count_overfull(c->world);
+    const bool is_valid =
+        scenario != NULL && count_overfull(scenario) <= count_overfull(choice->world);
     sketch->root = is_valid ? sketch->root : saved;
     scenario_free(scenario);
     return is_valid;
 }
 
 /* Returns the index of the first part that an entry such as `web1..web5` stands for, or SIM_NONE. */
-static uint32_t first_part(const struct choice *c, const struct yaml_node *entry)
+static uint32_t first_part(const struct choice *choice, const struct yaml_node *entry)
 {
     const char *dots = strstr(entry->key, "..");
-    const char *name = dots != NULL
-                           ? arena_copy(&c->sketch->arena, entry->key, (size_t)(dots - entry->key))
-                           : entry->key;
-    const struct scenario_part part = scenario_find(c->world, name);
+    const char *name =
+        dots != NULL ? arena_copy(&choice->sketch->arena, entry->key, (size_t)(dots - entry->key))
+                     : entry->key;
+    const struct scenario_part part = scenario_find(choice->world, name);
     return part.kind != SCENARIO_NO_PART && entry->kind == YAML_NODE_MAPPING ? part.index
                                                                              : SIM_NONE;
 }
 
 /* ---- the kinds of guests ---- */
 
-/* Lets the guest write faster than migrations may send. A low cap on those keeps that cheap. */
-static void never_converge(const struct choice *c)
+/* Lets the guest write faster than a migration may send. The policy gets a low bandwidth, so that few
+ * writes suffice and the run stays cheap. */
+static void make_busy(const struct choice *choice)
 {
     static const char *const remedies[] = {"abort",  "abort",    "abort",
                                            "switch", "throttle", "post-copy"};
-    const uint64_t remedy = chance_below(c->chance, DRAW_VARIANT, ARRAY_LENGTH(remedies));
-    const int64_t bytes = max_i64(c->vm->startup_bytes, GUEST_BYTES_MIN);
+    const uint64_t remedy = chance_below(choice->chance, DRAW_VARIANT, ARRAY_LENGTH(remedies));
+    const int64_t bytes = max_i64(choice->vm->startup_bytes, GUEST_BYTES_MIN);
     (void)try_change(
-        c, arena_print(&c->sketch->arena,
-                       "policy: {bandwidth: %" PRId64 "bit/s, rounds: 2, when-not-converging: %s}, "
-                       "vms: {'%s': {memory: %" PRId64 "KiB, guest: {writers: [{pages: %" PRId64
-                       "KiB, touch: %" PRId64 "/s, order: sequential}]}}}",
-                       GUEST_BYTES_MIN * CHAR_BIT * COPIES_PER_S, remedies[remedy], c->entry,
-                       bytes / KIB, GUEST_BYTES_MIN / KIB,
-                       GUEST_BYTES_MIN / (int64_t)PAGE_BYTES * REWRITES_PER_S));
+        choice,
+        arena_print(&choice->sketch->arena,
+                    "policy: {bandwidth: %" PRId64 "bit/s, rounds: 2, when-not-converging: %s}, "
+                    "vms: {'%s': {memory: %" PRId64 "KiB, guest: {writers: [{pages: %" PRId64
+                    "KiB, touch: %" PRId64 "/s, order: sequential}]}}}",
+                    GUEST_BYTES_MIN * CHAR_BIT * COPIES_PER_S, remedies[remedy], choice->entry,
+                    bytes / KIB, GUEST_BYTES_MIN / KIB,
+                    GUEST_BYTES_MIN / (int64_t)PAGE_BYTES * REWRITES_PER_S));
 }
 
 /* Gives the guest a scattered balloon, and if it has static memory, a demand that comes and goes. */
-static void leave_holes(const struct choice *c)
+static void leave_holes(const struct choice *choice)
 {
-    struct arena *arena = &c->sketch->arena;
-    const int64_t kib = max_i64(c->vm->startup_bytes, GUEST_BYTES_MIN) / KIB;
+    struct arena *arena = &choice->sketch->arena;
+    const int64_t kib = max_i64(choice->vm->startup_bytes, GUEST_BYTES_MIN) / KIB;
     const char *keys =
-        c->vm->dynamic.source != NULL
+        choice->vm->dynamic.source != NULL
             ? "guest: {balloon: {scattered: true}}"
             : arena_print(
                   arena,
@@ -144,37 +147,38 @@ static void leave_holes(const struct choice *c)
                   "KiB}, guest: {balloon: {scattered: true, after: 1s}, demand: {size: %" PRId64
                   "KiB, phases: [{at: 3s, every: 7s, for: 3s, size: %" PRId64 "KiB}]}}",
                   kib, 2 * kib, kib / 2, kib);
-    (void)try_change(c, arena_print(arena, "vms: {'%s': {%s}}", c->entry, keys));
+    (void)try_change(choice, arena_print(arena, "vms: {'%s': {%s}}", choice->entry, keys));
 }
 
-static void shrink_hosts(const struct choice *c)
+/* Shrinks each host to FULL_HOST_BYTES, or to the first doubling of that in which its VMs fit. */
+static void shrink_hosts(const struct choice *choice)
 {
     /* A change that fails replaces the tree, so this walks a copy. */
-    const struct yaml_node *nodes = yaml_tree_get(sketch_save(c->sketch), "nodes");
+    const struct yaml_node *nodes = yaml_tree_get(sketch_save(choice->sketch), "nodes");
     for (const struct yaml_node *each = nodes->first_child; each != NULL; each = each->next) {
-        const uint32_t node = first_part(c, each);
+        const uint32_t node = first_part(choice, each);
         int64_t bytes = FULL_HOST_BYTES;
-        while (
-            node != SIM_NONE && bytes < c->world->nodes[node].memory_bytes &&
-            !try_change(c, arena_print(&c->sketch->arena, "nodes: {'%s': {memory: %" PRId64 "MiB}}",
-                                       each->key, bytes / MIB))) {
+        while (node != SIM_NONE && bytes < choice->world->nodes[node].memory_bytes &&
+               !try_change(choice, arena_print(&choice->sketch->arena,
+                                               "nodes: {'%s': {memory: %" PRId64 "MiB}}", each->key,
+                                               bytes / MIB))) {
             bytes *= 2;
         }
     }
 }
 
 /* Gives the VM the most memory with which all VMs still start. Most of it is zero, and cheap to copy. */
-static void fill_host(const struct choice *c)
+static void fill_host(const struct choice *choice)
 {
-    shrink_hosts(c);
+    shrink_hosts(choice);
 
-    int64_t fits = c->vm->startup_bytes / MIB;
+    int64_t fitting_mib = choice->vm->startup_bytes / MIB;
     for (int64_t step = FULL_HOST_BYTES / MIB / 2; step > 0; step /= 2) {
         const char *keys =
-            arena_print(&c->sketch->arena,
+            arena_print(&choice->sketch->arena,
                         "vms: {'%s': {memory: %" PRId64 "MiB, guest: {content: {zero: 90%%}}}}",
-                        c->entry, fits + step);
-        fits += try_change(c, keys) ? step : 0;
+                        choice->entry, fitting_mib + step);
+        fitting_mib += try_change(choice, keys) ? step : 0;
     }
 }
 
@@ -188,26 +192,27 @@ struct kind {
 };
 
 /* Changes one entry of `vms`, and if the kind is for several, about half of the others. PCs stay. */
-static void change_entries(struct choice c, const struct kind *kind)
+static void change_entries(struct choice choice, const struct kind *kind)
 {
-    const struct yaml_node *vms = yaml_tree_get(sketch_save(c.sketch), "vms");
-    const uint64_t first = chance_below(c.chance, DRAW_FIRST_ENTRY, vms->child_count);
+    const struct yaml_node *vms = yaml_tree_get(sketch_save(choice.sketch), "vms");
+    const uint64_t first = chance_below(choice.chance, DRAW_FIRST_ENTRY, vms->child_count);
     uint64_t n = 0;
     for (const struct yaml_node *each = vms->first_child; each != NULL; each = each->next, n++) {
-        const uint32_t vm = first_part(&c, each);
-        const bool is_chosen = n == first || (kind->is_for_several &&
-                                              chance_hit(c.chance, DRAW_OTHER_ENTRIES + n, 1, 2));
-        if (is_chosen && vm != SIM_NONE && c.world->vms[vm].guest.machine != SCENARIO_PC) {
-            c.entry = each->key;
-            c.vm = &c.world->vms[vm];
-            kind->change(&c);
+        const uint32_t vm = first_part(&choice, each);
+        const bool is_chosen =
+            n == first ||
+            (kind->is_for_several && chance_hit(choice.chance, DRAW_OTHER_ENTRIES + n, 1, 2));
+        if (is_chosen && vm != SIM_NONE && choice.world->vms[vm].guest.machine != SCENARIO_PC) {
+            choice.entry = each->key;
+            choice.vm = &choice.world->vms[vm];
+            kind->change(&choice);
         }
     }
 }
 
 void hard_guests_draw(struct sketch *sketch, uint32_t seed)
 {
-    static const struct kind kinds[] = {{"busy", never_converge, 2, true},
+    static const struct kind kinds[] = {{"busy", make_busy, 2, true},
                                         {"large", fill_host, 3, false},
                                         {"holes", leave_holes, 3, true}};
     if (yaml_tree_get(sketch->root, "hard-guests") == NULL) {
@@ -215,16 +220,17 @@ void hard_guests_draw(struct sketch *sketch, uint32_t seed)
     }
 
     for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        struct choice c = {sketch, .chance = chance_key(seed, "fuzz.hard-guests", kinds[i].name)};
-        if (!chance_hit(c.chance, DRAW_IS_CHOSEN, 1, kinds[i].odds)) {
+        struct choice choice = {sketch,
+                                .chance = chance_key(seed, "fuzz.hard-guests", kinds[i].name)};
+        if (!chance_hit(choice.chance, DRAW_IS_CHOSEN, 1, kinds[i].odds)) {
             continue;
         }
 
         struct scenario *world = sketch_load_tree(sketch);
         SIM_ASSERT(world != NULL);
-        c.world = world;
+        choice.world = world;
         if (world->draws_hard_guests && scale_of(world) == 1 && world->vm_count > 0) {
-            change_entries(c, &kinds[i]);
+            change_entries(choice, &kinds[i]);
         }
         scenario_free(world);
     }

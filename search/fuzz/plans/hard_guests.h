@@ -1,7 +1,11 @@
-/* search/fuzz/plans/hard_guests.h - makes some guests of a world hard to move, to place and to save.
+/* search/fuzz/plans/hard_guests.h - edits some VMs of a searched scenario so that they are hard to
+ * migrate, to place and to save. The scenario's own orders then take their rare paths.
  *
- * It changes VMs that the world has, so that its own orders meet them. Since it also replaces what
- * the scenario has set, it acts only with the key `hard-guests`. */
+ *     busy    The guest dirties its memory faster than a migration may copy it.
+ *     large   The VM takes nearly all free memory of its host.
+ *     holes   A balloon takes scattered pages out of the guest's memory.
+ *
+ * These edits replace values that the user has set, so they need the scenario's key `hard-guests`. */
 #ifndef ORRERY_SEARCH_HARD_GUESTS_H
 #define ORRERY_SEARCH_HARD_GUESTS_H
 

@@ -61,46 +61,47 @@ bool inputs_is_item(const struct yaml_node *item)
            yaml_tree_get(yaml_tree_get(item, "burst"), "commands") != NULL;
 }
 
-bool inputs_try_item(struct planner *p, const char *prefix, const char *keys)
+bool inputs_try_item(struct planner *planner, const char *prefix, const char *keys)
 {
     const char *name = NULL;
-    for (uint32_t i = 1; name == NULL || scenario_find(p->scenario, name).kind != SCENARIO_NO_PART;
-         i++) {
-        name = arena_print(&p->sketch->arena, "%s%u", prefix, i);
+    for (uint32_t i = 1;
+         name == NULL || scenario_find(planner->scenario, name).kind != SCENARIO_NO_PART; i++) {
+        name = arena_print(&planner->sketch->arena, "%s%u", prefix, i);
     }
-    const struct yaml_node *item =
-        sketch_inject(p->sketch, arena_print(&p->sketch->arena, "{%s, as: %s}", keys, name));
-    if (!planner_try_load(p)) {
-        sketch_remove(p->sketch, item);
+    const struct yaml_node *item = sketch_inject(
+        planner->sketch, arena_print(&planner->sketch->arena, "{%s, as: %s}", keys, name));
+    if (!planner_try_load(planner)) {
+        sketch_remove(planner->sketch, item);
         return false;
     }
-    p->plan.input_items++;
+    planner->plan.input_items++;
     return true;
 }
 
-/* Adds a `reseed`. `more` has its further keys, each after a comma. */
-static void add_reseed(struct planner *p, sim_time at, uint32_t seed, const char *more)
+/* Adds a `reseed`. `further_keys` has its further keys, each after a comma. */
+static void add_reseed(struct planner *planner, sim_time at, uint32_t seed,
+                       const char *further_keys)
 {
-    if (at < p->rules->servers.tests.schedule_at) {
-        more = arena_print(&p->sketch->arena, "%s, spares-first: true", more);
+    if (at < planner->rules->servers.tests.schedule_at) {
+        further_keys = arena_print(&planner->sketch->arena, "%s, spares-first: true", further_keys);
     }
-    (void)inputs_try_item(p, RESEED_PREFIX,
-                          arena_print(&p->sketch->arena, "at: %s, reseed: {seed: %u%s}",
-                                      sketch_time(p->sketch, at), seed, more));
+    (void)inputs_try_item(planner, RESEED_PREFIX,
+                          arena_print(&planner->sketch->arena, "at: %s, reseed: {seed: %u%s}",
+                                      sketch_time(planner->sketch, at), seed, further_keys));
 }
 
-void inputs_add_reseed(struct planner *p, const struct draft *draft, uint32_t first_fault)
+void inputs_add_reseed(struct planner *planner, const struct draft *draft, uint32_t first_fault)
 {
     sim_time at = draft_forks_at(draft);
     if (draft->step == DRAFT_TARGETED_FAULT || draft->parent->parent != NULL) {
-        for (uint32_t i = first_fault; i < p->plan.count; i++) {
-            at = max_i64(at, p->plan.injections[i].start.at + INPUTS_CALL_NS);
+        for (uint32_t i = first_fault; i < planner->plan.count; i++) {
+            at = max_i64(at, planner->plan.injections[i].start.at + INPUTS_CALL_NS);
         }
-        if (first_fault == p->plan.count && first_fault > 0) {
-            return; /* The item could keep an earlier step's call from coming. */
+        if (first_fault == planner->plan.count && first_fault > 0) {
+            return; /* New numbers could prevent the call that an earlier fault waits for. */
         }
     }
-    add_reseed(p, at, 1 + draw(p, SEED_MAX), "");
+    add_reseed(planner, at, 1 + draw(planner, SEED_MAX), "");
 }
 
 /* ---- children ---- */
@@ -156,7 +157,7 @@ sim_time inputs_first_inherited(const char *items)
 
 /* Copies the parent's items and faults that start up to the signal (archive.h, A3). Returns whether the
  * rules and the loader accept them. */
-static bool inherit(struct planner *p, const struct archive_branch *branch)
+static bool inherit(struct planner *planner, const struct archive_branch *branch)
 {
     const struct archived_plan *parent = branch->plan;
     bool is_kept = false;
@@ -165,59 +166,60 @@ static bool inherit(struct planner *p, const struct archive_branch *branch)
         if (each->start.at > branch->signal.at) {
             continue;
         }
-        if (!planner_rules_allow(p, each)) {
+        if (!planner_rules_allow(planner, each)) {
             return false;
         }
-        p->plan.injections[p->plan.count++] = *each;
+        planner->plan.injections[planner->plan.count++] = *each;
     }
-    for (const struct yaml_node *item = sketch_parse(p->sketch, parent->items)->first_child;
+    for (const struct yaml_node *item = sketch_parse(planner->sketch, parent->items)->first_child;
          item != NULL; item = item->next) {
         is_kept = sketch_is_undo(item) ? is_kept : edits_item_start(item) <= branch->signal.at;
         if (!is_kept) {
             continue;
         }
-        sketch_inject(p->sketch, yaml_flow_text(&p->sketch->arena, item));
+        sketch_inject(planner->sketch, yaml_flow_text(&planner->sketch->arena, item));
         if (strcmp(yaml_tree_get(item, "as")->text, SKETCH_SCHEDULE) == 0) {
-            p->sketch->injected = 0;
+            planner->sketch->injected = 0;
         } else {
-            p->plan.input_items += inputs_is_item(item);
+            planner->plan.input_items += inputs_is_item(item);
         }
     }
-    planner_set_end(p);
-    return p->sketch->injected == p->plan.count + p->plan.input_items && planner_try_load(p);
+    planner_set_end(planner);
+    return planner->sketch->injected == planner->plan.count + planner->plan.input_items &&
+           planner_try_load(planner);
 }
 
-void inputs_add_child(struct planner *p, const struct draft *draft)
+void inputs_add_child(struct planner *planner, const struct draft *draft)
 {
     const struct signal *signal = &draft->branch->signal;
-    const uint32_t seed = 1 + draw(p, SEED_MAX);
+    const uint32_t seed = 1 + draw(planner, SEED_MAX);
     /* A parent from an earlier version of the scenario may have faults before today's window. */
-    const bool is_in_window = draft->inputs_from >= inputs_first_fork(&p->rules->servers) &&
-                              signal->at < inputs_last_fork(&p->rules->servers);
-    if (!is_in_window || !inherit(p, draft->branch)) {
-        sketch_remove_injected(p->sketch);
-        p->plan.count = p->plan.input_items = 0;
-        p->from = roundup(p->rules->servers.begin, SIM_US);
-        planner_add_random_faults(p, draft);
-        add_reseed(p, p->from, seed, "");
+    const bool is_in_window = draft->inputs_from >= inputs_first_fork(&planner->rules->servers) &&
+                              signal->at < inputs_last_fork(&planner->rules->servers);
+    if (!is_in_window || !inherit(planner, draft->branch)) {
+        sketch_remove_injected(planner->sketch);
+        planner->plan.count = planner->plan.input_items = 0;
+        planner->from = roundup(planner->rules->servers.begin, SIM_US);
+        planner_add_random_faults(planner, draft);
+        add_reseed(planner, planner->from, seed, "");
         return;
     }
 
-    if (signal->vm < p->scenario->vm_count) {
-        add_reseed(p, draft->from, seed,
-                   arena_print(&p->sketch->arena, ", vm: '%s', after-draws: %" PRIu64,
-                               p->scenario->vms[signal->vm].name, signal->next_draw));
+    if (signal->vm < planner->scenario->vm_count) {
+        add_reseed(planner, draft->from, seed,
+                   arena_print(&planner->sketch->arena, ", vm: '%s', after-draws: %" PRIu64,
+                               planner->scenario->vms[signal->vm].name, signal->next_draw));
     }
-    add_reseed(p, signal->at + 1, seed, "");
-    p->from = roundup(signal->at + 2, SIM_US);
+    add_reseed(planner, signal->at + 1, seed, "");
+    planner->from = roundup(signal->at + 2, SIM_US);
 
     /* After a reseeded `first` command, the times of the schedule are not known. */
-    if (draft->inputs_from > p->rules->servers.tests.schedule_at && one_in(p, 2)) {
+    if (draft->inputs_from > planner->rules->servers.tests.schedule_at && one_in(planner, 2)) {
         struct draft later = *draft;
-        later.from = p->from;
-        server_templates_add_schedule(p, &later);
+        later.from = planner->from;
+        server_templates_add_schedule(planner, &later);
     }
-    if (draft->branch->adds_faults && p->plan.count < p->rules->faults_max) {
-        planner_add_random_faults(p, draft);
+    if (draft->branch->adds_faults && planner->plan.count < planner->rules->faults_max) {
+        planner_add_random_faults(planner, draft);
     }
 }

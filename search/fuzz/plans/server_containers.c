@@ -120,7 +120,7 @@ void server_containers_measure(struct servers_window *window, const struct run_r
 
 /* ---- partitions ---- */
 
-static bool parts_server_node(const struct catalog_row *row)
+static bool is_node_partition(const struct catalog_row *row)
 {
     static const char *const names[] = {"server-isolated", "server-cut-off", "server-deaf",
                                         "servers-minority", "partition"};
@@ -143,47 +143,48 @@ static uint32_t draw_station(struct chance chance, uint64_t ordinal, uint32_t se
 }
 
 /* Returns the members that are containers on the node, if C2 holds for it, and else none. */
-static uint32_t members_to_part(const struct scenario *scenario, const struct stations *all,
-                                uint32_t members, struct scenario_part node)
+static uint32_t members_to_cut_off(const struct scenario *scenario, const struct stations *all,
+                                   uint32_t members, struct scenario_part node)
 {
-    uint32_t here = 0;
+    uint32_t on_node = 0;
     bool has_replicas = false;
     for (uint32_t i = 0; i < all->count; i++) {
         const struct station *each = &all->items[i];
         if (each->container != NULL && scenario->vms[each->vm].node == node.index) {
-            here |= 1U << i;
+            on_node |= 1U << i;
             has_replicas |= has_twin(all, each);
         }
     }
 
-    const bool has_clients = (here & ~members) != 0 || servers_holds_spared(scenario, node);
-    return has_replicas || has_clients || servers_count_nodes(scenario) < 2 ? here & members : 0;
+    const bool has_clients = (on_node & ~members) != 0 || servers_holds_spared(scenario, node);
+    return has_replicas || has_clients || servers_count_nodes(scenario) < 2 ? on_node & members : 0;
 }
 
 struct injection server_containers_aim(const struct scenario *scenario,
                                        const struct servers_window *window,
                                        struct injection injection)
 {
-    if (!window->is_replicated || !parts_server_node(&catalog[injection.row])) {
+    if (!window->is_replicated || !is_node_partition(&catalog[injection.row])) {
         return injection;
     }
     const struct stations all = stations_of(scenario);
     const uint32_t members = members_of(scenario, window, &all);
-    const uint32_t here =
-        members_to_part(scenario, &all, members, injection_target(&injection, scenario));
-    if (here == 0 || __builtin_popcount(members) < 2) {
+    const uint32_t on_node =
+        members_to_cut_off(scenario, &all, members, injection_target(&injection, scenario));
+    if (on_node == 0 || __builtin_popcount(members) < 2) {
         return injection;
     }
 
     const struct chance chance = chance_key(injection.details, "fuzz.containers", "");
-    const uint32_t parted = draw_station(chance, 0, here);
-    uint32_t peers = members & ~(1U << parted);
-    if (injection.row == catalog_named("partition")) { /* The other members are a bridge. */
+    const uint32_t cut_off = draw_station(chance, 0, on_node);
+    uint32_t peers = members & ~(1U << cut_off);
+    /* A partial partition: the container loses only one peer. */
+    if (injection.row == catalog_named("partition")) {
         peers = 1U << draw_station(chance, 1, peers);
     }
 
     injection.row = catalog_named("container-partition");
-    injection.details = (~peers << STATION_BITS | parted) & INT32_MAX;
+    injection.details = (~peers << STATION_BITS | cut_off) & INT32_MAX;
     return injection;
 }
 
@@ -191,16 +192,16 @@ const char *server_containers_keys(struct arena *arena, const struct scenario *s
                                    uint32_t details)
 {
     const struct stations all = stations_of(scenario);
-    const struct station *parted =
+    const struct station *cut_off =
         &all.items[all.count > 0 ? details % (1U << STATION_BITS) % all.count : 0];
-    if (parted->container == NULL || !servers_is_server(scenario, parted->vm)) {
+    if (cut_off->container == NULL || !servers_is_server(scenario, cut_off->vm)) {
         return NULL;
     }
 
     const char *peers = "";
     for (uint32_t i = 0; i < all.count; i++) {
         const struct station *each = &all.items[i];
-        if (each != parted && (details >> STATION_BITS >> i & 1) == 0 &&
+        if (each != cut_off && (details >> STATION_BITS >> i & 1) == 0 &&
             servers_is_server(scenario, each->vm)) {
             peers = arena_print(arena, "%s'%s', ", peers,
                                 each->container != NULL ? each->container->name
@@ -211,5 +212,5 @@ const char *server_containers_keys(struct arena *arena, const struct scenario *s
         return NULL;
     }
     return arena_print(arena, "machine: '%s', service: '%s', peers: [%s]",
-                       scenario->vms[parted->vm].name, parted->container->name, peers);
+                       scenario->vms[cut_off->vm].name, cut_off->container->name, peers);
 }

@@ -62,56 +62,58 @@ static struct span span_of(const struct scenario *scenario, uint32_t index)
                                                                               : from + length};
 }
 
-/* Returns whether another item keeps the machine off, or with FAULT_KILL its services, for the whole
- * span. */
-static bool is_stopped(const struct question *q, struct scenario_part machine, enum fault_kind kind)
+/* Returns whether another item keeps the machine stopped for the question's whole span. That item is an
+ * order to crash the machine, or a fault of `kind`, which is FAULT_CRASH or FAULT_KILL. */
+static bool is_stopped(const struct question *question, struct scenario_part machine,
+                       enum fault_kind kind)
 {
-    for (uint32_t i = q->first; i < q->scenario->item_count; i++) {
-        const struct scenario_item *other = &q->scenario->timeline[i];
-        const struct span span = span_of(q->scenario, i);
+    for (uint32_t i = question->first; i < question->scenario->item_count; i++) {
+        const struct scenario_item *other = &question->scenario->timeline[i];
+        const struct span span = span_of(question->scenario, i);
         const bool stops = crashes_vm(other)
                                ? scenario_same_part(other->action.power.machine, machine)
                                : has_kind(other, kind) && other->action.fault.service == NULL &&
                                      fault_has_part(&other->action.fault.machines, machine);
-        if (i != q->item && stops && span.from <= q->span.from && q->span.until <= span.until) {
+        if (i != question->item && stops && span.from <= question->span.from &&
+            question->span.until <= span.until) {
             return true;
         }
     }
     return false;
 }
 
-static bool vm_runs(const struct question *q, uint32_t vm)
+static bool vm_runs(const struct question *question, uint32_t vm)
 {
-    const struct scenario_part node = {SCENARIO_NODE, q->scenario->vms[vm].node};
-    return !is_stopped(q, (struct scenario_part){SCENARIO_VM, vm}, FAULT_CRASH) &&
-           (q->vms_move || !is_stopped(q, node, FAULT_CRASH));
+    const struct scenario_part node = {SCENARIO_NODE, question->scenario->vms[vm].node};
+    return !is_stopped(question, (struct scenario_part){SCENARIO_VM, vm}, FAULT_CRASH) &&
+           (question->vms_move || !is_stopped(question, node, FAULT_CRASH));
 }
 
 enum need { NEEDS_VM, NEEDS_DISK, NEEDS_NIC };
 
 /* Returns whether the node is on, and has a VM with what a fault needs. */
-static bool node_serves(const struct question *q, uint32_t node, enum need need)
+static bool node_serves(const struct question *question, uint32_t node, enum need need)
 {
-    if (is_stopped(q, (struct scenario_part){SCENARIO_NODE, node}, FAULT_CRASH)) {
+    if (is_stopped(question, (struct scenario_part){SCENARIO_NODE, node}, FAULT_CRASH)) {
         return false;
     }
-    for (uint32_t i = 0; i < q->scenario->vm_count && !q->vms_move; i++) {
-        const struct scenario_vm *vm = &q->scenario->vms[i];
+    for (uint32_t i = 0; i < question->scenario->vm_count && !question->vms_move; i++) {
+        const struct scenario_vm *vm = &question->scenario->vms[i];
         /* The node reaches the VM's disks on an array over its own NICs. */
-        const bool has_traffic = vm->nics.count > 0 || q->scenario->san_count > 0;
+        const bool has_traffic = vm->nics.count > 0 || question->scenario->san_count > 0;
         if (vm->node == node &&
             (need == NEEDS_VM || (need == NEEDS_DISK ? vm->disk_count > 0 : has_traffic))) {
             return true;
         }
     }
-    return q->vms_move;
+    return question->vms_move;
 }
 
-static bool any_communicates(const struct question *q, const struct scenario_parts *machines)
+static bool any_communicates(const struct question *question, const struct scenario_parts *machines)
 {
     for (uint32_t i = 0; i < machines->count; i++) {
         const struct scenario_part machine = machines->items[i];
-        if (machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_NIC)) {
+        if (machine.kind != SCENARIO_NODE || node_serves(question, machine.index, NEEDS_NIC)) {
             return true;
         }
     }
@@ -119,62 +121,64 @@ static bool any_communicates(const struct question *q, const struct scenario_par
 }
 
 /* Returns whether at least two machines may exchange frames. */
-static bool has_traffic(const struct question *q)
+static bool has_traffic(const struct question *question)
 {
-    uint32_t count = q->scenario->san_count + q->scenario->client_count;
-    for (uint32_t node = 0; node < q->scenario->node_count; node++) {
-        count += node_serves(q, node, NEEDS_NIC);
+    uint32_t count = question->scenario->san_count + question->scenario->client_count;
+    for (uint32_t node = 0; node < question->scenario->node_count; node++) {
+        count += node_serves(question, node, NEEDS_NIC);
     }
     return count > 1;
 }
 
-static bool affects_machine(const struct question *q, struct scenario_part machine)
+static bool affects_machine(const struct question *question, struct scenario_part machine)
 {
-    const struct scenario_item *item = &q->scenario->timeline[q->item];
+    const struct scenario_item *item = &question->scenario->timeline[question->item];
     if (machine.kind != SCENARIO_VM) {
-        return machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_VM);
+        return machine.kind != SCENARIO_NODE || node_serves(question, machine.index, NEEDS_VM);
     }
     if (has_kind(item, FAULT_KILL) || has_kind(item, FAULT_PAUSE)) {
-        return vm_runs(q, machine.index) && !is_stopped(q, machine, FAULT_KILL);
+        return vm_runs(question, machine.index) && !is_stopped(question, machine, FAULT_KILL);
     }
-    return vm_runs(q, machine.index);
+    return vm_runs(question, machine.index);
 }
 
-static bool fault_has_effect(const struct question *q, const struct scenario_fault *fault)
+static bool fault_has_effect(const struct question *question, const struct scenario_fault *fault)
 {
     struct scenario_part machine;
     switch (fault->target) {
     case SCENARIO_FAULT_MACHINE:
         for (uint32_t i = 0; i < fault->machines.count; i++) {
-            if (affects_machine(q, fault->machines.items[i])) {
+            if (affects_machine(question, fault->machines.items[i])) {
                 return true;
             }
         }
         return false;
     case SCENARIO_FAULT_LINK:
         if (fault->link.kind != SCENARIO_LINK) {
-            return has_traffic(q);
+            return has_traffic(question);
         }
-        machine = q->scenario->links[fault->link.index].machine;
-        return has_traffic(q) && any_communicates(q, &(struct scenario_parts){&machine, 1});
+        machine = question->scenario->links[fault->link.index].machine;
+        return has_traffic(question) &&
+               any_communicates(question, &(struct scenario_parts){&machine, 1});
     case SCENARIO_FAULT_SWITCH:
-        return has_traffic(q);
+        return has_traffic(question);
     case SCENARIO_FAULT_PAIR:
-        return any_communicates(q, &fault->between) && any_communicates(q, &fault->others);
+        return any_communicates(question, &fault->between) &&
+               any_communicates(question, &fault->others);
     case SCENARIO_FAULT_DISK:
-        machine = q->scenario->disks[fault->disks.items[0].index]->machine;
-        return machine.kind != SCENARIO_NODE || node_serves(q, machine.index, NEEDS_DISK);
+        machine = question->scenario->disks[fault->disks.items[0].index]->machine;
+        return machine.kind != SCENARIO_NODE || node_serves(question, machine.index, NEEDS_DISK);
     default:
         return true;
     }
 }
 
 /* Returns whether the item may keep the VM's node from carrying out an order for it. */
-static bool may_block_orders(const struct question *q, const struct scenario_item *item,
+static bool may_block_orders(const struct question *question, const struct scenario_item *item,
                              uint32_t vm)
 {
     const struct scenario_fault *fault = &item->action.fault;
-    const struct scenario_part node = {SCENARIO_NODE, q->scenario->vms[vm].node};
+    const struct scenario_part node = {SCENARIO_NODE, question->scenario->vms[vm].node};
     if (item->kind != SCENARIO_FAULT) {
         return scenario_action_moves_one(item->kind) && item->action.migrate.vm == vm;
     }
@@ -185,56 +189,58 @@ static bool may_block_orders(const struct question *q, const struct scenario_ite
     }
     const bool stops =
         has_kind(item, FAULT_CRASH) || has_kind(item, FAULT_REBOOT) || has_kind(item, FAULT_FREEZE);
-    return q->scenario->san_count > 0 ||
-           (stops && (!has_machines || q->vms_move || fault_has_part(&fault->machines, node)));
+    return question->scenario->san_count > 0 || (stops && (!has_machines || question->vms_move ||
+                                                           fault_has_part(&fault->machines, node)));
 }
 
 /* Works like span_of, but takes a fault that waits for a condition as the next step of the item before it. */
-static struct span span_of_step(const struct question *q, uint32_t index)
+static struct span span_of_step(const struct question *question, uint32_t index)
 {
-    const struct scenario_item *item = &q->scenario->timeline[index];
+    const struct scenario_item *item = &question->scenario->timeline[index];
     const sim_time previous_end =
-        index > q->first ? span_of(q->scenario, index - 1).until : SIM_NEVER;
+        index > question->first ? span_of(question->scenario, index - 1).until : SIM_NEVER;
     if (item->trigger != SCENARIO_WHEN || item->kind != SCENARIO_FAULT ||
         item->action.fault.for_ns == QUANTITY_ABSENT || previous_end == SIM_NEVER) {
-        return span_of(q->scenario, index);
+        return span_of(question->scenario, index);
     }
     const sim_time from = previous_end + item->delay_ns;
     return (struct span){from, from + item->action.fault.for_ns};
 }
 
 /* Returns whether the order that undoes a crash or a pause of a VM will be carried out (F5). */
-static bool can_be_undone(const struct question *q)
+static bool can_be_undone(const struct question *question)
 {
-    const struct scenario_part machine = q->scenario->timeline[q->item].action.power.machine;
-    const struct span own = span_of(q->scenario, q->item);
-    for (uint32_t i = q->first; i < q->scenario->item_count && machine.kind == SCENARIO_VM; i++) {
-        const struct span other = span_of_step(q, i);
+    const struct scenario_part machine =
+        question->scenario->timeline[question->item].action.power.machine;
+    const struct span own = span_of(question->scenario, question->item);
+    for (uint32_t i = question->first;
+         i < question->scenario->item_count && machine.kind == SCENARIO_VM; i++) {
+        const struct span other = span_of_step(question, i);
         if (other.from - SIM_S <= own.until && own.from - RETURN_NS <= other.until &&
-            may_block_orders(q, &q->scenario->timeline[i], machine.index)) {
+            may_block_orders(question, &question->scenario->timeline[i], machine.index)) {
             return false;
         }
     }
     return true;
 }
 
-static bool item_has_effect(struct question *q, sim_time window_end)
+static bool item_has_effect(struct question *question, sim_time window_end)
 {
-    const struct scenario_item *item = &q->scenario->timeline[q->item];
-    q->span = span_of(q->scenario, q->item);
-    if (q->span.from == SIM_NEVER) {
+    const struct scenario_item *item = &question->scenario->timeline[question->item];
+    question->span = span_of(question->scenario, question->item);
+    if (question->span.from == SIM_NEVER) {
         return true;
     }
     if (crashes_vm(item) || has_kind(item, FAULT_CRASH) || has_kind(item, FAULT_KILL)) {
-        q->span.until = q->span.from + 1; /* F3 */
+        question->span.until = question->span.from + 1; /* F3 */
     }
     switch (item->kind) {
     case SCENARIO_FAULT:
-        return fault_has_effect(q, &item->action.fault);
+        return fault_has_effect(question, &item->action.fault);
     case SCENARIO_POWER:
-        return affects_machine(q, item->action.power.machine) && can_be_undone(q);
+        return affects_machine(question, item->action.power.machine) && can_be_undone(question);
     case SCENARIO_BURST:
-        return q->span.from < window_end;
+        return question->span.from < window_end;
     default:
         return true;
     }
@@ -243,13 +249,13 @@ static bool item_has_effect(struct question *q, sim_time window_end)
 bool server_effects_are_possible(const struct scenario *scenario, uint32_t first,
                                  sim_time window_end)
 {
-    struct question q = {
+    struct question question = {
         .scenario = scenario, .first = first, .vms_move = scenario->cluster_count > 0};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        q.vms_move |= scenario_action_moves_one(scenario->timeline[i].kind);
+        question.vms_move |= scenario_action_moves_one(scenario->timeline[i].kind);
     }
-    for (q.item = first; q.item < scenario->item_count; q.item++) {
-        if (!item_has_effect(&q, window_end)) {
+    for (question.item = first; question.item < scenario->item_count; question.item++) {
+        if (!item_has_effect(&question, window_end)) {
             return false;
         }
     }

@@ -1,16 +1,17 @@
-/* search/fuzz/plans/server_effects.h - whether the faults of a plan can have an effect on servers.
+/* search/fuzz/plans/server_effects.h - recognizes a drawn plan with a pointless fault before the plan
+ * is run, for example one that kills a service while its VM is off.
  *
- * A fault can have none if
+ * An item of the plan is pointless in these cases:
  *
- *  F1. its target lacks what it acts on: a node has no VM, a disk's node has no VM with a disk, or
- *      a network carries no traffic between machines;
- *  F2. its target is off for as long as the fault lasts, or its services are killed for that long;
- *  F3. it cuts the power or kills, and its target is already off or killed;
- *  F4. it is a burst after the last operation;
- *  F5. it is the order that starts or resumes a VM again, and the VM's node or storage may then be away.
- *      Nothing repeats such an order, so the fault before it would never heal.
+ *  F1. Its target lacks what the fault acts on: a node has no VM, a disk's node has no VM with a disk,
+ *      or a network carries no traffic between machines.
+ *  F2. Its target is off, or the target's services are killed, for as long as the fault lasts.
+ *  F3. It cuts the power or kills, and its target is already off or killed when it starts.
+ *  F4. It is a burst of operations after the workload's last operation.
+ *  F5. It crashes or pauses a VM, and another item may keep the VM's node from carrying out the order
+ *      that starts or resumes the VM. Nothing repeats that order, so the VM would stay down.
  *
- * Where VMs can change their nodes, nothing is concluded from a VM's node. */
+ * If VMs can change their nodes, every node is assumed to have the VM that a fault needs. */
 #ifndef ORRERY_SEARCH_SERVER_EFFECTS_H
 #define ORRERY_SEARCH_SERVER_EFFECTS_H
 

@@ -1,5 +1,9 @@
-/* search/fuzz/plans/server_members.h - hands the servers that answer in the run without faults on to
- * all plans, as the `members` of their workloads. A plan's file so repeats its verdict. */
+/* search/fuzz/plans/server_members.h - makes each plan demand that as many servers come back as
+ * answered in the run without faults.
+ *
+ * For example, the plan's workload gets `members: [db1, db2, db3]`
+ * (checks/judge/servers/judge_members.h). Because that stands in the plan's file, the file gives the
+ * same verdict outside the search. */
 #ifndef ORRERY_SEARCH_SERVER_MEMBERS_H
 #define ORRERY_SEARCH_SERVER_MEMBERS_H
 

@@ -111,8 +111,9 @@ static uint64_t lowest_share(const struct server_repeats *repeats, const struct 
     return lowest;
 }
 
-/* Counts so many failures against the kind, or with 0 a pass for it. */
-static void count(struct server_repeats *repeats, struct fault_kind_key key, uint32_t failures)
+/* Adds passes and failures to the tally of a kind, and for a narrow kind also to that of its wide kind. */
+static void add_to_tally(struct server_repeats *repeats, struct fault_kind_key key, uint32_t passes,
+                         uint32_t failures)
 {
     struct repeat_tally *tally = find_tally(repeats, key);
     if (tally == NULL) {
@@ -121,9 +122,9 @@ static void count(struct server_repeats *repeats, struct fault_kind_key key, uin
         repeats->tallies = tally;
     }
     tally->repeats += failures;
-    tally->passes += failures == 0;
+    tally->passes += passes;
     if (key.point != 0) {
-        count(repeats, wider(key), failures);
+        add_to_tally(repeats, wider(key), passes, failures);
     }
 }
 
@@ -159,13 +160,17 @@ void server_repeats_note(struct server_repeats *repeats, const struct draft *dra
 
     const uint32_t failures = has_new ? 1 : REPEAT_WEIGHT;
     const uint64_t lowest = lowest_share(repeats, draft, plan);
-    bool counts[PLAN_FAULTS_MAX];
+    /* Counting changes the shares, so the suspects are chosen first. */
+    bool is_suspect[PLAN_FAULTS_MAX];
     for (uint32_t i = 0; i < plan->count; i++) {
-        counts[i] = !has_failed || share_of(repeats, key_of(draft, plan, i)) == lowest;
+        is_suspect[i] = share_of(repeats, key_of(draft, plan, i)) == lowest;
     }
+
     for (uint32_t i = 0; i < plan->count; i++) {
-        if (counts[i]) {
-            count(repeats, key_of(draft, plan, i), has_failed ? failures : 0);
+        if (!has_failed) {
+            add_to_tally(repeats, key_of(draft, plan, i), 1, 0);
+        } else if (is_suspect[i]) {
+            add_to_tally(repeats, key_of(draft, plan, i), 0, failures);
         }
     }
     repeats->has_repeats |= has_failed;

@@ -1,17 +1,23 @@
-/* search/fuzz/plans/server_repeats.h - leaves out plans that would probably repeat a finding.
+/* search/fuzz/plans/server_repeats.h - skips plans that would probably only repeat a known finding, so
+ * that a search spends its time on other bugs.
  *
- * Each fault of a plan has a kind: the plan's start, fresh or settled, and what the fault does, such
- * as cutting the power. A targeted fault also has a narrower kind, with its kind of point. So
- * has a fault of several servers at once.
+ * For example, if a server never syncs, nearly every power cut loses data. After a few such failures
+ * the search runs only one in 16 of the plans with a power cut.
  *
- *  K1. A plan that passes counts for all its kinds. One that fails only with signatures that were seen
- *      before counts twice against the kinds that are most suspect so far. One with a new signature
- *      counts once if it has a single fault at no particular call, and otherwise for neither.
- *  K2. A kind keeps a share of its plans that falls with the square of its share of passes. A narrow
- *      kind begins with the share of its wider kind. A plan gets the lowest share of its kinds, but
- *      at least 1/16, because the same faults may also show another cause.
- *  K3. A plan that is left out keeps its number, so no other plan changes. Whether it is left out
- *      depends only on the seed and on the results that have been noted. */
+ * Results are counted by the *kind* of each fault. The *wide* kind is what the fault does, such as
+ * cutting the power, and whether the plan starts fresh or settled. A targeted fault, an offered command
+ * and a fault of several servers at once also have a *narrow* kind, such as a power cut at the sync of
+ * a log.
+ *
+ *  K1. A plan that passes counts as a pass for all its kinds. A plan that fails only with known
+ *      signatures counts as two repeats for those of its kinds that have the lowest share (K2). A plan
+ *      with a new signature counts as one repeat if it has a single fault that is not targeted, and
+ *      otherwise not at all.
+ *  K2. Each kind has a *share* of its plans that still run. For a wide kind that is about the square of
+ *      its share of passes. A narrow kind begins with the share of its wide kind. A plan runs with the
+ *      lowest share of its kinds, but at least 1/16, because the same faults may also show another bug.
+ *  K3. A skipped plan keeps its number, so no other plan changes. Whether a plan is skipped depends
+ *      only on the seed and on the results that have been noted. */
 #ifndef ORRERY_SEARCH_SERVER_REPEATS_H
 #define ORRERY_SEARCH_SERVER_REPEATS_H
 

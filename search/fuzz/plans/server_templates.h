@@ -1,4 +1,6 @@
-/* search/fuzz/plans/server_templates.h - plans for a workload that runs a test template.
+/* search/fuzz/plans/server_templates.h - lets the plans of a search vary the commands of a test
+ * template as well as the faults (language/timeline/test_template.h). For example, one plan runs mostly
+ * the driver that deletes, and ends early with an `eventually` command.
  *
  *  M1. The run without faults shows the commands, and when the schedule begins and ends. That is the
  *      window, so no fault comes before the `first` command has ended.

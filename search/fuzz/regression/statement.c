@@ -36,7 +36,8 @@ const char *statement_quote(struct arena *arena, const char *text)
 
 /* ---- paths ---- */
 
-/* Notes the relative paths, in which two trees of one scenario differ. */
+/* Walks two trees of one scenario, with absolute paths and with the paths as written, and notes each
+ * path that was written as a relative one. */
 static void collect_paths(struct arena *arena, const struct yaml_node *absolute,
                           const struct yaml_node *written, struct statement_origin *origin)
 {
@@ -69,6 +70,7 @@ struct statement_origin statement_origin_of(struct arena *arena, const struct sc
     return origin;
 }
 
+/* Replaces each absolute path of `paths` below `parent` by the path as the user wrote it. */
 static void restore_paths(struct yaml_patch *patch, const struct yaml_node *parent,
                           const struct statement_path *paths)
 {

@@ -32,7 +32,8 @@ bool shrink_losses_added(const struct yaml_node *item)
     return name != NULL && strncmp(name->text, ITEM_NAME, strlen(ITEM_NAME)) == 0;
 }
 
-static void add_items(void *context, uint32_t index, struct plan *plan)
+/* Adds an item that runs `inquiry->command` shortly before each power cut. */
+static void add_syncs(void *context, uint32_t index, struct plan *plan)
 {
     const struct inquiry *inquiry = context;
     struct sketch *sketch = inquiry->sketch;
@@ -73,7 +74,7 @@ static enum outcome try_with(struct inquiry *inquiry, const char *command,
     const struct trial_verdict run =
         trial_run(inquiry->runner, &(struct trial_batch){.sketch = inquiry->sketch,
                                                          .count = 1,
-                                                         .edit = add_items,
+                                                         .edit = add_syncs,
                                                          .done = find_symptom,
                                                          .context = inquiry});
     inquiry->alike = NULL;
@@ -95,7 +96,7 @@ static void adopt(struct inquiry *inquiry, const char *command, struct trial_ver
     struct shrink_result *result = inquiry->result;
     const struct failure *before = &result->verdict.failure;
     inquiry->command = command;
-    add_items(inquiry, 0, NULL);
+    add_syncs(inquiry, 0, NULL);
     const struct failure_parts tested = failure_split(verdict->failure.signature);
     memcpy(verdict->failure.signature, before->signature, sizeof before->signature);
     memcpy(verdict->failure.tied_cause, before->tied_cause, sizeof before->tied_cause);
@@ -128,13 +129,13 @@ static uint32_t count_mattering(const struct discarded_files *losses)
     return count;
 }
 
-static void conclude_needless(const struct inquiry *inquiry)
+static void conclude_loss_is_needless(const struct inquiry *inquiry)
 {
     conclude(inquiry, "it fails in the same way if all files are synced before the power is cut");
 }
 
 /* Concludes that the failure needs the loss of a file that the finding's run still loses. */
-static void conclude_needed(const struct inquiry *inquiry)
+static void conclude_loss_is_needed(const struct inquiry *inquiry)
 {
     const struct discarded_files *left = &inquiry->result->verdict.failure.discarded;
     const bool is_alone = left->count == 1 || count_mattering(left) == 1;
@@ -169,7 +170,9 @@ static const char *sync_others(struct arena *arena, const struct discarded_files
     return paths[0] != '\0' ? arena_print(arena, "sync%s", paths) : NULL;
 }
 
-/* S3. Without other files, the run shows that a command alone does not make the failure go. */
+/* Leaves one file after the other unsynced, until the failure returns (S3). If there is no other file
+ * to sync, the command is `true`. That shows that the sync removed the failure, and not the timing of a
+ * command. */
 static void find_needed_file(struct inquiry *inquiry)
 {
     struct trial_verdict verdict;
@@ -180,7 +183,7 @@ static void find_needed_file(struct inquiry *inquiry)
             if (command != NULL) {
                 adopt(inquiry, command, &verdict);
             }
-            conclude_needed(inquiry);
+            conclude_loss_is_needed(inquiry);
             return;
         }
     }
@@ -211,21 +214,22 @@ static bool find_needed_late_file(struct inquiry *inquiry, const struct trial_ve
     return false;
 }
 
-/* S2. `synced` is the verdict of the first run. */
+/* Finds out whether the failure needs the loss of changes that came after the sync (S2). `synced` is
+ * the verdict of the run that synced everything once. */
 static void judge_late_changes(struct inquiry *inquiry, struct trial_verdict *synced)
 {
     struct trial_verdict always;
     const enum outcome outcome = try_with(inquiry, SYNC_ALWAYS, &always);
     if (outcome == FAILS_ALIKE && count_mattering(&always.failure.discarded) == 0) {
         adopt(inquiry, SYNC_ALWAYS, &always);
-        conclude_needless(inquiry);
+        conclude_loss_is_needless(inquiry);
         return;
     }
     if (outcome != GOES_AWAY || !find_needed_late_file(inquiry, synced)) {
         adopt(inquiry, SYNC_ALL, synced);
     }
     if (outcome == GOES_AWAY) {
-        conclude_needed(inquiry);
+        conclude_loss_is_needed(inquiry);
     } else {
         conclude(inquiry, "it is not known whether the failure needs this loss, which a sync "
                           "before the power cut does not prevent");
@@ -255,6 +259,6 @@ void shrink_losses(struct trial_runner *runner, struct sketch *sketch, struct sh
         judge_late_changes(&inquiry, &synced);
     } else {
         adopt(&inquiry, SYNC_ALL, &synced);
-        conclude_needless(&inquiry);
+        conclude_loss_is_needless(&inquiry);
     }
 }

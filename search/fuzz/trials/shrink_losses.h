@@ -1,15 +1,18 @@
-/* search/fuzz/trials/shrink_losses.h - finds out which unsynced files a failure needs, and keeps
- * the others from being lost.
+/* search/fuzz/trials/shrink_losses.h - finds out which of the files that a power cut discards causes a
+ * failure.
  *
- * Shortly before each power cut, an added `exec` syncs files. If the run still fails with the same
- * symptom, these items stay in the scenario. So its reports name only the files that are left.
+ * For example, a power cut loses 30 unsynced files, and the server no longer starts. The plan runs
+ * again with an `exec` that syncs all files but one, shortly before each power cut. If it still fails
+ * with the same symptom, the `exec` stays in the finding, whose report then names only the remaining
+ * file.
  *
- *  S1. The first run syncs everything. If it fails and loses no file that matters, it is the last.
- *  S2. If it fails and loses files that were changed after the sync, a second run also makes all
+ *  S1. The first run syncs everything. If it still fails and loses no file that matters, the failure
+ *      needs no loss.
+ *  S2. If that run fails and loses files that were changed after the sync, a second run also makes all
  *      later writes synchronous.
- *  S3. If the failure goes away, each of a few runs syncs all files but one, until one fails.
- *  S4. The signature stays that of the plan, by which searches and baselines know the finding.
- *      The cause of the run with the added items becomes the failure's tested cause. */
+ *  S3. If syncing removes the failure, each of a few runs syncs all files but one, until a run fails.
+ *  S4. The finding keeps the signature of its plan, by which searches and baselines know it. The cause
+ *      that the run with the syncs shows becomes the failure's tested cause. */
 #ifndef ORRERY_SEARCH_SHRINK_LOSSES_H
 #define ORRERY_SEARCH_SHRINK_LOSSES_H
 

@@ -36,7 +36,9 @@ static uint64_t mix(uint64_t key, uint64_t value)
     return chance_identifier((struct chance){chance_identifier((struct chance){key}, 0)}, value);
 }
 
-static void note(struct signal_watch *watch, enum signal_kind kind, uint64_t key, double value)
+/* Adds a signal to the table if it is new, or has a better value than before. */
+static void note_signal(struct signal_watch *watch, enum signal_kind kind, uint64_t key,
+                        double value)
 {
     const struct signal signal = {.key = mix(key, kind),
                                   .value = value,
@@ -57,6 +59,8 @@ static void note(struct signal_watch *watch, enum signal_kind kind, uint64_t key
     watch->recent[watch->recent_count++ % RECENT_MAX] = signal.key;
 }
 
+/* Notes in the signals of this instant which random number a VM draws next. A further plan can then
+ * change the numbers from just after the signal on. */
 static void on_draw(void *context, uint32_t vm, uint64_t index)
 {
     struct signal_watch *watch = context;
@@ -71,27 +75,28 @@ static void on_draw(void *context, uint32_t vm, uint64_t index)
 
 static void on_edge(void *context, uint64_t edge)
 {
-    note(context, SIGNAL_EDGE, edge, 0);
+    note_signal(context, SIGNAL_EDGE, edge, 0);
 }
 
 static void on_guidance(void *context, const char *id, double value)
 {
-    note(context, SIGNAL_GUIDANCE, recorder_name_hash(id), value);
+    note_signal(context, SIGNAL_GUIDANCE, recorder_name_hash(id), value);
 }
 
 static void on_assertion(void *context, const struct record *record)
 {
     if (guest_assertion_is_met(record_fields(record))) {
-        note(context, SIGNAL_ASSERTION, recorder_name_hash(record->text), 0);
+        note_signal(context, SIGNAL_ASSERTION, recorder_name_hash(record->text), 0);
     }
 }
 
 static void on_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
-    note(context, SIGNAL_STATE,
-         mix(mix(recorder_name_hash(record->text), (uint64_t)said->state), (uint64_t)said->status),
-         0);
+    note_signal(
+        context, SIGNAL_STATE,
+        mix(mix(recorder_name_hash(record->text), (uint64_t)said->state), (uint64_t)said->status),
+        0);
 }
 
 static void on_resource(void *context, const struct record *record)
@@ -102,7 +107,8 @@ static void on_resource(void *context, const struct record *record)
     if (said->holds && record->time >= watch->from && holder->changes < HOLDER_CHANGES_MAX &&
         (holder->changes == 0 || holder->origin != record->origin)) {
         holder->origin = record->origin;
-        note(watch, SIGNAL_STATE, mix(recorder_name_hash(record->text), ++holder->changes), 0);
+        note_signal(watch, SIGNAL_STATE, mix(recorder_name_hash(record->text), ++holder->changes),
+                    0);
     }
 }
 
@@ -140,7 +146,7 @@ uint64_t signal_line_shape(const char *line)
 
 static void on_output(void *context, const struct record *record)
 {
-    note(context, SIGNAL_LINE, signal_line_shape(record->text), 0);
+    note_signal(context, SIGNAL_LINE, signal_line_shape(record->text), 0);
 }
 
 struct signal_watch *signal_watch_new(struct run *run, const struct servers_window *window)

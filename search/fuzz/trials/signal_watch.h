@@ -1,6 +1,8 @@
-/* search/fuzz/trials/signal_watch.h - collects the signals of one run. It changes nothing in the run.
+/* search/fuzz/trials/signal_watch.h - listens to one run and lists its signals, such as each new kind
+ * of line in a log (search/fuzz/plans/signal.h). Listening changes nothing in the run.
  *
- * It stops when the run can take no more items, as in a checkup, because no plan could go on from there. */
+ * A signal is useful only if another plan can go on from its instant. So signals are ignored once no
+ * item can be added to the run, as during a checkup. */
 #ifndef ORRERY_SEARCH_SIGNAL_WATCH_H
 #define ORRERY_SEARCH_SIGNAL_WATCH_H
 
