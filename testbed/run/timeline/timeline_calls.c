@@ -25,7 +25,8 @@ struct timeline_calls {
     bool from_start, winds_down;
 };
 
-/* The failing calls of a guest do not count: testbed/agents/failing_calls.h injects those. */
+/* Returns whether the item is a fault of node software with one of `ways`. A failing call of a guest is
+ * not, because testbed/agents/failing_calls.h injects that. */
 static bool is_fault(const struct scenario_item *item, uint32_t ways)
 {
     return item->kind == SCENARIO_FAULT && fault_is(&item->action.fault, ways) &&

@@ -1,4 +1,6 @@
-/* testbed/run/timeline/timeline_calls.h - items that start at a call, and the faults of calls and stores.
+/* testbed/run/timeline/timeline_calls.h - starts the timeline items that wait for a `call`, for example
+ * a power cut at a guest's third fsync. It also makes the calls of node software fail or hang while a
+ * fault of calls or of a store lasts.
  *
  *  L1. A fault of the call itself starts within the call. Any other item starts in an event of
  *      its own, so a crash comes before the effect of a blocking call, and after the effect of a
