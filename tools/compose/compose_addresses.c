@@ -1,5 +1,6 @@
-/* tools/compose/compose_addresses.c - the subnets and fixed addresses of a project become those of one
- * network. */
+/* tools/compose/compose_addresses.c - chooses the subnet of the scenario's only network so that the
+ * containers of a Compose project can keep their fixed addresses. For example, 172.20.0.5 and
+ * 172.20.1.5 on two networks of the project give 172.20.0.0/23. */
 #include "tools/compose/compose_writer.h"
 
 #include <arpa/inet.h>
@@ -32,8 +33,9 @@ static bool contains(struct compose_subnet subnet, uint32_t address)
     return subnet.prefix != 0 && (subnet.address ^ address) >> (32 - subnet.prefix) == 0;
 }
 
-/* Returns the project's first subnet that contains `fixed`, or its first of all if that has no prefix.
- * Without such a subnet it returns `fixed`. */
+/* Returns the first subnet that the project declares and that contains the address `fixed`. Without an
+ * address, which a prefix of 0 says, any subnet will do. Returns `fixed` if the project has no such
+ * subnet. */
 static struct compose_subnet declared_subnet(struct compose_writer *writer,
                                              struct compose_subnet fixed)
 {
@@ -70,7 +72,8 @@ static json_t *first_fixed(const json_t *service)
 const char *compose_choose_network(struct compose_writer *writer)
 {
     struct compose_subnet *subnet = &writer->subnet;
-    uint32_t wanted = 4, given_prefix = 0; /* Three addresses of a subnet are no host's. */
+    uint32_t needed_addresses = 4,
+             given_prefix = 0; /* Three addresses of a subnet are no host's. */
     const char *name = NULL;
     const json_t *service = NULL;
 
@@ -78,7 +81,7 @@ const char *compose_choose_network(struct compose_writer *writer)
     {
         const struct compose_subnet fixed =
             subnet_of(writer->arena, compose_member(first_fixed(service), "ipv4_address"));
-        wanted += ADDRESSES_PER_CONTAINER * compose_replicas(writer, name);
+        needed_addresses += ADDRESSES_PER_CONTAINER * compose_replicas(writer, name);
         if (fixed.prefix != 0 && subnet->prefix == 0) {
             *subnet = declared_subnet(writer, fixed);
             given_prefix = subnet->prefix;
@@ -97,7 +100,7 @@ const char *compose_choose_network(struct compose_writer *writer)
         return "1Gbit/s";
     }
 
-    while (subnet->prefix > PREFIX_MIN && UINT32_MAX >> subnet->prefix < wanted) {
+    while (subnet->prefix > PREFIX_MIN && UINT32_MAX >> subnet->prefix < needed_addresses) {
         subnet->prefix--;
     }
 
@@ -121,9 +124,10 @@ static bool is_used(struct compose_writer *writer, const char *address)
     for (const char *at = project; at != NULL && (at = strstr(at, address)) != NULL; at++) {
         count += !isdigit((unsigned char)at[strlen(address)]);
     }
-    const bool is = project != NULL && compose_spend(writer->reader, strlen(project)) && count > 1;
+    const bool occurs_again =
+        project != NULL && compose_spend(writer->reader, strlen(project)) && count > 1;
     free(project);
-    return is;
+    return occurs_again;
 }
 
 const char *compose_take_address(struct compose_writer *writer, json_t *service)

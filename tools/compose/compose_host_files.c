@@ -1,4 +1,9 @@
-/* tools/compose/compose_host_files.c - what a scenario takes from the metadata of the host's files. */
+/* tools/compose/compose_host_files.c - carries the owners, modes and dates of the files that a Compose
+ * project mounts over into the scenario.
+ *
+ * An image makes its files readable by everybody, and a server may refuse such a private key. So the
+ * scenario lists each owner and mode that would change. It also sets the guests' date after that of the
+ * newest file, so that a new certificate is valid. */
 #include "tools/compose/compose_writer.h"
 
 #include "language/vms/scenario_images.h"

@@ -1,5 +1,9 @@
-/* tools/compose/compose_volumes.c - finds out what the volumes of a project show, and which services
- * have to run in one VM because one may write what another mounts. */
+/* tools/compose/compose_volumes.c - finds the services of a Compose project that share files, and so
+ * have to run in one VM.
+ *
+ * For example, `app` writes to ./data, and `backup` mounts ./data/dumps. Both mounts then get the same
+ * *store*, ./data, and the two services form a *group*. A store that nobody writes makes no group,
+ * because each VM can have a copy. */
 #include "tools/compose/compose_writer.h"
 
 #include "base/host_folder.h"
@@ -13,13 +17,14 @@
 
 #define CHAIN_LENGTH_MAX 64U
 
-/* A volume of a service. */
-struct use {
+/* An entry of a service's `volumes`. */
+struct mount {
     const char *service, *source;
-    const char *real; /* The source without symbolic links, by which uses are compared. */
+    const char *real; /* The source without symbolic links, by which mounts are compared. */
     json_t *volume;
     bool writes;
-    /* A path belongs to the project or to the rest of the host. */
+    /* The source is a named volume, a folder of the project, another folder of the host, or anything
+     * else, such as a single file. */
     enum { NAMED, PROJECT_FOLDER, HOST_FOLDER, OTHER } kind;
     bool is_missing;
     bool is_shared; /* It is a folder, and some container may write to what it shows. */
@@ -133,33 +138,33 @@ static const char *real_path(struct arena *arena, const char *path)
     return arena_print(arena, "%s%s", real, path + strlen(head));
 }
 
-static struct use use_of(struct arena *arena, const char *service, json_t *volume)
+static struct mount mount_of(struct arena *arena, const char *service, json_t *volume)
 {
     const char *type = compose_member(volume, "type"), *source = compose_member(volume, "source");
-    struct use use = {.service = service,
-                      .source = source,
-                      .real = source,
-                      .volume = volume,
-                      .writes = !compose_is_true(json_object_get(volume, "read_only")),
-                      .kind = OTHER};
+    struct mount mount = {.service = service,
+                          .source = source,
+                          .real = source,
+                          .volume = volume,
+                          .writes = !compose_is_true(json_object_get(volume, "read_only")),
+                          .kind = OTHER};
     const bool is_host = strcmp(type, "host") == 0;
-    const bool is_of_system = is_host && fnmatch("@(/proc|/sys|/dev|*.sock)", use.source,
+    const bool is_of_system = is_host && fnmatch("@(/proc|/sys|/dev|*.sock)", mount.source,
                                                  FNM_EXTMATCH | FNM_LEADING_DIR) == 0;
     struct stat file = {0};
-    if (strcmp(type, "volume") == 0 && use.source[0] != '\0') {
-        use.kind = NAMED;
+    if (strcmp(type, "volume") == 0 && mount.source[0] != '\0') {
+        mount.kind = NAMED;
     } else if ((is_host && !is_of_system) || strcmp(type, "bind") == 0) {
-        use.real = real_path(arena, source);
-        use.is_missing = stat(use.source, &file) != 0 && errno == ENOENT;
-        use.kind = !use.is_missing && !S_ISDIR(file.st_mode) ? OTHER
-                   : is_host                                 ? HOST_FOLDER
-                                                             : PROJECT_FOLDER;
+        mount.real = real_path(arena, source);
+        mount.is_missing = stat(mount.source, &file) != 0 && errno == ENOENT;
+        mount.kind = !mount.is_missing && !S_ISDIR(file.st_mode) ? OTHER
+                     : is_host                                   ? HOST_FOLDER
+                                                                 : PROJECT_FOLDER;
     }
-    return use;
+    return mount;
 }
 
-/* Returns whether `inner` shows the same as `outer`, or a part of it. */
-static bool is_within(const struct use *inner, const struct use *outer)
+/* Returns whether the source of `inner` is the source of `outer`, or lies below it. */
+static bool is_within(const struct mount *inner, const struct mount *outer)
 {
     return inner->kind == outer->kind && inner->kind != OTHER &&
            (strcmp(inner->real, outer->real) == 0 ||
@@ -167,43 +172,44 @@ static bool is_within(const struct use *inner, const struct use *outer)
 }
 
 /* Makes a folder of the host one of the project, if another mount reaches it by a relative path. */
-static void adopt_folder(const struct use *uses, size_t count, struct use *use)
+static void adopt_folder(const struct mount *mounts, size_t count, struct mount *mount)
 {
-    for (const struct use *each = uses; each < uses + count && use->kind == HOST_FOLDER; each++) {
-        if (each->kind == PROJECT_FOLDER && host_folder_within(each->real, use->real) != NULL) {
-            use->kind = PROJECT_FOLDER;
-            json_object_set_new(use->volume, "type", json_string("bind"));
+    for (const struct mount *each = mounts; each < mounts + count && mount->kind == HOST_FOLDER;
+         each++) {
+        if (each->kind == PROJECT_FOLDER && host_folder_within(each->real, mount->real) != NULL) {
+            mount->kind = PROJECT_FOLDER;
+            json_object_set_new(mount->volume, "type", json_string("bind"));
         }
     }
 }
 
 /* Adds the keys of its store to a volume. If anything in it may be written, the store is the outermost
  * folder around it that the project mounts. */
-static void find_store(struct compose_writer *writer, const struct use *uses, size_t count,
-                       struct use *use)
+static void find_store(struct compose_writer *writer, const struct mount *mounts, size_t count,
+                       struct mount *mount)
 {
-    const struct use *outer = use;
+    const struct mount *outer = mount;
     bool is_written = false;
-    for (const struct use *each = uses; each < uses + count; each++) {
-        is_written |= each->writes && (is_within(each, use) || is_within(use, each));
+    for (const struct mount *each = mounts; each < mounts + count; each++) {
+        is_written |= each->writes && (is_within(each, mount) || is_within(mount, each));
         outer = is_within(outer, each) ? each : outer;
     }
-    outer = is_written ? outer : use;
-    const bool is_same = strcmp(outer->real, use->real) == 0;
-    json_object_set_new(use->volume, COMPOSE_STORE, json_string_nocheck(outer->source));
+    outer = is_written ? outer : mount;
+    const bool is_same = strcmp(outer->real, mount->real) == 0;
+    json_object_set_new(mount->volume, COMPOSE_STORE, json_string_nocheck(outer->source));
     json_object_set_new(
-        use->volume, COMPOSE_WITHIN,
-        json_string_nocheck(is_same ? "" : host_folder_within(outer->real, use->real)));
+        mount->volume, COMPOSE_WITHIN,
+        json_string_nocheck(is_same ? "" : host_folder_within(outer->real, mount->real)));
     const bool is_new = outer->is_missing || (outer->kind == HOST_FOLDER && is_written);
-    json_object_set_new(use->volume, COMPOSE_IS_NEW, json_string(is_new ? "true" : "false"));
-    if (is_written || use->writes) {
+    json_object_set_new(mount->volume, COMPOSE_IS_NEW, json_string(is_new ? "true" : "false"));
+    if (is_written || mount->writes) {
         json_object_set_nocheck(writer->written, outer->source, json_null());
     }
-    use->is_shared = is_written;
+    mount->is_shared = is_written;
 }
 
 /* Puts two services into one group. Until they get their names, groups are called after a member. */
-static void join(struct compose_writer *writer, const char *one, const char *other)
+static void join_groups(struct compose_writer *writer, const char *one, const char *other)
 {
     const char *name = NULL;
     json_t *group = NULL;
@@ -223,22 +229,24 @@ static void join(struct compose_writer *writer, const char *one, const char *oth
     }
 }
 
-/* Groups the services that mount the same written store, or whose own containers or mounts do. */
-static void find_groups(struct compose_writer *writer, const struct use *uses, size_t count)
+/* Puts services that mount the same written store into one group, and names a VM for each group. A
+ * single service is a group too if it has several replicas, or mounts such a store twice. */
+static void find_groups(struct compose_writer *writer, const struct mount *mounts, size_t count)
 {
     json_t *first_users = compose_own(writer->reader, json_object());
     json_t *vms = compose_own(writer->reader, json_object()), *group = NULL;
     const char *name = NULL;
-    for (const struct use *use = uses; use < uses + count; use++) {
-        const char *store = compose_member(use->volume, COMPOSE_STORE);
+    for (const struct mount *mount = mounts; mount < mounts + count; mount++) {
+        const char *store = compose_member(mount->volume, COMPOSE_STORE);
         const json_t *first = json_object_get(first_users, store);
-        if (!use->is_shared) {
+        if (!mount->is_shared) {
             continue;
         }
-        if (first != NULL || compose_replicas(writer, use->service) > 1) {
-            join(writer, first != NULL ? compose_string(first) : use->service, use->service);
+        if (first != NULL || compose_replicas(writer, mount->service) > 1) {
+            join_groups(writer, first != NULL ? compose_string(first) : mount->service,
+                        mount->service);
         }
-        json_object_set_new_nocheck(first_users, store, json_string(use->service));
+        json_object_set_new_nocheck(first_users, store, json_string(mount->service));
     }
     json_object_foreach(writer->groups, name, group)
     {
@@ -260,22 +268,22 @@ void compose_survey_volumes(struct compose_writer *writer)
         inherit_volumes(writer, service, 0);
         count += json_object_size(json_object_get(service, "volumes"));
     }
-    struct use *uses = arena_alloc(writer->arena, (count + 1) * sizeof *uses);
+    struct mount *mounts = arena_alloc(writer->arena, (count + 1) * sizeof *mounts);
     count = 0;
     json_object_foreach(writer->services, name, service)
     {
         json_object_foreach(json_object_get(service, "volumes"), target, volume)
         {
-            uses[count] = use_of(writer->arena, name, volume);
+            mounts[count] = mount_of(writer->arena, name, volume);
             count += compose_replicas(writer, name) > 0;
         }
     }
 
     for (size_t i = 0; i < count && compose_spend(writer->reader, count); i++) {
-        adopt_folder(uses, count, &uses[i]);
+        adopt_folder(mounts, count, &mounts[i]);
     }
     for (size_t i = 0; i < count && compose_spend(writer->reader, count); i++) {
-        find_store(writer, uses, count, &uses[i]);
+        find_store(writer, mounts, count, &mounts[i]);
     }
-    find_groups(writer, uses, count);
+    find_groups(writer, mounts, count);
 }

@@ -1,4 +1,5 @@
-/* tools/session/branches.h - orders that may be given at any instant of a run, as in the window.
+/* tools/session/branches.h - keeps the orders that a user gives in the window, with undo. The user can
+ * go back in time and give another order, for example crash node2 instead of node1.
  *
  *  B1. A new order drops the orders that were given for later instants, and so starts a branch.
  *      The scenario's own timeline stays.
