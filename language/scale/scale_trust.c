@@ -16,7 +16,8 @@
 const char *scale_class_name(enum scale_class run_class)
 {
     static const char *const names[SCALE_CLASS_COUNT] = {
-        [CLASS_UNFINISHED] = "unfinished", [CLASS_PLAIN] = "plain",   [CLASS_REPAIR] = "repair",
+        [CLASS_UNFINISHED] = "unfinished", [CLASS_PLAIN] = "plain",
+        [CLASS_FIRST_COPY] = "first-copy", [CLASS_REPAIR] = "repair",
         [CLASS_IRREGULAR] = "irregular",   [CLASS_FAULTY] = "faulty",
     };
     return names[run_class];

@@ -23,8 +23,9 @@
 enum scale_class {
     CLASS_UNFINISHED, /* The run ended during an order, or the exact run may do so. */
     CLASS_PLAIN,
-    CLASS_REPAIR,    /* The run is plain, except that mirrors are repaired after reboots. */
-    CLASS_IRREGULAR, /* Any other run without faults. */
+    CLASS_FIRST_COPY, /* The run is plain, except that replicas make their first copies. */
+    CLASS_REPAIR,     /* The run is plain, except that mirrors are repaired after reboots. */
+    CLASS_IRREGULAR,  /* Any other run without faults. */
     CLASS_FAULTY,
     SCALE_CLASS_COUNT
 };

@@ -4,6 +4,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/hosts/scenario_tcp.h"
 #include "language/storage/scenario_shares.h"
 #include "language/storage/scenario_storage.h"
 #include "language/user_services.h"
@@ -187,20 +188,13 @@ static struct link_options link_options_of(const struct scenario_network *networ
 const struct tcp_profile *world_profile_of(struct world *world, uint32_t slot,
                                            const struct scenario_tcp *tcp)
 {
-    static const struct tcp_profile *const profiles[] = {
-        [SCENARIO_TCP_LINUX] = &tcp_profile_linux,
-        [SCENARIO_TCP_WINDOWS] = &tcp_profile_windows,
-        [SCENARIO_TCP_RFC6298] = &tcp_profile_rfc6298,
-    };
     struct tcp_profile *profile = &world->profiles[slot];
-    *profile = *profiles[tcp->profile];
+    *profile = *scenario_tcp_base(tcp);
     profile->congestion = tcp->congestion == SCENARIO_RENO ? TCP_RENO : TCP_CUBIC;
     if (tcp->rto_initial_ns != QUANTITY_ABSENT) {
         profile->rto_initial_ns = tcp->rto_initial_ns;
     }
-    if (tcp->rto_min_ns != QUANTITY_ABSENT) {
-        profile->rto_min_ns = tcp->rto_min_ns;
-    }
+    profile->rto_min_ns = scenario_tcp_rto_min_ns(tcp);
     if (tcp->rto_max_ns != QUANTITY_ABSENT) {
         profile->rto_max_ns = tcp->rto_max_ns;
     }

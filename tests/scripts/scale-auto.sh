@@ -68,6 +68,11 @@ expect_exit 4 "$orrery" run "$root/tests/data/scale/time-out-in-pause.yaml" --sc
     --set estimate-scale=32 --set exact-limit=0s
 expect_said 'too close to call'
 
+# Nor does a short pause beside lost frames prove a pass, because the exact run may have a time-out.
+expect_exit 4 "$orrery" run "$root/tests/data/scale/time-out-in-pause.yaml" --scale auto \
+    --set estimate-scale=32 --set exact-limit=0s --set 'expect=[vm2.away < 500ms]'
+expect_said 'too close to call'
+
 # A short run needs no estimate.
 sed -i '/^estimate-scale/d' asked.yaml
 expect_exit 0 "$orrery" run asked.yaml

@@ -63,7 +63,12 @@ rests_on 'so busy' --set sans.array.disks.0.throughput=50MB/s --set vms.db.guest
 rests_on 'idle cores' --set vms.db.guest.load=80% --set vms.db.vcpus=4 --set nodes.hv1..hv3.cores=4
 rests_on 'round trip' --set 'networks.lan={rate: 25Gbit/s, delay: 500us}'
 rests_on 'aborts migrations' --set policy=kubevirt
-for how in network backup '{by: media, takes: 1h}'; do
+
+# The estimate decides beside a first copy over the network, but not beside other copies.
+holds '.estimates.class == "first-copy" and .decided_by == "estimate" and .verdict == "pass"' \
+    --set vms.db.replica.first-copy=network --set 'expect=[out.failed == 0, db.restarts == 0, db.away < 2s]'
+rests_on 'lacks enough first copies' --set vms.db.replica.first-copy=network --set vms.db.disks.0.as=fixed-vhdx
+for how in backup '{by: media, takes: 1h}'; do
     rests_on 'lacks enough first copies' --set "vms.db.replica.first-copy=$how"
 done
 

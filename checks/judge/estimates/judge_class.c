@@ -8,6 +8,7 @@
 #include "checks/judge/judge_private.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "cluster/migration/migration_policy.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/pool/pool_layout.h"
@@ -15,7 +16,11 @@
 #include "cluster/replica/replica_records.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/hosts/scenario_tcp.h"
 #include "language/scale/scale.h"
+#include "language/storage/disk_files.h"
+#include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
@@ -36,6 +41,7 @@ struct state {
     bool had_busy_cores, had_moves;
     bool had_replica_copies; /* A first copy or a resynchronisation has begun on a network. */
     sim_time *timeout_waits; /* For each VM, the result of judge_timeout_wait_ns. */
+    bool *has_overflowed;    /* For each network: a full queue has dropped a frame. */
     struct judge_class found;
 };
 
@@ -156,6 +162,37 @@ sim_time judge_timeout_wait_ns(const struct judge *judge, struct scenario_part p
     return longest;
 }
 
+static void take_frame_lost(void *context, const struct record *record)
+{
+    struct state *state = context;
+    const struct scenario *scenario = state->judge->scenario;
+    if (scale_of(scenario) == 1 || !record_says(record, NET_LOST_IN_QUEUE)) {
+        return;
+    }
+    const struct scenario_part part = judge_part_of(state->judge, record->origin);
+    if (part.kind == SCENARIO_LINK) {
+        state->has_overflowed[scenario->links[part.index].network] = true;
+    } else if (part.kind == SCENARIO_NETWORK) {
+        state->has_overflowed[part.index] = true;
+    }
+}
+
+sim_time judge_timeout_risk_ns(const struct judge *judge)
+{
+    const struct state *state = judge_facts(judge, &facts_class);
+    const struct scenario *scenario = judge->scenario;
+    bool has_losses = false;
+    for (uint32_t i = 0; i < scenario->network_count; i++) {
+        has_losses |= state->has_overflowed[i] && judge_may_carry_migrations(judge, i);
+    }
+
+    sim_time timeout_ns = 0;
+    for (uint32_t i = 0; i < scenario->node_count && has_losses; i++) {
+        timeout_ns = max_i64(timeout_ns, scenario_tcp_rto_min_ns(&scenario->nodes[i].tcp));
+    }
+    return timeout_ns + (2 * timeout_ns);
+}
+
 /* ---- what the finished run shows ---- */
 
 bool judge_has_had_faults(const struct judge *judge)
@@ -227,6 +264,43 @@ static void note_vms(struct state *state)
     }
 }
 
+static bool has_fixed_vhdx(const struct scenario_vm *vm)
+{
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        if (!scenario_as_grows(vm->disks[i].as) &&
+            disk_file_shape(&vm->disks[i]).format == VHD_FORMAT_VHDX) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether all copies of replicas are like those of the class `first-copy`: first copies of
+ * Hyper-V Replica over a network, to one other site.
+ *
+ * The copy of a fixed VHDX asks its storage about each block, also an empty one, and a hand-over waits
+ * for the answers. A divided disk has an N-th of the blocks, so an estimate misses that wait. */
+static bool has_only_usual_copies(const struct judge *judge)
+{
+    const struct scenario *scenario = judge->scenario;
+    bool is_usual = true;
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_replica *replica = &scenario->vms[i].replica;
+        if (replica->site_count == 0) {
+            continue;
+        }
+        is_usual &= replica->site_count == 2 && judge_replica(judge, i)->legs[0].resyncs == 0;
+        if (replica->first_copy.by != REPLICA_SEED_DONE) {
+            is_usual &= replica->first_copy.by == REPLICA_BY_NETWORK &&
+                        !scenario_has_job(scenario, i) && !has_fixed_vhdx(&scenario->vms[i]);
+        }
+    }
+    for (uint32_t i = scenario->vm_count; i < scenario_site_vm_count(scenario); i++) {
+        is_usual &= !has_fixed_vhdx(scenario_site_vm(scenario, i));
+    }
+    return is_usual;
+}
+
 static struct judge_class classify(struct state *state)
 {
     if (judge_has_had_faults(state->judge)) {
@@ -243,9 +317,13 @@ static struct judge_class classify(struct state *state)
     if (state->irregularity != NULL) {
         return (struct judge_class){.name = CLASS_IRREGULAR, .why = state->irregularity};
     }
-    return repaired_region_bytes(state->judge) > 0
-               ? (struct judge_class){.name = CLASS_REPAIR, .why = "mirrors missed writes"}
-               : (struct judge_class){.name = CLASS_PLAIN};
+    if (repaired_region_bytes(state->judge) > 0) {
+        return (struct judge_class){.name = CLASS_REPAIR, .why = "mirrors missed writes"};
+    }
+    if (state->had_replica_copies && has_only_usual_copies(state->judge)) {
+        return (struct judge_class){.name = CLASS_FIRST_COPY, .why = "replicas were filled"};
+    }
+    return (struct judge_class){.name = CLASS_PLAIN};
 }
 
 /* Returns what has happened in the run, but not in the worlds from which its margins come; or NULL. */
@@ -264,11 +342,10 @@ static const char *beyond_evidence(const struct state *state, const struct scale
     if (state->had_moves && judge_window_may_limit(judge)) {
         return "migrations with so long a round trip";
     }
-    /* Such a copy asks its storage about each block, also an empty one, and a hand-over waits for the
-     * answers. A divided disk has an N-th of the blocks, so the estimate cannot even tell when the
-     * copy ends. Too few worlds have one for V1 of scale_trust.h. */
-    if (state->had_replica_copies || has_exported_copy(judge)) {
-        return "enough first copies and resynchronisations of replicas";
+    /* Too few worlds of the other classes have such a copy for V1 of scale_trust.h. */
+    if (state->found.name != CLASS_FIRST_COPY &&
+        (state->had_replica_copies || has_exported_copy(judge))) {
+        return "enough first copies and resynchronisations of this kind";
     }
     return judge_disk_was_busy(judge) ? "disks that are so busy" : NULL;
 }
@@ -343,6 +420,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     *state = (struct state){.judge = judge,
                             .found = {.name = CLASS_UNFINISHED, .why = "it has not ended"}};
     state->timeout_waits = arena_alloc(arena, (scenario->vm_count + 1) * sizeof(sim_time));
+    state->has_overflowed = arena_alloc(arena, (scenario->network_count + 1) * sizeof(bool));
     return state;
 }
 
@@ -353,6 +431,7 @@ static const struct reading readings[] = {
     READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     READS(replica_record_kinds[REPLICA_STEP], take_replica_step),
     READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(net_record_kinds[NET_TCP_TIMEOUT], take_timeout),
     {0},
 };

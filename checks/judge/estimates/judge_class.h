@@ -32,6 +32,9 @@ const struct judge_class *judge_class(const struct judge *judge);
 /* Returns for how long a pause of the part may have waited for time-outs of TCP. Chance decides which
  * frames are lost, so the exact run may lack that wait. For an item it is the longest of any VM. */
 sim_time judge_timeout_wait_ns(const struct judge *judge, struct scenario_part part);
+/* Returns for how long a pause of the exact run may wait for time-outs that the estimate lacks. That is
+ * one time-out and its doubled repetition if a queue overflowed on a network of migrations, or else 0. */
+sim_time judge_timeout_risk_ns(const struct judge *judge);
 /* Returns whether a fault has begun so far. */
 bool judge_has_had_faults(const struct judge *judge);
 

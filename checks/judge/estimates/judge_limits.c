@@ -64,16 +64,22 @@ bool judge_disk_was_busy(const struct judge *judge)
     return false;
 }
 
+bool judge_may_carry_migrations(const struct judge *judge, uint32_t network)
+{
+    const bool knows_traffic =
+        judge->scenario->cluster_count > 0 || judge->scenario->line_count > 0;
+    const struct scenario_part part = {SCENARIO_NETWORK, network};
+    return !knows_traffic || judge_carried(judge, part, CARRIED_MIGRATION) > 0;
+}
+
 bool judge_window_may_limit(const struct judge *judge)
 {
     const struct scenario *scenario = judge->scenario;
-    const bool knows_traffic = scenario->cluster_count > 0 || scenario->line_count > 0;
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         const struct scenario_network *network = &scenario->networks[i];
         const sim_time round_trip_ns = 4 * network->delay_ns; /* It passes two links each way. */
-        const struct scenario_part part = {SCENARIO_NETWORK, i};
         if (round_trip_ns > 8 * WINDOW_BYTES * SIM_S / network->rate_bps &&
-            (!knows_traffic || judge_carried(judge, part, CARRIED_MIGRATION) > 0)) {
+            judge_may_carry_migrations(judge, i)) {
             return true;
         }
     }

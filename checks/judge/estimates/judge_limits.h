@@ -16,5 +16,7 @@ bool judge_cores_are_busy(const struct judge *judge, uint32_t node);
 bool judge_disk_was_busy(const struct judge *judge);
 /* Returns whether TCP's window may have limited a migration. A scale makes that window too large. */
 bool judge_window_may_limit(const struct judge *judge);
+/* Returns whether the network has carried migrations, or the run does not record what it carried. */
+bool judge_may_carry_migrations(const struct judge *judge, uint32_t network);
 
 #endif

@@ -142,6 +142,14 @@ struct judge_figure judge_figure(const struct judge *judge, struct scenario_part
             min_i64(margin_of(figure.bound, margins.below_percent) + step + chance_ns,
                     figure.value.number - least);
         figure.value.above = margin_of(figure.bound, margins.above_percent) + step;
+        if (has_pause) {
+            figure.value.above =
+                max_i64(figure.value.above, figure.bound + judge_timeout_risk_ns(judge));
+        } else if (property->sampling == SAMPLING_PING_COUNT) {
+            const sim_time every_ns = judge->scenario->timeline[part.index].action.ping.every_ns;
+            figure.value.above = max_i64(figure.value.above,
+                                         figure.bound + (judge_timeout_risk_ns(judge) / every_ns));
+        }
     }
     return figure;
 }

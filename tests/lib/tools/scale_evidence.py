@@ -1,7 +1,8 @@
 """Compares estimates with exact runs in drawn worlds, to find out how far they can be trusted.
 
   draw      runs the worlds, and writes tests/data/scale/evidence.tsv and the program's table,
-            language/scale/scale_evidence.c. Build the program again afterwards.
+            language/scale/scale_evidence.c. Build the program again afterwards. Given some
+            worlds, it adds or replaces their rows, and keeps the others.
   try       runs other worlds and prints their misses and largest errors, without writing anything.
             Use it while you change the model or an error bound, so that the evidence stays unseen.
   check     fails if the program's table or the guide differs from the stored evidence.
@@ -34,11 +35,11 @@ TABLE = ROOT / "language/scale/scale_evidence.c"
 GUIDE = ROOT / "docs/guides/runs/scale.md"
 WORLDS = {
     "draw": ["night-1000..1649", "busy-1000..1099", "pinned-1000..1059", "pool-1000..1459", "fine-2000..2239",
-             "manual-3000..3099", "mixed-1000..2199"],
+             "manual-3000..3099", "mixed-1000..2199", "copy-1000..1599"],
     "try": ["night-0..129", "busy-0..39", "pinned-0..11", "pool-0..49"],
     "verdicts": ["night-100000..100349", "fine-100000..100099", "mixed-100000..100599"],
 }
-CLASSES = ("plain", "repair", "irregular", "faulty")
+CLASSES = ("plain", "first-copy", "repair", "irregular", "faulty")
 # The keys of a timeline item and of a fault that name no action and no kind of fault.
 OTHER_KEYS = {"at", "when", "delay", "as"}
 FAULT_TARGETS = {"machine", "link", "line", "switch", "disk", "site", "for"}
@@ -163,7 +164,7 @@ def table_source(rows: list[Row]) -> str:
              '#include "language/scale/scale_trust.h"', "", "/* clang-format off */",
              "const struct scale_evidence scale_evidence[SCALE_CLASS_COUNT] = {"]
     for name, evidence in by_class(rows).items():
-        lines += [f"    [CLASS_{name.upper()}] = {{", f"        .worlds = {evidence.worlds},",
+        lines += [f"    [CLASS_{name.upper().replace('-', '_')}] = {{", f"        .worlds = {evidence.worlds},",
                   f'        .words = " {" ".join(sorted(evidence.words))} ",', "        .kinds = {"]
         lines += [f"            [ESTIMATE_{kind.upper().replace('-', '_')}] = {{.worlds = {tally.worlds}, "
                   f".misses = {len(tally.misses)}, .largest = {{{tally.below}, {tally.above}}}}},"
@@ -245,7 +246,8 @@ def main() -> None:
         runner = Runner(options.orrery, options.keep)
         rows = [compare(runner, name, prints_errors=options.command == "try") for name in names]
         if options.command == "draw":
-            store(rows)
+            kept = stored() if options.worlds else []
+            store(list({row["world"]: row for row in [*kept, *rows]}.values()))
         else:
             print(table_source(rows))
 

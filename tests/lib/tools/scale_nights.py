@@ -196,3 +196,25 @@ class ManualNight(FineNight):
 
     def chain(self) -> list[Tree]:
         return self.by_hand([self.one("hv1", "hv2")])
+
+
+class FirstCopyNight(Night):
+    """The replicas make their first copies over the network, before or during the orders.
+
+    No replicated disk is a fixed VHDX, whose first copy a scaled run is known to misjudge.
+    """
+
+    def __init__(self, seed: int) -> None:
+        super().__init__(1_000_000 + seed + seed // 199, repairs=False)  # This skips the seeds of large nights.
+        for name in self.replicated:
+            vm = self.tree["vms"][name]
+            vm["replica"]["first-copy"] = "network"
+            vm["disks"][0]["as"] = self.one("vhdx", "vhd", "fixed-vhd", "fixed-vhd")
+            if self.chance(30):
+                del vm["disks"][0]["used"]
+
+    def configure_cluster(self) -> None:
+        super().configure_cluster()
+        while self.is_proxmox:  # Its nights have no replicas.
+            super().configure_cluster()
+        self.replicated = self.vms[: self.one(1, 1, 2, 3)]

@@ -9,7 +9,7 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from scale_nights import BusyNight, FineNight, ManualNight, Night, PinnedNight
+from scale_nights import BusyNight, FineNight, FirstCopyNight, ManualNight, Night, PinnedNight
 from scale_worlds import Tree, World
 
 FAMILIES: dict[str, Callable[[int], World]] = {
@@ -19,6 +19,7 @@ FAMILIES: dict[str, Callable[[int], World]] = {
     "pool": lambda seed: Night(seed, repairs=True),
     "fine": FineNight,
     "manual": ManualNight,
+    "copy": FirstCopyNight,
     "mixed": World,
 }
 KEPT_FIELDS = ("metrics", "expectations", "estimates", "failed_by")
