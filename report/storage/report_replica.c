@@ -1,5 +1,6 @@
 /* report/storage/report_replica.c - the section on the health and lag of replicas, and their
  * causes. */
+#include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "language/expression/expectation_reads.h"
@@ -82,11 +83,18 @@ static uint32_t count_ways(const struct run_result *result, enum replica_health 
     return count;
 }
 
-static void add_lag(struct report_text *text, const struct way *way)
+/* Appends how far the replica was behind. A replica grows older while its VM is down, but misses no
+ * writes in that time. */
+static void add_lag(struct report_text *text, const struct judge *judge, const struct way *way)
 {
     char figure[REPORT_FIGURE_BYTES];
     report_add(text, "the %sreplica of %s ", way->number > 0 ? "extended " : "", way->name);
-    if (way->leg->is_usable) {
+    const struct outage *outage = judge_lasting_outage(judge, way->vm);
+    if (way->leg->is_usable && outage != NULL && outage_length(judge, outage) >= SIM_S) {
+        report_add(text, "became %s old", report_time(way->leg->age_max, figure));
+        report_add(text, ", but %s has written nothing for %s", way->name,
+                   report_time(outage_length(judge, outage), figure));
+    } else if (way->leg->is_usable) {
         report_add(text, "%s %s behind",
                    way->status.health == REPLICA_CRITICAL ? "fell" : "was at most",
                    report_time(way->leg->age_max, figure));
@@ -121,7 +129,7 @@ static void tell_harm(const struct teller *teller, const struct way *way)
     const char *health = way->status.health == REPLICA_CRITICAL ? "critical" : "with a warning";
     struct report_text text = {0};
     struct report_text like = {0};
-    add_lag(&text, way);
+    add_lag(&text, teller->judge, way);
     if (way->status.health != REPLICA_NORMAL && awaits_retry(teller, way)) {
         report_add(&like, "; it ends %s: its last attempt failed (%s)", health, way->status.why);
     } else if (way->status.health != REPLICA_NORMAL) {
@@ -212,7 +220,7 @@ static void tell(const struct teller *teller)
         report_end_gist(&text);
         report_add(&text, "; ");
     }
-    add_lag(&text, &worst);
+    add_lag(&text, teller->judge, &worst);
     const bool is_news = teller->scenario->cluster_count == 0 ||
                          any_expectation_mentions(teller->scenario, "replica");
     teller_say_as(teller, &text,
