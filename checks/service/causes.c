@@ -3,24 +3,29 @@
  *
  *  C1. The cause is a fault that began in the same instant as the lack, or else the order under way
  *      for the VM. Before the first fault, it can also be any maintenance that is under way.
- *  C2. A stall has the cause of the loss of storage in which it lies.
+ *  C2. A stall has the cause of the loss of storage in which it lies, or else that of a fault
+ *      of its disk.
  *  C3. A lack is just its fault if the fault names the VM, its node, or its only disk or path, and the
  *      lack has ended with the fault and the boots, to within a second. One that ended sooner was
  *      shortened by something.
  *  C4. It is not if the VM has lost data, or has a replica. Nor is it if the VM has a cluster, unless
- *      the fault is of a part that all nodes share. */
+ *      the fault is of the VM itself, or of a part that all nodes share. */
+#include "base/quantity.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/service/service_private.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/fault_rules.h"
+#include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/action.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "records/fault_words.h"
 #include "sim/basics.h"
 
 #include <stdlib.h>
@@ -59,10 +64,25 @@ static bool names(const struct change *fault, struct scenario_part part)
     return fault_has_part(&targets, part);
 }
 
+/* Returns whether the item is a fault without a duration, such as a reboot. */
+static bool strikes_once(const struct scenario_item *item)
+{
+    for (int64_t kind = 0; item->kind == SCENARIO_FAULT && kind < FAULT_KINDS; kind++) {
+        if (item->action.fault.value[kind] != QUANTITY_ABSENT && fault_strikes_once(kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns when a fault was over. One that ends at once, such as a crash, lasts until the next `power`
  * item brings one of its machines back. */
 static sim_time end_of_fault(const struct changes *all, const struct change *fault)
 {
+    if (fault->until == SIM_NEVER && strikes_once(fault->item)) {
+        return fault->from;
+    }
+
     sim_time healed_at = SIM_NEVER;
     for (uint32_t i = 0; i < all->scenario->item_count && fault->until == fault->from; i++) {
         const struct scenario_item *item = &all->scenario->timeline[i];
@@ -73,6 +93,14 @@ static sim_time end_of_fault(const struct changes *all, const struct change *fau
         }
     }
     return healed_at != SIM_NEVER ? healed_at : fault->until;
+}
+
+/* Returns whether the item is a fault, or cuts the power of a machine that VMs need. */
+static bool acts_as_fault(const struct scenario_item *item)
+{
+    return item_role_of(item) == ITEM_BREAKS ||
+           (item->kind == SCENARIO_POWER && item->action.power.verb == SCENARIO_POWER_OFF &&
+            item->action.power.machine.kind != SCENARIO_VM);
 }
 
 static struct changes changes_open(const struct judge *judge)
@@ -87,7 +115,7 @@ static struct changes changes_open(const struct judge *judge)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const struct judge_item *facts = judge_item(judge, i);
-        const bool is_fault = item_role_of(item) == ITEM_BREAKS;
+        const bool is_fault = acts_as_fault(item);
         if (facts->started_at == SIM_NEVER || !(is_fault || item_is_order(item))) {
             continue;
         }
@@ -115,8 +143,10 @@ enum reach {
 
 static enum reach reach_of_machine(const struct change *fault, const struct lack_interval *lack)
 {
-    const bool is_named = names(fault, (struct scenario_part){SCENARIO_NODE, lack->node}) ||
-                          names(fault, run_service_part(lack->subject));
+    if (names(fault, run_service_part(lack->subject))) {
+        return NAMES_SHARED_PART;
+    }
+    const bool is_named = names(fault, (struct scenario_part){SCENARIO_NODE, lack->node});
     return is_named ? NAMES_OWN_PART : NAMES_NOTHING;
 }
 
@@ -205,22 +235,27 @@ static bool has_lost_data(const struct lack_record *own)
     return false;
 }
 
+/* Returns whether nothing in the world could have spared the VM a fault of this reach (C4). */
+static bool is_unavoidable(const struct changes *all, const struct lack_record *own,
+                           enum reach reach)
+{
+    const uint32_t index = own->items[0].subject.index;
+    const uint32_t cluster = all->scenario->vms[index].cluster;
+    const bool has_other_node =
+        cluster != SIM_NONE && all->scenario->clusters[cluster].nodes.count > 1;
+    return judge_replica(all->judge, index) == NULL && !has_lost_data(own) &&
+           !(has_other_node && reach == NAMES_OWN_PART);
+}
+
 static bool is_just_the_fault(const struct changes *all, const struct lack_record *own,
                               const struct change *fault, const struct lack_interval *lack)
 {
     const enum reach reach = reach_of(all->scenario, fault, lack);
-    if (reach == NAMES_NOTHING || !lack->has_ended) {
+    if (reach == NAMES_NOTHING || !lack->has_ended || !is_unavoidable(all, own, reach)) {
         return false;
     }
 
     const struct scenario_vm *vm = &all->scenario->vms[lack->subject.index];
-    const bool has_other_node =
-        vm->cluster != SIM_NONE && all->scenario->clusters[vm->cluster].nodes.count > 1;
-    if (judge_replica(all->judge, lack->subject.index) != NULL || has_lost_data(own) ||
-        (has_other_node && reach == NAMES_OWN_PART)) {
-        return false;
-    }
-
     sim_time boots_ns = lack->has_restarted ? vm->failover.boot_ns : 0;
     boots_ns += lack->cause.reason == BY_HOST_OFF ? all->scenario->nodes[lack->node].boot_ns : 0;
     const sim_time end = end_of_fault(all, fault);
@@ -271,6 +306,37 @@ static uint32_t node_at(const struct judge *judge, const struct lack_record *own
     return judge_vm(judge, own->items[0].subject.index)->node;
 }
 
+static bool names_disk_of(const struct changes *all, const struct change *fault, uint32_t vm)
+{
+    for (uint32_t i = 0; i < all->scenario->vms[vm].disk_count; i++) {
+        const uint32_t disk =
+            scenario_place_of(all->scenario, judge_disk_location(all->judge, vm, i)).disk;
+        if (disk != SIM_NONE && names(fault, (struct scenario_part){SCENARIO_DISK, disk})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Blames a stall on a fault that made the VM's disk slow or unreliable for all of that time. */
+static void find_disk_fault(const struct changes *all, const struct lack_record *own,
+                            struct lack_interval *stall)
+{
+    for (const struct change *each = all->items; each < all->items + all->count; each++) {
+        if (each->item->kind != SCENARIO_FAULT || each->until == SIM_NEVER ||
+            !names_disk_of(all, each, stall->subject.index)) {
+            continue;
+        }
+        const sim_time latency_ns = max_i64(each->item->action.fault.value[FAULT_DISK_LATENCY], 0);
+        if (stall->from > each->from - LACK_NOTABLE_NS &&
+            stall->until < each->until + latency_ns + LACK_NOTABLE_NS) {
+            stall->cause.item = each->index;
+            stall->cause.is_just_the_fault =
+                stall->has_ended && is_unavoidable(all, own, reach_of_storage(all->scenario, each));
+        }
+    }
+}
+
 static void inherit_cause(const struct lack_record *own, struct lack_interval *stall)
 {
     for (uint32_t i = 0; i < own->count; i++) {
@@ -317,6 +383,7 @@ void causes_find(struct lack_record *record, const struct judge *judge)
         }
         for (uint32_t i = 0; i < own.count; i++) {
             if (own.items[i].cause.reason == BY_STALL) {
+                find_disk_fault(&all, &own, &own.items[i]);
                 inherit_cause(&own, &own.items[i]);
             }
         }

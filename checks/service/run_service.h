@@ -23,5 +23,8 @@ struct lack_record run_service_record(const struct judge *judge);
 struct scenario_part run_service_part(struct lack_subject subject);
 /* Returns whether the scenario or the guest meant the VM to stop. */
 bool run_service_is_intended(const struct judge *judge, const struct outage *outage);
+/* Returns whether the VM has a model guest, and the scenario gives no time for its boot. An outage
+ * that ends by such a boot is shorter than a real one. */
+bool run_service_lacks_boot_time(const struct scenario_vm *vm);
 
 #endif

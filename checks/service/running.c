@@ -1,5 +1,6 @@
 /* checks/service/running.c - when VMs did not run, and when resources had no holder. */
 #include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_fencing.h"
 #include "checks/judge/servers/judge_pcs.h"
 #include "checks/judge/servers/judge_resources.h"
@@ -9,6 +10,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "language/yaml/yaml_tree.h"
 
 /* Returns whether any fault of the timeline started at or before `at`. */
 static bool follows_fault(const struct judge *judge, sim_time at)
@@ -82,6 +84,38 @@ static const char *volume_in_maintenance(const struct judge *judge, const struct
     return NULL;
 }
 
+/* Returns whether an order has left the VM off, and no order of that time was about the VM itself. */
+static bool is_left_off_by_other_order(const struct judge *judge, const struct outage *outage)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    bool has_other_order = false;
+    if (outage->ended != SIM_NEVER || outage->cause != OUTAGE_STOPPED ||
+        outage->reason != REASON_ADMINISTRATOR) {
+        return false;
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_item *item = &scenario->timeline[i];
+        const struct judge_item *facts = judge_item(judge, i);
+        /* An item `power` can end before its VM has stopped. */
+        const bool is_in_force = facts->started_at <= outage->began &&
+                                 (facts->ended_at >= outage->began || item->kind == SCENARIO_POWER);
+        if (item_is_order(item) && is_in_force) {
+            if (item_target_vm(item) == outage->vm) {
+                return false;
+            }
+            has_other_order = true;
+        }
+    }
+    return has_other_order;
+}
+
+bool run_service_lacks_boot_time(const struct scenario_vm *vm)
+{
+    return vm->guest.machine == SCENARIO_MODEL && vm->failover.boot_ns == 0 &&
+           yaml_tree_get(vm->failover.source, "boot-time") == NULL;
+}
+
 static enum lack_reason reason_of(const struct judge *judge, const struct outage *outage)
 {
     static const enum lack_reason reasons[] = {
@@ -102,6 +136,9 @@ static enum lack_reason reason_of(const struct judge *judge, const struct outage
     }
     if (volume_in_maintenance(judge, outage) != NULL) {
         return BY_MAINTENANCE;
+    }
+    if (is_left_off_by_other_order(judge, outage)) {
+        return BY_OTHER_ORDER;
     }
     return run_service_is_intended(judge, outage) ? BY_SWITCHING_OFF : reasons[outage->cause];
 }

@@ -351,11 +351,22 @@ static uint32_t best_column(const struct table *table)
     return SIM_NONE;
 }
 
+static bool is_better(const struct cell_value *value, const struct cell_value *other,
+                      bool wants_largest)
+{
+    if (value->has_lasting_harm != other->has_lasting_harm) {
+        return other->has_lasting_harm;
+    }
+    const int64_t number = value->number + value->luck;
+    const int64_t other_number = other->number + other->luck;
+    return wants_largest ? number > other_number : number < other_number;
+}
+
 /* C2 */
 static void find_best(struct table *table)
 {
     uint32_t column = best_column(table);
-    int64_t best = 0;
+    const struct cell_value *best = NULL;
     table->best = SIM_NONE;
     for (uint32_t row = 0; row < table->options->count && column != SIM_NONE; row++) {
         const struct cell *cell = &table->cells[row];
@@ -364,11 +375,10 @@ static void find_best(struct table *table)
             value->is_unranked) {
             continue;
         }
-        int64_t number = value->number;
         bool largest = table->columns[column].best > 0;
-        if (table->best == SIM_NONE || (largest ? number > best : number < best)) {
+        if (best == NULL || is_better(value, best, largest)) {
             table->best = row;
-            best = number;
+            best = value;
         }
     }
 }

@@ -88,3 +88,27 @@ bool any_expectation_mentions(const struct scenario *scenario, const char *text)
     }
     return false;
 }
+
+struct outage_search {
+    struct scenario_part vm;
+    bool is_found;
+};
+
+static void note_outage(void *context, struct scenario_part part,
+                        const struct property_row *property)
+{
+    struct outage_search *search = context;
+    const bool is_of_other_vm = part.kind == SCENARIO_VM && part.index != search->vm.index;
+    const bool is_of_order = part.kind == SCENARIO_ACTION && property->lack == LACK_RUNNING;
+    search->is_found |=
+        property_measures(property, MEASURE_OUTAGE(GAUGE_TIME)) && !is_of_other_vm && !is_of_order;
+}
+
+bool any_expectation_reads_outages(const struct scenario *scenario, struct scenario_part vm)
+{
+    struct outage_search search = {.vm = vm};
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        expectation_each_read(&scenario->expect[i], note_outage, &search);
+    }
+    return search.is_found;
+}

@@ -29,6 +29,9 @@ bool expectation_reads(const struct scenario_expect *expect, struct scenario_par
                        const char *property);
 bool any_expectation_reads(const struct scenario *scenario, struct scenario_part part,
                            const char *property);
+/* Returns whether an expectation reads how long the VM was down, or how long any traffic or resource
+ * went without service. */
+bool any_expectation_reads_outages(const struct scenario *scenario, struct scenario_part vm);
 
 /* Returns whether `text` occurs anywhere in an expectation, also in the name of a part, a record
  * or a coverage mark. That is only good enough to choose the topics of a report. */

@@ -208,14 +208,39 @@ static uint32_t named_columns(const struct run_result *result,
     return scenario->report_count;
 }
 
-/* Returns whether an order has failed, and the file neither expects nor accepts that. */
-static bool has_failed_order(const struct run_result *result)
+/* Returns whether the run has a caveat of this kind that the file does not accept. */
+static bool has_caveat(const struct run_result *result, enum caveat_kind kind)
 {
     const struct verdict_result *caveat = caveats_next(&result->results, NULL);
-    while (caveat != NULL && caveat_kind_of(caveat->name) != CAVEAT_FAILED_ORDER) {
+    while (caveat != NULL && caveat_kind_of(caveat->name) != kind) {
         caveat = caveats_next(&result->results, caveat);
     }
     return caveat != NULL;
+}
+
+/* Notes what `best` has to know about a figure besides its number. */
+static void review_figure(const struct run_result *result, const struct expression *figure,
+                          struct cell_value *value)
+{
+    const struct run_evidence run = {.scenario = result->scenario,
+                                     .judge = result->judge,
+                                     .oracles = result->oracles,
+                                     .ending = result->ending};
+    const struct figure_review review = untested_limits_review(&run, figure);
+    value->is_unranked = !open_values_allow_ranking(result->judge, figure) || review.is_premature ||
+                         has_caveat(result, CAVEAT_FAILED_ORDER);
+    value->has_lasting_harm = has_caveat(result, CAVEAT_STILL_DOWN) ||
+                              has_caveat(result, CAVEAT_LOST_STORAGE) ||
+                              has_caveat(result, CAVEAT_SPLIT_BRAIN);
+
+    if (value->known && !value->is_word && review.without_luck != value->number) {
+        const struct kind kind = {figure->root->type, figure->root->unit};
+        const size_t length = strlen(value->text);
+        char worst[REPORT_FIGURE_BYTES];
+        value->luck = review.without_luck - value->number;
+        (void)snprintf(value->text + length, sizeof value->text - length, " (at worst %s)",
+                       figure_of(kind, review.without_luck, worst));
+    }
 }
 
 /* The column of `best:`, which is added where no other shows the same. How many columns there are then. */
@@ -238,12 +263,8 @@ static uint32_t mark_best(const struct run_result *result, uint32_t count,
     for (uint32_t i = 0; i < count; i++) {
         values[i].best = 0;
     }
-    const struct run_evidence run = {result->scenario, result->judge, result->oracles,
-                                     result->ending};
     values[column].best = best->kind == SCENARIO_BEST_MIN ? -1 : 1;
-    values[column].is_unranked = !open_values_allow_ranking(result->judge, best->of) ||
-                                 untested_figure_is_premature(&run, best->of) ||
-                                 has_failed_order(result);
+    review_figure(result, best->of, &values[column]);
     return count;
 }
 

@@ -16,6 +16,10 @@ struct cell_value {
     bool is_unranked; /* `best:` skips it: it is not final, or of an order that did not succeed */
     int best; /* which value of the column is the best: -1 the smallest, 1 the largest, 0 `best:` does not name it */
     int64_t number;
+    /* For the column of `best`: by how much luck has lowered the number, and whether the run has left
+     * a harm that the file neither covers nor accepts. */
+    int64_t luck;
+    bool has_lasting_harm;
     char text[96];                               /* for people; "-" where it is not known */
     char heading[SCENARIO_COLUMN_BYTES_MAX + 1]; /* of its column */
     char metric

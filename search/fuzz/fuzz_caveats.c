@@ -38,6 +38,7 @@ void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial 
 static bool concerns_search(enum caveat_kind kind)
 {
     switch (kind) {
+    case CAVEAT_OPTIMISTIC_LIMIT:
     case CAVEAT_WRONG_ANSWERS:
     case CAVEAT_EXCUSED_LOSS:
     case CAVEAT_EMPTY_ANSWER:

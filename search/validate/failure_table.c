@@ -1,4 +1,5 @@
 /* search/validate/failure_table.c - the results of single failures as a table, the worst first. */
+#include "checks/service/run_service.h"
 #include "checks/verdict/caveat.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/part_labels.h"
@@ -268,10 +269,15 @@ static const char *effect_verb(enum effect effect)
 static const char *worst_failure_sentence(struct validator *v, const struct row *row)
 {
     const struct single_failure *failure = row->worst->failure;
+    bool omits_boots = false;
+    for (uint32_t vm = 0; vm < v->scenario->vm_count && row->effect == EFFECT_RESTART; vm++) {
+        omits_boots |= run_service_lacks_boot_time(&v->scenario->vms[vm]);
+    }
     return WORDS(
-        v, "The worst failure that VMs recover from is that the %s %s %s: some %s for up to %s.",
+        v, "The worst failure that VMs recover from is that the %s %s %s: some %s for up to %s%s.",
         failure->noun, part_shown(v->scenario, failure->part), failure->verb,
-        effect_verb(row->effect), time_words(v, row->longest_ns));
+        effect_verb(row->effect), time_words(v, row->longest_ns),
+        omits_boots ? ", plus the boot of a VM without a `boot-time`" : "");
 }
 
 /* Returns the note that explains how to read the table. */

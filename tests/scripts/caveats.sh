@@ -14,7 +14,7 @@ nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, front]}, lone: {memory: 1GiB, nics:
 clients: {desk: {nics: [front]}}
 clusters: {prod: {nodes: hv*}}
 vms:
-  db: {cluster: prod, node: hv1, memory: 1MiB, nics: [front]}
+  db: {cluster: prod, node: hv1, memory: 1MiB, nics: [front], failover: {boot-time: 0s}}
   old1..old2: {node: lone, memory: 1MiB}
 end: {at: 40s}
 END
@@ -66,7 +66,7 @@ gives 'unanswered-traffic/ping, untested-limit/ping' "$own_cable" 'ping.rtt.max 
 gives '' "$own_cable" 'ping.longest-gap < 10s'
 back='{within: 15s, after: crash.start, holds: db.state == running}'
 gives '' "$crash" "$back"
-gives outage/db "$crash, {at: 25s, fault: {machine: db, freeze: true, for: 3s}}" "$back"
+gives outage/db "$crash, {at: 25s, fault: {machine: hv2, freeze: true, for: 3s}}" "$back, prod.without-quorum < 9s"
 # A period that ends before the cluster has noticed the fault covers nothing.
 isolation='{at: 5s, fault: {link: [hv1/lan, hv1/front], down: true}, as: cut}'
 gives 'outage/db, untested-limit/cut' "$isolation" '{within: 1s, after: cut.start, holds: db.state == running}'
@@ -158,7 +158,7 @@ gives '' "$crash, {when: db.state == failed, restart: {vm: db}}" 'db.away < 1min
 # ---- disks and replicas ----
 gives lost-storage/db '{at: 5s, fault: {machine: array, crash: true}}' '' \
     --set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'vms.db.disks=[{size: 16MiB, place: array/vms}]'
-ledger=(--set 'nodes.lone.disks=[4GiB]' --set 'vms.app={node: lone, memory: 1MiB, disks: [{size: 64MiB}], guest: {ledgers: [{every: 2s}]}}')
+ledger=(--set 'nodes.lone.disks=[4GiB]' --set 'vms.app={node: lone, memory: 1MiB, failover: {boot-time: 0s}, disks: [{size: 64MiB}], guest: {ledgers: [{every: 2s}]}}')
 gives reverted-disks/app '{at: 5s, snapshot: {vm: app, name: s}}, {at: 20s, apply-snapshot: {vm: app, name: s}}' 'app.ledger.missing == 0' "${ledger[@]}"
 replica=("${ledger[@]}" --set 'nodes.dr={memory: 1GiB, nics: [lan], disks: [4GiB]}' --set 'vms.app.replica={to: dr, every: 30s, first-copy: done}')
 pause='{at: 5s, replicate: {vm: app, do: pause}}'
@@ -180,6 +180,15 @@ gives '' "$deletion" app.snapshots.merging "${ledger[@]}" --set 'vms.app.snapsho
 volume=(--set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'clusters.prod.volumes={V: {lun: array/vms}}'
     --set clusters.prod.version=2022 --set 'vms.db.disks=[{size: 16MiB, place: prod/V}]')
 gives still-down/db '{at: 9s, maintenance: {volume: prod/V}}' prod.quorum "${volume[@]}"
+gives still-down/db '{at: 9s, maintenance: {volume: prod/V, for: 5s}}' prod.quorum "${volume[@]}"
+gives '' '{at: 9s, power: {machine: db, do: power-off}}' prod.quorum
+
+# The figure of an order covers no later outage.
+gives outage/app "$planned, {when: over.end, delay: 5s, fault: {machine: dr, freeze: true, for: 3s}}" 'over.downtime < 9s' "${replica[@]}"
+
+# The replica of a dead VM is no harm of its own, and does not fall behind.
+gives '' "$loss" 'each(old*.state == lost), app.state == lost' "${replica[@]}" --set end.at=5min --verbose
+! grep -q 'fell .* behind' out || fail 'the replica of a dead VM falls behind'
 
 # ---- a fault is no caveat of itself ----
 both_run='each(old*.state == running)'
@@ -191,6 +200,11 @@ gives outage/app "$blink" 'app.state == running' "${replica[@]}"
 power_cut='{at: 5s, fault: {machine: lone, crash: true, for: 2s}}, {at: TIME, power: {machine: old1, do: power-on}}'
 gives still-down/old2 "${power_cut/TIME/7100ms}" 'old1.state == running'
 gives 'still-down/old2, outage/old1' "${power_cut/TIME/20s}" 'old1.state == running'
+starts=(--set vms.old1..old2.starts-with-node=true)
+gives '' '{at: 5s, fault: {machine: lone, reboot: true}}' "$both_run" "${starts[@]}"
+gives '' '{at: 5s, power: {machine: lone, do: power-off}}, {at: 8s, power: {machine: lone, do: power-on}}' "$both_run" "${starts[@]}"
+gives '' "${blink/lone/db}" 'db.state == running'
+gives '' '{at: 5s, fault: {machine: "hv*", crash: true, for: 9s}}' 'db.away < 1min'
 served=(--set 'nodes.lone.nics=[lan, front]' --set 'vms.app={node: lone, memory: 1MiB, nics: [front]}')
 cable='{at: 5s, fault: {link: lone/front, down: true, for: 3s}}'
 gives '' "$cable" 'app.state == running' "${served[@]}"
@@ -198,6 +212,8 @@ gives unreachable/db "${cable/lone/hv1}" 'db.state == running'
 gives '' '{at: 5s, fault: {switch: front, crash: true, for: 3s}}' 'db.state == running'
 stall='{at: 5s, fault: {disk: lone/disk1, stuck: true, for: 9s}}'
 gives '' "$stall" 'app.state == running' "${ledger[@]}"
+gives '' "${stall/stuck: true/latency: 2s}" 'app.state == running' "${ledger[@]}"
+gives unexposed/fault1 "$blink" 'db.away < 30s'
 gives disk-stall/app "$stall" 'app.state == running' "${replica[@]}"
 
 # ---- lacks that no request or ping has noticed ----
@@ -233,6 +249,38 @@ before='{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: before}'
 gives untested-limit/before "$before, $move" 'before.lost == 0'
 gives '' "$before, $move, {at: 8s, ping: {from: desk, to: db, every: 1s}}" 'before.lost == 0'
 gives idle-fault/blip '{at: 9s, fault: {link: lone/lan, down: true, for: 500ms}, as: blip}' prod.quorum --set 'vms.app={node: lone, memory: 1MiB, nics: [lan]}'
+
+# ---- damage at which nothing looked ----
+gives untested-limit/probe "$crash, {at: 1s, ping: {from: desk, to: db, every: 20s}, as: probe}" 'probe.lost == 0, db.restarts == 1'
+gives untested-limit/probe "${blink/lone/db}, {at: 1s, request: {from: desk, to: db, every: 20s}, as: probe}" 'probe.latency.max < 1s'
+gives untested-limit/old1 "$blink" 'old1.paused-for < 1s'
+
+# ---- limits that rest on an omission, or on luck ----
+# Checks that a limit is called optimistic, and that it does fail once the omission is made up for.
+optimistic() { # SUBJECT TIMELINE EXPECTATIONS SETTING OPTION...
+    gives "optimistic-limit/$1" "$2" "$3" "${@:5}"
+    expect_exit 1 "$orrery" run world.yaml --set "timeline=[$2]" --set "expect=[$3]" "${@:5}" --set "$4"
+}
+no_boot=(--set 'vms.db.failover={}' --set end.at=2min)
+boot=vms.db.failover.boot-time=1min
+for limit in 'db.away < 30s' 'max(vms/*.longest-pause) < 30s' "$back"; do
+    optimistic db "$crash" "$limit" "$boot" "${no_boot[@]}"
+done
+gives '' "$crash" 'db.away < 2min' "${no_boot[@]}"
+gives '' "$move" 'db.away < 1s' "${no_boot[@]}"
+optimistic probe "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30' "$boot" "${no_boot[@]}"
+optimistic again '{at: 5s, restart: {vm: db}, as: again}' 'again.duration < 30s' "$boot" "${no_boot[@]}"
+optimistic out '{at: 5s, drain: hv1, as: out}' 'out.longest-pause < 5s, db.restarts == 1' "$boot" "${no_boot[@]}" \
+    --set clusters.prod.version=proxmox --set vms.db.migration=restart
+optimistic out '{at: 5s, drain: hv1, as: out}' 'out.duration < 1min' "window-start='22:00'" --set end.at=3min \
+    --set clusters.prod.version=proxmox --set "clusters.prod.backup-jobs=[{schedule: '22:00', vms: [db], time-per-vm: 2min}]"
+rescue='{at: 35s, fault: {machine: lone, crash: true}}, {at: 60s, fail-over: {vm: app, how: unplanned}, as: over}'
+rescued='app.away < 1min, each(old*.state == lost)'
+for limit in 'over.lost < 15s' 'over.lost-records < 50'; do
+    optimistic over "$rescue" "$limit, $rescued" timeline.0.at=59s "${replica[@]}" --set end.at=2min
+done
+gives '' "$rescue" "over.lost < 30s, $rescued" "${replica[@]}" --set end.at=2min
+optimistic app '' 'app.replica.age < 15s' end.at=59s "${replica[@]}"
 
 # ---- a move that a rule undoes ----
 rule=(--set clusters.prod.version=proxmox --set 'clusters.prod.ha={rules: [{resources: db, nodes: {hv1: 2, hv2: 1}}]}')
@@ -312,6 +360,22 @@ has out '^best +live'
 echo '{extends: world.yaml, vary: {v: [5min, 30s]}, best: min app.replica.sent}' >best.yaml
 expect_exit 0 "$orrery" run best.yaml "${replica[@]}" --set 'vms.app.replica.every=$v'
 has out '^best +30s'
+echo "{extends: world.yaml, timeline: [$rescue], vary: {v: [15min, 5min]}, best: min app.replica.lost}" >best.yaml
+expect_exit 0 "$orrery" run best.yaml "${replica[@]}" --set 'vms.app.replica.every=$v' \
+    --set timeline.0.at=910s --set timeline.1.at=920s --set end.at=17min
+has out '^best +5min .*at worst'
+echo "{extends: world.yaml, timeline: [$loss], vary: {v: [lone, hv3]}, best: min db.away}" >best.yaml
+expect_exit 0 "$orrery" run best.yaml --set 'timeline.0.fault.machine=$v'
+has out '^best +hv3'
+
+# The default end waits for the boot of a VM outside a cluster.
+cat >boots.yaml <<'END'
+nodes: {lone: {memory: 1GiB}}
+vms: {app: {node: lone, memory: 1MiB, starts-with-node: true, failover: {boot-time: 20s}}}
+timeline: [{at: 5s, fault: {machine: lone, crash: true, for: 1s}}]
+expect: [app.state == running]
+END
+expect_exit 0 "$orrery" run boots.yaml --strict
 expect_exit 0 "$orrery" test it.yaml --shard 2/2
 has out 'shard 2/2 has nothing to run'
 echo '{extends: world.yaml, assumptions: {ram: {guess: memory, cases: [{of: bd}, {of: db, key: memroy, value: 1MiB}]}}}' >typo.yaml

@@ -225,7 +225,35 @@ bool covers_expect(const struct covers *covers, struct scenario_part part, const
     return has_cover(covers, part, properties, true);
 }
 
+bool covers_measure(const struct covers *covers, struct scenario_part part, uint64_t measures)
+{
+    for (uint32_t i = 0; i < covers->count; i++) {
+        const struct cover *cover = &covers->items[i];
+        if (scenario_same_part(cover->part, part) && property_measures(cover->property, measures)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- limits with little room ---- */
+
+bool cover_breaks_at(const struct scenario *scenario, const struct judge *judge,
+                     const struct cover *cover, int64_t number)
+{
+    const struct expression_reference reference = {.part_text = "",
+                                                   .property_text = cover->property->name};
+    const struct scenario_expect *expect = &scenario->expect[cover->expectation];
+    struct trial trial = {.scenario = scenario,
+                          .judge = judge,
+                          .expect = expect,
+                          .condition = expect->holds,
+                          .reference = &reference,
+                          .cover = *cover,
+                          .context = WHOLE_RUN};
+    return expect->holds != NULL && breaks(&trial, number, NULL) &&
+           !breaks(&trial, judge_value(judge, cover->part, cover->property).number, NULL);
+}
 
 bool longer_times_include(struct longer_times times, const struct property_row *property)
 {

@@ -36,6 +36,11 @@ bool cover_is_about(const struct cover *cover, const char *properties);
 bool covers_have(const struct covers *covers, struct scenario_part part, const char *properties);
 /* Returns whether it has one that expects a harm (K1). */
 bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties);
+/* Returns whether the part has a cover of a property that measures one of `measures` (language/gauge.h). */
+bool covers_measure(const struct covers *covers, struct scenario_part part, uint64_t measures);
+/* Returns whether this value of the cover's quantity would break its expectation. */
+bool cover_breaks_at(const struct scenario *scenario, const struct judge *judge,
+                     const struct cover *cover, int64_t number);
 
 /* Times that are made longer: those that measure one of `measures` (language/gauge.h), and those whose
  * names match the extended glob `properties`, which may be NULL. */

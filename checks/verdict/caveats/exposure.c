@@ -125,7 +125,8 @@ static void add_cover(struct subjects *s, const struct cover *cover)
 {
     s->first = s->first != NULL ? s->first : cover;
     const bool allows_downtime =
-        !cover->is_at_limit && cover_is_about(cover, "@(away*|longest-pause)");
+        !cover->is_at_limit && cover->part.kind == SCENARIO_VM &&
+        property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_TIME));
     s->limits_downtime |= allows_downtime;
     s->limits_only_downtime &= allows_downtime;
     if (cover->part.kind == SCENARIO_ACTION) {
@@ -137,7 +138,8 @@ static void add_cover(struct subjects *s, const struct cover *cover)
     s->has_only_orders = s->has_only_moves = false;
     s->uses_all |= cover->part.kind != SCENARIO_VM ||
                    (cover->is_at_limit &&
-                    cover_is_about(cover, "@(away*|longest-pause|restarts|failovers)")) ||
+                    property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_TIME) |
+                                                           MEASURE(LACK_RUNNING, GAUGE_BOOTS))) ||
                    cover_is_about(cover, "@(memory.*|node|owner)") ||
                    (cover->is_watched &&
                     s->scenario->expect[cover->expectation].kind != SCENARIO_EXPECT_WITHIN);
@@ -206,7 +208,6 @@ static void add_former_nodes(struct subjects *s)
 {
     const struct judge *judge = s->run->judge;
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
-        s->uses_all |= o->cause != OUTAGE_PAUSE || outage_length(judge, o) >= SIM_S;
         if (s->has[SCENARIO_VM][o->vm]) {
             s->has_moved = true;
             add_former_node(s, o->from, o->ended);
@@ -231,6 +232,20 @@ static void add_former_nodes(struct subjects *s)
             }
         }
     }
+}
+
+/* Returns whether a subject was down, or another VM was down for more than just its fault (E3). */
+static bool has_harmed_vm(const struct subjects *s, const struct lack_record *record)
+{
+    for (uint32_t i = 0; i < record->count; i++) {
+        const struct lack_interval *each = &record->items[i];
+        if (each->subject.kind == SUBJECT_VM && each->lack == LACK_RUNNING &&
+            (each->cause.reason != BY_PAUSE || each->amount >= LACK_NOTABLE_NS) &&
+            (s->has[SCENARIO_VM][each->subject.index] || !each->cause.is_just_the_fault)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void subjects_open(struct subjects *s, const struct uncovered *uncovered, enum group group)
@@ -263,6 +278,7 @@ static void subjects_open(struct subjects *s, const struct uncovered *uncovered,
         }
     }
     add_former_nodes(s);
+    s->uses_all |= has_harmed_vm(s, &uncovered->record);
 }
 
 static void subjects_close(struct subjects *s)

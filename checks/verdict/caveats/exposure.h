@@ -5,7 +5,7 @@
  *  E2. An item misses if it acts only on parts that no subject uses then or later. If all subjects are orders, it
  *      also misses if it ran at another time. Whatever is not known to miss is taken to hit.
  *  E3. Nothing has missed if a VM came to harm, or if the file demands that a VM is never away:
- *      that is the test of a bystander.
+ *      that is the test of a bystander. An outage of another VM that is just its fault is no harm.
  *  E4. The limits on figures of VMs and traffic are also looked at alone, and so are those of orders.
  *      Otherwise an expectation such as `prod.quorum` would hide that they met nothing. */
 #ifndef ORRERY_CHECKS_EXPOSURE_H

@@ -2,7 +2,6 @@
 #include "checks/verdict/caveats/run_caveats.h"
 
 #include "checks/judge/cluster/judge_proxmox.h"
-#include "checks/judge/expectations/judge_within.h"
 #include "checks/judge/expectations/open_values.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
@@ -15,7 +14,9 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/part_labels.h"
 #include "language/part_names.h"
+#include "language/rules/fault_rules.h"
 #include "language/storage/scenario_places.h"
+#include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/timeline/scenario_timeline.h"
@@ -121,9 +122,11 @@ static void add_waiting_clients(const struct survey *s)
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         const struct judge_item *facts = judge_item(s->run->judge, i);
+        const struct scenario_part traffic = {SCENARIO_ACTION, i};
         if (has_waited(item, facts) && has_own_trouble(s, i) &&
-            !covers_have(&s->uncovered.covers, (struct scenario_part){SCENARIO_ACTION, i},
-                         "@(lost*|failed|longest-gap|latency.@(max|p9*))")) {
+            !covers_measure(&s->uncovered.covers, traffic,
+                            MEASURE_OUTAGE(GAUGE_TIME) | MEASURE_OUTAGE(GAUGE_LOSS)) &&
+            !covers_have(&s->uncovered.covers, traffic, "latency.p9*")) {
             struct report_text clause = {0};
             char figure[REPORT_FIGURE_BYTES];
             report_add(&clause, "%s waited %s for %s",
@@ -136,72 +139,7 @@ static void add_waiting_clients(const struct survey *s)
     caveat_cases_add(&cases);
 }
 
-/* ---- limits that tested nothing ---- */
-
-/* Takes each `within` whose fault or order did not make its condition false during the period. It
- * would hold with any shorter period too. A period of up to 1 ms only asks about an instant. */
-static void take_empty_periods(const struct survey *s, struct caveat_cases *cases)
-{
-    const struct judge *judge = s->run->judge;
-    for (uint32_t i = 0; i < s->scenario->expect_count; i++) {
-        const uint32_t trigger =
-            judge_within_never_waited(judge, i) ? judge_within_trigger(judge, i) : SIM_NONE;
-        if (trigger != SIM_NONE && s->scenario->expect[i].within_ns > SIM_MS) {
-            const char *name = s->scenario->timeline[trigger].given;
-            struct report_text clause = {0};
-            report_add(&clause,
-                       "`%s` tested no recovery: %s did not make the condition false in that time",
-                       s->scenario->expect[i].text, name);
-            caveat_cases_take(cases, name, clause.bytes);
-        }
-    }
-}
-
-/* Takes each limit on round trips that leaves out more than a twentieth of them, for lack of an
- * answer, unless an expectation limits those. */
-static void take_partial_latencies(const struct survey *s, struct caveat_cases *cases)
-{
-    const struct covers *covers = &s->uncovered.covers;
-    for (uint32_t i = 0; i < covers->count; i++) {
-        const struct cover *cover = &covers->items[i];
-        if (cover->part.kind != SCENARIO_ACTION || cover->expects ||
-            !cover_is_about(cover, "@(rtt|latency).*")) {
-            continue;
-        }
-
-        const struct judge_ping *ping = &judge_item(s->run->judge, cover->part.index)->ping;
-        if (20 * ping->lost > ping->sent &&
-            !covers_have(covers, cover->part, "@(lost*|failed|longest-gap)")) {
-            const char *name = scenario_part_name(s->scenario, cover->part);
-            struct report_text clause = {0};
-            report_add(&clause, "`%s.%s` leaves out the %llu of %llu that got no answer", name,
-                       cover->property->name, (unsigned long long)ping->lost,
-                       (unsigned long long)ping->sent);
-            caveat_cases_take(cases, name, clause.bytes);
-        }
-    }
-}
-
-static void add_untested_limits(const struct survey *s)
-{
-    struct caveat_cases cases = cases_of(s, CAVEAT_UNTESTED_LIMIT);
-    if (s->scenario->sweep.source == NULL) {
-        take_empty_periods(s, &cases);
-        take_partial_latencies(s, &cases);
-    }
-    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
-        const struct cover *cover = &s->uncovered.covers.items[i];
-        const char *reason = untested_limit_reason(&s->uncovered, cover);
-        if (reason != NULL) {
-            const char *name = scenario_part_name(s->scenario, cover->part);
-            struct report_text clause = {0};
-            report_add(&clause, "the limit on `%s.%s` tested nothing: %s", name,
-                       cover->property->name, reason);
-            caveat_cases_take(&cases, name, clause.bytes);
-        }
-    }
-    caveat_cases_add(&cases);
-}
+/* ---- faults that missed ---- */
 
 static void add_miss(const struct survey *s)
 {
@@ -238,13 +176,36 @@ static bool is_quorum_covered(const struct survey *s, struct scenario_part clust
     return covers_have(&s->uncovered.covers, cluster, "without-quorum");
 }
 
+/* Returns for how long faults have stopped all nodes of the cluster at once. That such a cluster had no
+ * quorum only repeats the fault. */
+static sim_time time_without_nodes(const struct survey *s, const struct scenario_cluster *cluster)
+{
+    sim_time total_ns = 0;
+    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+        const struct judge_item *facts = judge_item(s->run->judge, i);
+        if (s->scenario->timeline[i].kind != SCENARIO_FAULT || facts->ended_at == SIM_NEVER) {
+            continue;
+        }
+
+        const struct scenario_fault *fault = &s->scenario->timeline[i].action.fault;
+        const struct scenario_parts targets = fault_targets(fault);
+        bool stops_all = fault->value[FAULT_CRASH] > 0 || fault->value[FAULT_FREEZE] > 0;
+        for (uint32_t node = 0; node < cluster->nodes.count; node++) {
+            stops_all &= fault_has_part(&targets, cluster->nodes.items[node]);
+        }
+        total_ns += stops_all ? facts->ended_at - facts->started_at : 0;
+    }
+    return total_ns;
+}
+
 static void add_quorum(const struct survey *s)
 {
     for (uint32_t i = 0; i < s->scenario->cluster_count; i++) {
         const struct scenario_cluster *cluster = &s->scenario->clusters[i];
         const struct scenario_part part = {SCENARIO_CLUSTER, i};
         const struct expression_value lacked = value_named(s->run->judge, part, "without-quorum");
-        if (lacked.known && lacked.number >= SIM_S && has_running_node(s, cluster) &&
+        if (lacked.known && lacked.number - time_without_nodes(s, cluster) >= LACK_NOTABLE_NS &&
+            has_running_node(s, cluster) &&
             (!s->uncovered.is_swept || value_named(s->run->judge, part, "quorum").number == 0) &&
             !is_quorum_covered(s, part)) {
             struct report_text clause = {0};
@@ -324,9 +285,9 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
     add_quorum(&s);
     weak_limits_add(list, &s.uncovered);
     order_caveats_add(list, &s.uncovered);
+    untested_limits_add(list, &s.uncovered);
 
     if (!s.uncovered.is_swept) {
-        add_untested_limits(&s);
         add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
         add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
         add_waiting_clients(&s);

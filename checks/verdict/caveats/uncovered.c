@@ -5,58 +5,39 @@
 #include "checks/judge/values.h"
 #include "checks/verdict/orders.h"
 #include "language/storage/scenario_places.h"
-#include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 
+/* The harms that a metric measures, by the lack and the gauge of its row. */
+static const uint32_t harms_by_gauge[LACK_DATA + 1][GAUGE_COUNT] = {
+    [LACK_RUNNING] = {[GAUGE_STATE] = VM_STILL_DOWN,
+                      [GAUGE_TIME] = VM_AWAY | VM_QUICK_RESTART,
+                      [GAUGE_MOVE_TIME] = VM_WAS_PAUSED,
+                      [GAUGE_BOOTS] = VM_QUICK_RESTART},
+    [LACK_DISKS] = {[GAUGE_TIME] = VM_STALL, [GAUGE_LOSS] = VM_FAILED_REQUESTS},
+    [LACK_REACHABILITY] = {[GAUGE_TIME] = VM_AWAY | VM_GAPS, [GAUGE_LOSS] = VM_AWAY | VM_GAPS},
+    [LACK_WORK] = {[GAUGE_TIME] = VM_STARVED, [GAUGE_LOSS] = VM_STARVED},
+    [LACK_SERVICES] = {[GAUGE_TIME] = VM_AWAY | VM_GAPS},
+    [LACK_DATA] = {[GAUGE_LOSS] = VM_LOST_WRITES | VM_LOST_RECORDS},
+};
+
+/* The metrics that tell of another harm than their row does. */
 static const struct {
-    /* A glob for an action on the VM, or NULL if the property is the VM's own. */
-    const char *action;
-    const char *property;
+    const char *properties;
     uint32_t harms;
-} questions[] = {
-    {NULL, "replica.lost*", VM_LOST_WRITES | VM_LOST_RECORDS},
-    {NULL, "ledger.missing", VM_LOST_WRITES | VM_LOST_RECORDS},
-    {NULL, "ledger.damaged", VM_DAMAGED_RECORDS},
-    {NULL, "away*", VM_AWAY | VM_QUICK_RESTART},
-    {NULL, "longest-pause", VM_AWAY},
-    {NULL, "paused-for", VM_STILL_DOWN},
-    {NULL, "node", VM_MISPLACED},
-    {NULL, "owner", VM_MISPLACED},
-    {NULL, "moves", VM_MISPLACED},
-    {NULL, "downtime", VM_WAS_PAUSED},
-    {NULL, "state", VM_STILL_DOWN},
-    {NULL, "exit-value", VM_STILL_DOWN},
-    {NULL, "group", VM_STILL_DOWN},
-    {NULL, "restarts", VM_QUICK_RESTART},
-    {NULL, "failovers", VM_QUICK_RESTART},
-    {NULL, "io.pauses", VM_WAS_PAUSED},
-    {NULL, "io.failed", VM_FAILED_REQUESTS},
-    {NULL, "io.longest-stall", VM_STALL},
-    {NULL, "io.latency.max", VM_STALL},
-    {NULL, "stolen-time", VM_STARVED},
-    {NULL, "processor-time", VM_STARVED},
-    {NULL, "memory.short-for", VM_STARVED},
-    {NULL, "memory.smart-paging", VM_STARVED},
-    {"fail-over", "lost*", VM_LOST_WRITES | VM_LOST_RECORDS},
-    {"fail-over", "downtime", VM_AWAY | VM_QUICK_RESTART},
-    {"*-migrate", "downtime", VM_WAS_PAUSED},
-    {"*-migrate", "post-copy.longest-wait", VM_WAS_PAUSED},
-    {"*-migrate", "post-copy.wait-time", VM_WAS_PAUSED | VM_STARVED},
-    {"*-migrate", "post-copy.duration", VM_WAS_PAUSED | VM_STARVED},
-    {"*-migrate", "throttle", VM_STARVED},
-    {"*", "longest-pause", VM_WAS_PAUSED},
-    {"*", "longest-gap", VM_AWAY | VM_GAPS},
-    {"video", "*stall*", VM_GAPS},
-    {"ping", "lost*", VM_AWAY | VM_GAPS},
-    {"request", "failed", VM_AWAY | VM_GAPS},
-    {"request", "latency.max", VM_AWAY | VM_GAPS},
+} other_harms[] = {
+    {"ledger.damaged", VM_DAMAGED_RECORDS},
+    {"@(node|owner|moves)", VM_MISPLACED},
+    {"@(io.pauses|post-copy.longest-wait)", VM_WAS_PAUSED},
+    {"post-copy.@(wait-time|duration)", VM_WAS_PAUSED | VM_STARVED},
+    {"processor-time", VM_STARVED},
+    {"@(stalls|longest-stall|stalled-for)", VM_GAPS}, /* The buffer of a video hides an outage. */
+    {"@(stopped|iscsi.*)", 0}, /* These are about the guest's own software. */
 };
 
 /* Returns a numeric property of a VM, or -1 if it has no value. */
@@ -168,19 +149,44 @@ enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack)
 
 /* ---- what expectations ask ---- */
 
-/* Returns the flags of the harms that a property measures, or 0. `action` is NULL for a property of
- * the VM itself. */
-static uint32_t harms_measured(const char *action, const char *property)
+/* Returns the flags of the harms that the cover's property measures, or 0. */
+static uint32_t harms_measured(const struct cover *cover)
 {
-    for (size_t i = 0; i < ARRAY_LENGTH(questions); i++) {
-        const char *wanted = questions[i].action;
-        if ((wanted == NULL || action == NULL ? wanted == action
-                                              : fnmatch(wanted, action, 0) == 0) &&
-            fnmatch(questions[i].property, property, 0) == 0) {
-            return questions[i].harms;
+    for (size_t i = 0; i < ARRAY_LENGTH(other_harms); i++) {
+        if (cover_is_about(cover, other_harms[i].properties)) {
+            return other_harms[i].harms;
         }
     }
-    return 0;
+    return harms_by_gauge[cover->property->lack][cover->property->gauge];
+}
+
+bool uncovered_is_probe(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_PING || item->kind == SCENARIO_REQUEST;
+}
+
+bool uncovered_probe_has_noticed(const struct judge_item *probe)
+{
+    return probe->ping.lost > 0 || probe->ping.received + 1 < probe->ping.sent ||
+           probe->latency.max >= LACK_NOTABLE_NS / 2;
+}
+
+bool uncovered_moves_any_vm(const struct scenario_item *item)
+{
+    return item->kind == SCENARIO_PATCH || scenario_action_moves_many(item->kind);
+}
+
+uint32_t uncovered_vm_of(const struct scenario *scenario, struct scenario_part part)
+{
+    if (part.kind == SCENARIO_ACTION) {
+        const struct scenario_item *item = &scenario->timeline[part.index];
+        if (!uncovered_is_probe(item)) {
+            const bool is_client = item->kind == SCENARIO_WORKLOAD || item->kind == SCENARIO_EXEC;
+            return item_is_order(item) && !is_client ? item_target_vm(item) : SIM_NONE;
+        }
+        part = item_part(item, "to");
+    }
+    return part.kind == SCENARIO_VM ? part.index : SIM_NONE;
 }
 
 /* Returns whether a cover has watched the VM's state during the outage. A `within` stops watching
@@ -189,7 +195,7 @@ static bool has_watched(const struct uncovered *s, const struct cover *cover,
                         const struct lack_interval *outage)
 {
     if (!cover->is_watched || !scenario_same_part(cover->part, run_service_part(outage->subject)) ||
-        harms_measured(NULL, cover->property->name) != VM_STILL_DOWN) {
+        harms_measured(cover) != VM_STILL_DOWN) {
         return false;
     }
 
@@ -208,57 +214,53 @@ static bool has_watched(const struct uncovered *s, const struct cover *cover,
 /* Returns the harms of a VM that a cover of one of its own properties is about. */
 static uint32_t harms_covered(const struct uncovered *s, const struct cover *cover)
 {
-    const uint32_t harms = harms_measured(NULL, cover->property->name);
+    const uint32_t harms = harms_measured(cover);
     if (harms == VM_STILL_DOWN) {
         return cover->expects || cover->property->type == PROPERTY_QUANTITY ? VM_STILL_DOWN : 0;
     }
 
     /* Whoever expects a restart, or the node of a failover, expects the outage before it. That node
      * says nothing about a migration. */
-    if (cover->part.kind == SCENARIO_VM && cover_is_about(cover, "@(node|owner)") &&
+    if (cover_is_about(cover, "@(node|owner)") &&
         (value_of(s, cover->part.index, "failovers") > 0 ||
          value_of(s, cover->part.index, "replica.lost") >= 0)) {
         return VM_WAS_DOWN | VM_QUICK_RESTART;
     }
-    return harms == VM_QUICK_RESTART && cover->expects ? harms | VM_WAS_DOWN : harms;
-}
+    if (harms != VM_QUICK_RESTART) {
+        return harms;
+    }
 
-/* Returns the harms that a ping or a request can have noticed. One that always had its answers has
- * missed every gap, and one that has stopped knows nothing of the end. */
-static uint32_t harms_noticed(const struct uncovered *s, uint32_t item)
-{
-    const struct judge_item *probe = judge_item(s->run->judge, item);
-    if (probe->ping.lost == 0 && probe->ping.received + 1 >= probe->ping.sent &&
-        probe->latency.max < SIM_S / 2) {
+    /* A count of one kind of boots that is 0 says nothing about a restart of another kind. */
+    if (judge_value(s->run->judge, cover->part, cover->property).number == 0) {
         return 0;
     }
-    return probe->ended_at != SIM_NEVER ? VM_WAS_DOWN | VM_WAS_PAUSED | VM_GAPS : UINT32_MAX;
+    return cover->expects ? VM_QUICK_RESTART | VM_WAS_DOWN : VM_QUICK_RESTART;
 }
 
-/* Adds the harms that a cover is about to `covered`, which has the flags of each VM. */
-static void cover_harms(const struct uncovered *s, const struct cover *cover, uint32_t *covered)
+/* Returns whether the figure of an order or of traffic includes the lack of a VM (U8). */
+static bool item_has_measured(const struct uncovered *s, const struct cover *cover,
+                              const struct lack_interval *lack)
 {
-    const struct scenario *scenario = s->run->scenario;
-    struct scenario_part part = cover->part;
-    const struct scenario_item *item =
-        part.kind == SCENARIO_ACTION ? &scenario->timeline[part.index] : NULL;
-    uint32_t harms = item != NULL ? harms_measured(action_of(item)->word, cover->property->name)
-                                  : harms_covered(s, cover);
-    if (item != NULL && harms != 0) {
-        /* A drain or a patch names no VM, and is about every VM that it moves. */
-        bool is_probing = item->kind == SCENARIO_PING || item->kind == SCENARIO_REQUEST;
-        harms &= is_probing ? harms_noticed(s, part.index) : UINT32_MAX;
-        part = is_probing ? item_part(item, "to")
-                          : (struct scenario_part){SCENARIO_VM, item_optional_index(item, "vm")};
+    const struct scenario_item *item = &s->run->scenario->timeline[cover->part.index];
+    const struct judge_item *facts = judge_item(s->run->judge, cover->part.index);
+    const uint32_t vm = lack->subject.index;
+    const uint32_t harm = uncovered_harm_of(lack);
+    const bool is_total = lack->cause.reason == BY_MISSING_RECORDS;
+    const bool is_in_time = lack->from <= facts->ended_at && lack->until >= facts->started_at;
+    if ((!is_in_time && !is_total) || (harms_measured(cover) & harm) == 0) {
+        return false;
     }
 
-    if (part.kind == SCENARIO_VM && part.index != SIM_NONE) {
-        covered[part.index] |= harms;
-    } else if (part.kind == SCENARIO_VM) {
-        for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-            covered[vm] |= value_of(s, vm, "io.pauses") > 0 ? 0 : harms;
-        }
+    if (uncovered_is_probe(item)) {
+        /* A probe that has stopped knows nothing of the end. */
+        return uncovered_vm_of(s->run->scenario, cover->part) == vm &&
+               uncovered_probe_has_noticed(facts) &&
+               (harm != VM_STILL_DOWN || facts->ended_at == SIM_NEVER);
     }
+
+    /* A drain or a patch names no VM, and is about every pause but those for lost storage. */
+    const uint32_t named = item_optional_index(item, "vm");
+    return named != SIM_NONE ? named == vm : value_of(s, vm, "io.pauses") <= 0;
 }
 
 /* Returns whether a cover allows the VM's replica to be unhealthy at the end. A limit does so only
@@ -282,7 +284,7 @@ static bool is_lost_storage_covered(const struct uncovered *s, const struct lack
            covers_expect(&s->covers, vm, "io.@(way|failed)");
 }
 
-/* Returns whether a lack has a cover that is not among the `questions`. */
+/* Returns whether a lack has a cover that is none of `enum vm_harm`. */
 static bool has_own_cover(const struct uncovered *s, const struct lack_interval *lack)
 {
     const struct covers *covers = &s->covers;
@@ -295,7 +297,9 @@ static bool has_own_cover(const struct uncovered *s, const struct lack_interval 
     case BY_MAINTENANCE:
         return covers_expect(covers, scenario_find(s->run->scenario, lack->part), "state");
     case BY_NO_HOLDER:
-        return covers_have(covers, subject, "@(held|holders|longest-gap)");
+        return covers_have(covers, subject, "holders") ||
+               covers_measure(covers, subject,
+                              MEASURE_OUTAGE(GAUGE_STATE) | MEASURE_OUTAGE(GAUGE_TIME));
     case BY_OFFLINE_VOLUME:
         return covers_have(covers, subject, "@(state|health)");
     case BY_UNFINISHED_BOOT:
@@ -325,9 +329,12 @@ static bool is_covered(const struct uncovered *s, const uint32_t *covered,
     if (harm != 0 && (covered[lack->subject.index] & harm) != 0) {
         return true;
     }
-    for (uint32_t i = 0; lack->lack == LACK_RUNNING && lack->has_ended && i < s->covers.count;
-         i++) {
-        if (has_watched(s, &s->covers.items[i], lack)) {
+    const bool is_past_outage = lack->lack == LACK_RUNNING && lack->has_ended;
+    for (uint32_t i = 0; i < s->covers.count; i++) {
+        const struct cover *cover = &s->covers.items[i];
+        if ((is_past_outage && has_watched(s, cover, lack)) ||
+            (harm != 0 && cover->part.kind == SCENARIO_ACTION &&
+             item_has_measured(s, cover, lack))) {
             return true;
         }
     }
@@ -359,6 +366,11 @@ static bool stands_for(const struct uncovered *s, const struct lack_interval *ot
     case BY_UNFINISHED_BOOT:
     case BY_UNREADY_SERVICE:
         return is_outage && both_last;
+    case BY_CRITICAL_REPLICA:
+    case BY_WARNED_REPLICA: /* The replica was on time until its VM went down with its host. */
+        return both_last && other->cause.reason == BY_HOST_OFF &&
+               other->from - lack->from <=
+                   s->run->scenario->vms[lack->subject.index].replica.second.every_ns;
     case BY_MISSING_RECORDS:
         return other->cause.reason == BY_LOST_WRITES;
     case BY_MISSING_COPY:
@@ -494,7 +506,10 @@ struct uncovered uncovered_open(const struct run_evidence *run)
     SIM_ASSERT(s.is_failed_order != NULL);
 
     for (uint32_t i = 0; i < s.covers.count; i++) {
-        cover_harms(&s, &s.covers.items[i], covered);
+        const struct cover *cover = &s.covers.items[i];
+        if (cover->part.kind == SCENARIO_VM) {
+            covered[cover->part.index] |= harms_covered(&s, cover);
+        }
     }
     for (uint32_t first = 0; first < s.record.count;) {
         const struct lack_record own = lack_record_of(&s.record, s.record.items[first].subject);

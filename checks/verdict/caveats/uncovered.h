@@ -11,7 +11,8 @@
  *  U5. A lack that was ordered, or that is just its fault, needs no cover.
  *  U6. Neither does one that another lack stands for, such as a stall while the VM was down.
  *  U7. A sweep exists to disturb the run. Once its fault has started, only lost data and lacks that
- *      last until the end need a cover. */
+ *      last until the end need a cover.
+ *  U8. The figure of an order or of traffic covers only the lacks of the time in which that ran. */
 #ifndef ORRERY_CHECKS_VERDICT_CAVEATS_UNCOVERED_H
 #define ORRERY_CHECKS_VERDICT_CAVEATS_UNCOVERED_H
 
@@ -53,5 +54,18 @@ void uncovered_close(struct uncovered *uncovered);
 uint32_t uncovered_harm_of(const struct lack_interval *lack);
 /* Returns the kind of caveat that a lack gives if it is open, or CAVEAT_KINDS if it is no harm. */
 enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack);
+
+/* ---- whose lacks a figure is about ---- */
+
+struct judge_item;
+
+/* Returns the part if it is a VM, the VM of an order, the target of a probe, or else SIM_NONE. */
+uint32_t uncovered_vm_of(const struct scenario *scenario, struct scenario_part part);
+/* Returns whether the item is a drain, a return or a patch, which moves VMs without naming them. */
+bool uncovered_moves_any_vm(const struct scenario_item *item);
+/* Returns whether the item is a probe: a ping or a request. */
+bool uncovered_is_probe(const struct scenario_item *item);
+/* Returns whether a probe has ever lacked an answer, or waited long for one. */
+bool uncovered_probe_has_noticed(const struct judge_item *probe);
 
 #endif

@@ -1,20 +1,31 @@
-/* checks/verdict/caveats/untested_limits.h - finds limits on something that had no chance to happen.
+/* checks/verdict/caveats/untested_limits.h - asks the questions of limit_questions.h about the limits of
+ * a run, and about the figure by which `best` ranks it.
  *
- *  L1. A quantity is untested if the run lacked its occasion, such as a cycle of a replica, a merge
- *      or a ledger record. Most such quantities have no value, and need no rule here.
+ * For example, `db.ledger.missing == 0` is untested if db has no ledger, and `db.away < 30s` is
+ * optimistic if db restarted without a `boot-time`.
+ *
+ *  L1. A limit is untested if one of the questions has a doubt about it.
  *  L2. A limit on a pattern is untested only if it is so for each part.
- *  L3. A file may say that the occasion does not come, as with `db.replica.cycles == 0` or
- *      `db.snapshots.merged == 0B`. Its limits are then as intended. */
-#ifndef ORRERY_CHECKS_UNTESTED_LIMITS_H
-#define ORRERY_CHECKS_UNTESTED_LIMITS_H
+ *  L3. A file may say that some work is not done, as with `db.replica.cycles == 0` or
+ *      `db.snapshots.merged == 0B`. Its limits on that work are then as intended.
+ *  L4. A limit that was tested is optimistic if the worst case of its figure would break it.
+ *  L5. The fault of a sweep may well miss at some points. So only the run without the fault is asked
+ *      for doubts, and only for those that hold in each run. L4 applies to all runs. */
+#ifndef ORRERY_CHECKS_VERDICT_CAVEATS_UNTESTED_LIMITS_H
+#define ORRERY_CHECKS_VERDICT_CAVEATS_UNTESTED_LIMITS_H
 
 #include "checks/verdict/caveats/uncovered.h"
 
-/* Returns a clause that says why the cover's limit has tested nothing, or NULL. Of a pattern, only
- * the first cover gets one. */
-const char *untested_limit_reason(const struct uncovered *uncovered, const struct cover *cover);
-/* Returns whether the figure reads a quantity that is low only because its measurement ended too
- * soon. */
-bool untested_figure_is_premature(const struct run_evidence *run, const struct expression *figure);
+/* Adds the caveats `untested-limit` and `optimistic-limit`. */
+void untested_limits_add(struct verdict_list *list, const struct uncovered *uncovered);
+
+/* What the questions say about a figure by which runs are compared. */
+struct figure_review {
+    bool is_premature;    /* It is low only because its measurement ended too soon. */
+    int64_t without_luck; /* Its value at the worst moment in the cycles of replicas. */
+};
+
+struct figure_review untested_limits_review(const struct run_evidence *run,
+                                            const struct expression *figure);
 
 #endif

@@ -89,8 +89,7 @@ static void describe_isolation(struct report_text *clause, const struct uncovere
 
     const bool was_tried =
         scenario->sweep.source == NULL || scenario_end_is_default(&scenario->end);
-    if (!was_tried || !(covers_have(&uncovered->covers, vm_part(vm), "@(away*|longest-pause)") ||
-                        any_expectation_reads(scenario, ANY_PART, "longest-gap"))) {
+    if (!was_tried || !any_expectation_reads_outages(scenario, vm_part(vm))) {
         report_add(clause,
                    "the run ended while %s was isolated, before the cluster had acted on %s",
                    part_shown(scenario, node), name_of(uncovered, vm));

@@ -103,13 +103,6 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     }
 }
 
-static bool has_limit_on_outages(const struct scenario *scenario, struct scenario_part vm)
-{
-    return any_expectation_reads(scenario, vm, "away*") ||
-           any_expectation_reads(scenario, vm, "longest-pause") ||
-           any_expectation_reads(scenario, ANY_PART, "longest-gap");
-}
-
 /* Returns the first VM that has gone down after `since` without a limit on its outages, or SIM_NONE. */
 static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
 {
@@ -121,7 +114,7 @@ static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
         if (down->subject.kind == SUBJECT_VM && down->lack == LACK_RUNNING && down->from > since &&
             down->amount >= LACK_NOTABLE_NS && down->cause.reason != BY_SWITCHING_OFF &&
             (first == NULL || down->from < first->from) &&
-            !has_limit_on_outages(scenario, run_service_part(down->subject))) {
+            !any_expectation_reads_outages(scenario, run_service_part(down->subject))) {
             first = down;
         }
     }
@@ -280,6 +273,19 @@ static void describe_stop(struct report_text *hidden, const struct scenario *sce
     }
 }
 
+/* Returns whether a VM may still be in its `boot-time`. */
+static bool has_booting_vm(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
+        if (vm->failover.boot_ns > 0 && judge_lasting_outage(judge, i) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 sim_time default_end_later(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
@@ -291,7 +297,7 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
     /* Only a finished run shows which values are open. */
     struct ending *early = try_ending(run, SIM_NEVER);
     bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run) ||
-                      has_overdue_replica(judge);
+                      has_overdue_replica(judge) || has_booting_vm(judge);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         is_pending |= early->expectations[i].is_open;
     }
