@@ -3,6 +3,7 @@
 
 #include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_networks.h"
+#include "language/rules/ha_rules.h"
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
@@ -122,15 +123,22 @@ static void check_migration_result(struct validator *v, uint32_t from, uint32_t 
     }
 }
 
+/* Returns whether the VM belongs to the cluster. In Proxmox VE, so does a guest without HA. */
+static bool is_guest_of_cluster(const struct validator *v, const struct scenario_vm *vm)
+{
+    return vm->cluster == v->cluster || (ha_rules_govern(v->scenario, vm->node) &&
+                                         v->scenario->nodes[vm->node].cluster == v->cluster);
+}
+
 /* Warns of each VM of the cluster that cannot migrate live. */
 static void report_restricted_vms(struct validator *v)
 {
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
-        if (vm->cluster == v->cluster && vm->migration == SCENARIO_MIGRATES_QUICK) {
+        if (is_guest_of_cluster(v, vm) && vm->migration == SCENARIO_MIGRATES_QUICK) {
             add_finding(v, CHECK_WARNING, vm->name, "can move only by quick migration",
                         "Plan for an outage of these VMs in each drain and patch.");
-        } else if (vm->cluster == v->cluster && vm->migration == SCENARIO_MIGRATES_NEVER) {
+        } else if (is_guest_of_cluster(v, vm) && vm->migration == SCENARIO_MIGRATES_NEVER) {
             add_finding(v, CHECK_WARNING, vm->name, "cannot migrate, so drains and patches fail",
                         "Switch these VMs off, or fail them over, before their node is drained.");
         }
@@ -166,8 +174,8 @@ static void report_older_cpu(struct validator *v, enum scenario_cpu older, const
     bool has_vms = false;
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &v->scenario->vms[i];
-        has_vms = has_vms || vm->cluster == v->cluster;
-        if (vm->cluster != v->cluster || vm->migration == SCENARIO_MIGRATES_NEVER ||
+        has_vms = has_vms || is_guest_of_cluster(v, vm);
+        if (!is_guest_of_cluster(v, vm) || vm->migration == SCENARIO_MIGRATES_NEVER ||
             vm->migration == SCENARIO_MIGRATES_BY_RESTART) {
             continue;
         }
