@@ -120,7 +120,8 @@ static const char *obstacle(const struct job *job, bool *is_mending)
     if (info.state != MEMBER_IN || !info.in_view) {
         return REASON(NODE_DOWN, "it is down or cut off");
     }
-    if (!members_can_spare(orders->with.members, member_of(job))) {
+    if (!job->order.patch.risks_quorum &&
+        !members_can_spare(orders->with.members, member_of(job))) {
         return REASON(NO_REDUNDANCY, "the cluster would lose its quorum without it");
     }
     return job->order.patch.is_heedless ? NULL : orders_keep_host(orders, is_mending);

@@ -8,6 +8,7 @@
 #define FORMAT       2U
 #define FORMAT_CAUSE 3U /* adds the cause of a patch's failure */
 #define FORMAT_STOPS 4U /* has the fields of FORMAT_CAUSE, for a patch with `stops_unmovable` */
+#define FORMAT_RISKS 5U /* for a patch with `risks_quorum`; adds a byte for `stops_unmovable` */
 
 enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* the flags of a patch */
 
@@ -27,8 +28,11 @@ static void encode_patch(const struct patch_state *patch, struct encoder *out)
     encode_u8(out, patch->was_paused);
     encode_u16(out, patch->patched);
     encode_u16(out, patch->failed);
-    if (patch->cause != CAUSE_NONE || patch->stops_unmovable) {
+    if (patch->cause != CAUSE_NONE || patch->stops_unmovable || patch->risks_quorum) {
         encode_u8(out, patch->cause);
+    }
+    if (patch->risks_quorum) {
+        encode_u8(out, patch->stops_unmovable);
     }
 }
 
@@ -52,6 +56,10 @@ static void decode_patch(struct decoder *in, uint8_t format, struct patch_state 
     out->failed = decode_u16(in);
     out->stops_unmovable = format == FORMAT_STOPS;
     out->cause = format >= FORMAT_CAUSE ? (uint8_t)decode_below(in, CAUSES) : CAUSE_NONE;
+    out->risks_quorum = format == FORMAT_RISKS;
+    if (out->risks_quorum) {
+        out->stops_unmovable = decode_below(in, 2) != 0;
+    }
 }
 
 static void encode_change(const struct stored_change *change, struct encoder *out)
@@ -117,6 +125,9 @@ static bool hands_over(const struct stored_order *order)
 
 static uint8_t format_of(const struct stored_order *order)
 {
+    if (order->kind == ORDER_PATCH && order->patch.risks_quorum) {
+        return FORMAT_RISKS;
+    }
     if (order->kind == ORDER_PATCH && order->patch.stops_unmovable) {
         return FORMAT_STOPS;
     }

@@ -31,6 +31,7 @@ struct patch {
     struct scenario_indices nodes;
     int64_t reboot_ns, rejoin_ns, wait_ns, stop_after_ns, failed_max;
     bool waits_for_repair;
+    bool keeps_quorum;
     bool refill;
     enum { UNMOVABLE_BLOCKS, UNMOVABLE_SHUTS_DOWN } unmovable;
 };
@@ -76,6 +77,14 @@ static const struct schema_key keys[] = {
      .meaning = "Whether a node waits until all mirrors are healthy. A repair that is under way "
                 "does not count towards `wait`. With "
                 "`false` it goes down at once, as with a naive script."},
+    {.name = "keep-quorum",
+     AT(patch, keeps_quorum),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .undrawn = "With `false` it may stop the whole cluster.",
+     .meaning = "Whether a node waits while the cluster would lose its quorum without it. Use "
+                "`false` for two nodes of Proxmox VE without a QDevice and without HA, whose "
+                "guests run on without quorum."},
     {.name = "max-failed",
      AT(patch, failed_max),
      .type = SCHEMA_QUANTITY,
@@ -189,6 +198,7 @@ static struct patch_state plan_of(const struct patch *patch)
     struct patch_state plan = {
         .failed_max = (uint8_t)patch->failed_max,
         .is_heedless = !patch->waits_for_repair,
+        .risks_quorum = !patch->keeps_quorum,
         .stops_unmovable = patch->unmovable == UNMOVABLE_SHUTS_DOWN,
         .refills = patch->refill,
         .wait_ns = patch->wait_ns,
