@@ -107,7 +107,9 @@ static uint32_t source_of(struct world *world, uint32_t vm)
 {
     uint32_t host = world_node_of_vm(world, vm);
     uint32_t home = world_home_of_vm(world, vm);
-    return host == SIM_NONE && world_see_vm(world, home, vm).is_starting ? home : host;
+    /* While a standalone host starts the VM, another may still have the remains of a failed move. */
+    const bool asks_home = host == SIM_NONE || (host != home && !world_is_group(world, home, vm));
+    return asks_home && world_see_vm(world, home, vm).is_starting ? home : host;
 }
 
 void migration_order_start(struct timeline_item *item)
