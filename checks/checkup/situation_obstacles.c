@@ -138,6 +138,22 @@ enum skip_reason situation_obstacle_on(const struct situation *s, uint32_t vm, u
     return obstacle;
 }
 
+/* Returns whether the node reaches the CDs of the VM, which needs them to start or arrive there. */
+static bool reaches_cds(const struct situation *s, uint32_t vm, uint32_t node)
+{
+    const struct scenario_parts *cds = &s->vms[vm].at_site->cds;
+    for (uint32_t i = 0; i < cds->count; i++) {
+        const struct scenario_part cd = cds->items[i];
+        const bool is_reached = scenario_is_place(cd)
+                                    ? storage_obstacle(s, node, cd) == SKIP_NONE
+                                    : spare_connects(&s->spare, node_part(node), cd);
+        if (!is_reached) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool is_paused_or_quarantined(const struct situation *s, uint32_t cluster, uint32_t node)
 {
     if (judge_node_is_paused(s->judge, node)) {
@@ -163,7 +179,7 @@ bool situation_admits(const struct situation *s, uint32_t vm, uint32_t node)
         if (s->allocations[i].node != node) {
             needed_bytes += s->allocations[i].bytes;
         }
-        if (situation_obstacle_on(s, i, node) != SKIP_NONE ||
+        if (situation_obstacle_on(s, i, node) != SKIP_NONE || !reaches_cds(s, i, node) ||
             !spare_admits(&s->spare, s->allocations, s->vms[i].at_site, node, needed_bytes)) {
             return false;
         }

@@ -9,6 +9,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
+#include "language/rules/start_rules.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
@@ -692,7 +693,8 @@ bool spare_admits(const struct spare *spare, const struct spare_allocation *allo
 {
     const struct scenario *scenario = spare->scenario;
     const struct scenario_node *host = &scenario->nodes[node];
-    if (!is_possible_owner(vm, node) || !ha_rules_allow(vm, node)) {
+    if (!is_possible_owner(vm, node) || !ha_rules_allow(vm, node) ||
+        !start_rules_has_devices(vm, node)) {
         return false;
     }
     int64_t free_bytes =

@@ -96,7 +96,7 @@ bool group_has_to_wait(struct group *group)
             group, REASON(UNREACHABLE, "the owner has rebooted and reaches no domain controller"));
         return true;
     }
-    if (vms_storage_is_lost(group->record)) {
+    if (vms_storage_is_lost(group->record) && !group_counts_failed_starts(group)) {
         group_record_wait(group, REASON(STORAGE_OFFLINE, "its volume is offline"));
         return true;
     }

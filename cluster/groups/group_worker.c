@@ -310,7 +310,7 @@ RT_BLOCKS static void close_migration(struct group *group)
 /* ---- starting ---- */
 
 /* Acquires the VM's disks for this node. If that fails, waits a moment and then gives up the VM's
- * whole LUN group. */
+ * whole LUN group, or follows the rules of the HA manager. */
 RT_BLOCKS static void take_disks(struct group *group)
 {
     RT_ASSERT(group->groups->rt, !group->holds_disks && !group->disks_in_transit);
@@ -343,7 +343,9 @@ RT_BLOCKS static void take_disks(struct group *group)
     group->cannot_start = true;
     group_record_wait(group, REASON(STORAGE_OFFLINE, "the owner cannot reach the LUN"));
     groups_sleep(group->groups, RT_S);
-    if (group_is_mine(group)) {
+    if (group_counts_failed_starts(group)) {
+        group_count_failed_start(group);
+    } else if (group_is_mine(group) && !group_is_in_error(group)) {
         bundle_leave(group, MEMBER_NONE, REASON_STORAGE_LOST);
     }
 }
@@ -384,8 +386,7 @@ RT_BLOCKS static void wait_for_turn(struct group *group)
     (void)groups_wait(group->groups, in(group, RT_S));
 }
 
-/* Returns whether all other VMs of the bundle are off, so that a move would lose no memory. */
-static bool bundle_is_down(const struct group *first)
+bool bundle_is_down(const struct group *first)
 {
     const struct group *group = bundle_next(first, first);
     while (group != NULL && vms_is_off(group->record)) {
@@ -632,11 +633,14 @@ static step *step_towards_start(struct group *group)
     if (find_conflict(group) != NULL) {
         return avoid_conflict;
     }
+    if (!group->entry.saved && group->entry.epoch == group->vm_epoch) {
+        return begin_epoch;
+    }
+    if (group_needs_check_is_due(group)) {
+        return group_check_needs;
+    }
     if (group->entry.saved) {
         return gives_way(group) ? wait_for_turn : group_restore;
-    }
-    if (group->entry.epoch == group->vm_epoch) {
-        return begin_epoch;
     }
     if (group_disk_check_is_due(group)) {
         return group_check_disks;

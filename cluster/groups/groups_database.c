@@ -84,6 +84,7 @@ static void on_group(void *context, const char *key)
     }
 
     group->orphan_since = group->unplaced_since = 0;
+    group->start = (struct start_progress){0};
     if (group->entry.epoch != before.epoch) {
         group->end = GUEST_LIVES;
     }

@@ -106,7 +106,7 @@ static uint32_t better_member(struct group *group, const struct placement *place
     uint32_t member = MEMBER_NONE;
     if (own->online) {
         member = placement_choose(placement, &request);
-    } else if (group->settings->ha.together != 0) {
+    } else if (group->settings->ha.together != 0 && !group_is_in_error(group)) {
         member = placement_ha_leading_member(placement, request.group);
     }
     if (own->online && group_is_mine(group)) {

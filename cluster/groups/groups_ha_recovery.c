@@ -65,7 +65,8 @@ static bool was_left_in_order(const struct group *group)
 static bool is_frozen(const struct group *group)
 {
     const enum group_state state = group->entry.state;
-    return (was_left_in_order(group) && group->groups->hosts[group->entry.owner].entry.freezes) ||
+    return group_is_in_error(group) ||
+           (was_left_in_order(group) && group->groups->hosts[group->entry.owner].entry.freezes) ||
            (group->settings->ha.is_disabled && state != GROUP_ONLINE && state != GROUP_PARKED);
 }
 

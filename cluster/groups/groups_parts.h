@@ -4,6 +4,7 @@
  *   groups_database.c  this node's decoded copy of the entries, and transactions on them
  *   group_worker.c     brings one VM into line with its entry, on a task that lasts only as long
  *   group_power.c      commits a request for a VM's power
+ *   group_start.c      tests what a start needs, and repeats or relocates one that fails
  *   group_state_file.c a VM that is on holds the room for its saved state
  *   groups_failover.c  the leader finds owners for groups that have none (placement.c)
  *   groups_saved.c     saves a VM that has to stop for a while, and restores it
@@ -90,6 +91,12 @@ struct group {
         uint32_t restarts;
         bool moves;
     } failure;
+
+    /* The progress of group_start.c. Each change of the entry clears it. */
+    struct start_progress {
+        rt_time valid_until; /* Until then the VM may start without another test. */
+        uint32_t restarts;
+    } start;
 
     struct power_request request;
     bool requesting;        /* the request has a task */
@@ -186,6 +193,11 @@ struct groups {
 static inline uint32_t group_index(const struct group *group)
 {
     return (uint32_t)(group - group->groups->all);
+}
+/* Returns whether the VM is in the state `error` of the HA manager, which then leaves it alone. */
+static inline bool group_is_in_error(const struct group *group)
+{
+    return group->groups->settings->ha.is_on && group->entry.state == GROUP_FAILED;
 }
 /* Returns the group after `group` in the bundle of `first`, or NULL after the last. */
 static inline struct group *bundle_next(const struct group *first, const struct group *group)
@@ -294,6 +306,8 @@ RT_BLOCKS void group_fail_start(struct group *group, const char *why);
 /* Asks the workers to stop the bundle's VMs and give them to `to`, or for MEMBER_NONE to the
  * leader's choice. */
 void bundle_leave(struct group *first, uint32_t to, enum group_reason reason);
+/* Returns whether all other VMs of the bundle are off, so that a move would lose no memory. */
+bool bundle_is_down(const struct group *first);
 /* Whether any group of the bundle is leaving, migrating or being worked on. */
 bool bundle_is_busy(const struct group *first);
 
@@ -345,6 +359,16 @@ RT_BLOCKS void group_drop_state_file(struct group *group);
 bool group_disk_check_is_due(const struct group *group);
 /* Marks the VM as failed if it lacks a file of one of its `needed_disks`. */
 RT_BLOCKS void group_check_disks(struct group *group);
+
+/* ---- group_start.c ---- */
+
+bool group_needs_check_is_due(const struct group *group);
+/* Waits until this node has the VM's disks, CDs and devices, or else handles the failed start. */
+RT_BLOCKS void group_check_needs(struct group *group);
+/* Returns whether the HA manager's limits apply to the VM's present start. */
+bool group_counts_failed_starts(const struct group *group);
+/* Waits for the manager's next round. The start is then repeated, relocated or given up. */
+RT_BLOCKS void group_count_failed_start(struct group *group);
 
 /* ---- group_waits.c ---- */
 

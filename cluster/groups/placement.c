@@ -298,6 +298,10 @@ uint32_t placement_choose(const struct placement *placement,
                           const struct placement_request *request)
 {
     const uint32_t best = best_candidate(placement, request);
+    if (placement->settings->ha.is_on && !request->migrates) {
+        return best; /* The HA manager learns of missing storage only by a failed start. */
+    }
+
     const uint32_t member = placement->groups[request->group].member;
     const bool may_stay = request->may_stay && member != MEMBER_NONE;
     const uint32_t present = may_stay && !RT_PLANTED(ha_flees_lost_storage) ? 1U << member : 0;

@@ -147,7 +147,7 @@ static uint32_t choose_among(const struct placement *placement,
     const uint32_t present = request->may_stay ? placement->groups[group].member : MEMBER_NONE;
     const uint32_t leading =
         request->may_stay ? placement_ha_leading_member(placement, group) : MEMBER_NONE;
-    const uint32_t allowed = usable & ~placement_ha_rivals(placement, group);
+    const uint32_t allowed = usable & ~placement_ha_rivals(placement, group) & ~request->failed_on;
     const uint32_t candidates = RT_PLANTED(ha_recovery_ignores_priority) && !request->may_stay
                                     ? allowed
                                     : of_top_priority(own, usable) & allowed;

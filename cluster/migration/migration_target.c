@@ -6,6 +6,7 @@
 #include "cluster/storage/layout.h"
 #include "cluster/storage/storage_moves.h"
 #include "cluster/vms/vms_copies.h"
+#include "cluster/vms/vms_needs.h"
 #include "rt/reason.h"
 
 #include <string.h>
@@ -83,21 +84,41 @@ RT_BLOCKS static void discard(struct rt *rt, struct migration_incoming *incoming
     migration_record_handover(rt, request, id, HANDOVER_DISCARDED);
 }
 
+/* Returns when the target stops waiting for storage, which is before the source gives up. */
+static rt_time answer_deadline(struct rt *rt, const struct migration_incoming *incoming)
+{
+    return rt_now(rt) + (incoming->timeouts.silence_ns / 5 * 4);
+}
+
 /* The disks are opened only after the commit point, where a VM would have to wait for them. So the
- * target asks them before it accepts the VM, and before READY. It gives up before the source does. */
+ * target asks them before it accepts the VM, and before READY. */
 RT_BLOCKS static bool reaches_disks(struct rt *rt, struct migration_incoming *incoming)
 {
     struct storage_service *storage = incoming->service->settings.storage;
     if (storage == NULL || rt_now(rt) < incoming->disks_known_until) {
         return true;
     }
-    rt_time deadline = rt_now(rt) + incoming->timeouts.silence_ns / 5 * 4;
+    rt_time deadline = answer_deadline(rt, incoming);
     if (storage_reach(storage, incoming->entry.vm, deadline) != RT_OK) {
         RT_REACHED("a target does not reach the disks of a VM");
         return false;
     }
     incoming->disks_known_until = rt_now(rt) + KNOWN_NS;
     return true;
+}
+
+/* Returns why this node lacks a disk, a CD or a device of the VM, or NULL (vms_needs.h N4). */
+RT_BLOCKS static const char *find_lack(struct rt *rt, struct migration_incoming *incoming)
+{
+    const rt_time deadline = answer_deadline(rt, incoming);
+    /* A lone host learns only later where disks are that can move (migration_disks.h). */
+    const bool knows_disks =
+        incoming->group != NULL ||
+        layout_find(incoming->service->settings.storage, incoming->entry.vm) == NULL;
+    if (knows_disks && !reaches_disks(rt, incoming)) {
+        return no_disks;
+    }
+    return incoming->record != NULL ? vms_check_arrival(incoming->record, deadline) : NULL;
 }
 
 /* Everything is here and right, or on the VM's LUN: PREPARED becomes durable, then READY may be said. */
@@ -236,12 +257,9 @@ RT_BLOCKS static struct migration_incoming *reserve(struct rt *rt,
     };
     memcpy(incoming->entry.vm, configure->vm, sizeof configure->vm);
     service->incoming = incoming;
-    /* A lone host learns only later where disks are that can move (migration_disks.h). */
-    bool is_in_reach = (incoming->group == NULL &&
-                        layout_find(service->settings.storage, configure->vm) != NULL) ||
-                       reaches_disks(rt, incoming);
-    *why = is_in_reach ? words : no_disks;
-    const bool is_built = is_in_reach &&
+    const char *lack = find_lack(rt, incoming);
+    *why = lack != NULL ? lack : words;
+    const bool is_built = lack == NULL &&
                           (incoming->group == NULL ||
                            service->arbiter->expect(incoming->group, message->id, words)) &&
                           build_vm(rt, incoming, stream, configure, why) == RT_OK;

@@ -14,6 +14,9 @@
 
 #define GREETING_NS (10 * RT_S)
 
+#define JUST_HEARD_NS RT_S
+#define ASK_AGAIN_NS  (10 * RT_MS)
+
 /* Returns the mount that holds `disk`. It always exists, because the storage service has no
  * volume on a share that the node does not reach. */
 static struct mount *mount_under(struct shares_service *service, const struct storage_volume *disk)
@@ -87,6 +90,24 @@ static enum rt_error reach(void *service, const struct storage_volume *disk, rt_
     return err != RT_OK || mount->settings->portal_count > 1
                ? err
                : share_client_ping(mount->client, &wait);
+}
+
+/* Pings the server of the disk's share until it answers, unless it has just been heard. An idle
+ * connection outlasts its server by many seconds, and so proves nothing. */
+static enum rt_error ask_server(void *service, const struct storage_volume *disk, rt_time deadline)
+{
+    struct mount *mount = mount_under(service, disk);
+    struct rt *rt = mount->rt;
+    struct share_wait wait = {.deadline = deadline};
+    enum rt_error err = RT_OK;
+    do {
+        err = mount_connect(mount, &wait);
+        if (err == RT_OK && rt_now(rt) - mount->client->heard_at > JUST_HEARD_NS) {
+            err = share_client_ping(mount->client, &wait);
+        }
+    } while (err != RT_OK && rt_now(rt) < deadline &&
+             rt_sleep_until(rt, rt_now(rt) + ASK_AGAIN_NS) == RT_OK);
+    return err;
 }
 
 static bool is_cut_off(void *service, const struct storage_volume *disk)
@@ -262,7 +283,7 @@ struct shares_service *shares_start(struct rt *rt, const struct shares_settings 
         .storage = storage,
         .vms = vms,
         .opener = {open_disk, open_folder, await_room, is_in_doubt, service, revoke_permits, reach,
-                   is_cut_off, NULL, NULL},
+                   is_cut_off, NULL, ask_server},
         .watch = {.happened = on_members, .context = service},
     };
 

@@ -262,7 +262,7 @@ RT_BLOCKS static enum rt_error reach(const struct volume *volume, rt_time deadli
 {
     struct rt *rt = volume->service->rt;
     const struct place_opener *files = volume->service->openers[volume->settings->kind];
-    if (files != NULL && files->reach != NULL) {
+    if (files != NULL) {
         return files->reach(files->context, volume->settings, deadline);
     }
     if (!is_part_of_lun(volume)) {

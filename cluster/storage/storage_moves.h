@@ -36,7 +36,7 @@ void storage_plan_departure(struct storage_service *service, const char *vm,
                             const uint16_t *locations);
 /* The VM may come: the node logs in to its LUNs, so that nobody has to wait for that later. Does not wait. */
 void storage_expect(struct storage_service *service, const char *vm);
-/* Whether each of its plain LUNs and shares answers this node. Errors of that request. With several paths
+/* Whether each of its plain LUNs, shares and shared volumes answers this node. Errors of that request. With several paths
  * a session is enough, because a request may have to wait for a change of path. */
 RT_CHECKED RT_BLOCKS enum rt_error storage_reach(struct storage_service *service, const char *vm,
                                                  rt_time deadline);

@@ -7,6 +7,7 @@
 #include "cluster/storage/place.h"
 #include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
+#include "cluster/vms/vms_needs.h"
 #include "rt/basics.h"
 #include "rt/reason.h"
 
@@ -207,6 +208,9 @@ enum rt_error vms_boot(struct vms_vm *vm, const char **why)
     uint32_t life = vm->life;
 
     *why = storage_obtain_luns(vm->service->storage, own->name);
+    if (*why == NULL && vm->life == life && !vm->authority->places) {
+        *why = vms_await_needs(vm); /* A cluster has tested them already. */
+    }
     if (*why != NULL || vm->life != life) {
         *why = vm->life != life ? TURNED_OFF : *why;
         return vm->life != life ? RT_CANCELLED : RT_REFUSED;

@@ -5,6 +5,7 @@
 #include "cluster/vms/vms_parts.h"
 
 #include "cluster/base/tasks.h"
+#include "cluster/vms/vms_needs.h"
 #include "rt/basics.h"
 #include "rt/reason.h"
 
@@ -62,6 +63,9 @@ RT_BLOCKS static struct ending power_on(struct vms_vm *vm, struct vms_order *ord
     }
     const char *why =
         vm->veto != NULL && vms_instance(vm) == NULL ? vm->veto->may_start(vm->veto_context) : NULL;
+    if (why == NULL && is_saved_here(vm)) {
+        why = vms_await_needs(vm);
+    }
     why = why != NULL ? why : order->operation.ended;
     if (why != NULL) {
         return refused(why);
@@ -262,7 +266,7 @@ static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
         const bool starts_with_host = vm->lone != NULL && order == &vm->lone->start;
         /* A replication job prepares the disks during the boot, which may block. */
         const bool boots_from_copy = vm->copier != NULL && !vm->authority->places;
-        const bool awaits_disk = vm->settings->boot_disk != NULL && !vm->authority->places;
+        const bool awaits_disk = vm->settings->needs != NULL && !vm->authority->places;
         return is_saved_here(vm) || has_to_catch_up(vm, order) || boots_from_copy || awaits_disk ||
                (starts_with_host && vm->settings->boots_slowly) ||
                (vm->veto != NULL && !vm->veto->knows(vm->veto_context)) ||

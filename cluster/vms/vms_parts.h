@@ -7,6 +7,7 @@
  *   vms_orders.c      what an administrator asks for
  *   vms_entries.c     reads, changes and writes the entries of vm_entry.h
  *   vms_adoption.c    takes a VM over from a host that is dead
+ *   vms_needs.c       tests the disks, CDs and devices before a start
  *   vms_health.c      guests that hang, and storage that is lost or full
  *   vms_memory.c      saves and loads the memory of a VM, as saved_vm.h lays it out
  *   vms_saved.c       saves a VM with its host or for a backup */

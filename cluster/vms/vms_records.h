@@ -21,7 +21,7 @@
          "That write has succeeded after so long. The VM stays paused until an administrator "     \
          "resumes it.", .text = "VM")                                                              \
     KIND(VMS_RECORD_LEAVES_OFF, owner_leaves_off, "owner.leaves-off", FIELD(cause, NUMBER),        \
-         "A host that boots does not start a VM: it lacks its LUN, or its entry is damaged.",      \
+         "A host that boots does not start a VM: it lacks its storage, or its entry is damaged.",  \
          .text = "VM")                                                                             \
     KIND(VMS_RECORD_LOCKED, owner_locked, "owner.locked", FIELD(left, NS),                         \
          "A migration waits, because a backup job locks its VM for so much longer.", .text = "VM")

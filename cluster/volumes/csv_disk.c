@@ -19,6 +19,16 @@ struct csv_volume *csv_volume_under(struct csv_service *service, const struct st
     return NULL;
 }
 
+enum rt_error csv_reach(void *service, const struct storage_volume *disk, rt_time deadline)
+{
+    struct csv_volume *volume = csv_volume_under(service, disk);
+    enum rt_error err = volume != NULL ? RT_OK : RT_NOT_FOUND;
+    while (err == RT_OK && volume->access.way == CSV_PAUSED) {
+        err = rt_wait(volume->rt, &volume->changed, deadline);
+    }
+    return err;
+}
+
 static enum rt_error open_part(void *volume, const struct storage_volume *disk, const char *path,
                                bool writes, rt_time deadline, struct file_disk_part *out)
 {

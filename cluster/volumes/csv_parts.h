@@ -328,6 +328,9 @@ struct folder *csv_folder_open(void *service, const struct storage_volume *disk,
 /* ---- csv_disk.c ---- */
 /* Returns the shared volume that holds the disk, or NULL if there is none. */
 struct csv_volume *csv_volume_under(struct csv_service *service, const struct storage_volume *disk);
+/* Waits until this node can send requests to the volume that holds the disk. It sends none. */
+RT_CHECKED RT_BLOCKS enum rt_error csv_reach(void *service, const struct storage_volume *disk,
+                                             rt_time deadline);
 RT_CHECKED RT_BLOCKS enum rt_error csv_disk_open(struct rt *rt, void *service,
                                                  const struct storage_volume *disk,
                                                  rt_time deadline, struct place **out);

@@ -207,6 +207,7 @@ struct csv_service *csv_start(struct rt *rt, const struct csv_settings *settings
                    .await_room = csv_await_room,
                    .is_in_doubt = csv_is_in_doubt,
                    .may_lack_file = csv_may_lack_file,
+                   .reach = csv_reach,
                    .context = service},
         .db_watch = {.prefix = CSV_DB_PREFIX, .changed = on_database, .context = service},
         .host_watch = {.prefix = HOST_PREFIX, .changed = on_database, .context = service},

@@ -7,6 +7,7 @@
 #include "language/rules/ha_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/proxmox_rules.h"
+#include "language/rules/start_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
@@ -45,8 +46,13 @@ enum obstacle group_rules_obstacle(const struct scenario *scenario, uint32_t vm,
             return OBSTACLE_NETWORK;
         }
     }
-    if (storage_out_of_reach(scenario, vm, node) != NULL) {
+    if (storage_out_of_reach(scenario, vm, node) != NULL ||
+        !start_rules_reaches_cds(scenario, own, node)) {
         return OBSTACLE_STORAGE;
+    }
+    /* The HA manager of Proxmox VE knows nothing of devices, and so tries such a node. */
+    if (!start_rules_has_devices(own, node) && !ha_rules_govern(scenario, node)) {
+        return OBSTACLE_NOT_POSSIBLE;
     }
     bool lacks = pc_rules_lacks(&own->guest, host) != NULL;
     return lacks ? OBSTACLE_PROCESSOR : OBSTACLE_NONE;
@@ -282,6 +288,7 @@ void group_rules_apply(struct scenario *scenario, struct diagnostics *diagnostic
     }
     ha_rules_check(scenario, diagnostics);
     proxmox_rules_apply(scenario, diagnostics);
+    start_rules_check(scenario, diagnostics);
     if (scenario->cluster_count > 0 && diagnostics_count(diagnostics) == 0) {
         check_bundles(scenario, diagnostics);
     }

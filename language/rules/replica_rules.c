@@ -194,6 +194,7 @@ static bool add_standby(struct scenario *scenario, struct scenario_vm *vm,
 
     *standby = *vm;
     standby->failover.possible.count = standby->failover.preferred.count = 0;
+    standby->cds.count = standby->devices_on.count = 0;
     standby->source = site->source;
     standby->node = host.kind == SCENARIO_NODE ? host.index : SIM_NONE;
     standby->cluster = host.kind == SCENARIO_CLUSTER ? host.index : SIM_NONE;

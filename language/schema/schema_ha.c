@@ -145,6 +145,23 @@ static const struct schema_key resource_keys[] = {
      .safe = SCHEMA_WRITTEN,
      .meaning = "Whether it leaves an allowed node for one of higher priority, or for the node "
                 "that it left in a shutdown."},
+    {.name = "max-restart",
+     AT(scenario_ha_resource, restarts_max),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .max = INT32_MAX,
+     .default_text = "1",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How often a failed start is repeated on the same node."},
+    {.name = "max-relocate",
+     AT(scenario_ha_resource, relocations_max),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .max = INT32_MAX,
+     .default_text = "1",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "On how many further nodes a failed start is tried. After that the VM is in the "
+                "state `error`, and stays off until a `power` order."},
 };
 
 const struct schema_map schema_ha_resource = {

@@ -857,6 +857,23 @@ static const struct schema_key vm_keys[] = {
      .meaning =
          "Whether it starts after a file of an attached disk was deleted, renamed or replaced. "
          "If so, its guest gets I/O errors. If not, the cluster leaves it failed."},
+    {.name = "cds",
+     AT(scenario_vm, cds),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_SHARE) | PART(SCENARIO_VOLUME) | PART(SCENARIO_CLIENT),
+     .derived = "none",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "The shares or shared volumes that hold the images in its CD drives. A client "
+                "stands for a server without disks of VMs. The VM starts on a node, or migrates "
+                "there, only if they answer that node."},
+    {.name = "devices-on",
+     AT(scenario_vm, devices_on),
+     .type = SCHEMA_PART_LIST,
+     .parts = PART(SCENARIO_NODE),
+     .derived = "it needs no device",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "The nodes that have the devices and local files that it needs, such as a PCI card "
+                "or a local CD image. On other nodes its start fails."},
     {.name = "snapshots",
      AT(scenario_vm, snapshots),
      .type = SCHEMA_MAP,

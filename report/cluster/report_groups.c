@@ -180,8 +180,8 @@ static void add_outage(const struct run_result *result, const struct outage *out
     }
 
     const struct scenario_vm *vm = &scenario->vms[outage->vm];
-    if (vm->ha.rank > 0 && vm->migration == SCENARIO_MIGRATES_NEVER && outage->restarted &&
-        outage->to != outage->from) {
+    if (vm->ha.rank > 0 && vm->migration == SCENARIO_MIGRATES_NEVER && vm->devices_on.count == 0 &&
+        outage->restarted && outage->to != outage->from) {
         names_add(&all->arena, &incident->with_devices, vm->label.shown);
     }
 }
@@ -337,6 +337,13 @@ static void add_ceph_boot(struct report_text *text, const struct teller *teller,
     }
 }
 
+/* Returns whether the HA manager has given the VM up because it lacked storage or a device. */
+static bool is_in_error(const struct scenario *scenario, const struct outage *outage)
+{
+    return outage->failed && scenario->vms[outage->vm].ha.rank > 0 &&
+           (outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NOT_FOUND);
+}
+
 static void tell_incident(const struct teller *teller, const struct incident *incident)
 {
     const struct outage *outage = incident->longest;
@@ -364,6 +371,11 @@ static void tell_incident(const struct teller *teller, const struct incident *in
             add_names(&text, &incident->with_devices, "VMs");
             report_add(&text, " exist there too");
         }
+    } else if (is_in_error(teller->scenario, outage)) {
+        report_add(&text,
+                   "; %s in the HA state 'error' after failed starts (%s), and stays off until a "
+                   "'power' order",
+                   many ? "each is" : "it is", outage->waited);
     } else if (outage->failed && outage->wait_cause != CAUSE_DAMAGED) {
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
     } else if (outage->left_off && !outage->failed) {

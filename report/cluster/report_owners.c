@@ -77,6 +77,10 @@ static void tell_left_off(const struct teller *teller, uint32_t index)
         why = "the node did not get its LUN, which has one owner at a time";
     } else if (vm->left_off_for == CAUSE_DAMAGED) {
         why = "what the node had stored of it was damaged";
+    } else if (vm->left_off_for == CAUSE_STORAGE_OFFLINE) {
+        why = "the node could not open its disks or CDs";
+    } else if (vm->left_off_for == CAUSE_NOT_FOUND) {
+        why = "the node lacks one of its devices";
     }
     report_add_subject(&text, name);
     report_add(&text, " did not start with its node at %s",

@@ -26,7 +26,7 @@ stalls 'fault: {machine: pve2, crash: true}' 69s 73s --set $pool.ceph.heartbeat-
 stalls 'fault: {disk: pve2/disk1, dead: true}' 0s 17s
 stalls 'fault: {link: pve2/lan, down: true, for: 30s}' 0s 1s
 holds 'fault: {link: pve5/storage, down: true, for: 1min}' 'db.io.longest-stall > 59s and db.node == pve5 and db.longest-pause == 0s'
-holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5'
+holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5' --set end.at=4min
 
 # Requests go to the primaries. They need neither the coordinator nor its links, unless it has OSDs.
 alone=(--set "$pool.disks=pve2..pve5/disk*" --set "$pool.ceph.monitors=[pve2, pve3, pve4]")
@@ -83,31 +83,34 @@ expect_said 'still'
 # A guest does not boot while its disk hangs, whether that begins before or during the boot.
 for ha in started ignored; do
     for start in 9s 20s; do
-        expect_exit 0 "$orrery" run $world --set vms.db.ha=$ha --set vms.db.failover.boot-time=10s --set "timeline=[{at: 10s, $two, for: 1min}},
+        expect_exit 0 "$orrery" run $world --set vms.db.ha=$ha --set vms.db.failover.boot-time=10s --set "timeline=[{at: 10s, $two, for: 30s}},
             {at: 5s, power: {machine: db, do: power-off}}, {at: $start, power: {machine: db, do: power-on}}]" \
             --set 'expect=[db.state == running, {never: db.state == running and lab/rbd.health == offline}]'
     done
 done
 
-holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.state != running' --set end.at=4min
+holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.group == failed' --set end.at=6min
+holds "restart: db, outcome: any}, {at: 12s, $two}" 'db.state != running' --set vms.db.failover.boot-time=10s
 expect_said 'cannot boot'
-holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5, crash: true}' 'db.state != running' --set end.at=4min \
+holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5, crash: true}' 'db.state == running and db.node != pve1 and db.away > 3min' --set end.at=5min \
     --set "$pool.ceph.monitors=[pve2, pve3, pve4]" --set $rbd.min-size=1
-expect_said 'cannot boot'
+
+# A node without Ceph refuses a migration.
+holds 'fault: {link: pve2/storage, down: true}}, {at: 40s, live-migrate: {vm: db, to: pve2}, as: move' 'move.outcome != succeeded and db.node == pve5' --set end.at=4min
 
 # A shutdown or a power-off aborts a boot that waits for its disk, also that of a container which has moved.
 waits='power: {machine: db, do: power-off}}, {at: 11s, fault: {link: pve5/storage, down: true}}, {at: 20s, power: {machine: db, do: power-on}, outcome: any'
-moves='fault: {link: pve2/storage, down: true, for: 100s}}, {at: 40s, live-migrate: {vm: db, to: pve2}, outcome: any'
+moves='live-migrate: {vm: db, to: pve2}, outcome: any}, {at: 15s, fault: {link: pve2/storage, down: true, for: 100s}'
 for machine in pve5 lab; do
     holds "$waits}, {at: 40s, shut-down: {machine: $machine}, as: stop" 'stop.outcome == succeeded' --set end.at=3min
 done
 holds "$waits}, {at: 40s, shut-down: {machine: pve5}, as: stop" 'stop.outcome == succeeded' --set end.at=3min --set vms.db.ha=ignored
 for ha in started ignored; do
-    container=(--set vms.db.migration=restart --set "vms.db.ha=$ha" --set end.at=3min)
+    container=(--set vms.db.migration=restart --set vms.db.failover.boot-time=10s --set "vms.db.ha=$ha" --set end.at=3min)
     holds "$moves}, {at: 60s, power: {machine: db, do: power-off}, outcome: succeeded" 'db.state == powered-down' "${container[@]}"
     holds "$moves}, {at: 60s, shut-down: {machine: pve2}, as: stop" 'stop.outcome == succeeded' "${container[@]}"
 done
-holds "$moves" 'db.state != running' --set vms.db.migration=restart --set end.at=1min
+holds "$moves" 'db.state != running' --set vms.db.migration=restart --set vms.db.failover.boot-time=10s --set end.at=1min
 expect_said 'its boot on pve2'
 
 # Without most monitors, enough copies do not help, and nothing is marked out.

@@ -497,7 +497,8 @@ static void survey_ha_outage(struct survey *s, const struct outage *outage)
     note(s, MET_HA_TIMERS, lost_host || (was_shut_down && outage->to != outage->from));
     note(s, MET_HA_DEVICE,
          outage->restarted && outage->to != outage->from &&
-             s->scenario->vms[outage->vm].migration == SCENARIO_MIGRATES_NEVER);
+             s->scenario->vms[outage->vm].migration == SCENARIO_MIGRATES_NEVER &&
+             s->scenario->vms[outage->vm].devices_on.count == 0);
     note(s, MET_JOB_PLACEMENT,
          outage->restarted && outage->to != outage->from && may_miss_copy(s, outage->vm));
     note(s, MET_HA_QUICK_RETURN, lost_host && outage->to == outage->from);
@@ -505,7 +506,8 @@ static void survey_ha_outage(struct survey *s, const struct outage *outage)
          was_shut_down && cluster->ha.shutdown_policy == SHUTDOWN_MIGRATE);
     note(s, MET_HA_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
     note(s, MET_HA_NO_NODE,
-         outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NO_SPACE);
+         !outage->failed &&
+             (outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NO_SPACE));
 }
 
 /* Returns whether a patch had begun to reboot the VM's node when the outage began. */
@@ -534,6 +536,7 @@ static void survey_outage(struct survey *s, const struct outage *outage)
              s->scenario->nodes[outage->from].boot_ns == 0);
     note(s, MET_DEAD_SERVICE, outage->service_died);
     note(s, MET_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
+    note(s, MET_STORAGE_LOST, outage->wait_cause == CAUSE_STORAGE_OFFLINE);
     note(s, MET_REPLICATING_HOST_SHUT_DOWN,
          vm->replica.site_count > 0 && (owned->stops + owned->saves > 0 ||
                                         (was_stopped && outage->reason == REASON_HOST_SHUT_DOWN)));

@@ -89,10 +89,12 @@ static const struct difference differences[CIRCUMSTANCES] = {
         {"redirection", ALL, "I/O to a volume on a LUN is redirected",
          "redirected I/O carries blocks and not files, and only through the coordinator",
          "real I/O may be slower or faster"},
-    [MET_STORAGE_LOST] = {"volume-retry", ALL, "The cluster turns a VM off for want of its storage",
-                          "a failed volume returns as soon as it can, and Windows tries it only at "
-                          "intervals (15 min in 2025)",
-                          "the real outage may be longer"},
+    [MET_STORAGE_LOST] =
+        {"volume-retry", ALL,
+         "The cluster turns a VM off for want of its storage, or a start waits for that",
+         "a failed volume returns as soon as it can, and Windows tries it only at "
+         "intervals (15 min in 2025)",
+         "the real outage may be longer"},
     [MET_FULL_DISK] =
         {"full-disk", ALL & ~FROM(2016), "A VM is paused on a full local disk or LUN",
          "a VM is paused at the write that finds no room, and by Windows with 200 MB left",
@@ -236,13 +238,15 @@ static const struct difference differences[CIRCUMSTANCES] = {
                              "a VM that has lost its SMB share or shared volume for long is turned "
                              "off until that is back",
                              "a real one runs on, with failing disks"},
-    [MET_HA_NO_NODE] = {"ha-failed-start", ONLY(PROXMOX),
-                        "An HA resource cannot start for want of its storage, or of room there",
-                        "a VM that cannot start is tried again without a limit",
-                        "a real one ends in `error` after `max_restart` and `max_relocate`"},
+    [MET_HA_NO_NODE] =
+        {"ha-failed-start", ONLY(PROXMOX),
+         "The start of an HA resource waits for its storage, or for room there, and does not end "
+         "in `error`",
+         "each attempt to start waits for its whole time-out, and a lack of room is no failure",
+         "real attempts may fail sooner, and leave the VM in `error`"},
     [MET_HA_DEVICE] =
         {"ha-device", ONLY(PROXMOX),
-         "An HA resource with `migration: none` restarts on another node",
+         "An HA resource with `migration: none` and without `devices-on` restarts on another node",
          "a VM that a device of its node keeps from migrating finds that device on every node",
          "without it the real start fails, and the VM stays down"},
     [MET_JOB_PLACEMENT] = {"pvesr-placement", ONLY(PROXMOX),

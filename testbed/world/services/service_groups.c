@@ -195,6 +195,8 @@ static void describe_resource(struct world *world, struct group_settings *groups
                                      .together = vm->ha.has_partner ? vm->ha.together : 0,
                                      .rivals = rivals,
                                      .fails_back = vm->ha.fails_back,
+                                     .restarts_max = (uint32_t)vm->ha.restarts_max,
+                                     .relocations_max = (uint32_t)vm->ha.relocations_max,
                                      .is_disabled = vm->ha.state == SCENARIO_HA_DISABLED};
     for (uint32_t member = 0; member < nodes->count; member++) {
         group->ha.priorities[member] = ha_rules_priority(vm, nodes->items[member].index);

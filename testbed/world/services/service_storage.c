@@ -1,10 +1,21 @@
 /* testbed/world/services/service_storage.c - the storage service, on nodes that reach a disk of a VM;
  * world_storage.c and world_sans.c fill in its settings. */
 #include "language/hosts/scenario_machines.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/world/services/node_services.h"
 
+static bool has_cds(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario->vms[i].cds.count > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the machine's storage settings after setting a node's disk timeout in them, or NULL if it
- * has no volumes and is in no cluster. */
+ * has no volumes, opens no CDs and is in no cluster. */
 static const void *settings_of(struct world *world, struct scenario_part machine)
 {
     struct storage_settings *settings = &world_machine(world, machine)->storage;
@@ -13,7 +24,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
     }
     bool clustered =
         machine.kind == SCENARIO_NODE && world->scenario->nodes[machine.index].cluster != SIM_NONE;
-    return settings->volume_count > 0 || clustered ? settings : NULL;
+    const bool opens_cds = machine.kind == SCENARIO_NODE && has_cds(world->scenario);
+    return settings->volume_count > 0 || opens_cds || clustered ? settings : NULL;
 }
 
 static void *start(struct world_machine *machine, const void *settings)

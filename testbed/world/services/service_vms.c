@@ -11,6 +11,7 @@
 #include "san/disk/rt_disks.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_memory.h"
+#include "testbed/world/services/start_needs.h"
 #include "testbed/world/storage/backup_starts.h"
 #include "testbed/world/storage/world_replicas.h"
 
@@ -79,6 +80,11 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
             site > 0 ? scenario_site_vm(world->scenario, vm->replica.site_vms[site]) : vm;
         struct vms_vm_settings *own = &known.sites[site].alone;
         *own = describe(world, vm, &world->vm_specs[spec]);
+        if (!is_test) {
+            /* The copy of a replication job needs the CDs and devices of the original. */
+            own->needs =
+                start_needs_of(world, scenario_has_job(world->scenario, index) ? vm : there);
+        }
         own->stop_action = is_test ? VMS_STOP_TURN_OFF : own->stop_action;
         own->starts_with_host = vm->starts_with_node && !is_test && there->cluster == SIM_NONE;
         own->always_starts = own->starts_with_host && vm->always_starts;
