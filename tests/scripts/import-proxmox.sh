@@ -96,7 +96,8 @@ while IFS='|' read -r line barred said; do
 done <<'CASES'
 ide2: local-lvm:iso/a.iso,media=cdrom|1|a CD of its node
 ide2: cdrom,media=cdrom|1|a CD of its node
-ide2: tank:iso/a.iso,media=cdrom|0|its CD, without whose storage
+ide2: tank:iso/a.iso,media=cdrom|0|cds: [filer/tank]
+ide2: gone:iso/a.iso,media=cdrom|0|its CD, without whose storage
 ide2: tank:iso/a.iso,media=SECRET|0|a value of the key media
 vga: std,clipboard=vnc|0|the key clipboard
 rng0: source=/dev/hwrng|0|the key source
@@ -187,7 +188,16 @@ CASES
 rm "$pve/replication.cfg"
 sed -i '1i hostpci0: 01:00' "$pve/nodes/birch/qemu-server/101.conf"
 import 0 "$pve"
+has 'devices-on: [birch]'
+sed -i '1c hostpci0: mapping=gpu' "$pve/nodes/birch/qemu-server/101.conf"
+import 0 "$pve"
 has 'fails over only to a node with the same device'
+
+# A server that has only CDs becomes a client.
+printf '\nnfs: isos\n\tserver 203.0.113.77\n\tcontent iso\n' >>"$pve/storage.cfg"
+sed -i '1i ide2: isos:iso/a.iso,media=cdrom' "$pve/nodes/birch/qemu-server/101.conf"
+import 0 "$pve"
+has 'cds: [isos]'
 
 while IFS='|' read -r file content said; do
     mv "$pve/$file" kept

@@ -127,7 +127,7 @@ static const struct column_rule ha[] = {
     READ("state;group;failback;nofailback", "`ha` of the VM"),
     READ("nodes;resources;strict;restricted;disable", "`ha.rules`"),
     READ_ONE_OF("affinity", "positive;negative", "`ha.rules`"),
-    MARKED(TOPIC_FAILOVER, "max_restart;max_relocate", "1", "failed starts have no limit here"),
+    READ("max_restart;max_relocate", "`ha.max-restart` and `ha.max-relocate`"),
     NO_BEARING("comment", "It is a text for people"),
     {0},
 };

@@ -125,6 +125,7 @@ struct inventory_cluster {
     int64_t build; /* The build number of Windows. */
     bool is_proxmox;
     struct inventory_list rules, backups;
+    struct inventory_list cd_clients; /* The servers of CDs that are machines of their own. */
     enum inventory_witness witness;
     struct inventory_list witness_networks; /* Empty if they are unknown. */
     int64_t heartbeat_ms, heartbeat_threshold;
@@ -201,6 +202,16 @@ struct inventory_disk {
     struct inventory_volume *volume; /* NULL if the disk is in the host's local storage. */
 };
 
+/* What serves the images of CDs: a storage with disks of VMs, the QDevice's machine, or else a
+ * machine of its own. */
+struct inventory_cd_server {
+    enum { INVENTORY_CD_ON_SHARE, INVENTORY_CD_ON_WITNESS, INVENTORY_CD_ON_CLIENT } kind;
+    const char *storage;            /* The name of the storage. */
+    struct inventory_volume *share; /* Only on a share. */
+    const char *key;                /* This and the networks are only for a client. */
+    struct inventory_list networks;
+};
+
 enum inventory_answer {
     INVENTORY_UNASKED,
     INVENTORY_BLANK,
@@ -227,6 +238,8 @@ struct inventory_vm {
     /* For an HA resource of the real cluster, why it cannot fail over; otherwise NULL. */
     const char *ha_obstacle;
     bool is_container;
+    bool needs_its_host; /* The VM starts only with a device or file of its host. */
+    struct inventory_list cd_servers;
     int64_t used_memory_bytes; /* What it takes from a host of Proxmox VE; 0 if unknown. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;
     int64_t vcpus, load_percent;

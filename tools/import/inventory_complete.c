@@ -453,6 +453,9 @@ static void complete_networks(struct inventory *inventory)
     INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
         resolve_carriers(inventory, &cluster->migration_networks);
         resolve_carriers(inventory, &cluster->witness_networks);
+        INVENTORY_EACH(cd_server, server, cluster->cd_clients) {
+            resolve_carriers(inventory, &server->networks);
+        }
     }
 }
 

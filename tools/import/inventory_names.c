@@ -150,6 +150,10 @@ void inventory_name_parts(struct inventory *inventory)
         cluster->share_key = unique(&names, "", "witness", false);
         cluster->drain_key = unique(&names, "", "empty", false);
         cluster->patch_key = unique(&names, "", "night", false);
+        INVENTORY_EACH(cd_server, server, cluster->cd_clients) {
+            const char *stem = stem_of(&names, server->storage, strlen(server->storage), "server");
+            server->key = unique(&names, "", stem, false);
+        }
 
         /* A LUN is named after its volume, and so must not collide with these other parts of the
          * array. */

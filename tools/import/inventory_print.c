@@ -367,6 +367,30 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
     }
 }
 
+static void print_place(FILE *out, const struct inventory_volume *volume)
+{
+    const struct inventory_cluster *cluster = volume->cluster;
+    fprintf(out, "%s/%s", volume->protocol != NULL ? cluster->filer_key : cluster->part.key,
+            volume->part.key);
+}
+
+static void print_cds(FILE *out, const struct inventory_vm *vm)
+{
+    INVENTORY_EACH(cd_server, server, vm->cd_servers) {
+        fputs(server_at == 0 ? "    cds: [" : ", ", out);
+        if (server->kind == INVENTORY_CD_ON_SHARE) {
+            print_place(out, server->share);
+        } else if (server->kind == INVENTORY_CD_ON_WITNESS) {
+            fputs(vm->host->cluster->share_key, out);
+        } else {
+            fputs(server->key, out);
+        }
+    }
+    if (vm->cd_servers.count > 0) {
+        fputs("]\n", out);
+    }
+}
+
 static void print_disks(FILE *out, const struct inventory_vm *vm)
 {
     INVENTORY_EACH(disk, disk, vm->disks) {
@@ -380,10 +404,8 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
         }
         fputs(disk->is_scsi || disk_at >= IDE_DISKS_MAX ? ", bus: scsi" : "", out);
         if (disk->volume != NULL) {
-            const struct inventory_cluster *cluster = disk->volume->cluster;
-            fprintf(out, ", place: %s/%s",
-                    disk->volume->protocol != NULL ? cluster->filer_key : cluster->part.key,
-                    disk->volume->part.key);
+            fputs(", place: ", out);
+            print_place(out, disk->volume);
         }
         fputs("}\n", out);
     }
@@ -472,11 +494,15 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     fprintf(out, "\n    vcpus: %" PRId64 "\n", vm->vcpus);
     print_keys(out, "    nics", vm->networks);
     print_disks(out, vm);
+    print_cds(out, vm);
     print_guest(out, vm, dirty_max);
 
     if (vm->clustered && !vm->is_ignored) {
         print_failover(out, vm);
         print_setting_map(out, &vm->part, "ha");
+        if (vm->needs_its_host) {
+            fprintf(out, "    devices-on: [%s]\n", vm->host->part.key);
+        }
     } else if (vm->host->cluster != NULL) { /* A patch restarts it with its host. */
         print_boot_time(out, vm);
     }
@@ -503,7 +529,7 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     }
 }
 
-/* Prints the arrays, the file servers, the clients that serve witness shares, and the clusters. */
+/* Prints the arrays, the file servers, the clients that serve witnesses or CDs, and the clusters. */
 static void print_shared_parts(FILE *out, const struct inventory *inventory)
 {
     const struct inventory_list *clusters = &inventory->parts[INVENTORY_CLUSTERS];
@@ -535,6 +561,11 @@ static void print_shared_parts(FILE *out, const struct inventory *inventory)
             } else {
                 print_networks_with(out, inventory, "    nics", NULL, true);
             }
+            heading = "";
+        }
+        INVENTORY_EACH(cd_server, server, cluster->cd_clients) {
+            fprintf(out, "%s  %s:\n", heading, server->key);
+            print_keys(out, "    nics", server->networks);
             heading = "";
         }
     }

@@ -296,6 +296,16 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
     }
 }
 
+/* Finds the shares of a VM's CDs. A storage that holds no disk becomes a share here. */
+static void place_cds(struct inventory *inventory, const struct inventory_vm *vm)
+{
+    INVENTORY_EACH(cd_server, server, vm->cd_servers) {
+        if (server->kind == INVENTORY_CD_ON_SHARE) {
+            server->share = volume_of(inventory, vm->host->cluster, server->storage, 0);
+        }
+    }
+}
+
 /* Guesses the volume's size if it is unknown or too small for its disks, and drops an owner that is
  * outside its cluster. */
 static void complete_volume(struct inventory *inventory, struct inventory_volume *volume)
@@ -374,6 +384,7 @@ void inventory_complete_storage(struct inventory *inventory)
         complete_disks(inventory, vm);
         drop_shared_disks(inventory, vm_at, owners);
         place_disks(inventory, vm);
+        place_cds(inventory, vm);
     }
     json_decref(owners);
 

@@ -560,6 +560,9 @@ static void dissolve_cluster(struct proxmox *pve)
     }
     INVENTORY_EACH(guest, guest, pve->guests) {
         guest->vm->clustered = false;
+        if (guest->cd_storages.count > 0) {
+            inventory_note(pve->inventory, &guest->vm->part, TOPIC_DEVICES, PROXMOX_CD_LEFT_OUT);
+        }
     }
     pve->cluster->part.is_dropped = true;
     inventory_sweep(pve->inventory);

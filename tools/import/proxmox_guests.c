@@ -82,6 +82,28 @@ static int64_t disk_bytes(struct inventory *inventory, const struct inventory_se
     return (int64_t)bytes;
 }
 
+/* Reads a CD drive. `volume` and `storage` may be NULL. */
+static void read_cd(struct proxmox *pve, struct inventory_guest *guest, const char *volume,
+                    struct inventory_storage *storage)
+{
+    struct inventory *inventory = pve->inventory;
+    /* Proxmox VE makes a drive of cloud-init anew on the other node. */
+    if (volume == NULL || strcmp(volume, "none") == 0 || is_key(volume, "*-cloudinit?(.*)")) {
+        return;
+    }
+
+    if (storage != NULL && storage->is_shared) {
+        inventory_append_once(inventory, &guest->cd_storages, storage);
+    } else if (storage != NULL || strcmp(volume, "cdrom") == 0 || volume[0] == '/') {
+        inventory_note(inventory, &guest->vm->part, TOPIC_UNMOVABLE,
+                       "a CD of its node bars its migration");
+        guest->vm->needs_its_host = true;
+        inventory_set(inventory, &guest->vm->part, "migration", "none");
+    } else {
+        inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES, PROXMOX_CD_LEFT_OUT);
+    }
+}
+
 static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
                       const struct inventory_section *keys, const struct inventory_property *disk)
 {
@@ -93,24 +115,14 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
                             : proxmox_text_option(inventory, disk->value, "media", false);
     const char *shared = proxmox_text_option(inventory, disk->value, "shared", false);
     const bool has_storage = volume != NULL && strchr(volume, ':') != NULL && volume[0] != '/';
-    const struct inventory_storage *storage =
+    struct inventory_storage *storage =
         has_storage
             ? proxmox_storage(pve, arena_copy(&inventory->arena, volume, strcspn(volume, ":")))
             : NULL;
     const bool is_local = storage != NULL && !storage->is_shared;
 
     if (media != NULL && strcmp(media, "cdrom") == 0) {
-        /* Proxmox VE makes a drive of cloud-init anew on the other node. */
-        if (volume != NULL &&
-            (strcmp(volume, "cdrom") == 0 || (is_local && !is_key(volume, "*-cloudinit?(.*)")))) {
-            inventory_note(inventory, &guest->vm->part, TOPIC_UNMOVABLE,
-                           "a CD of its node bars its migration");
-            guest->has_local_device = true;
-            inventory_set(inventory, &guest->vm->part, "migration", "none");
-        } else if (has_storage && !is_key(volume, "*-cloudinit?(.*)")) {
-            inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES,
-                           "its CD, without whose storage it can neither start nor migrate");
-        }
+        read_cd(pve, guest, volume, storage);
         return;
     }
 
@@ -127,7 +139,7 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
     if (!has_storage) {
         inventory_note(inventory, &guest->vm->part, TOPIC_DEVICES,
                        "a device or folder of its node; it cannot migrate here");
-        guest->has_local_device = true;
+        guest->vm->needs_its_host = true;
         inventory_set(inventory, &guest->vm->part, "migration", "none");
         return;
     }
@@ -190,6 +202,14 @@ static bool is_device_of_node(const struct inventory_property *device)
            strstr(device->value, "spice") == NULL;
 }
 
+/* Returns whether such a device is named by an address or path that only its node has. A mapping
+ * may name one on each node, and a USB device is left to the user. */
+static bool is_only_on_node(const struct inventory_property *device)
+{
+    return is_key(device->key, "@(hostpci|serial|parallel|dev)+([0-9])") &&
+           strstr(device->value, "mapping=") == NULL;
+}
+
 static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
                          const struct inventory_section *keys)
 {
@@ -217,6 +237,7 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
             inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
                            "a device of its node bars its migration");
             guest->has_local_device = true;
+            vm->needs_its_host |= is_only_on_node(each);
             inventory_set(inventory, &vm->part, "migration", "none");
         }
     }

@@ -1,4 +1,5 @@
 /* tools/import/proxmox_ha.c - the HA resources, groups and rules of a Proxmox VE cluster. */
+#include <inttypes.h>
 #include <string.h>
 
 #include "tools/import/proxmox_parts.h"
@@ -33,6 +34,19 @@ static const char *state_named(const char *word)
     return strcmp(word, "enabled") == 0 ? states[0] : NULL;
 }
 
+/* Copies a limit for failed starts to the setting `key`, unless it is the default. */
+static void read_start_limit(struct inventory *inventory, struct inventory_vm *vm,
+                             const struct inventory_section *section, const char *name,
+                             const char *key)
+{
+    const int64_t limit =
+        proxmox_text_number(inventory, section, name, proxmox_text_get(section, name), 1);
+    if (limit != 1) {
+        inventory_set(inventory, &vm->part, key,
+                      arena_print(&inventory->arena, "%" PRId64, min_i64(limit, INT32_MAX)));
+    }
+}
+
 static void read_resource(struct proxmox *pve, const struct inventory_section *section)
 {
     struct inventory *inventory = pve->inventory;
@@ -46,6 +60,8 @@ static void read_resource(struct proxmox *pve, const struct inventory_section *s
     guest->ha_state = state_named(state != NULL ? state : "started");
     guest->group = proxmox_text_get(section, "group");
     guest->stays_away = !proxmox_text_flag(inventory, section, "failback", true);
+    read_start_limit(inventory, guest->vm, section, "max_restart", "ha.max-restart");
+    read_start_limit(inventory, guest->vm, section, "max_relocate", "ha.max-relocate");
     if (guest->ha_state == NULL) {
         proxmox_text_refuse(inventory, section, "state",
                             "needs started, stopped, disabled or ignored");
@@ -252,9 +268,13 @@ static void set_resource(struct inventory *inventory, const struct inventory_gue
     struct inventory_part *part = &guest->vm->part;
     inventory_set(inventory, part, "ha.sid", arena_print(&inventory->arena, "'%s'", guest->sid));
     inventory_set(inventory, part, "ha.state", guest->ha_state);
-    if (guest->has_local_device) {
+    if (guest->vm->needs_its_host) {
         inventory_note(inventory, part, TOPIC_LOCAL_FILES,
-                       "that it fails over only to a node with the same device, folder or CD");
+                       "any other node with the same device, folder or CD; add it to `devices-on`");
+    } else if (guest->has_local_device) {
+        inventory_note(
+            inventory, part, TOPIC_LOCAL_FILES,
+            "that it fails over only to a node with the same device; list those in `devices-on`");
     }
     if (guest->stays_away) {
         inventory_set(inventory, part, "ha.failback", "false");

@@ -6,20 +6,23 @@
 #include "tools/import/proxmox.h"
 #include "tools/import/proxmox_text.h"
 
+#define PROXMOX_CD_LEFT_OUT "its CD, without whose storage it can neither start nor migrate"
+
 struct inventory_storage {
     const struct inventory_section *section; /* NULL unless storage.cfg has it. */
     const json_t *listed;                    /* Its entry in the JSON, if it is shared; or NULL. */
     const char *type;
     const char *name;
     bool is_shared, has_images, is_disabled;
-    struct inventory_volume *volume; /* NULL unless it is shared. */
+    struct inventory_volume *volume;       /* NULL unless it is shared. */
+    struct inventory_cd_server *cd_server; /* NULL until a guest has a CD there. */
 };
 
 struct inventory_guest {
     struct inventory_vm *vm;
     int64_t id;
     bool has_local_firmware;    /* Its EFI or TPM disk lies on its node. */
-    bool has_local_device;      /* It uses a device, a folder or a CD of its node. */
+    bool has_local_device;      /* A device of its node bars its migration. */
     bool has_unreplicated_disk; /* A local disk has `replicate=0`. */
     const char *sid;            /* "vm:100" or "ct:100" */
     const json_t *listed;       /* Its entry in the JSON, or NULL. */
@@ -27,6 +30,7 @@ struct inventory_guest {
     const char *group;
     bool has_local_disk, has_node_rule, stays_away;
     bool has_onboot;
+    struct inventory_list cd_storages; /* The shared storages that hold its CDs. */
 };
 
 struct proxmox {
@@ -80,7 +84,8 @@ void proxmox_add_node_address(struct proxmox *pve, struct inventory_host *host,
 void proxmox_add_guest_address(struct proxmox *pve, struct inventory_vm *vm, const char *address);
 /* Returns the address of a storage's server, or NULL. LVM has that of its `base`. */
 const char *proxmox_server_of(struct proxmox *pve, const struct inventory_section *section);
-/* Finds the storages and the QDevice that a node or a guest serves. `qdevice` is its address, or NULL. */
+/* Finds the storages and the QDevice that a node or a guest serves, and the servers of CDs.
+ * `qdevice` is the QDevice's address, or NULL. */
 void proxmox_find_servers(struct proxmox *pve, const char *qdevice);
 
 /* Returns whether two texts begin with the same IP address, whatever their prefixes and ports. */

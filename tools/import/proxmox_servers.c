@@ -1,4 +1,5 @@
-/* tools/import/proxmox_servers.c - finds the storages and the QDevice that the cluster serves itself.
+/* tools/import/proxmox_servers.c - finds the storages and the QDevice that the cluster serves itself,
+ * and the servers of CDs.
  *
  * In a scenario they are machines of their own, which no failure of a node or a guest touches. Their
  * addresses are compared with those of nodes and guests, and none is passed on (proxmox.h, P1). */
@@ -102,6 +103,84 @@ static void place_qdevice(struct proxmox *pve, const struct inventory_address *a
         address->host->part.name);
 }
 
+/* ---- CDs ---- */
+
+/* Returns the address of the storage's file server, or NULL. */
+static const char *file_server_of(const struct inventory_storage *storage)
+{
+    return storage->section != NULL ? proxmox_text_get(storage->section, "server") : NULL;
+}
+
+static bool is_same_server(struct proxmox *pve, const char *one, const char *other)
+{
+    return one != NULL && other != NULL &&
+           (strcasecmp(one, other) == 0 || proxmox_is_same_address(pve, one, other));
+}
+
+/* Returns the storage that stands for the server of this one: one with disks of VMs if there is
+ * any, or else the first. */
+static struct inventory_storage *first_on_server(struct proxmox *pve,
+                                                 struct inventory_storage *storage)
+{
+    if (storage->volume != NULL) {
+        return storage;
+    }
+    struct inventory_storage *first = NULL;
+    INVENTORY_EACH(storage, other, pve->storages) {
+        const bool is_better = first == NULL || (first->volume == NULL && other->volume != NULL);
+        if (is_better && is_same_server(pve, file_server_of(storage), file_server_of(other))) {
+            first = other;
+        }
+    }
+    return first != NULL ? first : storage;
+}
+
+/* Returns what serves the CDs on a shared storage, or NULL if the cluster does so itself or the
+ * files do not tell. */
+static struct inventory_cd_server *cd_server_of(struct proxmox *pve,
+                                                struct inventory_storage *storage,
+                                                const char *qdevice)
+{
+    struct inventory *inventory = pve->inventory;
+    storage = first_on_server(pve, storage);
+    const char *address = file_server_of(storage);
+    if (storage->cd_server != NULL) {
+        return storage->cd_server;
+    }
+    if (storage->volume == NULL && (address == NULL || find_address(pve, address) != NULL)) {
+        return NULL;
+    }
+
+    struct inventory_cd_server *server = arena_alloc(&inventory->arena, sizeof *server);
+    server->storage = storage->name;
+    if (storage->volume != NULL) {
+        server->kind = INVENTORY_CD_ON_SHARE;
+    } else if (pve->cluster->witness == INVENTORY_WITNESS_SHARE &&
+               is_same_server(pve, address, qdevice)) {
+        server->kind = INVENTORY_CD_ON_WITNESS;
+    } else {
+        server->kind = INVENTORY_CD_ON_CLIENT;
+        inventory_append(inventory, &server->networks, proxmox_route_to(pve, address, "iso"));
+        inventory_append(inventory, &pve->cluster->cd_clients, server);
+    }
+    storage->cd_server = server;
+    return server;
+}
+
+static void place_cds(struct proxmox *pve, const struct inventory_guest *guest, const char *qdevice)
+{
+    INVENTORY_EACH(storage, storage, guest->cd_storages) {
+        struct inventory_cd_server *server = cd_server_of(pve, storage, qdevice);
+        if (server != NULL) {
+            inventory_append_once(pve->inventory, &guest->vm->cd_servers, server);
+        } else {
+            inventory_note(pve->inventory, &guest->vm->part, TOPIC_DEVICES, PROXMOX_CD_LEFT_OUT);
+        }
+    }
+}
+
+/* ---- all servers ---- */
+
 void proxmox_find_servers(struct proxmox *pve, const char *qdevice)
 {
     INVENTORY_EACH(host, host, pve->hosts) {
@@ -127,5 +206,8 @@ void proxmox_find_servers(struct proxmox *pve, const char *qdevice)
     const struct inventory_address *address = find_address(pve, qdevice);
     if (address != NULL && pve->cluster->witness == INVENTORY_WITNESS_SHARE) {
         place_qdevice(pve, address);
+    }
+    INVENTORY_EACH(guest, guest, pve->guests) {
+        place_cds(pve, guest, qdevice);
     }
 }

@@ -251,6 +251,20 @@ static bool ask_switch_dies(FILE *out, const struct subject *subject)
     return true;
 }
 
+/* Returns whether a cluster of Proxmox VE loses its quorum in some reboot, and has no HA resource
+ * whose watchdog would then reset another node. */
+static bool is_patched_without_quorum(const struct inventory_cluster *cluster)
+{
+    uint32_t votes = cluster->witness == INVENTORY_WITNESS_SHARE ? 1 : 0;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        if (work_of(host) == HA_GUESTS) {
+            return false;
+        }
+        votes += host->no_vote ? 0 : 1;
+    }
+    return cluster->is_proxmox && votes <= 2;
+}
+
 /* Prints a scenario that patches the clusters of the subject's hosts. It first gives the empty
  * disks of the VMs a minute to grow. Always returns true. */
 static bool ask_patch_night(FILE *out, const struct subject *subject)
@@ -261,8 +275,10 @@ static bool ask_patch_night(FILE *out, const struct subject *subject)
     INVENTORY_EACH(host, host, subject->hosts) {
         fprintf(
             out,
-            "  - {at: 1min, patch: {cluster: %s, reboot: 5min, unmovable: shut-down}, as: %s}\n",
-            host->cluster->part.key, host->cluster->patch_key);
+            "  - {at: 1min, patch: {cluster: %s, reboot: 5min, unmovable: shut-down%s}, as: %s}\n",
+            host->cluster->part.key,
+            is_patched_without_quorum(host->cluster) ? ", keep-quorum: false" : "",
+            host->cluster->patch_key);
     }
     fputs("end: {after-last: 10s, at-most: 24h}\nexpect:\n", out);
     INVENTORY_EACH(host, host, subject->hosts) {
