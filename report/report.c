@@ -23,6 +23,7 @@
 #include "report/sections.h"
 #include "report/summary/account.h"
 #include "report/summary/leading_failure.h"
+#include "report/summary/opening.h"
 #include "report/text_tables.h"
 #include "sim/assert.h"
 
@@ -79,59 +80,33 @@ static void print_sentence(struct text_page *page, const char *text)
     report_wrap(page->out, page->indent, page->indent + 2, text);
 }
 
-/* Prints the gravest caveats in one sentence. With --verbose, the others follow. */
-static void print_caveats(struct text_page *page)
+static void print_opening(struct text_page page, const struct opening *opening)
 {
-    const struct verdict_list *list = &page->result->results;
-    const struct report_text sentence = report_caveats_sentence(list, REPORT_CAVEATS_TOLD);
-    if (sentence.length > 0) {
-        print_sentence(page, sentence.bytes);
-    }
-
-    uint32_t count = 0;
-    for (const struct verdict_result *each = caveats_next(list, NULL);
-         each != NULL && page->result->verbose; each = caveats_next(list, each)) {
-        if (++count > REPORT_CAVEATS_TOLD) {
-            struct report_text text = {0};
-            report_add(&text, "caveat: %s", each->reason);
-            print_sentence(page, text.bytes);
+    for (uint32_t i = 0; i < opening->paragraph.count; i++) {
+        print_sentence(&page, opening->paragraph.texts[i]);
+        if (i == 0 && opening->acceptance != NULL) {
+            terminal_print(page.out, "%*s%s\n", (int)page.indent + 2, "", opening->acceptance);
         }
-    }
-
-    if (caveats_decide(list)) {
-        print_sentence(page, "if that is as intended, add to the scenario:");
-        terminal_print(page->out, "%*s%s\n", (int)page->indent + 2, "",
-                       report_caveats_acceptance(list).bytes);
     }
 }
 
-/* The verdict and the account of the run. Returns how many sentences only --verbose has. */
-static uint32_t print_answer(struct text_page page)
+static void print_labelled_lines(FILE *out, const char *label, const struct opening_lines *lines)
 {
-    struct account account;
-    const struct suggestions *suggestions = &account.suggestions;
-    account_open(&account, page.result, !page.result->verbose);
+    for (uint32_t i = 0; i < lines->count; i++) {
+        fprintf(out, "%-*s", EXPECT_INDENT, i == 0 ? label : "");
+        report_wrap(out, EXPECT_INDENT, EXPECT_INDENT + 2, lines->texts[i]);
+    }
+}
 
-    const bool do_caveats_lead = report_caveats_lead(&page.result->results);
-    if (do_caveats_lead) {
-        print_caveats(&page);
-    }
-    for (uint32_t i = 0; i < account.count; i++) {
-        print_sentence(&page, account.lines[i].text);
-    }
-    if (!do_caveats_lead) {
-        print_caveats(&page);
-    }
-
-    const uint32_t omitted = account.omitted;
+static void print_suggestions(FILE *out, const struct suggestions *suggestions)
+{
     if (suggestions->count > 0) {
-        print_sentence(&page, suggestions->sentence.bytes);
+        fprintf(out, "%-*s", EXPECT_INDENT, "suggest");
+        report_wrap(out, EXPECT_INDENT, EXPECT_INDENT, suggestions->sentence.bytes);
     }
     for (uint32_t i = 0; i < suggestions->count; i++) { /* indented as in a scenario */
-        terminal_print(page.out, "  - %s\n", suggestions->conditions[i].bytes);
+        terminal_print(out, "  - %s\n", suggestions->conditions[i].bytes);
     }
-    account_close(&account);
-    return omitted;
 }
 
 /* ---- rounds ------------------------------------------------------------------------------------------------------------------------- */
@@ -293,9 +268,7 @@ void report_add_actual(struct report_text *text, const struct run_result *result
     if (expectation->is_close) {
         report_add(text, "%s", expectation->actual);
     } else if (expectation->held == TRUTH_UNKNOWN) {
-        report_add(
-            text, "%s",
-            run_results_doubt(&result->scenario->expect[index], expectation, result->interrupted));
+        run_results_add_doubt(text, result->judge, index, result->interrupted);
     } else if (expectation->held == TRUTH_TRUE &&
                result->scenario->expect[index].kind == SCENARIO_EXPECT_NEVER) {
         report_add(text, "never happened"); /* its last value says nothing about the run */
@@ -545,7 +518,7 @@ static void print_omitted(const struct text_page *page, uint32_t sentences, bool
     struct report_text list = {0};
     char figure[REPORT_FIGURE_BYTES];
     if (has_notes) {
-        report_add(&list, "details");
+        report_add(&list, "notes");
     }
     if (sentences > 0) {
         report_add(&list, "%s%s", has_notes ? ", " : "",
@@ -575,8 +548,16 @@ static void print_commands(const struct text_page *page)
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
     const struct text_page page = {.out = out, .color = color, .result = result};
-    const uint32_t omitted = print_answer(page);
+    struct account account;
+    account_open(&account, result, !result->verbose);
+    const struct opening opening = opening_of(&account);
+
+    print_opening(page, &opening);
     text_tables_print(out, result, true);
+    if (opening.details.count > 0) {
+        fputc('\n', out);
+        print_labelled_lines(out, "details", &opening.details);
+    }
     report_versions_tell(result, result->verbose ? UINT32_MAX : DEFAULTS_TOLD, print_default,
                          &(struct default_lines){.out = out});
     print_migrations(&page);
@@ -588,7 +569,10 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     }
     print_oracles(&page);
     print_expectations(&page);
-    print_omitted(&page, omitted, model_notes_print(out, result));
+    print_suggestions(out, &account.suggestions);
+    const char *caveats = opening.model.count > 0 ? opening.model.texts[0] : NULL;
+    print_omitted(&page, account.omitted, model_notes_print(out, result, caveats));
     print_commands(&page);
+    account_close(&account);
     return ferror(out) == 0;
 }

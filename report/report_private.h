@@ -33,8 +33,6 @@ struct report_worst {
 bool report_worst_outage(const struct run_result *result, struct report_worst *out);
 struct outage;
 struct teller;
-/* Tells each VM's longest outage that ended and was not intended, unless a sentence covers it. */
-void report_tell_longest_outages(const struct teller *teller);
 /* Tells of stalls, slow requests and failed requests (report_waits.c). */
 void report_tell_waits(const struct teller *teller);
 /* What limits the longest copy of each kind, and the longest repair. */

@@ -21,7 +21,7 @@ static uint32_t count_untold(const struct run_result *run)
     return count;
 }
 
-void report_results_tell(const struct run_result *result,
+void report_results_tell(const struct run_result *result, const struct verdict_result *except,
                          void (*line)(void *context, const char *text), void *context)
 {
     const uint32_t count = count_untold(result);
@@ -30,7 +30,9 @@ void report_results_tell(const struct run_result *result,
         if (is_untold_obstacle(result, &result->results.items[i])) {
             struct report_text text = {0};
             verdict_describe(&text, &result->results.items[i]);
-            line(context, text.bytes);
+            if (&result->results.items[i] != except) {
+                line(context, text.bytes);
+            }
             told++;
         }
     }

@@ -9,8 +9,9 @@
 
 /* Calls `line` with a sentence for each result that keeps the run from passing. It leaves out
  * expectations, oracles, scripts and an interruption, which have sentences of their own. If there
- * are too many, the last line counts the rest, and the section's table has them. */
-void report_results_tell(const struct run_result *result,
+ * are too many, the last line counts the rest, and the section's table has them. 
+ * It leaves out `except`, which may be NULL. */
+void report_results_tell(const struct run_result *result, const struct verdict_result *except,
                          void (*line)(void *context, const char *text), void *context);
 
 /* The fields of an entry of `results` in any JSON document. */

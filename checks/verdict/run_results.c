@@ -2,10 +2,12 @@
 #include "checks/verdict/run_results.h"
 
 #include "checks/judge/expectations/open_values.h"
+#include "checks/judge/facts.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/missing_value.h"
 #include "language/expression/expectation_reads.h"
 #include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
@@ -42,30 +44,27 @@ static void add_oracles(struct verdict_list *list, const struct run_evidence *ru
     }
 }
 
-/* Returns whether the condition is about nothing but the latency of a VM's disks. */
-static bool is_about_latency(const struct expression *condition)
+void run_results_add_doubt(struct report_text *text, const struct judge *judge, uint32_t index,
+                           bool is_interrupted)
 {
-    return condition->reference_count == 1 && expression_reads(condition, ANY_PART, "io.latency.*");
-}
+    const struct scenario_expect *expect = &judge_scenario(judge)->expect[index];
+    struct judge_expectation expectation;
+    judge_expectation(judge, index, &expectation);
+    if (expectation.is_close) {
+        report_add(text, "%s", expectation.actual);
+        return;
+    }
 
-const char *run_results_doubt(const struct scenario_expect *expect,
-                              const struct judge_expectation *expectation, bool is_interrupted)
-{
-    if (expectation->is_close) {
-        return expectation->actual;
-    }
     if (is_interrupted && expect->kind == SCENARIO_EXPECT_THAT) {
-        return "the run was interrupted";
+        report_add(text, "the run was interrupted");
+    } else if (expect->kind == SCENARIO_EXPECT_WITHIN) {
+        report_add(text, "its time limit had not started, or not expired, when the run ended");
+    } else if (expect->holds == NULL || expect->holds->quantifier_count > 0 ||
+               expectation.is_open) {
+        report_add(text, "%s", expectation.actual);
+    } else {
+        report_add(text, "%s", missing_value_of(judge, expect->holds).reason.bytes);
     }
-    if (expect->kind == SCENARIO_EXPECT_WITHIN) {
-        return "its time limit had not started, or not expired, when the run ended";
-    }
-    const bool several = expect->holds == NULL || expect->holds->quantifier_count > 0;
-    if (!several && !expectation->is_open && is_about_latency(expect->holds)) {
-        return "no request of `guest.io` has ended, and ledgers have no latency";
-    }
-    return several || expectation->is_open ? expectation->actual
-                                           : "it refers to something that never happened";
 }
 
 static void add_expectations(struct verdict_list *list, const struct run_evidence *run)
@@ -78,8 +77,7 @@ static void add_expectations(struct verdict_list *list, const struct run_evidenc
         if (expectation.held == TRUTH_FALSE) {
             report_add(&reason, "it was %s", expectation.actual);
         } else if (expectation.held == TRUTH_UNKNOWN) {
-            report_add(&reason, "%s",
-                       run_results_doubt(expect, &expectation, run->ending == RUN_ENDS_BY_SIGNAL));
+            run_results_add_doubt(&reason, run->judge, i, run->ending == RUN_ENDS_BY_SIGNAL);
         }
         verdict_add(list,
                     (struct verdict_result){.kind = VERDICT_EXPECTATION,

@@ -34,9 +34,9 @@ struct run_evidence {
 /* Appends all results of the run (R1). */
 void run_results_gather(struct verdict_list *list, const struct run_evidence *run);
 
-/* Returns why an expectation is undecided. The text may be borrowed from `expectation`. */
-const char *run_results_doubt(const struct scenario_expect *expect,
-                              const struct judge_expectation *expectation, bool is_interrupted);
+/* Appends why the expectation `index` is undecided. */
+void run_results_add_doubt(struct report_text *text, const struct judge *judge, uint32_t index,
+                           bool is_interrupted);
 /* Returns whether the item had to start because it waits for a call or a segment, or is a fault
  * that waits for a line, and did not. */
 bool run_results_missed_trigger(const struct scenario *scenario, const struct judge *judge,

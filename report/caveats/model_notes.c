@@ -131,7 +131,7 @@ static uint32_t lines_of(note_printer *print, const struct run_result *result)
     return lines;
 }
 
-bool model_notes_print(FILE *out, const struct run_result *result)
+bool model_notes_print(FILE *out, const struct run_result *result, const char *caveats)
 {
     uint32_t lines[NOTES];
     uint32_t spare = MODEL_NOTE_LINES;
@@ -147,6 +147,9 @@ bool model_notes_print(FILE *out, const struct run_result *result)
         } else {
             notes[i].in_one_line(out, result);
             is_shortened = true;
+        }
+        if (notes[i].in_full == print_model && caveats != NULL) {
+            print_labelled(out, "", caveats);
         }
     }
     return is_shortened;

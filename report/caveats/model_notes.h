@@ -8,7 +8,8 @@
 
 #define MODEL_NOTE_LINES 3U
 
-/* Prints the notes. Returns whether --verbose would add to them. */
-bool model_notes_print(FILE *out, const struct run_result *result);
+/* Prints the notes, with `caveats` below the one on the model unless that is NULL.
+ * Returns whether --verbose would add to them. */
+bool model_notes_print(FILE *out, const struct run_result *result, const char *caveats);
 
 #endif

@@ -4,6 +4,7 @@
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/caveats/uncovered.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 static const struct kind {
     uint32_t harms;
@@ -11,15 +12,15 @@ static const struct kind {
     const char *words;
     /* `substitute` is used if `property` has no value for some VM. */
     const char *property, *substitute;
-    const char *requirement; /* The comparison to suggest, or NULL for a time limit. */
+    bool is_count; /* The property is a count, and not a time. */
 } kinds[SUGGESTIONS_MAX] = {
-    {VM_LOST_WRITES, CAVEAT_DATA_LOSS, "lost writes", "replica.lost", NULL, NULL},
-    {VM_LOST_RECORDS, CAVEAT_DATA_LOSS, "missing records", "ledger.missing", NULL, "== 0"},
-    {VM_DAMAGED_RECORDS, CAVEAT_DATA_LOSS, "damaged records", "ledger.damaged", NULL, "== 0"},
-    {VM_AWAY, CAVEAT_OUTAGE, "downtime", "away", "longest-pause", NULL},
-    {VM_QUICK_RESTART, CAVEAT_OUTAGE, "restart", "restarts", NULL, "== 0"},
-    {VM_FAILED_REQUESTS, CAVEAT_DISK_ERRORS, "failed disk requests", "io.failed", NULL, "== 0"},
-    {VM_STALL, CAVEAT_DISK_STALL, "disk stalls", "io.longest-stall", NULL, NULL},
+    {VM_LOST_WRITES, CAVEAT_DATA_LOSS, "lost writes", "replica.lost", NULL, false},
+    {VM_LOST_RECORDS, CAVEAT_DATA_LOSS, "missing records", "ledger.missing", NULL, true},
+    {VM_DAMAGED_RECORDS, CAVEAT_DATA_LOSS, "damaged records", "ledger.damaged", NULL, true},
+    {VM_AWAY, CAVEAT_OUTAGE, "downtime", "away", "longest-pause", false},
+    {VM_QUICK_RESTART, CAVEAT_OUTAGE, "restart", "restarts", NULL, true},
+    {VM_FAILED_REQUESTS, CAVEAT_DISK_ERRORS, "failed disk requests", "io.failed", NULL, true},
+    {VM_STALL, CAVEAT_DISK_STALL, "disk stalls", "io.longest-stall", NULL, false},
 };
 
 /* Returns a numeric property of a VM, or -1 if it has no value. */
@@ -40,13 +41,36 @@ static uint32_t open_harms(const struct uncovered *s, uint32_t vm)
     return harms;
 }
 
-/* Returns a comparison with a round limit that the time `ns` violates. */
-static const char *limit_below(sim_time ns)
+/* Returns whether any VM has one of these harms at the end. */
+static bool lasts_to_end(const struct uncovered *s, uint32_t harms)
 {
-    if (ns >= 10 * SIM_S) {
-        return ns >= 60 * SIM_S ? "< 30s" : "< 5s";
+    for (uint32_t i = 0; i < s->record.count; i++) {
+        const struct lack_interval *lack = &s->record.items[i];
+        if (!lack->has_ended && (uncovered_harm_of(lack) & harms) != 0) {
+            return true;
+        }
     }
-    return ns >= SIM_S ? "< 1s" : "== 0s";
+    return false;
+}
+
+/* Appends a round limit that is at least a quarter above the time `ns`. */
+static void add_time_limit(struct report_text *text, sim_time ns)
+{
+    static const int steps[] = {1, 2, 3, 5, 10, 15, 20, 30, 45};
+    static const struct {
+        sim_time ns;
+        const char *word;
+    } units[] = {{SIM_S, "s"}, {SIM_MINUTE, "min"}};
+    const sim_time least_ns = ns + (ns / 4);
+    for (size_t unit = 0; unit < ARRAY_LENGTH(units); unit++) {
+        for (size_t i = 0; i < ARRAY_LENGTH(steps); i++) {
+            if (steps[i] * units[unit].ns >= least_ns) {
+                report_add(text, "< %d%s", steps[i], units[unit].word);
+                return;
+            }
+        }
+    }
+    report_add(text, "< %lldh", (long long)(least_ns / SIM_HOUR) + 1);
 }
 
 static const char *property_of(const struct uncovered *s, const struct kind *kind)
@@ -68,21 +92,20 @@ static void offer(const struct uncovered *s, const struct kind *kind, struct sug
     char figure[REPORT_FIGURE_BYTES];
     uint32_t count = 0;
     int64_t most = 0;
+    int64_t most_of_all = 0;
 
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        const uint32_t harms = open_harms(s, vm) & kind->harms;
-        const enum caveat_kind caveat =
-            (harms & VM_STILL_DOWN) != 0 ? CAVEAT_STILL_DOWN : kind->caveat;
-        const bool is_open =
-            harms != 0 && !caveat_is_accepted(scenario, caveat, scenario->vms[vm].name);
+        const bool is_open = (open_harms(s, vm) & kind->harms) != 0 &&
+                             !caveat_is_accepted(scenario, kind->caveat, scenario->vms[vm].name);
         const int64_t value = is_open ? value_of(s, vm, property) : 0;
+        most_of_all = max_i64(most_of_all, value_of(s, vm, property));
         count += value > 0;
         if (value > most) {
             most = value;
             worst = &scenario->vms[vm];
         }
     }
-    if (worst == NULL) {
+    if (worst == NULL || lasts_to_end(s, kind->harms)) {
         return;
     }
 
@@ -90,13 +113,17 @@ static void offer(const struct uncovered *s, const struct kind *kind, struct sug
                out->count == 0 ? "no expectation asks about" : " or", kind->words,
                count == 1 ? worst->label.shown : report_plural(count, "VM", "VMs", figure));
     struct report_text *condition = &out->conditions[out->count++];
-    const char *requirement = kind->requirement != NULL ? kind->requirement : limit_below(most);
+
     /* A pattern for lost writes could never hold: VMs that do not fail over have no value. */
-    if (count == 1 || kind->harms == VM_LOST_WRITES) {
-        report_add(condition, "%s.%s %s", worst->name, property, requirement);
+    const bool is_pattern = count > 1 && kind->harms != VM_LOST_WRITES;
+    const int64_t value = is_pattern ? most_of_all : most;
+    report_add(condition, "%s.%s ", is_pattern ? "each(vms/*" : worst->name, property);
+    if (kind->is_count) {
+        report_add(condition, "<= %lld", (long long)value);
     } else {
-        report_add(condition, "each(vms/*.%s %s)", property, requirement);
+        add_time_limit(condition, value);
     }
+    report_add(condition, "%s", is_pattern ? ")" : "");
 }
 
 void suggestions_find(const struct uncovered *uncovered, struct suggestions *out)
@@ -105,6 +132,6 @@ void suggestions_find(const struct uncovered *uncovered, struct suggestions *out
         offer(uncovered, kind, out);
     }
     if (out->count > 0) {
-        report_add(&out->sentence, "; to ask, add under `expect`:");
+        report_add(&out->sentence, "; to keep that from getting worse, add under `expect`:");
     }
 }

@@ -443,6 +443,7 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
     }
     if (text.length > text.subject_length) {
         teller_say_as(teller, &text, (struct sentence_traits){.harm = harm});
+        sentences_last(teller->sentences)->is_news = harm == HARM_NONE;
         teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
     }
 
@@ -470,6 +471,9 @@ static void tell_cluster(const struct teller *teller, const struct subject *subj
                 traits.like = of_node ? like.bytes : NULL;
                 traits.name = name;
                 teller_say_as(teller, &text, traits);
+                sentences_last(teller->sentences)->is_news = event->kind == CLUSTER_QUORUM ||
+                                                             event->kind == CLUSTER_FORCED ||
+                                                             sentences[i].add == tell_quarantine;
                 if (event->kind == CLUSTER_QUORUM) {
                     teller_explain_by_gist(teller, subject->cluster->label.shown, "*quorum*");
                 }

@@ -4,7 +4,6 @@
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
-#include "checks/service/run_service.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/vms/scenario_vms.h"
 #include "report/report_private.h"
@@ -264,51 +263,6 @@ bool report_worst_outage(const struct run_result *result, struct report_worst *o
         }
     }
     return out->vm != NULL || out->still_down > 0;
-}
-
-static void tell_longest_outage(const struct teller *teller, const struct outage *outage)
-{
-    const struct row row = row_of(teller->result, outage);
-    const bool is_down = is_listed(outage);
-    struct report_text text = {0};
-    char length[REPORT_FIGURE_BYTES];
-    char began[REPORT_FIGURE_BYTES];
-    if (sentences_cover_downtime(teller->sentences, row.name, row.length)) {
-        return;
-    }
-    const char *verb = is_down ? "was down for" : "was paused for";
-    report_add(&text, "%s %s %s from %s", row.name, verb, report_time(row.length, length),
-               report_when(teller->result, outage->began, began));
-    const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
-    if (outage->restarted && vm->guest.image != NULL && vm->failover.boot_ns == 0) {
-        report_add(&text, ", not counting its boot");
-    }
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){HARM_INTERRUPTION, row.length, verb, row.name});
-    teller_set_gist(teller, row.name, verb,
-                    is_down ? "were down for up to" : "were paused for up to", row.length, "");
-    teller_count_in(teller, is_down ? TOTAL_DOWN : TOTAL_PAUSED);
-}
-
-void report_tell_longest_outages(const struct teller *teller)
-{
-    const uint32_t count = teller->scenario->vm_count;
-    const struct outage **longest =
-        (const struct outage **)checked_calloc((size_t)count + 1, sizeof(const struct outage *));
-    for (const struct outage *o = judge_outages(teller->judge); o != NULL; o = o->next) {
-        const sim_time known =
-            longest[o->vm] != NULL ? outage_length(teller->judge, longest[o->vm]) : SIM_S - 1;
-        if (o->ended != SIM_NEVER && o->ended - o->began > known &&
-            !run_service_is_intended(teller->judge, o)) {
-            longest[o->vm] = o;
-        }
-    }
-    for (uint32_t vm = 0; vm < count; vm++) {
-        if (longest[vm] != NULL) {
-            tell_longest_outage(teller, longest[vm]);
-        }
-    }
-    free((void *)longest);
 }
 
 static bool is_down_at(const struct judge *judge, uint32_t vm, sim_time at)

@@ -295,6 +295,8 @@ static void say_incident(const struct teller *teller, const struct incident *inc
             (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = incident->vms.count});
         report_add(&names, " %s still down at the end", many ? "were" : "was");
         sentences_set_gist(teller->sentences, names.bytes, NULL);
+        teller_set_predicate(teller,
+                             many ? "were still down at the end" : "was still down at the end");
     } else {
         struct report_text like = cause_text(cause_of(outage));
         report_add(&like, ", %s", outcome_of(outage));
@@ -302,8 +304,15 @@ static void say_incident(const struct teller *teller, const struct incident *inc
                       (struct sentence_traits){HARM_INTERRUPTION, length, like.bytes, ""});
         teller_set_gist(teller, names.bytes, many ? "were down for up to" : "was down for",
                         "were down for up to", length, "");
+
+        struct report_text predicate = {0};
+        char began[REPORT_FIGURE_BYTES];
+        report_add(&predicate, "%s from %s", sentences_last(teller->sentences)->predicate,
+                   report_when(teller->result, outage->began, began));
+        teller_set_predicate(teller, predicate.bytes);
     }
     teller_count_in(teller, outage->ended == SIM_NEVER ? TOTAL_STILL_DOWN : TOTAL_DOWN);
+    sentences_last(teller->sentences)->explained_at = outage->began;
     for (const struct seen_name *node = incident->from.seen; node != NULL; node = node->next) {
         teller_explain(teller, node->name, "state");
     }
@@ -555,6 +564,9 @@ static void tell_second_copies(const struct teller *teller)
                    report_plural(others, "more such copy", "more such copies", figure));
     }
     teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_LOST_DATA});
+    for (; copy != NULL; copy = copy->next) {
+        teller_state_lack(teller, scenario->vms[copy->vm].label.shown, BY_SECOND_INSTANCE);
+    }
 }
 
 static void tell(const struct teller *teller)

@@ -97,11 +97,12 @@ static const struct {
     void (*add)(struct report_text *text, const struct teller *teller, uint32_t vm);
     const char *others;
     enum harm harm;
+    enum lack_reason reason;
 } problems[] = {
-    {was_refused, add_refusal, "did not start either", HARM_STILL_DOWN},
-    {short_ns, add_shortage, "also ran short", HARM_NONE},
-    {paged_ns, add_paging, "used it too", HARM_NONE},
-    {kept_bytes, add_keeping, "gave nothing back either", HARM_NONE},
+    {was_refused, add_refusal, "did not start either", HARM_STILL_DOWN, BY_FAILED_START},
+    {short_ns, add_shortage, "also ran short", HARM_NONE, BY_PAGING},
+    {paged_ns, add_paging, "used it too", HARM_NONE, BY_PAGING},
+    {kept_bytes, add_keeping, "gave nothing back either", HARM_NONE, BY_NOTHING},
 };
 
 /* Reports the VM that `problems[row]` affected most, and how many others it affected. Says nothing
@@ -140,6 +141,7 @@ static void tell_problem(const struct teller *teller, size_t row)
             (vm == worst ? teller_explain_by_gist : teller_explain)(
                 teller, teller->scenario->vms[vm].label.shown,
                 problems[row].harm == HARM_STILL_DOWN ? "@(state|memory.*)" : "memory.*");
+            teller_state_lack(teller, teller->scenario->vms[vm].label.shown, problems[row].reason);
         }
     }
 }

@@ -52,6 +52,8 @@ static void tell_one(const struct teller *teller, const struct judge_postcopy *p
     add_waits(&text, postcopy, times);
 
     teller_say_as(teller, &text, traits);
+    teller_state_lack(teller, vm, BY_POST_COPY);
+    teller_state_lack(teller, vm, BY_PAGES_AT_SOURCE);
     if (postcopy->item != SIM_NONE) {
         teller_explain(teller, teller->scenario->timeline[postcopy->item].name, "post-copy.*");
     }

@@ -96,6 +96,9 @@ static void tell(const struct teller *teller)
                 report_add_last_lines(&text, &facts->last_words);
             }
             teller_say_as(teller, &text, traits);
+            if (traits.harm == HARM_STILL_DOWN) {
+                teller_count_in(teller, TOTAL_STILL_DOWN);
+            }
         }
     }
 }

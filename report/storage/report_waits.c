@@ -66,11 +66,13 @@ static void tell_failed(const struct teller *teller, uint32_t vm, uint64_t faile
     const char *name = teller->scenario->vms[vm].label.shown;
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    report_add(&text, "%s of %s failed",
-               report_plural(failed, "disk request", "disk requests", figure), name);
+    report_add_subject(&text, name);
+    report_add(&text, " had %s",
+               report_plural(failed, "failed disk request", "failed disk requests", figure));
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_WAIT, (int64_t)failed, "failed", name});
     teller_count_in(teller, TOTAL_FAILED_REQUESTS);
+    teller_set_predicate(teller, text.bytes + text.subject_length + 1);
     teller_explain(teller, name, "io.failed");
 }
 

@@ -1,20 +1,22 @@
 /* report/summary/account.c - puts the sentences of a run under headings, and in order. */
 #include "report/summary/account.h"
 
+#include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/caveat_sources.h"
 #include "checks/verdict/caveats/uncovered.h"
 #include "language/timeline/scenario_expect.h"
+#include "language/vms/scenario_images.h"
 #include "report/caveats/report_caveats.h"
 #include "report/report_private.h"
 #include "report/report_results.h"
 #include "report/report_script.h"
 #include "report/summary/leading_failure.h"
+#include "report/summary/remedy.h"
 
 #include <string.h>
 
 /* The list of expectations has those beyond this number. */
 #define UNMET_TOLD 3U
-/* An account of more sentences than this leaves out those that have no news. */
-#define SHORT_ACCOUNT 8U
 
 enum account_heading account_heading_of(const struct sentence *sentence)
 {
@@ -107,8 +109,8 @@ static struct unmet find_unmet(struct account *account)
 
 static void add_text(struct account *account, enum account_heading heading, const char *text)
 {
-    account->lines[account->count++] =
-        (struct account_line){arena_print(&account->sentences.arena, "%s", text), heading, NULL};
+    account->lines[account->count++] = (struct account_line){
+        .text = arena_print(&account->sentences.arena, "%s", text), .heading = heading};
 }
 
 static void add_expectation(struct account *account, uint32_t index)
@@ -136,18 +138,18 @@ static void add_script_remark(void *account, const char *text)
 
 /* ---- the sentences ---- */
 
-/* Removes the sentences of this harm, unless no others would be left. */
+/* Removes the echoes and the sentences of this harm, unless no others would be left. */
 static void leave_out(struct account *account, enum harm harm)
 {
     struct sentences *all = &account->sentences;
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < all->count; i++) {
-        if (all->items[i].traits.harm != harm || all->items[i].is_cause) {
-            all->items[kept++] = all->items[i];
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if ((each->traits.harm != harm && !each->is_echo) || each->is_cause || each->is_news) {
+            all->items[kept++] = *each;
         }
     }
     if (kept > 0) {
-        account->omitted += harm == HARM_NO_NEWS ? all->count - kept : 0;
+        account->omitted += all->count - kept;
         all->count = kept;
     }
 }
@@ -164,8 +166,9 @@ static void add_sentence(struct account *account, const struct sentence *sentenc
         return;
     }
     own->is_listed = true;
-    account->lines[account->count++] =
-        (struct account_line){sentence->text, heading_here(sentence), sentence};
+    own->line = account->count;
+    account->lines[account->count++] = (struct account_line){
+        .text = sentence->text, .heading = heading_here(sentence), .sentence = sentence};
 }
 
 /* Adds the sentences of a heading that are not yet in the account, those without news last. */
@@ -191,6 +194,35 @@ static bool has_few_faults(const struct sentences *all)
     return count <= ACCOUNT_FEW_FAULTS;
 }
 
+/* Adds the remedy, the results that were not judged, and the unmet expectations with their causes. */
+static void add_unmet(struct account *account, const struct unmet *unmet)
+{
+    const struct sentences *all = &account->sentences;
+    const struct remedy remedy = remedy_of(account->result);
+    if (remedy.text.length > 0) {
+        add_text(account, HEADING_ALARM, remedy.text.bytes);
+    }
+
+    const uint32_t first = account->count;
+    if (account->result->verdict == RUN_UNKNOWN) {
+        report_results_tell(account->result, remedy.told, add_script_alarm, account);
+    }
+    for (uint32_t i = 0; i < unmet->count; i++) {
+        if (remedy.text.length == 0) {
+            add_expectation(account, unmet->indices[i]);
+        }
+        for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+            if (each->is_cause && each->expectation == unmet->indices[i]) {
+                add_sentence(account, each);
+            }
+        }
+    }
+
+    for (uint32_t i = first; i < account->count && remedy.text.length > 0; i++) {
+        account->lines[i].is_consequence = account->lines[i].sentence == NULL;
+    }
+}
+
 static void arrange(struct account *account, const struct unmet *unmet)
 {
     const struct run_result *result = account->result;
@@ -204,18 +236,7 @@ static void arrange(struct account *account, const struct unmet *unmet)
     if (lead.expectation == SIM_NONE) {
         add_heading(account, HEADING_ALARM);
     }
-    if (result->verdict == RUN_UNKNOWN) {
-        report_results_tell(result, add_script_alarm, account);
-    }
-
-    for (uint32_t i = 0; i < unmet->count; i++) {
-        add_expectation(account, unmet->indices[i]);
-        for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
-            if (each->is_cause && each->expectation == unmet->indices[i]) {
-                add_sentence(account, each);
-            }
-        }
-    }
+    add_unmet(account, unmet);
 
     add_heading(account, HEADING_ALARM);
     if (result->verdict == RUN_FAIL && has_few_faults(all)) {
@@ -237,23 +258,109 @@ static void arrange(struct account *account, const struct unmet *unmet)
     }
 
     if (result->verdict == RUN_FAIL) {
-        report_results_tell(result, add_script_remark, account);
+        report_results_tell(result, NULL, add_script_remark, account);
     }
     report_script_tell(result, false, add_script_remark, account);
 }
 
-/* Ranks the first sentence about each failed order that nothing asks about like a missed move. */
-static void raise_failed_orders(struct account *account, bool *is_uncovered)
+/* ---- caveats that sentences tell ---- */
+
+static bool has_open_caveat(const struct account *account, enum caveat_kind kind)
 {
+    const struct verdict_list *list = &account->result->results;
+    const struct verdict_result *each = caveats_next(list, NULL);
+    while (each != NULL && caveat_kind_of(each->name) != kind) {
+        each = caveats_next(list, each);
+    }
+    return each != NULL;
+}
+
+/* Marks the first sentence about each failed order that nothing asks about, and ranks it like a
+ * missed move. Returns whether each such order has a sentence. */
+static bool mark_failed_orders(struct account *account, bool *is_untold)
+{
+    const struct scenario *scenario = account->result->scenario;
     struct sentences *all = &account->sentences;
     for (struct sentence *each = all->items; each < all->items + all->count; each++) {
-        if (each->item != NULL && is_uncovered[each->item_index]) {
-            is_uncovered[each->item_index] = false;
-            each->traits.harm =
-                each->traits.harm == HARM_NONE ? HARM_MISSED_MOVE : each->traits.harm;
+        if (each->item == NULL || !is_untold[each->item_index]) {
+            continue;
+        }
+        is_untold[each->item_index] = false;
+        each->is_news = true;
+        each->is_caveat |= has_open_caveat(account, CAVEAT_FAILED_ORDER) &&
+                           !caveat_is_accepted(scenario, CAVEAT_FAILED_ORDER, each->item);
+        if (each->traits.harm == HARM_NONE) {
+            each->traits.harm = HARM_MISSED_MOVE;
+        }
+    }
+    return memchr(is_untold, true, scenario->item_count) == NULL;
+}
+
+/* Marks the sentences about a cluster's lost quorum, and returns whether there are any. */
+static bool mark_lost_quorum(struct account *account, const char *cluster)
+{
+    struct sentences *all = &account->sentences;
+    bool is_told = false;
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        struct gist gist;
+        if (each->is_news && sentence_explains(each, cluster, "quorum", &gist)) {
+            each->is_caveat = true;
+            is_told = true;
+        }
+    }
+    return is_told;
+}
+
+static bool is_undisturbed(const struct run_result *result, const struct lack_record *record)
+{
+    for (uint32_t i = 0; i < record->count; i++) {
+        if (uncovered_caveat_of(&record->items[i]) != CAVEAT_KINDS) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < result->results.count; i++) {
+        if (result->results.items[i].kind == VERDICT_CAVEAT) {
+            return false;
+        }
+    }
+    return result->scenario->vm_count > 0 && result->real == NULL &&
+           !scenario_boots_images(result->scenario);
+}
+
+/* Finds the suggestions of a run in which nothing has failed, and the caveats that it tells. */
+static void compare_with_caveats(struct account *account)
+{
+    const struct run_result *result = account->result;
+    const struct run_evidence run = {result->scenario, result->judge, result->oracles,
+                                     result->ending};
+    struct uncovered uncovered = uncovered_open(&run);
+    suggestions_find(&uncovered, &account->suggestions);
+    account->is_undisturbed = is_undisturbed(result, &uncovered.record);
+    lack_caveats_add(&account->told_caveats, &uncovered);
+    const bool tells_orders = mark_failed_orders(account, uncovered.is_failed_order);
+    uncovered_close(&uncovered);
+
+    for (const struct verdict_result *each = caveats_next(&result->results, NULL); each != NULL;
+         each = caveats_next(&result->results, each)) {
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        if ((kind == CAVEAT_FAILED_ORDER && tells_orders) ||
+            (kind == CAVEAT_QUORUM_LOSS && mark_lost_quorum(account, caveat_subject(each)))) {
+            verdict_add(&account->told_caveats, *each, each->name, each->reason);
         }
     }
 }
+
+bool account_tells_caveat(const struct account *account, const struct verdict_result *caveat)
+{
+    for (uint32_t i = 0; i < account->told_caveats.count; i++) {
+        if (strcmp(account->told_caveats.items[i].reason, caveat->reason) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- the whole ---- */
 
 void account_open(struct account *account, const struct run_result *result, bool is_brief)
 {
@@ -261,31 +368,25 @@ void account_open(struct account *account, const struct run_result *result, bool
     struct sentences *all = &account->sentences;
     report_gather(result, all);
     if (report_caveats_lead(&result->results)) {
-        const struct run_evidence run = {result->scenario, result->judge, result->oracles,
-                                         result->ending};
-        struct uncovered uncovered = uncovered_open(&run);
-        suggestions_find(&uncovered, &account->suggestions);
-        raise_failed_orders(account, uncovered.is_failed_order);
-        uncovered_close(&uncovered);
+        compare_with_caveats(account);
     }
     sentences_sort(all);
     const struct unmet unmet = find_unmet(account);
     if (is_brief) {
         leave_out(account, HARM_ROUTINE);
+        leave_out(account, HARM_NO_NEWS);
         sentences_join(all);
-        if (all->count > SHORT_ACCOUNT) {
-            leave_out(account, HARM_NO_NEWS);
-        }
     }
     const size_t of_script = report_script_sentence_count(result->script);
-    const size_t of_finding = 1;
-    account->lines = arena_alloc(
-        &all->arena, (all->count + unmet.count + of_script + of_finding + REPORT_RESULTS_LINES) *
-                         sizeof *account->lines);
+    const size_t of_finding_and_remedy = 2;
+    account->lines = arena_alloc(&all->arena, (all->count + unmet.count + of_script +
+                                               of_finding_and_remedy + REPORT_RESULTS_LINES) *
+                                                  sizeof *account->lines);
     arrange(account, &unmet);
 }
 
 void account_close(struct account *account)
 {
     sentences_close(&account->sentences);
+    verdict_list_close(&account->told_caveats);
 }

@@ -2,7 +2,7 @@
  *
  *  A1. What decided the verdict comes first: an oracle, a script or the failed expectations, each
  *      with its cause. The results of orders and each kind of harm follow. A finding can choose
- *      another failure (leading_failure.h).
+ *      another failure (leading_failure.h). An UNKNOWN begins with its remedy (remedy.h).
  *  A2. A brief account joins similar sentences, and leaves out only those without news. It has
  *      every harm, however long it becomes.
  *  A3. If the scenario expects nothing, harm that lasts to the end of the run comes first.
@@ -38,6 +38,7 @@ struct account_line {
     const char *text;
     enum account_heading heading;
     const struct sentence *sentence; /* NULL for an expectation, and for the words of a script. */
+    bool is_consequence; /* It says what was not judged, and an earlier line has the remedy. */
 };
 
 struct account {
@@ -45,8 +46,11 @@ struct account {
     struct sentences sentences; /* The worst first. */
     struct account_line *lines;
     uint32_t count;
-    uint32_t omitted;               /* The number of sentences that only a full account has. */
-    struct suggestions suggestions; /* There are none unless everything has passed. */
+    uint32_t omitted;                 /* The number of sentences that only a full account has. */
+    struct suggestions suggestions;   /* There are none unless everything has passed. */
+    struct verdict_list told_caveats; /* The caveats that its sentences tell too. */
+    /* It has modelled VMs and no caveat, and the record of service has no notable lack. */
+    bool is_undisturbed;
 };
 
 void account_open(struct account *account, const struct run_result *result, bool is_brief);
@@ -55,6 +59,8 @@ void account_close(struct account *account);
 /* Returns the heading under which a sentence stands, unless it is a cause. */
 enum account_heading account_heading_of(const struct sentence *sentence);
 uint32_t account_count(const struct account *account, enum account_heading heading);
+/* Returns whether the sentences that are marked as caveats say all that this caveat does. */
+bool account_tells_caveat(const struct account *account, const struct verdict_result *caveat);
 /* Returns the text of the worst thing that happened, or else of the main one. */
 const char *account_worst(const struct account *account);
 

@@ -22,6 +22,7 @@
 #include "report/summary/item_words.h"
 #include "report/summary/leading_failure.h"
 #include "report/summary/teller.h"
+#include "report/summary/told_lacks.h"
 #include "sim/assert.h"
 
 #include <string.h>
@@ -557,6 +558,12 @@ static void tell_vm(const struct teller *teller, uint32_t vm)
                   (struct sentence_traits){.harm = is_harmed ? HARM_STILL_DOWN : HARM_NONE});
     teller_explain_by_gist(teller, name, PROPERTIES_OF_DOWNTIME);
     teller_count_in(teller, is_harmed ? TOTAL_STILL_DOWN : TOTAL_NONE);
+    if (v->state == JUDGE_VM_PAUSED) {
+        teller_state_lack(teller, name, BY_PAUSE);
+    }
+    if (is_harmed) {
+        teller_set_predicate(teller, text.bytes + text.subject_length + 1);
+    }
     if (v->state == JUDGE_VM_LOST) {
         teller_explain(teller, teller_node(teller, v->lost_with), "state");
     }
@@ -583,6 +590,7 @@ static void tell_detour(const struct teller *teller, uint32_t vm)
             teller, &text,
             (struct sentence_traits){.harm = detour->lasted >= SIM_S ? HARM_WAIT : HARM_NONE,
                                      .size = detour->lasted});
+        teller_state_lack(teller, teller->scenario->vms[vm].label.shown, BY_STALE_SWITCH);
     }
 }
 
@@ -624,6 +632,8 @@ static void tell_work(const struct teller *teller, uint32_t vm)
         report_add(&text, ": it did %s of work in %s", report_time(work->work, figure),
                    report_time(work->work + work->stolen, of));
         teller_say(teller, &text);
+        teller_state_lack(teller, teller->scenario->vms[vm].label.shown,
+                          was_throttled(teller, vm) ? BY_THROTTLE : BY_BUSY_HOST);
     }
 }
 
@@ -866,7 +876,7 @@ static void tell_all(const struct teller *teller)
         }
     }
     turn_away(teller, TOPIC_OTHER);
-    report_tell_longest_outages(teller);
+    told_lacks_complete(teller);
     report_tell_copies(teller);
     report_tell_machines(teller);
 }

@@ -12,6 +12,8 @@
 /* The most entries in a list of names, without harm and with it. A range is one entry. */
 #define NAMES_TOLD  8U
 #define HARMED_TOLD 48U
+/* From so many on, similar sentences are always joined. */
+#define JOINED_LEAST 3U
 
 /* ---- collecting ---- */
 
@@ -59,7 +61,9 @@ void sentences_add(struct sentences *all, const struct report_text *text,
                           .item_index = all->item_index,
                           .gist = {has_gist ? arena_copy(arena, whole, text->gist_length) : whole,
                                    has_gist && text->subject_length == 0},
-                          .has_own_figures = has_own_figures};
+                          .has_own_figures = has_own_figures,
+                          .explained_at = SIM_NEVER,
+                          .named_fault = SIM_NONE};
     all->count++;
 
     if (all->item != NULL) {
@@ -131,17 +135,16 @@ bool sentence_explains(const struct sentence *sentence, const char *name, const 
     return explains;
 }
 
-/* Returns whether the sentence says that `vm` was down for nearly `ns`, or longer. */
-static bool states_downtime(const struct sentence *sentence, const char *vm, sim_time ns)
+/* Returns the longest downtime of `vm` that the sentence states, or 0. */
+static sim_time stated_downtime(const struct sentence *sentence, const char *vm)
 {
-    /* Volumes and fence agents time a pause by records of their own. */
-    const sim_time nearly_ns = ns - (ns / 50);
+    sim_time longest_ns = 0;
     for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
-        if (e->downtime_ns >= nearly_ns && strcmp(e->name, vm) == 0) {
-            return true;
+        if (e->downtime_ns > longest_ns && strcmp(e->name, vm) == 0) {
+            longest_ns = e->downtime_ns;
         }
     }
-    return false;
+    return longest_ns;
 }
 
 static bool are_alike(const struct sentence *a, const struct sentence *b)
@@ -149,28 +152,55 @@ static bool are_alike(const struct sentence *a, const struct sentence *b)
     return a->traits.harm == b->traits.harm && strcmp(a->traits.like, b->traits.like) == 0;
 }
 
-/* Returns whether `own` is the sentence whose text is kept when it is joined with similar ones. */
-static bool stands_for_its_like(const struct sentences *all, const struct sentence *own)
+/* Returns whether joining keeps the downtime that the sentence states, or a longer one. */
+static bool keeps_its_downtime(const struct sentences *all, const struct sentence *own)
 {
+    if (own->traits.harm == HARM_INTERRUPTION || !all->will_be_joined || !own->has_own_figures) {
+        return true;
+    }
+
+    uint32_t count = 0;
+    bool is_greatest = true;
     for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
-        if (are_alike(each, own) && (each->traits.size > own->traits.size ||
-                                     (each->traits.size == own->traits.size && each < own))) {
-            return false;
+        if (are_alike(each, own)) {
+            count++;
+            is_greatest &= each->traits.size < own->traits.size ||
+                           (each->traits.size == own->traits.size && each >= own);
         }
     }
-    return true;
+    return is_greatest || count < JOINED_LEAST;
 }
 
-bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns)
+struct sentence *sentences_find_downtime(const struct sentences *all, const char *vm, sim_time ns)
 {
-    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
-        if (states_downtime(each, vm, ns) &&
-            (each->traits.harm == HARM_INTERRUPTION || !all->will_be_joined ||
-             !each->has_own_figures || stands_for_its_like(all, each))) {
-            return true;
+    /* Volumes and fence agents time a pause by records of their own. */
+    const sim_time margin_ns = ns / 50;
+    struct sentence *best = NULL;
+    sim_time best_ns = SIM_NEVER;
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        const sim_time stated_ns = stated_downtime(each, vm);
+        if (stated_ns > 0 && stated_ns >= ns - margin_ns && stated_ns < best_ns - margin_ns &&
+            keeps_its_downtime(all, each)) {
+            best = each;
+            best_ns = stated_ns;
         }
     }
-    return false;
+    return best;
+}
+
+struct sentence *sentences_find_lack(const struct sentences *all, const char *name,
+                                     const struct lack_interval *lack)
+{
+    const enum vm_total_kind total = vm_total_kind_of(lack);
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        const bool has_total = total != TOTAL_NONE && each->total == total;
+        for (const struct explanation *e = each->explanations; e != NULL; e = e->next) {
+            if ((has_total || e->reason == lack->cause.reason) && strcmp(e->name, name) == 0) {
+                return each;
+            }
+        }
+    }
+    return NULL;
 }
 
 /* ---- sorting ---- */
@@ -248,10 +278,13 @@ static void link_likes(struct sentences *all)
     }
 }
 
+/* Harm that gives a caveat is not joined with harm that is covered or accepted. */
 static bool belongs_to(const struct sentence *each, const struct sentence *first)
 {
-    return each == first || (!each->is_joined && !each->is_cause &&
-                             (!first->is_cause || each->traits.size <= first->traits.size));
+    return each == first ||
+           (!each->is_joined && !each->is_cause &&
+            (each->is_caveat == first->is_caveat || !each->is_news || !first->is_news) &&
+            (!first->is_cause || each->traits.size <= first->traits.size));
 }
 
 /* Finds the sentences from likes->first on that are like it, and drops its exact duplicates. */
@@ -307,6 +340,31 @@ static void add_others(struct report_text *text, const struct likes *likes)
     }
 }
 
+static void set_whom(struct sentences *all, struct sentence *sentence, const char **names,
+                     uint32_t count)
+{
+    struct report_text list = {0};
+    name_list_add(&list, names, count, count);
+    sentence->whom = arena_print(&all->arena, "%s", list.bytes);
+    sentence->subject_count = count;
+}
+
+/* Returns a sentence that is joined with no other. `names` has room for its subjects. */
+static struct sentence keep_alone(struct sentences *all, struct sentence sentence,
+                                  const char **names)
+{
+    uint32_t count = 0;
+    for (const struct sentence_subject *s = sentence.subjects; s != NULL; s = s->next) {
+        names[count++] = s->name;
+    }
+    if (count == 0) {
+        names[count++] = sentence.traits.name;
+    }
+    set_whom(all, &sentence, names, count);
+    sentence.joined_count = 1;
+    return sentence;
+}
+
 /* Returns the sentence that stands for likes->first and those like it, and marks them as
  * joined. */
 static struct sentence join(struct sentences *all, struct likes *likes)
@@ -316,13 +374,19 @@ static struct sentence join(struct sentences *all, struct likes *likes)
     const bool is_pair = likes->count == 2 && likes->name_count == 2 &&
                          (!likes->greatest->has_own_figures || harm == HARM_UNPROTECTED ||
                           harm == HARM_AT_RISK || harm == HARM_WAIT);
-    if (likes->count < 3 && !is_pair) {
-        return *likes->first;
+    if (likes->count < JOINED_LEAST && !is_pair) {
+        return keep_alone(all, *likes->first, likes->names);
     }
-    for (struct sentence *each = likes->first->next_alike; each != NULL; each = each->next_alike) {
-        each->is_joined |= belongs_to(each, likes->first);
-    }
+
     struct sentence joined = *likes->greatest;
+    for (struct sentence *each = likes->first; each != NULL; each = each->next_alike) {
+        if (belongs_to(each, likes->first)) {
+            each->is_joined = each != likes->first;
+            joined.is_news |= each->is_news;
+            joined.is_caveat |= each->is_caveat;
+        }
+    }
+
     struct report_text text = {0};
     report_add(&text, "%s", joined.text);
     add_others(&text, likes);
@@ -331,6 +395,10 @@ static struct sentence join(struct sentences *all, struct likes *likes)
         joined.gist = (struct gist){
             .text = arena_print(&all->arena, "%u VMs %s", likes->name_count, joined.gist_of_many)};
     }
+
+    joined.predicate = likes->name_count > 1 ? joined.gist_of_many : NULL;
+    joined.joined_count = likes->count;
+    set_whom(all, &joined, likes->names, likes->name_count);
     return joined;
 }
 

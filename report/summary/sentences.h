@@ -13,6 +13,7 @@
 #include "base/arena.h"
 #include "base/report_text.h"
 #include "checks/service/vm_totals.h"
+#include "records/service.h"
 
 enum harm {
     HARM_NO_NEWS = -2, /* Nothing went wrong, or another sentence implies this one. */
@@ -61,8 +62,9 @@ struct gist {
 struct explanation {
     const struct explanation *next;
     const char *name, *properties;
-    struct gist gist;     /* A clause with these values; its text is NULL if there is none. */
-    sim_time downtime_ns; /* The downtime of the part that the sentence states, or 0. */
+    struct gist gist;        /* A clause with these values; its text is NULL if there is none. */
+    sim_time downtime_ns;    /* The downtime of the part that the sentence states, or 0. */
+    enum lack_reason reason; /* The lack of the part that the sentence tells, or BY_NOTHING. */
 };
 
 struct sentence {
@@ -85,6 +87,20 @@ struct sentence {
     bool is_cause;
     uint32_t expectation;
     struct gist cause_gist; /* The clause with the value that failed it; may have no text. */
+
+    /* What the record of service and the verdict make of it (told_lacks.h). */
+    bool is_news;          /* It belongs in the first paragraph, whatever its harm. */
+    bool is_caveat;        /* It tells of something that gives a caveat. */
+    bool is_echo;          /* Another sentence tells the same harm. */
+    sim_time explained_at; /* The start of the outage whose cause it gives, or SIM_NEVER. */
+    uint32_t named_fault;  /* The item that is this cause, or SIM_NONE. */
+
+    /* Its harm without the subject, such as "had no disk for 5 s", or NULL. */
+    const char *predicate;
+    /* After joining: the sorted list of its subjects, and for how many sentences it stands. */
+    const char *whom;
+    uint32_t subject_count, joined_count;
+    uint32_t line; /* Its place in the account, once it is listed. */
 };
 
 /* The sentences of a report. A zeroed struct is an empty collection. */
@@ -120,9 +136,12 @@ struct explanation *sentences_explain(struct sentences *all, const char *name,
  * clause that has the value, if there is one. */
 bool sentence_explains(const struct sentence *sentence, const char *name, const char *property,
                        struct gist *gist);
-/* Returns whether the report says that `vm` was down for `ns` or longer. A figure that may
- * disappear in joining does not count. */
-bool sentences_cover_downtime(const struct sentences *all, const char *vm, sim_time ns);
+/* Returns the sentence with the shortest downtime of `vm` that is `ns` or longer, or NULL. A figure
+ * that may disappear in joining does not count. */
+struct sentence *sentences_find_downtime(const struct sentences *all, const char *vm, sim_time ns);
+/* Returns a sentence about the part `name` that has the reason or the total of the lack, or NULL. */
+struct sentence *sentences_find_lack(const struct sentences *all, const char *name,
+                                     const struct lack_interval *lack);
 
 /* Sorts the sentences (N1). */
 void sentences_sort(struct sentences *all);

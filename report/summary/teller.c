@@ -6,6 +6,8 @@
 #include "language/vms/scenario_vms.h"
 #include "report/report_private.h"
 
+#include <string.h>
+
 void teller_say(const struct teller *teller, const struct report_text *text)
 {
     sentences_add(teller->sentences, text, teller->traits);
@@ -26,6 +28,18 @@ void teller_set_gist(const struct teller *teller, const char *name, const char *
     report_add(&one, "%s %s %s%s", name, of_one, report_time(ns, figure), after);
     report_add(&many, "%s %s%s", of_many, figure, after);
     sentences_set_gist(teller->sentences, one.bytes, many.bytes);
+    teller_set_predicate(teller, one.bytes + strlen(name) + 1);
+}
+
+void teller_set_predicate(const struct teller *teller, const char *predicate)
+{
+    sentences_last(teller->sentences)->predicate =
+        arena_print(&teller->sentences->arena, "%s", predicate);
+}
+
+void teller_state_lack(const struct teller *teller, const char *name, enum lack_reason reason)
+{
+    sentences_explain(teller->sentences, name, "")->reason = reason;
 }
 
 void teller_count_in(const struct teller *teller, enum vm_total_kind total)

@@ -32,6 +32,11 @@ void teller_set_gist(const struct teller *teller, const char *name, const char *
                      const char *of_many, sim_time ns, const char *after);
 /* Notes that the last sentence tells a part of a total, which a headline then gives instead. */
 void teller_count_in(const struct teller *teller, enum vm_total_kind total);
+/* Notes that the last sentence tells the lack that the part `name` had for this reason. A lack
+ * that counts in a total needs no such note (told_lacks.h). */
+void teller_state_lack(const struct teller *teller, const char *name, enum lack_reason reason);
+/* Sets the clause that stands for the last sentence behind a worse harm of its subject. */
+void teller_set_predicate(const struct teller *teller, const char *predicate);
 /* Notes that the last sentence explains these properties of the part or item `name`. Both strings
  * are borrowed. */
 void teller_explain(const struct teller *teller, const char *name, const char *properties);

@@ -254,6 +254,9 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
     if (traits.harm != HARM_NONE) {
         teller_state_downtime(teller, order->vm, "was down for", failover->downtime);
         teller_count_in(teller, traits.harm == HARM_LOST_DATA ? TOTAL_LOST_WRITES : TOTAL_DOWN);
+        if (failover->both_ran > 0) {
+            teller_state_lack(teller, vm, BY_SECOND_SITE);
+        }
     }
     if (traits.harm == HARM_LOST_DATA) {
         teller_set_gist(teller, vm, "lost", "lost up to", failover->lost, " of writes");

@@ -198,6 +198,19 @@ static bool is_summed(const struct lack_interval *lack)
            total != TOTAL_WARNED_REPLICAS;
 }
 
+void lack_caveats_describe(struct report_text *clause, const struct scenario *scenario,
+                           const struct lack_interval *lack)
+{
+    if (is_summed(lack)) {
+        struct lack_interval only = *lack;
+        const struct vm_total total =
+            vm_total_of(&(struct lack_record){.items = &only, .count = 1}, vm_total_kind_of(lack));
+        vm_total_add(clause, scenario, &total);
+    } else {
+        describe(clause, scenario, lack);
+    }
+}
+
 /* Adds one case for each subject and reason, with its longest interval. `lacks` has room for all
  * open intervals. */
 static void add_cases(struct verdict_list *list, const struct uncovered *uncovered,

@@ -424,6 +424,15 @@ static bool needs_cover(const struct uncovered *s, const struct lack_record *own
            !is_meant(s, lack) && !is_named_otherwise(s, own, lack);
 }
 
+bool uncovered_is_harm(const struct uncovered *uncovered, const struct lack_record *own,
+                       const struct lack_interval *lack)
+{
+    struct lack_interval unexcused = *lack;
+    unexcused.cause.is_just_the_fault = false;
+    return uncovered_caveat_of(lack) != CAVEAT_KINDS && !is_meant(uncovered, &unexcused) &&
+           !is_named_otherwise(uncovered, own, lack);
+}
+
 /* Returns whether the lack is a gap around an outage that needs a cover and has none. The caveat of
  * that outage stands for the gap too. */
 static bool surrounds_open_outage(const struct uncovered *s, const uint32_t *covered,

@@ -50,6 +50,10 @@ struct uncovered {
 /* Borrows `run` until it is closed. */
 struct uncovered uncovered_open(const struct run_evidence *run);
 void uncovered_close(struct uncovered *uncovered);
+/* Returns whether a lack is a harm that a report has to tell, covered or not: it is notable (U1), was
+ * not ordered, and no other lack stands for it (U6). `own` has the lacks of its subject. */
+bool uncovered_is_harm(const struct uncovered *uncovered, const struct lack_record *own,
+                       const struct lack_interval *lack);
 /* Returns the harm that a lack is, or 0 if it is none of `enum vm_harm`. */
 uint32_t uncovered_harm_of(const struct lack_interval *lack);
 /* Returns the kind of caveat that a lack gives if it is open, or CAVEAT_KINDS if it is no harm. */

@@ -1,0 +1,366 @@
+#include "report/summary/opening.h"
+
+#include "checks/verdict/caveat.h"
+#include "language/timeline/item.h"
+#include "report/caveats/report_caveats.h"
+#include "report/summary/report_faults.h"
+
+#include <string.h>
+
+/* The opening adds at most so many lines of its own to those of the account and the caveats. */
+#define OWN_LINES 4U
+/* The sentence about many faults names so many different ones. */
+#define FAULTS_NAMED 6U
+/* The sentence of a fault is cut to its gist if it does not fit behind the verdict. */
+#define FAULT_COLUMNS (REPORT_COLUMNS - strlen("PASS  "))
+
+struct writer {
+    const struct account *account;
+    const struct run_result *result;
+    struct arena *arena;
+    struct opening out;
+    bool *is_placed; /* For each line of the account. */
+    bool *is_named;  /* For each item: whether the paragraph gives it as a cause. */
+    bool has_faults;
+};
+
+static void append(struct writer *writer, struct opening_lines *lines, const char *lead,
+                   const char *text)
+{
+    lines->texts[lines->count++] = arena_print(writer->arena, "%s%s", lead, text);
+}
+
+/* Returns the words that stand before a caveat at the present end of the paragraph. */
+static const char *caveat_lead(const struct writer *writer, const char *otherwise)
+{
+    const bool is_first = writer->out.paragraph.count == 0;
+    return is_first && writer->result->verdict == RUN_PASS ? "although " : otherwise;
+}
+
+/* ---- the kinds of lines ---- */
+
+typedef bool line_test(const struct writer *writer, const struct account_line *line);
+
+static bool is_any(const struct writer *writer, const struct account_line *line)
+{
+    (void)writer;
+    (void)line;
+    return true;
+}
+
+static bool is_decisive(const struct writer *writer, const struct account_line *line)
+{
+    (void)writer;
+    return line->heading <= HEADING_CAUSE && !line->is_consequence;
+}
+
+static bool is_caveat(const struct writer *writer, const struct account_line *line)
+{
+    return line->sentence != NULL && line->sentence->is_caveat &&
+           report_caveats_lead(&writer->result->results);
+}
+
+static bool is_harm(const struct writer *writer, const struct account_line *line)
+{
+    (void)writer;
+    return line->sentence != NULL &&
+           (line->sentence->is_news || line->sentence->traits.harm > HARM_NONE);
+}
+
+/* The wait of a client follows from the harm to a VM or a network, and so comes after that. */
+static bool is_direct_harm(const struct writer *writer, const struct account_line *line)
+{
+    return is_harm(writer, line) && line->sentence->topic != TOPIC_TRAFFIC;
+}
+
+/* Returns whether the line is about an item that began. */
+static bool has_begun(const struct writer *writer, const struct account_line *line)
+{
+    return line->sentence != NULL && line->sentence->item != NULL &&
+           judge_action_start(writer->result->judge, line->sentence->item_index) != SIM_NEVER;
+}
+
+/* Returns whether the line tells what an order or a client achieved. Without faults, each line does. */
+static bool is_result(const struct writer *writer, const struct account_line *line)
+{
+    if (line->is_consequence) {
+        return false;
+    }
+    return !writer->has_faults || line->heading == HEADING_ORDERS ||
+           line->heading == HEADING_CLIENTS;
+}
+
+static bool is_unnamed_fault(const struct writer *writer, const struct account_line *line)
+{
+    return line->heading == HEADING_FAULTS && has_begun(writer, line) &&
+           (line->sentence->joined_count > 1 || !writer->is_named[line->sentence->item_index]);
+}
+
+/* ---- sentences (O1) ---- */
+
+/* Appends the other harms of the sentence's subjects as clauses. Their own sentences become details. */
+static void add_other_harms(struct writer *writer, struct report_text *text,
+                            const struct sentence *worst)
+{
+    const struct account *account = writer->account;
+    const char *link = worst->subject_count > 1 ? "; they also " : "; it also ";
+    for (uint32_t i = 0; i < account->count; i++) {
+        const struct sentence *other = account->lines[i].sentence;
+        if (!writer->is_placed[i] && other != NULL && other->predicate != NULL &&
+            !other->is_cause && other->item == NULL && strcmp(other->whom, worst->whom) == 0) {
+            report_add(text, "%s%s", link, other->predicate);
+            link = ", and ";
+            writer->is_placed[i] = true;
+            append(writer, &writer->out.details, "", other->text);
+        }
+    }
+}
+
+static void place(struct writer *writer, uint32_t index)
+{
+    const struct account_line *line = &writer->account->lines[index];
+    const struct sentence *sentence = line->sentence;
+    struct report_text text = {0};
+    report_add(&text, "%s", line->text);
+    writer->is_placed[index] = true;
+
+    if (sentence != NULL && sentence->predicate != NULL && !writer->result->verbose) {
+        add_other_harms(writer, &text, sentence);
+    }
+    if (sentence != NULL && sentence->named_fault != SIM_NONE) {
+        writer->is_named[sentence->named_fault] = true;
+    }
+    append(writer, &writer->out.paragraph, is_caveat(writer, line) ? caveat_lead(writer, "") : "",
+           text.bytes);
+}
+
+static void place_in_order(struct writer *writer, line_test *test)
+{
+    for (uint32_t i = 0; i < writer->account->count; i++) {
+        if (!writer->is_placed[i] && test(writer, &writer->account->lines[i])) {
+            place(writer, i);
+        }
+    }
+}
+
+static void place_worst_first(struct writer *writer, line_test *test)
+{
+    const struct sentences *all = &writer->account->sentences;
+    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (each->is_listed && !writer->is_placed[each->line] &&
+            test(writer, &writer->account->lines[each->line])) {
+            place(writer, each->line);
+        }
+    }
+}
+
+/* ---- faults (O3) ---- */
+
+static bool has_faults(const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        if (item_role_of(&result->scenario->timeline[i]) == ITEM_BREAKS &&
+            judge_action_start(result->judge, i) != SIM_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns what a fault did. Unlike its gist, that is the same for equal faults at different times. */
+static const char *effect_of(const struct writer *writer, const struct sentence *fault)
+{
+    const struct scenario *scenario = writer->result->scenario;
+    if (fault->joined_count > 1) {
+        return fault->text;
+    }
+    if (scenario->timeline[fault->item_index].kind != SCENARIO_FAULT) {
+        return fault->gist.text;
+    }
+    struct report_text text = {0};
+    report_add_fault_in(&text, scenario, fault->item_index, FAULT_PAST);
+    return arena_print(writer->arena, "%s", text.bytes);
+}
+
+/* Adds one sentence for the faults in these lines. Their own sentences become details. */
+static void sum_up_faults(struct writer *writer, const uint32_t *lines, uint32_t count)
+{
+    struct {
+        const char *text;
+        bool is_repeated;
+    } effects[FAULTS_NAMED] = {0};
+    uint32_t named = 0;
+    bool has_others = false;
+    for (uint32_t i = 0; i < count; i++) {
+        const char *effect = effect_of(writer, writer->account->lines[lines[i]].sentence);
+        uint32_t at = 0;
+        while (at < named && strcmp(effects[at].text, effect) != 0) {
+            at++;
+        }
+        if (at < named) {
+            effects[at].is_repeated = true;
+        } else if (named < FAULTS_NAMED) {
+            effects[named++].text = effect;
+        } else {
+            has_others = true;
+        }
+    }
+
+    struct report_text text = {0};
+    for (uint32_t i = 0; i < named; i++) {
+        report_add(&text, "%s%s%s", i > 0 ? "; " : "", effects[i].text,
+                   effects[i].is_repeated ? " (repeatedly)" : "");
+    }
+    report_add(&text, "%s", has_others ? "; the details have further faults" : "");
+    append(writer, &writer->out.paragraph, "", text.bytes);
+}
+
+static void place_faults(struct writer *writer)
+{
+    const struct account *account = writer->account;
+    uint32_t *lines = arena_alloc(writer->arena, account->count * sizeof *lines);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < account->count; i++) {
+        if (!writer->is_placed[i] && is_unnamed_fault(writer, &account->lines[i])) {
+            lines[count++] = i;
+        }
+    }
+    if (count > ACCOUNT_FEW_FAULTS) {
+        sum_up_faults(writer, lines, count);
+        return;
+    }
+
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sentence *fault = account->lines[lines[i]].sentence;
+        if (strlen(fault->text) > FAULT_COLUMNS && fault->joined_count == 1 &&
+            strcmp(fault->gist.text, fault->text) != 0) {
+            append(writer, &writer->out.paragraph, "", fault->gist.text);
+        } else {
+            place(writer, lines[i]);
+        }
+    }
+}
+
+/* ---- caveats (O2) ---- */
+
+static bool is_about_model(const struct verdict_result *caveat)
+{
+    const enum caveat_kind kind = caveat_kind_of(caveat->name);
+    return kind == CAVEAT_GUESS || kind == CAVEAT_DIFFERENCE;
+}
+
+/* Appends the open caveats of a list as one line. */
+static void append_caveats(struct writer *writer, struct opening_lines *lines,
+                           const struct verdict_list *list)
+{
+    struct report_text text = {0};
+    const uint32_t count = caveats_describe(&text, list, REPORT_CAVEATS_TOLD);
+    const char *lead = count == 1 ? "caveat: " : "caveats: ";
+    if (count > 0) {
+        append(writer, lines, lines == &writer->out.paragraph ? caveat_lead(writer, lead) : lead,
+               text.bytes);
+    }
+}
+
+/* Places the caveats that no sentence tells. */
+static void place_caveats(struct writer *writer)
+{
+    const struct verdict_list *all = &writer->result->results;
+    struct verdict_list of_run = {0};
+    struct verdict_list of_model = {0};
+    for (const struct verdict_result *each = caveats_next(all, NULL); each != NULL;
+         each = caveats_next(all, each)) {
+        if (is_about_model(each) && !caveats_decide(all)) {
+            verdict_add(&of_model, *each, each->name, each->reason);
+        } else if (!account_tells_caveat(writer->account, each)) {
+            verdict_add(&of_run, *each, each->name, each->reason);
+        }
+    }
+
+    struct opening *out = &writer->out;
+    append_caveats(writer, report_caveats_lead(all) ? &out->paragraph : &out->details, &of_run);
+    append_caveats(writer, &out->model, &of_model);
+    verdict_list_close(&of_run);
+    verdict_list_close(&of_model);
+}
+
+static void place_each_caveat(struct writer *writer)
+{
+    const struct verdict_list *all = &writer->result->results;
+    for (const struct verdict_result *each = caveats_next(all, NULL); each != NULL;
+         each = caveats_next(all, each)) {
+        append(writer, &writer->out.paragraph, caveat_lead(writer, "caveat: "), each->reason);
+    }
+}
+
+/* ---- the whole ---- */
+
+static void write_in_full(struct writer *writer)
+{
+    if (report_caveats_lead(&writer->result->results)) {
+        place_each_caveat(writer);
+        place_in_order(writer, is_any);
+    } else {
+        place_in_order(writer, is_any);
+        place_each_caveat(writer);
+    }
+}
+
+static void write_briefly(struct writer *writer)
+{
+    place_in_order(writer, is_decisive);
+    place_worst_first(writer, is_caveat);
+    place_caveats(writer);
+    if (writer->has_faults) {
+        place_worst_first(writer, is_direct_harm);
+        place_worst_first(writer, is_harm);
+    }
+    place_in_order(writer, is_result);
+    place_in_order(writer, is_harm);
+
+    if (writer->out.paragraph.count == 0 && writer->account->is_undisturbed) {
+        append(writer, &writer->out.paragraph, "", "no VM was interrupted for a second or more");
+    }
+    place_faults(writer);
+    if (writer->out.paragraph.count == 0) {
+        place(writer, 0);
+    }
+
+    for (uint32_t i = 0; i < writer->account->count; i++) {
+        const struct account_line *line = &writer->account->lines[i];
+        if (!writer->is_placed[i]) {
+            append(writer, &writer->out.details, "", line->text);
+        }
+    }
+}
+
+struct opening opening_of(struct account *account)
+{
+    const struct run_result *result = account->result;
+    struct arena *arena = &account->sentences.arena;
+    const size_t bytes = (account->count + result->results.count + OWN_LINES) * sizeof(char *);
+    struct writer writer = {
+        .account = account,
+        .result = result,
+        .arena = arena,
+        .out = {.paragraph.texts = (const char **)arena_alloc(arena, bytes),
+                .details.texts = (const char **)arena_alloc(arena, bytes),
+                .model.texts = (const char **)arena_alloc(arena, bytes)},
+        .is_placed = arena_alloc(arena, account->count * sizeof(bool)),
+        .is_named = arena_alloc(arena, (result->scenario->item_count + 1) * sizeof(bool)),
+        .has_faults = has_faults(result),
+    };
+
+    if (caveats_decide(&result->results)) {
+        append(&writer, &writer.out.paragraph, "",
+               "nothing failed, but `strict` allows no caveat; mend each, or add:");
+        writer.out.acceptance =
+            arena_print(arena, "%s", report_caveats_acceptance(&result->results).bytes);
+    }
+    if (result->verbose) {
+        write_in_full(&writer);
+    } else {
+        write_briefly(&writer);
+    }
+    return writer.out;
+}
