@@ -230,8 +230,22 @@ static enum log_gravity gravity_by_words(const char *line)
     return has_word(line, complaints) || log_line_tells_of_damage(line) ? LOG_COMPLAINT : LOG_PLAIN;
 }
 
+/* Returns the line without its indentation if it is an entry of a log, with a time and a level. Other
+ * indented lines continue the line above them. */
+static const char *without_indentation(const char *line)
+{
+    const char *entry = line + strspn(line, " ");
+    const char *stamp = entry + (entry[0] == '[');
+    const size_t digits = strspn(stamp, DIGITS);
+    const bool has_time = digits > 0 && stamp[digits] != '\0' &&
+                          strchr("-/:.", stamp[digits]) != NULL &&
+                          isdigit((unsigned char)stamp[digits + 1]);
+    return has_time && stated_level(entry) != LOG_TRACE_FRAME ? entry : line;
+}
+
 enum log_gravity log_line_gravity(const char *line)
 {
+    line = without_indentation(line);
     if (line[0] == '\0' || is_trace_frame(line) || continues_erlang_report(line)) {
         return LOG_TRACE_FRAME;
     }

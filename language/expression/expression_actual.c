@@ -107,9 +107,26 @@ static void add_margins(enum quantity_kind unit, const struct expression_value *
     }
 }
 
-static void print_value(const struct expression_node *node, const struct expression_value *value,
-                        char *out, size_t capacity)
+/* Returns the unit in which to show a value. A quotient that is compared with a percentage is shown
+ * as a percentage. */
+static enum quantity_kind unit_of(const struct expression_node *tree,
+                                  const struct expression_node *node)
 {
+    if (tree == NULL || node->unit != QUANTITY_FACTOR) {
+        return node->unit;
+    }
+    if (expression_is_comparison(tree) && (tree->left == node || tree->right == node)) {
+        const struct expression_node *other = tree->left == node ? tree->right : tree->left;
+        return other->unit == QUANTITY_SHARE ? QUANTITY_SHARE : node->unit;
+    }
+    return unit_of(tree->left, node) == QUANTITY_SHARE ? QUANTITY_SHARE
+                                                       : unit_of(tree->right, node);
+}
+
+static void print_value(const struct shower *shower, const struct expression_node *node,
+                        const struct expression_value *value, char *out, size_t capacity)
+{
+    const enum quantity_kind unit = unit_of(shower->evaluation.expression->root, node);
     char text[QUANTITY_TEXT_BYTES];
     if (!value->known) {
         snprintf(out, capacity, "unknown");
@@ -121,12 +138,11 @@ static void print_value(const struct expression_node *node, const struct express
         snprintf(out, capacity, "at %s",
                  quantity_print_rounded(QUANTITY_TIME, value->number, text));
     } else {
-        snprintf(out, capacity, "%s", quantity_print_rounded(node->unit, value->number, text));
+        snprintf(out, capacity, "%s", quantity_print_rounded(unit, value->number, text));
     }
     if (value->known && (value->below > 0 || value->above > 0) &&
         value->below < EXPRESSION_NO_ESTIMATE / 2 && value->above < EXPRESSION_NO_ESTIMATE / 2) {
-        add_margins(node->type == EXPRESSION_INSTANT ? QUANTITY_TIME : node->unit, value, out,
-                    capacity);
+        add_margins(node->type == EXPRESSION_INSTANT ? QUANTITY_TIME : unit, value, out, capacity);
     }
 }
 
@@ -149,7 +165,7 @@ static void print_folded(struct shower *shower, const struct expression_node *no
         snprintf(out, capacity, "unknown for %u of %u", (unsigned)(parts - tally.known),
                  (unsigned)parts);
     } else {
-        print_value(node, &value, text, sizeof(text));
+        print_value(shower, node, &value, text, sizeof(text));
         bool at = value.known && (node->op == EXPRESSION_MIN || node->op == EXPRESSION_MAX);
         uint32_t where = node->op == EXPRESSION_MIN ? tally.min_at : tally.max_at;
         snprintf(out, capacity, at ? "%s (%s)" : "%s", text,
@@ -208,7 +224,7 @@ static void print_each(struct shower *shower, const struct expression_node *node
     }
     SIM_ASSERT(best_of != NULL);
     char value[2 * SIDE_BYTES];
-    print_value(best_of, &best, value, sizeof(value));
+    print_value(shower, best_of, &best, value, sizeof(value));
     if (whole == (node->op == EXPRESSION_EACH ? TRUTH_TRUE : TRUTH_FALSE)) { /* nobody stands out */
         const char *bound = upwards > 0 ? "at most" : "at least";
         if (upwards != 0 && best.known) {
@@ -222,7 +238,7 @@ static void print_each(struct shower *shower, const struct expression_node *node
         char other[SIDE_BYTES];
         evaluation->part[node->quantifier] = at;
         struct expression_value limit = expression_value(evaluation, best_compared->right);
-        print_value(best_compared->right, &limit, other, sizeof other);
+        print_value(shower, best_compared->right, &limit, other, sizeof other);
         add_other_side(value, sizeof value, other);
     }
     int used = snprintf(out, capacity, "%s %s", part_of(shower, node, at),
@@ -241,7 +257,7 @@ static void print_side(struct shower *shower, const struct expression_node *node
         print_folded(shower, node, out, capacity);
     } else {
         struct expression_value value = expression_value(&shower->evaluation, node);
-        print_value(node, &value, out, capacity);
+        print_value(shower, node, &value, out, capacity);
     }
 }
 

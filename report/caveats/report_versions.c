@@ -4,6 +4,7 @@
 #include "checks/judge/cluster/judge_cluster.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_owners.h"
+#include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_volumes.h"
@@ -16,6 +17,7 @@
 #include "language/vms/scenario_vms.h"
 #include "report/cluster/outage_times.h"
 #include "report/sections.h"
+#include "report/storage/disk_waits.h"
 #include "rt/reason.h"
 
 #include <jansson.h>
@@ -58,12 +60,20 @@ static void note_setting(void *context, const struct version_setting *setting)
     finding->defaults_of = setting->defaults_of;
 }
 
+/* Returns the row of a key. A default that is the same in all versions has none in their table. */
+static const struct version_row *row_of(const char *key)
+{
+    static const struct version_row grace = {.part = "clusters",
+                                             .key = "pool.ceph.heartbeat-grace"};
+    return strcmp(key, grace.key) == 0 ? &grace : version_row_of(key);
+}
+
 /* Records that the default of `key` decided an outcome. Does nothing if the key is already
  * recorded, or if the cluster, node or VM with the index `part` sets the key itself. */
 __attribute__((format(printf, 4, 5))) static void decided(struct decisions *all, const char *key,
                                                           uint32_t part, const char *format, ...)
 {
-    const struct version_row *row = version_row_of(key);
+    const struct version_row *row = row_of(key);
     struct finding finding = {.is_default = true};
     for (uint32_t i = 0; i < all->count; i++) {
         if (all->items[i].row == row) {
@@ -379,13 +389,30 @@ static void explain_backup(struct decisions *all, uint32_t index)
     }
 }
 
+/* Records the default that decided the longest stall of a VM with a disk on Ceph. */
+static void explain_ceph_stall(struct decisions *all, uint32_t index)
+{
+    const struct scenario_vm *vm = &all->scenario->vms[index];
+    const struct judge_disks *disks = judge_disks(all->result->judge, index);
+    const struct period stall = {disks->stall_from, disks->stall_until};
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        const struct scenario_part place = vm->disks[i].on;
+        if (place.kind == SCENARIO_VOLUME &&
+            scenario_volume_is_on_ceph(all->scenario->volumes[place.index]) &&
+            disk_wait_is_for_silent_osds(all->result, place.index, stall)) {
+            decided(all, "pool.ceph.heartbeat-grace", all->scenario->volumes[place.index]->cluster,
+                    "%s waited for silent OSDs because of", vm->label.shown);
+        }
+    }
+}
+
 /* Records the default of a version that decided how much the repairs of the volume `index` copied. */
 static void explain_repair(struct decisions *all, uint32_t index)
 {
     const uint32_t number = all->scenario->volumes[index]->cluster;
     const struct scenario_cluster *cluster = &all->scenario->clusters[number];
     char figure[REPORT_FIGURE_BYTES];
-    if (cluster->version != SCENARIO_VERSION_NONE &&
+    if (cluster->version != SCENARIO_VERSION_NONE && !scenario_pool_is_ceph(&cluster->pool) &&
         judge_mirror(all->result->judge, index)->repaired_bytes > 0) {
         decided(all, "pool.region", number, "the %s that a repair copies for a missed write is",
                 report_size((uint64_t)cluster->pool.region_bytes, figure));
@@ -429,6 +456,7 @@ static void gather(const struct run_result *result, struct decisions *all)
     explain_outages(all);
     for (uint32_t i = 0; i < scenario->vm_count && scenario->volume_count > 0; i++) {
         explain_pause(all, i);
+        explain_ceph_stall(all, i);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         explain_owner(all, i);

@@ -55,7 +55,7 @@ static void add_last_list(struct report_text *text, const struct teller *teller,
     const struct scenario_workload *as = scenario_workload_of(&teller->scenario->timeline[item]);
     const struct operation *list = &workload->history.operations[workload->set.list];
     const struct judge_command *command = judge_command(teller->judge, item);
-    if (as->servers.count > 1 && list->is.server[0] != '\0') {
+    if ((as->servers.count > 1 || as->list_from.count > 0) && list->is.server[0] != '\0') {
         report_add(text, ", by the list from %s", list->is.server);
     }
     if (list->listed_count == 0 && as->list != NULL && strchr(as->list, '|') != NULL) {

@@ -52,6 +52,21 @@ static bool has_lost_health(const struct judge_mirror *mirror, struct period wai
            (mirror->health >= POOL_NO_COPY && wait.until >= mirror->since);
 }
 
+static const struct scenario_ceph *ceph_of(const struct scenario *scenario, uint32_t volume)
+{
+    return &scenario->clusters[scenario->volumes[volume]->cluster].pool.ceph;
+}
+
+bool disk_wait_is_for_silent_osds(const struct run_result *result, uint32_t volume,
+                                  struct period wait)
+{
+    const struct judge_mirror *mirror = judge_mirror(result->judge, volume);
+    const struct scenario_ceph *ceph = ceph_of(result->scenario, volume);
+    const sim_time length = wait.until - wait.from;
+    return has_lost_health(mirror, wait) && judge_mirror_offline(mirror) == 0 &&
+           length >= ceph->silence_ns / 2 && length <= ceph->silence_ns + REQUEST_GAP_NS;
+}
+
 struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, uint32_t node,
                                 struct period wait)
 {
@@ -71,6 +86,9 @@ struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, ui
             }
             if (scenario_volume_is_on_ceph(scenario->volumes[v])) {
                 cause.is_for_ceph |= has_lost_health(judge_mirror(result->judge, v), wait);
+                if (disk_wait_is_for_silent_osds(result, v, wait)) {
+                    cause.silence_ns = ceph_of(scenario, v)->silence_ns;
+                }
             } else {
                 cause.coordinator = missed_coordinator(result->judge, v, wait);
                 cause.volume = cause.coordinator != SIM_NONE ? v : SIM_NONE;
@@ -88,11 +106,15 @@ void disk_wait_add(struct report_text *text, const struct scenario *scenario,
                    cause->paths == STRUCK_ALL_PATHS ? "every path" : "a path",
                    scenario->sans[cause->san].label.shown);
     }
-    if (cause->is_for_ceph) {
+    if (cause->silence_ns > 0) {
+        char figure[REPORT_FIGURE_BYTES];
+        report_add(text, ", while Ceph waited for silent OSDs, which it marks down after %s",
+                   report_time(cause->silence_ns, figure));
+    } else if (cause->is_for_ceph) {
         report_add(text, ", while Ceph missed OSDs or monitors");
     }
     if (cause->volume != SIM_NONE) {
-        report_add(text, ", while %s waited for a coordinator to replace %s",
+        report_add(text, ", while %s had no coordinator (the last was %s)",
                    scenario->volumes[cause->volume]->label.shown,
                    scenario->nodes[cause->coordinator].label.shown);
     }

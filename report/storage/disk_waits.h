@@ -12,9 +12,14 @@ struct disk_wait {
     /* An array with a disk of the VM, if faults struck the node's paths to it. */
     enum struck_paths paths;
     uint32_t san;
-    bool is_for_ceph; /* Ceph lost OSDs or monitors during the wait. */
+    bool is_for_ceph;    /* Ceph lost OSDs or monitors during the wait. */
+    sim_time silence_ns; /* If it waited for silent OSDs: how soon Ceph marks those down. */
 };
 
+/* Returns whether a wait for a volume on Ceph fits the time in which OSDs were silent and not yet
+ * marked down. */
+bool disk_wait_is_for_silent_osds(const struct run_result *result, uint32_t volume,
+                                  struct period wait);
 /* Finds the causes of a wait of a VM that ran on `node`. */
 struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, uint32_t node,
                                 struct period wait);

@@ -83,17 +83,29 @@ static uint32_t count_ways(const struct run_result *result, enum replica_health 
     return count;
 }
 
-/* Appends how far the replica was behind. A replica grows older while its VM is down, but misses no
- * writes in that time. */
+/* Returns for how long the VM was down while its replica reached its greatest age. A VM that is down
+ * writes nothing, so the replica does not fall behind in that time. */
+static sim_time downtime_in_greatest_age(const struct judge *judge, const struct way *way)
+{
+    const sim_time until = way->leg->age_max_at;
+    const sim_time from = until - way->leg->age_max;
+    sim_time sum = 0;
+    for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
+        if (o->vm == way->vm) {
+            sum += max_i64(min_i64(o->ended, until) - max_i64(o->began, from), 0);
+        }
+    }
+    return sum;
+}
+
 static void add_lag(struct report_text *text, const struct judge *judge, const struct way *way)
 {
+    const sim_time down_ns = downtime_in_greatest_age(judge, way);
     char figure[REPORT_FIGURE_BYTES];
     report_add(text, "the %sreplica of %s ", way->number > 0 ? "extended " : "", way->name);
-    const struct outage *outage = judge_lasting_outage(judge, way->vm);
-    if (way->leg->is_usable && outage != NULL && outage_length(judge, outage) >= SIM_S) {
-        report_add(text, "became %s old", report_time(way->leg->age_max, figure));
-        report_add(text, ", but %s has written nothing for %s", way->name,
-                   report_time(outage_length(judge, outage), figure));
+    if (way->leg->is_usable && down_ns >= SIM_S) {
+        report_add(text, "was up to %s old", report_time(way->leg->age_max, figure));
+        report_add(text, " (the VM was down for %s of that)", report_time(down_ns, figure));
     } else if (way->leg->is_usable) {
         report_add(text, "%s %s behind",
                    way->status.health == REPLICA_CRITICAL ? "fell" : "was at most",

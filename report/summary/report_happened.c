@@ -231,7 +231,9 @@ static void add_failure(const struct teller *teller, uint32_t item, struct repor
     const struct judge_migration *m = judge_migration(teller->judge, item);
     report_add_reason(text, m->how);
     if (report_last_step(m) != JUDGE_WAITING) {
-        report_add(text, " (in %s, after %s)", judge_step_word(report_last_step(m)),
+        /* After the hand-over, a migration can wait for minutes before its cause ends it. */
+        report_add(text, " (in %s%s after %s)", judge_step_word(report_last_step(m)),
+                   m->handover_given > 0 ? "; the migration ended" : ",",
                    report_time(m->ended_at - judge_action_start(teller->judge, item), figure));
     }
 }

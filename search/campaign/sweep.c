@@ -52,6 +52,7 @@ static bool name_expectation(const struct run_result *result, enum truth held,
         if (expectation.held == held) {
             snprintf(out->failed, sizeof out->failed, "%s", result->scenario->expect[i].text);
             snprintf(out->actual, sizeof out->actual, "%s", expectation.actual);
+            out->has_value = true;
             return true;
         }
     }

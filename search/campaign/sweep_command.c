@@ -485,9 +485,10 @@ static void say_worst(const struct table *table, char out[RUN_SUMMARY_TEXT_BYTES
     if (more > 0) {
         snprintf(rest, sizeof rest, " (and %llu more)", (unsigned long long)more);
     }
+    const char *link = first->has_value ? REPORT_BUT_IT_WAS : ": ";
     int length = snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s: %s%s%s%s", place,
                           first->failed[0] != 0 ? first->failed : word_of(first->status),
-                          first->actual[0] != 0 ? ", but it was " : "", first->actual, rest);
+                          first->actual[0] != 0 ? link : "", first->actual, rest);
     SIM_ASSERT(length > 0); /* what is longer is cut */
 }
 

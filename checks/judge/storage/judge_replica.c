@@ -160,7 +160,10 @@ static void note_ages(struct judge_replica *replica, sim_time now)
 {
     for (uint32_t leg = 0; leg < 2; leg++) {
         sim_time latest = judge_replica_latest(replica, leg);
-        RAISE(replica->legs[leg].age_max, latest != SIM_NEVER ? now - latest : 0);
+        if (latest != SIM_NEVER && now - latest > replica->legs[leg].age_max) {
+            replica->legs[leg].age_max = now - latest;
+            replica->legs[leg].age_max_at = now;
+        }
     }
 }
 

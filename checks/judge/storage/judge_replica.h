@@ -34,7 +34,8 @@ struct judge_leg {
     uint64_t sent, sent_before;
     uint64_t cycle_bytes, cycle_bytes_max, logged, pending_max;
     sim_time latency, latency_max, age_max;
-    bool is_usable; /* the first copy is done, in this run or before it */
+    sim_time age_max_at; /* When the replica had that age. */
+    bool is_usable;      /* the first copy is done, in this run or before it */
     /* The durations of the first copy and of the longest resync; 0 if none has ended. */
     sim_time first_copy, resync;
     uint64_t first_copy_bytes, resync_bytes;

@@ -393,7 +393,13 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
     const struct scenario_part unused =
         s->uses_all ? ANY_PART
                     : find_unused_part(s, item, is_swept(s, index) ? SIM_NEVER : facts->started_at);
-    if (unused.kind != SCENARIO_NO_PART) {
+    if (s->uses_arrays && (unused.kind == SCENARIO_SAN || unused.kind == SCENARIO_CONTROLLER)) {
+        report_add(
+            clause,
+            "%s did not test `%s.%s`: it acted on %s, and no disk request of %s waited for that",
+            item->given, subject, s->first->property->name, scenario_part_name(s->scenario, unused),
+            subject);
+    } else if (unused.kind != SCENARIO_NO_PART) {
         report_add(clause, "%s did not test `%s.%s`: it acted on %s, which %s was not using",
                    item->given, subject, s->first->property->name,
                    scenario_part_name(s->scenario, unused), subject);
