@@ -3,6 +3,7 @@
 #include "base/terminal.h"
 #include "checks/judge/cluster/skip_reasons.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/servers/judge_fencing.h"
 #include "checks/judge/servers/judge_pcs.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
@@ -11,6 +12,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/action.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_fencing.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "report/caveats/exact_run.h"
@@ -353,6 +355,36 @@ static void print_default(void *context, const char *text)
     lines->begun = true;
 }
 
+/* Returns whether the guest stopped in a way that its registers may explain. A reboot that Linux has
+ * announced, or after which the machine boots again, is none. */
+static bool has_died(const struct run_result *result, uint32_t vm)
+{
+    const struct judge_pc *pc = judge_pc(result->judge, vm);
+    if (pc->state_count == 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < JUDGE_PC_LINES && i < pc->line_count; i++) {
+        if (strstr(pc->lines[i], "reboot: Restarting system") != NULL) {
+            return false;
+        }
+    }
+    const struct fencing_events *reset = &judge_fencing(result->judge, vm)->events[FENCING_RESET];
+    return reset->count == 0 || reset->last_at < pc->stopped_at ||
+           !scenario_reboots_after_reset(&result->scenario->vms[vm]);
+}
+
+/* The console is all the output of a bare PC. That of a server matters only if something went wrong. */
+static bool shows_console(const struct run_result *result, uint32_t vm)
+{
+    const struct scenario_guest *guest = &result->scenario->vms[vm].guest;
+    const struct judge_pc *pc = judge_pc(result->judge, vm);
+    if (guest->image == NULL) {
+        return guest->machine == SCENARIO_PC;
+    }
+    return (pc->line_count > 0 || pc->stopped_at != SIM_NEVER) &&
+           (result->verbose || !report_caveats_lead(&result->results) || has_died(result, vm));
+}
+
 /* The last lines of each machine's console, and how it ended. */
 static void print_consoles(const struct text_page *page)
 {
@@ -360,9 +392,7 @@ static void print_consoles(const struct text_page *page)
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct judge_pc *pc = judge_pc(page->result->judge, i);
         uint64_t first = pc->line_count > JUDGE_PC_LINES ? pc->line_count - JUDGE_PC_LINES : 0;
-        bool is_quiet_server = scenario->vms[i].guest.image != NULL && pc->line_count == 0 &&
-                               pc->stopped_at == SIM_NEVER;
-        if (scenario->vms[i].guest.machine != SCENARIO_PC || is_quiet_server) {
+        if (!shows_console(page->result, i)) {
             continue;
         }
         fprintf(page->out, "\nconsole of %s: %llu line%s\n", scenario->vms[i].label.shown,
@@ -370,7 +400,8 @@ static void print_consoles(const struct text_page *page)
         for (uint64_t line = first; line < pc->line_count; line++) {
             terminal_print(page->out, "  | %s\n", pc->lines[line % JUDGE_PC_LINES]);
         }
-        if (pc->stopped_at != SIM_NEVER) {
+        if (pc->stopped_at != SIM_NEVER &&
+            (page->result->verbose || pc->state_count == 0 || has_died(page->result, i))) {
             char at[QUANTITY_TEXT_BYTES];
             terminal_print(page->out, "  ended at %s: %s\n",
                            quantity_print_rounded(QUANTITY_TIME, pc->stopped_at, at), pc->why);
@@ -459,7 +490,7 @@ static const struct scenario_vm *suspect_of(const struct run_result *result)
     for (uint32_t i = 0; i < result->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &result->scenario->vms[i];
         uint32_t rank = vm->guest.machine != SCENARIO_PC                              ? 0
-                        : judge_pc(result->judge, i)->state_count > 0                 ? 5
+                        : has_died(result, i)                                         ? 5
                         : is_unhealthy_or_has_crashed(judge_inside(result->judge, i)) ? 4
                         : is_last_holder(result, i)                                   ? 3
                         : vm->guest.program_count > 0                                 ? 2
@@ -486,12 +517,10 @@ static void print_debug_command(FILE *out, const struct run_result *result)
         fprintf(out, " --at %lld.%09llds", (long long)(at / SIM_S), (long long)(at % SIM_S));
     }
     if (vm != NULL) {
-        fprintf(
-            out, " --vm %s%s", vm->name,
-            vm->guest.image == NULL ||
-                    judge_pc(result->judge, (uint32_t)(vm - result->scenario->vms))->state_count > 0
-                ? " --gdb"
-                : "");
+        fprintf(out, " --vm %s%s", vm->name,
+                vm->guest.image == NULL || has_died(result, (uint32_t)(vm - result->scenario->vms))
+                    ? " --gdb"
+                    : "");
     }
     fputc('\n', out);
 }
