@@ -220,6 +220,11 @@ static void print_failure(FILE *out, const struct fuzz_finding *finding)
         message = at + strlen(quiet);
     }
     terminal_print(out, "%s\n", message);
+}
+
+/* Prints what the run shows of the failure's cause. */
+static void print_account(FILE *out, const struct fuzz_finding *finding)
+{
 
     print_lines(out, finding->verdict.failure.account);
     if (failure_has_only_candidate(&finding->verdict.failure) && !finding->minimal) {
@@ -245,6 +250,10 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
     }
 
     print_failure(out, finding);
+    print_lines(out, finding->items);
+    terminal_print(out, "        %s\n", finding->repeat);
+    print_account(out, finding);
+
     if (finding->plan > 0) {
         fprintf(out, "        in %" PRIu64 " plan%s; plan %" PRIu64 " %s %u fault%s\n",
                 finding->count, plural_suffix(finding->count), finding->plan,
@@ -254,7 +263,6 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
         fputs("        it fails even without faults\n", out);
     }
 
-    print_lines(out, finding->items);
     if (finding->rate.runs > 0) {
         struct report_text rate = {0};
         words_add_rate(&rate, &finding->rate);
@@ -266,7 +274,6 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
         terminal_print(out, "        at full size: %s\n", finding->full_size);
     }
 
-    terminal_print(out, "        %s\n", finding->repeat);
     if (finding->explain != NULL) {
         terminal_print(out, "        %s\n", finding->explain);
     }
@@ -293,8 +300,8 @@ static void print_coverage(const struct coverage *coverage)
 {
     struct coverage_tally points = coverage_tally(coverage, FEATURE_INJECTION_POINT);
     if (points.known > 0) {
-        printf("      tried %u of the %u kind%s of points that it knows\n", points.reached,
-               points.known, plural_suffix(points.known));
+        printf("      tried %u of %u kind%s of injection points\n", points.reached, points.known,
+               plural_suffix(points.known));
     }
     const struct coverage_tally pairs = coverage_tally(coverage, FEATURE_PAIR);
     if (pairs.known > 0) {
@@ -404,6 +411,7 @@ void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *sub
 {
     struct command_results results = fuzz_verdict_of_subject(fuzz, subject);
     const struct verdict_result *told = print_headline(subject, &results);
+    fuzz_output_each_finding(subject, stdout, print_finding);
     if (verdict_of(&results.list) == RUN_FAIL) {
         fuzz_caveats_print_symptoms(&results.list, stdout, print_line);
     } else {
@@ -418,16 +426,11 @@ void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *sub
                subject->plans - subject->without_expectations);
     }
     if (fuzz_output_tests_guests(subject)) {
-        /* A long list of assertions and remarks may follow. */
-        fuzz_output_each_finding(subject, stdout, print_finding);
         print_faults(subject);
     }
     fuzz_evidence_print(subject, stdout, print_line);
     print_coverage(&subject->coverage);
     fuzz_profile_print(subject, stdout);
-    if (!fuzz_output_tests_guests(subject)) {
-        fuzz_output_each_finding(subject, stdout, print_finding);
-    }
     fflush(stdout);
 }
 

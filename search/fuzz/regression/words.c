@@ -8,7 +8,7 @@ void words_add_rate(struct report_text *text, const struct survey *rate)
     const uint32_t needed = decision_passes_needed(rate->failed, judged);
     report_add(text, "%u of %u neighbours fail too, so ", rate->failed, judged);
     if (needed > 0) {
-        report_add(text, "`orrery test` takes %u that pass as a fix", needed);
+        report_add(text, "`orrery test` needs %u passing ones to confirm a fix", needed);
     } else {
         report_add(text, "no test can show a fix; `orrery test --rate --neighbours N` tries more");
     }
