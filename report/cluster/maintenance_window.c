@@ -12,6 +12,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
+#include "language/rules/fault_rules.h"
 #include "language/scenario_assumptions.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
@@ -116,18 +117,39 @@ static bool is_undecided(const struct vm_survey *survey, const char *property, s
                           : figure.below != EXPRESSION_NO_ESTIMATE && figure.below > length - SIM_S;
 }
 
+/* Returns why a VM has `migration: none`. An import notes that in an assumption. */
+static const char *reason_against_migration(const struct scenario *scenario, uint32_t vm)
+{
+    for (uint32_t i = 0; i < scenario->assumption_count; i++) {
+        const struct scenario_assumption *assumption = &scenario->assumptions[i];
+        for (uint32_t k = 0; k < assumption->case_count; k++) {
+            const struct assumption_case *one = &assumption->cases[k];
+            if (one->note != NULL && one->key != NULL && strcmp(one->key, "migration") == 0 &&
+                fault_has_part(&one->parts, (struct scenario_part){SCENARIO_VM, vm})) {
+                return one->note;
+            }
+        }
+    }
+    return "it is tied to its host";
+}
+
 /* Returns why a VM cannot move. `recorded` is the cluster's reason, and may be NULL. */
-static const char *reason_of_stay(const struct scenario *scenario, uint32_t vm,
+static const char *reason_of_stay(const struct maintenance_window *window, uint32_t vm,
                                   const char *recorded)
 {
-    return recorded == NULL || scenario->vms[vm].migration == SCENARIO_MIGRATES_NEVER
-               ? "it has `migration: none`"
-               : recorded;
+    const struct scenario *scenario = window->result->scenario;
+    if (recorded != NULL && scenario->vms[vm].migration != SCENARIO_MIGRATES_NEVER) {
+        return recorded;
+    }
+    return window->words == WINDOW_PLAIN_WORDS ? reason_against_migration(scenario, vm)
+                                               : "it has `migration: none`";
 }
 
 /* Returns why the VM was still on a node that a patch rebooted, or NULL if none did. */
-static const char *reason_to_stay(const struct run_result *result, const struct outage *outage)
+static const char *reason_to_stay(const struct maintenance_window *window,
+                                  const struct outage *outage)
 {
+    const struct run_result *result = window->result;
     for (const struct patched_node *n = judge_patched_nodes(result->judge); n != NULL;
          n = n->next) {
         if (!judge_patch_has_stopped(n, outage)) {
@@ -135,11 +157,11 @@ static const char *reason_to_stay(const struct run_result *result, const struct 
         }
         for (const struct patch_stay *stay = n->stays; stay != NULL; stay = stay->next) {
             if (stay->vm == outage->vm) {
-                return reason_of_stay(result->scenario, stay->vm, stay->why);
+                return reason_of_stay(window, stay->vm, stay->why);
             }
         }
         if (result->scenario->vms[outage->vm].cluster == SIM_NONE) {
-            return reason_of_stay(result->scenario, outage->vm, "the cluster does not manage it");
+            return reason_of_stay(window, outage->vm, "the cluster does not manage it");
         }
     }
     return NULL;
@@ -169,7 +191,7 @@ static void add_outage(struct vm_survey *survey, const struct outage *outage)
         return;
     }
 
-    const char *stay = reason_to_stay(result, outage);
+    const char *stay = reason_to_stay(window, outage);
     struct report_text why = {0};
     if (stay != NULL) {
         report_add(&why, "%s reboots, and the VM stays there: %s",
@@ -284,7 +306,7 @@ static void add_stay(struct maintenance_window *window, struct window_period ste
     add_remark(window, &window->blockers, step,
                arena_print(&window->arena, "%s cannot move: %s",
                            window->result->scenario->vms[vm].label.shown,
-                           reason_of_stay(window->result->scenario, vm, why)));
+                           reason_of_stay(window, vm, why)));
 }
 
 /* Adds why a patch has not patched a node. For a node that it left out, that includes the VMs which
@@ -485,10 +507,17 @@ static void add_risks(struct maintenance_window *window, const struct history *h
         [SPARE_NO_COPY] = missing_copy_words(window->result->scenario, cluster->name),
         [SPARE_NO_MEMORY] = "no memory to spare",
         [SPARE_NO_VOTE] = "no vote to spare"};
+    static const char *const consequences[SPARE_LACKS] = {
+        [SPARE_NO_COPY] = "",
+        [SPARE_NO_MEMORY] = ": after one more crash, not all VMs fit",
+        [SPARE_NO_VOTE] = ": one more crash stops the cluster"};
     struct risk_survey survey = {.window = window, .cluster = cluster->name, .end = history->end};
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
+        const char *text =
+            arena_print(&window->arena, "%s%s", texts[lack],
+                        window->words == WINDOW_PLAIN_WORDS ? consequences[lack] : "");
         for (struct spare_span span = {0}; spare_next_of(history, cluster, lack, &span);) {
-            (void)add_risk(&survey, span.from, span.until, texts[lack]);
+            (void)add_risk(&survey, span.from, span.until, text);
         }
     }
     placement_risks_each(window->result->scenario, history, cluster, add_placement_risk, &survey);
@@ -515,7 +544,7 @@ static void add_post_copy_risks(struct maintenance_window *window, const struct 
 /* ---- the whole ---- */
 
 bool window_open(struct maintenance_window *window, const struct run_result *result,
-                 const struct history *history)
+                 const struct history *history, enum window_words words)
 {
     if (!orders_have_window(result->judge)) {
         return false;
@@ -523,6 +552,7 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
     const struct scenario *scenario = result->scenario;
     const struct order_total work = order_total_of_maintenance(result);
     *window = (struct maintenance_window){
+        .words = words,
         .result = result,
         .from = work.from,
         .until = work.until,
@@ -605,7 +635,7 @@ struct report_text window_headline(const struct maintenance_window *window)
                    report_plural(window->down_count, "VM is", "VMs are", figure));
     } else if (window->undecided_count > 0) {
         report_add(&text, " This estimate cannot tell whether a VM pauses for a second or more.");
-    } else if (window_doubt(window->result, DENIES_DOWNTIME).length > 0) {
+    } else if (window_doubt_count(window->result, DENIES_DOWNTIME) > 0) {
         report_add(&text, " The caveats leave open whether a VM is interrupted.");
     } else {
         report_add(&text, " No VM is down for a second or more.");

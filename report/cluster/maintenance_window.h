@@ -24,7 +24,11 @@ struct window_period {
     bool lasts_longer;    /* The real period is longer, by a time that the run does not know. */
 };
 
+/* `--since` compares the texts of stored reports, so those stay as they are. The page explains more. */
+enum window_words { WINDOW_STORED_WORDS, WINDOW_PLAIN_WORDS };
+
 struct maintenance_window {
+    enum window_words words;
     const struct run_result *result;
     struct arena arena;
     sim_time from, until;
@@ -42,7 +46,7 @@ struct maintenance_window {
 
 /* Gathers the window, or returns false if there is none. Without a `history`, `risks` is empty. */
 bool window_open(struct maintenance_window *window, const struct run_result *result,
-                 const struct history *history);
+                 const struct history *history, enum window_words words);
 void window_close(struct maintenance_window *window);
 
 /* Writes the time of day of an instant. One before the window counts as its start. */

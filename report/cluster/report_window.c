@@ -6,7 +6,8 @@
 static void show(struct report_page *page)
 {
     struct maintenance_window window;
-    if (page->result->scenario->window_start != NULL && window_open(&window, page->result, NULL)) {
+    if (page->result->scenario->window_start != NULL &&
+        window_open(&window, page->result, NULL, WINDOW_STORED_WORDS)) {
         const struct report_text headline = window_headline(&window);
         page->paragraph(page, &headline);
         window_close(&window);
@@ -65,7 +66,7 @@ static void json(json_t *document, const struct run_result *result)
     struct maintenance_window window;
     char start[REPORT_FIGURE_BYTES];
     char end[REPORT_FIGURE_BYTES];
-    if (!window_open(&window, result, result->history)) {
+    if (!window_open(&window, result, result->history, WINDOW_STORED_WORDS)) {
         return;
     }
     json_t *object = json_pack(

@@ -31,19 +31,12 @@ static uint32_t denials_of(const struct scenario *scenario, const struct verdict
     return caveat_kind_of(caveat->name) < CAVEAT_LEFT_OUT ? 0 : ALL_DENIALS;
 }
 
-struct report_text window_doubt(const struct run_result *result, enum denial denial)
+uint32_t window_doubt_count(const struct run_result *result, enum denial denial)
 {
-    struct verdict_list doubts = {0};
+    uint32_t count = 0;
     for (uint32_t i = 0; i < result->results.count; i++) {
-        struct verdict_result each = result->results.items[i];
-        if (each.kind == VERDICT_CAVEAT && (denials_of(result->scenario, &each) & denial) != 0) {
-            each.state = VERDICT_NOT_JUDGED;
-            verdict_add(&doubts, each, each.name, each.reason);
-        }
+        const struct verdict_result *each = &result->results.items[i];
+        count += each->kind == VERDICT_CAVEAT && (denials_of(result->scenario, each) & denial) != 0;
     }
-
-    struct report_text text = {0};
-    (void)caveats_describe(&text, &doubts, 1);
-    verdict_list_close(&doubts);
-    return text;
+    return count;
 }

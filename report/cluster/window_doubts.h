@@ -9,8 +9,7 @@
 /* What a sentence may deny. */
 enum denial { DENIES_DOWNTIME = 1 << 0, DENIES_BLOCKERS = 1 << 1, DENIES_RISK = 1 << 2 };
 
-/* Returns the clause of the gravest caveat that concerns the denial, with the number of the others.
- * The text is empty if none does. */
-struct report_text window_doubt(const struct run_result *result, enum denial denial);
+/* Returns how many caveats concern the denial, whether or not they are accepted. */
+uint32_t window_doubt_count(const struct run_result *result, enum denial denial);
 
 #endif

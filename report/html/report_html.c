@@ -317,7 +317,11 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
         window != NULL ? window_headline(window) : account_headline(&account);
     html_text(page->out, headline.bytes);
     fputs("</p>\n", page->out);
-    print_caveats(page->out, results);
+    if (window != NULL) {
+        html_window_summary(page->out, window);
+    } else {
+        print_caveats(page->out, results);
+    }
     print_stray_networks(page->out, page->result->scenario);
     print_finding(page);
     print_oracles(page);
@@ -693,7 +697,8 @@ static bool print_request(const struct html_page *page)
 {
     struct maintenance_window window;
     char begin[REPORT_FIGURE_BYTES];
-    if (!window_open(&window, page->result, report_pictures_history(page->pictures))) {
+    if (!window_open(&window, page->result, report_pictures_history(page->pictures),
+                     WINDOW_PLAIN_WORDS)) {
         return false;
     }
     fputs("<div class=\"request\">\n", page->out);

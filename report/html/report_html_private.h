@@ -25,6 +25,8 @@ void html_tiles(const struct html_page *page);
  * (report_html_window.c). */
 struct maintenance_window;
 void html_window(const struct html_page *page, const struct maintenance_window *window);
+/* Prints the time at risk, and the caveats that the tables of the window do not show. */
+void html_window_summary(FILE *out, const struct maintenance_window *window);
 void html_window_steps(const struct html_page *page, const struct maintenance_window *window);
 
 /* How much went over the busiest links. Nothing where nothing did. */

@@ -21,7 +21,6 @@
 #define SINGLE_ROWS_MAX 8U   /* A longer table joins periods. */
 #define NAMES_MAX       16U  /* the most names in a row */
 #define NAMES_BYTES_MAX 200U /* With separators, they fit a cell. */
-#define NEAR_NS         (30 * SIM_S)
 
 /* Periods that share a row. */
 struct row {
@@ -30,9 +29,11 @@ struct row {
     uint32_t count;
     size_t name_bytes;
     sim_time longest, sum;
+    sim_time first_end; /* Until then, all its periods last. */
 };
 
-/* How periods with the same text may share a row, if they are close in time. */
+/* How periods with the same text may share a row: those of several subjects that all overlap, or
+ * those of one subject. */
 enum joining { JOIN_NONE, JOIN_SUBJECTS, JOIN_TIMES };
 
 static bool fits(const struct row *row, const struct window_period *period, enum joining joining)
@@ -40,8 +41,8 @@ static bool fits(const struct row *row, const struct window_period *period, enum
     return joining != JOIN_NONE && row->count < NAMES_MAX &&
            row->name_bytes + strlen(period->shown) <= NAMES_BYTES_MAX &&
            strcmp(row->all.text, period->text) == 0 &&
-           (joining == JOIN_SUBJECTS || row->all.name == period->name) &&
-           period->from - NEAR_NS <= row->all.until &&
+           (joining == JOIN_SUBJECTS ? period->from < row->first_end
+                                     : row->all.name == period->name) &&
            (period->until == SIM_NEVER) == (row->all.until == SIM_NEVER);
 }
 
@@ -100,10 +101,12 @@ static void print_periods(FILE *out, const struct maintenance_window *window,
         }
         if (row->count == 0) {
             row->all = *period;
+            row->first_end = period->until;
             row_count++;
         }
         row->names[row->count++] = period->shown;
         row->name_bytes += strlen(period->shown);
+        row->first_end = min_i64(row->first_end, period->until);
         row->all.until = max_i64(row->all.until, period->until);
         row->longest = max_i64(row->longest, window_length_of(window, period));
         row->sum += window_length_of(window, period);
@@ -144,7 +147,13 @@ static void print_patch(FILE *out, const struct scenario *scenario,
     if (cluster->migrates_in_bulk) {
         report_add(&text, " An administrator migrates the guests without HA away and back.");
     }
-    print_field(out, "Assumptions", text.bytes);
+    print_field(out, "Procedure", text.bytes);
+}
+
+static void print_backup_jobs(FILE *out, const struct scenario *scenario,
+                              const struct scenario_cluster *cluster)
+{
+    char figure[REPORT_FIGURE_BYTES];
 
     for (uint32_t i = 0; i < cluster->backup_job_count; i++) {
         const struct scenario_backup_job *job = &cluster->backup_jobs[i];
@@ -155,7 +164,9 @@ static void print_patch(FILE *out, const struct scenario *scenario,
             scenario->window_start != NULL
                 ? "A guest that moves while it waits for its turn gets no backup."
                 : "The rehearsal leaves it out, because the scenario has no `window-start`.");
+        fputs(i == 0 ? "<ul>" : "", out);
         print_field(out, "Backup job", line.bytes);
+        fputs(i + 1 == cluster->backup_job_count ? "</ul>\n" : "", out);
     }
 }
 
@@ -219,13 +230,14 @@ static void print_paragraph(FILE *out, const struct report_text *text)
 static struct report_text doubt_of(const struct maintenance_window *window, enum denial denial,
                                    const struct window_period *found)
 {
-    const struct report_text doubt = window_doubt(window->result, denial);
+    const uint32_t count = window_doubt_count(window->result, denial);
     struct report_text text = {0};
-    if (doubt.length > 0) {
-        report_add(&text, "%s: %s.",
+    char figure[REPORT_FIGURE_BYTES];
+    if (count > 0) {
+        report_add(&text, "%s, depending on %s below.",
                    found != NULL ? "There may be more"
                                  : "The rehearsal found none, but there may be some",
-                   doubt.bytes);
+                   report_plural(count, "assumption", "assumptions", figure));
     }
     return text;
 }
@@ -312,28 +324,27 @@ static void print_blockers(FILE *out, const struct maintenance_window *window)
 
 static void print_risks(FILE *out, const struct maintenance_window *window)
 {
-    char figure[REPORT_FIGURE_BYTES];
     const struct report_text doubt = doubt_of(window, DENIES_RISK, window->risks);
     fputs("<section><h2>When the cluster is at risk</h2>\n", out);
     if (window->risks == NULL && doubt.length == 0) {
         fputs("<p>Its votes, its total memory, its placement rules and any mirrors always allow "
               "for the crash of one more host.</p>\n",
               out);
-    } else if (window->risks != NULL && window_time_at_risk(window) == 0) {
-        fputs("<p>After the window, one more crash could keep VMs down.</p>\n", out);
-    } else if (window->risks != NULL) {
-        fprintf(out, "<p>For %s of the window, one more crash could keep VMs down.</p>\n",
-                report_time(window_time_at_risk(window), figure));
     }
     print_periods(out, window, window->risks, (struct columns){"cluster", "risk", JOIN_TIMES});
     print_paragraph(out, &doubt);
-    if (window->placements != NULL) {
-        fputs("<p>Only this table counts placement rules; the pictures do not. This is why no "
-              "other host may take a VM:</p>\n",
-              out);
-        print_remarks(out, window, window->placements);
-    }
     fputs("</section>\n", out);
+}
+
+static void print_placements(FILE *out, const struct maintenance_window *window)
+{
+    if (window->placements != NULL) {
+        fputs("<section><h2>Why no other host may take a VM</h2>\n", out);
+        print_remarks(out, window, window->placements);
+        fputs("<p>The time at risk counts these placement rules. The picture below does "
+              "not.</p></section>\n",
+              out);
+    }
 }
 
 /* Lists what an assumption leaves out, if its caveat names only one of several things. */
@@ -394,16 +405,57 @@ static void print_caveats(FILE *out, const struct run_result *result)
     fputs(count > 0 ? "</ul></section>\n" : "", out);
 }
 
+/* Returns whether the table of who is down has the harm that a kind of caveat is about. */
+static bool is_in_table(enum caveat_kind kind)
+{
+    return kind == CAVEAT_OUTAGE || kind == CAVEAT_DISK_STALL || kind == CAVEAT_OFFLINE_STORAGE;
+}
+
+void html_window_summary(FILE *out, const struct maintenance_window *window)
+{
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (window_time_at_risk(window) > 0) {
+        report_add(&text, "For %s of the window, one more crash could keep VMs down. ",
+                   report_time(window_time_at_risk(window), figure));
+    } else if (window->risks != NULL) {
+        report_add(&text, "After the window, one more crash could keep VMs down. ");
+    }
+
+    const struct verdict_list *results = &window->result->results;
+    uint32_t assumptions = 0;
+    for (const struct verdict_result *each = caveats_next(results, NULL); each != NULL;
+         each = caveats_next(results, each)) {
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        if (kind >= CAVEAT_LEFT_OUT) {
+            assumptions++;
+        } else if (!is_in_table(kind) || window->down == NULL) {
+            report_add(&text, "Caveat: %s. ", each->reason);
+        }
+    }
+    if (assumptions > 0) {
+        report_add(&text, "The rehearsal rests on %s, listed below the risks.",
+                   report_plural(assumptions, "unconfirmed assumption", "unconfirmed assumptions",
+                                 figure));
+    }
+    print_paragraph(out, &text);
+}
+
 void html_window(const struct html_page *page, const struct maintenance_window *window)
 {
     print_particulars(page->out, page->result);
     print_origin(page);
-    print_caveats(page->out, page->result);
     print_down(page->out, window);
     print_blockers(page->out, window);
     if (page->result->scenario->cluster_count > 0) {
         print_risks(page->out, window);
     }
+
+    print_caveats(page->out, page->result);
+    for (uint32_t i = 0; i < page->result->scenario->cluster_count; i++) {
+        print_backup_jobs(page->out, page->result->scenario, &page->result->scenario->clusters[i]);
+    }
+    print_placements(page->out, window);
 }
 
 void html_window_steps(const struct html_page *page, const struct maintenance_window *window)

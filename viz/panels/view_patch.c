@@ -1,6 +1,6 @@
 /* viz/panels/view_patch.c - hosts against time:
  *
- *     prod at risk                [no memory ]      [no memory ]       34 min
+ *     prod: no spare              [no memory ]      [no memory ]       34 min
  *     hv1     ▇▇▇▇▇▇▇[drains][reboots       ][refills]▇▇▇▇▇▇▇█████▇▇   18 min
  *     hv2     ▅▅▅▅▅▅▅▅▅│▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇▇│▅▅[drains][reboots  ]
  *
@@ -262,10 +262,10 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
     }
 
     /* A picture knows neither caveats nor placement rules, so it cannot say "never". */
-    report_add(&name, "%s at risk", cluster->name);
+    report_add(&name, "%s: no spare", cluster->name);
     write_row(chart, row,
               parts_fitting(chart->view, PARTS_SMALL_BOLD, row->label.width,
-                            PARTS_WORDINGS(name.bytes, "at risk")),
+                            PARTS_WORDINGS(name.bytes, "no spare")),
               all > 0 ? report_time(all, figure) : "not seen", all > 0 ? INK_WARNING : INK_TEXT);
 }
 
