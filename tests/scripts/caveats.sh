@@ -57,7 +57,7 @@ gives '' "$cut" 'ping.lost > 0'
 majority='{at: 5s, fault: {machine: [hv2, hv3], crash: true, for: 15s}}'
 gives quorum-loss/prod "$majority" 'db.away < 1min, prod.quorum'
 gives '' "$majority" 'db.away < 1min, prod.without-quorum < 1min'
-gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-most: 10s}'
+gives cut-short '' 'db.state == running' --set 'end={when: db.restarts > 0, at-most: 10s}' --verbose
 ! grep -q 'kept its quorum' out || fail 'a run that was cut short denies harm'
 
 gives 'unreachable/db, untested-limit/ping' '{at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: ping}, {at: 9s, fault: {link: hv1/front, down: true}}' 'ping.lost == 0'
@@ -147,7 +147,7 @@ gives failed-order/back "$move, {at: 20s, live-migrate: {vm: db, to: hv1}, as: b
 gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
 
 # ---- an end that comes too early ----
-gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' prod.quorum
+gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' prod.quorum --verbose
 ! grep -q 'kept its quorum' out || fail 'a run that ended early denies harm'
 gives '' '{at: 39s, fault: {machine: hv3, crash: true}}' prod.quorum
 gives early-end '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
@@ -306,7 +306,7 @@ has out "^wrong.yaml:1:32: .*did you mean 'outage'"
 # ---- every output ----
 clause='old2 was still down at the end'
 expect_exit 0 "$orrery" run it.yaml --json run.json --html run.html --record run.orr
-has out "^PASS  although $clause"
+has out '^PASS  although old2 was lost with lone at [0-9.]* s$'
 has run.json "\"text\": \"$clause"
 has run.html "class=\"caveats\".*$clause"
 expect_exit 4 "$orrery" run run.orr --strict

@@ -140,7 +140,7 @@ scenario none | sed 's/frail/pair/; s/== 1/>= 1/' >pair.yaml
 expect_exit 1 ./pair fuzz pair.yaml --runs 2000 --fail-fast --artifacts twice
 expect_said 'shrinks to 2 faults'
 expect_said 'in: recover'
-expect_said 'kinds of points that it knows'
+expect_said 'kinds of injection points'
 expect_exit 1 ./pair run twice/*/minimal.yaml
 sed 's/recover/renamed/' twice/*/minimal.yaml >renamed.yaml
 ./pair run renamed.yaml >"$scratch/out"

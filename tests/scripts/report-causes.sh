@@ -23,10 +23,10 @@ headline_is() { # PATTERN
 # ---- the order ----
 "$orrery" run "$root/tests/report/many-harms.yaml" --html page.html | tr -s ' \n' ' ' >out
 says '^FAIL expected `web7.away < 1s`, but it was [0-9.]+ s [0-9]+ VMs were down [^;]* because hv3 lost power'
-says 'lost the last .* ends critical: .* because hv2 lost power.* had no disk for .* requests of scan failed .* model '
+says 'lost the last .* scan was lost .* had no disk for .* failed disk requests .* because hv2 lost power.* ends critical: .* model '
 headline_is '[0-9]+ VMs were down for up to [0-9.]+ s\.'
 "$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[]' --html page.html | tr -s ' \n' ' ' >out
-says '^PASS although 4 VMs lost up to [0-9.]+ s of writes; scan was still down .* mail. failed over .* lost the last'
+says '^PASS although mail1 failed over .* lost the last .* also lost by mail2..mail4 scan was lost'
 headline_is '4 VMs lost up to [0-9.]+ s of writes\.'
 "$orrery" run "$root/tests/report/many-harms.yaml" --set 'expect=[db2.replica.health == normal]' | tr -s ' \n' ' ' >out
 says '^FAIL expected [^;]* critical the replica of db[^;]*; it ends critical: '
@@ -39,7 +39,7 @@ vms: {db: {node: hv1, memory: 1MiB}, web: {node: hv2, memory: 1MiB}, spare: {nod
 end: {at: 10s}
 END
 ask run lone.yaml '{at: 1s, live-migrate: {vm: web, to: hv3}}, {at: 5s, fault: {machine: hv1, crash: true}}'
-says '^PASS although db was still down at the end db was lost with hv1 at 5.000 s web moved'
+says '^PASS although db was lost with hv1 at 5.000 s web moved'
 ask run lone.yaml '{at: 1s, drain: hv3}'
 says 'hv3 had no running VM to drain'
 
@@ -83,7 +83,7 @@ end: {at: 40s}
 expect: [db.io.latency.max < 1s]
 END
 ask run volume.yaml '{at: 10s, fault: {machine: hv2, crash: true}}, {at: 15s, live-migrate: {vm: db, to: hv3}}'
-says 'hq/V had lost its coordinator hv2' && says 'while hq/V waited for a coordinator to replace hv2'
+says 'hq/V had lost its coordinator hv2' && says 'while hq/V had no coordinator .the last was hv2'
 denies 'path|would lift'
 explain volume.yaml '{at: 10s, fault: {machine: hv2, crash: true}}'
 denies 'path'

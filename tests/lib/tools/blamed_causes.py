@@ -124,7 +124,7 @@ SENTENCES = (
     ("loss", rf"^(?P<harm>\S+ was lost with (?P<part>\S+) at {TIME})",
      lambda item, node: cuts_power(item, node) or shuts_down(item, node)),
     ("stall", rf"^(?P<harm>\S+ had no disk for {TIME}, from {TIME}).*after a fault on \w+ path to (?P<part>[^\s,]+)", strikes_path),
-    ("stall", rf"^(?P<harm>\S+ had no disk for {TIME}, from {TIME}).*coordinator to replace (?P<part>\S+)",
+    ("stall", rf"^(?P<harm>\S+ had no disk for {TIME}, from {TIME}).*the last was (?P<part>[^\s)]+)",
      lambda item, node: is_fault(item, node) or shuts_down(item, node) or {"drain", "move-volume", "evict"} & item.keys()),
     ("gap", rf"^(?P<harm>.*longest gap {TIME}).*; (?P<part>\S+) (?:itself )?was cut off: ", strikes_path),
     ("order", rf"^(?P<harm>.*, ordered at {TIME}, failed (?:in doubt )?after {TIME}): (?P<part>\S+) lost power", cuts_power),

@@ -108,7 +108,7 @@ Test(patch, leaves_other_clusters_out_and_keeps_the_moves_of_a_vm_together)
     struct seen seen;
     open_two_clusters(&seen);
     view_patch(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
-    cr_expect(seen_says(&seen.display, "prod at risk") && !seen_says(&seen.display, "idle"));
+    cr_expect(seen_says(&seen.display, "prod: no spare") && !seen_says(&seen.display, "idle"));
     view_timeline(&seen.display, &seen.view, view_begin(&seen.display, 880, 400));
     cr_expect(seen_says(&seen.display, "web moves") && !seen_says(&seen.display, "Other"));
     cr_expect_null(memmem(seen.display.text, seen.display.text_length, "oracle", strlen("oracle")));

@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# Tests that the first paragraph of a report tells each harm once and truly, and says what to change.
+# shellcheck disable=SC2016 # backquotes are the report's
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+expect_exit 0 "$PYTHON" scripts/first-paragraphs.py --orrery "$orrery" scenarios/proxmox
+cd "$scratch" || exit 1
+
+cat >world.yaml <<'END'
+networks: {lan: 1Gbit/s, san: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, san]}}
+clients: {alice: {nics: [lan]}}
+sans: {array: {portals: [san], disks: [8GiB], luns: {vms: 1GiB}}}
+clusters: {prod: {nodes: hv*}}
+vms:
+  web: {cluster: prod, node: hv1, memory: 1MiB, nics: [lan], failover: {boot-time: 1s}}
+  db: {cluster: prod, node: hv2, memory: 1MiB, disks: [{size: 8MiB, place: array/vms}]}
+end: {at: 30s}
+END
+cat >ceph.yaml <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {pve1..pve3: {memory: 1GiB, nics: [lan], disks: [{size: 100GiB, model: nvme}]}}
+clusters: {lab: {nodes: pve*, version: proxmox, pool: {disks: pve*/disk*, ceph: {network: lan}}, volumes: {rbd: {size: 1GiB, mirror: 3}}}}
+vms: {db: {cluster: lab, node: pve1, memory: 1MiB, disks: [{size: 64MiB, place: lab/rbd}], guest: {ledgers: [{every: 1s}]}}}
+end: {at: 2min}
+END
+cat >lone.yaml <<'END'
+networks: {lan: 100Mbit/s}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan]}}
+vms: {web: {node: hv1, memory: 4MiB, guest: {dirty: 20MB/s}}}
+policy: {rounds: 1, when-not-converging: post-copy}
+end: {at: 10min}
+END
+
+begins() { # FILE TIMELINE EXPECTATIONS PATTERN OPTION...; the pattern has to match the whole paragraph
+    local paragraph
+    "$orrery" run "$1" --set "timeline=[$2]" --set "expect=[$3]" "${@:5}" >out 2>errors
+    paragraph=$(sed '/^$/,$d' out | tr -s ' \n' ' ')
+    [[ ${paragraph% } =~ ^$4$ ]] || fail "with '$2' and '$3' it begins: $paragraph$(<errors)"
+}
+
+# A harm stands once, with its cause. The routine follows, and the suggested limit holds.
+crash='{at: 5s, fault: {machine: hv1, crash: true}}'
+outage='web was down for [0-9.]+ s from 5.000 s because hv1 lost power; it restarted on hv.'
+begins world.yaml "$crash" '' "PASS although $outage"
+expect_said 'prod removed hv1'
+begins world.yaml "$crash" "$(sed -n 's/^  - //p' out)" "PASS $outage"
+begins world.yaml "${crash/hv1/hv3}" '' 'PASS no VM was interrupted for a second or more hv3 lost power at 5.000 s'
+begins lone.yaml "$crash" '' 'PASS although web was lost with hv1 .*'
+! grep -q '^suggest' out || fail 'it suggests a limit for an outage without an end'
+
+# The record of service has harm that no request noticed.
+begins world.yaml '{at: 5s, fault: {machine: array, freeze: true, for: 3s}}' 'db.away < 1s' \
+    'PASS .*db was without its disk on array/vms for 3.00 s .*array froze .*'
+! tr -s ' \n' ' ' <out | grep -q 'was not using' || fail 'db does not use the array with its disk'
+
+begins ceph.yaml '{at: 10s, fault: {machine: pve3, crash: true, for: 1min}}' 'db.io.longest-stall < 30s' \
+    'PASS db had no disk for [^;]* marks down after [0-9.]+ s lab/rbd lacked a copy for [0-9.]+ s pve3 lost power at 10 s for 60.0 s'
+expect_said '`pool.ceph.heartbeat-grace: 20s`'
+
+# An UNKNOWN says what to change.
+begins world.yaml "$crash" 'web.downtime < 1min' 'UNKNOWN [^;]*: no migration of web had a downtime; use `web.(away|longest-pause)` instead .*'
+begins lone.yaml '{when: web.state == lost, live-migrate: {vm: web, to: hv2}, as: move}' 'move.downtime < 1s' \
+    'UNKNOWN [^;]*; change `when: web.state == lost`.*'
+begins world.yaml "$crash" '' "UNKNOWN nothing failed, .* add: accept: .outage/web. $outage" --strict
+
+# Figures mean what their words say.
+begins world.yaml "$crash, {at: 0s, ping: {from: alice, to: web, every: 1s}, as: ping}" 'ping.lost / ping.sent < 1%' \
+    'FAIL [^,]*, but it was [0-9.]+ % .*'
+begins lone.yaml '{at: 1s, live-migrate: {vm: web, to: hv2}, as: move},
+    {when: move.step == post-copy, delay: 50ms, fault: {machine: hv1, crash: true}}' '' \
+    '.*the source lost power \(in post-copy; the migration ended after 5 min.*'
+
+expect_exit 4 "$orrery" test lone.yaml --strict --set 'timeline=[{at: 1s, live-migrate: {vm: web, to: hv2}, as: move}]' \
+    --set 'sweep={fault: {machine: hv1, crash: true}, at: each move.step}' --set end.at=5s
+! grep -q 'but it was' out || fail "a caveat is told as a value: $(<out)"
