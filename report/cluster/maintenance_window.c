@@ -16,6 +16,7 @@
 #include "language/scenario_assumptions.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "language/yaml/yaml_tree.h"
 #include "report/caveats/scale_note.h"
 #include "report/cluster/placement_risks.h"
 #include "report/cluster/window_doubts.h"
@@ -124,7 +125,9 @@ static const char *reason_against_migration(const struct scenario *scenario, uin
         const struct scenario_assumption *assumption = &scenario->assumptions[i];
         for (uint32_t k = 0; k < assumption->case_count; k++) {
             const struct assumption_case *one = &assumption->cases[k];
-            if (one->note != NULL && one->key != NULL && strcmp(one->key, "migration") == 0 &&
+            const struct yaml_node *key = yaml_tree_get(one->source, "key");
+            if (one->note != NULL && key != NULL && key->kind == YAML_NODE_SCALAR &&
+                strcmp(key->text, "migration") == 0 &&
                 fault_has_part(&one->parts, (struct scenario_part){SCENARIO_VM, vm})) {
                 return one->note;
             }

@@ -284,9 +284,10 @@ static void tell_early_start(const struct teller *teller, const struct outage *o
         if (is_down_at(teller->judge, needed->items[i].index, outage->ended)) {
             struct report_text text = {0};
             report_add_subject(&text, vms[outage->vm].label.shown);
-            report_add(&text,
-                       " started while %s was down, because a lone host ignores `start-after`",
-                       vms[needed->items[i].index].label.shown);
+            report_add(
+                &text,
+                " started while %s was down, because a standalone host ignores `start-after`",
+                vms[needed->items[i].index].label.shown);
             teller_say(teller, &text);
             return;
         }

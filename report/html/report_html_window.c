@@ -434,9 +434,9 @@ void html_window_summary(FILE *out, const struct maintenance_window *window)
         }
     }
     if (assumptions > 0) {
-        report_add(&text, "The rehearsal rests on %s that nobody has confirmed, listed below the risks.",
-                   report_plural(assumptions, "assumption", "assumptions",
-                                 figure));
+        report_add(&text,
+                   "The rehearsal rests on %s that nobody has confirmed, listed below the risks.",
+                   report_plural(assumptions, "assumption", "assumptions", figure));
     }
     print_paragraph(out, &text);
 }

@@ -54,7 +54,7 @@ static const struct {
     {"  16: <unknown>", LOG_TRACE_FRAME, NULL},
     {" at org.example.Error.raise(Error.java:3)", LOG_TRACE_FRAME, NULL},
     {"    2026-01-01T00:00:06.157Z [ERROR] store: no identity", LOG_ERROR, "store: no identity"},
-{"goroutine 1 [running]:", LOG_TRACE_FRAME, NULL},
+    {"goroutine 1 [running]:", LOG_TRACE_FRAME, NULL},
     {"panic({0x1, 0x2})", LOG_TRACE_FRAME, NULL},
     {"example.org/log.(*Logger).Fatal(0xc0, {0x1, 0x2})", LOG_TRACE_FRAME, NULL},
     {"#3 0x0000 in fatal ()", LOG_TRACE_FRAME, NULL},

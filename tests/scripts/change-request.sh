@@ -70,11 +70,13 @@ For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{
 CASES
 
 # Outages that do not overlap get rows of their own, and the guesses follow the risks.
-night "$stops" --set clusters.c.version=proxmox --set 'assumptions.a={guess: much, affects: moves, cases: [{of: gpu, key: migration, value: none, note: it has a dongle}]}' \
+echo 'assumptions: {a: {guess: much, affects: moves, cases: [{of: gpu, key: migration, value: none, note: it has a dongle}]}}' >>world.yaml
+night "$stops" --set clusters.c.version=proxmox \
     --set 'vms.dns1..dns2={cluster: c, node: n1..n2, memory: 1MiB, migration: restart, failover: {boot-time: 10s}}' \
     --set 'vms.ct1..ct3={cluster: c, node: n3, memory: 1MiB, migration: restart, failover: {boot-time: 10s}}'
 says 'Who is down .* stays there: it has a dongle .* What blocks it .* at risk .* guesses much'
 ! grep -qE 'dns1(,| and) dns2|guesses much.*guesses much|VMs were down' out || fail "the page joins or repeats: $(<out)"
+sed -i '/^assumptions/d' world.yaml
 
 # A window is not over while a VM is down, and covers a procedure that the timeline spells out.
 night "${blocks/reboot/nodes: [n1], reboot}" --set 'vms.lone={node: n1, memory: 1MiB}'

@@ -28,7 +28,7 @@ END
 cat >lone.yaml <<'END'
 networks: {lan: 100Mbit/s}
 nodes: {hv1..hv2: {memory: 1GiB, nics: [lan]}}
-vms: {web: {node: hv1, memory: 4MiB, guest: {dirty: 20MB/s}}}
+vms: {web: {node: hv1, memory: 32MiB, guest: {dirty: 20MB/s}}}
 policy: {rounds: 1, when-not-converging: post-copy}
 end: {at: 10min}
 END
@@ -72,6 +72,11 @@ begins lone.yaml '{at: 1s, live-migrate: {vm: web, to: hv2}, as: move},
     {when: move.step == post-copy, delay: 50ms, fault: {machine: hv1, crash: true}}' '' \
     '.*the source lost power \(in post-copy; the migration ended after 5 min.*'
 
-expect_exit 4 "$orrery" test lone.yaml --strict --set 'timeline=[{at: 1s, live-migrate: {vm: web, to: hv2}, as: move}]' \
-    --set 'sweep={fault: {machine: hv1, crash: true}, at: each move.step}' --set end.at=5s
+cat >sweep.yaml <<'END'
+extends: lone.yaml
+timeline: [{at: 1s, live-migrate: {vm: web, to: hv2}, as: move}]
+sweep: {fault: {machine: hv1, crash: true}, at: each move.step}
+end: {at: 10s}
+END
+expect_exit 4 "$orrery" test sweep.yaml --strict --jobs 1
 ! grep -q 'but it was' out || fail "a caveat is told as a value: $(<out)"

@@ -48,7 +48,7 @@ expect:
 END
 expect_exit 1 "$orrery" run site.yaml --html page.html
 says 'it lost the most among app1..app3 and db'
-says 'app1 started while db was down, because a lone host ignores `start-after`; likewise app2 and app3'
+says 'app1 started while db was down, because a standalone host ignores `start-after`; likewise app2 and app3'
 says 'count(nodes/*.state == running) == 1 pass'
 grep -qE 'app1.away +fail +[0-9.]+ s against [0-9.]+ s$' out || fail "one side of a comparison: $(grep ' fail ' out)"
 grep -q '>down, db<' page.html || fail 'the page does not name db as down for longest'
