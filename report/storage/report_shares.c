@@ -19,6 +19,7 @@ static void tell_server(const struct teller *teller, uint32_t san)
         report_add(&text, ", in the last of %u takeovers", server->takeovers);
     }
     teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
+    sentences_last(teller->sentences)->is_news = true;
 }
 
 /* Adds a sentence about the VMs for which `is_meant` holds. It names the first VM, counts the

@@ -66,6 +66,7 @@ static void tell_redirection(const struct teller *teller, enum csv_reason reason
     report_end_gist(&text);
     report_add(&text, " (%s)", reason_words(reason));
     teller_say(teller, &text);
+    sentences_last(teller->sentences)->is_news = reason != CSV_BACKUP;
 }
 
 static void tell_paused_vms(const struct teller *teller, uint32_t volume)

@@ -2,7 +2,7 @@
 #include "report/summary/account.h"
 
 #include "checks/verdict/caveat.h"
-#include "checks/verdict/caveats/caveat_sources.h"
+#include "checks/verdict/caveats/lack_caveats.h"
 #include "checks/verdict/caveats/uncovered.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_images.h"

@@ -1,7 +1,7 @@
 #include "report/summary/told_lacks.h"
 
 #include "checks/verdict/caveat.h"
-#include "checks/verdict/caveats/caveat_sources.h"
+#include "checks/verdict/caveats/lack_caveats.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/scenario_timeline.h"

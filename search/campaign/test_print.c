@@ -120,7 +120,19 @@ static void print_results(FILE *out, const struct test_run *run)
 {
     for (uint32_t i = 0; i < run->results.count && run->results.count > 1 && !run->known; i++) {
         struct report_text text = {0};
-        verdict_describe(&text, &run->results.items[i]);
+        const struct verdict_result *first = &run->results.items[i];
+        verdict_describe(&text, first);
+
+        /* Many points of a sweep can end for one reason. */
+        uint32_t others = 0;
+        while (first->kind == VERDICT_RUN && i + 1 < run->results.count &&
+               strcmp(run->results.items[i + 1].reason, first->reason) == 0) {
+            others++;
+            i++;
+        }
+        if (others > 0) {
+            report_add(&text, " (likewise %u more)", others);
+        }
         terminal_print(out, "         %s\n", text.bytes);
     }
 }

@@ -1,0 +1,14 @@
+/* checks/verdict/caveats/lack_caveats.h - words the lacks of the record of service, as in "db could
+ * not be reached for 8 s". */
+#ifndef ORRERY_CHECKS_LACK_CAVEATS_H
+#define ORRERY_CHECKS_LACK_CAVEATS_H
+
+#include "checks/verdict/caveats/uncovered.h"
+
+/* Adds the caveats for the lacks of the record of service that nothing covers. */
+void lack_caveats_add(struct verdict_list *list, const struct uncovered *uncovered);
+/* Appends the clause that such a caveat would have for this one lack. */
+void lack_caveats_describe(struct report_text *clause, const struct scenario *scenario,
+                           const struct lack_interval *lack);
+
+#endif
