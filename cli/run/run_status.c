@@ -39,13 +39,9 @@ static void erase(struct status *status)
 
 static void print_line(const struct status *status, const struct run_progress *progress)
 {
-    double simulated = (double)progress->now * 1e-9;
-    double end = (double)progress->end * 1e-9;
-    fprintf(stderr, "%s%d%%: %.1f of %s%.1f s simulated, %.1fx real time, %.1f M events%s",
-            status->terminal ? ERASE_LINE : "orrery: ", end > 0 ? (int)(100 * simulated / end) : 0,
-            simulated, status->scenario->end.kind == SCENARIO_END_AT ? "" : "about ", end,
-            simulated / progress->wall_seconds, (double)progress->events * 1e-6,
-            status->terminal ? "" : "\n");
+    struct report_text text = {0};
+    run_progress_describe(&text, progress);
+    fprintf(stderr, status->terminal ? ERASE_LINE "%s" : "orrery: %s\n", text.bytes);
 }
 
 /* Warns that the run will take `seconds`. `scale` is the scale to suggest: a number, SCALE_AUTO,

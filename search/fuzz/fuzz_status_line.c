@@ -71,11 +71,15 @@ static void print_stage(const struct fuzz_status_line *line, const struct run_pr
         (void)fprintf(stderr, "%" PRIu64 " plan%s, %" PRIu64 " failed", subject->plans,
                       subject->plans == 1 ? "" : "s", subject->failed);
     } else {
-        (void)fputs(descriptions[line->stage], stderr);
+        (void)fputs(run->unready[0] != '\0' ? "starting" : descriptions[line->stage], stderr);
     }
     if (run->end > 0) {
-        (void)fprintf(stderr, "; %.0f of %.0f s simulated", (double)run->now * 1e-9,
-                      (double)run->end * 1e-9);
+        /* A percentage would seem to be that of the search, and a plan may end early. */
+        struct run_progress shown = *run;
+        struct report_text text = {0};
+        shown.is_end_known = false;
+        run_progress_describe(&text, &shown);
+        (void)fprintf(stderr, "; %s", text.bytes);
     }
 }
 

@@ -38,13 +38,14 @@ CASES
 expect_exit 0 env -u NO_COLOR "$orrery" run "$short"
 ! grep -q "$escape" out || fail "color in a pipe"
 
-# Progress: simulated time, speed and events after a second, and nothing of it is left; nothing of it in a pipe.
+# Progress: the simulated time after a second, and nothing of it is left; nothing of it in a pipe.
 rm shown
 on_terminal "echo \$\$ >pid; exec $orrery run long.yaml --quiet" &
-await grep -qs 'M events' shown
+await grep -qs 's simulated' shown
 kill "$(<pid)"
 wait
-grep -qE "$escape\[K[0-9]+%: [0-9.]+ of about [0-9.]+ s simulated, [0-9.]+x real time, [0-9.]+ M events" shown || fail "no progress on a terminal: $(head -c 200 shown)"
+grep -qE "$escape\[K[0-9.]+ s simulated in [0-9]+ s" shown || fail "no progress on a terminal: $(head -c 200 shown)"
+! grep -q % shown || fail "a run without a fixed end has a percentage: $(head -c 200 shown)"
 [[ $(tr '\r' '\n' <shown | tail -n 1) == "$escape[K"* ]] || fail "progress is left on the terminal: $(tr '\r' '\n' <shown | tail -n 2)"
 "$orrery" run long.yaml --quiet >out 2>&1 &
 await has_used $! 2
