@@ -16,6 +16,9 @@
 
 #define REPORTED_UNKNOWN (-1)
 
+/* A host's log has a line for each event of its QEMUs, such as "QEMU of web: MIGRATION completed". */
+#define REPORTED_QEMU_PREFIX "QEMU of "
+
 enum reported_step {
     REPORTED_CONNECT,
     REPORTED_PRE_COPY,

@@ -78,8 +78,8 @@ static void log_event(const struct agent_qemu *qemu, const char *event, const ch
 {
     char line[RECORD_TEXT_MAX + 1];
     char clean[RECORD_TEXT_MAX + 1];
-    snprintf(line, sizeof line, "QEMU of %s: %s%s%s", qemu->domain->resource->name, event,
-             detail[0] != '\0' ? " " : "", detail);
+    snprintf(line, sizeof line, REPORTED_QEMU_PREFIX "%s: %s%s%s", qemu->domain->resource->name,
+             event, detail[0] != '\0' ? " " : "", detail);
     agents_say(qemu->agent->all, GUEST_OUTPUT, qemu->agent->origin, (const int64_t[]){-1},
                agent_clean(line, strlen(line), clean));
 }
@@ -180,6 +180,7 @@ static void hear_source_status(struct agent_domain *domain, const char *status)
         begin_step(domain, REPORTED_STOP_COPY);
     } else if (is(status, "postcopy-active")) {
         begin_step(domain, REPORTED_POST_COPY);
+        nested_pages_begin_post_copy(domain->move.source->agent);
     } else if (is(status, "postcopy-paused")) {
         begin_step(domain, REPORTED_RECOVER);
     }

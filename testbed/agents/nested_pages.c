@@ -2,6 +2,7 @@
 
 #include "cpu/board/board_processors.h"
 #include "vm/hypervisor/vm_instance.h"
+#include "vm/paging_records.h"
 #include "vm/vm_records.h"
 
 #include <string.h>
@@ -21,6 +22,7 @@ struct nested_pages {
 void agents_record_pages(struct agents *agents, const char *name)
 {
     agents->recorded_pages = name;
+    paging_records_want(agents->recorder);
     recorder_want(agents->recorder, agents->record_base + GUEST_PAGES_HARVESTED);
     for (uint32_t kind = VM_PAGE_DIRTIED; kind <= VM_PAGE_ARRIVED; kind++) {
         recorder_want(agents->recorder, agents->vms->record_base + kind);
@@ -106,6 +108,22 @@ void nested_pages_end_round(struct agent *host, bool is_last)
     }
     send_due_pages(host);
     harvest(host);
+}
+
+void nested_pages_begin_post_copy(struct agent *host)
+{
+    const struct nested_pages *map = host->nested_pages;
+    if (map == NULL || map->faults == 0) {
+        return;
+    }
+
+    struct recorder *recorder = host->all->recorder;
+    const uint32_t kind = paging_records_base(recorder) + PAGING_MISSING;
+    for (uint64_t page = 0; page < map->count; page++) {
+        if (map->states[page] != 0) {
+            (void)RECORD(recorder, kind, map->origin, 0, NULL, map->source + 1, (int64_t)page);
+        }
+    }
 }
 
 void nested_pages_end(struct agent *host)

@@ -15,6 +15,8 @@ void nested_pages_begin(struct agent *host, const char *resource, uint64_t memor
 void nested_pages_follow(struct agent *host, struct board_front *front);
 /* Ends a round. The last one also sends the pages that were dirtied in it. */
 void nested_pages_end_round(struct agent *host, bool is_last);
+/* Records the pages that are dirty or not yet sent as missing at the destination. */
+void nested_pages_begin_post_copy(struct agent *host);
 void nested_pages_end(struct agent *host);
 
 #endif

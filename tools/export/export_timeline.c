@@ -172,6 +172,8 @@ static const struct {
     {"page.sent", draw_page_sent},
     {"page.arrived", draw_nothing},
     {"page.harvested", draw_nothing},
+    {"page.missing", draw_nothing},
+    {"page.awaited", draw_nothing},
     {"page.writer", draw_nothing},
     {"ping.sent", draw_nothing},
     {"ping.reply", draw_ping_reply},
@@ -197,6 +199,7 @@ static const struct {
     {"sample.node", draw_sample_node},
     {"sample.round", draw_nothing},
     {"sample.stream", draw_nothing},
+    {"judged.lack", draw_nothing},
 };
 
 static void find_kinds(struct timeline *timeline)

@@ -4,6 +4,7 @@
 #include "sim/machine/stall.h"
 #include "vm/guest/guest_paging.h"
 #include "vm/hypervisor/vm_instance_private.h"
+#include "vm/paging_records.h"
 #include "vm/pc/pc_paging.h"
 
 #include <stdlib.h>
@@ -19,6 +20,7 @@ struct demand_paging {
     struct page *expected; /* For each missing page, what the origin had. NULL if that was gone. */
     uint64_t stale_pages, first_stale;
     sim_time recorded_at;
+    uint32_t record_base; /* The number of the first kind of vm/paging_records.h. */
 
     uint64_t awaited;     /* The page for which the guest waits, or DEMAND_PAGING_NO_PAGE. */
     sim_time waits_since; /* On the guest's clock, which leaves pauses out. */
@@ -51,6 +53,15 @@ static void record_progress(const struct vm_instance *instance, bool is_lost)
     vm_instance_say(instance, VM_MISSING_PAGES, values);
 }
 
+/* Records the state of a page, if the run records this VM's pages. */
+static void record_page(const struct vm_instance *instance, enum paging_record kind, uint64_t index)
+{
+    if (instance->pages.writers != NULL) {
+        (void)RECORD(instance->pages.recorder, instance->paging->record_base + kind,
+                     instance->pages.origin, 0, NULL, instance->number, (int64_t)index);
+    }
+}
+
 /* ---- waits ---- */
 
 static sim_time wait_so_far(const struct vm_instance *instance)
@@ -81,6 +92,7 @@ static void begin_wait(void *context, uint64_t index)
     paging->awaited = index;
     paging->waits_since = machine_now(instance->machine);
     paging->waits++;
+    record_page(instance, PAGING_AWAITED, index);
 
     sim_event_arm(sim_of(instance), paging->long_wait_event,
                   sim_now(sim_of(instance)) + LONG_WAIT_NS);
@@ -124,6 +136,9 @@ static void open_paging(struct vm_instance *instance, bool has_origin)
 {
     struct demand_paging *paging = checked_calloc(1, sizeof *paging);
     paging->awaited = DEMAND_PAGING_NO_PAGE;
+    if (instance->pages.writers != NULL) {
+        paging->record_base = paging_records_base(instance->pages.recorder);
+    }
     paging->long_wait_event =
         sim_event_new(sim_of(instance), instance->spec->origin, on_long_wait, instance);
     if (has_origin) {
@@ -235,6 +250,9 @@ enum vm_error demand_paging_drop(struct vm_instance *instance, uint64_t word, ui
     instance->paging->missing_pages += (uint64_t)__builtin_popcountll(bits);
     if (origin != NULL) {
         note_expected(instance->paging, origin->memory, word, bits);
+    }
+    for (; instance->pages.writers != NULL && bits != 0; bits &= bits - 1) {
+        record_page(instance, PAGING_MISSING, lowest_page(word, bits));
     }
     return VM_OK;
 }

@@ -6,6 +6,7 @@
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/hypervisor/memory_witness.h"
+#include "vm/paging_records.h"
 #include "vm/pc/pc_records.h"
 
 #include <stdlib.h>
@@ -192,6 +193,7 @@ void vm_world_record_pages(struct vm_world *world, const struct vm_spec *spec)
             world->page_writers[i] = page_writers_new(world->specs[i].guest.page_count);
         }
     }
+    paging_records_want(world->net->recorder);
     for (uint32_t kind = VM_PAGE_DIRTIED; kind <= VM_PAGE_WRITER; kind++) {
         recorder_want(world->net->recorder, world->record_base + kind);
     }

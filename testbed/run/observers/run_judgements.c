@@ -9,6 +9,7 @@
 #include "report/servers/contradiction.h"
 #include "report/servers/report_workloads.h"
 #include "report/servers/server_cause.h"
+#include "testbed/run/observers/picture_facts.h"
 
 #include <stdio.h>
 
@@ -164,6 +165,7 @@ void run_judgements_record(struct world *world, const struct run_result *result)
 {
     const bool tells_each = world->agents != NULL && has_several_failures(result);
     char headline[RECORD_TEXT_MAX + 1];
+    picture_facts_record_lacks(world, result->judge);
     report_headline(result, headline, sizeof headline);
     say(world, &run_record_kinds[RUN_JUDGED_RUN], NULL, headline);
     for (const struct verdict_result *each = caveats_next(&result->results, NULL); each != NULL;

@@ -12,6 +12,7 @@
 #include "language/vms/scenario_vms.h"
 #include "san/disk/disk.h"
 #include "sim/assert.h"
+#include "testbed/run/observers/picture_facts.h"
 
 #include <stdio.h>
 
@@ -305,4 +306,5 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
     say_sites(world);
     say_traffic(world);
     say_labels(world);
+    picture_facts_begin(world);
 }

@@ -1,0 +1,27 @@
+/* records/picture_records.h - what a run tells the window that no record of the model does:
+ * the record of service (records/service.h), and which parts belong to Ceph.
+ *
+ * For example, `judged.lack` says that db had no disk from 10 s to 31 s. Only a run that is recorded
+ * has these kinds, and they do not enter its hash. */
+#ifndef ORRERY_RECORDS_PICTURE_RECORDS_H
+#define ORRERY_RECORDS_PICTURE_RECORDS_H
+
+#include "rt/record_list.h"
+
+/* clang-format off */
+#define PICTURE_RECORD_LIST(KIND, FIELD)                                                           \
+    KIND(PICTURE_LACK, judged_lack, "judged.lack",                                                 \
+         FIELD(lack, NUMBER) FIELD(from, INSTANT) FIELD(until, INSTANT) FIELD(ended, FLAG)         \
+         FIELD(lost, NS) FIELD(item, ORIGIN),                                                      \
+         "A part fell short of its service, and `lost` so much of the time between two instants. " \
+         "`item` is the fault or order that caused it.", .text = "reason", .detail = true)         \
+    KIND(PICTURE_CEPH_POOL, part_ceph_pool, "part.ceph-pool", /* no fields */,                     \
+         "This volume is a pool of Ceph.", .detail = true)                                         \
+    KIND(PICTURE_CEPH_MONITOR, part_ceph_monitor, "part.ceph-monitor", /* no fields */,            \
+         "This node has a monitor of Ceph.", .detail = true)
+/* clang-format on */
+
+enum picture_record { RECORD_CONSTANTS(PICTURE_RECORD_LIST) PICTURE_RECORDS };
+RECORD_STRUCTS(PICTURE_RECORD_LIST)
+
+#endif

@@ -1,0 +1,96 @@
+#include "testbed/run/observers/picture_facts.h"
+
+#include "base/report_text.h"
+#include "checks/service/run_service.h"
+#include "language/hosts/scenario_clusters.h"
+#include "records/picture_records.h"
+#include "sim/basics.h"
+
+__extension__ static const struct record_kind kinds[] = {RECORD_ROWS(PICTURE_RECORD_LIST)};
+
+static uint32_t origin_of(const struct world *world, struct scenario_part part)
+{
+    return sim_origin_find(world->sim, scenario_part_name(world->scenario, part));
+}
+
+static void declare(struct world *world, uint32_t kind, struct scenario_part part)
+{
+    (void)recorder_record(world->recorder, kind, origin_of(world, part), 0, NULL, NULL);
+}
+
+void picture_facts_begin(struct world *world)
+{
+    const struct scenario *scenario = world->scenario;
+    const uint32_t base = recorder_add_kinds(world->recorder, kinds, PICTURE_RECORDS);
+    for (uint32_t kind = 0; kind < PICTURE_RECORDS; kind++) {
+        recorder_want(world->recorder, base + kind);
+    }
+
+    for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        if (scenario_volume_is_on_ceph(scenario->volumes[i])) {
+            declare(world, base + PICTURE_CEPH_POOL, (struct scenario_part){SCENARIO_VOLUME, i});
+        }
+    }
+    for (uint32_t i = 0; i < scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &scenario->clusters[i];
+        for (uint32_t set = cluster->pool.ceph.monitor_set; set != 0; set &= set - 1) {
+            declare(world, base + PICTURE_CEPH_MONITOR, cluster->nodes.items[__builtin_ctz(set)]);
+        }
+    }
+}
+
+static void record_lack(struct world *world, uint32_t kind, const struct lack_interval *interval)
+{
+    struct report_text reason = {0};
+    report_add(&reason, "%s", lack_reasons[interval->cause.reason].name);
+    if (interval->part != NULL) {
+        report_add(&reason, " (%s)", interval->part);
+    }
+
+    /* The amount of a lack of data, or of a loss in an instant, may be a count. */
+    const sim_time length_ns = interval->until - interval->from;
+    const uint32_t item = interval->cause.item;
+    const struct judged_lack_fields fields = {
+        .lack = interval->lack,
+        .from = interval->from,
+        .until = interval->until,
+        .ended = interval->has_ended,
+        .lost = interval->lack == LACK_DATA ? length_ns : min_i64(interval->amount, length_ns),
+        .item = item != SIM_NONE ? world->action_origins[item] : SIM_NONE};
+    (void)recorder_record(world->recorder, kind,
+                          origin_of(world, run_service_part(interval->subject)), 0,
+                          (const int64_t *)&fields, reason.bytes);
+}
+
+/* The start of an interval, and its index in the record, which breaks ties. */
+struct start {
+    sim_time at;
+    uint32_t index;
+};
+
+static int compare_starts(const void *first, const void *second)
+{
+    const struct start *a = first;
+    const struct start *b = second;
+    if (a->at != b->at) {
+        return a->at < b->at ? -1 : 1;
+    }
+    return (a->index > b->index) - (a->index < b->index);
+}
+
+void picture_facts_record_lacks(struct world *world, const struct judge *judge)
+{
+    struct lack_record record = run_service_record(judge);
+    struct start *starts = checked_calloc((size_t)record.count + 1, sizeof *starts);
+    for (uint32_t i = 0; i < record.count; i++) {
+        starts[i] = (struct start){record.items[i].from, i};
+    }
+    qsort(starts, record.count, sizeof *starts, compare_starts);
+
+    const uint32_t kind = recorder_kind_find(world->recorder, kinds[PICTURE_LACK].name);
+    for (uint32_t i = 0; i < record.count; i++) {
+        record_lack(world, kind, &record.items[starts[i].index]);
+    }
+    free(starts);
+    lack_record_close(&record);
+}

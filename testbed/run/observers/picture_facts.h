@@ -1,0 +1,14 @@
+/* testbed/run/observers/picture_facts.h - writes the records of records/picture_records.h,
+ * such as the intervals from which the window draws its lanes of lacks. */
+#ifndef ORRERY_TESTBED_RUN_OBSERVERS_PICTURE_FACTS_H
+#define ORRERY_TESTBED_RUN_OBSERVERS_PICTURE_FACTS_H
+
+#include "checks/judge/judge.h"
+#include "testbed/world/world.h"
+
+/* Adds the kinds to the run's recorder, and declares the parts of Ceph. Call it before the run. */
+void picture_facts_begin(struct world *world);
+/* Writes the record of service, in the order of the intervals' starts. Call it after the run. */
+void picture_facts_record_lacks(struct world *world, const struct judge *judge);
+
+#endif
