@@ -13,17 +13,15 @@
 #include <unistd.h>
 
 #include "base/child_process.h"
-#include "base/diagnostics.h"
 #include "base/program.h"
 #include "base/shell_word.h"
 #include "base/terminal.h"
 #include "cli/base/command.h"
 #include "cli/base/shipped_scenario.h"
+#include "cli/run/viz_cells.h"
 #include "cli/run/viz_orders.h"
-#include "language/load/cells.h"
 #include "language/scenario_load.h"
 #include "records/order_lines.h"
-#include "search/campaign/varying.h"
 #include "sim/assert.h"
 #include "testbed/run/run_input.h"
 
@@ -37,7 +35,8 @@ static const char help[] =
     "is run meanwhile, with the states of all pages, and the window plays it from its\n"
     "first action, or at --speed; pictures, --at, --vm and --zoom wait for its end.\n"
     "The right button on a part gives it a fault, dragging a VM migrates it, and\n"
-    "Ctrl+S saves the scenario with these orders.\n\n"
+    "Ctrl+S saves the scenario with these orders. C shows the next cell of a file\n"
+    "that varies.\n\n"
     "      --cell=CELL, --point=N, --scale=N, --seed=N, --set=PATH=VALUE\n"
     "                             as of orrery run, for a scenario\n"
     "      --keep-running         closing the window does not stop the run\n"
@@ -45,15 +44,22 @@ static const char help[] =
     "      --help                 give this help list\n\n"
     "All other options are those of the program orrery-viz, which 'orrery-viz --help'\n"
     "lists: --at, --view, --png, --theme ...\n\n"
-    "Example:\n"
-    "  orrery viz scenarios/live-migration.yaml\n\n"
+    "Examples:\n"
+    "  orrery viz scenarios/live-migration.yaml\n"
+    "  orrery viz scenarios/recordings/kvm.orr\n\n"
     "Exit status: that of orrery-viz, and for a scenario that of its run.\n";
+
+/* Places in the arguments of the two programs. */
+enum { RUN_FILE = 2, RUN_RECORDING = 4, VIEWER_RECORDING = 1, VIEWER_SPEED = 2 };
 
 struct viewing {
     const char *recording;
     bool keeps_recording, keeps_running; /* after the window was closed */
     bool wants_whole;                    /* the run has to end first */
-    char **for_run;                      /* what orrery run is called with, and orrery-viz */
+    bool has_no_window;                  /* Pictures or measurements are asked for. */
+    struct viz_cells cells;
+    struct run_input input; /* The scenario of the shown cell, for orders. */
+    char **for_run;         /* what orrery run is called with, and orrery-viz */
     char **for_viewer;
     int run_count, viewer_count;
     char *branch; /* the file for the scenario with the window's orders */
@@ -140,18 +146,26 @@ static char *value_of(char **argv, int *at, const char *name)
     return argv[*at][length] == '\0' && argv[*at + 1] != NULL ? argv[++*at] : NULL;
 }
 
-/* Whether an option of orrery-viz, which may be cut short as far as it is unique, asks for a whole run: pictures, measurements,
- * and an instant or a part that may lie ahead. */
-static bool is_of_whole_run(const char *argument)
+/* Returns whether the argument is one of these options of orrery-viz, which may be cut short. */
+static bool is_among(const char *argument, const char *const *names)
 {
-    static const char *const names[] = {
-        "--at", "--vm", "--zoom", "--png", "--frames", "--contact-sheet", "--bench", "--animation"};
-    size_t length = strcspn(argument, "=");
-    bool found = false;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        found = found || (length > 2 && strncmp(argument, names[i], length) == 0);
+    const size_t length = strcspn(argument, "=");
+    while (*names != NULL && strncmp(argument, *names, length) != 0) {
+        names++;
     }
-    return found;
+    return length > 2 && *names != NULL;
+}
+
+/* Passes an argument on to orrery-viz. Pictures and measurements need the whole run, and so does an
+ * instant or a part that may lie ahead. */
+static void add_viewer_argument(struct viewing *viewing, char *argument)
+{
+    static const char *const outputs[] = {"--png",   "--frames",    "--contact-sheet",
+                                          "--bench", "--animation", NULL};
+    static const char *const places[] = {"--at", "--vm", "--zoom", NULL};
+    viewing->has_no_window |= is_among(argument, outputs);
+    viewing->wants_whole |= viewing->has_no_window || is_among(argument, places);
+    viewing->for_viewer[viewing->viewer_count++] = argument;
 }
 
 /* Deals the arguments out to the two programs; `recording` is the file where none is named. */
@@ -159,7 +173,6 @@ static void deal(struct viewing *viewing, int argc, char **argv, char *recording
 {
     static char run[][16] = {"run",        "--record",     "--record-pages", "all",
                              "orrery-viz", "--speed=auto", "--speed=run"};
-    enum { RUN_RECORDING = 4, VIEWER_RECORDING = 1, VIEWER_SPEED = 2 };
     char *const first[] = {
         (char *)(uintptr_t)program_name(), run[0], argv[1], run[1], recording, run[2], run[3]};
     memcpy(viewing->for_run, first, sizeof first);
@@ -186,8 +199,7 @@ static void deal(struct viewing *viewing, int argc, char **argv, char *recording
             }
         }
         if (value == NULL) {
-            viewing->wants_whole = viewing->wants_whole || is_of_whole_run(argv[i]);
-            viewing->for_viewer[viewing->viewer_count++] = argv[i];
+            add_viewer_argument(viewing, argv[i]);
         }
     }
     viewing->recording = viewing->for_run[RUN_RECORDING] = recording;
@@ -212,39 +224,48 @@ static const char **values_of(const struct viewing *viewing, const char *name, u
     return values;
 }
 
-/* False, and what to do about it, where the choice leaves several cells: each would be a run of its own. Whatever else is wrong with
- * the file or the choice, the run says. */
-static bool is_one_run(const struct viewing *viewing, const char *file)
+/* Makes the shown cell the only one that the run's arguments choose. */
+static void pass_shown_cell(struct viewing *viewing)
 {
-    uint32_t set_count, choice_count, chosen = 0, first = 0;
+    static char option[] = "--cell";
+    int kept = RUN_FILE + 1;
+    for (int i = kept; i < viewing->run_count; i += 2) { /* Each option has a value. */
+        if (strcmp(viewing->for_run[i], option) != 0) {
+            viewing->for_run[kept++] = viewing->for_run[i];
+            viewing->for_run[kept++] = viewing->for_run[i + 1];
+        }
+    }
+    viewing->for_run[kept++] = option;
+    viewing->for_run[kept++] = (char *)(uintptr_t)viz_cells_text(&viewing->cells);
+    viewing->for_run[kept] = NULL;
+    viewing->run_count = kept;
+}
+
+/* Chooses the first cell to show. Returns false, with a message, if a picture is wanted of several. */
+static bool choose_first_cell(struct viewing *viewing, const char *file)
+{
+    uint32_t set_count = 0, choice_count = 0;
     const char **set = values_of(viewing, "--set", &set_count);
     const char **choices = values_of(viewing, "--cell", &choice_count);
-    struct diagnostics *diagnostics = diagnostics_new();
     const struct scenario_options options = {.set = set, .set_count = set_count};
-    struct scenario_cells *cells = varying_is_possible(file, set, set_count)
-                                       ? scenario_cells_load_file(file, &options, diagnostics)
-                                       : NULL;
-    for (uint32_t cell = cells != NULL ? scenario_cells_count(cells) : 0; cell-- > 0;) {
-        bool wanted = choice_count == 0;
-        for (uint32_t i = 0; i < choice_count; i++) {
-            wanted = wanted || scenario_cell_matches(cells, cell, choices[i]);
-        }
-        chosen += wanted;
-        first = wanted ? cell : first;
-    }
-    if (chosen > 1) {
-        terminal_print(
-            stderr,
-            "orrery viz: %s: these are %u runs, and one can be shown; choose it, as in --cell "
-            "%s\n",
-            file, chosen,
-            shell_word(scenario_cell_text(cells, first), (char[SHELL_WORD_BYTES]){0}));
-    }
-    scenario_cells_free(cells);
-    diagnostics_free(diagnostics);
+    viewing->cells = viz_cells_find(file, &options, choices, choice_count);
     free(choices);
     free(set);
-    return chosen <= 1;
+
+    if (viewing->cells.chosen_count > 1 && viewing->has_no_window) {
+        terminal_print(
+            stderr,
+            "orrery viz: %s: these are %u runs, and one can be shown; choose it, as in --cell %s\n",
+            file, viewing->cells.chosen_count,
+            shell_word(viz_cells_text(&viewing->cells), (char[SHELL_WORD_BYTES]){0}));
+        return false;
+    }
+    if (viewing->cells.offered_count > 1) {
+        const struct report_text title = viz_cells_title(&viewing->cells);
+        pass_shown_cell(viewing);
+        setenv(ORDER_LINES_CELL_VARIABLE, title.bytes, 1);
+    }
+    return true;
 }
 
 /* Whether the file holds something that was not there before. */
@@ -294,10 +315,10 @@ static bool start_run(struct viewing *viewing, char **arguments)
     return viewing->run > 0;
 }
 
-/* The window still reads the old recording, so the new one is another file of the same name. */
-static bool run_again(void *context, const char *file)
+/* Ends the run, and removes its recording. The window still reads that, so the next recording is
+ * another file of the same name. */
+static void discard_run(struct viewing *viewing)
 {
-    struct viewing *viewing = context;
     if (viewing->run > 0) {
         kill(viewing->run, SIGKILL);
         wait_for(viewing->run);
@@ -311,7 +332,13 @@ static bool run_again(void *context, const char *file)
     if (stat(place, &status) == 0 && S_ISREG(status.st_mode)) {
         unlink(place);
     }
-    const char *arguments[] = {program_name(),   "run", file,      "--record", place,
+}
+
+static bool run_again(void *context, const char *file)
+{
+    struct viewing *viewing = context;
+    discard_run(viewing);
+    const char *arguments[] = {program_name(),   "run", file,      "--record", viewing->place,
                                "--record-pages", "all", "--quiet", NULL};
     return start_run(viewing, (char **)(uintptr_t)arguments);
 }
@@ -344,8 +371,45 @@ static void load_scenario(const struct viewing *viewing, const char *file, struc
     free(set);
 }
 
+/* Runs the next or the previous cell in place of the present run, and tells the window. */
+static void change_cell(struct viewing *viewing, bool forward, int socket)
+{
+    discard_run(viewing);
+    viewing->for_run[RUN_RECORDING] = viewing->place;
+    viz_cells_step(&viewing->cells, forward);
+    pass_shown_cell(viewing);
+    run_input_close(&viewing->input);
+    viewing->input = (struct run_input){0};
+
+    struct report_text title = viz_cells_title(&viewing->cells);
+    if (start_run(viewing, viewing->for_run)) {
+        load_scenario(viewing, viewing->for_run[RUN_FILE], &viewing->input);
+        viz_orders_answer(socket, ORDER_LINES_CELL, title.bytes);
+    } else {
+        report_add(&title, " did not begin; see the terminal");
+        viz_orders_answer(socket, ORDER_LINES_SAID, title.bytes);
+    }
+}
+
+/* Answers the window until it closes. */
+static void serve(struct viewing *viewing, int socket)
+{
+    for (;;) {
+        const struct viz_orders orders = {.scenario = viewing->input.scenario,
+                                          .scratch = viewing->branch,
+                                          .run_again = run_again,
+                                          .context = viewing,
+                                          .has_other_cells = viewing->cells.offered_count > 1};
+        const enum viz_orders_end end = viz_orders_serve(&orders, socket);
+        if (end == VIZ_WINDOW_CLOSED) {
+            return;
+        }
+        change_cell(viewing, end == VIZ_WANTS_NEXT_CELL, socket);
+    }
+}
+
 /* Returns the status of the window. */
-static int show(struct viewing *viewing, const struct scenario *scenario)
+static int show(struct viewing *viewing)
 {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
@@ -355,12 +419,12 @@ static int show(struct viewing *viewing, const struct scenario *scenario)
     pid_t viewer = start(viewing->for_viewer, ends[1]);
     told_pid = viewer;
     close(ends[1]);
-    viz_orders_serve(&(struct viz_orders){scenario, viewing->branch, run_again, viewing}, ends[0]);
+    serve(viewing, ends[0]);
     close(ends[0]);
     return viewer < 0 ? COMMAND_WRONG_INPUT : wait_for(viewer);
 }
 
-static int view_scenario(struct viewing *viewing, const struct scenario *scenario)
+static int view_scenario(struct viewing *viewing)
 {
     signal(SIGINT, SIG_IGN); /* a terminal sends it to the two programs, too */
     signal(SIGTERM, on_signal);
@@ -376,7 +440,7 @@ static int view_scenario(struct viewing *viewing, const struct scenario *scenari
             return viewing->run_status;
         }
     }
-    int viewer_status = show(viewing, scenario);
+    int viewer_status = show(viewing);
     pid_t run = viewing->run;
     if (run > 0 && (viewing->keeps_running || has_ended(run))) {
         viewing->run_status = wait_for(run);
@@ -401,7 +465,7 @@ int cmd_viz(int argc, char **argv)
         fputs(help, argc < 2 ? stderr : stdout);
         return argc < 2 ? COMMAND_WRONG_INPUT : COMMAND_HELD;
     }
-    argv[1] = shipped_scenario(argv[1]);
+    argv[1] = shipped_example(shipped_scenario(argv[1]));
     if (!is_scenario(argv[1])) {
         static char name[] = "orrery-viz";
         argv[0] = name;
@@ -420,11 +484,13 @@ int cmd_viz(int argc, char **argv)
     snprintf(path, sizeof path, "%s/run.orr", folder);
     deal(&viewing, argc, argv, path);
     snprintf(branch, sizeof branch, "%s/run.yaml", folder);
-    struct run_input input;
-    load_scenario(&viewing, argv[1], &input);
-    int status = is_one_run(&viewing, argv[1]) ? view_scenario(&viewing, input.scenario)
-                                               : COMMAND_WRONG_INPUT;
-    run_input_close(&input);
+    int status = COMMAND_WRONG_INPUT;
+    if (choose_first_cell(&viewing, argv[1])) {
+        load_scenario(&viewing, argv[1], &viewing.input);
+        status = view_scenario(&viewing);
+    }
+    run_input_close(&viewing.input);
+    viz_cells_close(&viewing.cells);
     unlink(branch);
     unlink(path);
     rmdir(folder);

@@ -60,7 +60,14 @@ static bool take_line(const struct viz_orders *orders, struct branches *branches
     return true;
 }
 
-void viz_orders_serve(const struct viz_orders *orders, int socket)
+void viz_orders_answer(int socket, const char *word, const char *text)
+{
+    char line[ORDER_LINES_BYTES];
+    snprintf(line, sizeof line, "%s%.1000s", word, text);
+    (void)send(socket, line, strlen(line), MSG_NOSIGNAL);
+}
+
+enum viz_orders_end viz_orders_serve(const struct viz_orders *orders, int socket)
 {
     struct report_text refusal = {0};
     struct branches *branches = NULL;
@@ -70,16 +77,25 @@ void viz_orders_serve(const struct viz_orders *orders, int socket)
         report_add(&refusal, "This run takes no orders");
     }
     char line[ORDER_LINES_BYTES];
+    enum viz_orders_end end = VIZ_WINDOW_CLOSED;
     for (ssize_t length = 0; (length = recv(socket, line, sizeof line - 1, 0)) > 0;) {
         struct report_text said = refusal;
         line[length] = '\0';
-        bool runs_again = branches != NULL && take_line(orders, branches, line, &said);
-        snprintf(line, sizeof line, "%s%.1000s", runs_again ? ORDER_LINES_AGAIN : ORDER_LINES_SAID,
-                 said.bytes);
-        (void)send(socket, line, strlen(line), MSG_NOSIGNAL);
+        const bool wants_next = strcmp(line, ORDER_LINES_NEXT) == 0;
+        if (!wants_next && strcmp(line, ORDER_LINES_PREVIOUS) != 0) {
+            const bool runs_again = branches != NULL && take_line(orders, branches, line, &said);
+            viz_orders_answer(socket, runs_again ? ORDER_LINES_AGAIN : ORDER_LINES_SAID,
+                              said.bytes);
+        } else if (orders->has_other_cells) {
+            end = wants_next ? VIZ_WANTS_NEXT_CELL : VIZ_WANTS_PREVIOUS_CELL;
+            break;
+        } else {
+            viz_orders_answer(socket, ORDER_LINES_SAID, "This file has no other cell");
+        }
     }
     if (branches != NULL) {
         branches_print_unsaved(branches, stderr);
     }
     branches_free(branches);
+    return end;
 }

@@ -11,9 +11,15 @@ struct viz_orders {
      * its recording. */
     bool (*run_again)(void *context, const char *file);
     void *context;
+    bool has_other_cells;
 };
 
-/* Answers the window's requests until the window closes its end of the socket. */
-void viz_orders_serve(const struct viz_orders *orders, int socket);
+enum viz_orders_end { VIZ_WINDOW_CLOSED, VIZ_WANTS_NEXT_CELL, VIZ_WANTS_PREVIOUS_CELL };
+
+/* Answers the window's requests until the window closes its end of the socket, or asks for another
+ * cell. The caller answers that request. Orders that were not saved are printed. */
+enum viz_orders_end viz_orders_serve(const struct viz_orders *orders, int socket);
+/* Sends the window an answer, which begins with one of the words of records/order_lines.h. */
+void viz_orders_answer(int socket, const char *word, const char *text);
 
 #endif

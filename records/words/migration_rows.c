@@ -10,7 +10,7 @@ const struct record_words migration_rows[] = {
            {NULL, STEP_MAJOR, "The migration of {guest} fails on {part}: {reason}"})},
     {"migration.fetched", "fetched {pages}", ROUTINE},
     {"migration.handover", "hand-over: {text}",
-     STEPS({"prepared", STEP_ORDINARY, "{part} has all of {guest} and is ready"},
+     STEPS({"prepared", STEP_ORDINARY, "{part} says it is ready to run {guest}"},
            {"given", STEP_MAJOR, "{part} gives up {guest}: the commit point"},
            {"owned", STEP_MAJOR, "{part} takes over {guest}"},
            {"discarded", STEP_MAJOR, "{part} discards its copy of {guest}"},

@@ -400,6 +400,7 @@ static void print_migration(const struct html_page *page, uint32_t item, const c
         report_table_free(rounds);
     }
     (void)report_picture_memory(page->out, page->pictures, move);
+    report_picture_hand_over(page->out, page->pictures, move);
     fputs("</section>\n", page->out);
 }
 
@@ -676,8 +677,9 @@ static bool draw_nested_rounds(FILE *out, struct report_pictures *pictures)
     bool shows = false;
     for (uint32_t vm = 0; vm < history->vm_count; vm++) {
         if (history->vms[vm].is_nested) {
-            shows |=
-                report_picture_rounds(out, pictures, history_move_of(history, vm, history->end));
+            const uint32_t move = history_move_of(history, vm, history->end);
+            shows |= report_picture_rounds(out, pictures, move);
+            report_picture_hand_over(out, pictures, move);
         }
     }
     return shows;

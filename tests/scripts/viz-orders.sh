@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests giving orders in a real window: dragging a VM, adding a fault in the past from a menu,
-# Ctrl+Z and Ctrl+S. tests/viz/views tests the content of the menus.
+# Ctrl+Z, Ctrl+S and changing the cell. tests/viz/views tests the content of the menus.
 . "${0%/*}/../lib/tools/script-test.sh"
 . tests/lib/tools/window.sh
 [[ -x $B/orrery-viz ]] || skip "there is no orrery-viz (VIZ=0)"
@@ -66,3 +66,16 @@ wait "$window" || fail "the window exits with $?: $(cat errors)"
 window=
 ! "$orrery" export last.orr --jsonl - | grep -q fault.starts || fail "Ctrl+Z takes nothing back"
 [[ -L last.orr ]] || fail "an order replaces the link to the recording"
+
+# A file with cells opens at its first. The keys run the other cells, which then take the orders.
+cat >cells.yaml <<'YAML'
+extends: pair.yaml
+vary: {seed: [11, 12, 13]}
+seed: $seed
+YAML
+open_window "$orrery" viz cells.yaml --size 1000x700 || fail 'a file with cells does not open'
+picture_after shift+c >/dev/null
+[[ -n $(saved_with 'seed: 13') ]] || fail "Ctrl+S does not save the cell that is shown"
+xdotool key q
+wait "$window" || fail "the window of a file with cells exits with $?: $(cat errors)"
+window=

@@ -79,7 +79,8 @@ static void add_pause(struct report_text *text, const struct history *history,
         report_add(text, "%s has committed, and %s takes over", source, target);
     } else if (progress->prepared) {
         report_add(text, "%s is ready to run it, and %s commits", target, source);
-    } else if (strcmp(progress->step, MIGRATION_STEP_STOP_COPY) != 0) {
+    } else if (strcmp(progress->step, MIGRATION_STEP_STOP_COPY) != 0 &&
+               strcmp(progress->step, MIGRATION_STEP_PRE_COPY) != 0) {
         report_add(text, "%s has %s, and prepares to run it", target,
                    move->missing_count > 0 ? "its state" : "all pages");
     } else if (pages == 0) {
@@ -148,7 +149,7 @@ void caption_add_phase(struct report_text *text, const struct history *history,
                    report_size(move->pages_all * 4096, figure));
     } else if (strcmp(progress.step, MIGRATION_STEP_STORAGE) == 0) {
         report_add(text, "%s copies the disks of %s to %s, while the VM runs", source, vm, target);
-    } else if (strcmp(progress.step, MIGRATION_STEP_PRE_COPY) == 0) {
+    } else if (strcmp(progress.step, MIGRATION_STEP_PRE_COPY) == 0 && at < move->paused) {
         add_round(text, history, move, at);
     } else {
         add_pause(text, history, move, at, &progress);

@@ -5,6 +5,8 @@ static void add_name(struct report_text *text, const struct history_round *round
 {
     if (round->last) {
         report_add(text, "The final round");
+    } else if (round->is_post_copy) {
+        report_add(text, "Post-copy");
     } else {
         report_add(text, "Round %u", round->number);
     }

@@ -14,6 +14,7 @@
 #include "cluster/volumes/csv_records.h"
 #include "nic/net_records.h"
 #include "records/guest_records.h"
+#include "records/picture_records.h"
 #include "records/replica_truth.h"
 #include "records/run_records.h"
 #include "records/transfer_records.h"
@@ -21,6 +22,7 @@
 #include "sim/basics.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
+#include "vm/paging_records.h"
 #include "vm/pc/pc_records.h"
 #include "vm/vm_records.h"
 
@@ -50,6 +52,8 @@ __extension__ static const struct declared_kind kinds[] = {
     GUEST_RECORD_LIST(KIND, FIELD)
     RUN_RECORD_LIST(KIND, FIELD)
     TRANSFER_RECORD_LIST(KIND, FIELD)
+    PICTURE_RECORD_LIST(KIND, FIELD)
+    PAGING_RECORD_LIST(KIND, FIELD)
     IO_RECORD_LIST(KIND, FIELD)
     MEMORY_RECORD_LIST(KIND, FIELD)
     PC_RECORD_LIST(KIND, FIELD)

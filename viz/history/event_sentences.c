@@ -8,8 +8,44 @@
 
 #include <ctype.h>
 
-/* The two directions of a link change their state within so many events. */
+/* An event repeats another if it says the same within so many events and so much time. */
 #define TWIN_DISTANCE 64u
+#define TWIN_NS       (10 * SIM_MS)
+
+/* The kinds whose events have a sentence, but are not always part of the story. */
+static const struct event_listing {
+    const char *kind;
+    enum {
+        LISTED_ON_REQUEST,
+        LISTED_AFTER_START, /* Every healthy start has such events. */
+        LISTED_IF_GRAVE
+    } when;
+} listings[] = {
+    {"cluster.leader", LISTED_ON_REQUEST},   {"cluster.view", LISTED_ON_REQUEST},
+    {"guest.output", LISTED_ON_REQUEST},     {"pc.line", LISTED_ON_REQUEST},
+    {"replica.checked", LISTED_ON_REQUEST},  {"replica.cut", LISTED_ON_REQUEST},
+    {"replica.merged", LISTED_ON_REQUEST},   {"replica.received", LISTED_ON_REQUEST},
+    {"vm.compared", LISTED_ON_REQUEST},      {"cluster.link", LISTED_AFTER_START},
+    {"cluster.member", LISTED_AFTER_START},  {"cluster.quorum", LISTED_AFTER_START},
+    {"cluster.started", LISTED_AFTER_START}, {"cluster.votes", LISTED_AFTER_START},
+    {"cluster.witness", LISTED_AFTER_START}, {"group.boots", LISTED_AFTER_START},
+    {"group.owned", LISTED_AFTER_START},     {"mirror.health", LISTED_AFTER_START},
+    {"share.connected", LISTED_AFTER_START}, {"vm.created", LISTED_AFTER_START},
+    {"vm.runs", LISTED_AFTER_START},         {"lun.taken", LISTED_AFTER_START},
+    {"replica.opened", LISTED_AFTER_START},  {"volume.access", LISTED_AFTER_START},
+    {"volume.mounted", LISTED_AFTER_START},  {"machine.state", LISTED_AFTER_START},
+    {"mirror.drive", LISTED_IF_GRAVE},       {"replica.status", LISTED_IF_GRAVE},
+};
+
+const struct event_listing *event_listing_find(const char *kind)
+{
+    for (size_t i = 0; i < ARRAY_LENGTH(listings); i++) {
+        if (strcmp(listings[i].kind, kind) == 0) {
+            return &listings[i];
+        }
+    }
+    return NULL;
+}
 
 /* Returns whether a healthy run has thousands of records of this kind. */
 static bool is_frequent(const char *name)
@@ -27,7 +63,7 @@ static bool is_frequent(const char *name)
         "lun.witnessed",     "lun.guest-totals", "disk.totals",       "node.totals",
         "node.guests",       "vm.work",          "fault.hits",        "share.writer",
         "backup.compared",   "clock.changed",    "processor.changed", "migration.pace",
-        "vm.throttled"};
+        "vm.throttled",      "vm.missing-pages", "migration.fetched"};
     for (uint32_t i = 0; i < ARRAY_LENGTH(names); i++) {
         if (strcmp(name, names[i]) == 0) {
             return true;
@@ -92,6 +128,8 @@ static void add_round(struct report_text *text, const struct history_book *book,
     const struct history_round *round = &move->rounds[move->round_count - 1];
     if (round->last) {
         report_add(text, "The final round");
+    } else if (round->is_post_copy) {
+        report_add(text, "Post-copy");
     } else {
         report_add(text, "Round %u", round->number);
     }
@@ -119,11 +157,12 @@ static void add_lost_frame(struct report_text *text, const struct history *histo
     }
 }
 
-/* Returns whether an event of the same instant has just said the same. */
+/* Returns whether an event of the same kind has just said the same. */
 static bool has_twin(const struct history *history, const struct history_event *event)
 {
     for (const struct history_event *other = event;
-         other > history->events && event - other < TWIN_DISTANCE && other[-1].at == event->at;
+         other > history->events && event - other < TWIN_DISTANCE &&
+         event->at - other[-1].at <= TWIN_NS;
          other--) {
         if (other[-1].kind == event->kind && other[-1].sentence != NULL) {
             return strcmp(other[-1].sentence, event->sentence) == 0;
@@ -145,6 +184,34 @@ static bool is_of_fault(const struct history_book *book, uint32_t origin)
 {
     return history_sort_of(&book->history, origin) == HISTORY_IS_ACTION &&
            strcmp(book->history.actions[book->places[origin].index].what, "fault") == 0;
+}
+
+/* Returns whether the record belongs to the start of the run, which it then prolongs. */
+static bool joins_start(struct history_book *book, const struct record *record)
+{
+    const struct history *history = &book->history;
+    const bool has_acted =
+        history->action_count > 0 && history->actions[history->action_count - 1].from > 0;
+    if (has_acted || history->fault_count > 0 || record->time > book->start_until) {
+        return false;
+    }
+    book->start_until = record->time + EVENT_START_GAP_NS;
+    return true;
+}
+
+static bool is_outside_story(struct history_book *book, const struct record *record)
+{
+    const struct history_kind *kind = &book->kinds[record->kind];
+    if (kind->listing == NULL) {
+        return false;
+    }
+    if (kind->listing->when == LISTED_AFTER_START) {
+        return joins_start(book, record);
+    }
+    const struct step_rule *rule = step_rule_of_record(
+        kind->rules, recording_kind(book->history.recording, record->kind), record);
+    return kind->listing->when == LISTED_ON_REQUEST || rule->weight == STEP_ROUTINE ||
+           rule->weight == STEP_MINOR;
 }
 
 void event_describe(struct history_book *book, const struct record *record)
@@ -177,7 +244,11 @@ void event_describe(struct history_book *book, const struct record *record)
     event->sentence = history_text(book, text.bytes);
 
     event->is_routine |=
-        (strcmp(kind, "net.link_state") == 0 && has_twin(history, event)) ||
+        is_outside_story(book, record) ||
+        ((strcmp(kind, "net.link_state") == 0 || strcmp(kind, "mirror.health") == 0) &&
+         has_twin(history, event)) ||
+        ((strcmp(kind, "volume.mounted") == 0 || strcmp(kind, "volume.unmounted") == 0) &&
+         history_names_ceph_pool(book, record->text)) ||
         (strcmp(kind, "migration.stream") == 0 && record_says(record, PACKED_AT_TARGET)) ||
         (strncmp(kind, "action.", strlen("action.")) == 0 && is_of_fault(book, record->origin));
 }

@@ -6,6 +6,11 @@
 
 #include "viz/history/history_book.h"
 
+/* The start of a run ends with its first fault or later action, or after so long without an event. */
+#define EVENT_START_GAP_NS SIM_S
+
+/* Returns the rule by which some events of this kind are left out of the story, or NULL. */
+const struct event_listing *event_listing_find(const char *kind);
 /* Returns whether events of this kind are listed only on request. They get no sentence. */
 bool event_kind_is_routine(const char *name);
 /* Gives the newest event its sentence, after the history has taken its record. An event that only

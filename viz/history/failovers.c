@@ -3,6 +3,7 @@
 
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_replicas.h"
+#include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 
 #define EPISODE_PASSES 8 /* A longer chain of overlapping failovers is split into several groups. */
@@ -93,8 +94,20 @@ static bool is_pause(const struct history *history, uint32_t vm,
     return false;
 }
 
+/* Returns whether the VM lacked pages of a post-copy at an instant. */
+static bool lacks_pages(const struct history *history, uint32_t vm, sim_time at)
+{
+    const uint32_t move = history_move_of(history, vm, at);
+    if (move == SIM_NONE) {
+        return false;
+    }
+    const struct history_missing state = move_missing_at(&history->moves[move], at);
+    return state.pages > 0 && state.at == at;
+}
+
 /* Returns whether the outage began with an orderly stop of the VM or shutdown of its node. For an
- * unclustered VM on a running node, that is assumed unless a fault began at the same instant. */
+ * unclustered VM on a running node, that is assumed unless a fault began at the same instant,
+ * or the VM lacked pages. */
 static bool was_planned(const struct history *history, uint32_t vm,
                         const struct history_outage *outage)
 {
@@ -104,7 +117,7 @@ static bool was_planned(const struct history *history, uint32_t vm,
         return history_is_shut_down(node, outage->stopped);
     }
     if (group == NULL) {
-        bool is_faulted = false;
+        bool is_faulted = lacks_pages(history, vm, outage->stopped);
         for (uint32_t i = 0; i < history->fault_count; i++) {
             is_faulted = is_faulted || history->faults[i].from == outage->stopped;
         }

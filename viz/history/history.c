@@ -47,6 +47,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
     out->phrase = event_phrase(kind);
     out->is_routine = event_kind_is_routine(kind->name);
     out->rules = step_rule_of_kind(kind);
+    out->listing = event_listing_find(kind->name);
     out->vm_field = history_field(kind, "vm");
     if (out->vm_field < RECORD_VALUES_MAX && kind->fields[out->vm_field].unit != RECORD_NUMBER) {
         out->vm_field = RECORD_VALUES_MAX;
@@ -71,6 +72,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
                                                            history_walk_readings,
                                                            history_memory_readings,
                                                            history_patch_readings,
+                                                           history_lack_readings,
                                                            history_replica_readings};
     for (size_t i = 0; i < sizeof tables / sizeof *tables; i++) {
         for (const struct history_reading *reading = tables[i]; reading->kind != NULL; reading++) {
@@ -227,15 +229,12 @@ bool history_grow(struct history *history)
     return grown;
 }
 
-/* Recordings without a record of it say in their scenario what it is called: `name: a busy web server`. */
+/* Returns the `name` of the recorded scenario, for a recording that has no record of it yet. */
 static const char *name_in_scenario(struct history_book *book)
 {
-    char name[256] = "";
-    const char *scenario = recording_scenario(book->history.recording);
-    if (strncmp(scenario, "name: ", 6) == 0) {
-        snprintf(name, sizeof name, "%.*s", (int)strcspn(scenario + 6, "\n"), scenario + 6);
-    }
-    return history_text(book, name);
+    run_inputs_read(&book->inputs, book->history.recording);
+    const char *name = run_inputs_find(&book->inputs, "name");
+    return name != NULL ? name : "";
 }
 
 /* ---- a life  ---------------------------------------------------------------------------------------------------------------------------------- */
@@ -245,10 +244,13 @@ struct history *history_open(struct recording *recording)
     struct history_book *book = calloc(1, sizeof *book);
     SIM_ASSERT(book != NULL);
     book->history.recording = recording;
-    book->history.scenario_name = name_in_scenario(book);
+    book->start_until = EVENT_START_GAP_NS;
     book->history.scale = 1;
     book->turn = 1; /* wherever the reader stands, it begins at the start */
     (void)history_grow(&book->history);
+    if (book->history.scenario_name == NULL) {
+        book->history.scenario_name = name_in_scenario(book);
+    }
     SIM_CHECK(history_check(&book->history));
     return &book->history;
 }
@@ -289,6 +291,7 @@ static void free_parts(struct history *history)
         }
         free(history->moves[i].flows);
         free(history->moves[i].progress);
+        free(history->moves[i].missing);
     }
     for (uint32_t i = 0; i < history->disk_count; i++) {
         free(history->disks[i].use);
@@ -318,6 +321,7 @@ void history_close(struct history *history)
     history_clusters_free(history);
     run_inputs_close(&book->inputs);
     free((void *)history->labels);
+    free(history->lacks);
     free_parts(history);
     void *const lists[] = {
         history->networks,    history->machines,  history->links,   history->vms,

@@ -62,6 +62,7 @@ struct history_machine {
     uint64_t memory_bytes;  /* 0: not known */
     uint64_t reserve_bytes; /* of that, not for VMs */
     uint32_t cores;
+    bool has_ceph_monitor;
     struct history_power_change *power;
     uint32_t power_count;
     struct history_load *load;
@@ -266,8 +267,9 @@ struct history_stage {
 };
 
 struct history_round {
-    uint32_t number; /* from 1 */
-    bool last;       /* sent after the pause */
+    uint32_t number;   /* from 1 */
+    bool last;         /* sent after the pause */
+    bool is_post_copy; /* A real hypervisor reports its post-copy as one more round. */
     sim_time from, until;
     uint64_t pages, zero_pages, bytes, dirtied_pages;
     sim_time pause_if_stopped_ns;
@@ -433,6 +435,8 @@ struct history {
     struct history_action *actions;
     struct history_drain_wait *drain_waits;
     uint32_t drain_wait_count;
+    struct history_lack *lacks; /* viz/history/history_lacks.h */
+    uint32_t lack_count;
     struct history_fault *faults;
     struct history_move *moves;
     struct history_probe *probes;

@@ -47,6 +47,7 @@ struct history_place {
     uint32_t drain;        /* action: that it is a part of */
     uint32_t probe, video; /* action: its own */
     uint32_t from, vm;     /* action: who tries, and who is asked */
+    bool is_ceph_pool;
 };
 
 /* Somebody who reads the recording from record to record while others read it elsewhere. */
@@ -66,13 +67,14 @@ struct history_reading {
 
 struct history_kind {
     bool is_page;
-    bool is_routine;               /* its events are listed only on request */
-    const struct step_rule *rules; /* for its sentences */
-    bool is_gauge;                 /* drawn as a curve, and left out of the list of events */
-    bool is_sum;                   /* of the whole run, written when it is over */
-    uint8_t vm_field;              /* that has the number of a VM, or RECORD_VALUES_MAX */
-    const char *phrase;            /* of its events (viz/history/event_words.h), or NULL */
-    history_take *take;            /* or NULL */
+    bool is_routine;                     /* its events are listed only on request */
+    const struct step_rule *rules;       /* for its sentences */
+    const struct event_listing *listing; /* When its events are listed; NULL for always. */
+    bool is_gauge;                       /* drawn as a curve, and left out of the list of events */
+    bool is_sum;                         /* of the whole run, written when it is over */
+    uint8_t vm_field;                    /* that has the number of a VM, or RECORD_VALUES_MAX */
+    const char *phrase;                  /* of its events (viz/history/event_words.h), or NULL */
+    history_take *take;                  /* or NULL */
     /* Where the recording has each declared field; RECORD_VALUES_MAX if it lacks it. */
     uint8_t fields[RECORD_VALUES_MAX];
 };
@@ -114,9 +116,11 @@ struct history_book {
     bool fault_lasts;
     bool has_fault_words; /* The recording has such words. */
     uint32_t shutdowns;   /* actions that shut machines down, and have not ended */
-    bool has_pages;       /* a record of a page's state was there */
-    bool has_ways;        /* The release that wrote it knows `net.way_cut`. */
-    bool is_over;         /* the run: its sums have begun */
+    sim_time
+        start_until; /* The end of the run's start, as far as it is known (event_sentences.c). */
+    bool has_pages;  /* a record of a page's state was there */
+    bool has_ways;   /* The release that wrote it knows `net.way_cut`. */
+    bool is_over;    /* the run: its sums have begun */
     bool
         over; /* sums were written: what goes from now on is taken down, and nothing happened to it; */
     sim_time over_at;
@@ -177,11 +181,15 @@ extern const struct history_reading history_memory_readings[];  /* history_memor
 extern const struct history_reading history_outage_readings[];  /* outages.c */
 extern const struct history_reading history_walk_readings[];    /* history_walks.c */
 extern const struct history_reading history_patch_readings[];   /* history_patches.c */
+extern const struct history_reading history_lack_readings[];    /* history_lacks.c */
 
 /* Returns the index of the action with this origin, or SIM_NONE. */
 uint32_t history_action_of(struct history_book *book, int64_t origin);
 /* The volume that is the text of a record, without its cluster. */
 const char *history_volume_name(struct history_book *book, const struct record *record);
+/* Returns whether the path is that of a pool of Ceph. The model gives such a volume a coordinator,
+ * which carries no requests. Ceph has no such role, so the window does not show it. */
+bool history_names_ceph_pool(const struct history_book *book, const char *path);
 /* What outages hear of the records that others read. */
 void history_outages_runs(struct history_book *book, const struct record *record,
                           struct downtime_instance instance);

@@ -4,6 +4,7 @@
 #include "records/transfer_records.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_memory.h"
+#include "viz/history/move_rounds.h"
 #include "vm/vm_records.h"
 
 #include <stdio.h>
@@ -206,6 +207,7 @@ static void take_round(struct history_book *book, const struct record *record)
     }
     if (book->history.vms[move->vm].is_nested && move->step_count > 0) {
         round.last = strcmp(move->steps[move->step_count - 1].name, MIGRATION_STEP_STOP_COPY) == 0;
+        round.is_post_copy = move_post_copy_start(move) != SIM_NEVER;
     }
     HISTORY_ADD(book, move->rounds, move->round_count) = round;
 }

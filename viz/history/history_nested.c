@@ -5,7 +5,10 @@
  * one instance, which is shown on that VM's node. So the views draw it like any other VM. */
 #include "viz/history/history_book.h"
 
+#include "base/text_ends.h"
 #include "records/guest_records.h"
+#include "records/reported_migration.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -157,6 +160,39 @@ static void take_service(struct history_book *book, const struct record *record)
     }
 }
 
+/* Takes the events of QEMU that are no steps of a migration as the stages of its hand-over. */
+static void take_output(struct history_book *book, const struct record *record)
+{
+    static const struct {
+        const char *event;
+        bool is_at_source;
+        const char *stage;
+    } rows[] = {{": MIGRATION completed", true, "reports completion"},
+                {": MIGRATION completed", false, "has received all"},
+                {": MIGRATION postcopy-active", false, "begins post-copy"}};
+    if (!text_begins_with(record->text, REPORTED_QEMU_PREFIX)) {
+        return;
+    }
+    const char *name = record->text + strlen(REPORTED_QEMU_PREFIX);
+    const size_t length = strcspn(name, ":");
+    const struct history_hold hold = {.resource = history_origin(book, name, length),
+                                      .host = record->origin};
+    struct history_move *move = vm_of(book, hold.resource) != NULL ? last_move(book, &hold) : NULL;
+    if (move == NULL || move->until != SIM_NEVER) {
+        return;
+    }
+
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+        if (rows[i].is_at_source == is_source(move, &hold) &&
+            strcmp(name + length, rows[i].event) == 0) {
+            HISTORY_ADD(book, move->stages, move->stage_count) = (struct history_stage){
+                .at = record->time,
+                .machine = rows[i].is_at_source ? move->source : move->target,
+                .name = rows[i].stage};
+        }
+    }
+}
+
 void history_nested_host_stops(struct history_book *book, const struct record *record)
 {
     const struct history_vm *host = vm_of(book, record->origin);
@@ -180,5 +216,6 @@ const struct history_reading history_nested_readings[] = {
     {"guest.migration", take_migration},
     {"guest.resource", take_hold},
     {"guest.service", take_service},
+    {"guest.output", take_output},
     {"guest.boots", history_nested_host_stops},
     {0}};

@@ -130,13 +130,35 @@ static struct history_access *change(struct history_book *book, uint32_t index, 
     return &mount->changes[mount->change_count - 1];
 }
 
+static void take_ceph_pool(struct history_book *book, const struct record *record)
+{
+    struct history_place *volume = history_place(book, record->origin);
+    if (volume != NULL) {
+        volume->is_ceph_pool = true;
+    }
+}
+
+static void take_ceph_monitor(struct history_book *book, const struct record *record)
+{
+    const uint32_t machine = history_machine(book, record->origin, true);
+    if (machine != SIM_NONE) {
+        book->history.machines[machine].has_ceph_monitor = true;
+    }
+}
+
+bool history_names_ceph_pool(const struct history_book *book, const char *path)
+{
+    const uint32_t origin = history_origin(book, path, strlen(path));
+    return origin < book->place_count && book->places[origin].is_ceph_pool;
+}
+
 /* Handles `volume.mounted`: makes the record's node the volume's coordinator in place of the
  * previous one. */
 static void take_mounted(struct history_book *book, const struct record *record)
 {
     uint32_t index = mount_of(book, record),
              before = history_map_find(&book->mounts, key_of(record, SIM_NONE));
-    if (index == SIM_NONE) {
+    if (index == SIM_NONE || history_names_ceph_pool(book, record->text)) {
         return;
     }
     if (before != SIM_NONE) {
@@ -276,8 +298,9 @@ static void take_backup_end(struct history_book *book, const struct record *reco
 }
 
 const struct history_reading history_volume_readings[] = {
-    {"part.place", take_first_place},        {"storage.placed", take_placed},
-    {"volume.drain-waits", take_drain_wait}, {"backup.compared", take_backup_end},
-    {"volume.mounted", take_mounted},        {"volume.unmounted", take_unmounted},
-    {"volume.access", take_access},          {"volume.vm-paused", take_vm_paused},
-    {"share.connected", take_connected},     {0}};
+    {"part.place", take_first_place},         {"storage.placed", take_placed},
+    {"volume.drain-waits", take_drain_wait},  {"backup.compared", take_backup_end},
+    {"volume.mounted", take_mounted},         {"volume.unmounted", take_unmounted},
+    {"volume.access", take_access},           {"volume.vm-paused", take_vm_paused},
+    {"share.connected", take_connected},      {"part.ceph-pool", take_ceph_pool},
+    {"part.ceph-monitor", take_ceph_monitor}, {0}};

@@ -98,3 +98,22 @@ sim_time move_downtime(const struct history_move *move)
             : 0;
     return max_i64(move->resumed - move->paused, wait_ns);
 }
+
+sim_time move_post_copy_start(const struct history_move *move)
+{
+    for (uint32_t i = 0; i < move->step_count; i++) {
+        if (strcmp(move->steps[i].name, MIGRATION_STEP_POST_COPY) == 0) {
+            return move->steps[i].at;
+        }
+    }
+    return SIM_NEVER;
+}
+
+bool move_is_split(const struct history_move *move, sim_time at)
+{
+    if (move->missing_count > 0) {
+        const struct history_missing state = move_missing_at(move, at);
+        return state.pages > 0 && !state.is_lost;
+    }
+    return move_post_copy_start(move) <= at && move->resumed <= at && at < move->until;
+}

@@ -24,5 +24,9 @@ uint64_t move_round_sent(const struct history_move *move, const struct history_r
 struct history_missing move_missing_at(const struct history_move *move, sim_time at);
 /* Returns the downtime of a migration whose VM has resumed (records/downtime.h D6, D12). */
 sim_time move_downtime(const struct history_move *move);
+/* Returns when the migration's step of post-copy began, or SIM_NEVER. */
+sim_time move_post_copy_start(const struct history_move *move);
+/* Returns whether, at an instant, the VM is on the target and still needs pages of the source. */
+bool move_is_split(const struct history_move *move, sim_time at);
 
 #endif

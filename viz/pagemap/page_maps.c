@@ -109,6 +109,7 @@ static void begin(struct page_pool *pool, uint32_t vm, struct page_maps *maps, u
     maps->paused = false;
     maps->handed = false;
     maps->logs = false;
+    maps->has_missing = false;
 }
 
 static void dirty(struct page_pool *pool, struct page_maps *maps, uint64_t page)
@@ -126,6 +127,22 @@ static void dirty(struct page_pool *pool, struct page_maps *maps, uint64_t page)
     cell->state = (uint8_t)((sent ? PAGE_DIRTY : PAGE_UNSENT) | LOGGED);
 }
 
+/* Returns the state of a page that reaches the target, where it had the state `before`. */
+static enum page_state arrived_state(const struct page_maps *maps, enum page_state before,
+                                     bool zero)
+{
+    if (before == PAGE_AWAITED) {
+        return PAGE_REQUESTED;
+    }
+    if (maps->has_missing || maps->handed) {
+        return PAGE_PUSHED;
+    }
+    if (maps->paused) {
+        return PAGE_FINAL;
+    }
+    return zero ? PAGE_ZERO : PAGE_SENT;
+}
+
 static void take_sent(struct page_pool *pool, struct page_maps *maps, uint64_t page,
                       const struct page_change *change)
 {
@@ -136,7 +153,7 @@ static void take_sent(struct page_pool *pool, struct page_maps *maps, uint64_t p
     bool logged = block->harvest == maps->harvest && (cell->state & LOGGED) != 0;
     bool no_way =
         change->zero && (there == NULL || there->cells[page % PAGE_BLOCK].state == PAGE_NONE);
-    enum page_state state = maps->paused ? PAGE_FINAL : PAGE_ZERO;
+    enum page_state state = arrived_state(maps, PAGE_NONE, true);
     cell->round = (uint8_t)(change->round < 0 ? 0 : change->round < 255 ? change->round : 255);
     if (no_way) {
         own_block(pool, &maps->target.blocks[page / PAGE_BLOCK], PAGE_NONE)
@@ -150,8 +167,8 @@ static void take_arrived(struct page_pool *pool, struct page_maps *maps, uint64_
 {
     struct page_block *block = own_block(pool, &maps->target.blocks[page / PAGE_BLOCK], PAGE_NONE);
     const struct page_block *sent = maps->source.blocks[page / PAGE_BLOCK];
-    enum page_state state = maps->paused ? PAGE_FINAL : zero ? PAGE_ZERO : PAGE_SENT;
     struct page_cell *cell = &block->cells[page % PAGE_BLOCK];
+    const enum page_state state = arrived_state(maps, cell->state, zero);
     cell->state = (uint8_t)state;
     cell->round = sent != NULL ? sent->cells[page % PAGE_BLOCK].round : 0;
     if (sent != NULL && sent->cells[page % PAGE_BLOCK].state == PAGE_WIRE) {
@@ -161,6 +178,24 @@ static void take_arrived(struct page_pool *pool, struct page_maps *maps, uint64_
     }
 }
 
+static void take_at_target(struct page_pool *pool, struct page_maps *maps,
+                           const struct page_change *change)
+{
+    const uint64_t page = (uint64_t)change->page;
+    if (maps->target.instance != (uint64_t)change->instance) {
+        clear_map(pool, change->vm, &maps->target, (uint64_t)change->instance);
+    }
+    if (change->event == PAGE_ARRIVED) {
+        take_arrived(pool, maps, page, change->zero);
+        return;
+    }
+
+    struct page_block *block = own_block(pool, &maps->target.blocks[page / PAGE_BLOCK], PAGE_NONE);
+    block->cells[page % PAGE_BLOCK].state =
+        change->event == PAGE_IS_MISSING ? PAGE_MISSING : PAGE_AWAITED;
+    maps->has_missing = true;
+}
+
 static void take_page(struct page_pool *pool, struct page_maps *maps,
                       const struct page_change *change)
 {
@@ -168,11 +203,8 @@ static void take_page(struct page_pool *pool, struct page_maps *maps,
     if (page >= pool->counts[change->vm]) {
         return;
     }
-    if (change->event == PAGE_ARRIVED) {
-        if (maps->target.instance != instance) {
-            clear_map(pool, change->vm, &maps->target, instance);
-        }
-        take_arrived(pool, maps, page, change->zero);
+    if (change->event != PAGE_WAS_DIRTIED && change->event != PAGE_WAS_SENT) {
+        take_at_target(pool, maps, change);
         return;
     }
     if (maps->source.instance != instance) {
@@ -196,6 +228,8 @@ void page_moment_take(struct page_pool *pool, struct page_moment *moment,
     case PAGE_WAS_DIRTIED:
     case PAGE_WAS_SENT:
     case PAGE_ARRIVED:
+    case PAGE_IS_MISSING:
+    case PAGE_IS_AWAITED:
         take_page(pool, maps, change);
         break;
     case PAGE_HARVEST:

@@ -7,7 +7,9 @@
  *     UNSENT ───► WIRE ───────────────► SENT, ZERO, FINAL ───────────────► DIRTY ───► WIRE ...
  *
  * A page that was written before its turn came in a round stays in the dirty log and is sent once more: after its turn it is DIRTY. A zero
- * page that the target never had otherwise takes no way: it is ZERO at once. */
+ * page that the target never had otherwise takes no way: it is ZERO at once.
+ *
+ * In post-copy, a page at the target goes from MISSING to PUSHED, or through AWAITED to REQUESTED. */
 #ifndef ORRERY_VIZ_PAGE_MAPS_H
 #define ORRERY_VIZ_PAGE_MAPS_H
 
@@ -29,10 +31,11 @@ struct page_map {
 
 struct page_maps {
     uint32_t harvest;
-    uint64_t newest; /* instance */
-    bool paused;     /* the source is */
-    bool logs;       /* the source has had a dirty log, so this is a live migration */
-    bool handed;     /* the target runs */
+    uint64_t newest;  /* instance */
+    bool paused;      /* the source is */
+    bool logs;        /* the source has had a dirty log, so this is a live migration */
+    bool handed;      /* the target runs */
+    bool has_missing; /* The target has lacked pages in post-copy. */
     struct page_map source, target;
 };
 
@@ -55,6 +58,8 @@ enum page_event {
     PAGE_HAS_WRITER,
     PAGE_WAS_SENT,
     PAGE_ARRIVED,
+    PAGE_IS_MISSING,
+    PAGE_IS_AWAITED,
     PAGE_HARVEST,
     PAGE_LOG,
     PAGE_CREATED,

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "viz/pagemap/page_log.h"
+#include "vm/paging_records.h"
 #include "vm/vm_records.h"
 
 #include <stdlib.h>
@@ -58,7 +59,8 @@ static void read_kinds(struct pages *pages)
         {"vm.harvested", PAGE_HARVEST},     {"vm.log", PAGE_LOG},
         {"vm.created", PAGE_CREATED},       {"vm.runs", PAGE_RUNS},
         {"vm.paused", PAGE_PAUSED},         {"vm.gone", PAGE_GONE},
-        {"page.harvested", PAGE_HARVEST},
+        {"page.harvested", PAGE_HARVEST},   {"page.missing", PAGE_IS_MISSING},
+        {"page.awaited", PAGE_IS_AWAITED},
     };
     struct recording *recording = pages->book->history.recording;
     pages->kind_count = recording_kind_count(recording);
@@ -81,6 +83,7 @@ static struct page_change change_of(enum page_event event, const struct record *
     const struct page_writer_fields *stored = record_fields(record);
     const struct page_sent_fields *sent = record_fields(record);
     const struct page_arrived_fields *arrived = record_fields(record);
+    const struct page_missing_fields *missing = record_fields(record);
     const struct vm_log_fields *log = record_fields(record);
     struct page_change change = {.event = event, .instance = log->instance};
     if (event == PAGE_WAS_DIRTIED || event == PAGE_HAS_WRITER) {
@@ -93,6 +96,8 @@ static struct page_change change_of(enum page_event event, const struct record *
     } else if (event == PAGE_ARRIVED) {
         change.page = arrived->page;
         change.zero = arrived->zero != 0;
+    } else if (event == PAGE_IS_MISSING || event == PAGE_IS_AWAITED) {
+        change.page = missing->page;
     } else if (event == PAGE_LOG) {
         change.on = log->on != 0;
     }
@@ -272,7 +277,8 @@ void pages_grow(struct pages *pages)
         }
         pages->end = at > pages->end ? at : pages->end;
         page_moment_take(&pages->pool, &pages->last, &change);
-        pages->since += moved || change.event == PAGE_ARRIVED || change.event == PAGE_HAS_WRITER;
+        pages->since += moved || change.event == PAGE_IS_MISSING || change.event == PAGE_ARRIVED ||
+                        change.event == PAGE_HAS_WRITER;
         pages->known[change.vm] |= moved;
         page_log_add(&pages->log, &pages->pool, &change, pages->end);
     }
@@ -379,7 +385,8 @@ struct pages_view pages_at(struct pages *pages, uint32_t vm, sim_time at)
     }
     return (struct pages_view){.count = pages->pool.counts[vm],
                                .source = pages->cells[0],
-                               .target = there ? pages->cells[1] : NULL};
+                               .target = there ? pages->cells[1] : NULL,
+                               .knows_missing = there && maps->has_missing};
 }
 
 struct page_story pages_story(struct pages *pages, uint32_t vm, uint64_t page, sim_time at)

@@ -17,13 +17,17 @@
 
 /* From harmless to worst. */
 enum page_state {
-    PAGE_NONE,  /* no page, or nothing known of it */
-    PAGE_ZERO,  /* sent, and all zero */
-    PAGE_FINAL, /* sent after the pause: what the target runs on */
-    PAGE_SENT,  /* and not written since; with its round */
+    PAGE_NONE,      /* no page, or nothing known of it */
+    PAGE_ZERO,      /* sent, and all zero */
+    PAGE_FINAL,     /* sent after the pause: what the target runs on */
+    PAGE_SENT,      /* and not written since; with its round */
+    PAGE_PUSHED,    /* It arrived in post-copy, and the guest is not known to have waited for it. */
+    PAGE_REQUESTED, /* It arrived in post-copy while the guest waited for it. */
     PAGE_UNSENT,
     PAGE_WIRE,  /* taken to be sent, and not there yet */
     PAGE_DIRTY, /* written since the dirty log was last read, or found there and not sent since: it will be sent again */
+    PAGE_MISSING, /* The target of a post-copy lacks it. */
+    PAGE_AWAITED, /* It is missing, and the guest waits for it. */
     PAGE_STATES
 };
 
@@ -51,6 +55,8 @@ struct pages_view {
     uint64_t count;                 /* of the VM's pages; 0 where nothing is known */
     const struct page_cell *source; /* borrowed until the next call */
     const struct page_cell *target; /* NULL where no other instance is there */
+    bool
+        knows_missing; /* The migration has reached post-copy, and its missing pages are recorded. */
 };
 /* The maps of a VM at an instant: of the instance that its last migration until then left, and of the one that it went to. Before the
  * first one no page was sent. */

@@ -47,6 +47,7 @@ enum control_key {
     KEY_V,
     KEY_Z,
     KEY_H,
+    KEY_C,
     KEYS
 };
 
@@ -119,6 +120,7 @@ struct selection {
     uint32_t speed;     /* simulated time to real time: 2^(speed - VIEW_SPEED_REAL) */
     struct point mouse; /* -1, -1 outside */
     struct selection_orders orders;
+    char cell[128]; /* Which of its file's cells the run is, or "" if there is no other. */
 };
 #define VIEW_ANY_PAGE   UINT64_MAX
 #define VIEW_ZOOM_FIT   255u

@@ -38,7 +38,8 @@ static void filter_begin(struct filter *filter, const char *text)
     }
 }
 
-/* Each word is in the name of the kind, in that of the part, or in what the row says. */
+/* Each word is in the name of the kind, in that of the part, or in what the row says.
+ * The word "*" matches every event. */
 static bool filter_passes(const struct filter *filter, const struct history *history,
                           const struct history_event *event)
 {
@@ -48,7 +49,8 @@ static bool filter_passes(const struct filter *filter, const struct history *his
     const char *part = recording_origin(history->recording, event->origin);
     for (uint32_t i = 0; i < filter->count; i++) {
         const char *word = filter->words[i];
-        if (strcasestr(kind, word) == NULL && strcasestr(part, word) == NULL &&
+        if (strcmp(word, "*") != 0 && strcasestr(kind, word) == NULL &&
+            strcasestr(part, word) == NULL &&
             strcasestr(history_label(history, event->origin), word) == NULL &&
             strcasestr(event->words, word) == NULL &&
             (event->sentence == NULL || strcasestr(event->sentence, word) == NULL))
@@ -306,10 +308,11 @@ static void draw_filter(struct display *display, const struct view *view, struct
     struct box inner = parts_inset(row, parts_em(view, 5), 0);
     bool empty = selection->filter[0] == '\0';
     struct text_style style = parts_style(view, PARTS_SMALL, empty ? INK_TEXT_DIM : INK_TEXT);
-    int32_t used = parts_write(display, inner, &style,
-                               !empty                    ? selection->filter
-                               : selection->filter_typed ? ""
-                                                         : "Filter: arp, tcp, node2 ... (Ctrl+F)");
+    int32_t used =
+        parts_write(display, inner, &style,
+                    !empty                    ? selection->filter
+                    : selection->filter_typed ? ""
+                                              : "Filter: tcp, node2, * for all (Ctrl+F)");
     if (selection->filter_typed)
         display_fill(display,
                      (struct box){inner.x + used + thin, row.y + parts_em(view, 3), thin,

@@ -1,6 +1,7 @@
 /* The page map: the memory of a VM as squares, at the source and at the target. */
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/pagemap/page_census.h"
@@ -114,7 +115,9 @@ static enum ink cell_ink(struct page_cell cell)
         [PAGE_NONE] = INK_PAGE_NONE,     [PAGE_ZERO] = INK_PAGE_ZERO,
         [PAGE_FINAL] = INK_PAGE_FINAL,   [PAGE_SENT] = INK_RAMP,
         [PAGE_UNSENT] = INK_PAGE_UNSENT, [PAGE_WIRE] = INK_PAGE_WIRE,
-        [PAGE_DIRTY] = INK_PAGE_DIRTY,
+        [PAGE_DIRTY] = INK_PAGE_DIRTY,   [PAGE_PUSHED] = INK_MIGRATION,
+        [PAGE_REQUESTED] = INK_WARNING,  [PAGE_MISSING] = INK_PAGE_NONE,
+        [PAGE_AWAITED] = INK_PAGE_WIRE,
     };
     SIM_ASSERT(cell.state < PAGE_STATES);
     return cell.state == PAGE_SENT ? parts_round_ink(cell.round) : inks[cell.state];
@@ -164,6 +167,9 @@ static void draw_cell_mark(struct display *display, struct box box, struct page_
     if (cell.state == PAGE_WIRE) {
         style.ink = INK_PANEL;
         snprintf(number, sizeof number, "→");
+    } else if (cell.state == PAGE_REQUESTED || cell.state == PAGE_AWAITED) {
+        style.ink = INK_PANEL;
+        snprintf(number, sizeof number, "!");
     } else if (cell.state == PAGE_ZERO) {
         style.ink = INK_TEXT_DIM;
         snprintf(number, sizeof number, "0");
@@ -240,6 +246,30 @@ static void look_at(struct look *look, const struct grid *grid, const struct pag
     }
 }
 
+/* Fills in the inks of a post-copy from the target's `cells`. The source shows only the pages that
+ * the target lacks. A square has the state of one of its pages, because the scattered requests
+ * would never be the most frequent state. The page that the guest waits for always shows. */
+static void look_at_post_copy(struct look *look, const struct grid *grid,
+                              const struct page_cell *cells, bool is_target)
+{
+    for (uint32_t i = 0; i < grid->columns * grid->rows; i++) {
+        uint64_t from = 0;
+        const uint64_t pages = cell_pages(grid, i, &from);
+        enum ink ink = INK_NONE;
+        if (pages > 0 && page_census_of(cells + from, pages).in[PAGE_AWAITED] > 0) {
+            ink = INK_PAGE_WIRE;
+        } else if (pages > 0 && is_target) {
+            /* The dark ink of zero pages would look like a hole. */
+            const struct page_cell sample = cells[from + i % pages];
+            ink = sample.state == PAGE_ZERO ? parts_round_ink(max_u32(sample.round, 1))
+                                            : cell_ink(sample);
+        } else if (pages > 0) {
+            ink = cells[from + i % pages].state == PAGE_MISSING ? INK_PAGE_DIRTY : INK_PAGE_NONE;
+        }
+        look->inks[i] = (uint8_t)ink;
+    }
+}
+
 static void draw_grid(struct display *display, const struct view *view, struct point corner,
                       const struct grid *grid, const struct page_cell *cells,
                       const struct look *look)
@@ -248,6 +278,8 @@ static void draw_grid(struct display *display, const struct view *view, struct p
     bool marks = grid->zoom == 0 && grid->side >= 14 && grid->columns * grid->rows <= 1024;
     draw_cells(display, corner, grid, gap, grid->side / 12 + 1, look->inks);
     for (uint32_t i = 0; marks && grid->first + i < grid->until; i++) {
+        if (look->inks[i] != cell_ink(cells[grid->first + i]))
+            continue;
         struct box box = {corner.x + (int32_t)(i % grid->columns) * grid->side,
                           corner.y + (int32_t)(i / grid->columns) * grid->side, grid->side - gap,
                           grid->side - gap};
@@ -267,6 +299,10 @@ static void add_state(struct report_text *text, struct page_cell cell)
         [PAGE_UNSENT] = "not sent yet",
         [PAGE_WIRE] = "on the wire",
         [PAGE_DIRTY] = "dirty (written since it was sent)",
+        [PAGE_PUSHED] = "copied in post-copy",
+        [PAGE_REQUESTED] = "copied in post-copy while the guest waited",
+        [PAGE_MISSING] = "missing at the target",
+        [PAGE_AWAITED] = "missing, and the guest waits for it",
     };
     report_add(text, "%s", words[cell.state]);
     if (cell.state == PAGE_SENT && cell.round > 0)
@@ -374,55 +410,96 @@ static void draw_round_ramp(struct display *display, const struct view *view, st
     const struct history_move *move = view_move(view);
     uint32_t rounds = move != NULL ? move_round_count(move) : 0;
     char last[32] = "";
-    rounds = rounds > 1 ? rounds - move_round(move, rounds - 1).last : 1;
+    if (rounds > 1 &&
+        (move_round(move, rounds - 1).last || move_round(move, rounds - 1).is_post_copy))
+        rounds--;
+    rounds = max_u32(rounds, 1);
     uint32_t steps = rounds < INK_RAMP_STEPS ? rounds : INK_RAMP_STEPS;
     if (rounds > 1)
         snprintf(last, sizeof last, "%u%s", steps, rounds > steps ? "+" : "");
     draw_ramp(display, view, row, before, INK_RAMP, steps, last);
 }
 
+struct legend_entry {
+    struct parts_sample sample;
+    const char *word;
+    bool shows;
+};
+
+/* Draws entries of the legend from the top of `box`, which loses the lines that they take. */
+static void draw_entries(struct display *display, const struct view *view, struct box *box,
+                         const struct legend_entry *entries, size_t count)
+{
+    const int32_t line = parts_em(view, 13);
+    struct box row = {0};
+    for (size_t i = 0; i < count; i++) {
+        if (!entries[i].shows ||
+            parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
+            continue;
+        row = parts_cut_top(box, line);
+        if (row.height < line ||
+            !parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
+            break;
+    }
+}
+
+static void draw_square_size(struct display *display, const struct view *view, struct box row,
+                             uint32_t zoom)
+{
+    const struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    const uint64_t pages = (uint64_t)view->history->scale << zoom;
+    char count[REPORT_FIGURE_BYTES], size[REPORT_FIGURE_BYTES], brief[64], whole[128];
+    snprintf(brief, sizeof brief, "A square is %s", report_plural(pages, "page", "pages", count));
+    snprintf(whole, sizeof whole, "%s (%s).", brief, report_size(pages * PAGE_BYTES, size));
+    parts_write(display, row, &dim,
+                parts_fitting(view, PARTS_SMALL, row.width, PARTS_WORDINGS(whole, brief)));
+}
+
 /* Draws as many lines of the legend as there is room for. */
 static void draw_legend(struct display *display, const struct view *view, struct box box,
                         uint32_t zoom, bool with_target)
 {
-    const struct {
-        struct parts_sample sample;
-        const char *word;
-        bool shows;
-    } entries[] = {
+    const struct history_move *move = view_move(view);
+    const bool has_fetched = move != NULL && move_missing_at(move, view->selection->at).at > 0;
+    const struct legend_entry entries[] = {
         {{.ink = INK_PAGE_DIRTY, .hatched = true, .over = INK_PANEL}, "dirty", zoom == 0},
         {{.ink = INK_PAGE_UNSENT}, "not sent yet", true},
         {{.ink = INK_PAGE_WIRE}, "on the wire", true},
         {{.ink = INK_PAGE_ZERO}, "all zero", true},
         {{.ink = INK_PAGE_FINAL}, "final round", true},
+        {{.ink = INK_MIGRATION}, "post-copy", has_fetched},
         {{.ink = INK_NONE, .outlined = true, .over = INK_TEXT},
          "differs",
          with_target && zoom == 0},
     };
-    int32_t line = parts_em(view, 13);
-    struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
-    char count[REPORT_FIGURE_BYTES], size[REPORT_FIGURE_BYTES], brief[64], whole[128];
-    uint64_t pages = (uint64_t)view->history->scale << zoom;
+    const int32_t line = parts_em(view, 13);
     if (zoom > 0)
         draw_ramp(display, view, parts_cut_top(&box, line), "clean", INK_SHADE, INK_SHADE_STEPS,
                   "all dirty");
     if (zoom == 0 || with_target)
         draw_round_ramp(display, view, parts_cut_top(&box, line),
                         zoom == 0 ? "sent in round 1" : "arrived in round 1");
-    snprintf(brief, sizeof brief, "A square is %s", report_plural(pages, "page", "pages", count));
-    snprintf(whole, sizeof whole, "%s (%s).", brief, report_size(pages * PAGE_BYTES, size));
-    parts_write(display, parts_cut_top(&box, line), &dim,
-                parts_fitting(view, PARTS_SMALL, box.width, PARTS_WORDINGS(whole, brief)));
-    struct box row = {0};
-    for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++) {
-        if (!entries[i].shows ||
-            parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
-            continue;
-        row = parts_cut_top(&box, line);
-        if (row.height < line ||
-            !parts_legend(display, view, &row, &entries[i].sample, entries[i].word))
-            break;
-    }
+    draw_square_size(display, view, parts_cut_top(&box, line), zoom);
+    draw_entries(display, view, &box, entries, ARRAY_LENGTH(entries));
+}
+
+/* A real hypervisor does not tell which pages its guest has asked for. */
+static void draw_post_copy_legend(struct display *display, const struct view *view, struct box box,
+                                  uint32_t zoom, bool with_source)
+{
+    const bool knows_requests = !view->history->vms[view->selection->vm].is_nested;
+    const struct legend_entry entries[] = {
+        {{.ink = INK_PAGE_NONE, .outlined = true, .over = INK_EDGE}, "missing", true},
+        {{.ink = INK_PAGE_DIRTY, .hatched = true, .over = INK_PANEL},
+         "only at the source",
+         with_source},
+        {{.ink = INK_MIGRATION}, knows_requests ? "pushed" : "came in post-copy", true},
+        {{.ink = INK_WARNING}, "requested by the guest", knows_requests},
+        {{.ink = INK_PAGE_WIRE}, "awaited now", knows_requests},
+        {{.ink = INK_RAMP}, "came in pre-copy", true},
+    };
+    draw_entries(display, view, &box, entries, ARRAY_LENGTH(entries));
+    draw_square_size(display, view, parts_cut_top(&box, parts_em(view, 13)), zoom);
 }
 
 /* Draws one end's map, and returns its grid, which is empty if there is no room. */
@@ -435,7 +512,8 @@ static struct grid draw_map(struct display *display, const struct view *view, st
     parts_print(display, parts_cut_top(&box, parts_em(view, 15)), &style, "%s%s%s",
                 is_target ? "target" : "source", machine != SIM_NONE ? ": " : "",
                 machine != SIM_NONE ? view->history->machines[machine].name : "");
-    const struct page_cell *cells = is_target ? pages->target : pages->source;
+    const struct page_cell *cells =
+        is_target || pages->knows_missing ? pages->target : pages->source;
     if (cells == NULL || box.width < parts_em(view, 20) || box.height < parts_em(view, 20)) {
         parts_nothing(display, view, box, cells == NULL ? "No copy." : "");
         return (struct grid){0};
@@ -443,7 +521,10 @@ static struct grid draw_map(struct display *display, const struct view *view, st
     struct grid grid = place_grid(view, box, pages->count);
     if (grid.side == 0)
         return (struct grid){0};
-    look_at(look, &grid, cells, is_target);
+    if (pages->knows_missing)
+        look_at_post_copy(look, &grid, cells, is_target);
+    else
+        look_at(look, &grid, cells, is_target);
     draw_grid(display, view, (struct point){box.x, box.y}, &grid, cells, look);
     if (is_target && grid.zoom == 0)
         draw_edges(display, view, (struct point){box.x, box.y}, &grid, look->differs);
@@ -492,7 +573,7 @@ static struct box cut_half(const struct view *view, struct box *rest, uint64_t p
 
 /* Writes "20,122 dirty pages (15.4%)" and, if there is room, how many pages are on the wire. */
 static void draw_dirty_count(struct display *display, const struct view *view, struct box row,
-                             const struct look *look, uint64_t all)
+                             const struct look *look, uint64_t all, bool has_target)
 {
     const uint64_t dirty = look->dirty_pages;
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
@@ -504,11 +585,86 @@ static void draw_dirty_count(struct display *display, const struct view *view, s
     parts_write(display, parts_cut_top(&row, parts_em(view, 14)), &style,
                 parts_fitting(view, PARTS_BOLD, row.width, PARTS_WORDINGS(whole, brief)));
     if (look->wire_pages > 0)
-        parts_print(display, row, &dim, "and %s on the wire",
+        parts_print(display, row, &dim, has_target ? "and %s on the wire" : "and %s sent in vain",
                     report_count(look->wire_pages * view->history->scale, brief));
 }
 
-/* Draws the count of dirty pages, the maps and their legend. A small panel has only the source's map. */
+/* Writes how many pages the target of a post-copy lacks, and what that means for the guest. */
+static void draw_missing_count(struct display *display, const struct view *view, struct box box,
+                               const struct pages_view *pages)
+{
+    const struct history_move *move = view_move(view);
+    const sim_time at = view->selection->at;
+    const bool is_nested = view->history->vms[view->selection->vm].is_nested;
+    const struct page_census census = page_census_of(pages->target, pages->count);
+    uint64_t missing = (census.in[PAGE_MISSING] + census.in[PAGE_AWAITED]) * view->history->scale;
+    if (move != NULL && move_missing_at(move, at).pages > 0)
+        missing = move_missing_at(move, at).pages; /* The caption has this figure too. */
+
+    const struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    const struct text_style bold =
+        parts_style(view, PARTS_BOLD, missing > 0 ? INK_ALARM : INK_TEXT);
+    const struct box first_line = parts_cut_top(&box, parts_em(view, 14));
+    char figure[REPORT_FIGURE_BYTES];
+    if (missing == 0) {
+        parts_write(display, first_line, &bold, "All pages have arrived");
+        return;
+    }
+    if (is_nested)
+        parts_write(display, first_line, &bold, "Pages are missing");
+    else
+        parts_print(display, first_line, &bold, "%s missing",
+                    report_plural(missing, "page", "pages", figure));
+    if (move != NULL && move->until <= at)
+        parts_write(display, box, &dim, "The migration ended without them.");
+    else if (is_nested)
+        parts_write(display, box, &dim, "QEMU does not tell when each arrives.");
+    else
+        parts_write(display, box, &dim,
+                    parts_fitting(view, PARTS_SMALL, box.width,
+                                  PARTS_WORDINGS("The guest waits when it touches one.",
+                                                 "The guest waits for them.")));
+}
+
+/* Returns whether the selected migration is over, and has left nothing at its target. */
+static bool is_given_up(const struct view *view, const struct pages_view *pages)
+{
+    const struct history_move *move = view_move(view);
+    const struct history_vm *vm = &view->history->vms[view->selection->vm];
+    const sim_time at = view->selection->at;
+    if (move == NULL || move->completed || at < move->until || pages->knows_missing)
+        return false;
+    for (uint32_t i = 0; i < vm->stay_count && vm->stays[i].from <= at; i++) {
+        const struct history_stay *stay = &vm->stays[i];
+        if (stay->machine == move->target && stay->kind == HISTORY_RUNS &&
+            stay->from >= move->ordered && move->resumed == stay->from)
+            return false;
+    }
+    return true;
+}
+
+/* Tells the end of a failed migration in place of its maps, whose states no longer hold. */
+static void draw_given_up(struct display *display, const struct view *view, struct box box)
+{
+    const struct history_move *move = view_move(view);
+    const struct text_style bold = parts_style(view, PARTS_BOLD, INK_ALARM);
+    const struct text_style plain = parts_style(view, PARTS_PLAIN, INK_TEXT);
+    char moment[REPORT_FIGURE_BYTES];
+    struct report_text text = {0};
+    report_add(&text, "It ended at %s: ", report_moment(move->until, moment));
+    report_add_reason(&text, move->how);
+    report_add(&text, ". No more pages are sent. Click here for the last map.");
+
+    display_zone(display,
+                 &(struct display_zone){.kind = ZONE_INSTANT, .box = box, .from = move->until - 1},
+                 NULL);
+    parts_cut_top(&box, parts_wrap(display, box, &bold, "The migration did not complete") +
+                            parts_em(view, 5));
+    parts_wrap(display, box, &plain, text.bytes);
+}
+
+/* Draws the count of dirty pages, the maps and their legend. A small panel has only one map, which is
+ * the source's, or in post-copy the target's. */
 static void draw_maps(struct display *display, const struct view *view, struct box box,
                       const struct pages_view *pages)
 {
@@ -521,15 +677,21 @@ static void draw_maps(struct display *display, const struct view *view, struct b
     struct look look = {.dirty_pages = 0};
     parts_cut_bottom(&box, parts_em(view, 4));
     struct box first = with_target ? cut_half(view, &box, pages->count) : box;
-    struct grid grid = draw_map(display, view, first, pages, &look, false);
+    struct grid grid =
+        draw_map(display, view, first, pages, &look, pages->knows_missing && !with_target);
     if (with_target)
         draw_map(display, view, box, pages, &look, true);
+    if (pages->knows_missing) {
+        draw_missing_count(display, view, count, pages);
+        draw_post_copy_legend(display, view, legend, grid.zoom, with_target);
+        return;
+    }
     if (grid.until - grid.first < pages->count) {
         const struct page_census census = page_census_of(pages->source, pages->count);
         look.dirty_pages = census.in[PAGE_DIRTY];
         look.wire_pages = census.in[PAGE_WIRE];
     }
-    draw_dirty_count(display, view, count, &look, pages->count);
+    draw_dirty_count(display, view, count, &look, pages->count, pages->target != NULL);
     if (grid.side > 0)
         draw_legend(display, view, legend, grid.zoom, with_target);
 }
@@ -579,7 +741,10 @@ void view_pages(struct display *display, const struct view *view, struct box box
         parts_nothing(display, view, inner, words);
         return;
     }
-    draw_maps(display, view, inner, &pages);
+    if (is_given_up(view, &pages))
+        draw_given_up(display, view, inner);
+    else
+        draw_maps(display, view, inner, &pages);
 }
 
 static struct grid fit_small(const struct view *view, struct box box)

@@ -1,4 +1,5 @@
 /* viz/panels/view_pool.c - pools at the selected instant: the drives of each node, and the health of each mirror. */
+#include "sim/basics.h"
 #include "viz/history/history_mirrors.h"
 #include "viz/panels/view_strip.h"
 
@@ -90,20 +91,58 @@ static uint32_t draw_drive(struct display *display, struct box box,
     return 1U << now->state;
 }
 
+static uint32_t count_monitors(const struct history *history)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < history->machine_count; i++) {
+        count += history->machines[i].has_ceph_monitor;
+    }
+    return count;
+}
+
+/* Draws a cell for each monitor of Ceph, which says whether its host runs. */
+static void draw_monitors(struct display *display, const struct view *view, struct box row,
+                          uint32_t count)
+{
+    const struct history *history = view->history;
+    struct box rest = named_cell(display, view, row, (struct grid){1, 1}, 0, "monitors");
+    const int32_t width = min_i32(rest.width / (int32_t)count, parts_em(view, NODE_EM));
+    for (uint32_t i = 0; i < history->machine_count && width > 0; i++) {
+        const struct history_machine *machine = &history->machines[i];
+        if (!machine->has_ceph_monitor) {
+            continue;
+        }
+        const bool runs = history_power_at(machine, view->selection->at) == HISTORY_ON;
+        const struct text_style style =
+            parts_aligned(view, PARTS_SMALL, runs ? INK_TEXT : INK_TEXT_ON_ACCENT, DISPLAY_MIDDLE);
+        const struct box cell = parts_inset(parts_cut_left(&rest, width), 1, 0);
+        display_fill(display, cell, 0, runs ? INK_GRID : INK_ALARM);
+        parts_print(display, cell, &style, "%s %s", machine->name, runs ? "runs" : "is down");
+    }
+}
+
 int32_t view_pool_height(const struct view *view, int32_t width)
 {
     const struct history *history = view->history;
     const int32_t inner = width - parts_em(view, 20);
     const int32_t rows = grid_of(view, inner, count_nodes(history), NODE_EM).rows +
-                         grid_of(view, inner, history->mirror_count, MIRROR_EM).rows;
+                         grid_of(view, inner, history->mirror_count, MIRROR_EM).rows +
+                         (count_monitors(history) > 0);
     return history->drive_count > 0 ? parts_em(view, 33) + (rows * parts_em(view, ROW_EM)) : 0;
 }
 
 void view_pool(struct display *display, const struct view *view, struct box box)
 {
     const struct history *history = view->history;
-    struct box rest = parts_panel(display, view, box, "Pool: drives and mirrors"),
-               legend = parts_beside_title(view, box, "Pool: drives and mirrors");
+    const uint32_t monitors = count_monitors(history);
+    const char *title =
+        monitors > 0 ? "Ceph: monitors, OSDs and pools" : "Pool: drives and mirrors";
+    struct box rest = parts_panel(display, view, box, title);
+    struct box legend = parts_beside_title(view, box, title);
+    if (monitors > 0) {
+        draw_monitors(display, view, parts_cut_top(&rest, parts_em(view, ROW_EM)), monitors);
+    }
+
     const struct grid nodes = grid_of(view, rest.width, count_nodes(history), NODE_EM),
                       mirrors = grid_of(view, rest.width, history->mirror_count, MIRROR_EM);
 

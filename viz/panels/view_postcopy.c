@@ -81,7 +81,7 @@ void view_postcopy(struct display *display, const struct view *view, struct box 
 
     strip.labels = parts_cut_top(&labels, height);
     strip.box = (struct box){inner.x, inner.y, inner.width, height - 1 - (height / 8)};
-    draw_curve(&strip, missing_permille, INK_MIGRATION);
+    draw_curve(&strip, missing_permille, INK_PAGE_DIRTY);
     strip_label(&strip, "missing", report_plural(now.pages, "page", "pages", figure));
 
     strip.labels = labels;

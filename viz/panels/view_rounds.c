@@ -2,6 +2,7 @@
  *
  * The upper chart has the pages of each round, and the lower one the predicted downtime against the
  * policy's threshold. Rounds that have not begun at the selected instant are only outlined. */
+#include "sim/basics.h"
 #include "viz/captions/caption_rounds.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
@@ -9,7 +10,7 @@
 #include <inttypes.h>
 
 /* In tenths of an em. */
-enum { LINE = 13, GUTTER = 36, COLUMN_MOST = 90, LAST_COLUMN_LEAST = 40, TWO_CHARTS_LEAST = 125 };
+enum { LINE = 13, GUTTER = 36, BAR_MOST = 90, LAST_COLUMN_LEAST = 40, TWO_CHARTS_LEAST = 125 };
 
 /* The range of a logarithmic scale. */
 struct range {
@@ -88,13 +89,12 @@ static struct box column_of(const struct chart *chart, uint32_t index, struct bo
 
 static void place_columns(struct chart *chart, struct box box)
 {
-    const struct view *view = chart->view;
-    parts_cut_left(&box, parts_em(view, GUTTER));
-    const int32_t each = box.width / (int32_t)chart->count, most = parts_em(view, COLUMN_MOST),
-                  least = parts_em(view, LAST_COLUMN_LEAST);
+    parts_cut_left(&box, parts_em(chart->view, GUTTER));
+    const int32_t each = box.width / (int32_t)chart->count;
+    const int32_t least = parts_em(chart->view, LAST_COLUMN_LEAST);
     chart->x = box.x;
-    chart->width = each > most ? most * (int32_t)chart->count : box.width;
-    chart->last_width = each > most ? most : each < least && 2 * least < box.width ? least : each;
+    chart->width = box.width;
+    chart->last_width = each < least && 2 * least < box.width ? least : each;
 }
 
 /* ---- figures ---- */
@@ -127,7 +127,9 @@ static void figure_of(const struct chart *chart, const struct history_round *rou
     const sim_time downtime = move_round_downtime(chart->move, round), unit = downtime_unit(chart);
     const sim_time tenths = (downtime + unit / 20) / (unit / 10);
     out[0] = '\0';
-    if (figure == FIGURE_NUMBER) {
+    if (figure == FIGURE_NUMBER && round->is_post_copy) {
+        snprintf(out, REPORT_FIGURE_BYTES, "post-copy");
+    } else if (figure == FIGURE_NUMBER) {
         snprintf(out, REPORT_FIGURE_BYTES, round->last ? "final" : "%u", round->number);
     } else if (figure == FIGURE_PAGES && round->unfinished && round->pages == 0) {
         snprintf(out, REPORT_FIGURE_BYTES, "?");
@@ -264,10 +266,12 @@ static void draw_bar(const struct chart *chart, const struct history_round *roun
 {
     const int32_t thin = parts_em(chart->view, 1), top = top_of(chart, round->pages);
     const sim_time at = chart->view->selection->at;
-    const enum ink ink = round->last ? INK_PAGE_FINAL : parts_round_ink(round->number);
-    struct box bar =
-        parts_inset((struct box){column.x, top, column.width, column.y + column.height - top},
-                    column.width / 8, 0);
+    enum ink ink = round->last ? INK_PAGE_FINAL : parts_round_ink(round->number);
+    if (round->is_post_copy)
+        ink = INK_MIGRATION;
+    struct box bar = parts_inset(
+        (struct box){column.x, top, column.width, column.y + column.height - top},
+        max_i32(column.width / 8, (column.width - parts_em(chart->view, BAR_MOST)) / 2), 0);
     bar.width -= bar.width > 2 && bar.width == column.width;
     if (round->from > at)
         display_outline(chart->display, bar, 0, thin, bar.width > 4 * thin ? ink : INK_EDGE);

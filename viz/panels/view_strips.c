@@ -492,6 +492,12 @@ void view_strips(struct display *display, const struct view *view, struct box bo
     int32_t gap = parts_em(view, 4), extra;
     /* In a low panel, strips give up the second line of their labels, unless it names a NIC. */
     bool is_low = fit(view, &choices, inner.height, gap, &extra) < 3;
+    if (is_low && view->above_timeline && view->history->lack_count > 0 && choices.count > 1 &&
+        choices.items[0].draw == strip_draw_away) {
+        /* The timeline below has the downtime too. */
+        choices.count--;
+        memmove(choices.items, choices.items + 1, choices.count * sizeof *choices.items);
+    }
     for (struct choice *each = choices.items; is_low && each < choices.items + choices.count;
          each++) {
         if (each->draw == strip_draw_away || each->draw == strip_draw_probe ||

@@ -12,6 +12,7 @@ enum tile_state {
     TILE_WAITS,
     TILE_BOOTS,
     TILE_ARRIVES,
+    TILE_SERVES_PAGES, /* The VM runs elsewhere in post-copy, and needs pages from here. */
     TILE_OFF,
     TILE_RUNS,
     TILE_STATES

@@ -19,6 +19,15 @@
 
 /* ---- which there are ---- */
 
+/* Returns the migration by which the VM lies on two hosts at an instant, or NULL. */
+static const struct history_move *split_move(const struct history *history, uint32_t vm,
+                                             sim_time at)
+{
+    const uint32_t move = history_move_of(history, vm, at);
+    return move != SIM_NONE && move_is_split(&history->moves[move], at) ? &history->moves[move]
+                                                                        : NULL;
+}
+
 static enum tile_state state_of(const struct history *history, uint32_t vm,
                                 const struct history_stay *stay, sim_time at)
 {
@@ -34,6 +43,10 @@ static enum tile_state state_of(const struct history *history, uint32_t vm,
         return TILE_PAUSED;
     if (host_runs_twice(history, vm, at, (uint32_t[2]){0}))
         return TILE_TWICE;
+    const struct history_move *split = split_move(history, vm, at);
+    if (split != NULL && move_missing_at(split, at).pages > 0 &&
+        move_missing_at(split, at).stalled_since <= at)
+        return TILE_WAITS;
     return history_stalled_since(&history->vms[vm], at) != SIM_NEVER ? TILE_WAITS : TILE_RUNS;
 }
 
@@ -48,6 +61,9 @@ static enum tile_state state_on(const struct history *history, uint32_t number, 
          i--) {
         const struct history_stay *stay = &vm->stays[i];
         bool ran = stay->kind == HISTORY_RUNS || stay->kind == HISTORY_PAUSED;
+        if (at < stay->until && stay->kind == HISTORY_LEFT && stay->machine == machine &&
+            split_move(history, number, at) != NULL)
+            return TILE_SERVES_PAGES;
         if (at < stay->until && stay->kind != HISTORY_LEFT && stay->machine != SIM_NONE) {
             if (stay->machine == machine)
                 return state_of(history, number, stay, at);
@@ -64,17 +80,16 @@ static enum tile_state state_on(const struct history *history, uint32_t number, 
 
 /* ---- one tile ---- */
 
-/* Returns the state of a VM that lacks pages, or NULL if it has all. */
-static const char *post_copy_words(const struct history_move *move, sim_time at, bool brief)
+/* Returns the state of one of the two tiles of a VM in post-copy. */
+static const char *post_copy_words(enum tile_state state, bool brief)
 {
-    const struct history_missing missing = move_missing_at(move, at);
-    if (missing.pages == 0 || missing.is_lost) {
-        return NULL;
+    if (state == TILE_SERVES_PAGES) {
+        return brief ? "its pages" : "its missing pages are here";
     }
-    if (missing.stalled_since != SIM_NEVER) {
-        return brief ? "waits" : "waits for a page";
+    if (state == TILE_WAITS) {
+        return brief ? "waits" : "waits, and lacks pages";
     }
-    return brief ? "runs" : "runs · lacks pages";
+    return brief ? "lacks pages" : "runs, and fetches pages";
 }
 
 /* What a tile says below its name; `brief` is for narrow ones. */
@@ -109,10 +124,10 @@ static void tile_words(const struct history *history, const struct tile *tile, s
             snprintf(out, WORDS_BYTES, brief ? "%s" : "paused for %s", report_time(away, figure));
             return;
         }
+    } else if (move != NULL && move_is_split(move, at)) {
+        words = post_copy_words(tile->state, brief);
     } else if (tile->state == TILE_WAITS) {
         words = brief ? "waits" : "waits for its disks";
-    } else if (move != NULL && post_copy_words(move, at, brief) != NULL) {
-        words = post_copy_words(move, at, brief);
     } else if (away > 0 && !brief &&
                history_stay_at(&history->vms[tile->vm], at) ==
                    history_stay_at(&history->vms[tile->vm], move->resumed)) {
@@ -141,6 +156,7 @@ struct text_style tile_draw_surface(struct display *display, const struct view *
         [TILE_WAITS] = {INK_WARNING, INK_NONE, INK_TEXT_ON_ACCENT, false},
         [TILE_BOOTS] = {INK_PANEL, INK_RUNNING, INK_TEXT, true},
         [TILE_ARRIVES] = {INK_PANEL, INK_ARRIVING, INK_TEXT, false},
+        [TILE_SERVES_PAGES] = {INK_MIGRATION, INK_NONE, INK_TEXT_ON_ACCENT, true},
         [TILE_OFF] = {INK_PANEL, INK_OFF, INK_TEXT_DIM, false},
         [TILE_RUNS] = {INK_RUNNING, INK_NONE, INK_TEXT_ON_ACCENT, false},
     };

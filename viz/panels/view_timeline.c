@@ -2,9 +2,11 @@
 #include "base/report_text.h"
 #include "cluster/migration/migration_records.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/host_conditions.h"
 #include "viz/history/move_rounds.h"
 #include "viz/history/view_facts.h"
+#include "viz/panels/view_lacks.h"
 #include "viz/panels/view_parts.h"
 
 #include <stdio.h>
@@ -105,7 +107,7 @@ static void draw_rounds(const struct lane *lane, const struct history_move *move
         int32_t left = parts_axis_x(&lane->axis, round.from),
                 right = parts_axis_x(&lane->axis, round.until < end ? round.until : end);
         struct box box = {left, lane->box.y, right - left, lane->box.height};
-        if (round.last || box.width < 1)
+        if (round.last || round.is_post_copy || box.width < 1)
             continue;
         struct text_style style = parts_aligned(lane->view, PARTS_SMALL,
                                                 parts_round_text_ink(round.number), DISPLAY_MIDDLE);
@@ -134,7 +136,8 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
             continue;
         int32_t left = parts_axis_x(&lane->axis, from), right = parts_axis_x(&lane->axis, until);
         sim_time middle = from + (until - from) / 2;
-        bool away = middle >= move->paused && middle < move->resumed;
+        bool away =
+            middle >= move->paused && middle < move->resumed && from < move_post_copy_start(move);
         struct box box = {left, lane->box.y, right - left > 1 ? right - left : 1, lane->box.height};
         display_fill(lane->display, box, 0,
                      away    ? INK_WARNING
@@ -165,6 +168,13 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
     }
     if (with_words)
         draw_rounds(lane, move, end);
+    if (with_words && !move->completed && move->until >= lane->axis.from &&
+        move->until <= lane->axis.until) {
+        const int32_t side = lane->box.height * 7 / 10;
+        const struct box sign = {parts_axis_x(&lane->axis, move->until) + 1,
+                                 lane->box.y + (lane->box.height - side) / 2, side, side};
+        parts_sign(lane->display, sign, PARTS_CROSS, INK_ALARM);
+    }
 }
 
 /* All migrations but those of the selected VM, in as many thin lines as there is room for. */
@@ -276,11 +286,11 @@ static void draw_marks(const struct lane *lane)
     } looks[] = {
         [HISTORY_HELD] = {PARTS_CHECK, INK_GOOD, "held"},
         [HISTORY_FAILED] = {PARTS_CROSS, INK_ALARM, "failed"},
-        [HISTORY_UNKNOWN] = {PARTS_QUESTION, INK_WARNING, "unknown"},
+        [HISTORY_UNKNOWN] = {PARTS_QUESTION, INK_WARNING, "open"},
     };
     const struct view *view = lane->view;
     const struct history *history = view->history;
-    int32_t side = lane->box.height * 6 / 10, cell = parts_em(view, 45), end = lane->axis.x - 1;
+    int32_t side = lane->box.height * 6 / 10, cell = parts_em(view, 70), end = lane->axis.x - 1;
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
     struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     name_lane(lane, "Checks");
@@ -323,7 +333,7 @@ static void draw_marks(const struct lane *lane)
             parts_print(lane->display,
                         (struct box){x + side + parts_em(view, 3), lane->box.y,
                                      cell - side - parts_em(view, 4), lane->box.height},
-                        &style, "%u", counts[verdict]);
+                        &style, "%u %s", counts[verdict], looks[verdict].word);
             display_zone(lane->display,
                          &(struct display_zone){.kind = ZONE_HINT,
                                                 .box = {x, lane->box.y, cell, lane->box.height}},
@@ -394,12 +404,48 @@ static bool shows_move(const struct history_move *move, const struct parts_axis 
 static struct lane next_lane(const struct lane *like, struct box *rest, struct box *labels)
 {
     struct lane lane = *like;
-    int32_t high = parts_em(like->view, 15), gap = parts_em(like->view, 3);
+    int32_t high = parts_em(like->view, 15), gap = parts_em(like->view, 18) - high;
     lane.box = parts_cut_top(rest, high);
     lane.label = parts_cut_top(labels, high);
     parts_cut_top(rest, gap);
     parts_cut_top(labels, gap);
     return lane;
+}
+
+/* Draws the bar of the whole run below a line, with the labels of its own axis at its ends. */
+static void draw_whole_row(struct display *display, const struct view *view, struct box label,
+                           struct box row)
+{
+    const struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
+    const struct text_style end = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
+    const int32_t gap = parts_em(view, 5);
+    char length[REPORT_FIGURE_BYTES];
+    display_fill(display,
+                 (struct box){label.x, row.y - parts_em(view, 2), label.width + row.width, 1}, 0,
+                 INK_EDGE);
+    parts_write(display, label, &dim, "Whole run");
+    parts_cut_left(&row, parts_write(display, row, &dim, "0 s") + gap);
+    parts_cut_right(&row,
+                    parts_write(display, row, &end, report_time(view->history->end, length)) + gap);
+    if (row.width > 0)
+        draw_whole(display, view, parts_inset(row, 0, parts_em(view, 2)));
+}
+
+/* Draws the lanes of lacks. They leave room for `kept` further lanes, if they can have one themselves. */
+static void draw_lacks(const struct lane *like, struct box *rest, struct box *labels, int32_t kept)
+{
+    const struct view *view = like->view;
+    const int32_t pitch = parts_em(view, 18);
+    const int32_t room = (rest->height + pitch - parts_em(view, 15)) / pitch;
+    const struct lack_lanes lanes =
+        view_lack_lanes(view->history, like->axis.from, like->axis.until,
+                        (uint32_t)max_i32(room - kept, min_i32(room, 1)));
+    for (uint32_t i = 0; i < lanes.count; i++) {
+        const struct lane lane = next_lane(like, rest, labels);
+        const struct box row = {lane.label.x, lane.box.y, lane.label.width + lane.box.width,
+                                lane.box.height};
+        view_lack_lane(lane.display, view, &lane.axis, lanes.items[i], row);
+    }
 }
 
 void view_timeline(struct display *display, const struct view *view, struct box box)
@@ -409,10 +455,9 @@ void view_timeline(struct display *display, const struct view *view, struct box 
     struct box inner = parts_panel(display, view, box, NULL), labels;
     struct lane lane = {.display = display, .view = view};
     lane.axis = parts_axis_place(view, &inner, &labels);
-    struct text_style dim = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
-    parts_write(display, parts_cut_bottom(&labels, parts_em(view, 9)), &dim, "Whole run");
-    draw_whole(display, view, parts_cut_bottom(&inner, parts_em(view, 6)));
-    parts_cut_bottom(&inner, parts_em(view, 4));
+    const struct box whole_label = parts_cut_bottom(&labels, parts_em(view, 10));
+    draw_whole_row(display, view, whole_label, parts_cut_bottom(&inner, parts_em(view, 10)));
+    parts_cut_bottom(&inner, parts_em(view, 2));
     struct box below = parts_cut_bottom(&inner, parts_em(view, 14));
     parts_axis_labels(display, view, &lane.axis, below);
     parts_axis_grid(display, view, &lane.axis, inner.y, inner.y + inner.height);
@@ -443,6 +488,8 @@ void view_timeline(struct display *display, const struct view *view, struct box 
                 draw_move(&steps, i, true);
         }
     }
+    draw_lacks(&lane, &rest, &labels,
+               shows_backups(history, &lane.axis) + has_checks(history) + others);
     if (shows_backups(history, &lane.axis) && rest.height >= least) {
         struct lane backups = next_lane(&lane, &rest, &labels);
         draw_backups(&backups);
@@ -465,5 +512,6 @@ int32_t view_timeline_height(const struct view *view)
     int32_t lanes = (history->fault_count > 0) + (history->move_count > 0) + has_checks(history) +
                     (history->move_count > 1) +
                     shows_backups(history, &(struct parts_axis){.until = history->end});
-    return parts_em(view, 10 + 25) + lanes * parts_em(view, 18);
+    lanes += (int32_t)view_lack_lanes(history, 0, history->end, VIEW_LACK_LANES_MAX).count;
+    return parts_em(view, 10 + 26) + lanes * parts_em(view, 18);
 }

@@ -2,6 +2,7 @@
 
 #include "base/report_text.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/captions/caption.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_clusters.h"
@@ -11,6 +12,8 @@
 #include "viz/paint/svg.h"
 #include "viz/paint/xml_text.h"
 #include "viz/panels/view_parts.h"
+#include "viz/panels/view_pause.h"
+#include "viz/panels/view_postcopy.h"
 #include "viz/views/control.h"
 
 #include <stdlib.h>
@@ -42,6 +45,7 @@ struct report_pictures {
     struct hurt hurt;
     struct display display;
     sim_time clock;
+    int32_t margin; /* What charts keep free at their right, so that stacked ones share an axis. */
     bool owns_history;
 };
 
@@ -55,6 +59,7 @@ static struct view view_of(struct report_pictures *pictures, const struct select
                          .pages = pictures->pages,
                          .selection = selection,
                          .clock = pictures->clock,
+                         .margin = pictures->margin,
                          .text = TEXT};
 }
 
@@ -280,8 +285,10 @@ static struct hurt find_hurt(const struct history *history)
     return hurt;
 }
 
-/* Those that overlap the time that hurt, if there are any. */
-static void print_failovers(FILE *out, struct report_pictures *pictures, struct selection selection)
+/* Prints the failovers that overlap the time that hurt, if there are any. The selection and the
+ * margin are changed so that the charts below get the same axis. */
+static void print_failovers(FILE *out, struct report_pictures *pictures,
+                            struct selection *selection)
 {
     const struct hurt *hurt = &pictures->hurt;
     const struct failover_episode episode =
@@ -289,12 +296,15 @@ static void print_failovers(FILE *out, struct report_pictures *pictures, struct 
     if (episode.until <= hurt->from || episode.from >= hurt->until) {
         return;
     }
-    selection.at = SIM_NEVER;
-    show_span(&selection, pictures->history, episode.from, episode.until, 2);
-    struct view view = view_of(pictures, &selection);
-    int32_t high = view_failovers_height(&view, WIDE);
-    print_picture(out, pictures, &selection, view_failovers, high < HIGH_MOST ? high : HIGH_MOST,
+    selection->at = SIM_NEVER;
+    show_span(selection, pictures->history, min_i64(episode.from, hurt->from),
+              max_i64(episode.until, hurt->until), 10);
+    const struct view view = view_of(pictures, selection);
+    print_picture(out, pictures, selection, view_failovers,
+                  min_i32(view_failovers_height(&view, WIDE), HIGH_MOST),
                   "A bar for each node and VM that was down, with the steps that took the time");
+    selection->at = hurt->at;
+    pictures->margin = parts_em(&view, VIEW_FAILOVERS_MARGIN);
 }
 
 static void print_strips(FILE *out, struct report_pictures *pictures,
@@ -317,10 +327,16 @@ bool report_picture_hurt(FILE *out, struct report_pictures *pictures)
     if (hurt->until <= hurt->from) {
         return false;
     }
-    print_failovers(out, pictures, selection);
     show_span(&selection, pictures->history, hurt->from, hurt->until, 100);
+    print_failovers(out, pictures, &selection);
     print_strips(out, pictures, &selection,
                  "Downtime, response times and traffic around the longest interruption");
+    if (hurt->move == SIM_NONE) { /* The pause of a migration has a picture of its own. */
+        const struct view view = view_of(pictures, &selection);
+        print_picture(out, pictures, &selection, view_timeline, view_timeline_height(&view),
+                      "Who lacked what around the longest interruption");
+    }
+    pictures->margin = 0;
     return true;
 }
 
@@ -372,6 +388,30 @@ bool report_picture_patch(FILE *out, struct report_pictures *pictures)
 
 /* ---- rounds ------------------------------------------------------------------------------------------------------------------------- */
 
+/* Prints the course of a post-copy above its timeline, and the memory when half of its time is over. */
+static void print_post_copy(FILE *out, struct report_pictures *pictures, struct selection selection)
+{
+    const struct history_move *move = &pictures->history->moves[selection.move];
+    const struct view view = view_of(pictures, &selection);
+    const sim_time until = end_of(pictures->history, move->until);
+    if (move_post_copy_start(move) == SIM_NEVER || move->resumed >= until) {
+        return;
+    }
+
+    selection.at = until;
+    show_span(&selection, pictures->history, move->resumed, until, 10);
+    print_picture(out, pictures, &selection, view_postcopy, view_postcopy_height(&view),
+                  "The missing pages and the guest's waits in post-copy");
+    print_picture(out, pictures, &selection, view_timeline, view_timeline_height(&view),
+                  "Timeline of the post-copy");
+
+    if (pages_known(pictures->pages, move->vm)) {
+        selection.at = move->resumed + (until - move->resumed) / 2;
+        print_picture(out, pictures, &selection, view_pages, 32 * TEXT, "The memory on both hosts");
+        fputs("<p class=\"caption\">The memory when half of the post-copy was over.</p>\n", out);
+    }
+}
+
 bool report_picture_rounds(FILE *out, struct report_pictures *pictures, uint32_t move)
 {
     const struct history *history = pictures->history;
@@ -384,6 +424,23 @@ bool report_picture_rounds(FILE *out, struct report_pictures *pictures, uint32_t
         out, pictures, &selection, view_rounds, 25 * TEXT,
         "Pages sent in each round, and the predicted downtime; the table below has the figures");
     return true;
+}
+
+void report_picture_hand_over(FILE *out, struct report_pictures *pictures, uint32_t move)
+{
+    if (move == SIM_NONE) {
+        return;
+    }
+    struct selection selection = select_run(pictures, move);
+    const struct view view = view_of(pictures, &selection);
+    selection.at = SIM_NEVER; /* No step is the present one. */
+    if (view_pause_height(&view) > 0) {
+        fputs("<div class=\"screen-only\">", out);
+        print_picture(out, pictures, &selection, view_pause, view_pause_height(&view),
+                      "The steps of both hosts during the pause");
+        fputs("</div>\n", out);
+    }
+    print_post_copy(out, pictures, selection);
 }
 
 /* ---- memory -------------------------------------------------------------------------------------------------------------------------- */

@@ -32,6 +32,8 @@ bool report_picture_hurt(FILE *out, struct report_pictures *pictures);
 bool report_picture_rounds(FILE *out, struct report_pictures *pictures, uint32_t move);
 /* The memory of its VM after each round, as small maps; of many rounds the first and the last. */
 bool report_picture_memory(FILE *out, struct report_pictures *pictures, uint32_t move);
+/* Prints the steps of a migration's pause, and its post-copy, if it has them. */
+void report_picture_hand_over(FILE *out, struct report_pictures *pictures, uint32_t move);
 /* What there is, at the instant that hurt, and the sentence for that instant. */
 bool report_picture_world(FILE *out, struct report_pictures *pictures);
 /* The whole run: faults, steps and checks; links and clients. */

@@ -174,8 +174,8 @@ static void draw_heading(struct display *display, const struct view *view,
     const struct text_style verdict =
         parts_style(view, PARTS_SMALL, story->failure != NULL ? INK_ALARM : INK_TEXT_DIM);
     const struct text_style plain = parts_style(view, PARTS_PLAIN, INK_TEXT);
-    const struct box top = parts_cut_top(&box, parts_em(view, 22)),
-                     middle = parts_cut_top(&box, parts_em(view, 13));
+    const struct box top = parts_cut_top(&box, parts_em(view, 22));
+    struct box middle = parts_cut_top(&box, parts_em(view, 13));
     struct report_text title = {0};
     char words[CAPTION_BYTES];
 
@@ -188,14 +188,17 @@ static void draw_heading(struct display *display, const struct view *view,
     display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = top},
                  both->titles[side].whole.bytes);
 
+    struct report_text sentence = {0};
     caption_notice(view->history, words);
     if (story->failure != NULL || words[0] != '\0') {
-        parts_print(display, middle, &verdict, "%s: %s", story_verdict(story),
-                    story->failure != NULL ? story->failure->text : words);
+        report_add(&sentence, "%s: %s", story_verdict(story),
+                   story->failure != NULL ? story->failure->text : words);
     } else {
         caption_run(view->history, words);
-        parts_write(display, middle, &verdict, words);
+        report_add(&sentence, "%s", words);
     }
+    const char *reason = view_verdict(display, view, &middle, sentence.bytes);
+    parts_write(display, middle, &verdict, reason);
 
     view_sentence(view, words, sizeof words);
     parts_write(display, box, &plain, words);

@@ -10,13 +10,20 @@ enum {
     GAP = 5,
     EVENTS_LEAST = 250,
     STRIPS_LEAST = 56,
+    OWN_PANEL_LEAST = 65,
     NODE_WIDTH = 140,
+    LOW_WINDOW = 550,
     STORY_WINDOW_LEAST = 1190
 };
 
 bool arrange_shows(const struct view *view, enum view_layer layer)
 {
     return (view->selection->layers >> layer & 1) != 0;
+}
+
+bool arrange_is_low(const struct display *display, const struct view *view)
+{
+    return display->whole.height < parts_em(view, LOW_WINDOW);
 }
 
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height)
@@ -105,7 +112,13 @@ void arrange_world_and_events(struct display *display, const struct view *view, 
         room->rest.width - events_width(view, room) >= arrange_world_width(view)) {
         arrange_events(display, view, room, width);
     }
-    arrange_world(display, view, &room->rest, height);
+
+    /* A low window leaves the hosts to the overview, so that the view's own panel has room. */
+    const int32_t left = room->rest.height - view_world_height(view, room->rest.width, true);
+    if (view->selection->layers == 1U << LAYER_WORLD || !arrange_is_low(display, view) ||
+        left >= parts_em(view, OWN_PANEL_LEAST)) {
+        arrange_world(display, view, &room->rest, height);
+    }
     arrange_events(display, view, room, width);
 }
 

@@ -205,6 +205,8 @@ static enum control_wish wish_of(const struct control_input *input)
         return WISH_PICTURE;
     case KEY_F11:
         return WISH_FULL_SCREEN;
+    case KEY_C:
+        return input->shift ? WISH_PREVIOUS_CELL : WISH_NEXT_CELL;
     case KEY_PLUS:
         return input->control ? WISH_LARGER_TEXT : WISH_NOTHING;
     case KEY_MINUS:
@@ -337,11 +339,13 @@ static enum control_wish take_text(struct selection *selection, const struct his
         {'3', KEY_3},     {'4', KEY_4},    {'5', KEY_5},     {'m', KEY_M}, {'p', KEY_P},
         {'q', KEY_Q},     {'?', KEY_F1},   {'t', KEY_T},     {'a', KEY_A}, {'f', KEY_F},
         {'l', KEY_L},     {'o', KEY_O},    {'r', KEY_R},     {'s', KEY_S}, {'z', KEY_Z},
-        {'v', KEY_V},     {'h', KEY_H},
+        {'v', KEY_V},     {'h', KEY_H},    {'c', KEY_C},
     };
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (tolower((unsigned char)text[0]) == keys[i].character && text[1] == '\0') {
-            return take_key(selection, history, &(struct control_input){.key = keys[i].key});
+            return take_key(selection, history,
+                            &(struct control_input){.key = keys[i].key,
+                                                    .shift = isupper((unsigned char)text[0]) != 0});
         }
     }
     return WISH_NOTHING;

@@ -51,6 +51,8 @@ enum control_wish {
     WISH_LARGER_TEXT,
     WISH_SMALLER_TEXT,
     WISH_ORDER,
+    WISH_NEXT_CELL,
+    WISH_PREVIOUS_CELL,
     WISH_UNDO,
     WISH_SAVE
 };

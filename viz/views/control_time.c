@@ -3,6 +3,7 @@
 
 #include "base/quantity.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/history/move_rounds.h"
 
@@ -107,9 +108,12 @@ struct selection control_begin_with(const struct history *history,
         const struct history_move *move = &history->moves[longest];
         selection.vm = move->vm;
         selection.at = move->paused != SIM_NEVER ? move->paused : move->from;
+        if (move->resumed < move->until && move_post_copy_start(move) != SIM_NEVER) {
+            selection.at = move->resumed + (min_i64(move->until, history->end) - move->resumed) / 2;
+        }
     }
     const struct failover_episode episode = failover_episode_at(history, 0);
-    if (!episode.planned && episode.until > 0) {
+    if (!episode.planned && episode.until > 0 && (episode.vm != SIM_NONE || stall == NULL)) {
         selection.at = episode.from + (episode.until - episode.from) / 2;
     }
     if (failure != NULL) {

@@ -23,6 +23,14 @@ static struct view_claim claim(const struct history *history, const struct selec
         history->cluster_count > 0) {
         made.weight = WEIGHT_SUBJECT;
     }
+
+    /* If no VM fails over, a stall that the lost node causes matters more, and so the storage view wins. */
+    uint32_t stalled_vm = SIM_NONE;
+    const struct history_stall *stall = history_longest_stall(history, &stalled_vm);
+    if (made.weight == WEIGHT_OUTAGE && episode.vm == SIM_NONE && stall != NULL &&
+        stall->from < episode.until && stall->until > episode.from) {
+        made.weight = WEIGHT_SUBJECT;
+    }
     return made;
 }
 

@@ -2,12 +2,17 @@
  * clients. */
 #include "viz/views/views.h"
 
+#include "sim/basics.h"
 #include "viz/panels/view_parts.h"
+#include "viz/panels/view_pause.h"
 #include "viz/panels/view_postcopy.h"
 #include "viz/panels/view_streams.h"
 
 /* Heights, in tenths of an em. */
-enum { ROUNDS_LEAST = 190, ROUNDS_USUAL = 230, ACTIVITY_LEAST = 56, LOW_WINDOW = 550 };
+enum { ROUNDS_LEAST = 190, ROUNDS_USUAL = 230, ACTIVITY_LEAST = 56 };
+
+/* The widths that the rounds keep beside the pause, in tenths of an em: at least, and for each round. */
+enum { ROUNDS_WIDTH_LEAST = 340, ROUND_WIDTH = 30 };
 
 static const enum strip_topic topics[] = {STRIPS_GUEST,  STRIPS_LINKS, STRIPS_LINES,
                                           STRIPS_MEMORY, STRIPS_DISKS, STRIPS_END};
@@ -93,6 +98,31 @@ static int32_t rounds_height(const struct view *view, int32_t height)
                : height;
 }
 
+/* Draws the rounds, and the pause beside them. Where both do not fit, the pause shows only while it lasts. */
+static void draw_rounds_and_pause(struct display *display, const struct view *view, struct box box)
+{
+    if (view_pause_height(view) == 0) {
+        view_rounds(display, view, box);
+        return;
+    }
+
+    const struct history_move *move = view_move(view);
+    const bool is_paused = move->paused < view->selection->at &&
+                           view->selection->at < min_i64(move->resumed, move->until);
+    const int32_t left_width = box.width - parts_em(view, VIEW_PAUSE_WIDTH);
+    const bool is_wide = left_width >= parts_em(view, ROUNDS_WIDTH_LEAST);
+    const bool rounds_fit = left_width >= (int64_t)move->round_count * parts_em(view, ROUND_WIDTH);
+    if (is_wide && (rounds_fit || is_paused || view->selection->at == move->paused)) {
+        view_pause(display, view, parts_cut_right(&box, parts_em(view, VIEW_PAUSE_WIDTH)));
+        parts_cut_right(&box, parts_em(view, 5));
+        view_rounds(display, view, box);
+    } else if (is_paused) {
+        view_pause(display, view, box);
+    } else {
+        view_rounds(display, view, box);
+    }
+}
+
 static void draw(struct display *display, const struct view *view, struct room *room)
 {
     struct box *rest = &room->rest;
@@ -106,7 +136,7 @@ static void draw(struct display *display, const struct view *view, struct room *
 
     if (walks) {
         arrange_world(display, view, rest, rest->height * 2 / 3);
-    } else if (rounds && display->whole.height < parts_em(view, LOW_WINDOW) &&
+    } else if (rounds && arrange_is_low(display, view) &&
                rest->height - view_world_height(view, width, true) < parts_em(view, ROUNDS_LEAST)) {
         arrange_events(display, view, room,
                        kept); /* A low window leaves the hosts to the overview. */
@@ -133,7 +163,8 @@ static void draw(struct display *display, const struct view *view, struct room *
         return;
     }
     if (rounds && rest->width > 0) {
-        view_rounds(display, view, arrange_cut_top(view, rest, rounds_height(view, rest->height)));
+        draw_rounds_and_pause(display, view,
+                              arrange_cut_top(view, rest, rounds_height(view, rest->height)));
     }
     view_migration_activity(display, view, *rest);
 }

@@ -38,6 +38,7 @@ static const struct {
       {"drag", "a VM to a host: migrate it"}}},
     {"Else",
      {{"Ctrl + S, Ctrl + Z", "save the scenario; undo an order"},
+      {"C, Shift + C", "next, previous cell of the file"},
       {"P", "a picture (PNG) of this instant"},
       {"V", "hide or show the verdict"},
       {"F1", "this sheet"},

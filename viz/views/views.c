@@ -2,7 +2,9 @@
 #include "viz/views/views.h"
 
 #include "base/report_text.h"
+#include "base/text_ends.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "viz/captions/caption.h"
 #include "viz/panels/view_parts.h"
 #include "viz/views/view_orders.h"
@@ -113,6 +115,42 @@ static void write_clauses(struct display *display, struct box box, const struct 
     parts_write(display, box, style, shown);
 }
 
+const char *view_verdict(struct display *display, const struct view *view, struct box *row,
+                         const char *sentence)
+{
+    static const struct {
+        const char *word;
+        enum parts_sign sign;
+        enum ink ink;
+        int32_t radius; /* In tenths of an em. */
+    } looks[] = {{"PASS", PARTS_CHECK, INK_GOOD, 7},
+                 {"FAIL", PARTS_CROSS, INK_ALARM, 0},
+                 {"UNKNOWN", PARTS_QUESTION, INK_WARNING, 3}};
+    size_t i = 0;
+    while (i < ARRAY_LENGTH(looks) && strcasecmp(looks[i].word, view->history->verdict) != 0)
+        i++;
+    if (i == ARRAY_LENGTH(looks))
+        return sentence;
+
+    char words[32];
+    snprintf(words, sizeof words, "%s%s", looks[i].word,
+             strstr(sentence, "; caveat: ") != NULL ? " with a caveat" : "");
+    const struct text_style style = parts_style(view, PARTS_BOLD, INK_TEXT_ON_ACCENT);
+    const int32_t side = parts_em(view, 9), gap = parts_em(view, 5);
+    struct box badge = parts_cut_left(row, side + parts_width(view, PARTS_BOLD, words) + 3 * gap);
+    parts_cut_left(row, gap);
+    display_fill(display, badge, parts_em(view, looks[i].radius), looks[i].ink);
+    parts_cut_left(&badge, gap);
+    parts_sign(display, parts_inset(parts_cut_left(&badge, side), 0, (badge.height - side) / 2),
+               looks[i].sign, INK_TEXT_ON_ACCENT);
+    parts_cut_left(&badge, gap);
+    parts_write(display, badge, &style, words);
+
+    if (text_begins_with(sentence, looks[i].word))
+        sentence += strlen(looks[i].word);
+    return sentence + strspn(sentence, ": ");
+}
+
 static void draw_caption(struct display *display, const struct view *view, struct box box)
 {
     char now[CAPTION_BYTES], run[CAPTION_BYTES];
@@ -132,8 +170,11 @@ static void draw_caption(struct display *display, const struct view *view, struc
         style.size--;
     write_clauses(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now);
     struct text_style dim = parts_style(view, PARTS_PLAIN, INK_TEXT_DIM);
-    write_clauses(display, parts_cut_top(&inner, parts_em(view, 14)), &dim,
-                  view->selection->hides_verdict ? "V shows the verdict." : run);
+    struct box row = parts_cut_top(&inner, parts_em(view, 14));
+    const char *sentence = "V shows the verdict.";
+    if (!view->selection->hides_verdict)
+        sentence = view_verdict(display, view, &row, run);
+    write_clauses(display, row, &dim, sentence);
 }
 
 /* ---- the window -------------------------------------------------------------------------------------------------- */
@@ -185,7 +226,8 @@ static void draw_traffic_legend(struct display *display, const struct view *view
 static void draw_tabs(struct display *display, const struct view *view, struct box row)
 {
     static const struct view_row automatic = {.title = "Automatic", .letter = 'A', .key = KEY_A};
-    const struct view_row *tabs[VIEW_KINDS + 1], *present = view_rows[shown(view->selection)];
+    const struct view_row cell = {.title = view->selection->cell, .letter = 'C', .key = KEY_C};
+    const struct view_row *tabs[VIEW_KINDS + 2], *present = view_rows[shown(view->selection)];
     uint32_t count = 0;
     int32_t wide = 0;
     for (enum view_kind kind = 0; kind < VIEW_KINDS; kind++) {
@@ -195,12 +237,17 @@ static void draw_tabs(struct display *display, const struct view *view, struct b
     }
     if ((view->selection->follows | FOLLOW_SPEED) != FOLLOW_ALL)
         tabs[count++] = &automatic;
+    if (cell.title[0] != '\0')
+        tabs[count++] = &cell;
     for (uint32_t i = 0; i < count; i++)
         wide += parts_width(view, PARTS_SMALL, tabs[i]->title) + parts_em(view, 31);
     view_buttons(display, view, &row, wide);
     const bool is_brief = wide > row.width;
     for (uint32_t i = 0; i < count; i++)
-        draw_tab(display, view, &row, tabs[i], tabs[i] == present, is_brief);
+        draw_tab(display, view, &row, tabs[i], tabs[i] == present,
+                 is_brief &&
+                     (tabs[i] != &cell ||
+                      parts_width(view, PARTS_SMALL, cell.title) + parts_em(view, 31) > row.width));
 }
 
 static void draw_notice(struct display *display, const struct view *view, struct box box)
@@ -234,9 +281,12 @@ void view_panels(struct display *display, const struct view *view, struct box bo
         draw_traffic_legend(display, view, &line);
         view_mouse_hint(display, view, line);
     }
-    /* A small window has fewer lanes. */
+    /* A small window has fewer lanes, but keeps them down to the one for what a fault has caused. */
     int32_t high = view_timeline_height(view);
-    while (high > parts_em(view, 54) && high > rest.height / 5)
+    int32_t least = parts_em(view, 62);
+    if (view->history->lack_count > 0 && view->history->fault_count > 0)
+        least += parts_em(view, view->history->move_count > 0 ? 2 * 18 : 18);
+    while (high > least && high > rest.height / 5)
         high -= parts_em(view, 18);
     const struct view_row *row = view_rows[shown(view->selection)];
     struct room room = {.timeline = parts_cut_bottom(&rest, high)};

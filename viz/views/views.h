@@ -63,6 +63,10 @@ void view_draw(struct display *display, const struct view *view, int32_t width, 
 struct box view_begin(struct display *display, int32_t width, int32_t height);
 void view_panels(struct display *display, const struct view *view, struct box box);
 void view_overlays(struct display *display, const struct view *view);
+/* Draws the verdict as a badge at the left of `row`, which loses that room. Returns the run's
+ * `sentence` without the word that the badge has. */
+const char *view_verdict(struct display *display, const struct view *view, struct box *row,
+                         const char *sentence);
 /* Writes the caption's sentence to `out`. */
 void view_sentence(const struct view *view, char *out, size_t capacity);
 /* Draws the charts of a migration that have the axis of time: its streams, and then the strips. */
@@ -79,6 +83,8 @@ void view_mouse_hint(struct display *display, const struct view *view, struct bo
 /* ---- for views (arrange.c). Each takes its room from `rest`, unless its layer is hidden. ---- */
 
 bool arrange_shows(const struct view *view, enum view_layer layer);
+/* Returns whether the window is so low that a view may leave out the hosts. */
+bool arrange_is_low(const struct display *display, const struct view *view);
 /* Cuts a box of this height, and a gap below it, from the top of `rest`. Returns the box. */
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height);
 /* Cuts a column of this width, which reaches down beside the timeline, and returns it. */

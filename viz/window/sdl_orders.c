@@ -1,6 +1,7 @@
 #include "viz/window/sdl_orders.h"
 
 #include "base/report_text.h"
+#include "base/text_ends.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,12 +16,23 @@ static void say(struct selection *selection, const char *words)
              (int)sizeof selection->orders.said - 1, words);
 }
 
-void sdl_orders_open(struct sdl_orders *orders)
+static void name_cell(struct selection *selection, const char *name)
+{
+    snprintf(selection->cell, sizeof selection->cell, "%.*s", (int)sizeof selection->cell - 1,
+             name);
+}
+
+void sdl_orders_open(struct sdl_orders *orders, struct selection *selection)
 {
     const char *number = getenv(ORDER_LINES_VARIABLE);
     int socket = number != NULL ? (int)strtol(number, NULL, 10) : -1;
     bool is_open = socket > STDERR_FILENO && fcntl(socket, F_SETFD, FD_CLOEXEC) == 0;
     *orders = (struct sdl_orders){.socket = is_open ? socket : -1};
+
+    const char *cell = getenv(ORDER_LINES_CELL_VARIABLE);
+    if (is_open && cell != NULL) {
+        name_cell(selection, cell);
+    }
 }
 
 static void drop_coming(struct sdl_orders *orders)
@@ -55,6 +67,9 @@ void sdl_orders_send(struct sdl_orders *orders, const struct history *history,
         bool is_at_end = history->complete && selection->at >= history->end;
         snprintf(line, sizeof line, "%s%lld %s", is_at_end ? ORDER_LINES_EXTEND : ORDER_LINES_ORDER,
                  (long long)selection->at, selection->orders.item);
+    } else if (wish == WISH_NEXT_CELL || wish == WISH_PREVIOUS_CELL) {
+        snprintf(line, sizeof line, "%s",
+                 wish == WISH_NEXT_CELL ? ORDER_LINES_NEXT : ORDER_LINES_PREVIOUS);
     } else {
         snprintf(line, sizeof line, "%s", wish == WISH_UNDO ? ORDER_LINES_UNDO : ORDER_LINES_SAVE);
     }
@@ -68,10 +83,27 @@ bool sdl_orders_are_busy(const struct sdl_orders *orders)
     return orders->awaits_answer || orders->coming != NULL;
 }
 
+/* Plays another cell from its first action. Cells may have different parts, so only the choice of
+ * the view and of its panels is kept. */
+static void show_cell(struct sdl_picture *picture, struct selection *selection,
+                      struct history *history, const char *name)
+{
+    const struct selection before = *selection;
+    sdl_picture_show(picture, history);
+    *selection = control_begin(history);
+    selection->view = before.view;
+    selection->follows = (FOLLOW_ALL & ~(uint32_t)FOLLOW_VIEW) | (before.follows & FOLLOW_VIEW);
+    selection->layers = before.layers;
+    selection->hides_verdict = before.hides_verdict;
+    name_cell(selection, name);
+    control_replay(selection, history);
+}
+
 /* Reads the answer to a request without blocking, and returns false if it is still to come. If the
- * run has restarted, it opens the new recording at `path`, and otherwise it shows the answer's
+ * run has restarted, it opens the new recording, and otherwise it shows the answer's
  * message. */
-static bool take_answer(struct sdl_orders *orders, const char *path, struct selection *selection)
+static bool take_answer(struct sdl_orders *orders, struct sdl_picture *picture,
+                        struct selection *selection)
 {
     char line[ORDER_LINES_BYTES];
     ssize_t length = recv(orders->socket, line, sizeof line - 1, MSG_DONTWAIT);
@@ -82,13 +114,18 @@ static bool take_answer(struct sdl_orders *orders, const char *path, struct sele
     line[length > 0 ? length : 0] = '\0';
     const char *text = line + strcspn(line, " ");
     text += *text != '\0';
-    if (strncmp(line, ORDER_LINES_AGAIN, strlen(ORDER_LINES_AGAIN)) != 0) {
+    const bool is_cell = text_begins_with(line, ORDER_LINES_CELL);
+    if (!is_cell && !text_begins_with(line, ORDER_LINES_AGAIN)) {
         say(selection, text);
         return true;
     }
     drop_coming(orders);
     snprintf(orders->said, sizeof orders->said, "%s", text);
-    struct recording *recording = recording_open(path, line, sizeof line);
+    struct recording *recording = recording_open(picture->path, line, sizeof line);
+    if (is_cell && recording != NULL) {
+        show_cell(picture, selection, history_open(recording), orders->said);
+        return true;
+    }
     orders->coming = recording != NULL ? history_open(recording) : NULL;
     say(selection, recording != NULL ? "" : line);
     return true;
@@ -116,7 +153,7 @@ static void show_coming(struct sdl_orders *orders, struct sdl_picture *picture,
 bool sdl_orders_follow(struct sdl_orders *orders, struct sdl_picture *picture,
                        struct selection *selection)
 {
-    bool has_changed = orders->awaits_answer && take_answer(orders, picture->path, selection);
+    bool has_changed = orders->awaits_answer && take_answer(orders, picture, selection);
     if (orders->coming == NULL || orders->awaits_answer) {
         return has_changed;
     }

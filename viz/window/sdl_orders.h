@@ -18,9 +18,10 @@ struct sdl_orders {
     char said[ORDER_LINES_BYTES]; /* The message to show together with the new recording. */
 };
 
-void sdl_orders_open(struct sdl_orders *orders);
+/* Finds the socket, and gives the selection the name of the first cell. */
+void sdl_orders_open(struct sdl_orders *orders, struct selection *selection);
 void sdl_orders_close(struct sdl_orders *orders);
-/* Sends the request for WISH_ORDER, WISH_UNDO or WISH_SAVE. */
+/* Sends the request for an order, its undoing, saving or another cell. */
 void sdl_orders_send(struct sdl_orders *orders, const struct history *history,
                      struct selection *selection, enum control_wish wish);
 /* Returns whether an answer or a new recording is still awaited. */

@@ -117,6 +117,8 @@ static void take(struct window *window, const struct control_input *input)
     case WISH_ORDER:
     case WISH_UNDO:
     case WISH_SAVE:
+    case WISH_NEXT_CELL:
+    case WISH_PREVIOUS_CELL:
         sdl_orders_send(&window->orders, window->picture->history, window->selection, wish);
         break;
     }
@@ -254,13 +256,23 @@ static void take_events(struct window *window)
     }
 }
 
+static void set_title(struct window *window)
+{
+    char title[512];
+    snprintf(title, sizeof title, "%s - Orrery", window->picture->history->scenario_name);
+    SDL_SetWindowTitle(window->screen.window, title);
+}
+
 static void loop(struct window *window)
 {
     sim_time last = now_ns();
     while (!window->quits && *window->options->stopped == 0) {
         bool played = window->selection->playing;
         take_events(window);
-        window->changed |= sdl_orders_follow(&window->orders, window->picture, window->selection);
+        if (sdl_orders_follow(&window->orders, window->picture, window->selection)) {
+            window->changed = true;
+            set_title(window);
+        }
         window->changed |= sdl_picture_follow(window->picture, window->selection);
         sim_time now = now_ns();
         if (window->selection->playing) {
@@ -293,14 +305,12 @@ bool sdl_window_run(struct sdl_picture *picture, struct selection *selection,
                             .options = options,
                             .text = picture->text,
                             .changed = true};
-    sdl_orders_open(&window.orders);
+    sdl_orders_open(&window.orders, selection);
     picture->takes_orders = window.orders.socket >= 0;
     bool is_open =
         sdl_screen_open(&window.screen, options->width, options->height, NULL, why, why_capacity);
     if (is_open) {
-        char title[512];
-        snprintf(title, sizeof title, "%s - Orrery", picture->history->scenario_name);
-        SDL_SetWindowTitle(window.screen.window, title);
+        set_title(&window);
         if (!options->keeps_text) {
             window.text = window.text * window.screen.density_percent / 100;
         }

@@ -181,6 +181,7 @@ static const struct {
     {"V", KEY_V},
     {"Z", KEY_Z},
     {"H", KEY_H},
+    {"C", KEY_C},
     {"F1", KEY_F1},
     {"F11", KEY_F11},
     {"Esc", KEY_ESCAPE},

@@ -433,7 +433,7 @@ Test(projector, the_company_is_drawn_as_it_is)
         const char *words;
     } moments[] = {
         {4 * SIM_S, VIEW_OVERVIEW, "Büro <Files> 01"},
-        {5 * SIM_S + 50 * SIM_MS, VIEW_MIGRATION, "Rounds of"},
+        {5 * SIM_S + 50 * SIM_MS, VIEW_MIGRATION, "The pause, enlarged"},
         {12 * SIM_S, VIEW_STORAGE, "iscsi-a · no power"},
         {23 * SIM_S, VIEW_FAILOVER, "heartbeats missed"},
     };

@@ -121,14 +121,15 @@ Test(rounds, all_charts_share_one_axis_and_buttons_step)
     show(&seen, rounds[1].from);
     for (uint32_t i = 0; i < seen.display.zone_count; i++) {
         const struct display_zone *zone = &seen.display.zones[i];
-        if (zone->kind == ZONE_TIME) {
+        /* The thin bar of the whole run has an axis of its own. */
+        if (zone->kind == ZONE_TIME && zone->box.height > 2 * seen.view.text) {
             cr_expect(axes++ == 0 || (zone->box.x == axis.x && zone->box.width == axis.width));
             axis = zone->box;
         }
         button = zone->kind == ZONE_KEY && zone->value == KEY_RIGHT && zone->from == 1 ? zone->box
                                                                                        : button;
     }
-    cr_expect_geq(axes, 3);
+    cr_expect_geq(axes, 2);
     control_take(&seen.selection, seen.history, &seen.display,
                  &(struct control_input){.kind = CONTROL_PRESS, .at = {button.x, button.y}});
     cr_expect_eq(seen.selection.at, rounds[2].from);

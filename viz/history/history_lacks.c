@@ -1,0 +1,69 @@
+#include "viz/history/history_lacks.h"
+
+#include "base/text_ends.h"
+#include "records/picture_records.h"
+#include "records/service.h"
+#include "sim/basics.h"
+#include "viz/history/failovers.h"
+#include "viz/history/history_book.h"
+#include "viz/history/view_facts.h"
+
+/* A short slowdown or gap is shown only if it costs this much time, and this share of its interval. */
+#define SHOWN_NS_MIN      SIM_MS
+#define SHOWN_PERCENT_MIN 10
+
+/* Returns whether the lack is worth a lane. Nearly every guest loses a little time to others, and
+ * is out of reach for some microseconds after it has moved. */
+static bool is_notable(const struct history_lack *lack)
+{
+    if (lack->lack != LACK_WORK && lack->lack != LACK_REACHABILITY) {
+        return true;
+    }
+    const sim_time share_ns = (lack->until - lack->from) / 100 * SHOWN_PERCENT_MIN;
+    return lack->lost_ns >= min_i64(LACK_NOTABLE_NS, max_i64(share_ns, SHOWN_NS_MIN));
+}
+
+/* Adds a stall to the VM's list, unless the records of its requests have told of that time. */
+static void add_stall(struct history_book *book, struct history_vm *vm, struct history_stall stall)
+{
+    const uint32_t next = facts_first(vm->stalls, vm->stall_count, sizeof stall, stall.until);
+    if (next > 0 && vm->stalls[next - 1].until > stall.from) {
+        return;
+    }
+    HISTORY_ADD(book, vm->stalls, vm->stall_count) = stall;
+    memmove(&vm->stalls[next + 1], &vm->stalls[next], (vm->stall_count - 1 - next) * sizeof stall);
+    vm->stalls[next] = stall;
+}
+
+static void take_lack(struct history_book *book, const struct record *record)
+{
+    const struct judged_lack_fields *said = record_fields(record);
+    const struct history_place *subject = history_place(book, record->origin);
+    struct history *history = &book->history;
+    if (subject == NULL || said->from < 0 || said->from > said->until ||
+        said->until > record->time) {
+        return;
+    }
+
+    const struct history_lack lack = {
+        .from = said->from,
+        .until = said->until,
+        .lost_ns = history_lasted(said->lost, record->time),
+        .has_ended = said->ended != 0,
+        .is_planned = said->lack == LACK_RUNNING && subject->sort == HISTORY_IS_VM &&
+                      failover_is_planned_at(history, subject->index, said->from),
+        .lack = (uint64_t)said->lack <= LACK_DATA ? (enum lack)said->lack : LACK_NONE,
+        .subject = record->origin,
+        .action = history_action_of(book, said->item),
+        .reason = history_text(book, record->text)};
+    if (is_notable(&lack)) {
+        HISTORY_ADD(book, history->lacks, history->lack_count) = lack;
+    }
+    if (subject->sort == HISTORY_IS_VM &&
+        text_begins_with(lack.reason, lack_reasons[BY_STALL].name)) {
+        add_stall(book, &history->vms[subject->index],
+                  (struct history_stall){lack.from, lack.until});
+    }
+}
+
+const struct history_reading history_lack_readings[] = {{"judged.lack", take_lack}, {0}};

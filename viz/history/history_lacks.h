@@ -1,0 +1,22 @@
+/* viz/history/history_lacks.h - the record of service of a recorded run (records/service.h).
+ *
+ * For example, a lack says that db had no disk from 10 s to 31 s, because of requests without an
+ * answer. A run writes its lacks when it ends. Recordings of older releases have none. */
+#ifndef ORRERY_VIZ_HISTORY_HISTORY_LACKS_H
+#define ORRERY_VIZ_HISTORY_HISTORY_LACKS_H
+
+#include "records/lack.h"
+#include "viz/history/history.h"
+
+struct history_lack {
+    sim_time from, until; /* If the lack has not ended, `until` is the end of the run. */
+    sim_time lost_ns;     /* How much of that time the subject was without its service. */
+    bool has_ended;
+    bool is_planned;  /* The VM was stopped in order. */
+    enum lack lack;   /* LACK_NONE stands for a lack that only a later release knows. */
+    uint32_t subject; /* An origin. */
+    uint32_t action;  /* The fault or order that caused the lack, or SIM_NONE. */
+    const char *reason;
+};
+
+#endif
