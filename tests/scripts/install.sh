@@ -21,6 +21,9 @@ if [[ -n $orrery ]]; then
     expect_exit 0 ../destination/usr/bin/orrery run ../destination/usr/share/orrery/scenarios/live-migration.yaml
     expect_said 'PASS  web moved node1 -> node2'
     expect_exit 0 "$scratch/destination/usr/bin/orrery" run "$scratch/destination/usr/share/orrery/scenarios/live-migration.yaml" --quiet
+    if [[ -x ../destination/usr/bin/orrery-viz ]]; then
+        expect_exit 0 env ASAN_OPTIONS=detect_leaks=0 ../destination/usr/bin/orrery viz scenarios/recordings/kvm.orr --size 640x400 --png "$scratch/kvm.png"
+    fi
     # test and fuzz find a shipped folder, but not scenarios/ itself.
     mkdir "$scratch/destination/usr/share/orrery/scenarios/few"
     echo '{nodes: {node1: {memory: 1GiB}}, vms: {a: {node: node1, memory: 1MiB}}, end: {at: 1s}, timeline: [{at: 0s, power: {machine: a, do: power-on}}]}' >"$scratch/destination/usr/share/orrery/scenarios/few/one.yaml"
