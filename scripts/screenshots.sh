@@ -2,7 +2,7 @@
 # Pictures of the window in docs/, each from a real run. Behind a line
 #   `orrery viz SCENARIO OPTION...` <!-- FURTHER OPTION... -->
 # stands an image, which is what `orrery-viz` draws of a recording of that scenario with those options. With --mouse X,Y it comes from a window on a
-# display (Xvfb) in which the mouse rests there.
+# display (Xvfb) in which the mouse rests there. SCENARIO may also be a recording.
 #
 # usage: scripts/screenshots.sh write    paint those that are not current
 #        scripts/screenshots.sh check    say which are not; ends with "N passed, N failed"
@@ -29,12 +29,16 @@ source_of() { # PNG
 
 # Paints $scratch/new. 1: it cannot; 2: there is no display for it.
 paint() { # SCENARIO OPTION...
-    local scenario=$root/$1 recording mouse='' output=--png options=(--size 1280x800 --text 13)
+    local scenario=$root/$1 recording mouse='' cell=() output=--png options=(--size 1280x800 --text 13)
     recording=$scratch/$(basename "$1" .yaml).orr
+    [[ $1 != *.orr ]] || recording=$scenario
     shift
     while [[ $# -gt 0 ]]; do
         if [[ $1 == --mouse ]]; then
             mouse=$2
+            shift
+        elif [[ $1 == --cell ]]; then
+            cell=(--cell "$2") recording=${recording%.orr}-$2.orr
             shift
         elif [[ $1 == --animation ]]; then
             output=$1
@@ -44,7 +48,7 @@ paint() { # SCENARIO OPTION...
         fi
         shift
     done
-    [[ -e $recording ]] || "$orrery" run "$scenario" --quiet --record "$recording" --record-pages all >/dev/null ||
+    [[ -e $recording ]] || "$orrery" run "$scenario" "${cell[@]}" --quiet --record "$recording" --record-pages all >/dev/null ||
         [[ $? -eq 1 && $scenario == */explain/* ]] || return 1
     if [[ -z $mouse ]]; then
         "$viz" "$recording" "${options[@]}" "$output" "$scratch/new"
