@@ -22,6 +22,7 @@
 #define RANDOM_PLANS        48U /* The number of random plans in one lane. */
 #define EARLY_RANDOM_PLANS  24U /* The same in the first EARLY_ROUNDS of an epoch. */
 #define EARLY_ROUNDS        2U
+#define FAULTLESS_PLANS     24U /* The number of plans of S6 in one lane. */
 
 /* The size of a group of random plans. Large groups share more of their common prefix, and small
  * groups see more worlds. */
@@ -103,8 +104,8 @@ struct schedule {
     struct arena arena; /* Holds the drafts and kinds of the current epoch. */
     uint64_t next;      /* The first plan number that no round has used. */
     uint32_t rounds;    /* The number of rounds so far in this epoch. */
-    /* The worlds used in this epoch by tracing runs and by random plans. */
-    uint32_t traced_worlds, random_worlds;
+    /* The worlds used in this epoch by tracing runs, by random plans and by those of S6. */
+    uint32_t traced_worlds, random_worlds, faultless_worlds;
     struct drafts round, pending; /* The drafts of the current round and of the next. */
     struct point_kind *kinds[BUCKETS];
     /* The `any_order` aggregates, ordered by `found_by` and then by time. */
@@ -615,7 +616,21 @@ static void add_random_plans(struct schedule *s, uint32_t count, bool may_trace)
     }
 }
 
-/* Adds the round's random plans and, with `may_trace`, the tracing runs of new worlds. */
+/* Adds plans without faults, each in a new world with stress settings (S6). */
+static void add_faultless_plans(struct schedule *s)
+{
+    for (uint32_t added = 0; added < FAULTLESS_PLANS;) {
+        struct shortened_timeline timeline;
+        const struct draft world = next_world(s, "fuzz.faultless", &s->faultless_worlds, &timeline);
+        if (settings_enabled(s->faultless_worlds)) {
+            add_draft(s, world);
+            added++;
+        }
+    }
+}
+
+/* Adds the round's random plans, its plans without faults and, with `may_trace`, the tracing runs
+ * of new worlds. */
 static void add_lanes(struct schedule *s, bool may_trace)
 {
     uint32_t lanes = MIN(1 + (s->rounds / ROUNDS_PER_NEW_LANE), LANES_MAX);
@@ -624,6 +639,9 @@ static void add_lanes(struct schedule *s, bool may_trace)
         add_random_plans(s, random_plans, may_trace && s->rules->faults_max > 1);
         if (may_trace) {
             add_tracing_runs(s);
+        }
+        if (s->rounds >= EARLY_ROUNDS && plan_rules_allow(s->rules, FAMILY_SETTINGS)) {
+            add_faultless_plans(s);
         }
     }
 }
@@ -684,7 +702,7 @@ static void begin_epoch(struct schedule *s)
     s->found = NULL;
     s->found_tail = &s->found;
     s->pending.count = 0;
-    s->rounds = s->traced_worlds = s->random_worlds = 0;
+    s->rounds = s->traced_worlds = s->random_worlds = s->faultless_worlds = 0;
 }
 
 const struct draft *const *schedule_round(struct schedule *schedule, uint32_t *count)

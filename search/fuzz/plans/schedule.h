@@ -18,7 +18,10 @@
  *      settings.
  *  S5. S2 never reaches many kinds of injection point, because they have a low priority or only
  *      one tracing run saw them. Later rounds therefore also target every kind that is still
- *      untried, and the last round of an epoch has no tracing runs. */
+ *      untried, and the last round of an epoch has no tracing runs.
+ *  S6. Some bugs need a rare combination of settings and no fault. Groups share their worlds and
+ *      so see few combinations, and a fault can excuse the harm. From the third round on, some
+ *      plans therefore have a world of their own, and no fault. */
 #ifndef ORRERY_SEARCH_SCHEDULE_H
 #define ORRERY_SEARCH_SCHEDULE_H
 

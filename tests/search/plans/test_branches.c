@@ -4,6 +4,7 @@
 #include "language/scenario_load.h"
 #include "language/timeline/scenario_timeline.h"
 #include "search/fuzz/plans/schedule.h"
+#include "search/fuzz/plans/settings.h"
 #include "search/fuzz/plans/shortened_timeline.h"
 #include "search/fuzz/trials/trial.h"
 
@@ -295,6 +296,35 @@ Test(branches, every_fault_kind_is_tried_at_every_injection_point_and_in_the_rec
         cr_expect_eq(tried_kinds[i], (1U << CALL_FAULT_KINDS) - 1, "%s", points[i].kind);
     }
     schedule_free(schedule);
+}
+
+/* Returns how many of the first plans have a new world, no fault and no trace. */
+static uint32_t count_faultless_plans(uint32_t families)
+{
+    const struct plan_rules rules = {.families = families, .faults_max = 8, .window_ns = SIM_S};
+    struct schedule *schedule = schedule_new(&rules, &one_world, 1);
+    uint32_t found = 0;
+    uint32_t last_seed = 0;
+    for (uint32_t round = 0; round < 4; round++) {
+        uint32_t count = 0;
+        const struct draft *const *drafts = schedule_round(schedule, &count);
+        for (uint32_t i = 0; i < count; i++) {
+            if (drafts[i]->step == DRAFT_WORLD && !drafts[i]->traces_calls) {
+                cr_assert(settings_enabled(drafts[i]->seed));
+                cr_assert_gt(drafts[i]->seed, last_seed);
+                last_seed = drafts[i]->seed;
+                found++;
+            }
+        }
+    }
+    schedule_free(schedule);
+    return found;
+}
+
+Test(branches, many_worlds_with_stress_settings_also_run_without_a_fault)
+{
+    cr_expect_geq(count_faultless_plans(FAMILIES_DEFAULT), 24);
+    cr_expect_eq(count_faultless_plans(FAMILIES_DEFAULT & ~(1U << FAMILY_SETTINGS)), 0);
 }
 
 /* In each round, two tracing runs report more new kinds of injection points than their groups
