@@ -95,6 +95,10 @@ expect_said 'cannot boot'
 holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5, crash: true}' 'db.state == running and db.node != pve1 and db.away > 3min' --set end.at=5min \
     --set "$pool.ceph.monitors=[pve2, pve3, pve4]" --set $rbd.min-size=1
 
+# Without enough reporters the stall ends when the host is back, and a real Ceph needs longer for that.
+holds 'fault: {machine: pve2, crash: true, for: 30s}' 'db.io.longest-stall < 40s' --set $pool.ceph.down-reporters=5 --json "$scratch/run.json"
+grep -q 'difference/ceph-returns' "$scratch/run.json" || fail 'the limit on the stall has no caveat'
+
 # A node without Ceph refuses a migration.
 holds 'fault: {link: pve2/storage, down: true}}, {at: 40s, live-migrate: {vm: db, to: pve2}, as: move' 'move.outcome != succeeded and db.node == pve5' --set end.at=4min
 

@@ -407,6 +407,16 @@ static bool has_growing_file(const struct survey *s, uint32_t volume)
     return has_one;
 }
 
+/* Returns whether requests may have waited for the return of a host or a network: the volume was
+ * offline, or lost a copy in a pool with too few hosts to report a failed one. */
+static bool was_ceph_blocked(const struct survey *s, const struct scenario_volume *volume,
+                             const struct judge_mirror *mirror)
+{
+    const struct scenario_ceph *ceph = &s->scenario->clusters[volume->cluster].pool.ceph;
+    const bool lacks_reporters = ceph->silence_ns > ceph->grace_ns;
+    return judge_mirror_offline(mirror) > 0 || (lacks_reporters && mirror->last_ailment != NULL);
+}
+
 /* Records whether a volume changed its coordinator, whether a mirror was repaired or came back
  * online, and whether a volume on a LUN had redirected I/O. */
 static void survey_volume(struct survey *s, uint32_t index)
@@ -423,7 +433,7 @@ static void survey_volume(struct survey *s, uint32_t index)
         note(s, MET_CEPH_EMPTY_DISKS,
              has_retired_drive(s, volume->cluster) && has_empty_disk(s, index));
         note(s, MET_CEPH_RETURNS,
-             judge_mirror_offline(mirror) > 0 && mirror->health < POOL_NO_COPY);
+             was_ceph_blocked(s, volume, mirror) && mirror->health < POOL_NO_COPY);
         note(s, MET_CEPH_COROSYNC,
              had_node_without_quorum(s, volume->cluster) && has_growing_file(s, index));
         return;

@@ -163,7 +163,8 @@ static const struct difference differences[CIRCUMSTANCES] = {
          "a disk on Ceph cannot grow while its node lacks corosync's quorum",
          "real disks need only Ceph's own network and monitors"},
     [MET_CEPH_RETURNS] = {"ceph-returns", ONLY(PROXMOX),
-                          "A volume on Ceph was offline, and is online again",
+                          "A volume on Ceph was offline and is online again, or loses a copy and "
+                          "has too few hosts for `down-reporters`",
                           "Ceph serves requests as soon as its hosts or its network are back",
                           "a real Ceph stalled for up to twice as long"},
     [MET_TAKEOVER] =
