@@ -9,6 +9,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/storage/judge_volumes.h"
 #include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_sites.h"
@@ -86,6 +87,29 @@ static bool can_run(const struct situation *s, uint32_t vm)
            situation_obstacle(s, vm) == SKIP_NONE;
 }
 
+/* Returns whether Ceph holds the requests to a disk of the VM on all members. That may last for
+ * 15 minutes, so a start would only time out. */
+static bool awaits_ceph(const struct situation *s, uint32_t vm)
+{
+    const struct scenario_vm_disk *disk = NULL;
+    for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
+        if (disk->on.kind != SCENARIO_VOLUME ||
+            !scenario_volume_is_on_ceph(s->scenario->volumes[disk->on.index])) {
+            continue;
+        }
+
+        const struct judge_volume *volume = judge_volume(s->judge, disk->on.index);
+        uint32_t served = 0;
+        for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
+            served |= (uint32_t)(volume->access[member].state == CSV_DIRECT) << member;
+        }
+        if ((served & s->clusters[s->scenario->volumes[disk->on.index]->cluster].members) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Starts or resumes a VM that should run and can run, but is waiting for an administrator. */
 static void start_vm_if_needed(struct checkup *c, struct requirements *r, uint32_t vm)
 {
@@ -99,7 +123,7 @@ static void start_vm_if_needed(struct checkup *c, struct requirements *r, uint32
     enum vm_step start = is_late ? STEP_START_AGAIN : STEP_START;
     uint32_t step = steps_of_vm(c->scenario, c->item, vm, awaits_resume ? STEP_RESUME : start);
     bool needs_order = s->vms[vm].should_run && (awaits_resume || awaits_start);
-    if (needs_order && is_unused(c, step) && can_run(s, vm)) {
+    if (needs_order && is_unused(c, step) && can_run(s, vm) && !awaits_ceph(s, vm)) {
         c->fire(c->context, step);
     }
 }

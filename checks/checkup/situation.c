@@ -78,9 +78,16 @@ static bool cluster_uses(const struct scenario *scenario, const struct scenario_
            fault_has_part(&cluster->nodes, part);
 }
 
-/* Returns whether the part is the VM, its node, or the server of one of its disks. */
+/* Returns whether the part is the VM, its node, or the server of one of its disks or CDs. */
 static bool vm_uses(const struct situation *s, uint32_t vm, struct scenario_part part)
 {
+    const struct scenario_parts *cds = &s->vms[vm].at_site->cds;
+    for (uint32_t i = 0; i < cds->count; i++) {
+        if (scenario_same_part(owning_part(s->scenario, cds->items[i]), part)) {
+            return true;
+        }
+    }
+
     const struct scenario_vm_disk *disk;
     for (uint32_t cursor = 0; (disk = situation_next_disk(s, vm, &cursor)) != NULL;) {
         if (scenario_same_part(scenario_place_of(s->scenario, disk).server, part)) {

@@ -12,6 +12,7 @@
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/start_rules.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
@@ -236,8 +237,33 @@ static bool is_outranked(const struct situation *s, uint32_t vm, uint32_t node)
     return false;
 }
 
+/* Returns whether a VM that is off stays with an owner that cannot start it. A failover cluster
+ * moves no VM for its CD, and the HA manager moves none that is in the state `error`. */
+static bool is_kept_on_unfit_owner(const struct situation *s, uint32_t vm)
+{
+    const struct judge_vm_health *health = &s->health->vms[vm];
+    const struct scenario_vm *own = s->vms[vm].at_site;
+    const uint32_t owner = judge_group_owner(s->judge, vm);
+    if (s->vms[vm].runs || own->cluster == SIM_NONE || owner == SIM_NONE ||
+        s->scenario->nodes[owner].cluster != own->cluster ||
+        host_obstacle(s, own, owner) != SKIP_NONE) {
+        return false;
+    }
+
+    if (own->ha.rank == 0) {
+        return !reaches_cds(s, vm, owner);
+    }
+    return health->has_failed &&
+           (situation_obstacle_on(s, vm, owner) != SKIP_NONE || !reaches_cds(s, vm, owner) ||
+            !start_rules_has_devices(own, owner));
+}
+
 enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)
 {
+    if (is_kept_on_unfit_owner(s, vm)) {
+        return SKIP_NO_HOST;
+    }
+
     const struct situation_vm *status = &s->vms[vm];
     enum skip_reason local_obstacle = situation_obstacle_on(s, vm, status->node);
     if (local_obstacle == SKIP_NONE &&

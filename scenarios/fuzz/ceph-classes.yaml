@@ -32,7 +32,7 @@ vms:
     node: osd1
     memory: 128KiB
     disks: [{size: 2MiB, place: lab/fast, as: fixed-vhd}, {size: 2MiB, place: lab/slow, as: fixed-vhd}]
-    guest: {io: [{writes: 50%, rate: 2/s}]}
+    guest: {io: [{writes: 50%, rate: 1/s}, {disk: 2, writes: 50%, rate: 1/s}]}
 timeline:
   - {at: 3s, live-migrate: {vm: db, to: compute}, outcome: succeeded}
   - {at: 6s, restart: db, outcome: succeeded}

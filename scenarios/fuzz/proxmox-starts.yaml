@@ -24,6 +24,7 @@ vms:
     memory: 128KiB
     running: false
     disks: [{size: 4MiB, place: nas/vms}]
+    guest: {io: [{writes: 50%, rate: 1/s}]}
     ha: {max-restart: $restarts, max-relocate: $relocations}
   web: {cluster: lab, node: pve1, memory: 128KiB, cds: isos, guest: {cpu-type: $type}}
   gpu: {cluster: lab, node: pve2, memory: 128KiB, migration: none, devices-on: [pve2, pve3]}

@@ -13,10 +13,10 @@ file-servers:
 clusters:
   office: {nodes: node*, networks: {storage: none}, volumes: {One: {lun: array/one}}}
 vms:
-  db: {cluster: office, node: node1, memory: 128KiB, running: false, disks: [{size: 4MiB, place: $place}]}
+  db: {cluster: office, node: node1, memory: 128KiB, running: false, disks: [{size: 4MiB, place: $place}], guest: {io: [{writes: 50%, rate: 1/s}]}}
   web: {cluster: office, node: node2, memory: 128KiB, cds: [nas/vms, office/One]}
   gpu: {cluster: office, node: node2, memory: 128KiB, devices-on: [node2, node3]}
-  lone: {node: node3, memory: 128KiB, starts-with-node: true, disks: [{size: 4MiB, place: nas/vms}]}
+  lone: {node: node3, memory: 128KiB, starts-with-node: true, disks: [{size: 4MiB, place: nas/vms}], guest: {io: [{writes: 50%, rate: 1/s}]}}
 timeline:
   - {at: 2s, live-migrate: {vm: web, to: node3}, outcome: succeeded}
   - {at: 3s, fault: {link: node1/storage, down: true, for: 25s}}

@@ -684,6 +684,12 @@ bool outage_is_switched_off(const struct judge *judge, const struct outage *outa
            (outage->cause == OUTAGE_STOPPED && outage->reason == REASON_ADMINISTRATOR);
 }
 
+uint32_t judge_group_owner(const struct judge *judge, uint32_t vm)
+{
+    const struct state *state = judge_facts(judge, &facts_groups);
+    return state->vms[vm].owner;
+}
+
 const struct outage *judge_outages(const struct judge *judge)
 {
     return state_of(judge)->outages;

@@ -58,6 +58,8 @@ struct outage {
     uint32_t wait_cause; /* The cause code of `waited` (rt/reason.h). */
 };
 const struct outage *judge_outages(const struct judge *judge);
+/* Returns the node to which its cluster has given the VM, or SIM_NONE. */
+uint32_t judge_group_owner(const struct judge *judge, uint32_t vm);
 /* Returns the VM's outage that has not ended, or NULL. */
 const struct outage *judge_lasting_outage(const struct judge *judge, uint32_t vm);
 /* Returns whether such an outage is that of a VM which an administrator or its own guest has
