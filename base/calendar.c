@@ -61,7 +61,9 @@ const char *calendar_weekday(int64_t day)
 static bool skip(const char **text, const char *word, size_t length)
 {
     const bool is_there = strncasecmp(*text, word, length) == 0;
-    *text += is_there ? length : 0;
+    if (is_there) {
+        *text += length;
+    }
     return is_there;
 }
 

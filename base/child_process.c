@@ -49,7 +49,9 @@ static long descriptor_limit(void)
     long limit = 0;
     for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
         const long number = strtol(entry->d_name, NULL, 10);
-        limit = number >= limit ? number + 1 : limit;
+        if (number >= limit) {
+            limit = number + 1;
+        }
     }
     closedir(folder);
     return limit;

@@ -27,7 +27,13 @@ const char *host_folder_join(struct arena *arena, const char *folder, const char
             depth += !goes_up;
         }
     }
-    return end > joined ? joined + !is_absolute : is_absolute ? "/" : ".";
+    if (end > joined) {
+        return joined + !is_absolute;
+    }
+    if (is_absolute) {
+        return "/";
+    }
+    return ".";
 }
 
 const char *host_folder_within(const char *folder, const char *path)
@@ -36,7 +42,13 @@ const char *host_folder_within(const char *folder, const char *path)
     if (strncmp(path, folder, length) != 0) {
         return NULL;
     }
-    return path[length] == '\0' ? "." : path[length] == '/' ? path + length + 1 : NULL;
+    if (path[length] == '\0') {
+        return ".";
+    }
+    if (path[length] == '/') {
+        return path + length + 1;
+    }
+    return NULL;
 }
 
 const char **host_folder_paths(struct arena *arena, const char *folder, const char *pattern)
@@ -60,7 +72,9 @@ uint64_t host_folder_bytes(const char **paths)
 {
     uint64_t bytes = 0;
     for (struct stat file; *paths != NULL; paths++) {
-        bytes += lstat(*paths, &file) == 0 ? (uint64_t)file.st_blocks * S_BLKSIZE : 0;
+        if (lstat(*paths, &file) == 0) {
+            bytes += (uint64_t)file.st_blocks * S_BLKSIZE;
+        }
     }
     return bytes;
 }

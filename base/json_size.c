@@ -1,5 +1,7 @@
 #include "base/json_size.h"
 
+#include "sim/basics.h"
+
 #include <string.h>
 
 /* Returns the closing quote of the string that opens at `at`, or else the last character. */
@@ -24,7 +26,7 @@ struct json_size json_size_of(const char *text, const char *string)
             depth += *at != ',';
             size.values++;
             items = depth < 2 ? 0 : items + (depth == 2);
-            size.longest_member = items > size.longest_member ? items : size.longest_member;
+            size.longest_member = max_u64(size.longest_member, items);
         } else if (*at == ']' || *at == '}') {
             depth -= depth > 0;
         }
