@@ -15,7 +15,9 @@ static enum downtime_change go_down(struct downtime *vm, sim_time since)
         *vm = (struct downtime){.last = vm->first, .runs_since = vm->runs_since};
         return DOWNTIME_FIRST_GOES_ON;
     }
-    vm->down_since = vm->is_down ? vm->down_since : since;
+    if (!vm->is_down) {
+        vm->down_since = since;
+    }
     vm->is_down = true;
     return DOWNTIME_DOWN;
 }
@@ -58,9 +60,17 @@ enum downtime_change downtime_runs(struct downtime *vm, sim_time now,
     vm->runs_since = now;
     vm->has_arrived = is_elsewhere && vm->is_down;
     vm->is_stopped = false;
-    vm->lease_until = is_elsewhere ? 0 : vm->lease_until;
+    if (is_elsewhere) {
+        vm->lease_until = 0;
+    }
     vm->host_hangs = vm->host_hangs && !is_elsewhere;
-    return doubles ? DOWNTIME_DOUBLED : vm->is_frozen ? DOWNTIME_SAME : come_up(vm, now);
+    if (doubles) {
+        return DOWNTIME_DOUBLED;
+    }
+    if (vm->is_frozen) {
+        return DOWNTIME_SAME;
+    }
+    return come_up(vm, now);
 }
 
 enum downtime_change downtime_failover_undone(struct downtime *vm, sim_time now)

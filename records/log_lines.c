@@ -192,7 +192,9 @@ static enum log_gravity stated_level(const char *line)
     if (letter != NULL && length > 1) {
         return level_named(letter, length);
     }
-    letter = letter == NULL && line[0] != '\0' && strspn(line + 1, DIGITS) >= 4 ? line : letter;
+    if (letter == NULL && line[0] != '\0' && strspn(line + 1, DIGITS) >= 4) {
+        letter = line;
+    }
     if (letter != NULL && *letter != '\0' && strchr(letters, *letter) != NULL) {
         return (enum log_gravity)(LOG_PLAIN + (strchr(letters, *letter) - letters));
     }
@@ -250,7 +252,9 @@ enum log_gravity log_line_gravity(const char *line)
         return LOG_TRACE_FRAME;
     }
     enum log_gravity gravity = stated_level(line);
-    gravity = gravity != LOG_TRACE_FRAME ? gravity : gravity_by_words(line);
+    if (gravity == LOG_TRACE_FRAME) {
+        gravity = gravity_by_words(line);
+    }
     const bool is_banner = strstr(line, "===") != NULL || strstr(line, "-----") != NULL;
     const bool is_farewell = has_word(line, farewells) && !log_line_tells_of_damage(line);
     return gravity > LOG_COMPLAINT && (is_banner || is_farewell) ? LOG_COMPLAINT : gravity;

@@ -6,7 +6,9 @@ __extension__ const struct rt_record_kind replica_truth_kinds[REPLICA_TRUTHS] = 
 
 void replica_rank_first(uint32_t site, uint32_t *primary, uint32_t *former)
 {
-    *former = site != *primary ? *primary : *former;
+    if (site != *primary) {
+        *former = *primary;
+    }
     *primary = site;
 }
 
@@ -14,7 +16,9 @@ void replica_rank_last(uint32_t site, uint32_t site_count, uint32_t *primary, ui
 {
     uint32_t third = site_count > 2 ? 0 + 1 + 2 - *primary - *former : site;
     if (site == *primary || site == *former) {
-        *primary = site == *primary ? *former : *primary;
+        if (site == *primary) {
+            *primary = *former;
+        }
         *former = third;
     }
 }
