@@ -59,7 +59,8 @@ bool user_services_register(const struct rt_service *services, uint32_t count, c
             return false;
         }
         for (uint32_t i = 0; i < service->record_count; i++) {
-            const char *fault = ++records > RT_SERVICE_RECORDS_MAX
+            records++;
+            const char *fault = records > RT_SERVICE_RECORDS_MAX
                                     ? "there are more than RT_SERVICE_RECORDS_MAX"
                                     : fault_of_record(service, i);
             if (fault != NULL) {

@@ -57,7 +57,9 @@ static void compress(struct blake2b *hash, bool is_last)
     hash->hashed_bytes += hash->block_bytes;
     hash->block_bytes = 0;
     v[12] ^= hash->hashed_bytes;
-    v[14] = is_last ? ~v[14] : v[14];
+    if (is_last) {
+        v[14] = ~v[14];
+    }
 #pragma GCC unroll 12
     for (unsigned round = 0; round < ROUNDS; round++) {
         const uint8_t *order = schedule[round % 10];

@@ -171,9 +171,14 @@ static bool name_files(struct arena *arena, const struct scenario *scenario,
     for (const char **source = &part->arguments[ARGUMENT_SOURCES]; *source != NULL; source++) {
         char given[PATH_MAX], path[PATH_MAX];
         uint64_t sum = 0;
-        int error = !scenario_path(scenario, *source, given, sizeof given) ? ENAMETOOLONG
-                    : realpath(given, path) == NULL                        ? errno
-                                                                           : add_stamps(path, &sum);
+        int error;
+        if (!scenario_path(scenario, *source, given, sizeof given)) {
+            error = ENAMETOOLONG;
+        } else if (realpath(given, path) == NULL) {
+            error = errno;
+        } else {
+            error = add_stamps(path, &sum);
+        }
         if (error != 0) {
             const bool is_unsaved =
                 error == ENOENT && strcmp(part->arguments[ARGUMENT_KIND], "oci") == 0;
@@ -413,15 +418,18 @@ static bool say_unbuilt(struct arena *arena, const struct scenario *scenario,
         snprintf(why, capacity, "a part of the image '%s' is missing; unpack it again",
                  image->name);
     } else {
+        const char *detail = "";
+        if (scenario_image_has_modules(image)) {
+            detail = " with its present kernel, modules and files";
+        } else if (image->kind != SCENARIO_DEBIAN || image->file_count > 0) {
+            detail = " from its files as they are now";
+        } else if (image->needs_xfs) {
+            detail = " with XFS";
+        } else if (image->needs_veth) {
+            detail = " for isolated containers";
+        }
         snprintf(why, capacity, "the image '%s' has not been built%s; build it with: %s",
-                 image->name,
-                 scenario_image_has_modules(image) ? " with its present kernel, modules and files"
-                 : image->kind != SCENARIO_DEBIAN || image->file_count > 0
-                     ? " from its files as they are now"
-                 : image->needs_xfs  ? " with XFS"
-                 : image->needs_veth ? " for isolated containers"
-                                     : "",
-                 image_store_build_command(arena, scenario));
+                 image->name, detail, image_store_build_command(arena, scenario));
     }
     return false;
 }

@@ -347,7 +347,9 @@ static enum part_state open_at_stamp(const char *folder, struct content_hash sta
         return PART_SOUND;
     }
 
-    error = part->has_read_error ? EIO : error;
+    if (part->has_read_error) {
+        error = EIO;
+    }
     free_part(part);
     if (error != 0) {
         errno = error;

@@ -130,7 +130,9 @@ static bool open_disks(struct arena *arena, const struct scenario *scenario,
     if (link == NULL && prepare->packed != NULL) {
         link = scenario_path(scenario, prepare->packed, packed, sizeof packed) ? packed : "";
     }
-    link = link != NULL ? link : prepared_store_link(arena, scenario, why, capacity);
+    if (link == NULL) {
+        link = prepared_store_link(arena, scenario, why, capacity);
+    }
     if (link == NULL) {
         return false;
     }

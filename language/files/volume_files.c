@@ -259,7 +259,9 @@ static bool settle_holes(struct maker *maker, const struct scenario_vm_disk *dis
             "the holes of %s need %s, which the volume does not have; give it a larger `size`",
             path, quantity_print_rounded(QUANTITY_SIZE, (int64_t)layout.hole_bytes, needed));
     }
-    maker->hole_bytes += rewrites ? 0 : layout.hole_bytes;
+    if (!rewrites) {
+        maker->hole_bytes += layout.hole_bytes;
+    }
     return !rewrites || stored_disk_layout(&maker->image, path).extents <= EXTENTS_MAX ||
            refuse(maker, disk->source, "place",
                   "%s has more than %u extents, because the free space is in small pieces", path,
@@ -399,8 +401,8 @@ static bool add_growing(struct maker *maker, const struct lodger *lodger)
     if (maker->scenario->divisor > 1 && spare < (uint64_t)disk->used_bytes) {
         spare = 0; /* the data of the next disks may need the little room of a divided volume */
     }
-    spare = spare < SPARE_BYTES_MAX ? spare : SPARE_BYTES_MAX;
-    spare = spare < (uint64_t)disk->size_bytes ? spare : (uint64_t)disk->size_bytes;
+    spare = min_u64(spare, SPARE_BYTES_MAX);
+    spare = min_u64(spare, (uint64_t)disk->size_bytes);
     return add_vhd(
         maker, lodger,
         (struct volume_vhd){.path = disk->path,
@@ -417,7 +419,9 @@ static bool add_state_files(struct maker *maker)
     for (uint32_t i = 0; i < maker->scenario->vm_count; i++) {
         const struct scenario_vm *vm = &maker->scenario->vms[i];
         uint64_t bytes = (uint64_t)scenario_state_file_bytes(maker->scenario, vm);
-        bytes = maker->in_miniature && bytes > 0 ? MODEL_FILE_BYTES : bytes;
+        if (maker->in_miniature && bytes > 0) {
+            bytes = MODEL_FILE_BYTES;
+        }
         bool is_due = bytes > 0 && vm->running && !vm->awaits_import &&
                       scenario_same_part(vm->saved.on, maker->on) &&
                       !volume_image_has(&maker->image, vm->saved.path) &&
@@ -647,7 +651,9 @@ static bool check_space(struct maker *maker, uint32_t index)
         }
     }
     for (const struct volume_area *area = maker->out->areas; area != NULL; area = area->next) {
-        bytes += area->disk == index ? (int64_t)memory_disk_used_bytes(&area->content) : 0;
+        if (area->disk == index) {
+            bytes += (int64_t)memory_disk_used_bytes(&area->content);
+        }
     }
     return bytes <= disk->space_bytes ||
            refuse(maker, disk->source, "space",

@@ -54,7 +54,9 @@ struct scenario_route scenario_route(const struct scenario *scenario, uint32_t f
         uint32_t line = routes_find(scenario->routes, source, here, end).line;
         route.lines |= UINT64_C(1) << line;
         route.rate_bps = min_i64(route.rate_bps, scenario->lines[line].rate_bps);
-        route.delay_ns += scenario->lines[line].delay_ns > 0 ? scenario->lines[line].delay_ns : 0;
+        if (scenario->lines[line].delay_ns > 0) {
+            route.delay_ns += scenario->lines[line].delay_ns;
+        }
         here = routes_other_end(&scenario->routes->lines[line], here);
     }
     return route;

@@ -116,8 +116,12 @@ enum rt_error first_content_fill_area(struct memory_disk *area, struct storage_v
     err = first_content_place_used(&node.rt, storage_vhd_disk(file), content, &file_pages);
     extent_map_overlay(&area->pages, 1, &file_pages, 0, memory_disk_page_count(area) - 1);
     extent_map_close(&file_pages);
-    err = err != RT_OK ? err : first_content_write_image(&node.rt, storage_vhd_disk(file), content);
-    err = err != RT_OK ? err : storage_vhd_settle(&node.rt, file, RT_FOREVER);
+    if (err == RT_OK) {
+        err = first_content_write_image(&node.rt, storage_vhd_disk(file), content);
+    }
+    if (err == RT_OK) {
+        err = storage_vhd_settle(&node.rt, file, RT_FOREVER);
+    }
     storage_vhd_close(&node.rt, file);
     return err;
 }

@@ -147,7 +147,9 @@ static int read_pages(struct reader *reader, uint64_t size)
         if (data < 0 ? errno == ENXIO : (uint64_t)data >= size) {
             break;
         }
-        at = data >= 0 ? (uint64_t)data / PAGE_BYTES * PAGE_BYTES : at;
+        if (data >= 0) {
+            at = (uint64_t)data / PAGE_BYTES * PAGE_BYTES;
+        }
         error = read_step(reader, at, size);
     }
     return error;

@@ -129,7 +129,9 @@ enum rt_error vhd_chain_flatten(struct rt *rt, const struct vhd_chain *chain,
     char why[VHD_WHY_BYTES];
     enum rt_error err = vhd_create(rt, &view, &options, why, RT_FOREVER);
     view = growing_file_view(&growing);
-    err = err != RT_OK ? err : vhd_open(rt, &view, NULL, &to, why, RT_FOREVER);
+    if (err == RT_OK) {
+        err = vhd_open(rt, &view, NULL, &to, why, RT_FOREVER);
+    }
     if (err != RT_OK) {
         return err;
     }

@@ -27,11 +27,16 @@ static void identify(const char *name, uint8_t identifier[16])
 static bool succeeded(struct volume_image *image, enum rt_error err, const char *what)
 {
     if (err != RT_OK && image->why[0] == '\0') {
-        const char *reason = err == RT_NO_SPACE    ? "the volume is too small for it"
-                             : err == RT_NOT_FOUND ? "a file stands where it needs a directory"
-                             : err == RT_NO_MEMORY || image->fs == NULL
-                                 ? "there is not enough memory"
-                                 : ext4_why(image->fs);
+        const char *reason;
+        if (err == RT_NO_SPACE) {
+            reason = "the volume is too small for it";
+        } else if (err == RT_NOT_FOUND) {
+            reason = "a file stands where it needs a directory";
+        } else if (err == RT_NO_MEMORY || image->fs == NULL) {
+            reason = "there is not enough memory";
+        } else {
+            reason = ext4_why(image->fs);
+        }
         snprintf(image->why, sizeof image->why, "%s%s%s", what, what[0] != '\0' ? ": " : "",
                  reason);
     }
@@ -210,8 +215,8 @@ static enum rt_error run_piece(struct rt *rt, const struct file *file,
     bool is_hole = extent.file_sector > sector;
     uint64_t room = is_hole ? extent.file_sector - sector : extent.sectors;
     uint64_t in_page = (PAGE_BYTES - sector * SECTOR_BYTES % PAGE_BYTES) / SECTOR_BYTES;
-    sectors = sectors < room ? sectors : room;
-    sectors = sectors < in_page ? sectors : in_page;
+    sectors = min_u64(sectors, room);
+    sectors = min_u64(sectors, in_page);
 
     uint8_t bytes[PAGE_BYTES] = {0};
     uint32_t length = (uint32_t)sectors * SECTOR_BYTES;
@@ -474,14 +479,15 @@ static enum rt_error add_spare_room(struct file *file, uint64_t bytes)
     if (err == RT_OK) {
         scsi_slices_bytes(rt, &footer.slices, 0, sizeof first, first);
     }
-    err = err != RT_OK
-              ? err
-              : resize_file(rt, file, ((file->entry.bytes + bytes) / PAGE_BYTES + 1) * PAGE_BYTES,
-                            RT_FOREVER);
+    if (err == RT_OK) {
+        err = resize_file(rt, file, ((file->entry.bytes + bytes) / PAGE_BYTES + 1) * PAGE_BYTES,
+                          RT_FOREVER);
+    }
     footer.op = RT_DISK_WRITE;
     footer.sector = file->entry.bytes / SECTOR_BYTES - 1;
-    err =
-        err != RT_OK || !vhd_is_good_footer(first) ? err : run_file(rt, file, &footer, RT_FOREVER);
+    if (err == RT_OK && vhd_is_good_footer(first)) {
+        err = run_file(rt, file, &footer, RT_FOREVER);
+    }
     rt_release_all(rt, &footer.slices);
     return err;
 }

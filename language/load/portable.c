@@ -76,14 +76,18 @@ static const char *seen_from(struct arena *arena, const char *folder, const char
 {
     size_t shared = 0;
     for (size_t i = 0; folder[i] != '\0' && folder[i] == path[i]; i++) {
-        shared = folder[i] == '/' ? i + 1 : shared;
+        if (folder[i] == '/') {
+            shared = i + 1;
+        }
     }
     if (shared <= 1) {
         return path;
     }
     const char *relative = path[shared] != '\0' ? path + shared : ".";
     for (const char *at = folder + shared; *at != '\0'; at++) {
-        relative = *at == '/' ? arena_print(arena, "../%s", relative) : relative;
+        if (*at == '/') {
+            relative = arena_print(arena, "../%s", relative);
+        }
     }
     return relative;
 }
@@ -102,8 +106,12 @@ static void move_path(const struct move *move, struct yaml_node *node)
         }
         bool is_relative = move->folder != NULL && file[0] != '/';
         file = absolute_path(move->arena, path);
-        file = is_relative ? seen_from(move->arena, move->folder, file) : file;
-        file = move->prefix != NULL ? arena_print(move->arena, "%s%s", move->prefix, file) : file;
+        if (is_relative) {
+            file = seen_from(move->arena, move->folder, file);
+        }
+        if (move->prefix != NULL) {
+            file = arena_print(move->arena, "%s%s", move->prefix, file);
+        }
     }
     char *text = utf8_repair(file); /* YAML must be valid UTF-8. */
     node->text = arena_copy(move->arena, text, strlen(text));

@@ -10,6 +10,7 @@
 #include "language/schema_maps.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #define METRIC_CLUSTER 1000
 #define METRIC_OTHER   10000
@@ -143,8 +144,8 @@ struct scenario_route cluster_network_reach(const struct scenario *scenario,
             struct scenario_route route =
                 scenario_route(scenario, use->network, cluster->networks[i].network);
             worst.lines |= route.lines;
-            worst.rate_bps = route.rate_bps < worst.rate_bps ? route.rate_bps : worst.rate_bps;
-            worst.delay_ns = route.delay_ns > worst.delay_ns ? route.delay_ns : worst.delay_ns;
+            worst.rate_bps = min_i64(worst.rate_bps, route.rate_bps);
+            worst.delay_ns = max_i64(worst.delay_ns, route.delay_ns);
         }
     }
     return worst;
@@ -440,7 +441,9 @@ void cluster_networks_decide(struct scenario *scenario, struct scenario_cluster 
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         struct scenario_cluster_network *use = &cluster->networks[i];
         const int64_t automatic = automatic_metric(scenario, cluster, use, true);
-        use->metric = use->metric != QUANTITY_ABSENT ? use->metric : automatic;
+        if (use->metric == QUANTITY_ABSENT) {
+            use->metric = automatic;
+        }
         /* A given metric that equals the default counts as omitted, because a resolved scenario
          * gives all metrics and must behave like the original. */
         use->storage_rank = use->metric != automatic

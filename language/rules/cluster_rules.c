@@ -135,7 +135,9 @@ static uint32_t owned_lun(const struct scenario *scenario, const struct scenario
 static void count_vm(const struct scenario *scenario, const struct scenario_vm *vm,
                      struct dealing *dealing)
 {
-    dealing->free_bytes[vm->node] -= vm->startup_bytes == QUANTITY_ABSENT ? 0 : vm->startup_bytes;
+    if (vm->startup_bytes != QUANTITY_ABSENT) {
+        dealing->free_bytes[vm->node] -= vm->startup_bytes;
+    }
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         uint32_t lun = owned_lun(scenario, &vm->disks[i]);
         if (lun != SIM_NONE) {
@@ -209,8 +211,9 @@ static void deal_vms(struct scenario *scenario, struct diagnostics *diagnostics)
         const struct scenario_vm *vm = &scenario->vms[i];
         if (vm->node != SIM_NONE) {
             count_vm(scenario, vm, &dealing);
-            dealing.free_bytes[vm->node] +=
-                !vm->running && vm->startup_bytes > 0 ? vm->startup_bytes : 0;
+            if (!vm->running && vm->startup_bytes > 0) {
+                dealing.free_bytes[vm->node] += vm->startup_bytes;
+            }
         }
     }
 

@@ -59,7 +59,9 @@ static bool is_url(const char *text)
     }
     const char *rest = strchr(text, '/') + 2;
     rest += strspn(rest, LETTERS);
-    rest += *rest == ':' ? 1 + strspn(rest + 1, "0123456789") : 0;
+    if (*rest == ':') {
+        rest += 1 + strspn(rest + 1, "0123456789");
+    }
     return *rest == '\0' || (*rest == '/' && consists_of(rest, LETTERS "~:/?@!$&()*+,;=%"));
 }
 
@@ -71,16 +73,17 @@ static void check_url(const struct yaml_node *source, const char *key, const cha
             diagnostics, loader_place(source, key),
             "%s: expected a URL as in https://example.org/a, without a user, spaces or variables%s",
             key,
-            strstr(url, "://") != NULL ? ""
-            : strcmp(key, "key") == 0  ? "; a local file is a `key-file`"
-                                       : "");
+            strstr(url, "://") == NULL && strcmp(key, "key") == 0 ? "; a local file is a `key-file`"
+                                                                  : "");
     }
 }
 
 static void check_download(const struct scenario_download *file, bool needs_url,
                            struct source_place place, struct diagnostics *diagnostics)
 {
-    place = file->source != NULL ? file->source->place : place;
+    if (file->source != NULL) {
+        place = file->source->place;
+    }
     if (file->url == NULL && (needs_url || file->from == NULL)) {
         diagnostics_error(diagnostics, place, "the file needs 'url'%s",
                           needs_url ? "" : " or 'from'");

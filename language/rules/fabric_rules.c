@@ -24,10 +24,14 @@ static bool is_fabric(const struct scenario *scenario, uint32_t network)
  * credits that keep a real sender from overrunning a port. */
 static void decide_network(struct scenario_network *network, struct diagnostics *diagnostics)
 {
-    const char *key = network->queue_bytes > 0                 ? "queue"
-                      : network->port_queue_bytes > 0          ? "port-queue"
-                      : scenario_team_size(&network->team) > 1 ? "team"
-                                                               : NULL;
+    const char *key = NULL;
+    if (network->queue_bytes > 0) {
+        key = "queue";
+    } else if (network->port_queue_bytes > 0) {
+        key = "port-queue";
+    } else if (scenario_team_size(&network->team) > 1) {
+        key = "team";
+    }
     if (key != NULL) {
         diagnostics_error(diagnostics, loader_place(network->source, key),
                           "%s: '%s' is a fabric, which %s", key, network->name,

@@ -40,12 +40,16 @@ static int64_t space_from(const struct scenario_vm_disk *disk, int64_t offset)
         /* A VHDX has headers, a log, metadata, and less than 9 bytes of table per block. A table
          * that grows may leave a copy of each smaller size behind. */
         int64_t table = units_for(entries * 9, MIB);
-        table = disk->grown_bytes > 0 ? table * (table + 1) / 2 : table;
+        if (disk->grown_bytes > 0) {
+            table = table * (table + 1) / 2;
+        }
         return PAGE + (3 + table) * MIB + blocks * block;
     }
     /* A VHD has footers, a header, the table, and a page of bitmap before each block. A table
      * that grows leaves the room of a block or two unused. */
-    blocks += disk->grown_bytes > 0 ? 2 : 0;
+    if (disk->grown_bytes > 0) {
+        blocks += 2;
+    }
     return 4 * PAGE + units_for(entries * 4, PAGE) * PAGE + blocks * (block + PAGE);
 }
 
@@ -101,9 +105,13 @@ static struct place *place_for(const struct scenario *scenario, struct place *pl
     struct scenario_part part = scenario_find(scenario, disk->place);
     struct place *best = NULL;
     if (!scenario_is_local(disk->place)) {
-        return part.kind == SCENARIO_DISK  ? &places[part.index]
-               : part.kind == SCENARIO_LUN ? &places[scenario->disk_count + part.index]
-                                           : NULL;
+        if (part.kind == SCENARIO_DISK) {
+            return &places[part.index];
+        }
+        if (part.kind == SCENARIO_LUN) {
+            return &places[scenario->disk_count + part.index];
+        }
+        return NULL;
     }
     for (uint32_t i = 0; i < scenario->disk_count; i++) {
         struct scenario_part machine = scenario->disks[i]->machine;
@@ -115,7 +123,9 @@ static struct place *place_for(const struct scenario *scenario, struct place *pl
         if (place->size - place->whole >= file_space_whole(disk)) {
             return place;
         }
-        best = best == NULL || place->size - place->least > best->size - best->least ? place : best;
+        if (best == NULL || place->size - place->least > best->size - best->least) {
+            best = place;
+        }
     }
     return best;
 }
@@ -171,8 +181,12 @@ static int64_t share_of(const struct placed_disk *placed_disk, bool keeps_room)
     if (spare < 0) {
         return least; /* so the error names the first disk that has no room */
     }
-    spare -= place->saved <= spare / 2 ? place->saved : 0;
-    spare -= keeps_room || place->keeps_room ? spare / KEPT_SHARE : 0;
+    if (place->saved <= spare / 2) {
+        spare -= place->saved;
+    }
+    if (keeps_room || place->keeps_room) {
+        spare -= spare / KEPT_SHARE;
+    }
     wide share =
         (wide)spare * (file_space_whole(placed_disk->disk) - least) / (place->whole - place->least);
     return least + (int64_t)share / PAGE * PAGE;

@@ -159,7 +159,9 @@ static void check_start_order(struct scenario *scenario, struct diagnostics *dia
             if (!started[i]) {
                 started[i] = first_awaited(&scenario->vms[i], started) == SIM_NONE;
                 progress = progress || started[i];
-                stuck = started[i] ? stuck : i;
+                if (!started[i]) {
+                    stuck = i;
+                }
             }
         }
     }
@@ -216,8 +218,10 @@ static void decide_isolation(struct scenario *scenario, uint32_t index,
             continue;
         }
         int64_t ns = group_rules_isolation(scenario, vm);
-        longest_ns = ns > longest_ns ? ns : longest_ns;
-        with_own = vm->failover.isolation_ns != QUANTITY_ABSENT ? vm : with_own;
+        longest_ns = max_i64(longest_ns, ns);
+        if (vm->failover.isolation_ns != QUANTITY_ABSENT) {
+            with_own = vm;
+        }
         if (shortest == NULL || ns < cluster->node_isolation_ns) {
             shortest = vm;
             cluster->node_isolation_ns = ns;
@@ -255,7 +259,7 @@ int64_t group_rules_cold_isolation(const struct scenario *scenario,
         are_paused &= vm->cluster != cluster - scenario->clusters || lies_on_a_volume(vm);
     }
     int64_t ns = wait_ns - cluster_detection_ns(cluster);
-    ns = ns > heartbeat->interval_ns ? ns : heartbeat->interval_ns;
+    ns = max_i64(ns, heartbeat->interval_ns);
     return wait_ns > 0 && are_paused && ns < cluster->node_isolation_ns
                ? ns
                : cluster->node_isolation_ns;

@@ -282,7 +282,9 @@ static void spread_rule(const struct relating *r, const struct scenario_ha_rule 
             return;
         }
         vm->ha.has_rival = vm->ha.has_rival || rule->nodes == NULL;
-        vm->ha.node_rule = rule->nodes != NULL ? rule : vm->ha.node_rule;
+        if (rule->nodes != NULL) {
+            vm->ha.node_rule = rule;
+        }
     }
 }
 

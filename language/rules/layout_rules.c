@@ -10,6 +10,7 @@
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/action.h"
+#include "sim/basics.h"
 #include "vm/guest/virtual_disk.h"
 
 #include <string.h>
@@ -88,7 +89,9 @@ static void decide_bus(struct scenario_vm_disk *disk, struct diagnostics *diagno
         diagnostics_error(diagnostics, loader_place(disk->source, "attached"),
                           "an IDE disk is always attached; write `bus: scsi`");
     }
-    disk->bus = disk->attached ? disk->bus : SCENARIO_SCSI;
+    if (!disk->attached) {
+        disk->bus = SCENARIO_SCSI;
+    }
 }
 
 void layout_rules_create(struct scenario *scenario, struct diagnostics *diagnostics)
@@ -207,7 +210,7 @@ void layout_rules_grow(struct scenario_vm *vm, int64_t number, int64_t bytes,
         diagnostics_error(diagnostics, loader_place(source, "disk"),
                           "at most %u disks of a VM can be resized", LAYOUT_SIZES_MAX);
     } else {
-        disk->grown_bytes = bytes > disk->grown_bytes ? bytes : disk->grown_bytes;
+        disk->grown_bytes = max_i64(disk->grown_bytes, bytes);
     }
 }
 

@@ -122,7 +122,7 @@ static int64_t address_space_of(const struct scenario *scenario, uint32_t index)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         largest_node = max_i64(largest_node, scenario->nodes[i].memory_bytes);
     }
-    maximum = maximum < largest_node ? maximum : largest_node;
+    maximum = min_i64(maximum, largest_node);
     return max_i64(vm->startup_bytes, maximum - maximum % PAGE_BYTES);
 }
 

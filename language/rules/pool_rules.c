@@ -166,8 +166,7 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
         diagnostics_error(diagnostics, place, "mirror: '%s' needs a `size`", volume->name);
     }
     /* An `extend-volume` may have asked for more. */
-    volume->mirror_bytes =
-        volume->size_bytes > volume->mirror_bytes ? volume->size_bytes : volume->mirror_bytes;
+    volume->mirror_bytes = max_i64(volume->mirror_bytes, volume->size_bytes);
     volume->mirror_bytes -= volume->mirror_bytes % RT_PAGE_BYTES;
 }
 
@@ -254,7 +253,9 @@ static void complete_min_size(const struct scenario_cluster *cluster,
         diagnostics_error(diagnostics, loader_place(volume->source, "min-size"),
                           "min-size: '%s' has only %d copies", volume->name, (int)volume->copies);
     }
-    volume->min_size = is_given ? volume->min_size : CEPH_MIN_SIZE;
+    if (!is_given) {
+        volume->min_size = CEPH_MIN_SIZE;
+    }
     if (yaml_tree_get(volume->source, "pause-after") == NULL) {
         volume->pause_after_ns = CEPH_PAUSE_NS;
     }

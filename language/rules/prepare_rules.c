@@ -53,9 +53,13 @@ static const char *host_mistake(const struct scenario *scenario, uint32_t index)
     if (index == scenario->prepare.from) {
         return NULL;
     }
-    return !has_data_disk(vm)    ? "has no disk that could keep the result"
-           : vm->nics.count == 0 ? "has no NIC"
-                                 : NULL;
+    if (!has_data_disk(vm)) {
+        return "has no disk that could keep the result";
+    }
+    if (vm->nics.count == 0) {
+        return "has no NIC";
+    }
+    return NULL;
 }
 
 static void add_packages(struct scenario *scenario, uint32_t vm)
@@ -197,11 +201,12 @@ void prepare_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
 
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const bool is_host = scenario_prepares_vm(scenario, i);
-        const char *mistake =
-            scenario->vms[i].guest.root_count > 0
-                ? "has a service with an image of its own, whose name the hosts would not know"
-            : is_host ? host_mistake(scenario, i)
-                      : NULL;
+        const char *mistake = NULL;
+        if (scenario->vms[i].guest.root_count > 0) {
+            mistake = "has a service with an image of its own, whose name the hosts would not know";
+        } else if (is_host) {
+            mistake = host_mistake(scenario, i);
+        }
         if (mistake != NULL) {
             diagnostics_error(diagnostics,
                               loader_place(prepare->source, i == prepare->from ? "from" : "hosts"),

@@ -19,7 +19,9 @@ static size_t bytes_of(const char *text)
 {
     size_t bytes = strlen(text) + 2;
     for (const char *at = text; (at = strchr(at, '{')) != NULL; at++) {
-        bytes += at[1] == 'n' || at[1] == 'a' ? NAME_BYTES_MAX : 0;
+        if (at[1] == 'n' || at[1] == 'a') {
+            bytes += NAME_BYTES_MAX;
+        }
     }
     return bytes;
 }
@@ -34,7 +36,9 @@ static size_t check_words(const struct scenario_program *program, const char *ke
     size_t bytes = 0;
     for (uint32_t i = 0; i < count; i++) {
         lacks_word |= words[i].text == NULL;
-        bytes += words[i].text != NULL ? bytes_of(words[i].text) : 0;
+        if (words[i].text != NULL) {
+            bytes += bytes_of(words[i].text);
+        }
     }
     if (lacks_word || (count > 0 && program->run != NULL)) {
         diagnostics_error(diagnostics, loader_place(program->source, key),
@@ -130,7 +134,9 @@ static void check_program(const struct scenario *scenario, const struct scenario
     bytes += check_words(program, "entrypoint", program->entrypoint, program->entrypoint_count,
                          diagnostics);
     bytes += check_words(program, "command", program->command, program->command_count, diagnostics);
-    bytes += program->directory != NULL ? bytes_of(program->directory) : 0;
+    if (program->directory != NULL) {
+        bytes += bytes_of(program->directory);
+    }
     if (bytes > SCENARIO_SETTINGS_BYTES_MAX) {
         diagnostics_error(diagnostics, program->source->place,
                           "its variables and words have more than %u bytes",

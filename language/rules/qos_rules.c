@@ -61,9 +61,12 @@ static int64_t check_classes(struct scenario_network *network, struct diagnostic
     int64_t reserved_bps = 0;
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         struct scenario_share *share = rows[i].share;
-        int64_t weight = qos->like == SCENARIO_QOS_HYPER_V   ? rows[i].hyper_v
-                         : qos->like == SCENARIO_QOS_VSPHERE ? rows[i].vsphere
-                                                             : 0;
+        int64_t weight = 0;
+        if (qos->like == SCENARIO_QOS_HYPER_V) {
+            weight = rows[i].hyper_v;
+        } else if (qos->like == SCENARIO_QOS_VSPHERE) {
+            weight = rows[i].vsphere;
+        }
         if (share->weight <= 0 && weight > 0) {
             share->weight = weight;
         }

@@ -254,7 +254,9 @@ void replica_rules_add_standbys(struct scenario *scenario, struct diagnostics *d
     size_t most = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         scenario->vms[i].networks = scenario->vms[i].nics;
-        most += scenario->vms[i].replica.second.to != NULL ? SCENARIO_SITES_MAX - 1 : 0;
+        if (scenario->vms[i].replica.second.to != NULL) {
+            most += SCENARIO_SITES_MAX - 1;
+        }
     }
     if (most == 0) {
         return;
@@ -311,7 +313,9 @@ static int64_t journal_size(const struct scenario *scenario, uint32_t site_vm,
     const struct scenario_vm *vm = scenario_site_vm(scenario, site_vm);
     int64_t wanted = 4 * JOURNAL_BYTES_MIN, sharers = 1 + (vm->folder.name != NULL);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
-        wanted += vm->disks[i].replicate ? 2 * scenario_disk_largest(&vm->disks[i]) : 0;
+        if (vm->disks[i].replicate) {
+            wanted += 2 * scenario_disk_largest(&vm->disks[i]);
+        }
     }
     for (uint32_t i = site_vm + 1; i < scenario_site_vm_count(scenario); i++) {
         const char *place = scenario_site_vm(scenario, i)->journal.place;
@@ -364,10 +368,10 @@ uint32_t replica_network(const struct scenario *scenario, uint32_t vm, uint32_t 
     const struct scenario_indices *own = &scenario->nodes[from].nics;
     uint32_t a = scenario_site_of(scenario, vm, from), b = scenario_site_of(scenario, vm, to);
     bool are_neighbours = a == 1 || b == 1;
-    uint32_t over =
-        are_neighbours
-            ? scenario_site(&scenario_site_vm(scenario, vm)->replica, a > b ? a : b)->over
-            : SIM_NONE;
+    uint32_t over = SIM_NONE;
+    if (are_neighbours) {
+        over = scenario_site(&scenario_site_vm(scenario, vm)->replica, a > b ? a : b)->over;
+    }
     const struct scenario_indices *theirs = &scenario->nodes[to].nics;
     if (over == SIM_NONE) {
         return scenario_meeting(scenario, own, theirs);

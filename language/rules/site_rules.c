@@ -42,7 +42,9 @@ static uint32_t site_of_network(const struct scenario *scenario, uint32_t networ
         if (own != SIM_NONE && site != SIM_NONE && own != site) {
             return SIM_NONE;
         }
-        site = own != SIM_NONE ? own : site;
+        if (own != SIM_NONE) {
+            site = own;
+        }
     }
     return site;
 }
@@ -103,9 +105,13 @@ static void add_line(struct scenario *scenario, struct scenario_line *line, stru
     }
     if (line->queue_bytes == QUANTITY_ABSENT) {
         int64_t bytes = line->rate_bps / 8 / QUEUE_PER_SECOND;
-        line->queue_bytes = bytes < QUEUE_BYTES_MIN   ? QUEUE_BYTES_MIN
-                            : bytes > QUEUE_BYTES_MAX ? QUEUE_BYTES_MAX
-                                                      : bytes;
+        if (bytes < QUEUE_BYTES_MIN) {
+            line->queue_bytes = QUEUE_BYTES_MIN;
+        } else if (bytes > QUEUE_BYTES_MAX) {
+            line->queue_bytes = QUEUE_BYTES_MAX;
+        } else {
+            line->queue_bytes = bytes;
+        }
     }
 }
 

@@ -11,6 +11,7 @@
 #include "language/storage/scenario_storage.h"
 #include "san/disk/disk.h"
 #include "san/vhd/vhd.h"
+#include "sim/basics.h"
 
 #define FOLDER_UNIT_BYTES (INT64_C(1) << 20)
 #define FOLDER_BYTES_MIN  (16 * FOLDER_UNIT_BYTES)
@@ -222,7 +223,7 @@ static void measure(const struct scenario *scenario, struct scenario_vm *vm,
     vm->folder.size_bytes = VHD_BYTES_MAX;
     for (uint32_t at = 0; (place = next_place(vm, &at));) {
         int64_t share = share_at(scenario, place);
-        vm->folder.size_bytes = share < vm->folder.size_bytes ? share : vm->folder.size_bytes;
+        vm->folder.size_bytes = min_i64(vm->folder.size_bytes, share);
         if (share < FOLDER_BYTES_MIN) {
             diagnostics_error(diagnostics, loader_place(vm->folder.source, "vm"),
                               "'%s' has no room left for the snapshots of '%s'; make it larger",

@@ -90,11 +90,16 @@ static void check_steps(const struct scenario *scenario, struct scenario_sweep *
 static void check_fault(struct scenario_sweep *sweep, struct diagnostics *diagnostics)
 {
     const struct scenario_fault *fault = &sweep->fault;
-    const char *word = fault->nth != QUANTITY_ABSENT               ? "nth"
-                       : fault->every_kth != QUANTITY_ABSENT       ? "every-kth"
-                       : fault->probability_ppb != QUANTITY_ABSENT ? "probability"
-                       : fault->frames != NULL                     ? "frames"
-                                                                   : NULL;
+    const char *word = NULL;
+    if (fault->nth != QUANTITY_ABSENT) {
+        word = "nth";
+    } else if (fault->every_kth != QUANTITY_ABSENT) {
+        word = "every-kth";
+    } else if (fault->probability_ppb != QUANTITY_ABSENT) {
+        word = "probability";
+    } else if (fault->frames != NULL) {
+        word = "frames";
+    }
     if (word != NULL) {
         diagnostics_error(diagnostics, loader_place(fault->source, word),
                           "the sweep says when its fault strikes; '%s' is for the timeline", word);

@@ -27,11 +27,19 @@ bool fault_trigger_suits(enum fault_kind kind)
 /* Returns the first of the fault's keys that select frames, or NULL. */
 static const char *first_word(const struct scenario_fault *fault)
 {
-    return fault->nth != QUANTITY_ABSENT               ? "nth"
-           : fault->every_kth != QUANTITY_ABSENT       ? "every-kth"
-           : fault->probability_ppb != QUANTITY_ABSENT ? "probability"
-           : fault->frames != NULL                     ? "frames"
-                                                       : NULL;
+    if (fault->nth != QUANTITY_ABSENT) {
+        return "nth";
+    }
+    if (fault->every_kth != QUANTITY_ABSENT) {
+        return "every-kth";
+    }
+    if (fault->probability_ppb != QUANTITY_ABSENT) {
+        return "probability";
+    }
+    if (fault->frames != NULL) {
+        return "frames";
+    }
+    return NULL;
 }
 
 void fault_trigger_check_words(const struct scenario *scenario, const struct scenario_fault *fault,

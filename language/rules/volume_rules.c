@@ -130,7 +130,12 @@ static void decide_paths(struct scenario *scenario, const struct scenario_vm *vm
 {
     char path[CSV_PATH_BYTES];
     if (!scenario_place_of(scenario, disk).holds_files) {
-        const char *key = disk->file != NULL ? "file" : disk->parent != NULL ? "parent" : NULL;
+        const char *key = NULL;
+        if (disk->file != NULL) {
+            key = "file";
+        } else if (disk->parent != NULL) {
+            key = "parent";
+        }
         if (key != NULL && disk->name != NULL && scenario_disk_is_placed(disk)) {
             diagnostics_error(diagnostics, loader_place(disk->source, key),
                               "`%s` is for a disk whose `place` is a shared volume", key);
@@ -246,7 +251,9 @@ static void check_state_files(const struct scenario *scenario, uint32_t index,
             files += scenario_state_file_bytes(scenario, vm);
         }
         for (uint32_t k = 0; k < vm->disk_count; k++) {
-            left -= scenario_same_part(vm->disks[k].on, on) ? file_space_least(&vm->disks[k]) : 0;
+            if (scenario_same_part(vm->disks[k].on, on)) {
+                left -= file_space_least(&vm->disks[k]);
+            }
         }
     }
 

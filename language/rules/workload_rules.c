@@ -86,7 +86,7 @@ int64_t workload_least_set(const struct scenario_dirty *dirty)
     int64_t peak_bps = dirty->rate_bps;
     for (uint32_t i = 0; i < dirty->phases.count; i++) {
         int64_t bps = dirty->phases.items[i].value;
-        peak_bps = bps > peak_bps ? bps : peak_bps;
+        peak_bps = max_i64(peak_bps, bps);
     }
     return whole_pages((int64_t)sample_of(peak_bps, dirty->interval_ns).distinct);
 }

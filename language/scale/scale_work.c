@@ -357,7 +357,9 @@ static struct scale_work work_until(const struct scenario *scenario, struct tota
         }
 
         struct item_work item_work = estimate_item(scenario, &all_vms, item);
-        item_work.repaired_mib = with_repairs ? item_work.repaired_mib : 0;
+        if (!with_repairs) {
+            item_work.repaired_mib = 0;
+        }
         const int64_t seconds = item_work.seconds + (item_work.moved_mib / link_mib_per_s) +
                                 ((item_work.copied_mib + item_work.repaired_mib) / disk_mib_per_s);
         if (item->when != NULL) {

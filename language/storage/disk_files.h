@@ -10,10 +10,14 @@
 static inline struct storage_vhd_shape disk_file_shape(const struct scenario_vm_disk *disk)
 {
     bool is_vhdx = scenario_as_is_vhdx(disk->as) || scenario_disk_largest(disk) > VHD_BYTES_MAX;
+    enum vhd_kind kind = 0;
+    if (scenario_as_grows(disk->as)) {
+        kind = VHD_DYNAMIC;
+    } else if (scenario_as_is_fixed(disk->as)) {
+        kind = VHD_FIXED;
+    }
     return (struct storage_vhd_shape){.format = is_vhdx ? VHD_FORMAT_VHDX : VHD_FORMAT_VHD,
-                                      .kind = scenario_as_grows(disk->as)      ? VHD_DYNAMIC
-                                              : scenario_as_is_fixed(disk->as) ? VHD_FIXED
-                                                                               : 0,
+                                      .kind = kind,
                                       .bytes = (uint64_t)disk->size_bytes};
 }
 
@@ -28,11 +32,16 @@ static inline const char *disk_file_obstacle(enum scenario_disk_as as, int64_t s
     if (as < SCENARIO_AS_VHD || size_bytes <= VHD_BYTES_MAX) {
         return NULL;
     }
-    return size_bytes > VHDX_BYTES_MAX
-               ? "a VHDX holds 64TiB at most; a larger disk needs a LUN, and `as: part`"
-           : scenario_as_is_vhdx(as) ? NULL
-           : scenario_as_grows(as)   ? "a VHD holds 2040GiB at most; write `as: vhdx`"
-                                     : "a VHD holds 2040GiB at most; write `as: fixed-vhdx`";
+    if (size_bytes > VHDX_BYTES_MAX) {
+        return "a VHDX holds 64TiB at most; a larger disk needs a LUN, and `as: part`";
+    }
+    if (scenario_as_is_vhdx(as)) {
+        return NULL;
+    }
+    if (scenario_as_grows(as)) {
+        return "a VHD holds 2040GiB at most; write `as: vhdx`";
+    }
+    return "a VHD holds 2040GiB at most; write `as: fixed-vhdx`";
 }
 
 #endif

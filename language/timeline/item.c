@@ -2,6 +2,7 @@
 
 #include "language/timeline/action.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -81,7 +82,9 @@ sim_time item_durations_ns(const struct scenario_item *item)
         const struct schema_key *key = schema_key_at(map, i);
         if (key->type == SCHEMA_QUANTITY && key->unit == QUANTITY_TIME) {
             int64_t value = *(const int64_t *)schema_member(key, action_arguments(item));
-            sum += value > 0 ? value : 0;
+            if (value > 0) {
+                sum += value;
+            }
         }
     }
     return sum;
@@ -95,7 +98,9 @@ static int64_t lowest_rate(const struct schema_map *map, const void *arguments)
         const struct schema_key *key = schema_key_at(map, i);
         bool is_rate = key->type == SCHEMA_QUANTITY && key->unit == QUANTITY_RATE;
         int64_t rate = is_rate ? *(const int64_t *)schema_member(key, arguments) : 0;
-        lowest = rate > 0 && rate < lowest ? rate : lowest;
+        if (rate > 0 && rate < lowest) {
+            lowest = rate;
+        }
     }
     return lowest;
 }
@@ -109,7 +114,7 @@ int64_t item_lowest_rate_bps(const struct scenario_item *item)
         int64_t rate = key->type == SCHEMA_MAP
                            ? lowest_rate(key->map, schema_member(key, action_arguments(item)))
                            : INT64_MAX;
-        lowest = rate < lowest ? rate : lowest;
+        lowest = min_i64(lowest, rate);
     }
     return lowest;
 }

@@ -105,8 +105,12 @@ static void draw_steps(const struct scenario_workload *workload,
     for (uint32_t i = 0; length > 0 && out->count < TEST_STEPS_MAX &&
                          (i == 0 || after < workload->for_ns || (is_plain && i < length));
          i++) {
-        uint64_t index =
-            is_plain ? i % length : draw(draws, i == 0 && driver_count > 0 ? driver_count : length);
+        uint64_t index;
+        if (is_plain) {
+            index = i % length;
+        } else {
+            index = draw(draws, i == 0 && driver_count > 0 ? driver_count : length);
+        }
         out->steps[out->count++] = (struct test_step){after, candidates[index]};
         if (draw(draws, TOGETHER_EVERY) != 0) {
             after += (sim_time)draw(draws, pause_ms_max + 1) * SIM_MS;
