@@ -188,7 +188,9 @@ bool ordered_allows(const struct ordered *ordered, struct subject subject, int64
     for (const struct change *c = NULL; (c = next_change(ordered, subject, c)) != NULL;) {
         if (c->to.kind == VALUE_BECOMES) {
             certain_from = max_i64(certain_from, c->from);
-            in_turn_from = c->timing == IN_TURN ? max_i64(in_turn_from, c->from) : in_turn_from;
+            if (c->timing == IN_TURN) {
+                in_turn_from = max_i64(in_turn_from, c->from);
+            }
         }
     }
     for (const struct change *c = NULL; (c = next_change(ordered, subject, c)) != NULL;) {

@@ -524,7 +524,9 @@ static sim_time clock_error(const struct situation *s, uint32_t node)
         }
         const int64_t *values = item->action.fault.value;
         for (size_t k = 0; k < ARRAY_LENGTH(steps); k++) {
-            error_ns += values[steps[k]] != QUANTITY_ABSENT ? llabs(values[steps[k]]) : 0;
+            if (values[steps[k]] != QUANTITY_ABSENT) {
+                error_ns += llabs(values[steps[k]]);
+            }
         }
         if (values[FAULT_CLOCK_DRIFT] != QUANTITY_ABSENT) {
             error_ns += llabs(values[FAULT_CLOCK_DRIFT]) * seconds;

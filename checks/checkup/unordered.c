@@ -194,7 +194,9 @@ static void add_side_effects(struct ordered *ordered, const struct situation *s)
             add_memory_error(&d);
         }
         if (may_hinder_start(item)) {
-            d.until = action_has(item, ACTION_SWITCHES_POWER) || is_fault ? d.until : SIM_NEVER;
+            if (!action_has(item, ACTION_SWITCHES_POWER) && !is_fault) {
+                d.until = SIM_NEVER;
+            }
             add_hindered_starts(&d);
         }
         if (is_fault || (item_named_vm(item) == SIM_NONE && !item_has_key(item, "volume"))) {

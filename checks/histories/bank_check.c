@@ -1,5 +1,7 @@
 #include "checks/histories/bank_check.h"
 
+#include "sim/basics.h"
+
 /* Returns what is wrong with one read. If nothing is, `found` is its lowest balance. */
 static enum bank_anomaly check_read(const struct op_history *history, const struct operation *read,
                                     struct bank_rules rules, int64_t *found)
@@ -14,7 +16,7 @@ static enum bank_anomaly check_read(const struct op_history *history, const stru
         if (__builtin_add_overflow(total, balance, &total)) {
             return BANK_OVERFLOW;
         }
-        lowest = balance < lowest ? balance : lowest;
+        lowest = min_i64(lowest, balance);
     }
     if (total != rules.accounts * rules.balance) {
         *found = total;

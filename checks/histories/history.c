@@ -203,7 +203,9 @@ bool read_check_add(struct read_check *check, uint32_t index, bool is_right)
 {
     if (check->wrong == 0) {
         check->first_wrong = index;
-        check->last_right = is_right || check->count == 0 ? index : check->last_right;
+        if (is_right || check->count == 0) {
+            check->last_right = index;
+        }
     }
     check->count++;
     check->wrong += !is_right;

@@ -1,5 +1,7 @@
 #include "checks/histories/queue_check.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 /* What is known about one value. */
@@ -50,7 +52,9 @@ static void count_enqueues(struct checker *checker)
         const struct operation *each = &history->operations[i];
         if (each->is.f == OPERATION_ENQUEUE && each->is.type != OPERATION_FAIL) {
             struct tally *tally = tally_of(checker, each);
-            tally->first_invoked = tally->enqueued == 0 ? each->invoked : tally->first_invoked;
+            if (tally->enqueued == 0) {
+                tally->first_invoked = each->invoked;
+            }
             tally->enqueued++;
             tally->is_of_checkup = each->is_checkup;
         }
@@ -68,7 +72,9 @@ static void count_dequeue(const struct checker *checker, uint32_t index)
         return;
     }
     out->dequeued++;
-    out->list = tally->is_of_checkup ? out->list : HISTORY_NEVER;
+    if (!tally->is_of_checkup) {
+        out->list = HISTORY_NEVER;
+    }
     const bool is_invented = tally->enqueued == 0 || dequeue->completed < tally->first_invoked;
     tally->dequeued += !is_invented;
     if (is_invented || tally->dequeued > tally->enqueued) {
@@ -87,7 +93,7 @@ static void count_dequeues(const struct checker *checker)
     for (uint32_t i = 0; i < checker->history->count; i++) {
         const struct operation *each = &checker->history->operations[i];
         if (is_owed(each)) {
-            last_owed = each->completed > last_owed ? each->completed : last_owed;
+            last_owed = max_u32(last_owed, each->completed);
             checker->out->list = HISTORY_NEVER;
         } else if (each->is.f != OPERATION_DEQUEUE || each->is.type == OPERATION_FAIL) {
             continue;
@@ -117,7 +123,9 @@ static void find_lost(const struct checker *checker)
         if (tally->removed > 0) {
             tally->removed--;
         } else {
-            out->first_lost = out->lost.count == 0 ? i : out->first_lost;
+            if (out->lost.count == 0) {
+                out->first_lost = i;
+            }
             out->last_lost = i;
             set_values_add(&out->lost, each->is.value);
         }

@@ -198,7 +198,9 @@ static uint32_t drop_others(struct register_step *steps, uint32_t count)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < count; i++) {
-        steps[i].condition = register_step_compares(&steps[i]) ? steps[i].condition : NULL;
+        if (!register_step_compares(&steps[i])) {
+            steps[i].condition = NULL;
+        }
     }
     for (uint32_t i = 0; i < count; i++) {
         steps[kept] = steps[i];
@@ -211,9 +213,15 @@ static int by_value(const void *left, const void *right)
 {
     const struct register_step *a = left, *b = right;
     int order = op_history_compare_values(&a->key, &b->key);
-    order = order != 0 ? order : a->has_value - b->has_value;
-    order = order != 0 ? order : op_history_compare_values(&a->written, &b->written);
-    order = order != 0 ? order : b->writes - a->writes;
+    if (order == 0) {
+        order = a->has_value - b->has_value;
+    }
+    if (order == 0) {
+        order = op_history_compare_values(&a->written, &b->written);
+    }
+    if (order == 0) {
+        order = b->writes - a->writes;
+    }
     return order != 0 ? order : (a->operation > b->operation) - (a->operation < b->operation);
 }
 
@@ -246,9 +254,13 @@ static void number_values(struct register_step *steps, uint32_t count)
     for (struct register_step *step = steps; step < steps + count; step++) {
         bool expects = step->condition != NULL && step->condition->has_value;
         step->source = expects ? first_with(steps, count, step->condition->value) : NULL;
-        step->expected = step->source != NULL ? step->source->value
-                         : expects            ? value + 1
-                                              : REGISTER_NO_VALUE;
+        if (step->source != NULL) {
+            step->expected = step->source->value;
+        } else if (expects) {
+            step->expected = value + 1;
+        } else {
+            step->expected = REGISTER_NO_VALUE;
+        }
     }
 }
 
@@ -352,7 +364,9 @@ static uint32_t drop_rivals(struct register_step *steps, uint32_t count)
     const struct register_step *own = NULL; /* The last write of this history seen so far. */
     for (struct register_step *step = steps; step < steps + count; step++) {
         if (step->operation != HISTORY_NEVER) {
-            own = step->writes ? step : own;
+            if (step->writes) {
+                own = step;
+            }
         } else {
             step->is_kept = own == NULL || own->key != step->key || own->written != step->written;
         }
@@ -377,12 +391,16 @@ void register_check(const struct op_history *history, const struct op_history *c
 {
     size_t room = history->count;
     for (uint32_t i = 0; i < all_count; i++) {
-        room += all[i] != NULL && all[i] != history ? all[i]->count : 0;
+        if (all[i] != NULL && all[i] != history) {
+            room += all[i]->count;
+        }
     }
     struct register_step *steps = op_history_array(room, sizeof *steps);
     uint32_t count = add_steps(history, true, steps, 0);
     for (uint32_t i = 0; i < all_count; i++) {
-        count = all[i] != history ? add_steps(all[i], false, steps, count) : count;
+        if (all[i] != history) {
+            count = add_steps(all[i], false, steps, count);
+        }
     }
     qsort(steps, count, sizeof *steps, by_value);
     count = drop_rivals(steps, count);

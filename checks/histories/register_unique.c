@@ -1,5 +1,7 @@
 #include "checks/histories/register_unique.h"
 
+#include "sim/basics.h"
+
 #include <stdlib.h>
 
 /* The first completion and the last invocation of some operations. */
@@ -22,8 +24,8 @@ struct value {
 static bool extend(struct zone *zone, struct zone added)
 {
     bool may_follow = added.completed > zone->invoked;
-    zone->completed = added.completed < zone->completed ? added.completed : zone->completed;
-    zone->invoked = added.invoked > zone->invoked ? added.invoked : zone->invoked;
+    zone->completed = min_i64(zone->completed, added.completed);
+    zone->invoked = max_i64(zone->invoked, added.invoked);
     return may_follow;
 }
 
@@ -60,7 +62,9 @@ static bool are_apart(struct zone *blocks, uint32_t count)
             blocks[i].completed < blocks[last].invoked) {
             return false;
         }
-        last = blocks[i].invoked > blocks[last].invoked ? i : last;
+        if (blocks[i].invoked > blocks[last].invoked) {
+            last = i;
+        }
     }
     return true;
 }
@@ -119,5 +123,11 @@ enum register_verdict register_unique_check(const struct register_step *steps, u
     }
     bool has = is_unique && link_values(values, value_count) && has_order(values, value_count);
     free(values);
-    return !is_unique ? REGISTER_UNKNOWN : has ? REGISTER_LINEARIZABLE : REGISTER_NOT_LINEARIZABLE;
+    if (!is_unique) {
+        return REGISTER_UNKNOWN;
+    }
+    if (has) {
+        return REGISTER_LINEARIZABLE;
+    }
+    return REGISTER_NOT_LINEARIZABLE;
 }

@@ -41,7 +41,9 @@ static void find_lost(const struct op_history *history, const struct operation *
         }
         out->owed++;
         if (!has(history, list, add->is.value)) {
-            out->first_lost = out->lost.count == 0 ? i : out->first_lost;
+            if (out->lost.count == 0) {
+                out->first_lost = i;
+            }
             out->last_lost = i;
             set_values_add(&out->lost, add->is.value);
         }
@@ -126,12 +128,16 @@ static void count_list(const struct tallies *tallies, const struct op_history *h
         SIM_ASSERT(tally != NULL);
         times = tally == before ? times + 1 : 1;
         before = tally;
-        tally->most_in = times > tally->listed ? list : tally->most_in;
-        tally->listed = times > tally->listed ? times : tally->listed;
+        if (times > tally->listed) {
+            tally->most_in = list;
+        }
+        tally->listed = max_u32(tally->listed, times);
         if (number == 0) {
             continue;
         }
-        tally->missed_in = tally->seen_in + 1 < number ? number - 1 : tally->missed_in;
+        if (tally->seen_in + 1 < number) {
+            tally->missed_in = number - 1;
+        }
         tally->seen_in = number;
         if (tally->shown_by == NULL || list->completed < tally->shown_by->completed) {
             tally->shown_by = list;
@@ -200,7 +206,9 @@ void set_check(const struct op_history *history, const struct op_history *const 
         if (!is_ok(list, OPERATION_LIST)) {
             continue;
         }
-        decisive = list->is_checkup && decisive == HISTORY_NEVER ? i : decisive;
+        if (list->is_checkup && decisive == HISTORY_NEVER) {
+            decisive = i;
+        }
         if (!list->is_checkup || i == decisive) {
             out->list = lists[++out->list_count] = i;
         }

@@ -200,7 +200,9 @@ static bool add_dependencies(struct checker *c, const struct list *list)
     const struct access *next = NULL, *reader = NULL;
     for (const struct access *each = list->first;
          each < list->end && c->isolation > TXN_READ_COMMITTED; each++) {
-        reader = !each->step->appends && each->foreign == list->length ? each : reader;
+        if (!each->step->appends && each->foreign == list->length) {
+            reader = each;
+        }
         if (is_unread(c, each) && reader != NULL && reader->txn == each->txn) {
             if (next != NULL) {
                 return fail(c, TXN_LOST_UPDATE, next, each);
@@ -284,7 +286,9 @@ static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, u
         if (cycle[i].kind != TXN_NO_DEPENDENCY) {
             cycle[count] = cycle[i];
             cycle[count].from %= c->history->count;
-            first = cycle[count].from < cycle[first].from ? count : first;
+            if (cycle[count].from < cycle[first].from) {
+                first = count;
+            }
             count++;
         }
     }
@@ -300,10 +304,15 @@ static void describe_cycle(const struct checker *c, struct cycles_edge *cycle, u
         }
     }
     c->out->needs_real_time = kinds[TXN_REAL_TIME] > 0;
-    c->out->verdict = kinds[TXN_RW] > 1    ? name_anti_dependencies(c, cycle, count)
-                      : kinds[TXN_RW] == 1 ? TXN_G_SINGLE
-                      : kinds[TXN_WR] > 0  ? TXN_G1C
-                                           : TXN_G0;
+    if (kinds[TXN_RW] > 1) {
+        c->out->verdict = name_anti_dependencies(c, cycle, count);
+    } else if (kinds[TXN_RW] == 1) {
+        c->out->verdict = TXN_G_SINGLE;
+    } else if (kinds[TXN_WR] > 0) {
+        c->out->verdict = TXN_G1C;
+    } else {
+        c->out->verdict = TXN_G0;
+    }
 }
 
 /* Searches for a dependency cycle and reports it. It first tries the kinds of cycle that the

@@ -143,7 +143,9 @@ static void take_failure(void *context, const struct record *record)
             are_alike((*link)->error, error)) {
             break;
         }
-        error = count < ERRORS_MAX ? error : "";
+        if (count >= ERRORS_MAX) {
+            error = "";
+        }
     }
     if (*link == NULL) {
         *link = arena_alloc(state->arena, sizeof **link);

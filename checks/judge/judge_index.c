@@ -119,7 +119,7 @@ void judge_finish_index(struct judge *judge)
     for (uint32_t n = 0; n < count; n++) {
         const struct judge_migration *m = &judge->items[sorted[n].item].migration;
         sim_time end = m->ended ? m->ended_at : judge->now;
-        latest = end > latest ? end : latest;
+        latest = max_i64(latest, end);
         index->moves[n] = sorted[n].item;
         index->starts[n] = m->started;
         index->latest_ends[n] = latest;

@@ -257,7 +257,9 @@ static bool is_just_the_fault(const struct changes *all, const struct lack_recor
 
     const struct scenario_vm *vm = &all->scenario->vms[lack->subject.index];
     sim_time boots_ns = lack->has_restarted ? vm->failover.boot_ns : 0;
-    boots_ns += lack->cause.reason == BY_HOST_OFF ? all->scenario->nodes[lack->node].boot_ns : 0;
+    if (lack->cause.reason == BY_HOST_OFF) {
+        boots_ns += all->scenario->nodes[lack->node].boot_ns;
+    }
     const sim_time end = end_of_fault(all, fault);
     return lack->until + LACK_NOTABLE_NS > end && lack->until - boots_ns - LACK_NOTABLE_NS < end;
 }

@@ -65,8 +65,12 @@ static void count(struct vm_total *total, uint32_t vm, int64_t amount)
 {
     total->count += total->count == 0 || vm != total->last;
     total->last = vm;
-    total->sum += clauses[total->kind].figure == SUM ? amount : 0;
-    total->worst = amount > total->most ? vm : total->worst;
+    if (clauses[total->kind].figure == SUM) {
+        total->sum += amount;
+    }
+    if (amount > total->most) {
+        total->worst = vm;
+    }
     total->most = max_i64(total->most, amount);
 }
 

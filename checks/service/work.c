@@ -35,7 +35,9 @@ static void add_throttle(struct lack_record *record, const struct judge *judge, 
     const struct judge_migration *move = judge_migration(judge, item);
     const uint32_t vm = judge_scenario(judge)->timeline[item].action.migrate.vm;
     sim_time until = move->ended ? move->ended_at : SIM_NEVER;
-    until = move->paused_known ? move->paused_at : until;
+    if (move->paused_known) {
+        until = move->paused_at;
+    }
 
     for (uint32_t i = 0; i < move->round_count && move->first_throttled_round > 0; i++) {
         if (move->rounds[i].round >= move->first_throttled_round && move->rounds[i].began < until) {
@@ -55,7 +57,9 @@ static sim_time spread(struct lack_record own, enum lack_reason reason, sim_time
     sim_time room_ns = 0;
     for (uint32_t i = 0; i < own.count; i++) {
         const struct lack_interval *each = &own.items[i];
-        room_ns += each->cause.reason == reason ? each->until - each->from : 0;
+        if (each->cause.reason == reason) {
+            room_ns += each->until - each->from;
+        }
     }
 
     const bool fits = room_ns > 0 && denied_ns <= room_ns + SIM_S;
@@ -75,7 +79,9 @@ static sim_time account_for_denied_time(struct lack_record own, const struct jud
 {
     sim_time denied_ns = judge_work(judge, vm)->stolen;
     for (uint32_t i = 0; i < own.count; i++) {
-        denied_ns -= own.items[i].cause.reason == BY_POST_COPY ? own.items[i].amount : 0;
+        if (own.items[i].cause.reason == BY_POST_COPY) {
+            denied_ns -= own.items[i].amount;
+        }
     }
     return spread(own, BY_THROTTLE, spread(own, BY_PAGING, max_i64(denied_ns, 0)));
 }

@@ -41,7 +41,9 @@ static bool has_single_failures(const struct scenario *scenario, struct scenario
         return network->switches <= 1 &&
                (network->kind == SCENARIO_SWITCH || network->kind == SCENARIO_FIBRE_CHANNEL);
     }
-    part = part.kind == SCENARIO_LINK ? scenario->links[part.index].machine : part;
+    if (part.kind == SCENARIO_LINK) {
+        part = scenario->links[part.index].machine;
+    }
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         if (scenario_same_part(scenario->clusters[i].witness, part)) {
             return true;

@@ -14,7 +14,9 @@ void estimate_caveat_add(struct verdict_list *list, const struct judge *judge)
         struct judge_expectation expectation;
         judge_expectation(judge, i, &expectation);
         if (expectation.is_close && expectation.held == TRUTH_TRUE) {
-            first = first != NULL ? first : scenario->expect[i].text;
+            if (first == NULL) {
+                first = scenario->expect[i].text;
+            }
             count++;
         }
     }

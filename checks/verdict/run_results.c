@@ -157,12 +157,15 @@ static void add_health(struct verdict_list *list, const struct run_evidence *run
         }
         const struct judge_healthy *healthy = &judge_inside(run->judge, i)->healthy;
         const bool has_held = healthy->outcome == GUEST_HEALTH_HELD;
+        enum verdict_state state = VERDICT_NOT_JUDGED;
+        if (has_held) {
+            state = VERDICT_HELD;
+        } else if (healthy->outcome == GUEST_HEALTH_FAILED) {
+            state = VERDICT_FAILED;
+        }
         verdict_add(list,
                     (struct verdict_result){.kind = VERDICT_CHECKUP,
-                                            .state = has_held ? VERDICT_HELD
-                                                     : healthy->outcome == GUEST_HEALTH_FAILED
-                                                         ? VERDICT_FAILED
-                                                         : VERDICT_NOT_JUDGED,
+                                            .state = state,
                                             .seen = (uint64_t)healthy->failed_attempts + has_held},
                     run->scenario->vms[i].name,
                     healthy->outcome != GUEST_HEALTH_BEGINS

@@ -99,7 +99,9 @@ static bool is_unread(const struct op_history *history, const char *server)
         if (!each->reads || strcmp(each->is.server, server) != 0) {
             continue;
         }
-        last = last != NULL ? last : each;
+        if (last == NULL) {
+            last = each;
+        }
         if (each->is.type == OPERATION_OK) {
             return last->is_checkup && !each->is_checkup;
         }

@@ -285,8 +285,12 @@ static void take_member(void *context, const struct record *record)
         event->said.member.state = quarantined ? PHASE_QUARANTINED : phase;
         event->is_removal = removed;
         member->removals += removed;
-        member->removed_at = removed ? record->time : member->removed_at;
-        member->isolated_at = phase == PHASE_ISOLATED ? record->time : member->isolated_at;
+        if (removed) {
+            member->removed_at = record->time;
+        }
+        if (phase == PHASE_ISOLATED) {
+            member->isolated_at = record->time;
+        }
     }
     member->awaits_first_lease = phase == PHASE_UP && !leader->cluster->quorum_known;
     member->version = said->version;

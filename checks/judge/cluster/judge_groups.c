@@ -162,7 +162,7 @@ static void end_outage(struct vm_facts *vm, sim_time now)
     outage->restarted |= vm->has_booted;
     outage->ended = now;
     outage->to = node_of(vm);
-    vm->longest = length > vm->longest ? length : vm->longest;
+    vm->longest = max_i64(vm->longest, length);
     vm->total += length;
     vm->ended = outage;
     vm->outage = NULL;
@@ -170,7 +170,9 @@ static void end_outage(struct vm_facts *vm, sim_time now)
         /* Stalls in post-copy follow the pause. */
         const bool is_shorter_stall =
             outage->cause == OUTAGE_POST_COPY && length < vm->move->downtime;
-        vm->move->downtime = is_shorter_stall ? vm->move->downtime : length;
+        if (!is_shorter_stall) {
+            vm->move->downtime = length;
+        }
     }
     if (vm->down_move != NULL) {
         vm->down_move->downtime = length;
@@ -404,9 +406,12 @@ static void take_member(void *context, const struct record *record)
     const struct cluster_member_fields *said = record_fields(record);
     uint32_t node = node_of_member(state, record, said->member);
     int64_t phase = said->state;
-    enum outage_part part = phase == PHASE_OUT       ? OUTAGE_DETECTION
-                            : phase == PHASE_EXPIRED ? OUTAGE_EXPIRY
-                                                     : OUTAGE_FENCING;
+    enum outage_part part = OUTAGE_FENCING;
+    if (phase == PHASE_OUT) {
+        part = OUTAGE_DETECTION;
+    } else if (phase == PHASE_EXPIRED) {
+        part = OUTAGE_EXPIRY;
+    }
     state->is_evicted[node] = phase >= PHASE_OUT && said->reason == OUT_EVICTED;
     for (uint32_t i = 0; phase >= PHASE_OUT && i < state->scenario->vm_count; i++) {
         struct outage *outage = state->vms[i].outage;

@@ -9,6 +9,7 @@
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "records/words/value_words.h"
+#include "sim/basics.h"
 #include "vm/hypervisor/vm_instance.h"
 
 #include <string.h>
@@ -53,15 +54,21 @@ bool judge_memory_slowed(const struct judge *judge, uint32_t vm)
 
 static void set_gauge(struct judge_gauge *gauge, int64_t bytes)
 {
-    gauge->least = gauge->known && gauge->least < bytes ? gauge->least : bytes;
-    gauge->most = gauge->known && gauge->most > bytes ? gauge->most : bytes;
+    if (!gauge->known || gauge->least >= bytes) {
+        gauge->least = bytes;
+    }
+    if (!gauge->known || gauge->most <= bytes) {
+        gauge->most = bytes;
+    }
     gauge->now = bytes;
     gauge->known = true;
 }
 
 static void set_spell(struct judge_spell *spell, bool holds, sim_time now)
 {
-    spell->before_ns += spell->holds ? now - spell->since : 0;
+    if (spell->holds) {
+        spell->before_ns += now - spell->since;
+    }
     spell->since = now;
     spell->holds = holds;
 }
@@ -80,7 +87,7 @@ static void follow_instance(struct state *state, uint32_t index, sim_time now)
         set_gauge(&vm->demand, said->demand * PAGE_BYTES);
     }
     if (lacks > 0) {
-        vm->lacked_most = lacks > vm->lacked_most ? lacks : vm->lacked_most;
+        vm->lacked_most = max_i64(vm->lacked_most, lacks);
         vm->at_maximum = vm->at_maximum || said->assigned == said->maximum;
     }
     vm->driver = (enum rt_balloon)said->driver;

@@ -48,7 +48,9 @@ static void take_step(void *context, const struct record *record)
     if (node->step >= PATCH_DONE) {
         return;
     }
-    node->waited += node->step == PATCH_WAITS && node->why != NULL ? record->time - node->since : 0;
+    if (node->step == PATCH_WAITS && node->why != NULL) {
+        node->waited += record->time - node->since;
+    }
     node->spent[node->step] += record->time - node->since;
     node->order = said->order;
     node->step = step;
@@ -66,7 +68,9 @@ static void take_stays(void *context, const struct record *record)
     const struct order_stays_fields *said = record_fields(record);
     struct patch_stay **link = NULL;
     for (struct patched_node *node = state->nodes; node != NULL; node = node->next) {
-        link = node->order == said->order && node->step <= PATCH_DRAINS ? &node->stays : link;
+        if (node->order == said->order && node->step <= PATCH_DRAINS) {
+            link = &node->stays;
+        }
     }
     while (link != NULL && *link != NULL && (*link)->vm != said->vm) {
         link = &(*link)->next;

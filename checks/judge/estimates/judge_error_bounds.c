@@ -280,7 +280,9 @@ static void add_own_waiting(const struct judge *judge, struct scenario_part part
     const uint32_t vm = item_optional_index(item, "vm");
     const bool boots = item->kind == SCENARIO_FAIL_OVER || item->kind == SCENARIO_RESTART;
     spent->waiting_ns += max_i64(item_optional_quantity(item, "for"), 0);
-    spent->waiting_ns += boots && vm != SIM_NONE ? judge->scenario->vms[vm].failover.boot_ns : 0;
+    if (boots && vm != SIM_NONE) {
+        spent->waiting_ns += judge->scenario->vms[vm].failover.boot_ns;
+    }
     spent->reboots += item->kind == SCENARIO_SHUT_DOWN;
     if (item->kind == SCENARIO_PATCH) {
         const struct property_row *row =

@@ -138,7 +138,9 @@ void judge_within_finish(struct judge_expect_state *state)
         return;
     }
     if (judge->now > state->deadline) {
-        state->held = state->decided ? state->held : TRUTH_FALSE;
+        if (!state->decided) {
+            state->held = TRUTH_FALSE;
+        }
         return;
     }
 

@@ -66,7 +66,9 @@ static void take_shared(void *context, const struct record *record)
             share->all_bytes += all_bytes;
             share->time_ns += period_ns;
             share->capped_ns += capped_ns;
-            share->maximum_bps = capped_ns > 0 ? (uint64_t)said->maximum_bps : share->maximum_bps;
+            if (capped_ns > 0) {
+                share->maximum_bps = (uint64_t)said->maximum_bps;
+            }
         }
     }
 }

@@ -6,6 +6,7 @@
 #include "language/rules/fault_rules.h"
 #include "language/timeline/action.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -37,9 +38,13 @@ struct span {
 
 const char *judge_members_read_command(const struct scenario_workload *workload)
 {
-    return workload->list != NULL   ? workload->list
-           : workload->read != NULL ? workload->read
-                                    : workload->final;
+    if (workload->list != NULL) {
+        return workload->list;
+    }
+    if (workload->read != NULL) {
+        return workload->read;
+    }
+    return workload->final;
 }
 
 bool judge_members_names_server(const struct scenario_workload *workload, const char *command)
@@ -52,9 +57,14 @@ uint32_t judge_members_evidence(const struct scenario_workload *workload, uint32
 {
     const struct scenario_part part = {SCENARIO_VM, vm};
     const char *read = judge_members_read_command(workload);
-    const char *write = workload->add != NULL     ? workload->add
-                        : workload->write != NULL ? workload->write
-                                                  : workload->final;
+    const char *write;
+    if (workload->add != NULL) {
+        write = workload->add;
+    } else if (workload->write != NULL) {
+        write = workload->write;
+    } else {
+        write = workload->final;
+    }
     const bool is_server = fault_has_part(&workload->servers, part);
     if (read == NULL) {
         return is_server ? MEMBER_READS | MEMBER_CHANGES : 0;
@@ -294,7 +304,7 @@ static uint32_t most_at_same_time(struct survey *survey)
         for (uint32_t i = 0; i < events; i++) {
             counts[i] += answers[i];
             answers[i] = false;
-            most = counts[i] > most ? counts[i] : most;
+            most = max_u32(most, counts[i]);
         }
     }
     return most;
@@ -314,7 +324,9 @@ static uint32_t find_missing(struct survey *survey, uint32_t answering, sim_time
         for (const struct server *each = survey->servers; each < survey->servers + survey->count;
              each++) {
             size += set != AT_SAME_TIME && each->is_in[set];
-            silent = each->is_in[set] && !each->answers ? each->vm : silent;
+            if (each->is_in[set] && !each->answers) {
+                silent = each->vm;
+            }
         }
         if (size > answering) {
             return silent;

@@ -86,9 +86,14 @@ static void take_round(void *context, const struct record *record)
 {
     const struct migration_round_fields *said = record_fields(record);
     struct judge_reported *move = context;
-    struct judge_round *round = move->step < REPORTED_STOP_COPY    ? add_round(move)
-                                : move->step == REPORTED_STOP_COPY ? &move->stop_copy
-                                                                   : &move->post_copy;
+    struct judge_round *round;
+    if (move->step < REPORTED_STOP_COPY) {
+        round = add_round(move);
+    } else if (move->step == REPORTED_STOP_COPY) {
+        round = &move->stop_copy;
+    } else {
+        round = &move->post_copy;
+    }
     round->round = (uint32_t)said->round;
     round->pages += (uint64_t)said->pages;
     round->bytes += (uint64_t)said->bytes;

@@ -138,7 +138,9 @@ static void take_test(void *context, const struct record *record)
         facts->is_set_up = ((const struct state *)context)->is_set_up;
     } else if (said->event >= GUEST_TEST_BEGINS && kind == TEST_FIRST) {
         const bool begins = said->event == GUEST_TEST_BEGINS;
-        facts->first_at = begins ? record->time : facts->first_at;
+        if (begins) {
+            facts->first_at = record->time;
+        }
         ((struct state *)context)->running_firsts += begins ? 1 : -1;
     } else if (said->event == GUEST_TEST_BEGINS && test_is_last(kind)) {
         snprintf(facts->last, sizeof facts->last, "%s", record->text);

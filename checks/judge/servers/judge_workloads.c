@@ -82,7 +82,9 @@ static void note_gap(struct judge_workload *workload, sim_time now)
 /* Measures the gaps between acknowledged changes, when one begins or ends. */
 static void follow_gaps(struct judge_workload *workload, const struct operation_event *event)
 {
-    workload->served_at = workload->served_at == 0 ? event->at : workload->served_at;
+    if (workload->served_at == 0) {
+        workload->served_at = event->at;
+    }
     workload->awaits_change = event->type == OPERATION_INVOKE;
     note_gap(workload, event->at);
     if (event->type == OPERATION_OK) {
@@ -154,7 +156,9 @@ static void take_start(void *context, const struct record *record)
         scenario_workload_of(&state->scenario->timeline[part.index]) != NULL) {
         state->workloads[part.index] = arena_alloc(state->arena, sizeof **state->workloads);
         state->histories[part.index] = &state->workloads[part.index]->history;
-        state->end = part.index >= state->end ? part.index + 1 : state->end;
+        if (part.index >= state->end) {
+            state->end = part.index + 1;
+        }
     }
 }
 
@@ -173,7 +177,9 @@ static void take_operation(void *context, const struct record *record)
 {
     struct judge_workload *workload = context;
     struct operation_event event = judge_operation_event(record);
-    event.server = event.server[0] != '\0' ? event.server : workload->checkup.server;
+    if (event.server[0] == '\0') {
+        event.server = workload->checkup.server;
+    }
     uint32_t known = workload->history.count;
     const struct operation *completed = op_history_add(&workload->history, &event);
     const struct operation *own =
@@ -189,9 +195,13 @@ static void take_operation(void *context, const struct record *record)
     }
     workload->invoked += event.type == OPERATION_INVOKE;
     if (completed != NULL) {
-        (*(event.type != OPERATION_OK ? &workload->unanswered
-           : !completed->changes      ? &workload->reads
-                                      : &workload->acknowledged))++;
+        if (event.type != OPERATION_OK) {
+            workload->unanswered++;
+        } else if (completed->changes) {
+            workload->acknowledged++;
+        } else {
+            workload->reads++;
+        }
     }
 }
 

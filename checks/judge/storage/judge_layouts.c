@@ -75,7 +75,9 @@ static void take_round(void *context, const struct record *record)
 {
     struct judge_storage_move *move = context;
     const struct storage_round_fields *said = record_fields(record);
-    move->rounds = said->round > move->rounds ? (uint32_t)said->round : move->rounds;
+    if (said->round > move->rounds) {
+        move->rounds = (uint32_t)said->round;
+    }
     move->copy_ns += said->took;
 }
 
@@ -222,7 +224,9 @@ static struct expression_value disk_size(const struct state *state, uint32_t vm)
 {
     uint64_t bytes = 0;
     for (uint32_t i = 0; i < state->scenario->vms[vm].disk_count; i++) {
-        bytes += state->disks[vm][i].attached ? (uint64_t)state->disks[vm][i].seen_bytes : 0;
+        if (state->disks[vm][i].attached) {
+            bytes += (uint64_t)state->disks[vm][i].seen_bytes;
+        }
     }
     return state->scenario->vms[vm].disk_count > 0 ? value_count(bytes) : value_unknown();
 }

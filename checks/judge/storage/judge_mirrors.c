@@ -7,6 +7,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/scenario_storage.h"
 #include "records/run_records.h"
+#include "sim/basics.h"
 
 extern const struct facts facts_mirrors;
 
@@ -24,7 +25,9 @@ struct state {
 /* Notes that nobody copies what is left, until a coordinator says otherwise. */
 static void suspend_repair(struct judge_mirror *mirror)
 {
-    mirror->waiting_bytes += mirror->health != POOL_HEALTHY ? mirror->left_bytes : 0;
+    if (mirror->health != POOL_HEALTHY) {
+        mirror->waiting_bytes += mirror->left_bytes;
+    }
     mirror->left_bytes = 0;
 }
 
@@ -90,8 +93,7 @@ static void take_state(void *context, const struct record *record)
     set_health(mirror, (enum pool_health)said->health, record->time);
     note_ailment(state->arena, mirror, record->time);
     mirror->copies = (uint32_t)said->copies;
-    mirror->fewest_copies =
-        mirror->copies < mirror->fewest_copies ? mirror->copies : mirror->fewest_copies;
+    mirror->fewest_copies = min_u32(mirror->fewest_copies, mirror->copies);
 }
 
 static void take_drive(void *context, const struct record *record)

@@ -95,7 +95,9 @@ static struct judge_status last_said(const struct judge_replica *replica, uint32
     const struct judge_site *site = sender_of(replica, leg);
     struct judge_status status = site->status[leg];
     status.known = status.known && (leg == 0 || replica->primary == 0);
-    status.health = site->is_off ? REPLICA_CRITICAL : status.health;
+    if (site->is_off) {
+        status.health = REPLICA_CRITICAL;
+    }
     return status;
 }
 
@@ -357,7 +359,9 @@ static void take_machine(void *context, const struct record *record)
         struct entry *entry = state->vms[i];
         for (uint32_t site = 0; entry != NULL && site < REPLICA_SITES_MAX; site++) {
             struct judge_site *own = &entry->facts.sites[site];
-            own->is_back = own->node == part.index ? power_state_runs(power) : own->is_back;
+            if (own->node == part.index) {
+                own->is_back = power_state_runs(power);
+            }
             if (own->node == part.index && power != POWER_STATE_ON) {
                 own->is_off = power != POWER_STATE_THAWED;
                 own->off_since = record->time;
@@ -577,7 +581,9 @@ static sim_time downtime_before(const struct judge_replica *replica, const struc
     for (const struct judge_site *site = replica->sites; site < replica->sites + REPLICA_SITES_MAX;
          site++) {
         const sim_time down = site->running != 0 && site != to ? 0 : now - site->stopped;
-        shortest = site->has_run && down < shortest ? down : shortest;
+        if (site->has_run && down < shortest) {
+            shortest = down;
+        }
     }
     return shortest != SIM_NEVER ? shortest : 0;
 }

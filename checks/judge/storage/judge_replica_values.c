@@ -182,9 +182,15 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     bool sends = status.known && status.to != REPLICA_NO_SITE;
     /* Until a failover is completed, the recovery points are at the site where the VM runs. */
     bool keeps_own = !sends || status.state == REPLICA_STATE_FAILOVER_PENDING;
-    const struct judge_site *with_points = &replica->sites[leg == 1    ? 2
-                                                           : keeps_own ? replica->primary
-                                                                       : status.to];
+    uint32_t site_with_points;
+    if (leg == 1) {
+        site_with_points = 2;
+    } else if (keeps_own) {
+        site_with_points = replica->primary;
+    } else {
+        site_with_points = status.to;
+    }
+    const struct judge_site *with_points = &replica->sites[site_with_points];
     sim_time latest = judge_replica_latest(replica, leg), age_max = replica->legs[leg].age_max;
     sim_time age = latest != SIM_NEVER ? judge_now(judge) - latest : 0;
 

@@ -7,6 +7,7 @@
 #include "cluster/snapshots/snapshots_records.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdio.h>
 
@@ -54,7 +55,9 @@ static void take_layer(void *context, const struct record *record)
                             .memory_bytes = (uint64_t)said->memory};
     snprintf(layer->name, sizeof layer->name, "%s", record->text);
     tree->count = (uint32_t)said->index + 1;
-    tree->active = said->active != 0 ? layer->number : tree->active;
+    if (said->active != 0) {
+        tree->active = layer->number;
+    }
 }
 
 static void take_tree(void *context, const struct record *record)
@@ -64,14 +67,16 @@ static void take_tree(void *context, const struct record *record)
     vm->count = (uint64_t)said->snapshots;
     vm->depth = (uint64_t)said->depth;
     vm->bytes = (uint64_t)said->bytes;
-    vm->bytes_max = vm->bytes > vm->bytes_max ? vm->bytes : vm->bytes_max;
+    vm->bytes_max = max_u64(vm->bytes_max, vm->bytes);
     vm->merging = said->tidy == 0;
     /* Attribute any growth since the layers were last listed to the active layer. */
     struct layer *active = manifest_layer(&vm->tree, vm->tree.active);
     uint64_t others = 0;
     for (const struct layer *layer = vm->tree.layers; layer < vm->tree.layers + vm->tree.count;
          layer++) {
-        others += layer != active ? layer->disk_bytes + layer->memory_bytes : 0;
+        if (layer != active) {
+            others += layer->disk_bytes + layer->memory_bytes;
+        }
     }
     if (active != NULL && vm->bytes >= others) {
         active->disk_bytes = vm->bytes - others;

@@ -273,7 +273,9 @@ static void take_drain_waits(void *context, const struct record *record)
 
 static void end_pause(struct judge_held_vm *vm, sim_time now)
 {
-    vm->paused_ns += vm->since != SIM_NEVER ? now - vm->since : 0;
+    if (vm->since != SIM_NEVER) {
+        vm->paused_ns += now - vm->since;
+    }
     vm->since = SIM_NEVER;
 }
 

@@ -138,8 +138,9 @@ static void count_vm(struct host *host, const struct scenario_vm *vm,
         vm->guest.machine != SCENARIO_PC && vm->guest.balloon.driver == BALLOON_WORKS;
     if (figures->assigned > 0 && figures->driver == RT_BALLOON_WORKS) {
         host->shortage_pages += sign * max_i64(needed_pages - figures->assigned, 0);
-        host->reclaimable_pages +=
-            can_give_back ? sign * max_i64(figures->assigned - needed_pages, 0) : 0;
+        if (can_give_back) {
+            host->reclaimable_pages += sign * max_i64(figures->assigned - needed_pages, 0);
+        }
     }
 }
 
@@ -269,7 +270,9 @@ static void *open_state(struct oracle_run *oracle)
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         int64_t bps = scenario->vms[i].guest.balloon.rate_bps;
-        state->slowest_bps = bps > 0 ? min_i64(state->slowest_bps, bps) : state->slowest_bps;
+        if (bps > 0) {
+            state->slowest_bps = min_i64(state->slowest_bps, bps);
+        }
     }
     return state;
 }

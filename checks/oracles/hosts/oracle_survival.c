@@ -242,7 +242,9 @@ static void take_end(void *context, const struct record *record)
     const bool has_moved = said->outcome == OUTCOME_SUCCEEDED;
     own->step = REPORTED_DONE;
     if (has_moved && own->host != SIM_NONE) {
-        own->host = own->is_held ? own->host : own->destination;
+        if (!own->is_held) {
+            own->host = own->destination;
+        }
         own->has_two_hosts = false;
     }
     if (!own->has_two_hosts || own->host == own->source) {

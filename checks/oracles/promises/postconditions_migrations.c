@@ -71,7 +71,9 @@ static void take_ended(void *context, const struct record *record)
     struct move **link = find_move(context, record, fields->request);
     if (*link != NULL) {
         struct pause *pause = &state_of(context)->pauses[(*link)->vm];
-        pause->phase = pause->phase == LEAVING ? PAUSED : pause->phase;
+        if (pause->phase == LEAVING) {
+            pause->phase = PAUSED;
+        }
         *link = (*link)->next;
     }
 }

@@ -151,7 +151,9 @@ static bool apply_order(struct snapshot_tree *tree, const struct scenario_item *
     struct tracked_snapshot *target = find_snapshot(tree, name);
     if (order->kind == SCENARIO_SNAPSHOT) {
         struct tracked_snapshot *snapshot = arena_alloc(arena, sizeof *snapshot);
-        name = name[0] != '\0' ? name : order->given;
+        if (name[0] == '\0') {
+            name = order->given;
+        }
         *snapshot = (struct tracked_snapshot){tree->snapshots, tree->current,
                                               arena_copy(arena, name, strlen(name)), false};
         tree->snapshots = tree->current = snapshot;

@@ -55,7 +55,9 @@ static void add_fault(const struct oracle_run *oracle, const struct scenario_ite
         item->action.fault.value[FAULT_FREEZE] == QUANTITY_ABSENT) {
         severity_add_worst_case(&state->severity);
     }
-    state->hindrance = worst > state->hindrance ? worst : state->hindrance;
+    if (worst > state->hindrance) {
+        state->hindrance = worst;
+    }
 }
 
 static bool are_faults_brief(const struct state *state)

@@ -36,7 +36,9 @@
 
 static bool belongs_to_array(const struct scenario *scenario, struct scenario_part part)
 {
-    part = part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine : part;
+    if (part.kind == SCENARIO_DISK) {
+        part = scenario->disks[part.index]->machine;
+    }
     return part.kind == SCENARIO_SAN || part.kind == SCENARIO_CONTROLLER ||
            part.kind == SCENARIO_LUN;
 }

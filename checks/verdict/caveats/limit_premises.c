@@ -239,7 +239,9 @@ static struct worst_case with_backup_jobs(const struct limit *limit)
         for (uint32_t i = 0; i < scenario->clusters[cluster].backup_job_count; i++) {
             const struct scenario_backup_job *job = &scenario->clusters[cluster].backup_jobs[i];
             for (uint32_t k = 0; k < job->vms.count; k++) {
-                worst.value += has_moved(limit, job->vms.items[k]) ? job->vm_ns : 0;
+                if (has_moved(limit, job->vms.items[k])) {
+                    worst.value += job->vm_ns;
+                }
             }
         }
     }
