@@ -347,8 +347,9 @@ static void add_new_omissions(struct comparison *both, const struct verdict_list
         const char *before = "-";
         for (size_t k = 0; k < json_array_size(earlier); k++) {
             const json_t *other = json_array_get(earlier, k);
-            before =
-                strcmp(text_at(other, "name"), each->name) == 0 ? text_at(other, "reason") : before;
+            if (strcmp(text_at(other, "name"), each->name) == 0) {
+                before = text_at(other, "reason");
+            }
         }
         add_row(both, "the run", "caveat", before, each->reason);
     }
@@ -360,10 +361,13 @@ static struct comparison open_comparison(const struct run_result *result)
 {
     struct comparison both = {{result->earlier->document, report_json_figures(result)},
                               json_array()};
-    add_row(&both, "the run", "verdict", text_at(both.documents[BEFORE], "verdict"),
-            result->verdict == RUN_UNKNOWN
-                ? "unknown"
-                : report_truth_word(result->verdict == RUN_PASS ? TRUTH_TRUE : TRUTH_FALSE));
+    const char *verdict;
+    if (result->verdict == RUN_UNKNOWN) {
+        verdict = "unknown";
+    } else {
+        verdict = report_truth_word(result->verdict == RUN_PASS ? TRUTH_TRUE : TRUTH_FALSE);
+    }
+    add_row(&both, "the run", "verdict", text_at(both.documents[BEFORE], "verdict"), verdict);
     compare_windows(&both);
     if (member(&both, BEFORE, "orders") != NULL) {
         compare_parts(&both, list_orders, order_figures);

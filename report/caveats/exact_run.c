@@ -36,7 +36,9 @@ static int64_t sum_of(const struct run_result *result, enum scenario_part_kind k
     for (uint32_t i = 0; i < scenario_part_count(result->scenario, kind); i++) {
         const struct expression_value value =
             judge_value(result->judge, (struct scenario_part){kind, i}, property);
-        sum += value.known ? value.number : 0;
+        if (value.known) {
+            sum += value.number;
+        }
     }
     return sum;
 }
@@ -91,11 +93,17 @@ struct finer_run exact_run_finer(const struct run_result *estimate)
 void exact_run_add_cost(struct report_text *text, sim_time cpu_ns)
 {
     const int64_t seconds = max_i64(cpu_ns / SIM_S, 1);
-    const int64_t unit_s = seconds >= 2 * HOUR_S ? HOUR_S : seconds >= 2 * MINUTE_S ? MINUTE_S : 1;
+    int64_t unit_s = 1;
+    const char *unit = "s";
+    if (seconds >= 2 * HOUR_S) {
+        unit_s = HOUR_S;
+        unit = "h";
+    } else if (seconds >= 2 * MINUTE_S) {
+        unit_s = MINUTE_S;
+        unit = "min";
+    }
     report_add(text, "about %lld %s of CPU time", (long long)((seconds + (unit_s / 2)) / unit_s),
-               unit_s == HOUR_S     ? "h"
-               : unit_s == MINUTE_S ? "min"
-                                    : "s");
+               unit);
 }
 
 char *exact_run_command(const char *repeat)

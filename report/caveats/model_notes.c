@@ -143,7 +143,9 @@ bool model_notes_print(FILE *out, const struct run_result *result, const char *c
     for (size_t i = 0; i < NOTES; i++) {
         if (result->verbose || lines[i] <= 1 + spare) {
             notes[i].in_full(out, result);
-            spare -= !result->verbose && lines[i] > 1 ? lines[i] - 1 : 0;
+            if (!result->verbose && lines[i] > 1) {
+                spare -= lines[i] - 1;
+            }
         } else {
             notes[i].in_one_line(out, result);
             is_shortened = true;

@@ -18,6 +18,7 @@
 #include "report/cluster/outage_times.h"
 #include "report/sections.h"
 #include "report/storage/disk_waits.h"
+#include "report/summary/name_list.h"
 #include "rt/reason.h"
 
 #include <jansson.h>
@@ -233,7 +234,9 @@ static void explain_outages(struct decisions *all)
     const struct judge *judge = all->result->judge;
     const struct outage *longest = judge_outages(judge);
     for (const struct outage *o = longest; o != NULL; o = o->next) {
-        longest = outage_length(judge, o) > outage_length(judge, longest) ? o : longest;
+        if (outage_length(judge, o) > outage_length(judge, longest)) {
+            longest = o;
+        }
     }
     if (longest != NULL) {
         explain_outage(all, longest);
@@ -587,7 +590,7 @@ static void tell_overfills(const struct run_result *result,
         report_add(&text, "Proxmox VE ignores memory, and would have overfilled %s with ",
                    scenario->nodes[node].label.shown);
         for (uint32_t i = 0; i < count && i < OVERFILLS_NAMED; i++) {
-            report_add(&text, "%s%s", i == 0 ? "" : i + 1 < count ? ", " : " and ", names[i]);
+            report_add(&text, "%s%s", name_list_separator(i, count), names[i]);
         }
         if (count > OVERFILLS_NAMED) {
             report_add(&text, " and %u more", count - OVERFILLS_NAMED);

@@ -14,7 +14,9 @@ static sim_time time_without_quorum(const struct judge_cluster *cluster, sim_tim
     for (const struct cluster_event *e = cluster->events; e != NULL && e->at < until; e = e->next) {
         if (e->kind == CLUSTER_QUORUM) {
             sim_time at = e->at > from ? e->at : from;
-            sum += has ? 0 : at - since;
+            if (!has) {
+                sum += at - since;
+            }
             since = at;
             has = e->said.quorum.has != 0;
         }

@@ -130,7 +130,9 @@ static bool take_room(struct survey *survey, uint32_t set, int64_t bytes)
     int64_t *most = NULL;
     for (; set != 0; set &= set - 1) {
         int64_t *each = &survey->free_bytes[__builtin_ctz(set)];
-        most = most == NULL || *each > *most ? each : most;
+        if (most == NULL || *each > *most) {
+            most = each;
+        }
     }
     if (most == NULL || *most < bytes) {
         return false;
@@ -183,8 +185,9 @@ static const char *explain(struct arena *arena, const struct survey *survey,
         uint32_t count = 0;
         for (uint32_t set = left; set != 0; set &= set - 1) {
             if (strcmp(obstacle_at(survey, vm, set & -set), obstacle) == 0) {
-                text = arena_print(arena, "%s%s%s", text, count++ > 0 ? ", " : before,
+                text = arena_print(arena, "%s%s%s", text, count > 0 ? ", " : before,
                                    survey->scenario->nodes[node_of_first(survey, set)].label.shown);
+                count++;
                 left &= ~(set & -set);
             }
         }
@@ -202,7 +205,9 @@ static sim_time next_change(const struct survey *survey, sim_time at)
         for (uint32_t k = 0; k < history->vms[i].stay_count; k++) {
             const struct history_stay *stay = &history->vms[i].stays[k];
             const sim_time change = stay->from > at ? stay->from : stay->until;
-            next = change > at && stay->kind == HISTORY_RUNS ? min_i64(next, change) : next;
+            if (change > at && stay->kind == HISTORY_RUNS) {
+                next = min_i64(next, change);
+            }
         }
     }
     return next;

@@ -59,10 +59,13 @@ static void add_set(struct report_text *text, const struct subject *subject, uin
     }
     for (; set != 0; set &= set - 1) {
         uint32_t left = set_size(set) - 1;
-        report_add(text, "%s%s", name_of(subject, __builtin_ctz(set)),
-                   left > 1    ? ", "
-                   : left == 1 ? " and "
-                               : "");
+        const char *separator = "";
+        if (left > 1) {
+            separator = ", ";
+        } else if (left == 1) {
+            separator = " and ";
+        }
+        report_add(text, "%s%s", name_of(subject, __builtin_ctz(set)), separator);
     }
 }
 

@@ -197,7 +197,9 @@ static void show_rows(struct report_page *page, const struct row *rows, uint32_t
             shown++;
         } else {
             names[(is_open(row) ? count : 0) + named[is_open(row)]++] = row->name;
-            longest_named = is_open(row) ? longest_named : MAX(longest_named, row->length);
+            if (!is_open(row)) {
+                longest_named = MAX(longest_named, row->length);
+            }
         }
     }
 

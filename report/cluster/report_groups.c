@@ -84,11 +84,7 @@ static void add_names(struct report_text *text, const struct names *names, const
         return;
     }
     for (uint32_t i = 0; i < names->count; i++) {
-        report_add(text, "%s%s",
-                   i == 0                 ? ""
-                   : i + 1 < names->count ? ", "
-                                          : " and ",
-                   names->first[i]);
+        report_add(text, "%s%s", name_list_separator(i, names->count), names->first[i]);
     }
 }
 
@@ -135,7 +131,13 @@ static const char *outcome_of(const struct outage *outage)
     if (outage->ended != SIM_NEVER) {
         return outage->restarted ? "restarted" : "resumed";
     }
-    return outage->failed ? "failed" : outage->left_off ? "off" : "down";
+    if (outage->failed) {
+        return "failed";
+    }
+    if (outage->left_off) {
+        return "off";
+    }
+    return "down";
 }
 
 /* Returns why the VM waited, with a leading name of its old node removed. */
@@ -421,9 +423,12 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
     const struct names from = {{teller_node(teller, move->from)}, 1, NULL};
-    const char *verb = move->completed      ? "moved"
-                       : move->request == 0 ? "proposed to move"
-                                            : "tried to move";
+    const char *verb = "tried to move";
+    if (move->completed) {
+        verb = "moved";
+    } else if (move->request == 0) {
+        verb = "proposed to move";
+    }
 
     report_add(&text, "at %s the cluster %s %s to %s",
                report_when(teller->result, move->began, figure), verb,
@@ -520,7 +525,7 @@ static void tell_moves(const struct teller *teller)
         completed += move->completed;
         of_orders +=
             drain_of(teller->result, move) != SIM_NONE || judge_patch_has_move(teller->judge, move);
-        longest = move->downtime > longest ? move->downtime : longest;
+        longest = max_i64(longest, move->downtime);
         if (count <= MOVES_TOLD) {
             tell_move(teller, move);
         }
@@ -678,10 +683,13 @@ static struct report_table *moves_table(const struct report_page *page)
                         move->by_memory ? "memory" : "CPU", move->before[0] / 10,
                         move->measured ? "then" : "expected", move->after[0] / 10);
         } else if (judge_patch_has_move(page->result->judge, move)) {
-            report_cell(table, "the patch %s",
-                        move->reason == REASON_DRAIN ? "drained the node"
-                        : move->completed            ? "brought it back"
-                                                     : "refilled the node");
+            const char *purpose = "refilled the node";
+            if (move->reason == REASON_DRAIN) {
+                purpose = "drained the node";
+            } else if (move->completed) {
+                purpose = "brought it back";
+            }
+            report_cell(table, "the patch %s", purpose);
         } else {
             report_cell(table, "%s", group_reason_words[move->reason]);
         }

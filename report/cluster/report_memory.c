@@ -117,8 +117,10 @@ static void tell_problem(const struct teller *teller, size_t row)
     for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
         int64_t value = problems[row].how_much(teller->judge, of_vm(teller->judge, vm));
         count += value > 0;
-        worst = value > most ? vm : worst;
-        most = value > most ? value : most;
+        if (value > most) {
+            worst = vm;
+        }
+        most = max_i64(most, value);
     }
     if (count == 0) {
         return;

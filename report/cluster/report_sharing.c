@@ -64,7 +64,9 @@ static void show(struct report_page *page)
         for (uint32_t i = 0; i < QOS_CLASSES; i++) {
             const struct judge_share *share = &judge_sharing(page->result->judge, link)->classes[i];
             if (share->time_ns >= SHOWN_NS_MIN && rows++ < page->rows_max) {
-                table = table != NULL ? table : new_table();
+                if (table == NULL) {
+                    table = new_table();
+                }
                 add_row(table, scenario->links[link].name, qos_class_names[i], share);
             }
         }

@@ -147,7 +147,9 @@ static bool print_patches(const struct html_page *page)
             item = node->item;
             judge_patch(page->result->judge, item, &patch);
             bool is_worse = patch.moved > 0 && patch.longest_pause >= worst.longest_pause;
-            worst = is_worse ? patch : worst;
+            if (is_worse) {
+                worst = patch;
+            }
         }
     }
     if (worst.longest_vm != SIM_NONE) {

@@ -54,10 +54,15 @@ static void add_row(struct report_table *table, const struct maintenance_window 
     char figure[REPORT_FIGURE_BYTES];
     name_list_add(&names, row->names, row->count, NAMES_MAX);
     report_cell(table, "%s", window_clock(window, row->all.from, figure));
-    report_cell(table, "%s",
-                is_open                 ? "not over"
-                : row->all.lasts_longer ? "-"
-                                        : window_clock(window, row->all.until, figure));
+    const char *end;
+    if (is_open) {
+        end = "not over";
+    } else if (row->all.lasts_longer) {
+        end = "-";
+    } else {
+        end = window_clock(window, row->all.until, figure);
+    }
+    report_cell(table, "%s", end);
     if (row->all.lasts_longer) {
         report_cell(table, "unknown");
     } else if (is_open || row->sum == 0) {
@@ -389,9 +394,9 @@ static void print_caveats(FILE *out, const struct run_result *result)
         for (uint32_t i = 0; i < results->count; i++) {
             const struct verdict_result *each = &results->items[i];
             if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind) {
-                fputs(count++ == 0 ? "<section><h2>What it takes for granted</h2>\n<ul><li>"
-                                   : "<li>",
+                fputs(count == 0 ? "<section><h2>What it takes for granted</h2>\n<ul><li>" : "<li>",
                       out);
+                count++;
                 html_text(out, each->reason);
                 fputs(caveat_is_open(each) ? "" : " (accepted)", out);
                 print_omissions(out, assumption_of_caveat(result->scenario, each));

@@ -94,9 +94,13 @@ static uint32_t node_of(const struct view *view, struct scenario_part part)
     }
     const struct judge_vm *vm = judge_vm(view->result->judge, part.index);
     bool moved_later = vm->arrived_at != SIM_NEVER && vm->arrived_at > view->from;
-    return is_migrating_vm(view, part) ? view->migration->from_node
-           : moved_later               ? vm->left_node
-                                       : vm->node;
+    if (is_migrating_vm(view, part)) {
+        return view->migration->from_node;
+    }
+    if (moved_later) {
+        return vm->left_node;
+    }
+    return vm->node;
 }
 
 /* Returns whether the traffic of `item` used the migration's link, in the same direction, during
@@ -123,7 +127,7 @@ static uint32_t next_flow(const struct run_result *result, uint32_t from)
     uint32_t first = SIM_NONE;
     for (size_t k = 0; k < ARRAY_LENGTH(kinds); k++) {
         uint32_t item = judge_next_of(result->judge, kinds[k], from);
-        first = item < first ? item : first;
+        first = min_u32(first, item);
     }
     return first;
 }

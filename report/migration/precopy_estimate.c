@@ -60,7 +60,7 @@ static uint64_t written_since(const struct fluid *fluid, const struct scenario_l
         sim_time until = SIM_NEVER;
         int64_t per_hour =
             phases_value(&writer->phases.decided, writer->touch_per_hour, at, &until);
-        until = until < fluid->now ? until : fluid->now;
+        until = min_i64(until, fluid->now);
         bytes += working_set_scale((uint64_t)per_hour * RT_PAGE_BYTES, (uint64_t)(until - at),
                                    QUANTITY_HOUR_NS);
         at = until;
@@ -162,7 +162,9 @@ static enum migration_act run_round(struct fluid *fluid)
     progress->unsent_pages = fluid->left / RT_PAGE_BYTES;
     read_dirty_log(fluid, fluid->now - progress->took_ns);
     progress->dirtied_pages = fluid->left / RT_PAGE_BYTES - progress->unsent_pages;
-    progress->goodput_bps = policy->continuous ? bps : progress->goodput_bps;
+    if (policy->continuous) {
+        progress->goodput_bps = bps;
+    }
     migration_policy_measure(policy, progress);
     enum migration_decision decision =
         migration_policy_sample(policy, progress, fluid->now, fluid->left / RT_PAGE_BYTES);

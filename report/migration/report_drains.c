@@ -61,10 +61,13 @@ static void tell_idle_move(const struct teller *teller, const struct judge_owned
 {
     const char *from = teller_node(teller, way->idle_from);
     struct report_text text = {0};
-    report_add(&text, "%s moved ",
-               was_moved_by_patch(teller->judge, way) ? "the drains of the patch"
-               : way->idle_moves > 1                  ? "drains"
-                                                      : "the drain");
+    const char *mover = "the drain";
+    if (was_moved_by_patch(teller->judge, way)) {
+        mover = "the drains of the patch";
+    } else if (way->idle_moves > 1) {
+        mover = "drains";
+    }
+    report_add(&text, "%s moved ", mover);
     name_list_add(&text, names, count, NAMES_TOLD);
     report_add(&text, ", which %s off, ", count > 1 ? "were" : "was");
     if (way->idle_to == way->idle_from) {
@@ -192,7 +195,10 @@ struct drain_series drain_series_of(const struct run_result *result)
         if (!went_well_in_cluster(result, i, &drain)) {
             continue;
         }
-        series.first = series.count++ == 0 ? i : series.first;
+        if (series.count == 0) {
+            series.first = i;
+        }
+        series.count++;
         series.moved += drain.moved;
         if (drain.longest_item != SIM_NONE && drain.longest_pause > series.longest_pause) {
             series.longest_pause = drain.longest_pause;

@@ -135,9 +135,13 @@ static sim_time waited_for_turn(const struct run_result *result, uint32_t item)
     const struct judge_migration *m = judge_migration(result->judge, item);
     sim_time began = judge_action_start(result->judge, item);
     sim_time connected = m->step_at[JUDGE_CONNECT];
-    return connected != SIM_NEVER ? connected - began + report_spacing_wait(result, item)
-           : m->ended             ? m->ended_at - began
-                                  : 0;
+    if (connected != SIM_NEVER) {
+        return connected - began + report_spacing_wait(result, item);
+    }
+    if (m->ended) {
+        return m->ended_at - began;
+    }
+    return 0;
 }
 
 /* Adds the row of one migration to the table of many. `waits` says that the table has a column for
@@ -255,9 +259,9 @@ static uint32_t choose_worst(const struct run_result *result, uint32_t *items, u
     for (; chosen < most; chosen++) {
         uint32_t worst = chosen;
         for (uint32_t i = chosen; i < count; i++) {
-            worst = harm_of_migration(result, items[i]) > harm_of_migration(result, items[worst])
-                        ? i
-                        : worst;
+            if (harm_of_migration(result, items[i]) > harm_of_migration(result, items[worst])) {
+                worst = i;
+            }
         }
         uint32_t item = items[worst];
         if (chosen >= MIGRATIONS_WORST && harm_of_migration(result, item) != SIM_NEVER) {

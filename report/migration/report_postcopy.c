@@ -104,7 +104,9 @@ static void show(struct report_page *page)
     for (const struct judge_postcopy *each = judge_postcopies(page->result->judge); each != NULL;
          each = each->next) {
         if (count++ < page->rows_max) {
-            table = table != NULL ? table : new_table();
+            if (table == NULL) {
+                table = new_table();
+            }
             add_row(table, page->result, each);
         }
     }

@@ -15,6 +15,7 @@
 
 #include "base/json_output.h"
 #include "checks/judge/cluster/judge_postcopy.h"
+#include "sim/basics.h"
 #include <string.h>
 
 #include <string.h>
@@ -65,8 +66,8 @@ bool report_has_range(const struct run_result *result, uint32_t item)
 
 static void widen(struct span *span, sim_time value)
 {
-    span->least = value < span->least ? value : span->least;
-    span->most = value > span->most ? value : span->most;
+    span->least = min_i64(span->least, value);
+    span->most = max_i64(span->most, value);
 }
 
 /* Returns the rate at which the migration sent pages, or the link's capacity if the policy
@@ -264,7 +265,7 @@ static void add_writer_among_zeroes(const struct run_result *result, uint32_t it
     uint64_t most = 0;
     for (uint32_t i = 0; i < vm->guest.writer_count; i++) {
         uint64_t bytes = zero_bytes_of(vm, &vm->guest.writers[i]);
-        most = bytes > most ? bytes : most;
+        most = max_u64(most, bytes);
     }
     char size[REPORT_FIGURE_BYTES];
     if (most > 0) {

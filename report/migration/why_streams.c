@@ -7,6 +7,7 @@
 #include "language/hosts/versions.h"
 #include "language/timeline/scenario_timeline.h"
 #include "report/migration/why_causes.h"
+#include "sim/basics.h"
 
 /* A rate of at least this share of a link's capacity shows that another link was used. */
 #define BEYOND_LINK_PERCENT 110
@@ -73,7 +74,7 @@ static uint32_t links_on(const struct why_facts *facts, const struct scenario_ne
         if (!precopy->streams[i].at_target && said->broke == 0 &&
             (said->address & ~(UINT32_MAX >> network->subnet.prefix)) == network->subnet.address) {
             bytes += (uint64_t)said->bytes;
-            took_ns = said->took > took_ns ? said->took : took_ns;
+            took_ns = max_i64(took_ns, said->took);
         }
     }
     const uint64_t percent = report_percent(

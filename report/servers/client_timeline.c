@@ -209,7 +209,9 @@ static void lay_out(struct picture *p)
     int32_t y = p->lanes_y;
     for (uint32_t i = 0; i < LANES; i++) {
         p->lanes[i].y = y;
-        y += p->lanes[i].server != NULL ? ROW : 0;
+        if (p->lanes[i].server != NULL) {
+            y += ROW;
+        }
     }
     p->chart_y = y + MARGIN;
 }

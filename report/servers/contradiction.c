@@ -40,15 +40,19 @@ static void add_steps(struct report_text *text, const struct op_history *history
         if (txn->step_count > STEPS_SHOWN && anomaly != NULL && !is_about_key(anomaly, step->key)) {
             continue;
         }
-        report_add(text, "%s", shown++ > 0 ? ", " : "");
+        report_add(text, "%s", shown > 0 ? ", " : "");
+        shown++;
         if (step->appends) {
             report_add(text, "append %" PRId64 " to k%" PRId64, step->value, step->key);
             continue;
         }
-        report_add(text, "read k%" PRId64 " [%s", step->key,
-                   first > 0                      ? "..."
-                   : txn->is.type != OPERATION_OK ? "?"
-                                                  : "");
+        const char *opening = "";
+        if (first > 0) {
+            opening = "...";
+        } else if (txn->is.type != OPERATION_OK) {
+            opening = "?";
+        }
+        report_add(text, "read k%" PRId64 " [%s", step->key, opening);
         for (uint32_t k = first; k < step->listed_count; k++) {
             report_add(text, "%s%" PRId64, k > 0 ? " " : "",
                        history->listed[step->first_listed + k]);
@@ -146,11 +150,15 @@ static void add_operation(struct contradiction *out, const struct op_history *hi
         report_add(&text, "T%u: ", out->count + 1);
     }
     add_words(&text, history, operation, out->anomaly);
-    report_add(&text, "%s",
-               !is_sure                               ? ", not acknowledged"
-               : operation->is.type == OPERATION_FAIL ? ", failed"
-               : changes                              ? ", acknowledged"
-                                                      : remark);
+    const char *ending = remark;
+    if (!is_sure) {
+        ending = ", not acknowledged";
+    } else if (operation->is.type == OPERATION_FAIL) {
+        ending = ", failed";
+    } else if (changes) {
+        ending = ", acknowledged";
+    }
+    report_add(&text, "%s", ending);
     add_span(out,
              (struct contradiction_span){.kind = changes ? SPAN_CHANGES : SPAN_LOOKS,
                                          .operation = operation,
@@ -229,11 +237,14 @@ static uint32_t interest_of(const struct judge_happening *happening)
     if (gravity == LOG_TRACE_FRAME) {
         return 0;
     }
-    return happening->is_output &&
-                   (gravity >= LOG_ERROR || log_line_tells_of_roles(happening->text))
-               ? 3
-           : gravity == LOG_COMPLAINT ? 2
-                                      : 1;
+    if (happening->is_output &&
+        (gravity >= LOG_ERROR || log_line_tells_of_roles(happening->text))) {
+        return 3;
+    }
+    if (gravity == LOG_COMPLAINT) {
+        return 2;
+    }
+    return 1;
 }
 
 /* Returns the place of the line to drop from a full list: of those that tell least, the one nearest
@@ -243,7 +254,9 @@ static uint32_t least_telling(const uint32_t *interests, uint32_t count)
     uint32_t least = count / 2;
     for (uint32_t i = 0; i < count; i++) {
         const uint32_t at = i % 2 == 0 ? (count / 2) + (i / 2) : (count / 2) - ((i + 1) / 2);
-        least = interests[at] < interests[least] ? at : least;
+        if (interests[at] < interests[least]) {
+            least = at;
+        }
     }
     return least;
 }
@@ -328,10 +341,13 @@ static void add_set(struct contradiction *out, const struct op_history *history,
         if (set->lost.count > 1) {
             add_operation(out, history, set->last_lost, "");
         }
-        add_operation(out, history, set->list,
-                      history->uses[MODEL_QUEUE] ? ", so the queue is empty"
-                      : set->lost.count > 1      ? ", without them"
-                                                 : ", without it");
+        const char *remark = ", without it";
+        if (history->uses[MODEL_QUEUE]) {
+            remark = ", so the queue is empty";
+        } else if (set->lost.count > 1) {
+            remark = ", without them";
+        }
+        add_operation(out, history, set->list, remark);
     } else if (set->stale.count > 0) {
         add_operation(out, history, set->first_stale, "");
         add_operation(out, history, set->stale_list, ", without it");
@@ -397,7 +413,9 @@ static void add_surroundings(const struct run_result *result, sim_time from,
 {
     add_actions(result, out);
     for (uint32_t i = out->count; i-- > 0;) {
-        from = out->spans[i].kind == SPAN_FAULT ? MIN(out->from, out->spans[i].from) : from;
+        if (out->spans[i].kind == SPAN_FAULT) {
+            from = MIN(out->from, out->spans[i].from);
+        }
     }
     add_happenings(result, out, from, false);
     add_happenings(result, out, from, true);
@@ -448,7 +466,9 @@ void contradiction_draw(const struct contradiction *contradiction, struct displa
     char figure[REPORT_FIGURE_BYTES];
     int32_t bottom = MARGIN, y = MARGIN - ROW;
     for (uint32_t i = 0; i < contradiction->count; i++) {
-        bottom += contradiction->spans[i].kind != SPAN_OUTPUT ? ROW : 0;
+        if (contradiction->spans[i].kind != SPAN_OUTPUT) {
+            bottom += ROW;
+        }
     }
 
     display_begin(display, WIDTH, bottom + ROW);

@@ -189,7 +189,9 @@ static void insert(struct lost_files *all, struct lost_file entry)
     }
     if (at < all->count) {
         const uint32_t others = entries[at].others + 1;
-        entry = precedes(&entry, &entries[at]) ? entry : entries[at];
+        if (!precedes(&entry, &entries[at])) {
+            entry = entries[at];
+        }
         entry.others = others;
     } else if (at < LOST_FILES_MAX) {
         all->count++;
@@ -216,7 +218,9 @@ void lost_files_of(const struct run_result *result, const struct lost_files_clue
         if (file->cut.at > clues->until) {
             continue;
         }
-        out->omitted += is_first_of_cut ? (uint32_t)file->cut.omitted : 0;
+        if (is_first_of_cut) {
+            out->omitted += (uint32_t)file->cut.omitted;
+        }
         if (file->has_data || file->has_name) {
             insert(out, weigh(result, file, clues));
         }
@@ -232,7 +236,9 @@ const struct lost_file *lost_files_tied(const struct lost_files *all)
         }
     }
     for (uint32_t i = 1; i < all->count && all->entries[i].weight == first->weight; i++) {
-        first = compare_patterns(&all->entries[i], first) < 0 ? &all->entries[i] : first;
+        if (compare_patterns(&all->entries[i], first) < 0) {
+            first = &all->entries[i];
+        }
     }
     return first != all->entries ? first : NULL;
 }

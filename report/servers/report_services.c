@@ -295,7 +295,8 @@ static void tell_neighbours(const struct teller *teller, const struct scenario_v
     uint32_t count = 0;
     for (uint32_t i = 0; i < vm->guest.program_count; i++) {
         if (vm->guest.programs[i].image != NULL) {
-            report_add(&names, "%s%s", count++ > 0 ? ", " : "", vm->guest.programs[i].name);
+            report_add(&names, "%s%s", count > 0 ? ", " : "", vm->guest.programs[i].name);
+            count++;
         }
     }
     if (count > 1) {
@@ -376,11 +377,19 @@ static const char *result_of(const struct judge_assertion *assertion)
     if (!assertion->is_hit && assertion->is_optional && assertion->kind != GUEST_UNREACHABLE) {
         return "not reached, and optional";
     }
-    return assertion->has_failed ? "FAILED"
-           : !assertion->is_hit  ? "not reached"
-           : !is_hope            ? "held"
-           : assertion->is_met   ? "met"
-                                 : "never true";
+    if (assertion->has_failed) {
+        return "FAILED";
+    }
+    if (!assertion->is_hit) {
+        return "not reached";
+    }
+    if (!is_hope) {
+        return "held";
+    }
+    if (assertion->is_met) {
+        return "met";
+    }
+    return "never true";
 }
 
 /* Shows the table of assertions, the failed ones first. */

@@ -41,10 +41,13 @@ static void add_entrypoints(struct report_text *text, const struct teller *telle
     report_add(text, " from %s on", report_time(facts->work_at, figure));
     if (facts->is_set_up) {
         report_add(text, ", after `setup_complete`");
-        report_add(text, "%s",
-                   facts->has_silent_clients             ? ", but no client sent a packet"
-                   : facts->work_at > facts->schedule_at ? " and a wait for their clients"
-                                                         : "");
+        const char *addition = "";
+        if (facts->has_silent_clients) {
+            addition = ", but no client sent a packet";
+        } else if (facts->work_at > facts->schedule_at) {
+            addition = " and a wait for their clients";
+        }
+        report_add(text, "%s", addition);
     } else if (as->setup_ns > 0 && !facts->skips_setup) {
         report_add(text, ", after waiting in vain for `setup_complete` (see `setup-timeout`)");
     }

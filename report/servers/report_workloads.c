@@ -512,15 +512,20 @@ static void show(struct report_page *page)
         for (const struct contradiction_span *span = contradiction.spans;
              span < contradiction.spans + contradiction.count; span++) {
             report_cell(table, "%s", report_moment(span->from, figure));
-            report_cell(table, "%s",
-                        span->until == span->from  ? ""
-                        : span->until != SIM_NEVER ? report_moment(span->until, figure)
-                                                   : "-");
-            report_cell(table,
-                        span->kind < SPAN_FAULT     ? "%s"
-                        : span->kind == SPAN_OUTPUT ? "  %s"
-                                                    : "  [%s]",
-                        span->text);
+            const char *end = "-";
+            if (span->until == span->from) {
+                end = "";
+            } else if (span->until != SIM_NEVER) {
+                end = report_moment(span->until, figure);
+            }
+            report_cell(table, "%s", end);
+            if (span->kind < SPAN_FAULT) {
+                report_cell(table, "%s", span->text);
+            } else if (span->kind == SPAN_OUTPUT) {
+                report_cell(table, "  %s", span->text);
+            } else {
+                report_cell(table, "  [%s]", span->text);
+            }
             report_row(table, NULL);
         }
         page->table(page, table);

@@ -46,9 +46,11 @@ static struct suspect examine(const struct run_result *result, uint32_t vm, uint
     }
     const sim_time from =
         is_unready ? service->ready_until : judge_servers_disturbances(result->judge).first;
-    suspect.error = suspect.end != NULL
-                        ? (is_former ? service_error_by_words : service_error_before)(suspect.end)
-                        : service_error_between(result->judge, vm, number, from, failed_at);
+    if (suspect.end != NULL) {
+        suspect.error = (is_former ? service_error_by_words : service_error_before)(suspect.end);
+    } else {
+        suspect.error = service_error_between(result->judge, vm, number, from, failed_at);
+    }
     if (suspect.suspicion == SUSPICION_NONE && suspect.error.gravity >= LOG_COMPLAINT) {
         suspect.suspicion = SUSPICION_WROTE_ERROR;
     }

@@ -209,7 +209,9 @@ static int64_t limit_bps(const struct scenario *scenario, int64_t rate_bps,
     const sim_time wire_ns = place.is_remote ? bits * SIM_S / scale_host_bps(scenario) : 0;
     const int64_t reached_bps = depth * bits * SIM_S / (disk->latency_ns + wire_ns);
     for (size_t i = 0; i < ARRAY_LENGTH(others); i++) {
-        bps = others[i] > 0 && others[i] < 2 * reached_bps ? 0 : bps;
+        if (others[i] > 0 && others[i] < 2 * reached_bps) {
+            bps = 0;
+        }
     }
     return bps;
 }
@@ -345,7 +347,9 @@ static void tell_repair(const struct teller *teller)
     const struct scenario_indices *nics = &scenario->nodes[cluster->nodes.items[0].index].nics;
     for (uint32_t i = 0; i < nics->count; i++) {
         const struct scenario_network *each = &scenario->networks[nics->items[i]];
-        network = each->rate_bps > fastest_bps ? each->label.shown : network;
+        if (each->rate_bps > fastest_bps) {
+            network = each->label.shown;
+        }
         fastest_bps = max_i64(fastest_bps, each->rate_bps);
     }
 

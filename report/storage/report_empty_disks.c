@@ -112,7 +112,12 @@ static void show(struct report_page *page)
     struct report_text text = {0};
     visit_all(page->result, &(struct visitor){add_to_list, &list});
     for (uint32_t i = 0; i < list.count && i < NAMED_MAX; i++) {
-        const char *before = i == 0 ? "The" : i + 1 < list.count ? ", the" : " and the";
+        const char *before = " and the";
+        if (i == 0) {
+            before = "The";
+        } else if (i + 1 < list.count) {
+            before = ", the";
+        }
         report_add(&text, "%s %s of %s", before, list.named[i].work, list.named[i].shown);
     }
     if (list.count > NAMED_MAX) {

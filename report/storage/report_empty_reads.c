@@ -39,8 +39,10 @@ static void show(struct report_page *page)
             empty += own;
             reads += all;
             count++;
-            name = own > most ? result->scenario->vms[vm].label.shown : name;
-            most = own > most ? own : most;
+            if (own > most) {
+                name = result->scenario->vms[vm].label.shown;
+            }
+            most = max_u64(most, own);
         }
     }
     if (count == 0 || (page->rows_max == SECTION_ROWS && !is_about_load(result))) {

@@ -25,7 +25,7 @@ static void set_gist_of_all(const struct teller *teller,
     for (uint32_t i = 0; i < teller->scenario->volume_count; i++) {
         const sim_time ns = lasted(judge_mirror(teller->judge, i));
         count += ns > 0;
-        longest = ns > longest ? ns : longest;
+        longest = max_i64(longest, ns);
     }
     if (count > 1) {
         report_add(&gist, "%u mirrors %s for up to %s", count, predicate,
@@ -46,7 +46,9 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
         [POOL_NO_MONITORS] = "Ceph's monitors had no quorum"};
     uint32_t longest = POOL_NO_COPY;
     for (uint32_t i = longest; i < POOL_HEALTHS; i++) {
-        longest = mirror->spent_ns[i] > mirror->spent_ns[longest] ? i : longest;
+        if (mirror->spent_ns[i] > mirror->spent_ns[longest]) {
+            longest = i;
+        }
     }
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];

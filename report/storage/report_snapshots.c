@@ -30,7 +30,13 @@ static const char *label_of(const struct manifest *tree, uint32_t number)
     while (layer->number != number) {
         layer++;
     }
-    return layer->name[0] != 0 ? layer->name : number == tree->active ? "(now)" : "(deleted)";
+    if (layer->name[0] != 0) {
+        return layer->name;
+    }
+    if (number == tree->active) {
+        return "(now)";
+    }
+    return "(deleted)";
 }
 
 static void add_row(struct report_table *table, const char *vm, const struct manifest *tree,

@@ -70,7 +70,9 @@ static void show(struct report_page *page)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_storage_move *move = judge_storage_move(page->result->judge, i);
         if (move->known && count++ < page->rows_max) {
-            table = table != NULL ? table : new_table();
+            if (table == NULL) {
+                table = new_table();
+            }
             add_row(table, scenario->timeline[i].name, move);
         }
     }

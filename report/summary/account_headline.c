@@ -34,7 +34,9 @@ static const struct account_line *main_line(const struct account *account)
             (worst == NULL || line->sentence < worst->sentence)) {
             worst = line;
         }
-        first = first == NULL && line->sentence != NULL ? line : first;
+        if (first == NULL && line->sentence != NULL) {
+            first = line;
+        }
     }
     if (account->result->verdict == RUN_FAIL) {
         return account->lines;

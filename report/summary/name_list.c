@@ -76,3 +76,11 @@ void name_list_add(struct report_text *text, const char **names, uint32_t count,
         at += length;
     }
 }
+
+const char *name_list_separator(uint32_t index, uint32_t count)
+{
+    if (index == 0) {
+        return "";
+    }
+    return index + 1 < count ? ", " : " and ";
+}

@@ -12,4 +12,7 @@ void name_list_add(struct report_text *text, const char **names, uint32_t count,
 /* Removes repeated names, and sorts all but the first. Returns how many are left. */
 uint32_t name_list_keep_different(const char **names, uint32_t count);
 
+/* Returns what stands before the entry `index` of a list such as "a, b and c". */
+const char *name_list_separator(uint32_t index, uint32_t count);
+
 #endif

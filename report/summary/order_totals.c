@@ -57,7 +57,10 @@ static struct order_total total_of_family(const struct run_result *result,
         }
         const struct judge_item *facts = judge_item(result->judge, i);
         const sim_time end = min_i64(facts->ended_at, result->simulated_ns);
-        total.first = total.count++ == 0 ? i : total.first;
+        if (total.count == 0) {
+            total.first = i;
+        }
+        total.count++;
         total.succeeded += facts->ended_at != SIM_NEVER && facts->outcome == OUTCOME_SUCCEEDED;
         total.is_mixed |= items[i].kind != items[total.first].kind;
         total.from = min_i64(total.from, facts->started_at);

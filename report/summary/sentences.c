@@ -129,7 +129,9 @@ bool sentence_explains(const struct sentence *sentence, const char *name, const 
     for (const struct explanation *e = sentence->explanations; e != NULL; e = e->next) {
         if (strcmp(e->name, name) == 0 && fnmatch(e->properties, property, FNM_EXTMATCH) == 0) {
             explains = true;
-            *gist = gist->text == NULL ? e->gist : *gist;
+            if (gist->text == NULL) {
+                *gist = e->gist;
+            }
         }
     }
     return explains;
@@ -310,7 +312,9 @@ static void find_likes(struct likes *likes)
         }
         likes->count++;
         likes->sizes_differ |= each->traits.size != first->traits.size;
-        likes->greatest = each->traits.size > likes->greatest->traits.size ? each : likes->greatest;
+        if (each->traits.size > likes->greatest->traits.size) {
+            likes->greatest = each;
+        }
     }
     likes->name_count = name_list_keep_different(likes->names, likes->name_count);
 }
@@ -326,10 +330,13 @@ static void add_others(struct report_text *text, const struct likes *likes)
         report_add(text, "; %s ", harm == HARM_LOST_DATA ? "data were also lost by" : "likewise");
         name_list_add(text, likes->names + 1, likes->name_count - 1, most);
     } else {
-        report_add(text, "; it %s ",
-                   harm == HARM_LOST_DATA ? "lost the most among"
-                   : harm > HARM_NONE     ? "is the worst of"
-                                          : "is the longest of");
+        const char *rank = "is the longest of";
+        if (harm == HARM_LOST_DATA) {
+            rank = "lost the most among";
+        } else if (harm > HARM_NONE) {
+            rank = "is the worst of";
+        }
+        report_add(text, "; it %s ", rank);
         if (likes->name_count == 1 || likes->first->subjects != NULL) {
             report_add(text, "%u such events%s", likes->count,
                        likes->name_count > 1 ? ", of " : "");
