@@ -227,7 +227,9 @@ static void delete_failed(struct copy *copy)
     for (uint32_t i = 0; backup->deletes_failed && i < copy->node->world->scenario->item_count;
          i++) {
         struct world_backup *failed = find_failed(copy, i);
-        copy->freed_bytes += failed != NULL ? world_backup_delete(failed) : 0;
+        if (failed != NULL) {
+            copy->freed_bytes += world_backup_delete(failed);
+        }
     }
 }
 
@@ -425,7 +427,9 @@ static void report_result(const struct copy *copy, enum rt_error err)
     report_size(copy->bytes * (uint64_t)world->scenario->divisor, figure);
     const char *why = item->cancelled ? REASON(CANCELLED, "it was cancelled")
                                       : backup_target_failure(&copy->repository);
-    why = copy->target_failed ? REASON(STORAGE_OFFLINE, "its target failed") : why;
+    if (copy->target_failed) {
+        why = REASON(STORAGE_OFFLINE, "its target failed");
+    }
 
     if (copy->repository.failure == RT_NO_SPACE && !item->cancelled && has_failed_backups(copy)) {
         order_end(item, OUTCOME_FAILED,
@@ -493,8 +497,12 @@ RT_BLOCKS static enum rt_error make_copy(struct copy *copy)
     enum rt_error err =
         is_sent ? backup_target_open(&backup->target, copy->node, &copy->repository) : RT_OK;
     copy->repository.backup = copy->item->number;
-    err = err != RT_OK ? err : give_order(copy, &order);
-    err = err != RT_OK ? err : repository_flush(&copy->repository);
+    if (err == RT_OK) {
+        err = give_order(copy, &order);
+    }
+    if (err == RT_OK) {
+        err = repository_flush(&copy->repository);
+    }
     repository_close(&copy->repository);
     return err;
 }
@@ -513,7 +521,9 @@ RT_BLOCKS static enum rt_error work(struct timeline_item *item, struct world_mac
         copy.link = world_backup_begin(world, item->number, backup->volume, backup->target.disk);
     }
     enum rt_error err = make_copy(&copy);
-    err = err == RT_OK && (item->cancelled || item->delivery.has_ended) ? RT_CANCELLED : err;
+    if (err == RT_OK && (item->cancelled || item->delivery.has_ended)) {
+        err = RT_CANCELLED;
+    }
     if (world->snapshots != NULL) {
         world_export_of(world, item->number)->is_complete = err == RT_OK;
     }

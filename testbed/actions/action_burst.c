@@ -83,14 +83,18 @@ static void check_commands(const struct scenario_burst *burst, struct diagnostic
     for (uint32_t i = 0; i < burst->command_count; i++) {
         const struct scenario_test_step *step = &burst->commands[i];
         enum test_kind kind = step->run != NULL ? test_kind_of(step->run) : TEST_ANYTIME;
-        const char *problem =
-            kind == TEST_KINDS   ? "its name has the prefix of no kind of command"
-            : kind == TEST_FIRST ? "the workload's key 'first' chooses such a command"
-            : test_is_last(kind)
-                ? (i + 1 < burst->command_count ? "such a command is the last one" : NULL)
-            : i >= TEST_STEPS_MAX                         ? "a schedule has at most 1,024 commands"
-            : i > 0 && step->after_ns < step[-1].after_ns ? "it is due before the command above it"
-                                                          : NULL;
+        const char *problem = NULL;
+        if (kind == TEST_KINDS) {
+            problem = "its name has the prefix of no kind of command";
+        } else if (kind == TEST_FIRST) {
+            problem = "the workload's key 'first' chooses such a command";
+        } else if (test_is_last(kind)) {
+            problem = i + 1 < burst->command_count ? "such a command is the last one" : NULL;
+        } else if (i >= TEST_STEPS_MAX) {
+            problem = "a schedule has at most 1,024 commands";
+        } else if (i > 0 && step->after_ns < step[-1].after_ns) {
+            problem = "it is due before the command above it";
+        }
         if (problem != NULL) {
             diagnostics_error(diagnostics, loader_place(step->source, "run"), "run: %s", problem);
             return;

@@ -7,6 +7,7 @@
 #include "language/schema_maps.h"
 #include "language/storage/scenario_places.h"
 #include "report/summary/teller.h"
+#include "sim/basics.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/actions/replica_order.h"
 #include "testbed/world/services/node_services.h"
@@ -202,7 +203,9 @@ static const char *place_of_new(struct scenario *scenario, const struct scenario
         }
         if (scenario_action_moves_one(other->kind) && migrate->vm == change->vm) {
             node = migrate->to;
-            place = migrate->storage != NULL ? migrate->storage : place;
+            if (migrate->storage != NULL) {
+                place = migrate->storage;
+            }
         } else if (other->kind == SCENARIO_MOVE_STORAGE && move->vm == change->vm &&
                    move->to.kind != SCENARIO_NO_PART &&
                    (disk_of(other) == QUANTITY_ABSENT || disk_of(other) == 1)) {
@@ -210,7 +213,9 @@ static const char *place_of_new(struct scenario *scenario, const struct scenario
         }
     }
 
-    place = change->place != NULL ? change->place : place;
+    if (change->place != NULL) {
+        place = change->place;
+    }
     if (place != NULL && !scenario_is_local(place)) {
         return place;
     }
@@ -827,7 +832,7 @@ static void resize_tell(const struct teller *teller, uint32_t item)
     order_tell(teller, item);
     for (uint32_t site = 0; site < sites; site++) {
         int64_t bytes = judge_disk_bytes(teller->judge, change->vm, disk, site);
-        largest = bytes > largest ? bytes : largest;
+        largest = max_i64(largest, bytes);
     }
     if (change->side != AT_PRIMARY || largest != change->size_bytes || own->repetition > 1 ||
         !vm->disks[disk].replicate) {

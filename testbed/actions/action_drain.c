@@ -420,10 +420,12 @@ static void go_on(struct timeline_item *item)
     }
 
     uint32_t cause = tally.cause != CAUSE_NONE ? tally.cause : plan->cause;
-    const struct result result =
-        cause == CAUSE_NONE
-            ? result_of(OUTCOME_SUCCEEDED, returns ? "all are back" : "empty")
-            : result_with(OUTCOME_FAILED, cause, returns ? "not all are back" : "not empty");
+    struct result result;
+    if (cause == CAUSE_NONE) {
+        result = result_of(OUTCOME_SUCCEEDED, returns ? "all are back" : "empty");
+    } else {
+        result = result_with(OUTCOME_FAILED, cause, returns ? "not all are back" : "not empty");
+    }
     for (uint32_t i = 0; i < plan->count; i++) {
         say_unmoved(item, &plan->orders[i]);
     }

@@ -4,6 +4,7 @@
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
 #include "report/servers/report_services.h"
+#include "report/summary/name_list.h"
 #include "sim/basics.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/agents/numbers.h"
@@ -167,13 +168,17 @@ static struct result result_now(const struct timeline_item *item)
     const struct agent_job *job = first_unfinished(item);
     struct world *world = item->timeline->world;
     if (job != NULL) {
-        return result_of(OUTCOME_FAILED,
-                         job->state == JOB_EXITED
-                             ? REASON(TIME_LIMIT, "failed: it had not succeeded by its timeout")
-                         : job->state == JOB_LOST ? REASON(VM_LOST, "failed: the VM went off")
-                         : job->state == JOB_RUNS
-                             ? REASON(TIME_LIMIT, "failed: it was killed at its timeout")
-                             : REASON(GUEST, "failed: the guest had not taken it by its timeout"));
+        const char *why;
+        if (job->state == JOB_EXITED) {
+            why = REASON(TIME_LIMIT, "failed: it had not succeeded by its timeout");
+        } else if (job->state == JOB_LOST) {
+            why = REASON(VM_LOST, "failed: the VM went off");
+        } else if (job->state == JOB_RUNS) {
+            why = REASON(TIME_LIMIT, "failed: it was killed at its timeout");
+        } else {
+            why = REASON(GUEST, "failed: the guest had not taken it by its timeout");
+        }
+        return result_of(OUTCOME_FAILED, why);
     }
     for (uint32_t i = 0; i < execution->count && execution->count > 1; i++) {
         if (execution->jobs[i].status != 0) {
@@ -207,7 +212,9 @@ static void wake(struct timeline_item *item)
     const sim_time now = sim_now(item->timeline->world->sim);
     const bool retries = now >= execution->retry_at && now < execution->deadline;
     bool goes_on = false;
-    execution->retry_at = retries ? SIM_NEVER : execution->retry_at;
+    if (retries) {
+        execution->retry_at = SIM_NEVER;
+    }
     for (uint32_t i = 0; i < execution->count; i++) {
         const bool has_failed = needs_retry(timeline_arguments(item), &execution->jobs[i]);
         if (has_failed && retries) {
@@ -309,10 +316,7 @@ static void tell(const struct teller *teller, uint32_t index)
     report_add_subject(&text, item->name);
     report_add(&text, " began in ");
     for (uint32_t i = 0; i < vms->count; i++) {
-        report_add(&text, "%s%s",
-                   i == 0               ? ""
-                   : i + 1 < vms->count ? ", "
-                                        : " and ",
+        report_add(&text, "%s%s", name_list_separator(i, vms->count),
                    teller_part(teller, vms->items[i]));
     }
     report_add(&text, " at %s and ", report_moment(judge_action_start(teller->judge, index), at));

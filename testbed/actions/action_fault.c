@@ -103,10 +103,13 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     if (began == SIM_NEVER) {
         text = (struct report_text){0};
         report_add_subject(&text, i->name);
-        report_add(&text, " did not begin%s",
-                   swept                         ? ": the run never reached that point"
-                   : i->trigger == SCENARIO_WHEN ? ": its condition never became true"
-                                                 : "");
+        const char *why = "";
+        if (swept) {
+            why = ": the run never reached that point";
+        } else if (i->trigger == SCENARIO_WHEN) {
+            why = ": its condition never became true";
+        }
+        report_add(&text, " did not begin%s", why);
         teller_say(teller, &text);
         return;
     }

@@ -302,16 +302,17 @@ static void check_migration(struct scenario *scenario, struct scenario_migrate *
     check_processor(scenario, migrate, diagnostics);
     const struct scenario_vm_disk *disk = storage_out_of_reach(scenario, migrate->vm, migrate->to);
     if (disk != NULL && (migrate->storage == NULL || disk->as == SCENARIO_AS_WHOLE)) {
+        const char *advice = "";
+        if (scenario_has_job(scenario, migrate->vm)) {
+            advice = "; it moves only between the nodes of its replication job";
+        } else if (vm->cluster != SIM_NONE) {
+            advice = "; use a LUN or volume that all nodes reach";
+        } else if (disk->as != SCENARIO_AS_WHOLE) {
+            advice = "; a `live-migrate` with `storage: local` takes it along";
+        }
         diagnostics_unconnected(diagnostics, loader_place(migrate->source, "to"),
                                 "'%s' has a disk on '%s', which '%s' does not reach%s", vm->name,
-                                scenario_place_of(scenario, disk).medium, to->name,
-                                scenario_has_job(scenario, migrate->vm)
-                                    ? "; it moves only between the nodes of its replication job"
-                                : vm->cluster != SIM_NONE
-                                    ? "; use a LUN or volume that all nodes reach"
-                                : disk->as != SCENARIO_AS_WHOLE
-                                    ? "; a `live-migrate` with `storage: local` takes it along"
-                                    : "");
+                                scenario_place_of(scenario, disk).medium, to->name, advice);
     }
 }
 
@@ -430,11 +431,12 @@ static struct expression_value migration_value(const struct judge *judge, struct
         return value_between(m->step_at[JUDGE_SAVE], m->step_at[JUDGE_DISKS]);
     }
     if (property_is(property, "hand-over-time")) {
-        return m->step_at[JUDGE_RESTORE] != SIM_NEVER
-                   ? value_between(m->step_at[JUDGE_DISKS], m->step_at[JUDGE_RESTORE])
-                   : value_between(m->step_at[JUDGE_DISKS],
-                                   m->handover_given > 0 && m->running_known ? m->last_resumed_at
-                                                                             : SIM_NEVER);
+        if (m->step_at[JUDGE_RESTORE] != SIM_NEVER) {
+            return value_between(m->step_at[JUDGE_DISKS], m->step_at[JUDGE_RESTORE]);
+        }
+        return value_between(m->step_at[JUDGE_DISKS], m->handover_given > 0 && m->running_known
+                                                          ? m->last_resumed_at
+                                                          : SIM_NEVER);
     }
     if (property_is(property, "restore-time")) {
         return value_between(m->step_at[JUDGE_RESTORE],

@@ -233,7 +233,9 @@ static void go_on(struct timeline_item *item)
             fault_driver_switch_on(item->timeline->faults, run->given.order.patch.hosts[at],
                                    item->cause);
         }
-        next = run->on_at[at] != 0 && run->on_at[at] < next ? run->on_at[at] : next;
+        if (run->on_at[at] != 0 && run->on_at[at] < next) {
+            next = run->on_at[at];
+        }
     }
     if (next != SIM_NEVER) {
         sim_event_arm(sim, item->event, next);

@@ -87,7 +87,9 @@ static void check(struct scenario *scenario, struct scenario_item *item,
                                    machine = part.kind == SCENARIO_DISK
                                                  ? scenario->disks[part.index]->machine
                                                  : part;
-        order->node = i == 0 ? machine.index : order->node;
+        if (i == 0) {
+            order->node = machine.index;
+        }
         if (machine.kind != SCENARIO_NODE || !take_part(scenario, order, part, adds(item))) {
             diagnostics_error(diagnostics, loader_place(order->source, "disks"), "'%s' %s %s %s",
                               scenario_part_name(scenario, part),

@@ -167,7 +167,9 @@ static struct order_work_end end_of_copy(const struct judge_leg *leg,
     }
     const bool began_none = c != NULL && c->state == REPLICA_STATE_REPLICATING &&
                             (first == NULL || first->at > order->ended_at + SIM_S);
-    end.at = began_none ? 0 : end.at;
+    if (began_none) {
+        end.at = 0;
+    }
     return end;
 }
 

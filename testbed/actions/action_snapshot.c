@@ -73,11 +73,13 @@ enum rt_error snapshot_order_give(struct timeline_item *item, struct world_machi
         return RT_OK;
     }
     if (order->note[0] != 0) {
-        order_end(item,
-                  err == RT_OK        ? OUTCOME_SUCCEEDED
-                  : err == RT_REFUSED ? OUTCOME_REFUSED
-                                      : OUTCOME_FAILED,
-                  "%s", order->note);
+        enum order_outcome outcome = OUTCOME_FAILED;
+        if (err == RT_OK) {
+            outcome = OUTCOME_SUCCEEDED;
+        } else if (err == RT_REFUSED) {
+            outcome = OUTCOME_REFUSED;
+        }
+        order_end(item, outcome, "%s", order->note);
     }
     return err;
 }
@@ -374,7 +376,9 @@ static void start_delete(struct timeline_item *item)
     uint32_t node = world_owner_of_vm(world, action->vm);
     for (uint32_t site = 0; site < replica->site_count && !has_snapshot(item, node); site++) {
         uint32_t other = world_owner_at_site(world, replica->site_vms[site]);
-        node = has_snapshot(item, other) ? other : node;
+        if (has_snapshot(item, other)) {
+            node = other;
+        }
     }
     start_on(item, node, delete_snapshot);
 }

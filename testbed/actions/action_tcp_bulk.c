@@ -150,9 +150,13 @@ static void decide_bulk(const struct scenario *scenario, struct scenario_bulk *b
     } else if (bulk->from.kind == SCENARIO_VM) {
         tcp = &scenario->vms[bulk->from.index].guest.tcp;
     }
-    bulk->congestion = bulk->congestion_as_written == SCENARIO_BULK_AS_MACHINE ? tcp->congestion
-                       : bulk->congestion_as_written == SCENARIO_BULK_RENO     ? SCENARIO_RENO
-                                                                               : SCENARIO_CUBIC;
+    if (bulk->congestion_as_written == SCENARIO_BULK_AS_MACHINE) {
+        bulk->congestion = tcp->congestion;
+    } else if (bulk->congestion_as_written == SCENARIO_BULK_RENO) {
+        bulk->congestion = SCENARIO_RENO;
+    } else {
+        bulk->congestion = SCENARIO_CUBIC;
+    }
 }
 
 static void check(struct scenario *scenario, struct scenario_item *item,
@@ -173,9 +177,10 @@ static uint64_t disk_bps(const struct scenario_bulk_disk *disk, bool writes, int
         return 0;
     }
     const struct disk_model *model = &disk_models[disk->model];
-    return disk->rate_bps > 0
-               ? (uint64_t)disk->rate_bps
-               : 8 * (writes ? model->write_rate : model->read_rate) / (uint64_t)divisor;
+    if (disk->rate_bps > 0) {
+        return (uint64_t)disk->rate_bps;
+    }
+    return 8 * (writes ? model->write_rate : model->read_rate) / (uint64_t)divisor;
 }
 
 static uint64_t compressor_bps(const struct scenario_bulk *bulk)
@@ -244,10 +249,10 @@ static struct expression_value bulk_value(const struct judge *judge, struct scen
         return value_unknown();
     }
     if (property_is(property, "outcome")) {
-        return item->ended_at == SIM_NEVER
-                   ? value_unknown()
-                   : value_word(item->bulk_done && item->bulk_damaged == 0 ? "succeeded"
-                                                                           : "failed");
+        if (item->ended_at == SIM_NEVER) {
+            return value_unknown();
+        }
+        return value_word(item->bulk_done && item->bulk_damaged == 0 ? "succeeded" : "failed");
     }
     if (property_is(property, "bytes-received")) {
         return value_count(item->bulk_bytes);
@@ -316,10 +321,13 @@ static void add_stages(struct report_text *text, const struct scenario_bulk *bul
         report_add(text, ", compressed to %s", report_size(compressed_bytes(bulk), figure));
     }
     if (report_percent(goodput_bps, slowest) >= 95) {
-        report_add(text, "; the %s was the bottleneck",
-                   slowest == read_bps    ? "sender's disk"
-                   : slowest == write_bps ? "receiver's disk"
-                                          : "compressor");
+        const char *bottleneck = "compressor";
+        if (slowest == read_bps) {
+            bottleneck = "sender's disk";
+        } else if (slowest == write_bps) {
+            bottleneck = "receiver's disk";
+        }
+        report_add(text, "; the %s was the bottleneck", bottleneck);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "language/vms/scenario_vms.h"
 #include "report/storage/lost_writes.h"
 #include "report/summary/teller.h"
+#include "sim/basics.h"
 #include "testbed/actions/replica_order.h"
 
 #include <string.h>
@@ -93,7 +94,7 @@ static uint32_t highest_life(const struct world_replica *replica)
 {
     uint32_t life = 1;
     for (uint32_t site = 0; site < REPLICA_SITES_MAX; site++) {
-        life = replica->sites[site].life > life ? replica->sites[site].life : life;
+        life = max_u32(life, replica->sites[site].life);
     }
     return life;
 }

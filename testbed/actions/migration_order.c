@@ -64,9 +64,11 @@ static void give_up(struct delivery *delivery, const char *reason, bool is_fence
                 awaited(delivery) == m->to_node ? "target" : "source", reason,
                 is_fenced ? ", and its cluster removed it" : "",
                 is_open ? ", and the hand-over may still be open" : "");
-    order_answer(delivery->item, m->arrived
-                                     ? result_of(OUTCOME_SUCCEEDED, "completed")
-                                     : result_of(is_open ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, why));
+    if (m->arrived) {
+        order_answer(delivery->item, result_of(OUTCOME_SUCCEEDED, "completed"));
+    } else {
+        order_answer(delivery->item, result_of(is_open ? OUTCOME_IN_DOUBT : OUTCOME_FAILED, why));
+    }
 }
 
 static void prepare(struct timeline_item *item, enum order_stage stage)

@@ -73,8 +73,9 @@ static void ask_guest(struct template_listing *listing, uint32_t vm)
             ask(listing, &listing->jobs[listing->job_count++], vm, i);
         } else {
             uses_root = true;
-            first =
-                first == SIM_NONE && scenario_program_is_container(&guest->programs[i]) ? i : first;
+            if (first == SIM_NONE && scenario_program_is_container(&guest->programs[i])) {
+                first = i;
+            }
         }
     }
     if (uses_root) {
@@ -107,7 +108,9 @@ uint32_t template_listing_awaited(struct template_listing *listing)
         if (job->state == JOB_LOST) {
             ask(listing, job, job->vm, service_of(job));
         }
-        awaited = job->state != JOB_EXITED ? job->vm : awaited;
+        if (job->state != JOB_EXITED) {
+            awaited = job->vm;
+        }
     }
     return awaited;
 }

@@ -76,7 +76,9 @@ void traffic_decide_over(const struct scenario *scenario, const struct yaml_node
 
     /* Prefer the networks of a VM's first site to those of its replicas' sites. */
     *over = scenario_meeting(scenario, from_nics, scenario_part_nics(scenario, to));
-    *over = *over != SIM_NONE ? *over : scenario_meeting(scenario, from_nics, to_nics);
+    if (*over == SIM_NONE) {
+        *over = scenario_meeting(scenario, from_nics, to_nics);
+    }
     if (*over == SIM_NONE && nics_are_known(from_nics) && nics_are_known(to_nics)) {
         diagnostics_unconnected(diagnostics, loader_place(source, "to"), "'%s' and '%s' %s",
                                 from_name, to_name, scenario_apart_words(scenario));

@@ -84,11 +84,15 @@ static void complete(struct workload *w, struct client *client, enum operation_t
     agents_say_operation(w->world->agents, w->origin, &client->event,
                          listed != NULL ? listed->values : NULL,
                          listed != NULL ? listed->count : 0);
-    client->event.process += client->event.type == OPERATION_INFO ? w->as->clients : 0;
+    if (client->event.type == OPERATION_INFO) {
+        client->event.process += w->as->clients;
+    }
     client->rest_ns =
         type == OPERATION_OK ? 0 : min_i64(max_i64(2 * client->rest_ns, REST_NS_MIN), REST_NS_MAX);
     client->rests_until = now_of(w) + client->rest_ns;
-    w->latest = type == OPERATION_OK && client->event.has_value ? client->event.value : w->latest;
+    if (type == OPERATION_OK && client->event.has_value) {
+        w->latest = client->event.value;
+    }
 }
 
 /* Parses the output of a successful read or list, and completes the operation. Unparsable output
@@ -260,9 +264,12 @@ static void begin_operation(struct workload *w, struct client *client, uint64_t 
 {
     const struct chance chance = chance_key(agents_seed(w->world->agents, w->as->vm), "workload",
                                             timeline_scenario_item(w->item)->name);
-    enum operation_f f = w->as->add != NULL                   ? OPERATION_ADD
-                         : chance_hit(chance, 2 * turn, 1, 2) ? OPERATION_WRITE
-                                                              : OPERATION_READ;
+    enum operation_f f = OPERATION_READ;
+    if (w->as->add != NULL) {
+        f = OPERATION_ADD;
+    } else if (chance_hit(chance, 2 * turn, 1, 2)) {
+        f = OPERATION_WRITE;
+    }
     if (f == OPERATION_WRITE && w->is_continuing && continuation_needs_read(w->item)) {
         f = OPERATION_READ;
     }
@@ -405,7 +412,9 @@ static sim_time look_at_clients(struct workload *w)
         if (client->is_busy && (now_of(w) >= client->deadline || w->failure[0] != '\0')) {
             give_up(w, client);
         }
-        next = client->is_busy ? min_i64(next, client->deadline) : next;
+        if (client->is_busy) {
+            next = min_i64(next, client->deadline);
+        }
     }
     return next;
 }
@@ -421,7 +430,9 @@ static void run_final(struct workload *w, struct workload_order order)
     for (uint32_t i = 0; i < history->count + history->step_count; i++) {
         int64_t used = i < history->count ? history->operations[i].is.value
                                           : history->steps[i - history->count].value;
-        most = used > most && used < INT64_MAX ? used : most;
+        if (used > most && used < INT64_MAX) {
+            most = used;
+        }
     }
     snprintf(value, sizeof value, "%" PRId64, most + 1);
     w->clients->is_own = true;
@@ -499,11 +510,15 @@ void workload_go_on(struct timeline_item *item)
         begin_due(w);
         w->next_at += w->operations < w->burst_end ? w->burst_every_ns : w->as->every_ns;
     }
-    w->next_at = w->next_at < w->until && w->failure[0] == '\0' ? w->next_at : SIM_NEVER;
+    if (w->next_at >= w->until || w->failure[0] != '\0') {
+        w->next_at = SIM_NEVER;
+    }
     sim_time next =
         w->next_at != SIM_NEVER ? w->next_at : carry_on(w, look_at_clients(w) == SIM_NEVER);
     next = min_i64(look_at_clients(w), next);
-    next = next != SIM_NEVER ? next : conclude(w);
+    if (next == SIM_NEVER) {
+        next = conclude(w);
+    }
     if (next != SIM_NEVER) {
         sim_event_arm(w->world->sim, item->event, next);
     }
@@ -556,7 +571,9 @@ bool workload_cut_short(struct timeline_item *item)
         return false;
     }
     w->until = soon;
-    w->clients->deadline = w->clients->is_own ? soon : w->clients->deadline;
+    if (w->clients->is_own) {
+        w->clients->deadline = soon;
+    }
     sim_event_arm(w->world->sim, item->event, soon);
     return true;
 }

@@ -232,7 +232,9 @@ static struct session *session_for(struct workload_sessions *sessions, const cha
         if (each->is_open && strcmp(each->server, server) == 0) {
             return each;
         }
-        place = place == NULL || (place->is_open && !each->is_open) ? each : place;
+        if (place == NULL || (place->is_open && !each->is_open)) {
+            place = each;
+        }
     }
     SIM_ASSERT(place != NULL);
     kill_session(sessions, place);
@@ -261,10 +263,14 @@ static char *input_of(const struct workload_sessions *sessions, const char *line
     while (length > 0 && strchr(BLANKS, lines[length - 1]) != NULL) {
         length--;
     }
-    const char *echo = workload->python != NULL                 ? "{mark}"
-                       : workload->echo != NULL                 ? workload->echo
-                       : length > 0 && lines[length - 1] == ';' ? "select '{mark}';"
-                                                                : "echo {mark}";
+    const char *echo = "echo {mark}";
+    if (workload->python != NULL) {
+        echo = "{mark}";
+    } else if (workload->echo != NULL) {
+        echo = workload->echo;
+    } else if (length > 0 && lines[length - 1] == ';') {
+        echo = "select '{mark}';";
+    }
     char *last = agents_command(sessions->world->agents, workload->vm, echo,
                                 (const char *[]){"{mark}", mark, NULL});
     char *input = NULL;
@@ -361,10 +367,12 @@ struct workload_sessions *workload_sessions_new(struct timeline_item *item)
 {
     const struct scenario_workload *workload = timeline_arguments(item);
     struct world *world = item->timeline->world;
-    size_t count = workload->python != NULL ? 1
-                   : workload->open != NULL
-                       ? (size_t)min_i64(workload->clients + workload->servers.count, SESSIONS_MAX)
-                       : 0;
+    size_t count = 0;
+    if (workload->python != NULL) {
+        count = 1;
+    } else if (workload->open != NULL) {
+        count = (size_t)min_i64(workload->clients + workload->servers.count, SESSIONS_MAX);
+    }
     struct workload_sessions *sessions = arena_alloc(&world->arena, sizeof *sessions);
     *sessions = (struct workload_sessions){
         .workload = workload,

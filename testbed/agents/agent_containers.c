@@ -2,6 +2,7 @@
  * the steps of packaging/image/init.sh that make them. */
 #include "testbed/agents/agents_private.h"
 
+#include "sim/basics.h"
 #include "vm/hypervisor/vm_instance.h"
 
 #include <string.h>
@@ -34,16 +35,19 @@ static void print_mounts(const struct scenario_program *program, FILE *out)
     for (uint32_t i = 0; i < program->mount_count; i++) {
         const struct scenario_mount *mount = &program->mounts[i];
         print_command("provide", mount, out);
-        longest = strlen(mount->to) > longest ? strlen(mount->to) : longest;
+        longest = max_u64(longest, strlen(mount->to));
     }
     for (size_t length = 0; length <= longest; length++) {
         for (uint32_t i = 0; i < program->mount_count; i++) {
             const struct scenario_mount *mount = &program->mounts[i];
             if (strnlen(mount->to, length + 1) == length) {
-                print_command(mount->from == NULL   ? "place memory"
-                              : mount->is_read_only ? "place ro"
-                                                    : "place rw",
-                              mount, out);
+                const char *command = "place rw";
+                if (mount->from == NULL) {
+                    command = "place memory";
+                } else if (mount->is_read_only) {
+                    command = "place ro";
+                }
+                print_command(command, mount, out);
             }
         }
     }

@@ -56,7 +56,12 @@ static bool is_news(struct agent *agent, const struct guest_assertion_fields *sa
 {
     char key[RECORD_TEXT_MAX + 2];
     snprintf(key, sizeof key, "%c%s", (int)('0' + said->kind), message);
-    json_int_t way = !said->hit ? 1 : said->condition ? 2 : 4;
+    json_int_t way = 4;
+    if (!said->hit) {
+        way = 1;
+    } else if (said->condition) {
+        way = 2;
+    }
     json_int_t ways = json_integer_value(json_object_get(agent->assertions, key));
     if (ways == 0 && json_object_size(agent->assertions) == AGENTS_ASSERTIONS_MAX) {
         agent_close(agent, "more than 10,000 different assertions");
@@ -138,7 +143,9 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
     uint32_t kind =
         agent_word_among(agent_text_of(assertion, "assert_type"), types, GUEST_UNREACHABLE);
     bool is_hit = !json_is_false(json_object_get(assertion, "hit"));
-    said = said[0] != '\0' ? said : agent_text_of(assertion, "id");
+    if (said[0] == '\0') {
+        said = agent_text_of(assertion, "id");
+    }
 
     if (kind == GUEST_UNREACHABLE || said[0] == '\0' ||
         (kind != GUEST_REACHABLE && is_hit && !json_is_boolean(condition))) {

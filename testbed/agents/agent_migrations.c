@@ -190,9 +190,13 @@ static const char *hear(struct agent *agent, const json_t *message)
         return "a message about a migration that it had not begun with `to`";
     }
     move->port = port;
-    return step != NULL    ? hear_step(move, agent_text_of(message, "step"))
-           : round != NULL ? hear_round(move, round)
-                           : hear_end(move, message);
+    if (step != NULL) {
+        return hear_step(move, agent_text_of(message, "step"));
+    }
+    if (round != NULL) {
+        return hear_round(move, round);
+    }
+    return hear_end(move, message);
 }
 
 bool agent_hear_migration(struct agent *agent, const json_t *message)

@@ -178,9 +178,12 @@ void agent_hear_operation(struct agent *agent, const json_t *message)
     const json_t *value = json_object_get(message, "value");
     enum operation_f f =
         agent_word_among(agent_text_of(message, "f"), operation_f_words, OPERATION_FS);
-    const json_t *number = f == OPERATION_CAS        ? json_array_get(value, 1)
-                           : f == OPERATION_TRANSFER ? json_array_get(value, 2)
-                                                     : value;
+    const json_t *number = value;
+    if (f == OPERATION_CAS) {
+        number = json_array_get(value, 1);
+    } else if (f == OPERATION_TRANSFER) {
+        number = json_array_get(value, 2);
+    }
     const struct operation_event event = {
         .process = json_integer_value(json_object_get(message, "process")),
         .type =

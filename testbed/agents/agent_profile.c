@@ -57,7 +57,9 @@ static void add_sample(struct profile_entry *profile, struct profile_entry sampl
             each->busy_ns += PROFILE_SAMPLE_NS;
             return;
         }
-        least = each->busy_ns < least->busy_ns ? each : least;
+        if (each->busy_ns < least->busy_ns) {
+            least = each;
+        }
     }
     *least = sample;
     least->busy_ns = PROFILE_SAMPLE_NS;
@@ -140,7 +142,9 @@ static bool is_due(sim_time *unsampled_ns, sim_time ns)
 {
     *unsampled_ns += ns;
     const bool due = *unsampled_ns >= PROFILE_SAMPLE_NS;
-    *unsampled_ns -= due ? PROFILE_SAMPLE_NS : 0;
+    if (due) {
+        *unsampled_ns -= PROFILE_SAMPLE_NS;
+    }
     return due;
 }
 
@@ -164,7 +168,9 @@ void agent_worked(struct agent *agent, struct board_front *front, uint32_t proce
     if (kernel == NULL) {
         log_as(agent, PROFILE_OTHER);
     } else if (sample_threads(agent, kernel, front, processors)) {
-        agent->deferred_slice_ns = is_new ? agent->deferred_slice_ns : 0;
+        if (!is_new) {
+            agent->deferred_slice_ns = 0;
+        }
     } else if (is_new && ns > SHORT_SLICE_NS && agent->deferred_slice_ns == 0) {
         agent->deferred_slice_ns = ns;
     } else if (is_new) {
@@ -186,7 +192,9 @@ void agents_say_busiest(struct agents *agents)
     for (const struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
         struct profile_entry busiest = {0};
         for (uint32_t i = 0; agent->profile != NULL && i < PROGRAMS_MAX; i++) {
-            busiest = agent->profile[i].busy_ns > busiest.busy_ns ? agent->profile[i] : busiest;
+            if (agent->profile[i].busy_ns > busiest.busy_ns) {
+                busiest = agent->profile[i];
+            }
         }
         if (busiest.busy_ns > 0) {
             agents_say(agents, GUEST_BUSIEST, agent->origin,

@@ -583,12 +583,15 @@ void agent_print_settings(const struct agent *agent, const struct vm_spec *spec,
 {
     const struct scenario_vm *vm = agent->vm;
     bool has_data = vm->disk_count > 0 && vm->disks[0].attached && !vm->disks[0].is_created;
+    const char *data_disk = "vda";
+    if (!has_data) {
+        data_disk = "";
+    } else if (spec->disks[0].is_scsi) {
+        data_disk = "sda";
+    }
     fprintf(out, "name=%s\nfile_system=%s\ndata_disk=%s\n",
             vm->guest.hostname != NULL ? vm->guest.hostname : vm->name,
-            vm->guest.file_system == SCENARIO_XFS ? "xfs" : "ext4",
-            !has_data                ? ""
-            : spec->disks[0].is_scsi ? "sda"
-                                     : "vda");
+            vm->guest.file_system == SCENARIO_XFS ? "xfs" : "ext4", data_disk);
     print_disks(&vm->guest, spec, out);
     if (scenario_image_has_modules(vm->guest.image)) {
         fputs("load() { [ $# = 0 ] || /.orrery/bin/modprobe -a \"$@\"; }\n", out);

@@ -87,7 +87,9 @@ void agent_hear_guidance(const struct agent *agent, const json_t *guidance)
     double value = (json_number_value(json_object_get(data, "left")) / 2) -
                    (json_number_value(json_object_get(data, "right")) / 2);
     for (void *at = json_object_iter(data); at != NULL; at = json_object_iter_next(data, at)) {
-        value += json_is_true(json_object_iter_value(at)) ? 1 : 0;
+        if (json_is_true(json_object_iter_value(at))) {
+            value++;
+        }
     }
     const char *id = agent_text_of(guidance, "id");
     watcher->guides(watcher->context, id[0] != '\0' ? id : agent_text_of(guidance, "message"),

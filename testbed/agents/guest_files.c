@@ -145,7 +145,9 @@ static void say_look(struct guest_files *files, struct watched_file *file,
                    (const int64_t[]){seen.look, seen.found, seen.size, seen.service},
                    agent_clean(file->path, strlen(file->path), path));
     }
-    file->look = seen.look > file->look ? (enum guest_look)seen.look : file->look;
+    if (seen.look > file->look) {
+        file->look = (enum guest_look)seen.look;
+    }
 }
 
 /* Tells the watched files about a look at `path`, which may be one of them or their folder. */

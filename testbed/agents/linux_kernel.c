@@ -180,7 +180,9 @@ static void read_symbols(const struct guest_mmu *memory, const char *notes,
     for (size_t i = 0, at = 0; i < count && at < table.size; i++) {
         char name[32] = "";
         size_t length = *at_offset(&table, at++);
-        length = length < 0x80 ? length : (length & 0x7f) | (size_t)*at_offset(&table, at++) << 7;
+        if (length >= 0x80) {
+            length = (length & 0x7f) | (size_t)*at_offset(&table, at++) << 7;
+        }
 
         /* Each boot reads all names, so most are given up after their first letters. */
         for (; length > 0 && (name[2] == 0 || may_be_wanted(name + 1)); length--) {
@@ -277,10 +279,14 @@ static uint32_t offset_in(const struct types *types, uint32_t type, const char *
     for (at += sizeof(struct btf_type); count > 0; count--, at += sizeof(struct btf_member)) {
         uint32_t name_at = FIELD(types, at, btf_member, name_off);
         const char *rest = name_at == 0 ? path : behind_name(types, name_at, path);
-        uint32_t inner =
-            rest == NULL    ? SIM_NONE
-            : *rest == '\0' ? 0
-                            : offset_in(types, FIELD(types, at, btf_member, type), rest, depth + 1);
+        uint32_t inner;
+        if (rest == NULL) {
+            inner = SIM_NONE;
+        } else if (*rest == '\0') {
+            inner = 0;
+        } else {
+            inner = offset_in(types, FIELD(types, at, btf_member, type), rest, depth + 1);
+        }
         if (inner != SIM_NONE) {
             return (BTF_MEMBER_BIT_OFFSET(FIELD(types, at, btf_member, offset)) / 8) + inner;
         }

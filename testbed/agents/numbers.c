@@ -48,7 +48,9 @@ void numbers_say_exit(struct agents *agents, const struct agent_job *jobs, uint3
         struct numbers numbers = numbers_printed(&jobs[i]);
         has_value &= numbers.are_all && numbers.count == 1 && (i == 0 || *numbers.values == value);
         value = has_value ? *numbers.values : 0;
-        status = status != 0 ? status : jobs[i].status;
+        if (status == 0) {
+            status = jobs[i].status;
+        }
         free(numbers.values);
     }
     const int64_t values[] = {status, has_value, value};

@@ -107,7 +107,9 @@ static void make_room(struct unsynced_files *table)
         struct unsynced_file *oldest = table->files;
         for (struct unsynced_file *each = table->files; each < table->files + table->count;
              each++) {
-            oldest = last_change(each) < last_change(oldest) ? each : oldest;
+            if (last_change(each) < last_change(oldest)) {
+                oldest = each;
+            }
         }
         forget(table, oldest);
         table->forgotten++;
@@ -153,7 +155,9 @@ struct unsynced_file *unsynced_files_add(struct unsynced_files *table, const cha
         *file = (struct unsynced_file){.data = no_call, .name = no_call, .data_since = now};
         snprintf(file->path, sizeof file->path, "%s", path);
     }
-    file->inode = inode.address != 0 ? inode : file->inode;
+    if (inode.address != 0) {
+        file->inode = inode;
+    }
     return file;
 }
 
@@ -161,7 +165,9 @@ struct unsynced_file *unsynced_files_add(struct unsynced_files *table, const cha
 
 void unsynced_files_write(struct unsynced_file *file, const struct file_call *call)
 {
-    file->data_since = file->data.ended == 0 ? call->at : file->data_since;
+    if (file->data.ended == 0) {
+        file->data_since = call->at;
+    }
     file->data = *call;
 }
 

@@ -191,7 +191,9 @@ static struct call_fate on_call(void *context, const struct call *call)
     if (notes->name == NULL) {
         notes->name = intern(census, task_name(task_running()));
     }
-    notes->peer = call->peer.ip4 != 0 ? call->peer.ip4 : notes->peer;
+    if (call->peer.ip4 != 0) {
+        notes->peer = call->peer.ip4;
+    }
     struct call_site *site = site_of(tapped, call, notes);
     site->count++;
     if (census->watch != NULL) {
@@ -261,7 +263,9 @@ uint64_t call_census_count(const struct call_census *census, const struct scenar
     uint64_t count = 0;
     for (const struct call_site *site = census->sites[bucket_of(pattern)]; site != NULL;
          site = site->next) {
-        count += call_matches(pattern, site) ? site->count : 0;
+        if (call_matches(pattern, site)) {
+            count += site->count;
+        }
     }
     return count;
 }

@@ -100,7 +100,11 @@ void clock_follow(struct rt *rt, void *context)
     for (sim_time rest = SLICE_NS;;) {
         uint64_t events = sim_events_run(sim);
         bool is_present = run_turn(process);
-        rest = sim_events_run(sim) != events ? SLICE_NS : rest < REST_MAX_NS ? 2 * rest : rest;
+        if (sim_events_run(sim) != events) {
+            rest = SLICE_NS;
+        } else if (rest < REST_MAX_NS) {
+            rest = 2 * rest;
+        }
         (void)!rt_wait(rt, &process->stirred, rt_now(rt) + (is_present ? rest : 0));
     }
 }

@@ -55,14 +55,21 @@ static void add_value(struct report_table *table, const struct property_row *row
                       struct expression_value value)
 {
     char text[QUANTITY_TEXT_BYTES + REPORT_FIGURE_BYTES];
-    report_cell(table, "%s",
-                !value.known                 ? "-"
-                : row->type == PROPERTY_FLAG ? (value.number != 0 ? "true" : "false")
-                : is_word(row)               ? value.word
-                : is_time(row) || row->type == PROPERTY_INSTANT ? report_time(value.number, text)
-                : row->unit == QUANTITY_COUNT
-                    ? report_count((uint64_t)value.number, text)
-                    : quantity_print_rounded(row->unit, value.number, text));
+    const char *shown;
+    if (!value.known) {
+        shown = "-";
+    } else if (row->type == PROPERTY_FLAG) {
+        shown = value.number != 0 ? "true" : "false";
+    } else if (is_word(row)) {
+        shown = value.word;
+    } else if (is_time(row) || row->type == PROPERTY_INSTANT) {
+        shown = report_time(value.number, text);
+    } else if (row->unit == QUANTITY_COUNT) {
+        shown = report_count((uint64_t)value.number, text);
+    } else {
+        shown = quantity_print_rounded(row->unit, value.number, text);
+    }
+    report_cell(table, "%s", shown);
 }
 
 static bool are_equal(const struct property_row *row, struct expression_value a,
@@ -166,13 +173,25 @@ static void add_judgement(struct comparison *comparison, const char *name, const
     report_cell(comparison->table, "%s", name);
     report_cell(comparison->table, "%s", simulated);
     report_cell(comparison->table, "%s", real);
-    report_cell(comparison->table, "%s", !differs ? "" : is_by_figures ? "by figures" : "differs");
+    const char *mark = "differs";
+    if (!differs) {
+        mark = "";
+    } else if (is_by_figures) {
+        mark = "by figures";
+    }
+    report_cell(comparison->table, "%s", mark);
     report_row(comparison->table, NULL);
 }
 
 static const char *word_of(enum truth held)
 {
-    return held == TRUTH_TRUE ? "pass" : held == TRUTH_FALSE ? "fail" : "unknown";
+    if (held == TRUTH_TRUE) {
+        return "pass";
+    }
+    if (held == TRUTH_FALSE) {
+        return "fail";
+    }
+    return "unknown";
 }
 
 /* Adds a row for each expectation whose result differs between the runs. Returns whether any of

@@ -324,7 +324,9 @@ bool keeper_open(struct keeper *keeper, const struct plan *plan, char *why, size
     if (keeper->gate == 0) {
         run_gate(keeper);
     }
-    answer = keeper->gate > 0 ? await_answer(keeper) : answer;
+    if (keeper->gate > 0) {
+        answer = await_answer(keeper);
+    }
     if (answer.step == READY) {
         (void)snprintf(path, sizeof path, "/proc/%d/cwd", (int)keeper->gate);
         keeper->folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -88,7 +88,9 @@ static bool read_more(struct news_reader *reader)
         reader->bytes = bytes;
     }
     ssize_t count = read(reader->pipe, reader->bytes + reader->end, READ_BYTES);
-    reader->end += count > 0 ? (size_t)count : 0;
+    if (count > 0) {
+        reader->end += (size_t)count;
+    }
     return count > 0;
 }
 
@@ -125,7 +127,9 @@ const struct news *news_peek(struct news_reader *reader)
         bool is_whole = has_bytes(reader, sizeof piece + piece.length);
         SIM_ASSERT(is_whole); /* A piece is written atomically (N2). */
         struct joined *joined = &reader->joined[piece.machine];
-        joined->length = piece.kind == NEWS_DIED ? 0 : joined->length;
+        if (piece.kind == NEWS_DIED) {
+            joined->length = 0;
+        }
         join(joined, reader->bytes + reader->first + sizeof piece, piece.length);
         reader->first += sizeof piece + piece.length;
         if (piece.goes_on == 0) {

@@ -49,11 +49,16 @@ static void check_networks(struct refusal *refusal)
     refuse_if(refusal, scenario->line_count > 0, NULL, "`lines` between networks");
     for (uint32_t i = 0; i < scenario->network_count; i++) {
         const struct scenario_network *n = &scenario->networks[i];
-        const char *what = scenario_team_size(&n->team) > 1 ? "team"
-                           : n->switches > 1                ? "switches"
-                           : n->qos.source != NULL          ? "qos"
-                           : n->framing == SCENARIO_PPP     ? "framing"
-                                                            : NULL;
+        const char *what = NULL;
+        if (scenario_team_size(&n->team) > 1) {
+            what = "team";
+        } else if (n->switches > 1) {
+            what = "switches";
+        } else if (n->qos.source != NULL) {
+            what = "qos";
+        } else if (n->framing == SCENARIO_PPP) {
+            what = "framing";
+        }
         refuse_if(refusal, scenario_is_fabric(n), n->source, "the fabric '%s'", n->name);
         refuse_if(refusal, what != NULL, n->source, "the `%s` of '%s'", what, n->name);
     }

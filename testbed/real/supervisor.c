@@ -189,7 +189,7 @@ static enum sim_stop run(void *context, sim_time until)
         sim_time now = plan_now(&supervisor->plan);
         const struct news *news = news_peek(supervisor->reader);
         sim_time next = news != NULL ? news->time : now;
-        next = next < sim_now(sim) ? sim_now(sim) : next < until ? next : until;
+        next = next < sim_now(sim) ? sim_now(sim) : min_i64(next, until);
         if (sim_run(sim, next) == SIM_STOP_ASKED) {
             return SIM_STOP_ASKED;
         }

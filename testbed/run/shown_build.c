@@ -51,7 +51,9 @@ void shown_build_choose(struct report_text *text, struct recording *recording,
     const char **recorded = shown_build_digests(&scenario->arena, recording, scenario);
     for (uint32_t i = 0; i < scenario->image_count; i++) {
         struct scenario_image wanted = scenario->images[i];
-        wanted.digest = recorded[i] != NULL ? recorded[i] : wanted.digest;
+        if (recorded[i] != NULL) {
+            wanted.digest = recorded[i];
+        }
         if (wanted.digest == NULL ||
             compare_present(scenario, &scenario->images[i], wanted.digest) == PRESENT_SAME) {
             continue;

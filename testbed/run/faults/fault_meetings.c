@@ -87,8 +87,12 @@ static uint64_t count_frames(const struct world *world, const struct scenario_fa
     for (uint32_t i = 0; i < fault->links.count; i++) {
         const struct world_link *wire =
             &world->links[scenario_wire_of(world->scenario, fault->links.items[i])];
-        count += fault->direction != SCENARIO_TO ? count_carried(wire->from) : 0;
-        count += fault->direction != SCENARIO_FROM ? count_carried(wire->to) : 0;
+        if (fault->direction != SCENARIO_TO) {
+            count += count_carried(wire->from);
+        }
+        if (fault->direction != SCENARIO_FROM) {
+            count += count_carried(wire->to);
+        }
     }
     return count;
 }
@@ -133,7 +137,9 @@ static struct census take_census(const struct active *active, bool is_end)
             census.present += count_carriers(driver->world, &fault->links);
             break;
         case COUNTS_MACHINES: /* A freeze notes for itself which machines it has stopped. */
-            census.present += kind == FAULT_FREEZE ? 0 : count_machines(driver, fault);
+            if (kind != FAULT_FREEZE) {
+                census.present += count_machines(driver, fault);
+            }
             break;
         case COUNTS_SERVICES:
             census.present += count_services(driver, fault);

@@ -105,11 +105,14 @@ static void on_test(void *context, const struct record *record)
         return;
     }
     int used = snprintf(lead, sizeof lead, " in %s ", log->world->scenario->vms[said->vm].name);
-    snprintf(lead + used, sizeof lead - (size_t)used,
-             said->event == GUEST_TEST_BEGINS ? "begins: "
-             : said->event == GUEST_TEST_ENDS ? "ends, status %" PRId64 ": "
-                                              : "is killed: ",
-             said->status);
+    const size_t room = sizeof lead - (size_t)used;
+    if (said->event == GUEST_TEST_BEGINS) {
+        snprintf(lead + used, room, "begins: ");
+    } else if (said->event == GUEST_TEST_ENDS) {
+        snprintf(lead + used, room, "ends, status %" PRId64 ": ", said->status);
+    } else {
+        snprintf(lead + used, room, "is killed: ");
+    }
     print_line(log, record, by_other, lead, record->text);
 }
 

@@ -140,9 +140,14 @@ static struct frame arp_of(const struct path *path, bool is_to_vm, uint16_t oper
 static bool network_blocks(const struct path *path, const struct frame *frame, bool is_to_vm)
 {
     const struct world_link *link = path->link;
-    const struct link *wire = link->team != NULL ? team_link_for(link->team, frame, is_to_vm)
-                              : is_to_vm         ? link->to
-                                                 : link->from;
+    const struct link *wire;
+    if (link->team != NULL) {
+        wire = team_link_for(link->team, frame, is_to_vm);
+    } else if (is_to_vm) {
+        wire = link->to;
+    } else {
+        wire = link->from;
+    }
     const uint32_t in = is_to_vm ? path->neighbour_port : link->switch_port;
     const uint32_t out = is_to_vm ? link->switch_port : path->neighbour_port;
     return nic_blocks(link->nic, frame, is_to_vm) || link_blocks(wire, frame) ||

@@ -101,7 +101,13 @@ static sim_time cut_from_nodes_until(const struct way_witness *witness, struct w
         }
     }
     way.peer = (struct scenario_part){.kind = SCENARIO_NO_PART};
-    return has_peer ? until : way_exists(witness->world, &way) ? cut_until(witness, &way) : 0;
+    if (has_peer) {
+        return until;
+    }
+    if (way_exists(witness->world, &way)) {
+        return cut_until(witness, &way);
+    }
+    return 0;
 }
 
 /* Fills `found` with the VM's ways that are cut. Returns the number of all its ways. */
@@ -337,7 +343,9 @@ static void on_stops(void *context, const struct record *record)
         vm->earlier.number = 0;
     } else if (vm != NULL && said->instance == vm->last.number) {
         vm->last.number = 0;
-        vm->last = vm->earlier.number != 0 ? vm->earlier : vm->last;
+        if (vm->earlier.number != 0) {
+            vm->last = vm->earlier;
+        }
         vm->earlier.number = 0;
     }
 }

@@ -405,9 +405,13 @@ static const char *silence_of(const struct delivery *delivery, uint32_t node)
 {
     const struct world *world = delivery->world;
     if (!machine_runs(world->nodes[node].machine)) {
-        return world->nodes[node].frozen             ? REASON(NODE_DOWN, "hung")
-               : world->nodes[node].went_off != NULL ? REASON(NODE_LOST, "went off")
-                                                     : REASON(NODE_LOST, "lost power");
+        if (world->nodes[node].frozen) {
+            return REASON(NODE_DOWN, "hung");
+        }
+        if (world->nodes[node].went_off != NULL) {
+            return REASON(NODE_LOST, "went off");
+        }
+        return REASON(NODE_LOST, "lost power");
     }
     return delivery->need >= NEEDS_QUORUM && !world_has_quorum(world, node)
                ? REASON(NO_QUORUM, "lost quorum")
@@ -531,14 +535,16 @@ void deliveries_look(struct deliveries *all)
     for (struct delivery *each = *link; each != NULL; each = *link) {
         if (is_over(each)) {
             *link = each->next;
-            all->last = each->next == NULL ? link : all->last;
+            if (each->next == NULL) {
+                all->last = link;
+            }
             continue;
         }
         sim_because_also(sim, each->item->cause);
         sim_time wait_ns = look_at(each);
         (void)sim_because(sim, before);
         SIM_ASSERT(wait_ns > 0);
-        soonest = wait_ns < soonest ? wait_ns : soonest;
+        soonest = min_i64(soonest, wait_ns);
         link = &each->next;
     }
     SIM_ASSERT(all->last == link);

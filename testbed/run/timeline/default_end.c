@@ -236,7 +236,9 @@ static const struct scenario_expect *find_change(const struct scenario *scenario
         } else if (reads.work && !is_open) {
             spoils_work |= before->held == TRUTH_TRUE;
         } else if (is_open || early->has_unrest || late->has_unrest || !reads.figures) {
-            changed = changed != NULL ? changed : &scenario->expect[i];
+            if (changed == NULL) {
+                changed = &scenario->expect[i];
+            }
             fails |= after->held != TRUTH_TRUE;
         }
     }

@@ -118,7 +118,9 @@ static struct call_fate judge_call(void *context, const struct call_site *site)
             fault_meetings_note_item(timeline->faults, item->number);
             sim_because_also(timeline->world->sim,
                              fault_driver_cause(timeline->faults, item->number));
-            fate.error = fate.error != RT_OK ? fate.error : own.error;
+            if (fate.error == RT_OK) {
+                fate.error = own.error;
+            }
             fate.hangs_ns = MAX(fate.hangs_ns, own.hangs_ns);
         }
     }

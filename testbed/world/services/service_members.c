@@ -44,7 +44,9 @@ static void add_network(struct world *world, const struct scenario_cluster *clus
     const struct scenario_cluster_network *end = cluster->networks + cluster->network_count;
     const struct world_machine *self = world_machine(world, cluster->nodes.items[out->self]);
     for (const struct scenario_cluster_network *use = own; use < end; use++) {
-        own = use->numbered_as == first && address_on(self, use->network) != 0 ? use : own;
+        if (use->numbered_as == first && address_on(self, use->network) != 0) {
+            own = use;
+        }
     }
 
     for (const struct scenario_cluster_network *use = cluster->networks; use < end; use++) {

@@ -18,8 +18,13 @@ static void describe_disks(struct world *world, const struct scenario_vm *vm,
 {
     struct replica_disk *disks = arena_alloc(&world->arena, vm->disk_count * sizeof *disks);
     for (uint32_t i = 0; i < vm->disk_count; i++) {
-        uint32_t at =
-            vm->disks[i].replicate ? out->disk_count++ : vm->disk_count - ++out->excluded_count;
+        uint32_t at;
+        if (vm->disks[i].replicate) {
+            at = out->disk_count++;
+        } else {
+            out->excluded_count++;
+            at = vm->disk_count - out->excluded_count;
+        }
         disks[at] = (struct replica_disk){
             vm->disks[i].name, test->disks[i].source,
             (uint64_t)scenario_disk_largest(&vm->disks[i]) / RT_PAGE_BYTES, i};

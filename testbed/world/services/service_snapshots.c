@@ -171,9 +171,13 @@ static bool put_in_place(struct world *world, uint32_t index, char *why, size_t 
     copy.from = vm_folder_tree(copy.to->rt, world_folder_of(world, index), vm);
     enum rt_error err = copy.to->loaded ? tree_load(copy.from, RT_FOREVER) : RT_INVALID;
     copy.present = copy.from->manifest.active;
-    err = err != RT_OK ? err : tree_copy(&copy);
+    if (err == RT_OK) {
+        err = tree_copy(&copy);
+    }
     copy.to->manifest.incomplete = false;
-    err = err != RT_OK ? err : tree_save(copy.to);
+    if (err == RT_OK) {
+        err = tree_save(copy.to);
+    }
     if (err != RT_OK) {
         snprintf(why, why_capacity, "%s: '%s' cannot be put on '%s': %s", vm->from.folder, vm->name,
                  scenario_place_of(world->scenario, &vm->folder).medium,
@@ -241,11 +245,17 @@ bool world_unpack_backup(struct world *world, const struct memory_disk *volume,
     enum rt_error err = is_whole ? tree_load(copy.to, RT_FOREVER) : RT_INVALID;
     /* An interrupted resize leaves a base disk larger than its layers. After all layers have
      * been opened once, the base reopens at their size. */
-    err = err != RT_OK ? err : tree_open_all(copy.from);
+    if (err == RT_OK) {
+        err = tree_open_all(copy.from);
+    }
     tree_close(copy.from, 0);
-    err = err != RT_OK ? err : tree_copy(&copy);
+    if (err == RT_OK) {
+        err = tree_copy(&copy);
+    }
     copy.to->manifest.incomplete = false;
-    err = err != RT_OK ? err : tree_save(copy.to);
+    if (err == RT_OK) {
+        err = tree_save(copy.to);
+    }
     snprintf(why, TREE_WHY_BYTES, "%s",
              copy.from->manifest.incomplete ? "it was being imported"
                                             : reason_sentence(tree_explain(copy.from, err)));

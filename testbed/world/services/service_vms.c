@@ -73,9 +73,12 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
     uint32_t count = vm->replica.site_count > 0 ? vm->replica.site_count : 1;
     struct known_vm known = {index, arena_alloc(&world->arena, count * sizeof *known.sites)};
     for (uint32_t site = 0; site < count; site++) {
-        uint32_t spec = is_test    ? world->replicas[index].first_test + site
-                        : site > 0 ? vm->replica.site_vms[site]
-                                   : index;
+        uint32_t spec = index;
+        if (is_test) {
+            spec = world->replicas[index].first_test + site;
+        } else if (site > 0) {
+            spec = vm->replica.site_vms[site];
+        }
         const struct scenario_vm *there =
             site > 0 ? scenario_site_vm(world->scenario, vm->replica.site_vms[site]) : vm;
         struct vms_vm_settings *own = &known.sites[site].alone;
@@ -85,7 +88,9 @@ static struct known_vm know(struct world *world, uint32_t index, bool is_test)
             own->needs =
                 start_needs_of(world, scenario_has_job(world->scenario, index) ? vm : there);
         }
-        own->stop_action = is_test ? VMS_STOP_TURN_OFF : own->stop_action;
+        if (is_test) {
+            own->stop_action = VMS_STOP_TURN_OFF;
+        }
         own->starts_with_host = vm->starts_with_node && !is_test && there->cluster == SIM_NONE;
         own->always_starts = own->starts_with_host && vm->always_starts;
         own->has_replica = vm->replica.site_count > 0 && !is_test;

@@ -7,6 +7,7 @@
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 #include "testbed/world/services/node_services.h"
 
 /* Lists in `out` the parent disk files that are on the volume, each with its path and the name of
@@ -58,8 +59,10 @@ static uint32_t first_site_of(const struct scenario *scenario, const struct scen
             }
             uint32_t site = members_near(scenario, cluster, vm->node);
             uint32_t count = ++disks[__builtin_ctz(site)];
-            best = count > most ? site : best;
-            most = count > most ? count : most;
+            if (count > most) {
+                best = site;
+            }
+            most = max_u32(most, count);
         }
     }
     return best;

@@ -176,7 +176,8 @@ static bool take_chunk(struct world_backup *backup, uint64_t *out)
     SIM_ASSERT(!backup->is_deleted);
     if (freed != NULL) {
         *out = freed->first++;
-        repository->freed = --freed->count > 0 ? freed : freed->next;
+        freed->count--;
+        repository->freed = freed->count > 0 ? freed : freed->next;
     } else if ((repository->end + 1) * CHUNK_BYTES <= backup->sent.bytes) {
         *out = repository->end++;
     } else {

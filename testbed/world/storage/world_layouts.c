@@ -25,7 +25,10 @@ void world_fill_buses(const struct scenario_vm *vm, struct vm_spec *spec,
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         disks[i].is_scsi = vm->disks[i].bus == SCENARIO_SCSI;
         if (disks[i].is_scsi) {
-            disks[i].slot = vm->disks[i].attached ? slot++ : RT_SCSI_DETACHED;
+            disks[i].slot = RT_SCSI_DETACHED;
+            if (vm->disks[i].attached) {
+                disks[i].slot = slot++;
+            }
         }
         if (scenario_disk_changes(vm, i)) { /* node software checks whether a host reaches it */
             disks[i].hosts = NULL;

@@ -77,7 +77,9 @@ static uint32_t add_vms(const struct world *world, const uint32_t *numbers, uint
         }
         list[at] = number;
         *count += at == *count;
-        node = node != SIM_NONE ? node : vm->node;
+        if (node == SIM_NONE) {
+            node = vm->node;
+        }
     }
     return node;
 }

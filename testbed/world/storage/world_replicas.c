@@ -6,6 +6,7 @@
 #include "language/service_records.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_replica.h"
+#include "sim/basics.h"
 #include "testbed/world/inventory.h"
 #include "testbed/world/services/stand_in.h"
 #include "testbed/world/storage/world_layouts.h"
@@ -417,7 +418,7 @@ static void take_sighting(struct world *world, const void *data)
         site->to = (uint32_t)values[2];
         site->pending = values[4] == REPLICA_STATE_FAILOVER_PENDING;
     } else if (kind == REPLICA_LIFE && values[4] != REPLICA_HOW_TEST) {
-        site->life = (uint32_t)values[5] > site->life ? (uint32_t)values[5] : site->life;
+        site->life = max_u32(site->life, (uint32_t)values[5]);
         uint32_t primary = replica->primary;
         take_life(replica, (uint32_t)values[1], values[4] == REPLICA_HOW_CANCELLED);
         if (values[4] == REPLICA_HOW_PLANNED &&

@@ -101,7 +101,7 @@ static void changes_in_range(struct disk_reader *reader, const struct block_fill
         if (was_zeroes && hole_end <= at) {
             hole_end = end_of_hole(reader, at, min_u64(at + CHUNKS_MAX * CHUNK_PAGES, end));
         }
-        at = hole_end > at ? hole_end : at;
+        at = max_u64(at, hole_end);
         uint64_t count = chunk_end > at ? chunk_end - at : 0;
         uint64_t changes = count > 0 ? changes_in_chunk(reader, fill, at, count) : 0;
         for (uint64_t k = 0; k < count && changes >> k != 0; k++) {

@@ -5,6 +5,7 @@
  * while there is no coordinator. */
 #include "cluster/pool/ceph.h"
 #include "language/hosts/scenario_clusters.h"
+#include "sim/basics.h"
 #include "testbed/world/storage/world_mirrors.h"
 
 static struct world_machine *node_with(const struct world_pool *pool, uint32_t drive)
@@ -79,7 +80,9 @@ static struct mirror_health health_of(struct world_mirror *mirror, bool lacks_cl
         const bool is_on = machine_is_on(node_with(mirror->pool, i)->machine),
                    holds = mirror->shape->held[i] > 0;
         enum pool_drive_state *state = &mirror->states[i];
-        *state = !is_on && *state < POOL_DRIVE_RETIRED ? POOL_DRIVE_MISSING : *state;
+        if (!is_on && *state < POOL_DRIVE_RETIRED) {
+            *state = POOL_DRIVE_MISSING;
+        }
         const bool answers =
             is_on && (*state <= POOL_DRIVE_STALE || *state == POOL_DRIVE_IN_MAINTENANCE);
         drive_set_put(&in_use, i, *state == POOL_DRIVE_CURRENT);
@@ -88,8 +91,9 @@ static struct mirror_health health_of(struct world_mirror *mirror, bool lacks_cl
                           (answers && drive_set_has(&mirror->current, i)));
         present += answers;
         expected += holds || (*state != POOL_DRIVE_RETIRED && *state != POOL_DRIVE_NOT_ADDED);
-        health = holds && *state == POOL_DRIVE_MISSING && health < POOL_DEGRADED ? POOL_DEGRADED
-                                                                                 : health;
+        if (holds && *state == POOL_DRIVE_MISSING && health < POOL_DEGRADED) {
+            health = POOL_DEGRADED;
+        }
     }
 
     const uint32_t copies = pool_fewest_copies(mirror->layout, mirror->shape, &in_use);
@@ -112,8 +116,10 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     uint32_t copies = mirror->shape->copies;
     for (uint32_t i = 0; i <= mirror->shape->last_stripe; i++) {
         const struct mirror_health own = health_of(world_stripe(mirror, i), lacks_cluster);
-        health = own.health > health ? own.health : health;
-        copies = own.copies < copies ? own.copies : copies;
+        if (own.health > health) {
+            health = own.health;
+        }
+        copies = min_u32(copies, own.copies);
     }
 
     if (health != mirror->said_health || copies != mirror->said_copies) {
@@ -136,7 +142,9 @@ static void say_drive(struct world_pool *pool, uint32_t drive)
                       *said = &pool->said[drive];
     for (uint32_t i = 0; i < layout->mirror_count; i++) {
         const enum pool_drive_state state = world_pool_mirror(pool, i)->states[drive];
-        now.state = state > now.state ? state : now.state;
+        if (state > now.state) {
+            now.state = state;
+        }
     }
     if (!said->is_said || now.state != said->state || now.slots != said->slots) {
         const int64_t values[] = {now.state, (int64_t)(layout->drives[drive].slots * slab_bytes),
@@ -177,9 +185,13 @@ static struct stripe_sums sum_stripes(const struct world_mirror *first)
     for (uint32_t i = 0; i <= first->shape->last_stripe; i++) {
         const struct world_mirror *stripe = world_stripe(first, i);
         sums.epoch += (int64_t)stripe->reporting_epoch;
-        sums.health = stripe->found > sums.health ? stripe->found : sums.health;
+        if (stripe->found > sums.health) {
+            sums.health = stripe->found;
+        }
         sums.totals.left += stripe->totals.left;
-        sums.totals.waiting += stripe->found != POOL_HEALTHY ? stripe->totals.waiting : 0;
+        if (stripe->found != POOL_HEALTHY) {
+            sums.totals.waiting += stripe->totals.waiting;
+        }
     }
     return sums;
 }

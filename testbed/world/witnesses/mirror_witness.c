@@ -121,9 +121,10 @@ static uint64_t find_difference(const struct world_mirror *mirror, uint64_t sect
             continue;
         }
         two[found > 0] = copies[i];
-        uint64_t at = found++ > 0 ? first + first_difference(mirror, two, first * POOL_PAGE_SECTORS,
-                                                             last - first)
-                                  : last;
+        uint64_t at = found > 0 ? first + first_difference(mirror, two, first * POOL_PAGE_SECTORS,
+                                                           last - first)
+                                : last;
+        found++;
         if (at < last && at * POOL_PAGE_SECTORS < end) {
             end = at * POOL_PAGE_SECTORS;
             pair[0] = two[0];
@@ -438,8 +439,9 @@ static void see_choice(struct world_mirror *mirror, const struct pool_sight *sig
         added.words[i] = sight->current->words[i] & ~mirror->current.words[i];
         has_more |= added.words[i] != 0;
     }
-    mirror->epoch_since =
-        sight->epoch > mirror->epoch ? sim_now(mirror->world->sim) : mirror->epoch_since;
+    if (sight->epoch > mirror->epoch) {
+        mirror->epoch_since = sim_now(mirror->world->sim);
+    }
     mirror->epoch = sight->epoch;
     if (sight->what == POOL_BEGINS) {
         mirror->serving = sight->epoch;

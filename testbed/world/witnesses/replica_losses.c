@@ -248,7 +248,9 @@ static struct count loss_of(const struct replica_losses *losses, const struct fa
         /* A later failover may recover data (L6). */
         if (next->yielded == NULL && is_replicated(losses->vm, counter)) {
             const struct count back = shared(losses, loser, &start, counter);
-            kept = back.value > kept.value ? back : kept;
+            if (back.value > kept.value) {
+                kept = back;
+            }
         }
     }
     uint64_t reached = tip(losses, loser, counter).value;
@@ -293,7 +295,9 @@ static void say_loss(const struct replica_losses *losses, struct failover *failo
         struct count lost = counts_as_lost(losses->vm, failover, i) ? loss_of(losses, failover, i)
                                                                     : (struct count){0};
         *(i < losses->vm->disk_count ? &bytes : &records) += (int64_t)lost.value;
-        since = lost.value > 0 && lost.at < since ? lost.at : since;
+        if (lost.value > 0 && lost.at < since) {
+            since = lost.at;
+        }
     }
     if (bytes != failover->said_bytes || records != failover->said_records) {
         const struct branch *loser = loser_of(failover);
@@ -415,7 +419,9 @@ static struct failover **last_to(struct replica_losses *losses, uint32_t site)
 {
     struct failover **last = NULL;
     for (struct failover **link = &losses->failovers; *link != NULL; link = &(*link)->later) {
-        last = (*link)->site == site ? link : last;
+        if ((*link)->site == site) {
+            last = link;
+        }
     }
     return last;
 }

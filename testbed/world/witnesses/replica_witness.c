@@ -122,8 +122,9 @@ static bool *lacking_at(const struct replica_witness *witness, uint32_t site)
     bool *lacking = NULL;
     for (uint32_t i = 0; is_known && i < witness->vm->disk_count; i++) {
         if (view.parts[i].is_lacking) {
-            lacking =
-                lacking != NULL ? lacking : arena_alloc(&world->arena, witness->vm->disk_count);
+            if (lacking == NULL) {
+                lacking = arena_alloc(&world->arena, witness->vm->disk_count);
+            }
             lacking[i] = true;
         }
     }

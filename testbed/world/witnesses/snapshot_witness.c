@@ -82,9 +82,9 @@ static struct known_state *copy_present(const struct world *world, uint32_t vm)
     state->disks_state = memory_witness_disks(&world->vms, &world->vm_specs[vm]);
     memcpy(state->receipts, receipts_of(world, vm), sizeof state->receipts);
     for (uint32_t i = 0; i < GUEST_DISK_LOADS_MAX; i++) {
-        state->receipts[i].author = state->receipts[i].author != 0
-                                        ? state->receipts[i].author
-                                        : scenario_vm_original(world->scenario, vm) + 1;
+        if (state->receipts[i].author == 0) {
+            state->receipts[i].author = scenario_vm_original(world->scenario, vm) + 1;
+        }
     }
     for (uint32_t i = 0; i < count; i++) {
         state->disks[i] = block_witness_copy(witness_of(world, vm, i));

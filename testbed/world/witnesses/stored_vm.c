@@ -290,7 +290,9 @@ static enum rt_error create_if_blank(struct rt *rt, struct folder *root,
         struct vhd_file file = growing_file_view(&growing);
         file.bytes = 0;
         err = storage_vhd_create(rt, &file, disk_file_shape(disk), 0, RT_FOREVER);
-        err = err == RT_OK ? growing_file_mend(rt, &growing, RT_FOREVER) : err;
+        if (err == RT_OK) {
+            err = growing_file_mend(rt, &growing, RT_FOREVER);
+        }
     }
     growing.file->kind->close(growing.file);
     return err;
@@ -312,7 +314,9 @@ static bool open_disk(struct stored_vm *stored, struct view *view,
         view->chain =
             vhd_chain_open(rt, root, disk->path, stored->tree.why, sizeof stored->tree.why);
         good = view->chain != NULL;
-        *out = good ? vhd_medium(view->chain->vhd) : *out;
+        if (good) {
+            *out = vhd_medium(view->chain->vhd);
+        }
     } else if (disk->as >= SCENARIO_AS_VHD) {
         good = storage_vhd_open(rt, out, false, disk_file_shape(disk), RT_FOREVER, &view->vhd) ==
                RT_OK;
