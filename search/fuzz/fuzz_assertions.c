@@ -87,7 +87,9 @@ void fuzz_assertions_add_results(struct command_results *results, const struct f
 
     /* The subjects of one file are judged together, with the last of them. */
     for (const struct fuzz_subject *each = fuzz->subjects; each != NULL; each = each->next) {
-        last = is_of_same_file(each, subject) ? each : last;
+        if (is_of_same_file(each, subject)) {
+            last = each;
+        }
     }
     if (!fuzz->options.requires_assertions || last != subject) {
         return;

@@ -53,7 +53,9 @@ static uint64_t read_number(struct reader *reader, const json_t *object, const c
     if (json_string_length(value) > 0) {
         char *end = NULL;
         number = strtoull(json_string_value(value), &end, 10);
-        number = *end == '\0' ? number : UINT64_MAX;
+        if (*end != '\0') {
+            number = UINT64_MAX;
+        }
     } else if (json_is_number(value) && real >= 0 && real <= EXACT_DOUBLE_MAX) {
         number = (uint64_t)real;
     }
@@ -142,7 +144,9 @@ static void read_signature(struct reader *reader, const json_t *object, struct f
 {
     const char *cause = read_optional_text(reader, object, "cause");
     const char *suspect = read_optional_text(reader, object, "cleared_suspect");
-    cause = cause != NULL ? cause : "";
+    if (cause == NULL) {
+        cause = "";
+    }
     failure_sign(failure, read_text(reader, object, "signature"),
                  suspect != NULL ? suspect : cause);
     if (suspect != NULL) {

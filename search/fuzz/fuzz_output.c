@@ -62,7 +62,8 @@ static struct report_text describe_plans(const struct verdict_list *results, uin
             if (i < index) {
                 return text;
             }
-            report_add(&names, "%s%s", count++ > 0 ? ", " : "", results->items[i].name);
+            report_add(&names, "%s%s", count > 0 ? ", " : "", results->items[i].name);
+            count++;
         }
     }
     report_add(&text, "plan%s %s %s not judged: %s", plural_suffix(count), names.bytes,

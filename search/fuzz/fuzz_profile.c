@@ -3,6 +3,7 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -25,7 +26,7 @@ static uint64_t total_ns(const struct profile_table *table)
     uint64_t total = 0;
     for (uint32_t i = 0; i < table->count; i++) {
         total += table->rows[i].busy_ns;
-        total = total < INT64_MAX ? total : INT64_MAX;
+        total = min_u64(total, INT64_MAX);
     }
     return total;
 }

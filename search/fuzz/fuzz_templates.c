@@ -71,7 +71,9 @@ static void add_choice(struct fuzz *fuzz, struct fuzz_subject *base, const char 
     struct fuzz_subject *last = base, *before = base;
     while (before->next != added) {
         before = before->next;
-        last = before->worlds.cells == base->worlds.cells ? before : last;
+        if (before->worlds.cells == base->worlds.cells) {
+            last = before;
+        }
     }
     before->next = NULL;
     added->next = last->next;

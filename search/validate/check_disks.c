@@ -83,7 +83,9 @@ static uint32_t check_access(struct validator *v, const struct lun_probe *probe,
             uint32_t paths = lun_probe_paths(probe, i);
             uint32_t expected_paths =
                 port->options->session.portal_count / (uint32_t)array->controllers;
-            fewest = fewest == 0 || paths < fewest ? paths : fewest;
+            if (fewest == 0 || paths < fewest) {
+                fewest = paths;
+            }
             if (paths < expected_paths) {
                 add_finding(v, CHECK_WARNING, node,
                             WORDS(v, "could use only %u of %u paths to %s", paths, expected_paths,
@@ -119,7 +121,9 @@ void check_disks(struct validator *v)
         lun_probe_open(&probe, &trial, lun, all_members(v));
         v->lun_members[lun] = probe.members;
 
-        table = table != NULL ? table : add_listing(v, "luns", headings);
+        if (table == NULL) {
+            table = add_listing(v, "luns", headings);
+        }
         report_cell(table, "%s", probe.name);
         report_cell(table, "%s", report_size((uint64_t)v->scenario->luns[lun]->size_bytes, figure));
         report_cell(table, "%s", uses[use]);

@@ -22,7 +22,9 @@ static void list_labels(struct validator *v)
     for (uint32_t i = 0; i < v->scenario->name_count; i++) {
         const struct scenario_label *label = part_label(v->scenario, v->scenario->names[i].part);
         if (label != NULL) {
-            table = table != NULL ? table : add_listing(v, "labels", headings);
+            if (table == NULL) {
+                table = add_listing(v, "labels", headings);
+            }
             report_cell(table, "%s", v->scenario->names[i].name);
             report_cell(table, "%s", label->shown);
             report_row(table, NULL);
@@ -82,8 +84,9 @@ static void list_nodes(struct validator *v)
         uint32_t vms = 0;
         for (uint32_t j = 0; j < v->scenario->vm_count; j++) {
             if (v->scenario->vms[j].node == v->nodes.items[i].index) {
-                assigned +=
-                    v->scenario->vms[j].running ? (uint64_t)v->scenario->vms[j].startup_bytes : 0;
+                if (v->scenario->vms[j].running) {
+                    assigned += (uint64_t)v->scenario->vms[j].startup_bytes;
+                }
                 vms++;
             }
         }

@@ -174,7 +174,9 @@ static uint64_t down_memory_bytes(const struct trial *trial, uint32_t lost)
 {
     uint64_t bytes = 0;
     for (uint32_t i = 0; i < trial->scenario->vm_count; i++) {
-        bytes += is_down(trial, i, lost) ? (uint64_t)trial->scenario->vms[i].startup_bytes : 0;
+        if (is_down(trial, i, lost)) {
+            bytes += (uint64_t)trial->scenario->vms[i].startup_bytes;
+        }
     }
     return bytes;
 }
@@ -273,8 +275,12 @@ static sim_time time_to_start(const struct scenario *scenario)
             vm_ns += scenario_place_of(scenario, &vm->disks[j]).mount_ns;
         }
         slowest = max_i64(vm_ns, slowest);
-        waiting += vm->failover.start_after.count > 0 ? vm_ns : 0;
-        waiting += waiting < SETTLING_NS_MAX ? time_to_settle(vm) : 0;
+        if (vm->failover.start_after.count > 0) {
+            waiting += vm_ns;
+        }
+        if (waiting < SETTLING_NS_MAX) {
+            waiting += time_to_settle(vm);
+        }
     }
     return slowest + waiting;
 }

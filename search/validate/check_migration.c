@@ -154,7 +154,9 @@ void check_migration(struct validator *v)
         struct migration_result move;
         if (migrate(v, from, to, &move)) {
             check_migration_result(v, from, to, &move);
-            slowest_bps = move.network != NULL && move.bps < slowest_bps ? move.bps : slowest_bps;
+            if (move.network != NULL && move.bps < slowest_bps) {
+                slowest_bps = move.bps;
+            }
         }
     }
     report_restricted_vms(v);

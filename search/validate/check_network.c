@@ -247,7 +247,7 @@ static void check_mtu_on(struct trial *trial, uint32_t network)
                             WORDS(v, "%s %s", symptom, to->name), mtu_remedy(v, largest));
             } else if (largest < mtu) {
                 pairs_add(&low_mtu, from, peer);
-                smallest = largest < smallest ? largest : smallest;
+                smallest = min_u32(smallest, largest);
             }
         }
     }

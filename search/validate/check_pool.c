@@ -55,8 +55,9 @@ static void check_rebuilds(struct validator *v, const struct capacity *domains,
         const struct pool_drive *drive = &layout->drives[i];
         int64_t pinned_slots = 0;
         for (uint32_t k = 0; k < layout->mirror_count; k++) {
-            pinned_slots +=
-                layout->mirrors[k].copies % domain_count == 0 ? layout->mirrors[k].held[i] : 0;
+            if (layout->mirrors[k].copies % domain_count == 0) {
+                pinned_slots += layout->mirrors[k].held[i];
+            }
         }
         if (pinned_slots > 0 &&
             pinned_slots > domains[drive->domain].free - (drive->slots - drive->used_slots)) {

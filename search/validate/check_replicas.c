@@ -170,7 +170,9 @@ static int64_t guest_changed_bytes(const struct scenario_vm *vm, int64_t seconds
         int64_t written = share_of(ledger->batch * RT_PAGE_BYTES, seconds * SIM_S,
                                    max_i64(ledger->every_ns, SIM_US));
         int64_t changed = min_i64(written, ledger->records * RT_PAGE_BYTES);
-        bytes += vm->disks[ledger->disk - 1].replicate ? changed : 0;
+        if (vm->disks[ledger->disk - 1].replicate) {
+            bytes += changed;
+        }
     }
     return bytes;
 }

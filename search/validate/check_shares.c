@@ -120,11 +120,13 @@ static void fail_each_part(struct share_test *test)
     const char *timeout_remedy =
         "Give each node a working path to every portal, and the share a `timeout` "
         "that outlasts a takeover.";
-    const char *network_remedy =
-        test->share->protocol == SCENARIO_NFS
-            ? "An NFS mount stays on one network. Give that network `switches: 2` and `team: 2`."
-        : server->portals.count > 1 ? timeout_remedy
-                                    : "Add a second network to the file server's `portals`.";
+    const char *network_remedy = "Add a second network to the file server's `portals`.";
+    if (test->share->protocol == SCENARIO_NFS) {
+        network_remedy =
+            "An NFS mount stays on one network. Give that network `switches: 2` and `team: 2`.";
+    } else if (server->portals.count > 1) {
+        network_remedy = timeout_remedy;
+    }
     for (uint32_t i = 0; i < server->portals.count; i++) {
         const char *name = v->scenario->networks[server->portals.items[i]].name;
         test_writes_during(test, (struct loss){WORDS(v, "fault: {link: '%s/*/%s', down: true}",

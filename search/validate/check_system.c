@@ -171,8 +171,9 @@ static void report_volume_headroom(const struct trial *trial,
         const int64_t left_bytes = (int64_t)volume->free_bytes - volume_space.replica_bytes;
         volume_space.free_bytes = max_i64(left_bytes, 0);
         volume_space.free_ppm = volume_space.free_bytes / (volume_space.bytes / 1000000 + 1);
-        fullest = volume_space.bytes > 0 && volume_space.free_ppm < fullest.free_ppm ? volume_space
-                                                                                     : fullest;
+        if (volume_space.bytes > 0 && volume_space.free_ppm < fullest.free_ppm) {
+            fullest = volume_space;
+        }
     }
 
     if (fullest.name != NULL) {

@@ -69,7 +69,9 @@ static const char *part_sentence(struct validator *v, const struct critical_part
          other = other->next) {
         if (other == part || (groups_by_kind && strcmp(other->noun, part->noun) == 0)) {
             names_add(v->validation, &group, other->name);
-            worst = other->vm_count > worst->vm_count ? other : worst;
+            if (other->vm_count > worst->vm_count) {
+                worst = other;
+            }
         }
     }
     if (group.count == 0 || group.items[0] != part->name) {

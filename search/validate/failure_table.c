@@ -110,7 +110,9 @@ static void merge_into_row(const struct failures *failures, struct row *row,
                            const struct row *single)
 {
     row->vms_differ |= !names_are_equal(row->vms, single->vms);
-    row->vms = single->vms.count > row->vms.count ? single->vms : row->vms;
+    if (single->vms.count > row->vms.count) {
+        row->vms = single->vms;
+    }
     for (const struct failure_case *candidate = failures->cases;
          candidate < failures->cases + failures->count; candidate++) {
         if (candidate->representative != single->worst) {

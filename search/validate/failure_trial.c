@@ -44,7 +44,9 @@
 static void record_effect(struct vm_effect *vm, enum effect effect, sim_time duration_ns)
 {
     if (effect > EFFECT_WAIT || duration_ns >= REPORTED_WAIT_NS_MIN) {
-        vm->effect = effect > vm->effect ? effect : vm->effect;
+        if (effect > vm->effect) {
+            vm->effect = effect;
+        }
         vm->longest_ns = max_i64(duration_ns, vm->longest_ns);
     }
 }
@@ -241,7 +243,9 @@ static bool expects_moves(const struct trial *trial, const struct spare *spare)
             return true;
         }
         is_moving |= move->ended == SIM_NEVER;
-        moved_at = move->completed ? max_i64(moved_at, move->ended) : moved_at;
+        if (move->completed) {
+            moved_at = max_i64(moved_at, move->ended);
+        }
     }
 
     const sim_time quiet_ns = is_moving ? 0 : trial->now - max_i64(moved_at, spare->losses[0].at);

@@ -133,7 +133,9 @@ struct finding *add_finding(struct validator *v, enum check_result result, const
         *last = arena_alloc(arena, sizeof **last);
         (*last)->name = WORDS(v, "%s", part);
     }
-    v->check->result = result > v->check->result ? result : v->check->result;
+    if (result > v->check->result) {
+        v->check->result = result;
+    }
     return *at;
 }
 
@@ -384,7 +386,9 @@ static void run_check(struct validator *v, const struct check_row *row, const ch
     if (is_interrupted(v)) {
         mark_interrupted(validation, check);
     }
-    validation->result = check->result > validation->result ? check->result : validation->result;
+    if (check->result > validation->result) {
+        validation->result = check->result;
+    }
 }
 
 /* Makes cluster `index` the one under test, and runs the checks of a cluster on it. Does nothing if

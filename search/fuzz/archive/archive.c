@@ -195,7 +195,9 @@ static bool note_child(struct archive *archive, const struct archive_branch *bra
     entry->children++;
     if (entry->plan == branch->plan) {
         entry->children_of_plan++;
-        entry->plan = has_repeated ? entry->plan : NULL;
+        if (!has_repeated) {
+            entry->plan = NULL;
+        }
     }
     return has_repeated;
 }
@@ -267,7 +269,9 @@ struct archive_branch archive_choose(const struct archive *archive, uint64_t see
         if (weight > 0) {
             const uint32_t own = is_promising(archive, entry) ? kinds[kind].share : SHARE_MIN;
             sums[kind] += weight;
-            drawn[kind] = chance_hit(chance, draws++, weight, sums[kind]) ? entry : drawn[kind];
+            if (chance_hit(chance, draws++, weight, sums[kind])) {
+                drawn[kind] = entry;
+            }
             shares[kind] = MAX(shares[kind], own);
         }
     }
@@ -275,7 +279,9 @@ struct archive_branch archive_choose(const struct archive *archive, uint64_t see
     for (uint32_t kind = 0; kind < SIGNAL_KINDS; kind++) {
         const uint64_t weight = (uint64_t)shares[kind] * shares[kind];
         sum += weight;
-        chosen = weight > 0 && chance_hit(chance, draws++, weight, sum) ? drawn[kind] : chosen;
+        if (weight > 0 && chance_hit(chance, draws++, weight, sum)) {
+            chosen = drawn[kind];
+        }
         share = MAX(share, shares[kind]);
     }
     if (chosen == NULL || !chance_hit(chance, draws++, share, SHARE_WHOLE)) {

@@ -7,6 +7,7 @@
  * There is one for each plan, and one with empty items for the entries without a plan. */
 #include "search/fuzz/archive/archive.h"
 
+#include "sim/basics.h"
 #include "sim/recording/recorder.h"
 
 #include <inttypes.h>
@@ -147,7 +148,7 @@ static bool read_plan(struct archive *archive, json_t *list)
     for (size_t i = 0; i < json_array_size(entries) && ok; i++) {
         ok = read_entry(archive, json_array_get(entries, i), kept);
     }
-    archive->noted = (uint64_t)noted > archive->noted ? (uint64_t)noted : archive->noted;
+    archive->noted = max_u64(archive->noted, (uint64_t)noted);
     return ok;
 }
 

@@ -98,7 +98,9 @@ static bool fits_other_keys(struct key_writer *writer, const struct schema_map *
 {
     for (const char *at = key->safe_beside; at != NULL && *at != '\0'; at += strspn(at, " ")) {
         bool must_lack = *at == '!';
-        at += must_lack ? 1 : 0;
+        if (must_lack) {
+            at++;
+        }
         size_t length = strcspn(at, " ");
         if ((value_of(map, node, arena_copy(&writer->sketch->arena, at, length)) == NULL) !=
             must_lack) {

@@ -191,7 +191,9 @@ static void add_command_removals(struct edits *edits, const struct yaml_node *co
                          (struct edit){.kind = EDIT_REMOVE, .node = node, .further = further});
             }
         }
-        length = length > 1 ? length : 0;
+        if (length <= 1) {
+            length = 0;
+        }
     }
     add_removal(edits, has_last ? commands->last_child : NULL);
 }
@@ -356,7 +358,9 @@ sim_time edits_item_start(const struct yaml_node *item)
     if (from == NULL) {
         from = yaml_tree_get(yaml_tree_get(item, "segment"), "since");
     }
-    from = from != NULL ? from : yaml_tree_get(item, "at");
+    if (from == NULL) {
+        from = yaml_tree_get(item, "at");
+    }
     return from != NULL && from->kind == YAML_NODE_SCALAR ? parse_time(from) : 0;
 }
 

@@ -45,7 +45,9 @@ static struct injection draw_call_fault(struct planner *p, const struct injectio
                                         enum guest_fault_kind kind, uint32_t variant)
 {
     const char *row = planner_draw_file_fault(p, point, kind, variant);
-    row = row != NULL ? row : draw_row_name(p, kind, point->effect);
+    if (row == NULL) {
+        row = draw_row_name(p, kind, point->effect);
+    }
     struct injection next = {
         .row = catalog_named(row), .target = point->machine, .start.at = point->at};
     struct arena *arena = &p->sketch->arena;

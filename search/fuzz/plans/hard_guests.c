@@ -76,7 +76,9 @@ static uint32_t count_overfull(const struct scenario *scenario)
         int64_t bytes = REGION_BYTES;
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
             const struct scenario_vm *vm = &scenario->vms[i];
-            bytes += vm->node == node ? roundup(vm->startup_bytes, REGION_BYTES) : 0;
+            if (vm->node == node) {
+                bytes += roundup(vm->startup_bytes, REGION_BYTES);
+            }
         }
         count += bytes > scenario_node_capacity(&scenario->nodes[node]);
     }
@@ -95,7 +97,9 @@ static bool try_change(const struct choice *choice, const char *keys)
     struct scenario *scenario = sketch_load_tree(sketch);
     const bool is_valid =
         scenario != NULL && count_overfull(scenario) <= count_overfull(choice->world);
-    sketch->root = is_valid ? sketch->root : saved;
+    if (!is_valid) {
+        sketch->root = saved;
+    }
     scenario_free(scenario);
     return is_valid;
 }
@@ -178,7 +182,9 @@ static void fill_host(const struct choice *choice)
             arena_print(&choice->sketch->arena,
                         "vms: {'%s': {memory: %" PRId64 "MiB, guest: {content: {zero: 90%%}}}}",
                         choice->entry, fitting_mib + step);
-        fitting_mib += try_change(choice, keys) ? step : 0;
+        if (try_change(choice, keys)) {
+            fitting_mib += step;
+        }
     }
 }
 

@@ -173,7 +173,9 @@ static bool inherit(struct planner *planner, const struct archive_branch *branch
     }
     for (const struct yaml_node *item = sketch_parse(planner->sketch, parent->items)->first_child;
          item != NULL; item = item->next) {
-        is_kept = sketch_is_undo(item) ? is_kept : edits_item_start(item) <= branch->signal.at;
+        if (!sketch_is_undo(item)) {
+            is_kept = edits_item_start(item) <= branch->signal.at;
+        }
         if (!is_kept) {
             continue;
         }

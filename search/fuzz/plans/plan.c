@@ -208,7 +208,9 @@ sim_time plan_default_recovery(const struct scenario *scenario)
     sim_time survival = 0; /* It leaves time for a reboot, after which that of `survives` begins. */
     for (uint32_t i = 0; i < scenario->resource_count; i++) {
         const sim_time limit = scenario->resources[i].survives_ns;
-        survival = limit > 0 ? max_i64(survival, limit + RECOVERY_NS) : survival;
+        if (limit > 0) {
+            survival = max_i64(survival, limit + RECOVERY_NS);
+        }
     }
     if (scenario_boots_images(scenario) && !servers_need_recovery(scenario)) {
         return survival;

@@ -19,7 +19,9 @@ static uint32_t last_item_of(const struct scenario *scenario, uint32_t nth)
         if (workload != NULL) {
             count += workload->source != source;
             source = workload->source;
-            last = count == nth + 1 ? i : last;
+            if (count == nth + 1) {
+                last = i;
+            }
         }
     }
     return last;
@@ -42,7 +44,9 @@ void server_members_measure(struct servers_window *window, const struct run_resu
             }
         }
         /* The checkup demands one answer in any case. */
-        window->member_count = window->member_count > first + 1 ? window->member_count : first;
+        if (window->member_count <= first + 1) {
+            window->member_count = first;
+        }
     }
 }
 

@@ -45,7 +45,9 @@ static void find_servers(struct template_window *tests, const struct scenario *s
             tests->server_count++;
         }
     }
-    tests->server_count = used < sizeof tests->servers ? tests->server_count : 0;
+    if (used >= sizeof tests->servers) {
+        tests->server_count = 0;
+    }
 }
 
 static void add_forks(struct servers_window *window, const struct judge_template *facts)

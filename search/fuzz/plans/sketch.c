@@ -232,7 +232,9 @@ void sketch_set_schedule(struct sketch *sketch, const char *yaml)
         link = &(*link)->next;
     }
     *link = item;
-    timeline->last_child = item->next != NULL ? timeline->last_child : item;
+    if (item->next == NULL) {
+        timeline->last_child = item;
+    }
     timeline->child_count++;
 }
 

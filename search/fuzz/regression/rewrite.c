@@ -111,7 +111,9 @@ static const char *new_text(struct yaml_patch *patch, const struct scenario *sce
     struct scenario *loaded =
         scenario_load_text(scenario->file, text, strlen(text),
                            &(struct scenario_options){.directory = scenario->directory}, ignored);
-    text = loaded != NULL ? text : NULL;
+    if (loaded == NULL) {
+        text = NULL;
+    }
     scenario_free(loaded);
     diagnostics_free(ignored);
     return text;

@@ -97,7 +97,9 @@ static const char *from_common_folder(const char *file, const char *artifacts)
     const size_t length = realpath(artifacts, folder) != NULL ? strlen(folder) : 0;
     folder[length] = '/';
     for (size_t i = 0; i <= length && folder[i] == file[i]; i++) {
-        rest = file[i] == '/' ? file + i + 1 : rest;
+        if (file[i] == '/') {
+            rest = file + i + 1;
+        }
     }
 
     char *valid = utf8_repair(rest);

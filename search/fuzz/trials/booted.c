@@ -94,7 +94,12 @@ static sim_time longest_checkup(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
         /* A test template waits so long for its drivers, for the services, and for its last command. */
-        sim_time waits = workload == NULL ? 0 : workload->template != NULL ? 3 : 1;
+        sim_time waits = 1;
+        if (workload == NULL) {
+            waits = 0;
+        } else if (workload->template != NULL) {
+            waits = 3;
+        }
         longest = MAX(longest, waits > 0 ? waits * workload->checkup_ns : 0);
     }
     return longest > 0 ? longest : SCENARIO_CHECKUP_NS;
@@ -244,7 +249,9 @@ struct servers_window booted_window(const struct run_result *result)
 
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);
-        acknowledged += workload != NULL ? workload->acknowledged : 0;
+        if (workload != NULL) {
+            acknowledged += workload->acknowledged;
+        }
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(result->judge, i);
@@ -260,7 +267,9 @@ struct servers_window booted_window(const struct run_result *result)
         for (uint32_t i = 0; i < scenario->vm_count; i++) {
             const struct judge_inside *inside = judge_inside(result->judge, i);
             window.begin = MAX(window.begin, inside->first_ready_at);
-            window.end = inside->healthy.began_at > 0 ? inside->healthy.began_at : window.end;
+            if (inside->healthy.began_at > 0) {
+                window.end = inside->healthy.began_at;
+            }
         }
         for (uint32_t i = 0; i < scenario->resource_count; i++) {
             window.begin = MAX(window.begin, judge_resource(result->judge, i)->first_held_at);

@@ -49,7 +49,9 @@ void path_pattern(const char *path, char out[PATH_PATTERN_BYTES])
         length = strspn(path, LOWER UPPER DIGITS);
         bool is_kept =
             length > 0 ? !is_generated(path, length, before) : strchr("/._-", *path) != NULL;
-        length = length > 0 ? length : 1;
+        if (length == 0) {
+            length = 1;
+        }
         if (is_kept) {
             memcpy(out + used, path, length);
             used += length;

@@ -84,9 +84,13 @@ static enum outcome try_with(struct inquiry *inquiry, const char *command,
     const bool is_judged =
         run.status == COMMAND_HELD || run.status == COMMAND_FAILED || run.status == COMMAND_ORACLE;
     const bool has_failed = run.status == COMMAND_FAILED || run.status == COMMAND_ORACLE;
-    inquiry->doubt = run.timed_out ? "took too long"
-                     : has_failed  ? "failed in another way"
-                                   : "could not be judged";
+    if (run.timed_out) {
+        inquiry->doubt = "took too long";
+    } else if (has_failed) {
+        inquiry->doubt = "failed in another way";
+    } else {
+        inquiry->doubt = "could not be judged";
+    }
     return is_judged && !run.timed_out && run.doubt[0] == '\0' ? GOES_AWAY : NOT_KNOWN;
 }
 

@@ -54,7 +54,9 @@ static void note_signal(struct signal_watch *watch, enum signal_kind kind, uint6
     } else if (known != NULL || signal_table_add(&watch->signals, &signal) == NULL) {
         return;
     }
-    watch->recent_count = signal.at == watch->recent_at ? watch->recent_count : 0;
+    if (signal.at != watch->recent_at) {
+        watch->recent_count = 0;
+    }
     watch->recent_at = signal.at;
     watch->recent[watch->recent_count++ % RECENT_MAX] = signal.key;
 }

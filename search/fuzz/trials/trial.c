@@ -314,7 +314,10 @@ static void deliver_result(struct trials *trials, const struct job_end *end)
     }
     struct trial trial = trial_child_read(end);
     trial.is_sequel = trials->awaits_sequel;
-    const uint32_t index = trial.is_sequel ? trials->next - 1 : trials->next++;
+    if (!trial.is_sequel) {
+        trials->next++;
+    }
+    const uint32_t index = trials->next - 1;
     trials->awaits_sequel = has_sequel(&trial.verdict);
     bool writes_files = batch->artifacts != NULL || batch->record != NULL;
     if (writes_files && trial.verdict.status != COMMAND_DEFECT && !trial.verdict.crashed) {
