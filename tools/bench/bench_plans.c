@@ -129,10 +129,14 @@ const char *bench_plans_run(const char *scenario, bool finds)
     state_cache_choose(
         STATE_CACHE_OFF); /* A sample must not replay the finding of an earlier one. */
     fuzz.options.runs = read_plans(&fuzz.arena, path, drafts);
-    const char *wrong = fuzz.options.runs == 0 ? "its plans cannot be read"
-                        : !scenario_files_add(&files, scenario) || !fuzz_load(&fuzz, &files)
-                            ? "the scenario cannot be run"
-                            : search(&fuzz);
+    const char *wrong;
+    if (fuzz.options.runs == 0) {
+        wrong = "its plans cannot be read";
+    } else if (!scenario_files_add(&files, scenario) || !fuzz_load(&fuzz, &files)) {
+        wrong = "the scenario cannot be run";
+    } else {
+        wrong = search(&fuzz);
+    }
     fuzz_close(&fuzz);
     scenario_files_free(&files);
     return wrong;

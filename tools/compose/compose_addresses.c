@@ -3,6 +3,8 @@
  * 172.20.1.5 on two networks of the project give 172.20.0.0/23. */
 #include "tools/compose/compose_writer.h"
 
+#include "sim/basics.h"
+
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <stdlib.h>
@@ -23,9 +25,8 @@ static struct compose_subnet subnet_of(struct arena *arena, const char *text)
         return (struct compose_subnet){0};
     }
     unsigned long bits = prefix != NULL ? strtoul(prefix, NULL, 10) : PREFIX_USUAL;
-    return (struct compose_subnet){ntohl(parsed.s_addr), bits < PREFIX_MIN   ? PREFIX_MIN
-                                                         : bits > PREFIX_MAX ? PREFIX_MAX
-                                                                             : (uint32_t)bits};
+    return (struct compose_subnet){ntohl(parsed.s_addr),
+                                   (uint32_t)min_u64(max_u64(bits, PREFIX_MIN), PREFIX_MAX)};
 }
 
 static bool contains(struct compose_subnet subnet, uint32_t address)

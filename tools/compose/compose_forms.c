@@ -215,12 +215,16 @@ static void check_shape(struct compose_reader *reader, const json_t *value, unsi
 {
     if ((shapes >> json_typeof(value) & 1U) == 0) {
         bool has_no_break_space = strstr(compose_string(value), "\xc2\xa0") != NULL;
-        compose_fail(reader, "Compose takes no %s %s%s",
-                     json_is_object(value)  ? "map"
-                     : json_is_array(value) ? "list"
-                     : json_is_null(value)  ? "empty value"
-                                            : "single value",
-                     where, has_no_break_space ? "; replace the no-break space by a space" : "");
+        const char *found = "single value";
+        if (json_is_object(value)) {
+            found = "map";
+        } else if (json_is_array(value)) {
+            found = "list";
+        } else if (json_is_null(value)) {
+            found = "empty value";
+        }
+        compose_fail(reader, "Compose takes no %s %s%s", found, where,
+                     has_no_break_space ? "; replace the no-break space by a space" : "");
     }
 }
 

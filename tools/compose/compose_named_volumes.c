@@ -10,7 +10,9 @@ static const char *docker_name(struct compose_writer *writer, const char *key)
     const json_t *definition = json_object_get(json_object_get(writer->project, "volumes"), key);
     const json_t *external = json_object_get(definition, "external");
     const char *name = compose_member(definition, "name");
-    name = name[0] != '\0' ? name : compose_member(external, "name");
+    if (name[0] == '\0') {
+        name = compose_member(external, "name");
+    }
     if (name[0] != '\0' || compose_is_true(external)) {
         return name[0] != '\0' ? name : key;
     }

@@ -312,7 +312,9 @@ static json_t *name_of(struct source source, const json_t *files)
         given = compose_interpolate(reader, &(struct compose_scope){{source.variables}},
                                     compose_member(json_array_get(documents, 0), "name"));
     }
-    given = given[0] != '\0' ? given : basename(source.folder);
+    if (given[0] == '\0') {
+        given = basename(source.folder);
+    }
     char *name = arena_alloc(reader->arena, strlen(given) + 1);
     for (char *end = name; *given != '\0'; given++) {
         if (strchr(COMPOSE_LETTERS "-", *given) != NULL) {

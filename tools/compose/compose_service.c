@@ -1,6 +1,7 @@
 /* tools/compose/compose_service.c - a service of Compose becomes containers, in VMs of their own or
  * in that of their group. */
 #include "base/shell_word.h"
+#include "sim/basics.h"
 #include "tools/compose/compose_writer.h"
 
 #include <ctype.h>
@@ -57,7 +58,13 @@ static void print_word(FILE *out, const char *word)
     fputs(is_plain ? " " : " '", out);
     for (const char *at = word; *at != '\0'; at++) {
         fputc(*at, out);
-        fputs(*at == '\'' ? "\\''" : placeholder_at(word, at) > 0 ? "''" : "", out);
+        const char *escape = "";
+        if (*at == '\'') {
+            escape = "\\''";
+        } else if (placeholder_at(word, at) > 0) {
+            escape = "''";
+        }
+        fputs(escape, out);
     }
     fputs(is_plain ? "" : "'", out);
 }
@@ -85,8 +92,9 @@ uint32_t compose_replicas(struct compose_writer *writer, const char *name)
 {
     const json_t *service = json_object_get(writer->services, name);
     const char *count = compose_member(service, "scale");
-    count =
-        count[0] != '\0' ? count : compose_member(json_object_get(service, "deploy"), "replicas");
+    if (count[0] == '\0') {
+        count = compose_member(json_object_get(service, "deploy"), "replicas");
+    }
     if (count[strspn(count, "0123456789")] != '\0' || strtoul(count, NULL, 10) > VMS_MAX) {
         compose_fail(writer->reader, "expected 0 to %u replicas of '%s'", VMS_MAX, name);
         return 0;
@@ -301,10 +309,16 @@ static void print_exclusion(struct compose_writer *writer, FILE *out, json_t *se
 static const char *milestone_of(const json_t *dependency)
 {
     const char *condition = compose_member(dependency, "condition");
-    return strcmp(condition, "service_started") == 0                  ? "started"
-           : strcmp(condition, "service_healthy") == 0                ? "ready"
-           : strcmp(condition, "service_completed_successfully") == 0 ? "finished"
-                                                                      : NULL;
+    if (strcmp(condition, "service_started") == 0) {
+        return "started";
+    }
+    if (strcmp(condition, "service_healthy") == 0) {
+        return "ready";
+    }
+    if (strcmp(condition, "service_completed_successfully") == 0) {
+        return "finished";
+    }
+    return NULL;
 }
 
 /* Returns whether another service waits for this one to reach a milestone. */
@@ -346,7 +360,13 @@ static void print_restart(struct compose_writer *writer, FILE *out, const char *
                                      : "it always starts again");
     }
     fprintf(out, SERVICE "restart: %s\n", may_finish ? "on-failure" : "always");
-    fprintf(out, SERVICE "may-fail: %s\n", !is_retried ? "never" : is_job ? "always" : "at-start");
+    const char *may_fail = "at-start";
+    if (!is_retried) {
+        may_fail = "never";
+    } else if (is_job) {
+        may_fail = "always";
+    }
+    fprintf(out, SERVICE "may-fail: %s\n", may_fail);
 }
 
 /* Prints `waits-for` with every VM of the services in `links` and `depends_on`, and removes those
@@ -428,7 +448,7 @@ static uint32_t heap_of(const char *text)
     uint32_t most = 0;
     for (const char *at = text; (at = strstr(at, "-Xm")) != NULL; at++) {
         uint32_t heap = at[3] == 's' || at[3] == 'x' ? mebibytes_of(at + 4) : 0;
-        most = heap > most ? heap : most;
+        most = max_u32(most, heap);
     }
     return most;
 }
@@ -448,7 +468,9 @@ static void add_memory(struct compose_writer *writer, struct vm *vm, json_t *ser
     json_t *limits =
         json_object_get(json_object_get(json_object_get(service, "deploy"), "resources"), "limits");
     const char *limit = take_text(writer, service, "mem_limit");
-    limit = limit[0] != '\0' ? limit : take_text(writer, limits, "memory");
+    if (limit[0] == '\0') {
+        limit = take_text(writer, limits, "memory");
+    }
     const bool has_limit = mebibytes_of(limit) > 0;
     const uint32_t memory =
         has_limit ? mebibytes_of(limit) + KERNEL_MIB : MEMORY_MIB + heap_of(text);
@@ -456,12 +478,15 @@ static void add_memory(struct compose_writer *writer, struct vm *vm, json_t *ser
         compose_leave_out(writer, limit, "this limit of memory");
     }
     vm->memory_mib += memory;
+    const char *origin = "the default";
+    if (has_limit) {
+        origin = "its limit, and room for the kernel";
+    } else if (memory > MEMORY_MIB) {
+        origin = "the default, and its JVM's heap";
+    }
     compose_note(writer,
                  arena_print(writer->arena, "%s gets %uMiB of memory (%s), %s `vms.%s.memory`",
-                             writer->vm, memory,
-                             has_limit             ? "its limit, and room for the kernel"
-                             : memory > MEMORY_MIB ? "the default, and its JVM's heap"
-                                                   : "the default",
+                             writer->vm, memory, origin,
                              vm->mounts.paths != NULL ? "as a part of" : "by", vm->mounts.vm));
 }
 
@@ -470,11 +495,12 @@ static void add_memory(struct compose_writer *writer, struct vm *vm, json_t *ser
 static const char *take_image(struct compose_writer *writer, const char *name, json_t *service)
 {
     const char *image = take_text(writer, service, "image");
-    image = image[0] != '\0' ? image
-                             : arena_print(writer->arena, "%s-%s",
-                                           compose_member(writer->project, "name"), name);
-    image = strchr(basename(image), ':') != NULL ? image
-                                                 : arena_print(writer->arena, "%s:latest", image);
+    if (image[0] == '\0') {
+        image = arena_print(writer->arena, "%s-%s", compose_member(writer->project, "name"), name);
+    }
+    if (strchr(basename(image), ':') == NULL) {
+        image = arena_print(writer->arena, "%s:latest", image);
+    }
     if (image[strlen(image) - 1] == ':') {
         compose_warn(writer, "has an image with an empty tag; set its variable, and import again");
     }

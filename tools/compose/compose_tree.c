@@ -2,6 +2,7 @@
 #include "tools/compose/compose_reader.h"
 
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -125,11 +126,14 @@ static bool advance(struct tree *tree)
 
 static bool has_tag(const yaml_event_t *event, const char *wanted)
 {
-    const yaml_char_t *tag =
-        event->type == YAML_SCALAR_EVENT           ? event->data.scalar.tag
-        : event->type == YAML_MAPPING_START_EVENT  ? event->data.mapping_start.tag
-        : event->type == YAML_SEQUENCE_START_EVENT ? event->data.sequence_start.tag
-                                                   : NULL;
+    const yaml_char_t *tag = NULL;
+    if (event->type == YAML_SCALAR_EVENT) {
+        tag = event->data.scalar.tag;
+    } else if (event->type == YAML_MAPPING_START_EVENT) {
+        tag = event->data.mapping_start.tag;
+    } else if (event->type == YAML_SEQUENCE_START_EVENT) {
+        tag = event->data.sequence_start.tag;
+    }
     return tag != NULL && strcmp((const char *)tag, wanted) == 0;
 }
 
@@ -149,8 +153,10 @@ static json_t *shortest_real(double real)
         snprintf(text, sizeof text, "%.*e", digits++, real);
     } while (strtod(text, NULL) != real);
     long exponent = strtol(strchr(text, 'e') + 1, NULL, 10);
-    return exponent < -4 || exponent >= 6 ? json_string(text)
-                                          : json_sprintf("%.*g", digits > 6 ? digits : 6, real);
+    if (exponent < -4 || exponent >= 6) {
+        return json_string(text);
+    }
+    return json_sprintf("%.*g", digits > 6 ? digits : 6, real);
 }
 
 /* Parses a number, and returns it as the string that Compose would print. Returns NULL if the
@@ -166,7 +172,12 @@ static json_t *read_number(const char *text, bool prints_octal)
         end += *text != '_';
     }
     const char *first = digits + is_like(digits, "[-+][0-9]*");
-    int base = is_like(first, "0[oO][0-7]*") ? 8 : is_like(first, "0[bB][01]*") ? 2 : 0;
+    int base = 0;
+    if (is_like(first, "0[oO][0-7]*")) {
+        base = 8;
+    } else if (is_like(first, "0[bB][01]*")) {
+        base = 2;
+    }
     errno = 0;
     unsigned long long whole = strtoull(first + (base != 0 ? 2 : 0), &end, base);
     if (errno == 0 && *end == '\0') {
@@ -183,13 +194,20 @@ static json_t *read_number(const char *text, bool prints_octal)
  * stays as written. */
 static json_t *read_plain(const char *text, const char *key)
 {
-    return is_like(text, "?(~|null|Null|NULL)") ? json_null()
-           : is_like(text, "@(True|TRUE)")      ? json_string("true")
-           : is_like(text, "@(False|FALSE)")    ? json_string("false")
-           : is_like(text, DATE "?([T ]??:??:??Z)")
-               ? json_sprintf("%.10s %.8s +0000 UTC", text,
-                              text[10] != '\0' ? text + 11 : "00:00:00")
-               : read_number(text, strcmp(key, "mode") == 0);
+    if (is_like(text, "?(~|null|Null|NULL)")) {
+        return json_null();
+    }
+    if (is_like(text, "@(True|TRUE)")) {
+        return json_string("true");
+    }
+    if (is_like(text, "@(False|FALSE)")) {
+        return json_string("false");
+    }
+    if (is_like(text, DATE "?([T ]??:??:??Z)")) {
+        return json_sprintf("%.10s %.8s +0000 UTC", text,
+                            text[10] != '\0' ? text + 11 : "00:00:00");
+    }
+    return read_number(text, strcmp(key, "mode") == 0);
 }
 
 /* Converts the current scalar event, interpolating variables. `key` is NULL if the scalar is
@@ -245,7 +263,7 @@ static void read_map(struct tree *tree, json_t *map, bool is_in_list, uint32_t d
 /* Counts a value's depth and size against the limits. Returns false after an error. */
 static bool reach(struct tree *tree, uint32_t depth, size_t bytes)
 {
-    tree->deepest = depth > tree->deepest ? depth : tree->deepest;
+    tree->deepest = max_u32(tree->deepest, depth);
     if (depth > COMPOSE_DEPTH_MAX) {
         compose_fail(tree->reader, "it is nested too deeply");
     }
@@ -285,14 +303,24 @@ static json_t *read_value(struct tree *tree, const char *key, uint32_t depth)
         return read_alias(tree, depth);
     }
 
-    const yaml_char_t *simplified = type == YAML_SCALAR_EVENT ? event->data.scalar.anchor
-                                    : type == YAML_MAPPING_START_EVENT
-                                        ? event->data.mapping_start.anchor
-                                        : event->data.sequence_start.anchor;
+    const yaml_char_t *simplified;
+    if (type == YAML_SCALAR_EVENT) {
+        simplified = event->data.scalar.anchor;
+    } else if (type == YAML_MAPPING_START_EVENT) {
+        simplified = event->data.mapping_start.anchor;
+    } else {
+        simplified = event->data.sequence_start.anchor;
+    }
     const char *anchor = simplified != NULL ? anchor_name(tree) : NULL;
-    json_t *value = compose_own(reader, type == YAML_SCALAR_EVENT          ? read_scalar(tree, key)
-                                        : type == YAML_MAPPING_START_EVENT ? json_object()
-                                                                           : json_array());
+    json_t *created;
+    if (type == YAML_SCALAR_EVENT) {
+        created = read_scalar(tree, key);
+    } else if (type == YAML_MAPPING_START_EVENT) {
+        created = json_object();
+    } else {
+        created = json_array();
+    }
+    json_t *value = compose_own(reader, created);
 
     tree->deepest = depth;
     if (type == YAML_MAPPING_START_EVENT) {

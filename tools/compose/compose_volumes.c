@@ -156,9 +156,13 @@ static struct mount mount_of(struct arena *arena, const char *service, json_t *v
     } else if ((is_host && !is_of_system) || strcmp(type, "bind") == 0) {
         mount.real = real_path(arena, source);
         mount.is_missing = stat(mount.source, &file) != 0 && errno == ENOENT;
-        mount.kind = !mount.is_missing && !S_ISDIR(file.st_mode) ? OTHER
-                     : is_host                                   ? HOST_FOLDER
-                                                                 : PROJECT_FOLDER;
+        if (!mount.is_missing && !S_ISDIR(file.st_mode)) {
+            mount.kind = OTHER;
+        } else if (is_host) {
+            mount.kind = HOST_FOLDER;
+        } else {
+            mount.kind = PROJECT_FOLDER;
+        }
     }
     return mount;
 }
@@ -192,9 +196,13 @@ static void find_store(struct compose_writer *writer, const struct mount *mounts
     bool is_written = false;
     for (const struct mount *each = mounts; each < mounts + count; each++) {
         is_written |= each->writes && (is_within(each, mount) || is_within(mount, each));
-        outer = is_within(outer, each) ? each : outer;
+        if (is_within(outer, each)) {
+            outer = each;
+        }
     }
-    outer = is_written ? outer : mount;
+    if (!is_written) {
+        outer = mount;
+    }
     const bool is_same = strcmp(outer->real, mount->real) == 0;
     json_object_set_new(mount->volume, COMPOSE_STORE, json_string_nocheck(outer->source));
     json_object_set_new(

@@ -56,7 +56,13 @@ const char *compose_quoted(struct compose_writer *writer, const char *text)
                    (code >= 0xfeff && code <= 0xffff)) {
             fprintf(quoted.out, "\\u%04x", code <= 0xffff ? code : UTF8_REPLACEMENT);
         } else {
-            fputs(code == '$' ? "$" : code == '"' || code == '\\' ? "\\" : "", quoted.out);
+            const char *escape = "";
+            if (code == '$') {
+                escape = "$";
+            } else if (code == '"' || code == '\\') {
+                escape = "\\";
+            }
+            fputs(escape, quoted.out);
             fwrite(text + at, 1, taken, quoted.out);
         }
     }
@@ -148,7 +154,9 @@ void compose_leave_rest(struct compose_writer *writer, const char *prefix, json_
     {
         const char *path = arena_print(writer->arena, "%s%s", prefix, key), *why = "";
         for (size_t i = 0; i < ARRAY_LENGTH(reasons); i++) {
-            why = fnmatch(reasons[i][0], path, FNM_EXTMATCH) == 0 ? reasons[i][1] : why;
+            if (fnmatch(reasons[i][0], path, FNM_EXTMATCH) == 0) {
+                why = reasons[i][1];
+            }
         }
         if (json_is_null(value) || strncmp(key, "x-", 2) == 0) {
             continue;

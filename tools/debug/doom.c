@@ -207,7 +207,9 @@ static void try_instants(struct search *search)
     struct findings *found = &search->found;
     for (uint32_t i = 0; i < found->count && search->has_succeeded; i++) {
         try_futures(search, &found->rows[i], true);
-        found->first_doomed = is_doomed(&found->rows[i]) ? found->first_doomed : i + 1;
+        if (!is_doomed(&found->rows[i])) {
+            found->first_doomed = i + 1;
+        }
     }
 }
 

@@ -100,8 +100,9 @@ static struct gdb_stop go(void *context, const struct gdb_motion *motion,
     if (stop.reason >= GDB_EXITED) {
         tell_end(guest, &stop);
         /* Any thread may be the first to die of a signal. */
-        stop.thread =
-            motion->is_alone || (stop.number & STATUS_SIGNAL) != 0 ? motion->thread : stop.thread;
+        if (motion->is_alone || (stop.number & STATUS_SIGNAL) != 0) {
+            stop.thread = motion->thread;
+        }
     }
     stop.thread = living(guest, stop.thread);
     return stop;

@@ -35,8 +35,12 @@ static void send_bytes(struct gdb_link *link, const char *bytes, size_t length)
     while (length > 0 && !link->is_gone) {
         ssize_t sent = write(link->output, bytes, length);
         link->is_gone = sent < 0 && errno != EINTR;
-        bytes += sent > 0 ? sent : 0;
-        length -= sent > 0 ? (size_t)sent : 0;
+        if (sent > 0) {
+            bytes += sent;
+        }
+        if (sent > 0) {
+            length -= (size_t)sent;
+        }
     }
 }
 
@@ -49,7 +53,10 @@ static int next_byte(struct gdb_link *link)
         link->buffered = count > 0 ? (size_t)count : 0;
         link->taken = 0;
     }
-    return link->is_gone ? -1 : link->buffer[link->taken++];
+    if (link->is_gone) {
+        return -1;
+    }
+    return link->buffer[link->taken++];
 }
 
 bool gdb_link_is_interrupted(struct gdb_link *link)
@@ -90,9 +97,13 @@ void gdb_link_send(struct gdb_link *link, const char *bytes, size_t length)
 
 int gdb_digit(int byte)
 {
-    return byte < 0 || isxdigit(byte) == 0 ? -1
-           : byte <= '9'                   ? byte - '0'
-                                           : (byte | 0x20) - 'a' + 10;
+    if (byte < 0 || isxdigit(byte) == 0) {
+        return -1;
+    }
+    if (byte <= '9') {
+        return byte - '0';
+    }
+    return (byte | 0x20) - 'a' + 10;
 }
 
 bool gdb_link_receive(struct gdb_link *link, char packet[GDB_PACKET_BYTES + 1])

@@ -22,10 +22,16 @@ static const struct {
 uint32_t gdb_linux_signal(uint32_t number)
 {
     enum { GDB_33 = 45, GDB_32 = 77, GDB_64 = 78 };
-    return number < FIRST_REAL_TIME ? signals[number].of_gdb
-           : number == 32           ? GDB_32
-           : number == 64           ? GDB_64
-                                    : GDB_33 + number - 33;
+    if (number < FIRST_REAL_TIME) {
+        return signals[number].of_gdb;
+    }
+    if (number == 32) {
+        return GDB_32;
+    }
+    if (number == 64) {
+        return GDB_64;
+    }
+    return GDB_33 + number - 33;
 }
 
 void gdb_linux_add_signal(struct report_text *text, uint32_t number)

@@ -84,9 +84,11 @@ static void put_general(struct walk *walk)
     char name[16];
     for (uint32_t i = 0; i < 2 * width; i++) {
         uint32_t number = walk->is_64 && i < X86_R8 ? order_64[i] : i;
-        (void)(number < X86_R8
-                   ? snprintf(name, sizeof name, "%c%s", walk->is_64 ? 'r' : 'e', stems[number])
-                   : snprintf(name, sizeof name, "r%u", number));
+        if (number < X86_R8) {
+            snprintf(name, sizeof name, "%c%s", walk->is_64 ? 'r' : 'e', stems[number]);
+        } else {
+            snprintf(name, sizeof name, "r%u", number);
+        }
         walk->is_known = walk->of->known == 0 || (walk->of->known >> number & 1) != 0;
         put_number(walk, name, number == X86_ESP || number == X86_EBP ? "data_ptr" : "int",
                    walk->of->core.general[number], width);
@@ -104,7 +106,9 @@ static void put_x87(const struct walk *walk)
     for (uint32_t i = 0; i < 8; i++) {
         (void)snprintf(name, sizeof name, "st%u", i);
         put(walk, name, "i387_ext", area + STACK_AT + (size_t)16 * i, 10);
-        tags |= (area[VALID_AT] >> i & 1) != 0 ? 0 : 3U << 2 * i;
+        if ((area[VALID_AT] >> i & 1) == 0) {
+            tags |= 3U << 2 * i;
+        }
     }
     put_number(walk, "fctrl", "int", get_le16(area + CONTROL_AT), 4);
     put_number(walk, "fstat", "int", get_le16(area + STATUS_AT), 4);

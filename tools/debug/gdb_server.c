@@ -39,7 +39,9 @@ struct gdb_server {
 static bool take_text(const char **at, const char *text)
 {
     bool is_there = strncmp(*at, text, strlen(text)) == 0;
-    *at += is_there ? strlen(text) : 0;
+    if (is_there) {
+        *at += strlen(text);
+    }
     return is_there;
 }
 
@@ -102,9 +104,12 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
     (void)at;
     server->thread = stop->thread;
     server->has_switched = server->is_asking = false;
-    uint32_t signal = stop->reason == GDB_SIGNAL        ? gdb_linux_signal(stop->number)
-                      : stop->reason == GDB_INTERRUPTED ? 2
-                                                        : 5;
+    uint32_t signal = 5;
+    if (stop->reason == GDB_SIGNAL) {
+        signal = gdb_linux_signal(stop->number);
+    } else if (stop->reason == GDB_INTERRUPTED) {
+        signal = 2;
+    }
     (void)fprintf(out, "T%02xthread:%x;%s", signal, stop->thread,
                   words[stop->reason < GDB_AT_END ? stop->reason : GDB_AT_END]);
     if (stop->reason == GDB_WATCH || stop->reason == GDB_ACCESS) {
@@ -118,10 +123,12 @@ static const char *tell_stop(struct gdb_server *server, const char *at, FILE *ou
 static const char *go(struct gdb_server *server, struct gdb_motion motion, FILE *out)
 {
     const struct gdb_target *target = server->target;
-    server->stop = target->go != NULL
-                       ? target->go(target->context, &motion, &server->points)
-                       : (struct gdb_stop){.reason = motion.is_backward ? GDB_AT_BEGIN : GDB_AT_END,
-                                           .thread = motion.thread};
+    if (target->go != NULL) {
+        server->stop = target->go(target->context, &motion, &server->points);
+    } else {
+        server->stop = (struct gdb_stop){.reason = motion.is_backward ? GDB_AT_BEGIN : GDB_AT_END,
+                                         .thread = motion.thread};
+    }
     return tell_stop(server, "", out);
 }
 
@@ -141,7 +148,9 @@ static const char *go_on(struct gdb_server *server, const char *at, FILE *out)
             (take_text(&at, ":") && !take_thread(server, &at, &thread))) {
             return GDB_MALFORMED;
         }
-        motion.thread = steps ? thread : motion.thread;
+        if (steps) {
+            motion.thread = thread;
+        }
         motion.steps |= steps;
         motion.is_alone &= steps;
     } while (*at != '\0');
@@ -402,8 +411,8 @@ static const char *transfer(struct gdb_server *server, const char *at, FILE *out
 
     bool is_valid = fclose(document) == 0 && size > 0 && take_last_pair(&at, &offset, &length);
     if (is_valid) {
-        offset = offset < size ? offset : size;
-        length = length < size - offset ? length : size - offset;
+        offset = min_u64(offset, size);
+        length = min_u64(length, size - offset);
         (void)fputc(offset + length < size ? 'm' : 'l', out);
         (void)fwrite(bytes + offset, 1, length, out);
     }

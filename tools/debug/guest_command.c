@@ -70,7 +70,9 @@ static const char *await(struct run *run, const struct agent_job *job)
         if (job->state == JOB_EXITED) {
             return NULL;
         }
-        moved = is_under_way(world, job) ? until : moved;
+        if (is_under_way(world, job)) {
+            moved = until;
+        }
         const char *problem = problem_of(run, job, until > began, until - moved);
         if (problem != NULL) {
             return problem;

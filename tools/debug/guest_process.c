@@ -147,7 +147,7 @@ size_t guest_process_read_absent(struct guest_process *process, uint64_t address
         size_t room = MMU_PAGE_BYTES - (address % MMU_PAGE_BYTES);
         at += strcspn(at, "/\n");
         (void)snprintf(path, sizeof path, "%.*s", (int)strcspn(at, "\n"), at);
-        length = length < room ? length : room;
+        length = min_u64(length, room);
         memset(out, 0, length);
         bool is_known =
             !is_shared && (path[0] == '\0' || pread(file_of(process, path), out, length,

@@ -122,11 +122,16 @@ static const struct world_machine *machine_at(struct run *run, uint32_t number)
 {
     const struct world *world = run_world(run);
     uint32_t nodes = world->scenario->node_count, controllers = world->scenario->controller_count;
-    return number < nodes                 ? &world->nodes[number]
-           : number < nodes + controllers ? &world->controllers[number - nodes]
-           : number < nodes + controllers + world->scenario->client_count
-               ? &world->clients[number - nodes - controllers]
-               : NULL;
+    if (number < nodes) {
+        return &world->nodes[number];
+    }
+    if (number < nodes + controllers) {
+        return &world->controllers[number - nodes];
+    }
+    if (number < nodes + controllers + world->scenario->client_count) {
+        return &world->clients[number - nodes - controllers];
+    }
+    return NULL;
 }
 
 bool node_tasks_has_machine(struct run *run, const char *name)
@@ -242,7 +247,8 @@ static void add_calls(struct report_text *text, const struct tasks *tasks,
             is_shown = is_shown && strncmp(name, skipped[j], strlen(skipped[j])) != 0;
         }
         if (is_shown) {
-            report_add(text, "%s%.*s", shown++ > 0 ? " < " : "", (int)strcspn(name, "+."), name);
+            report_add(text, "%s%.*s", shown > 0 ? " < " : "", (int)strcspn(name, "+."), name);
+            shown++;
         }
     }
 }

@@ -127,8 +127,10 @@ static uint32_t least_needed(const struct replay *replay, int64_t work)
         int64_t gap =
             parked[i + 1 < replay->count ? i + 1 : i].state.work - parked[i - 1].state.work;
         int64_t score = 1024 * llabs(parked[i].state.work - work) / (llabs(gap) + 1);
-        chosen = score > best ? i : chosen;
-        best = score > best ? score : best;
+        if (score > best) {
+            chosen = i;
+        }
+        best = max_i64(best, score);
     }
     return chosen;
 }
@@ -250,7 +252,9 @@ static bool seek(struct replay *replay, uint64_t steps)
         move(replay, &copy,
              (struct copy_order){.verb = COPY_SEEK, .goal = steps, .process = replay->process});
     drop(is_there ? &replay->present : &copy);
-    replay->present = is_there ? copy : replay->present;
+    if (is_there) {
+        replay->present = copy;
+    }
     return is_there;
 }
 
@@ -344,7 +348,9 @@ struct gdb_stop replay_go(struct replay *replay, const struct gdb_motion *motion
         (void)go_to_last(replay);
     }
 
-    stop.reason = replay->is_interrupted ? GDB_INTERRUPTED : stop.reason;
+    if (replay->is_interrupted) {
+        stop.reason = GDB_INTERRUPTED;
+    }
     stop.thread = motion->steps ? motion->thread : present->stop.thread;
     return stop;
 }

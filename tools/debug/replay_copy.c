@@ -101,7 +101,9 @@ pid_t copy_fork(void)
 {
     int64_t work = copy_work();
     pid_t child = child_process_start(CHILD_PROCESS_OUTLIVES);
-    copy.inherited_work = child == 0 ? work : copy.inherited_work;
+    if (child == 0) {
+        copy.inherited_work = work;
+    }
     return child;
 }
 
@@ -207,7 +209,9 @@ static void add_fences(const uint64_t *addresses, uint32_t count)
 static void begin(const struct copy_order *order)
 {
     const struct gdb_points *points = &order->points, *old = &copy.order.points;
-    copy.fence_count = copy.fence_count > GDB_BREAKS_MAX ? 0 : copy.fence_count;
+    if (copy.fence_count > GDB_BREAKS_MAX) {
+        copy.fence_count = 0;
+    }
     add_fences(points->breaks, points->break_count);
     add_fences(order->process.kernel.symbols, order->process.id != 0 ? LINUX_EVENTS : 0);
     copy.watch.edition +=

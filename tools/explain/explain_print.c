@@ -45,9 +45,13 @@ static uint32_t put_words(FILE *out, const char **text, uint32_t columns)
     for (uint32_t i = 0; i < columns && end < stop; i++) {
         (void)utf8_read(end, (size_t)(stop - end), &taken);
         end += taken;
-        space = *end == ' ' && !ends_with_figure(*text, end) ? end : space;
+        if (*end == ' ' && !ends_with_figure(*text, end)) {
+            space = end;
+        }
     }
-    end = end < stop && space != NULL ? space : end;
+    if (end < stop && space != NULL) {
+        end = space;
+    }
     uint32_t used = 0;
     for (; *text < end; *text += taken, used++) {
         char bytes[UTF8_BYTES];

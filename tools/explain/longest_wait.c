@@ -414,7 +414,9 @@ static void read_failover(struct search *search)
     const struct history *history = search->run->history;
     const struct failover *failover = &search->failover;
     for (struct failover one = {0}; failover_next_of(history, search->incident.vm, &one);) {
-        search->failover = one.from == search->incident.from ? one : search->failover;
+        if (one.from == search->incident.from) {
+            search->failover = one;
+        }
     }
     for (struct failover_part part = {0}; failover_next_part(history, failover, &part);) {
         const struct history_machine *node = &history->machines[failover->source];

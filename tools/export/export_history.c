@@ -220,7 +220,7 @@ static void complete_open_operations(struct op_history *history)
     for (uint32_t i = 0; i < history->count; i++) {
         const struct operation *each = &history->operations[i];
         sim_time last = each->completed != HISTORY_NEVER ? each->completed_at : each->is.at;
-        end = last > end ? last : end;
+        end = max_i64(end, last);
     }
     for (uint32_t i = 0; i < history->count; i++) {
         struct operation *each = &history->operations[i];

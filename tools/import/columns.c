@@ -139,7 +139,13 @@ static void print_list(FILE *out, const char *list, const char *between)
     fputc('`', out);
     for (; *list != '\0'; list++) {
         if (*list == ';' || *list == '|' || *list == '=') {
-            fprintf(out, "`%s`", *list == ';' ? between : *list == '|' ? " or " : " gives ");
+            const char *separator = " gives ";
+            if (*list == ';') {
+                separator = between;
+            } else if (*list == '|') {
+                separator = " or ";
+            }
+            fprintf(out, "`%s`", separator);
         } else {
             fputc(*list, out);
         }

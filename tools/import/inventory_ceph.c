@@ -27,7 +27,9 @@ void inventory_share_ceph_data(struct inventory *inventory)
         INVENTORY_EACH(volume, other, inventory->parts[INVENTORY_VOLUMES]) {
             const bool is_same =
                 other->ceph.name != NULL && strcmp(other->ceph.name, volume->ceph.name) == 0;
-            pool_bytes += is_same ? other->stored_bytes : 0;
+            if (is_same) {
+                pool_bytes += other->stored_bytes;
+            }
         }
         if (pool_bytes > volume->stored_bytes) {
             volume->ceph.used_bytes = (int64_t)((double)volume->ceph.used_bytes *

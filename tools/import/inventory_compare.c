@@ -13,7 +13,9 @@
 /* Sets a figure that is still unknown. Returns false if it has another value. */
 static bool agree_on(int64_t *figure, int64_t value)
 {
-    *figure = *figure != 0 ? *figure : value;
+    if (*figure == 0) {
+        *figure = value;
+    }
     return value == 0 || value == *figure;
 }
 
@@ -70,7 +72,9 @@ static void merge_hosts(struct inventory *inventory, struct host_pair pair)
     inventory_warn(inventory, TOPIC_SPELLING, "%s and %s are one host", kept->part.name,
                    pair.dropped->part.name);
     inventory_add_figures(inventory, kept, &pair.dropped->hardware);
-    kept->cluster = kept->cluster != NULL ? kept->cluster : pair.dropped->cluster;
+    if (kept->cluster == NULL) {
+        kept->cluster = pair.dropped->cluster;
+    }
     kept->runs_proxmox |= pair.dropped->runs_proxmox;
     INVENTORY_EACH(note, note, pair.dropped->part.notes) {
         inventory_note(inventory, &kept->part, note->topic, "%s", note->text);
@@ -78,12 +82,16 @@ static void merge_hosts(struct inventory *inventory, struct host_pair pair)
     pair.dropped->part.is_dropped = true;
 
     INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
-        vm->host = vm->host == pair.dropped ? kept : vm->host;
+        if (vm->host == pair.dropped) {
+            vm->host = kept;
+        }
         replace_owner(inventory, &vm->preferred_owners, pair);
         replace_owner(inventory, &vm->possible_owners, pair);
     }
     INVENTORY_EACH(volume, volume, inventory->parts[INVENTORY_VOLUMES]) {
-        volume->owner = volume->owner == pair.dropped ? kept : volume->owner;
+        if (volume->owner == pair.dropped) {
+            volume->owner = kept;
+        }
     }
 }
 

@@ -105,7 +105,9 @@ static void gather_unnamed_cluster(struct inventory *inventory)
         if (vm->host != NULL) {
             vm->host->cluster = unnamed;
         } else {
-            vm->cluster = vm->cluster != NULL ? vm->cluster : unnamed;
+            if (vm->cluster == NULL) {
+                vm->cluster = unnamed;
+            }
             inventory_append(inventory, &homeless, vm);
         }
     }
@@ -308,7 +310,9 @@ static void carry(struct inventory *inventory, struct inventory_network *network
     }
     carrier->has_vms |= network->has_vms;
     carrier->has_storage |= network->has_storage;
-    carrier->rate_bps = carrier->rate_bps > 0 ? carrier->rate_bps : network->rate_bps;
+    if (carrier->rate_bps <= 0) {
+        carrier->rate_bps = network->rate_bps;
+    }
 }
 
 static bool is_for_storage(const struct inventory_network *network)
@@ -328,7 +332,9 @@ static int64_t usual_uplink(struct inventory *inventory)
     /* This is the Boyer-Moore majority vote. */
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         if (host->hardware.uplink_bps > 0) {
-            usual_bps = lead == 0 ? host->hardware.uplink_bps : usual_bps;
+            if (lead == 0) {
+                usual_bps = host->hardware.uplink_bps;
+            }
             lead += host->hardware.uplink_bps == usual_bps ? 1 : -1;
         }
     }

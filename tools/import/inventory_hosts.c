@@ -88,8 +88,10 @@ static const struct inventory_host *usual_neighbour(const struct inventory_host 
         INVENTORY_EACH(host, other, neighbours) {
             count += has_cpu(one, host) && same_cpu(one, other);
         }
-        usual = count > most ? one : usual;
-        most = count > most ? count : most;
+        if (count > most) {
+            usual = one;
+        }
+        most = max_u32(most, count);
     }
     return usual;
 }
@@ -232,7 +234,7 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
         if (vm->off && vm->memory_bytes > *bytes) {
             inventory_limit(inventory, &vm->part, TOPIC_VM_MEMORY, "memory", &vm->memory_bytes,
                             INVENTORY_MIB, *bytes);
-            vm->minimum_bytes = vm->minimum_bytes < *bytes ? vm->minimum_bytes : *bytes;
+            vm->minimum_bytes = min_i64(vm->minimum_bytes, *bytes);
         }
     }
 }

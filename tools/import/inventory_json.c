@@ -111,7 +111,13 @@ static const json_t *item_of(const struct entry *entry, const char *key, size_t 
     if (json_is_array(json_object_get(list, "value"))) {
         list = json_object_get(list, "value");
     }
-    return json_is_array(list) ? json_array_get(list, index) : index == 0 ? list : NULL;
+    if (json_is_array(list)) {
+        return json_array_get(list, index);
+    }
+    if (index == 0) {
+        return list;
+    }
+    return NULL;
 }
 
 /* Calls `read` for each object in the list under `key`, and stops at the first error. */
@@ -254,8 +260,12 @@ static void read_network(const struct entry *entry, void *context)
     int64_t rate_bps = number_of(entry, "rate_bps");
     const char *role = word_of(
         entry, "role", (const char *const[]){"none", "cluster", "cluster-and-client", NULL});
-    network->rate_bps = rate_bps > 0 ? rate_bps : network->rate_bps;
-    network->role = role != NULL ? role : network->role;
+    if (rate_bps > 0) {
+        network->rate_bps = rate_bps;
+    }
+    if (role != NULL) {
+        network->role = role;
+    }
     struct inventory_network *carrier = part_of(entry, "switch", INVENTORY_NETWORKS);
     if (carrier != NULL && carrier != network && carrier->carrier == NULL) {
         network->carrier = carrier;

@@ -57,7 +57,9 @@ static void merge(struct matching *matching, struct inventory_host *host,
                   struct inventory_host *idle)
 {
     host->hardware = idle->hardware;
-    host->cluster = host->cluster != NULL ? host->cluster : idle->cluster;
+    if (host->cluster == NULL) {
+        host->cluster = idle->cluster;
+    }
     host->is_listed = idle->part.is_dropped = true;
     for (uint32_t i = 0; i < idle->part.notes.count; i++) {
         inventory_append(matching->inventory, &host->part.notes, idle->part.notes.items[i]);

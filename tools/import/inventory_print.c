@@ -31,7 +31,9 @@ void inventory_print_text(FILE *out, const char *text)
     fputc('\'', out);
     for (size_t at = 0, length = strlen(text), taken; at < length; at += taken) {
         uint32_t code = utf8_read(text + at, length - at, &taken);
-        code = utf8_is_control(code) || code == 0xfeff ? UTF8_REPLACEMENT : code;
+        if (utf8_is_control(code) || code == 0xfeff) {
+            code = UTF8_REPLACEMENT;
+        }
         fwrite(bytes, 1, utf8_write(code, bytes), out);
         if (code == '\'' || code == '$') {
             fputc((int)code, out);
@@ -217,13 +219,25 @@ static bool has_array(const struct inventory_cluster *cluster)
 /* Returns the Windows Server version of a build number, as a scenario spells it. */
 static const char *version_of(int64_t build)
 {
-    return build >= 26100   ? "2025"
-           : build >= 20348 ? "2022"
-           : build >= 17763 ? "2019"
-           : build >= 14393 ? "2016"
-           : build >= 9600  ? "2012-r2"
-           : build >= 9200  ? "2012"
-                            : "2008-r2";
+    if (build >= 26100) {
+        return "2025";
+    }
+    if (build >= 20348) {
+        return "2022";
+    }
+    if (build >= 17763) {
+        return "2019";
+    }
+    if (build >= 14393) {
+        return "2016";
+    }
+    if (build >= 9600) {
+        return "2012-r2";
+    }
+    if (build >= 9200) {
+        return "2012";
+    }
+    return "2008-r2";
 }
 
 /* Prints a cluster's witness, quorum mode, nodes without a vote, heartbeat and isolation time. */
@@ -314,7 +328,13 @@ static void print_ha(FILE *out, const struct inventory_cluster *cluster)
 {
     const bool has_settings =
         print_settings(out, &cluster->part, "ha.", "    ha:\n      ", "\n      ");
-    fputs(has_settings ? "\n" : cluster->rules.count > 0 ? "    ha:\n" : "", out);
+    const char *opening = "";
+    if (has_settings) {
+        opening = "\n";
+    } else if (cluster->rules.count > 0) {
+        opening = "    ha:\n";
+    }
+    fputs(opening, out);
     INVENTORY_EACH(rule, rule, cluster->rules) {
         fputs(rule_at == 0 ? "      rules:\n" : "", out);
         print_rule(out, rule);

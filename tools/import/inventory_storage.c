@@ -36,7 +36,9 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
         inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
                        "the disks that vDisk lacks; it has %" PRId64, vm->listed_disk_count);
     }
-    vm->used_bytes = vm->used_bytes > 0 ? vm->used_bytes : vm->consumed_bytes;
+    if (vm->used_bytes <= 0) {
+        vm->used_bytes = vm->consumed_bytes;
+    }
     if (vm->disks.count > VM_DISKS_MAX) {
         inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS, "its disks after the first %u",
                        VM_DISKS_MAX);
@@ -66,8 +68,7 @@ static void complete_disks(struct inventory *inventory, struct inventory_vm *vm)
             }
         }
 
-        disk->used_bytes =
-            disk->used_bytes < disk->size_bytes ? disk->used_bytes : disk->size_bytes;
+        disk->used_bytes = min_i64(disk->used_bytes, disk->size_bytes);
         disk->used_bytes -= disk->used_bytes % INVENTORY_MIB;
     }
 }
@@ -168,7 +169,9 @@ static const char *share_in(struct inventory *inventory, const char *path)
         return NULL;
     }
     size_t length = 2 + strcspn(path + 2, "\\");
-    length += path[length] != '\0' ? 1 + strcspn(path + length + 1, "\\") : 0;
+    if (path[length] != '\0') {
+        length += 1 + strcspn(path + length + 1, "\\");
+    }
     return arena_copy(&inventory->arena, path, length);
 }
 
@@ -183,7 +186,9 @@ static struct inventory_volume *datastore_of(struct inventory *inventory,
          volume != NULL; volume = volume->part.namesake) {
         bool is_at_home = volume->part.server != NULL && cluster->part.server != NULL &&
                           strcasecmp(volume->part.server, cluster->part.server) == 0;
-        found = volume->cluster == NULL && (found == NULL || is_at_home) ? volume : found;
+        if (volume->cluster == NULL && (found == NULL || is_at_home)) {
+            found = volume;
+        }
     }
     return found;
 }
@@ -207,9 +212,13 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     struct inventory_volume *datastore = datastore_of(inventory, cluster, name);
     volume = inventory_add(inventory, INVENTORY_VOLUMES, name);
     volume->cluster = cluster;
-    volume->protocol = share_in(inventory, name) != NULL ? "smb"
-                       : datastore != NULL               ? datastore->protocol
-                                                         : NULL;
+    if (share_in(inventory, name) != NULL) {
+        volume->protocol = "smb";
+    } else if (datastore != NULL) {
+        volume->protocol = datastore->protocol;
+    } else {
+        volume->protocol = NULL;
+    }
     if (datastore != NULL && cluster->ceph != NULL) {
         volume->ceph = datastore->ceph;
     }
@@ -285,10 +294,14 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
             vm->host->stored_bytes += disk->size_bytes + disk->size_bytes / 8 + INVENTORY_GIB;
             continue;
         }
-        stored_bytes += disk_at == 0 && !disk->fixed && !vm->off ? INVENTORY_IO_SPAN : 0;
+        if (disk_at == 0 && !disk->fixed && !vm->off) {
+            stored_bytes += INVENTORY_IO_SPAN;
+        }
         disk->volume = volume_of(inventory, vm->host->cluster, name, stored_bytes);
         disk->volume->stored_bytes += stored_bytes;
-        disk->volume->saved_bytes += disk_at == 0 && !vm->off ? vm->memory_bytes : 0;
+        if (disk_at == 0 && !vm->off) {
+            disk->volume->saved_bytes += vm->memory_bytes;
+        }
         if (disk->volume->is_local) {
             inventory_note(inventory, &vm->part, TOPIC_PLACEMENT,
                            "that only one host has its datastore %s; all have it here", name);

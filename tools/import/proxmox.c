@@ -127,7 +127,9 @@ static void read_member(struct proxmox *pve, const struct inventory_section *nod
     const int64_t votes = number_of(pve, node, "quorum_votes", 1);
     if (name == NULL) { /* Older files have the name in place of the address. */
         name = proxmox_text_name(inventory, proxmox_text_get(node, "ring0_addr"));
-        name = name != NULL && strpbrk(name, ".:") == NULL ? name : NULL;
+        if (name == NULL || strpbrk(name, ".:") != NULL) {
+            name = NULL;
+        }
     }
     if (name == NULL || *name == '\0') {
         proxmox_text_refuse(inventory, node, "name", "is missing in this node");
@@ -144,7 +146,9 @@ static void read_member(struct proxmox *pve, const struct inventory_section *nod
     for (int i = 0; i < LINKS_MAX; i++) {
         const char *address =
             proxmox_text_get(node, arena_print(&inventory->arena, "ring%d_addr", i));
-        links[i] = links[i] != NULL ? links[i] : address;
+        if (links[i] == NULL) {
+            links[i] = address;
+        }
         proxmox_add_node_address(pve, host, address);
     }
 }
@@ -177,9 +181,9 @@ static void read_corosync(struct proxmox *pve, const char *links[LINKS_MAX])
         if (strcmp(section->type, "node") == 0) {
             inventory_append(inventory, &nodes, section);
         }
-        name = name != NULL
-                   ? name
-                   : proxmox_text_name(inventory, proxmox_text_get(section, "cluster_name"));
+        if (name == NULL) {
+            name = proxmox_text_name(inventory, proxmox_text_get(section, "cluster_name"));
+        }
         has_qdevice |= strcmp(section->type, "device") == 0;
         has_two_node |= proxmox_text_flag(inventory, section, "two_node", false);
         has_options |= strcmp(section->type, "quorum") == 0 &&
@@ -401,7 +405,9 @@ static void add_links(struct proxmox *pve, const char *const links[LINKS_MAX])
         if (links[i] != NULL) {
             struct inventory_network *link = proxmox_network_to(
                 pve, links[i], arena_print(&pve->inventory->arena, "corosync%u", i));
-            link->role = strcmp(link->role, "none") == 0 ? "cluster" : link->role;
+            if (strcmp(link->role, "none") == 0) {
+                link->role = "cluster";
+            }
         }
     }
 }
@@ -412,7 +418,9 @@ static const char *qdevice_address(struct proxmox *pve)
     const struct inventory_list sections = proxmox_sections(pve, "corosync.conf", PROXMOX_BRACES);
     const char *address = NULL;
     INVENTORY_EACH(section, section, sections) {
-        address = strcmp(section->type, "net") == 0 ? proxmox_text_get(section, "host") : address;
+        if (strcmp(section->type, "net") == 0) {
+            address = proxmox_text_get(section, "host");
+        }
     }
     return address;
 }
@@ -434,7 +442,9 @@ static void add_storage_network(struct proxmox *pve)
     const struct inventory_list ceph = proxmox_sections(pve, "ceph.conf", PROXMOX_INI);
     const char *address = NULL;
     INVENTORY_EACH(section, section, ceph) {
-        address = address != NULL ? address : proxmox_text_get(section, "public_network");
+        if (address == NULL) {
+            address = proxmox_text_get(section, "public_network");
+        }
     }
     INVENTORY_EACH(section, section, sections) {
         const bool holds_disks = proxmox_storage(pve, section->name)->volume != NULL ||
@@ -516,7 +526,9 @@ static void read_datacenter(struct proxmox *pve)
     INVENTORY_EACH(section, keys, sections) {
         const char *limits = proxmox_text_get(keys, "bwlimit");
         const char *limit = proxmox_text_option(inventory, limits, "migration", false);
-        limit = limit != NULL ? limit : proxmox_text_option(inventory, limits, "default", false);
+        if (limit == NULL) {
+            limit = proxmox_text_option(inventory, limits, "default", false);
+        }
         /* The limit is in KiB/s, and may have a fraction. */
         limit = limit != NULL ? arena_copy(&inventory->arena, limit, strcspn(limit, ".")) : NULL;
         int64_t bps = proxmox_text_number(inventory, keys, "bwlimit", limit, 0) * 8192;

@@ -123,7 +123,9 @@ static const struct inventory_section *section_with(const struct reader *reader,
 static const char *conf_text(const struct reader *reader, const char *key)
 {
     const struct inventory_section *section = section_with(reader, "mon", key);
-    section = section != NULL ? section : section_with(reader, "osd", key);
+    if (section == NULL) {
+        section = section_with(reader, "osd", key);
+    }
     return section != NULL ? proxmox_text_get(section, key) : NULL;
 }
 
@@ -270,7 +272,9 @@ static void read_monitors(const struct reader *reader)
     }
 
     count = (uint32_t)max_i64(count, count_addresses(reader));
-    count = count > 0 ? count : DEFAULT_MONITORS;
+    if (count == 0) {
+        count = DEFAULT_MONITORS;
+    }
     INVENTORY_EACH(host, host, reader->pve->hosts) {
         if (monitors->count < count) {
             inventory_append_once(reader->inventory, monitors, host);
@@ -320,8 +324,12 @@ static void read_osd(const struct reader *reader, const json_t *entry, const jso
     const char *place =
         arena_print(&inventory->arena, "%s: osd.%" PRId64, reader->osds->file, osd.id);
     /* A bucket may have another name than its node, such as "pve1-ssd". pvesh names the node too. */
-    osd.host = osd.host != NULL ? osd.host : host_named(reader, proxmox_json_text(entry, "host"));
-    osd.model = has_text(entry, "device_class", "nvme") ? "nvme" : osd.model;
+    if (osd.host == NULL) {
+        osd.host = host_named(reader, proxmox_json_text(entry, "host"));
+    }
+    if (has_text(entry, "device_class", "nvme")) {
+        osd.model = "nvme";
+    }
 
     /* An OSD that is down reports no size, and its weight is usually its size in TiB. */
     osd.size_bytes = max_i64((int64_t)number_in(reader, place, entry, "total_space", NUMBER_MAX),
@@ -564,7 +572,9 @@ static struct inventory_note read_rule(const struct reader *reader, const json_t
 static const char *host_in(const struct reader *reader, const char *item)
 {
     item += strspn(item, "[");
-    item += fnmatch("v[12]:*", item, 0) == 0 ? strlen("v1:") : 0;
+    if (fnmatch("v[12]:*", item, 0) == 0) {
+        item += strlen("v1:");
+    }
     item += strspn(item, "[");
     const char *colon = strchr(item, ':');
     const bool is_ip6 = colon != NULL && strchr(colon + 1, ':') != NULL;
@@ -650,7 +660,9 @@ static const json_t *read_pool(const struct reader *reader, const char *name,
     out->size = setting(reader, "mon", "osd_pool_default_size", DEFAULT_SIZE);
     out->min_size =
         min_i64(setting(reader, "mon", "osd_pool_default_min_size", DEFAULT_MIN_SIZE), out->size);
-    out->min_size = out->min_size > 0 ? out->min_size : out->size - (out->size / 2);
+    if (out->min_size <= 0) {
+        out->min_size = out->size - (out->size / 2);
+    }
     return NULL;
 }
 

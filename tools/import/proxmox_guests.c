@@ -109,7 +109,9 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
 {
     struct inventory *inventory = pve->inventory;
     const char *volume = proxmox_text_option(inventory, disk->value, "volume", true);
-    volume = volume != NULL ? volume : proxmox_text_option(inventory, disk->value, "file", false);
+    if (volume == NULL) {
+        volume = proxmox_text_option(inventory, disk->value, "file", false);
+    }
     const char *media = strcmp(disk->key, "cdrom") == 0
                             ? "cdrom"
                             : proxmox_text_option(inventory, disk->value, "media", false);
@@ -377,7 +379,9 @@ static void read_used_memory(struct proxmox *pve, const struct inventory_guest *
 {
     struct inventory_vm *vm = guest->vm;
     int64_t bytes = proxmox_json_number(pve, guest->listed, "memhost");
-    bytes = bytes > 0 ? bytes : proxmox_json_number(pve, guest->listed, "mem");
+    if (bytes <= 0) {
+        bytes = proxmox_json_number(pve, guest->listed, "mem");
+    }
     if (bytes > 0 && bytes < vm->memory_bytes) {
         vm->used_memory_bytes = inventory_round_up(bytes, INVENTORY_MIB);
     } else if (bytes == 0 && vm->is_container && !vm->off) {

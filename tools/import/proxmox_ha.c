@@ -94,7 +94,9 @@ static void keep_in_error(struct inventory *inventory, struct inventory_guest *g
     vm->ha_obstacle = "it is in the state error";
     inventory_set(inventory, &vm->part, "migration", "none");
     INVENTORY_EACH(setting, setting, vm->part.settings) {
-        setting->value = strcmp(setting->key, "starts-with-node") == 0 ? "false" : setting->value;
+        if (strcmp(setting->key, "starts-with-node") == 0) {
+            setting->value = "false";
+        }
     }
 }
 

@@ -301,7 +301,9 @@ static struct inventory_interface *root_of(struct proxmox *pve, struct inventory
 {
     for (uint32_t i = 0; i < LAYERS_MAX; i++) {
         const char *lower = at->is_bridge && at->ports.count > 0 ? at->ports.items[0] : at->lower;
-        at = lower != NULL ? find_or_add(pve->inventory, &pve->interfaces, lower) : at;
+        if (lower != NULL) {
+            at = find_or_add(pve->inventory, &pve->interfaces, lower);
+        }
     }
     return at;
 }
@@ -310,7 +312,9 @@ static struct inventory_network *network_named(struct proxmox *pve, const char *
 {
     struct inventory_network *network =
         inventory_find_or_add(pve->inventory, INVENTORY_NETWORKS, name);
-    network->role = network->role != NULL ? network->role : "none";
+    if (network->role == NULL) {
+        network->role = "none";
+    }
     return network;
 }
 
@@ -319,12 +323,16 @@ static void describe_bond(struct inventory *inventory, const struct inventory_in
     struct inventory_part *part = &bond->network->part;
     const bool has_standby =
         bond->bond_mode != NULL && matches(bond->bond_mode, "@(active-backup|1)");
+    const char *balance = "addresses";
+    if (has_standby) {
+        balance = "failover";
+    } else if (bond->hashes_ports) {
+        balance = "connections";
+    }
     inventory_set(inventory, part, "team",
                   arena_print(&inventory->arena, "{nics: %u, balance: %s}",
                               bond->ports.count < TEAM_MAX ? bond->ports.count : TEAM_MAX,
-                              has_standby          ? "failover"
-                              : bond->hashes_ports ? "connections"
-                                                   : "addresses"));
+                              balance));
     inventory_note(inventory, part, TOPIC_NETWORK_LAYOUT,
                    "all NICs of its bond lead to one switch");
     if (bond->bond_mode != NULL &&
@@ -364,7 +372,9 @@ static struct inventory_network *network_of(struct proxmox *pve,
 
     const char *name = NULL;
     INVENTORY_EACH(interface, each, pve->interfaces) {
-        name = name == NULL && each->is_bridge && root_of(pve, each) == root ? each->name : name;
+        if (name == NULL && each->is_bridge && root_of(pve, each) == root) {
+            name = each->name;
+        }
     }
     root->network = network_named(pve, name != NULL ? name : use);
 

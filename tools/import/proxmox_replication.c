@@ -87,7 +87,9 @@ static struct inventory_host *target_of(struct proxmox *pve, const struct invent
                                         const struct inventory_replication *job)
 {
     struct inventory_host *target = node_at(pve, job->section, "target");
-    target = target != vm->host ? target : node_at(pve, job->section, "source");
+    if (target == vm->host) {
+        target = node_at(pve, job->section, "source");
+    }
     return target != vm->host ? target : NULL;
 }
 
@@ -132,7 +134,9 @@ static const struct inventory_replication *choose_job(struct proxmox *pve,
         }
 
         const struct inventory_replication *other = is_better(job, best) ? best : job;
-        best = other == job ? best : job;
+        if (other != job) {
+            best = job;
+        }
         if (other != NULL) {
             inventory_note(pve->inventory, &vm->part, TOPIC_PLACEMENT,
                            "its further replica on %s, to which it can also move and fail over",

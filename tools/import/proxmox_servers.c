@@ -78,7 +78,9 @@ const char *proxmox_server_of(struct proxmox *pve, const struct inventory_sectio
         base != NULL
             ? proxmox_storage(pve, arena_copy(&pve->inventory->arena, base, strcspn(base, ":")))
             : NULL;
-    section = lower != NULL && lower->section != NULL ? lower->section : section;
+    if (lower != NULL && lower->section != NULL) {
+        section = lower->section;
+    }
     const char *server = proxmox_text_get(section, "server");
     return server != NULL ? server : proxmox_text_get(section, "portal");
 }

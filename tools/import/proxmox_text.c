@@ -172,9 +172,9 @@ static const struct inventory_property *find(const struct inventory_section *sec
 {
     const struct inventory_property *found = NULL;
     INVENTORY_EACH(property, property, section->properties) {
-        found = strcmp(property->key, key) == 0 && (found == NULL || !section->keeps_first)
-                    ? property
-                    : found;
+        if (strcmp(property->key, key) == 0 && (found == NULL || !section->keeps_first)) {
+            found = property;
+        }
     }
     return found;
 }

@@ -43,7 +43,9 @@ static enum work work_of(const struct inventory_host *host)
         if (is_kept_running(vm)) {
             return HA_GUESTS;
         }
-        work = vm->is_ignored && !vm->off ? GUESTS_WITHOUT_HA : work;
+        if (vm->is_ignored && !vm->off) {
+            work = GUESTS_WITHOUT_HA;
+        }
     }
     return work;
 }
@@ -260,7 +262,9 @@ static bool is_patched_without_quorum(const struct inventory_cluster *cluster)
         if (work_of(host) == HA_GUESTS) {
             return false;
         }
-        votes += host->no_vote ? 0 : 1;
+        if (!host->no_vote) {
+            votes++;
+        }
     }
     return cluster->is_proxmox && votes <= 2;
 }

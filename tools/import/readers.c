@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/basics.h"
 #include "tools/import/row.h"
 
 #define MEGABITS_MAX 1000000
@@ -158,8 +159,9 @@ struct inventory_part *read_vcluster(struct inventory *inventory, struct row *ro
     for (struct inventory_cluster *cluster =
              inventory_find(inventory, INVENTORY_CLUSTERS, row_text(row, FIELD_NAME));
          cluster != NULL; cluster = cluster->part.namesake) {
-        found = cluster->is_listed || differs(row, FIELD_SERVER, cluster->part.server) ? found
-                                                                                       : cluster;
+        if (!cluster->is_listed && !differs(row, FIELD_SERVER, cluster->part.server)) {
+            found = cluster;
+        }
     }
     if (found == NULL) {
         inventory_note(inventory, &inventory->whole,
@@ -349,10 +351,12 @@ static void read_storage(struct inventory *inventory, const struct row *row,
                          struct inventory_vm *vm)
 {
     const char *name = row_text(row, FIELD_STORAGE), *type = row_text(row, FIELD_TYPE);
-    const char *protocol = strncasecmp(type, "nfs", 3) == 0 ? "nfs"
-                           : strncasecmp(type, "smb", 3) == 0 || strcasecmp(type, "cifs") == 0
-                               ? "smb"
-                               : NULL;
+    const char *protocol = NULL;
+    if (strncasecmp(type, "nfs", 3) == 0) {
+        protocol = "nfs";
+    } else if (strncasecmp(type, "smb", 3) == 0 || strcasecmp(type, "cifs") == 0) {
+        protocol = "smb";
+    }
 
     if (strncasecmp(*type != '\0' ? type : name, "local", 5) == 0) {
         inventory_note(inventory, &vm->part, TOPIC_CLUSTERED,
@@ -366,7 +370,9 @@ static void read_storage(struct inventory *inventory, const struct row *row,
         return;
     }
 
-    name = *name == '\0' && protocol != NULL ? protocol : name;
+    if (*name == '\0' && protocol != NULL) {
+        name = protocol;
+    }
     if (*name == '\0') {
         return;
     }
@@ -526,7 +532,9 @@ static void read_rules(struct inventory *inventory, const struct row *row, struc
 {
     const char *kinds = row_text(row, FIELD_RULE_KINDS), *names = row_text(row, FIELD_RULE_NAMES);
     for (const char *kind = ""; *kinds != '\0' || *names != '\0';) {
-        kind = *kinds != '\0' ? take_item(inventory, &kinds) : kind;
+        if (*kinds != '\0') {
+            kind = take_item(inventory, &kinds);
+        }
         inventory_add_rule(inventory, vm, kind, take_item(inventory, &names));
     }
 }
@@ -549,10 +557,15 @@ struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row)
     vm->used_bytes = row_value(row, FIELD_USED);
     vm->listed_disk_count = row_value(row, FIELD_COUNT);
     vm->evc = row_kept(row, FIELD_EVC);
-    vm->priority = strncasecmp(priority, "high", 4) == 0   ? "high"
-                   : strncasecmp(priority, "low", 3) == 0  ? "low"
-                   : strcasecmp(priority, "disabled") == 0 ? "no-auto-start"
-                                                           : NULL;
+    if (strncasecmp(priority, "high", 4) == 0) {
+        vm->priority = "high";
+    } else if (strncasecmp(priority, "low", 3) == 0) {
+        vm->priority = "low";
+    } else if (strcasecmp(priority, "disabled") == 0) {
+        vm->priority = "no-auto-start";
+    } else {
+        vm->priority = NULL;
+    }
     read_rules(inventory, row, vm);
     return &vm->part;
 }
@@ -588,8 +601,10 @@ static struct inventory_vm *vm_of(struct inventory *inventory, struct row *row)
          vm != NULL; vm = vm->part.namesake) {
         uint32_t own_fit = fit(row, vm);
         is_tie = own_fit == best_fit || (is_tie && own_fit < best_fit);
-        best = own_fit > best_fit ? vm : best;
-        best_fit = own_fit > best_fit ? own_fit : best_fit;
+        if (own_fit > best_fit) {
+            best = vm;
+        }
+        best_fit = max_u32(best_fit, own_fit);
     }
     if (best == NULL) {
         inventory_note(inventory, &inventory->whole, TOPIC_UNREAD,

@@ -44,11 +44,16 @@ void row_trim(const char *cell, size_t length, char *out, size_t capacity)
 {
     size_t used = 0;
     for (size_t at = 0; at < length && used + 1 < capacity; at++) {
-        size_t wide = length - at >= 2 && memcmp(cell + at, "\u00a0", 2) == 0   ? 2
-                      : length - at >= 3 && memcmp(cell + at, "\u202f", 3) == 0 ? 3
-                                                                                : 0;
+        size_t wide = 0;
+        if (length - at >= 2 && memcmp(cell + at, "\u00a0", 2) == 0) {
+            wide = 2;
+        } else if (length - at >= 3 && memcmp(cell + at, "\u202f", 3) == 0) {
+            wide = 3;
+        }
         bool blank = wide > 0 || isspace((unsigned char)cell[at]);
-        at += wide > 0 ? wide - 1 : 0;
+        if (wide > 0) {
+            at += wide - 1;
+        }
         if (!blank || used > 0) {
             out[used++] = (char)(blank ? ' ' : cell[at]);
         }
@@ -130,9 +135,13 @@ static bool means(const char *cell, const char *word)
     static const char *const no[] = {"false",      "0",          "no",     "n",      "falsch",
                                      "faux",       "falso",      "onwaar", "falskt", "falsk",
                                      "fa\u0142sz", "FA\u0141SZ", "nein",   "non",    NULL};
-    return strcmp(word, "True") == 0    ? is_among(cell, yes)
-           : strcmp(word, "False") == 0 ? is_among(cell, no)
-                                        : strcasecmp(cell, word) == 0;
+    if (strcmp(word, "True") == 0) {
+        return is_among(cell, yes);
+    }
+    if (strcmp(word, "False") == 0) {
+        return is_among(cell, no);
+    }
+    return strcasecmp(cell, word) == 0;
 }
 
 /* Multiplies a number by `unit`, rounding to the nearest integer. Returns a complaint, or NULL.
@@ -180,10 +189,16 @@ static const char *scan_size(struct row *row, enum field field, const struct num
     const char *rest = column->cell + number->length;
     rest += strspn(rest, " ");
     int64_t *bytes = &row->values[field];
-    int64_t unit = *rest != '\0'                   ? column_unit(rest)
-                   : column->match.unit_bytes != 0 ? column->match.unit_bytes
-                   : row->kind->unit_bytes != 0    ? row->kind->unit_bytes
-                                                   : evident_unit(row, field, number);
+    int64_t unit;
+    if (*rest != '\0') {
+        unit = column_unit(rest);
+    } else if (column->match.unit_bytes != 0) {
+        unit = column->match.unit_bytes;
+    } else if (row->kind->unit_bytes != 0) {
+        unit = row->kind->unit_bytes;
+    } else {
+        unit = evident_unit(row, field, number);
+    }
     if (unit == 0) {
         return *rest != '\0' ? "is not a size" : "has no unit; end the column's name in MB or GB";
     }
@@ -472,13 +487,15 @@ static void note_unknown_columns(struct row *row)
     struct inventory *inventory = row->inventory;
     char names[NAMES_IN_A_NOTE * (COLUMN_TITLE_BYTES + 2)], *end = names;
     for (uint32_t i = 0, count = 0; i <= row->width; i++) {
-        const char *name = i == row->width ? (row->has_strays ? "" : NULL)
-                           : row->columns[i].match.rule == NULL && row->columns[i].filled_count > 0
-                               ? row->columns[i].title
-                               : NULL;
+        const char *name = NULL;
+        if (i == row->width) {
+            name = row->has_strays ? "" : NULL;
+        } else if (row->columns[i].match.rule == NULL && row->columns[i].filled_count > 0) {
+            name = row->columns[i].title;
+        }
         if (name != NULL) {
-            end =
-                stpcpy(stpcpy(end, count++ > 0 ? ", " : ""), *name ? name : "one without a title");
+            end = stpcpy(stpcpy(end, count > 0 ? ", " : ""), *name ? name : "one without a title");
+            count++;
         }
         if (count == NAMES_IN_A_NOTE || (count > 0 && i == row->width)) {
             inventory_note(inventory, &inventory->whole, TOPIC_UNKNOWN,

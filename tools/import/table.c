@@ -36,7 +36,9 @@ static const struct table_kind *kind_named(const char *name)
 {
     const char *tab = strcasestr(name, "RVTools_tab");
     name = tab != NULL ? tab + strlen("RVTools_") : name + strspn(name, " ");
-    name += strncasecmp(name, "tab", 3) == 0 ? 3 : 0;
+    if (strncasecmp(name, "tab", 3) == 0) {
+        name += 3;
+    }
     for (const struct table_kind *kind = rvtools_tables; kind->name != NULL; kind++) {
         size_t length = strlen(kind->name);
         if (strncasecmp(name, kind->name, length) == 0 &&
@@ -143,9 +145,13 @@ static const char *find_header(struct reading *reading, const struct table_kind 
             }
             reading->delimiter = *delimiter;
             split_header(reading, line, length);
-            reading->kind = kind == NULL                     ? kind_of_header(reading)
-                            : has_columns(reading, kind, "") ? kind
-                                                             : NULL;
+            if (kind == NULL) {
+                reading->kind = kind_of_header(reading);
+            } else if (has_columns(reading, kind, "")) {
+                reading->kind = kind;
+            } else {
+                reading->kind = NULL;
+            }
             if (reading->kind != NULL) {
                 return line + length;
             }
@@ -211,7 +217,9 @@ static void on_cell(void *cell, size_t length, void *context)
         reading->is_comment = length > 5 && memcmp(cell, "#TYPE ", 6) == 0;
     }
     row_put(reading->row, reading->count++, cell, length);
-    reading->filled = length > 0 ? reading->count : reading->filled;
+    if (length > 0) {
+        reading->filled = reading->count;
+    }
 }
 
 /* Imports the CSV row that has just ended, or drops it if it is a comment or has too many values.

@@ -189,7 +189,13 @@ static const char *take_value(struct workbook *book)
             at[6] == '_') {
             uint32_t code = (uint32_t)strtoul(at + 2, NULL, 16);
             bool is_surrogate = code >= 0xd800 && code < 0xe000;
-            out += utf8_write(code < ' ' ? ' ' : is_surrogate ? UTF8_REPLACEMENT : code, out);
+            uint32_t printable = code;
+            if (code < ' ') {
+                printable = ' ';
+            } else if (is_surrogate) {
+                printable = UTF8_REPLACEMENT;
+            }
+            out += utf8_write(printable, out);
             at += 6;
         } else {
             *out++ = (char)((unsigned char)*at < ' ' ? ' ' : *at);
@@ -253,9 +259,15 @@ static const char *plain_number(const char *value, char out[2 * VALUE_BYTES])
     at = stpcpy(at, value[0] == '-' ? "-" : "");
     for (long i = point > 0 ? 0 : point - 1; i < point + DECIMALS_MAX; i++) {
         at = stpcpy(at, i == point ? "." : "");
-        *at++ = (char)(i < 0 || i >= count ? '0'
-                       : i < whole_count   ? whole[i]
-                                           : fraction[i - whole_count]);
+        char digit;
+        if (i < 0 || i >= count) {
+            digit = '0';
+        } else if (i < whole_count) {
+            digit = whole[i];
+        } else {
+            digit = fraction[i - whole_count];
+        }
+        *at++ = digit;
     }
     while (at[-1] == '0') {
         at--;
@@ -297,7 +309,9 @@ static void begin_cell(struct workbook *book, const char *reference, const char 
     for (const char *at = reference; isalpha((unsigned char)*at) && column <= COLUMNS_MAX; at++) {
         column = 26 * column + (uint32_t)(toupper((unsigned char)*at) - 'A' + 1);
     }
-    column = column > 0 ? column : book->column + 1;
+    if (column == 0) {
+        column = book->column + 1;
+    }
     if (column <= book->column || column > COLUMNS_MAX || book->row == 0) {
         fail_at_reference(book, reference);
     }
@@ -325,7 +339,9 @@ static void end_cell(struct workbook *book)
     *out++ = '"';
     for (; *value != '\0'; value++) {
         *out++ = *value;
-        out = *value == '"' ? stpcpy(out, "\"") : out;
+        if (*value == '"') {
+            out = stpcpy(out, "\"");
+        }
     }
     *out++ = '"';
     append(book, &book->table, NULL, book->column - book->written_column, ',');

@@ -56,9 +56,14 @@ static long memory_seek(void *context, void *stream, ZPOS64_T offset, int origin
 {
     (void)context;
     struct xml_archive *archive = stream;
-    size_t base = origin == ZLIB_FILEFUNC_SEEK_SET   ? 0
-                  : origin == ZLIB_FILEFUNC_SEEK_CUR ? archive->at
-                                                     : archive->length;
+    size_t base;
+    if (origin == ZLIB_FILEFUNC_SEEK_SET) {
+        base = 0;
+    } else if (origin == ZLIB_FILEFUNC_SEEK_CUR) {
+        base = archive->at;
+    } else {
+        base = archive->length;
+    }
     if (offset > archive->length - base) {
         return -1;
     }
@@ -196,7 +201,9 @@ static void *parser_realloc(void *block, size_t bytes)
         bytes > 0 && bytes <= PARSER_BYTES_MAX && others_bytes + bytes <= PARSER_BYTES_MAX
             ? realloc(block, bytes)
             : NULL;
-    parser_bytes = larger != NULL ? others_bytes + malloc_usable_size(larger) : parser_bytes;
+    if (larger != NULL) {
+        parser_bytes = others_bytes + malloc_usable_size(larger);
+    }
     return larger;
 }
 
@@ -276,12 +283,17 @@ static void parse(struct xml_archive *archive, const char *part)
             fail_as_too_large(archive);
         } else if (XML_Parse(archive->parser, archive->chunk, count, count == 0) != XML_STATUS_OK) {
             enum XML_Error error = XML_GetErrorCode(archive->parser);
+            const char *problem;
+            if (error == XML_ERROR_ABORTED) {
+                problem = "a workbook may not have a DOCTYPE";
+            } else if (error == XML_ERROR_NO_MEMORY) {
+                problem = "its tags are too long or too deep";
+            } else {
+                problem = XML_ErrorString(error);
+            }
             inventory_fail(archive->inventory, "%s: %s:%lu:%lu: %s", archive->file, part,
                            XML_GetCurrentLineNumber(archive->parser),
-                           XML_GetCurrentColumnNumber(archive->parser) + 1,
-                           error == XML_ERROR_ABORTED     ? "a workbook may not have a DOCTYPE"
-                           : error == XML_ERROR_NO_MEMORY ? "its tags are too long or too deep"
-                                                          : XML_ErrorString(error));
+                           XML_GetCurrentColumnNumber(archive->parser) + 1, problem);
         }
     }
 }

@@ -155,7 +155,9 @@ static bool put_sparse(struct writer *writer, int fd, off_t size)
     while (good && next_block(&blocks)) {
         good = put(writer, blocks.entry, sizeof blocks.entry);
     }
-    errno = good ? blocks.error : errno;
+    if (good) {
+        errno = blocks.error;
+    }
     return good && blocks.error == 0;
 }
 

@@ -61,7 +61,13 @@ enum pack_match pack_recorded_file(const struct pack_recorded *recorded, const c
         has_path |= is_named;
         has_digest |= digest == expected;
     }
-    return has_path ? PACK_CHANGED : has_digest ? PACK_SAME : PACK_NOT_RECORDED;
+    if (has_path) {
+        return PACK_CHANGED;
+    }
+    if (has_digest) {
+        return PACK_SAME;
+    }
+    return PACK_NOT_RECORDED;
 }
 
 const char *pack_recorded_why_no_hash(const struct pack_recorded *recorded, const char *version)

@@ -95,7 +95,9 @@ static bool print_block(FILE *out, const char *sentence, const char *lines)
     }
     fprintf(out, "\n%s\n\n", sentence);
     while (*lines != '\0') {
-        lines += text_begins_with(lines, "# ") ? 2 : 0;
+        if (text_begins_with(lines, "# ")) {
+            lines += 2;
+        }
         size_t length = strcspn(lines, "\n");
         fputs("    ", out);
         terminal_write(out, lines, length);

@@ -98,7 +98,9 @@ static bool inputs_have_name(const struct checker *checker, const char *name)
  * NULL. If the node is a map, its value for `key` is taken. */
 static const char *literal_of(const struct playbook_node *node, const char *key)
 {
-    node = node != NULL && node->kind == PLAYBOOK_MAP ? playbook_get(node, key) : node;
+    if (node != NULL && node->kind == PLAYBOOK_MAP) {
+        node = playbook_get(node, key);
+    }
     return node != NULL && node->kind == PLAYBOOK_TEXT && strchr("/~", node->text[0]) == NULL &&
                    strpbrk(node->text, "{$= \n") == NULL
                ? node->text

@@ -98,7 +98,9 @@ const struct playbook_node *playbook_get(const struct playbook_node *map, const 
     const struct playbook_node *found = NULL;
     for (const struct playbook_node *each = map != NULL ? map->first_child : NULL; each != NULL;
          each = each->next) {
-        found = strcmp(playbook_short_key(each->key), key) == 0 ? each : found;
+        if (strcmp(playbook_short_key(each->key), key) == 0) {
+            found = each;
+        }
     }
     return found;
 }

@@ -111,7 +111,9 @@ static bool run_to_end(const struct progress *progress, const struct answers *an
     struct run *run = checkpoints->run;
     sim_time until = SLICE_NS;
     while (run_go(run, until) == RUN_GOES_ON && !progress_is_over(progress)) {
-        until += checkpoints->is_due ? 0 : SLICE_NS;
+        if (!checkpoints->is_due) {
+            until += SLICE_NS;
+        }
         checkpoints_tend(checkpoints, progress_has_failed_step(progress));
     }
 

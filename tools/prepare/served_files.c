@@ -139,7 +139,9 @@ const char *served_files_missing_line(struct arena *arena, const struct served_f
 /* Returns a list of the form " a b " with the word added, unless the list has it. `list` may be NULL. */
 static const char *with_word(struct arena *arena, const char *list, const char *word)
 {
-    list = list != NULL ? list : " ";
+    if (list == NULL) {
+        list = " ";
+    }
     return strstr(list, arena_print(arena, " %s ", word)) != NULL
                ? list
                : arena_print(arena, "%s%s ", list, word);

@@ -48,7 +48,9 @@ static sim_time uptime_of(const struct session *session, uint32_t vm)
     sim_time booted = 0;
     for (const struct outage *outage = judge_outages(session_judge(session)); outage != NULL;
          outage = outage->next) {
-        booted = outage->vm == vm && outage->restarted ? outage->ended : booted;
+        if (outage->vm == vm && outage->restarted) {
+            booted = outage->ended;
+        }
     }
     return session_now(session) - booted;
 }
@@ -251,10 +253,14 @@ static json_t *access_of(const struct session *session, uint32_t index)
     json_t *all = json_object();
     for (uint32_t i = 0; i < nodes->count; i++) {
         const struct judge_access *access = &volume->access[i];
-        const char *reason = access->reason == CSV_ADMINISTRATOR ? "administrator"
-                             : access->reason == CSV_BACKUP      ? "backup"
-                             : access->reason == CSV_MIRROR      ? "mirror"
-                                                                 : "path";
+        const char *reason = "path";
+        if (access->reason == CSV_ADMINISTRATOR) {
+            reason = "administrator";
+        } else if (access->reason == CSV_BACKUP) {
+            reason = "backup";
+        } else if (access->reason == CSV_MIRROR) {
+            reason = "mirror";
+        }
         const char *way =
             access->state != CSV_UNAVAILABLE ? volume_state_words[access->state] : NULL;
         json_object_set_new(all, scenario_part_name(scenario, nodes->items[i]),

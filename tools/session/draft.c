@@ -397,10 +397,12 @@ bool draft_may_save(const char *path, struct report_text *why)
     char *text = S_ISREG(status.st_mode)
                      ? text_file_bytes(path, YAML_TREE_BYTES_MAX, &length, &error)
                      : NULL;
-    const char *obstacle = text == NULL || strncmp(text, SAVED_MARK, strlen(SAVED_MARK)) != 0
-                               ? "exists, and Orrery did not save it"
-                           : is_edited(text) ? "was edited after Orrery saved it"
-                                             : NULL;
+    const char *obstacle = NULL;
+    if (text == NULL || strncmp(text, SAVED_MARK, strlen(SAVED_MARK)) != 0) {
+        obstacle = "exists, and Orrery did not save it";
+    } else if (is_edited(text)) {
+        obstacle = "was edited after Orrery saved it";
+    }
     free(text);
     if (obstacle != NULL) {
         report_add(why, "%s %s; choose another name", path, obstacle);

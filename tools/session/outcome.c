@@ -141,7 +141,9 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
     /* Save the scenario first, because it is the only output that cannot be recreated. */
     if (files->save != NULL) {
         good = is_written(session_save(session, files->save, false, &why), &why);
-        saved = good ? files->save : saved;
+        if (good) {
+            saved = files->save;
+        }
     }
 
     struct judged judged = {*session_finish(session), NULL};
@@ -157,7 +159,9 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
     }
     if (files->record != NULL) {
         bool recorded = is_written(session_record(session, files->record, &why), &why);
-        saved = saved == NULL && recorded ? files->record : saved;
+        if (saved == NULL && recorded) {
+            saved = files->record;
+        }
         good = good && recorded;
     }
 
@@ -175,7 +179,9 @@ struct outcome outcome_write(struct session *session, const struct outcome_files
     judged.report = outcome.report;
     good = (files->json == NULL || output_write(files->json, print_json, &judged.result)) && good;
     good = (files->junit == NULL || output_write(files->junit, print_junit, &judged)) && good;
-    outcome.status = good ? outcome.status : command_worse(outcome.status, COMMAND_WRONG_INPUT);
+    if (!good) {
+        outcome.status = command_worse(outcome.status, COMMAND_WRONG_INPUT);
+    }
 
     if (script != NULL) {
         verdict_list_close(&judged.result.results);

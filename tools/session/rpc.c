@@ -120,7 +120,9 @@ void rpc_receive(struct rpc_client *client, const char *bytes, size_t length)
         const char *end = memchr(bytes, '\n', length);
         client->skips = end == NULL;
         length = end != NULL ? length - (size_t)(end + 1 - bytes) : 0;
-        bytes = end != NULL ? end + 1 : bytes;
+        if (end != NULL) {
+            bytes = end + 1;
+        }
     }
     if (length == 0) {
         return;
@@ -208,7 +210,9 @@ static enum rpc_error parse(const char *line, size_t length, json_t **out, struc
         return RPC_INVALID_REQUEST;
     }
     size_t mark = strlen(BYTE_ORDER_MARK);
-    mark = length >= mark && memcmp(line, BYTE_ORDER_MARK, mark) == 0 ? mark : 0;
+    if (length < mark || memcmp(line, BYTE_ORDER_MARK, mark) != 0) {
+        mark = 0;
+    }
     if (is_blank(line + mark, length - mark)) {
         return RPC_OK;
     }

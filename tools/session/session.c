@@ -349,7 +349,9 @@ static bool grow(struct session *session, struct scenario *load, uint32_t first_
     if (!run_grow(take->run, take->scenario, load, first_new, why, capacity)) {
         return false;
     }
-    session->whole_bytes = is_whole ? load->arena.total_bytes : session->whole_bytes;
+    if (is_whole) {
+        session->whole_bytes = load->arena.total_bytes;
+    }
     session->excerpt_bytes = is_whole ? 0 : session->excerpt_bytes + load->arena.total_bytes;
     return true;
 }
