@@ -86,9 +86,13 @@ static const char *own_version(struct arena *arena)
 static const char *stem_of(struct arena *arena, const char *path)
 {
     const char *name = basename(host_folder_join(arena, "/", path)), *dot = strrchr(name, '.');
-    return name[0] == '\0' || name[0] == '.' ? "finding"
-           : dot != NULL                     ? arena_copy(arena, name, (size_t)(dot - name))
-                                             : name;
+    if (name[0] == '\0' || name[0] == '.') {
+        return "finding";
+    }
+    if (dot != NULL) {
+        return arena_copy(arena, name, (size_t)(dot - name));
+    }
+    return name;
 }
 
 /* Prints the command that the user is likely to run next. */

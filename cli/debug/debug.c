@@ -208,7 +208,9 @@ static bool find_vm(struct debug *d, const struct scenario *scenario)
     char quoted[DIAGNOSTICS_QUOTE_BYTES], hint[DIAGNOSTICS_QUOTE_BYTES];
     nearest_word_init(&nearest, d->vm_name);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        d->vm = strcmp(scenario->vms[i].name, d->vm_name) == 0 ? i : d->vm;
+        if (strcmp(scenario->vms[i].name, d->vm_name) == 0) {
+            d->vm = i;
+        }
         nearest_word_offer(&nearest, scenario->vms[i].name);
     }
     if (d->vm == SIM_NONE) {
@@ -270,7 +272,9 @@ static bool fetch_file(const void *context, FILE *out)
     command.output = out;
     *fetch->status =
         guest_command_fetch(fetch->debug->run, command, fetch->debug->copy, &fetch->debug->why);
-    errno = *fetch->status != 0 && ferror(out) == 0 ? ECANCELED : errno;
+    if (*fetch->status != 0 && ferror(out) == 0) {
+        errno = ECANCELED;
+    }
     return *fetch->status == 0;
 }
 
@@ -279,14 +283,22 @@ static int copy_file(struct debug *d)
 {
     int status = 0;
     const char *path = d->output != NULL ? d->output : basename(d->copy);
-    path = d->output == NULL && strcmp(path, "-") == 0 ? "./-" : path;
+    if (d->output == NULL && strcmp(path, "-") == 0) {
+        path = "./-";
+    }
     int error = whole_file_write(path, false, fetch_file, &(struct fetch){d, &status});
     if (error == EEXIST) {
         terminal_complain("%s is there already; name another file with --output", path);
     } else if (error != 0 && error != ECANCELED) {
         (void)whole_file_complain(path, error);
     }
-    return error == ECANCELED && status < 0 ? -1 : error != 0 ? COMMAND_WRONG_INPUT : COMMAND_HELD;
+    if (error == ECANCELED && status < 0) {
+        return -1;
+    }
+    if (error != 0) {
+        return COMMAND_WRONG_INPUT;
+    }
+    return COMMAND_HELD;
 }
 
 /* An interactive shell on the guest's first serial port. The shell's job writes one byte, which
@@ -394,9 +406,13 @@ static int look(struct debug *d, struct gdb_server *server)
         const struct guest_command command = command_of(d, d->command);
         return guest_command_run(d->run, &command, &d->why);
     }
-    return d->copy != NULL             ? copy_file(d)
-           : isatty(STDIN_FILENO) != 0 ? open_shell(d)
-                                       : run_script(d);
+    if (d->copy != NULL) {
+        return copy_file(d);
+    }
+    if (isatty(STDIN_FILENO) != 0) {
+        return open_shell(d);
+    }
+    return run_script(d);
 }
 
 /* Waits for one GDB to connect to the Unix socket at `path`, and then removes the socket.
@@ -478,9 +494,9 @@ int cmd_debug(int argc, char **argv)
     struct run_input input;
     int status = COMMAND_WRONG_INPUT;
     if (command_parse(&parser, argc, argv, &d) == 0) {
-        d.file = finding_files_find(d.file, true, &files) && files.failing[0] != '\0'
-                     ? files.failing
-                     : d.file;
+        if (finding_files_find(d.file, true, &files) && files.failing[0] != '\0') {
+            d.file = files.failing;
+        }
         const struct scenario_options scenario = {.set = d.scenario.set,
                                                   .set_count = d.scenario.set_count};
         if (run_input_open_cell(&input, d.file, d.cell, &scenario, stderr)) {

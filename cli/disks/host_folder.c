@@ -136,7 +136,11 @@ static int describe(const struct share_files *files, int directory, const char *
     }
     uint64_t id = (origin * UINT64_C(0x9e3779b97f4a7c15) + found.stx_ino) & INT64_MAX;
     int64_t seconds = found.stx_mtime.tv_sec;
-    seconds = seconds < 0 ? 0 : seconds > UINT32_MAX ? UINT32_MAX : seconds;
+    if (seconds < 0) {
+        seconds = 0;
+    } else if (seconds > UINT32_MAX) {
+        seconds = UINT32_MAX;
+    }
     *out = (struct share_status){.id = id + (id == 0),
                                  .bytes = found.stx_size,
                                  .modified_at = seconds * RT_S + found.stx_mtime.tv_nsec,
@@ -248,7 +252,9 @@ static void do_write(void *context)
                              job->bytes != NULL || left < sizeof zeroes ? left : sizeof zeroes,
                              (off_t)(job->range.offset + done));
         job->number = put == 0 ? ENOSPC : failure_of(put);
-        done += put > 0 ? (size_t)put : 0;
+        if (put > 0) {
+            done += (size_t)put;
+        }
     }
 }
 
@@ -297,9 +303,14 @@ static enum rt_error make(struct share_files *files, const char *path, bool is_d
     struct host_folder *folder = (struct host_folder *)files;
     const char *name;
     int above = open_above(folder, path, &name);
-    int number = above < 0      ? errno
-                 : is_directory ? failure_of(mkdirat(above, name, 0777))
-                                : failure_of(mknodat(above, name, S_IFREG | 0666, 0));
+    int number;
+    if (above < 0) {
+        number = errno;
+    } else if (is_directory) {
+        number = failure_of(mkdirat(above, name, 0777));
+    } else {
+        number = failure_of(mknodat(above, name, S_IFREG | 0666, 0));
+    }
     return error_of(end_change(folder, above, number));
 }
 
@@ -339,7 +350,9 @@ static int lock_to_write(struct host_file *file)
     (void)flock(file->fd, LOCK_UN);
     (void)fcntl(file->fd, F_OFD_SETLK, &(struct flock){.l_type = F_UNLCK});
     int fd = lock(file->fd, true), number = failure_of(fd);
-    fd = fd >= 0 ? fd : lock(file->fd, false);
+    if (fd < 0) {
+        fd = lock(file->fd, false);
+    }
     if (fd >= 0) {
         (void)dup3(fd, file->fd, O_CLOEXEC);
         (void)close(fd);
@@ -362,10 +375,18 @@ static int claim(const struct host_folder *folder, int above, const char *name, 
     struct host_file *own = number == 0 ? find_file(folder, status.id) : NULL;
     *held = -1;
     if (own != NULL && own->users > 0) {
-        number = loses_name ? FILE_LOCK_BUSY : own->writes ? 0 : lock_to_write(own);
+        if (loses_name) {
+            number = FILE_LOCK_BUSY;
+        } else if (own->writes) {
+            number = 0;
+        } else {
+            number = lock_to_write(own);
+        }
     } else if (number == 0 && !status.is_directory) {
         *held = lock(fd, true); /* Unlike file_lock_to_replace, this call never waits. */
-        *held = *held < 0 && errno == EACCES ? file_lock_to_replace(link_of(fd, link)) : *held;
+        if (*held < 0 && errno == EACCES) {
+            *held = file_lock_to_replace(link_of(fd, link));
+        }
         number = failure_of(*held);
     }
     if (fd >= 0) {
@@ -403,7 +424,9 @@ static int claim_below(const struct host_folder *folder, int above, const char *
             number = errno != ENOTDIR
                          ? errno
                          : claim(folder, dirfd(directory), entry->d_name, false, &held);
-            number = number == FILE_LOCK_BUSY || error_of(number) == RT_NO_MEMORY ? number : 0;
+            if (number != FILE_LOCK_BUSY && error_of(number) != RT_NO_MEMORY) {
+                number = 0;
+            }
             release(held);
         }
     }
@@ -416,8 +439,12 @@ static enum rt_error remove_path(struct share_files *files, const char *path)
     const char *name;
     int above = open_above(folder, path, &name), held = -1;
     int number = above < 0 ? errno : claim(folder, above, name, true, &held);
-    number = number != 0 ? number : failure_of(unlinkat(above, name, 0));
-    number = number != EISDIR ? number : failure_of(unlinkat(above, name, AT_REMOVEDIR));
+    if (number == 0) {
+        number = failure_of(unlinkat(above, name, 0));
+    }
+    if (number == EISDIR) {
+        number = failure_of(unlinkat(above, name, AT_REMOVEDIR));
+    }
     release(held);
     return error_of(end_change(folder, above, number));
 }
@@ -430,18 +457,28 @@ static enum rt_error rename_path(struct share_files *files, const char *from, co
     int held[2] = {-1, -1};
     int source = open_above(folder, from, &old_name), number = failure_of(source);
     int target = open_above(folder, to, &new_name);
-    number = number != 0 ? number : failure_of(target);
-    number = number != 0 ? number : claim(folder, source, old_name, false, &held[0]);
-    number = number != 0 ? number : claim_below(folder, source, old_name);
+    if (number == 0) {
+        number = failure_of(target);
+    }
+    if (number == 0) {
+        number = claim(folder, source, old_name, false, &held[0]);
+    }
+    if (number == 0) {
+        number = claim_below(folder, source, old_name);
+    }
     if (number == 0 && replaces && strcmp(from, to) != 0) {
         number = claim(folder, target, new_name, true, &held[1]);
         replaces = number == 0; /* An entry that clients cannot see is not replaced. */
-        number = number == ENOENT || number == ELOOP ? 0 : number;
+        if (number == ENOENT || number == ELOOP) {
+            number = 0;
+        }
     }
     if (number == 0) {
         number = failure_of(
             renameat2(source, old_name, target, new_name, replaces ? 0 : RENAME_NOREPLACE));
-        number = number == EXDEV || number == ENOTDIR ? EINVAL : number;
+        if (number == EXDEV || number == ENOTDIR) {
+            number = EINVAL;
+        }
     }
     release(held[0]);
     release(held[1]);
@@ -459,7 +496,9 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     struct share_status status = {0};
     int found = open_beneath(folder->root, path, O_PATH);
     int number = found < 0 ? errno : describe(files, found, "", &status);
-    number = number == 0 && status.is_directory ? EISDIR : number;
+    if (number == 0 && status.is_directory) {
+        number = EISDIR;
+    }
 
     struct host_file *file = number == 0 ? find_file(folder, status.id) : NULL;
     if (file != NULL && file->users > 0) {
@@ -472,7 +511,13 @@ static enum rt_error open_file(struct share_files *files, const char *path, bool
     } else if (number == 0) {
         int fd = lock(found, writes);
         file = fd >= 0 ? rt_alloc(folder->rt, sizeof *file) : NULL;
-        number = fd < 0 ? errno : file == NULL ? ENOMEM : 0;
+        if (fd < 0) {
+            number = errno;
+        } else if (file == NULL) {
+            number = ENOMEM;
+        } else {
+            number = 0;
+        }
         if (file != NULL) {
             *file = (struct host_file){.next = folder->files, .fd = fd, .writes = writes};
             folder->files = file;
@@ -564,7 +609,9 @@ static enum rt_error read_file(struct share_file *file, struct share_range range
 {
     struct job job = {.range = range, .bytes = malloc(range.bytes)};
     enum rt_error err = job.bytes != NULL ? run_job(file, do_read, &job) : RT_NO_MEMORY;
-    err = err != RT_OK ? err : share_slices_add(rt_of(file), out, job.bytes, job.range.bytes);
+    if (err == RT_OK) {
+        err = share_slices_add(rt_of(file), out, job.bytes, job.range.bytes);
+    }
     free(job.bytes);
     return err;
 }

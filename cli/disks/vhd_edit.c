@@ -122,8 +122,12 @@ static bool resize(struct rt *rt, const struct edit *edit, struct disk_image *im
         snprintf(why, sizeof why, "it has only %s", report_size(image->bytes, before));
         return succeeded(edit->path, RT_INVALID, why);
     }
-    uint64_t bytes = edit->subtracts ? image->bytes - edit->bytes
-                                     : edit->bytes + (edit->adds ? image->bytes : 0);
+    uint64_t bytes;
+    if (edit->subtracts) {
+        bytes = image->bytes - edit->bytes;
+    } else {
+        bytes = edit->bytes + (edit->adds ? image->bytes : 0);
+    }
     if (!succeeded(edit->path, vhd_resize(rt, image->files[0].vhd, bytes, why, RT_FOREVER), why)) {
         return false;
     }

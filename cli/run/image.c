@@ -119,7 +119,9 @@ static bool is_new(struct builder *builder, const char *name)
 {
     const char *entry = arena_print(&builder->arena, "<%s>", name);
     bool is = strstr(builder->done, entry) == NULL;
-    builder->done = is ? arena_print(&builder->arena, "%s%s", builder->done, entry) : builder->done;
+    if (is) {
+        builder->done = arena_print(&builder->arena, "%s%s", builder->done, entry);
+    }
     return is;
 }
 
@@ -508,7 +510,12 @@ static void print_part(const char *before, const struct image_cache_part *part)
  * removal fails. */
 static bool prune_cache(struct builder *builder)
 {
-    long days = builder->days >= 0 ? builder->days : builder->file_count > 0 ? 1 : PRUNE_DAYS;
+    long days = PRUNE_DAYS;
+    if (builder->days >= 0) {
+        days = builder->days;
+    } else if (builder->file_count > 0) {
+        days = 1;
+    }
     uint32_t recent = 0;
     const char *cache = image_store_folder(&builder->arena);
     if (access(cache, F_OK) == 0 && !cache_mark_is_own(&builder->arena)) {

@@ -100,6 +100,8 @@ int cmd_import(int argc, char **argv)
     if (command_parse(&parser, argc, argv, &a) != 0) {
         return COMMAND_WRONG_INPUT;
     }
-    return a.writes_template ? write_template(a.output != NULL ? a.output : "vms.csv")
-                             : new_from_write(&a.from, a.output, a.force);
+    if (a.writes_template) {
+        return write_template(a.output != NULL ? a.output : "vms.csv");
+    }
+    return new_from_write(&a.from, a.output, a.force);
 }

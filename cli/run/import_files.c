@@ -200,9 +200,12 @@ static bool make_room(struct files *files, bool force)
     const struct file *imported = &files->imported, *corrections = &files->corrections;
     const bool is_edited = imported->exists && imported->unedited == NULL;
     const bool is_foreign = corrections->exists && !files->is_extended;
-    const struct file *unread = is_edited && imported->bytes == NULL       ? imported
-                                : is_foreign && corrections->bytes == NULL ? corrections
-                                                                           : NULL;
+    const struct file *unread = NULL;
+    if (is_edited && imported->bytes == NULL) {
+        unread = imported;
+    } else if (is_foreign && corrections->bytes == NULL) {
+        unread = corrections;
+    }
 
     if (unread != NULL) {
         terminal_complain("%s: is in the way, and cannot be read as a file", unread->path);

@@ -106,7 +106,9 @@ static bool add_file(struct inputs *inputs, const char *path, const char *inner)
     struct stat status;
     bool has_size = stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
                     (size_t)status.st_size <= IMPORT_FILE_BYTES_MAX;
-    inputs->total_bytes += has_size ? (size_t)status.st_size : 0;
+    if (has_size) {
+        inputs->total_bytes += (size_t)status.st_size;
+    }
     const uint32_t most = inner != NULL ? PROXMOX_FILES_MAX : NEW_FROM_FILES_MAX;
     const uint32_t count =
         inner != NULL ? inputs->proxmox_count : inputs->count - inputs->proxmox_count;
@@ -227,10 +229,11 @@ static const char *output_for(struct arena *arena, const char *path)
     const char *slash = memrchr(path, '/', end), *name = slash != NULL ? slash + 1 : path;
     const char *dot = memrchr(name, '.', (size_t)(path + end - name));
     int length = (int)((dot != NULL ? dot : path + end) - name);
-    return length == 0 || name[0] == '.' || name[0] == '-'
-               ? "imported.yaml"
-               : arena_print(arena, "%.*s%s.yaml", length, name,
-                             fnmatch("*.y*ml", name, FNM_CASEFOLD) == 0 ? "-orrery" : "");
+    if (length == 0 || name[0] == '.' || name[0] == '-') {
+        return "imported.yaml";
+    }
+    return arena_print(arena, "%.*s%s.yaml", length, name,
+                       fnmatch("*.y*ml", name, FNM_CASEFOLD) == 0 ? "-orrery" : "");
 }
 
 static void print_warnings(const struct import_result *result)

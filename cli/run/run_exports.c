@@ -163,7 +163,9 @@ static void set_sizes(struct writer *writer, struct yaml_node *listed, const str
         tree->disks[i].base.info.sectors = (uint64_t)scenario_disk_largest(&vm->disks[i]) / 512;
     }
     enum rt_error err = tree_load(tree, RT_FOREVER);
-    err = err != RT_OK ? err : tree_open(tree, 0, RT_FOREVER, &base);
+    if (err == RT_OK) {
+        err = tree_open(tree, 0, RT_FOREVER, &base);
+    }
     SIM_ASSERT(err == RT_OK);
     struct yaml_node *disk = yaml_tree_get(listed, "disks")->first_child;
     for (uint32_t i = 0; i < vm->disk_count; i++, disk = disk->next) {

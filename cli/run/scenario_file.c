@@ -88,6 +88,8 @@ bool scenario_file_write(const char *path, const char *text, bool force)
     if (error == 0 && needs_copy && !scenario_file_keep_copy(path)) {
         return false;
     }
-    error = error != 0 ? error : whole_file_write(path, force, print_text, text);
+    if (error == 0) {
+        error = whole_file_write(path, force, print_text, text);
+    }
     return error == 0 || whole_file_complain(path, error);
 }

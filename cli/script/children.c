@@ -72,7 +72,9 @@ static bool send_request(int socket, const char *method, json_t *params)
     for (size_t done = 0; is_sent && done < length;) {
         ssize_t sent = send(socket, text + done, length - done, MSG_NOSIGNAL);
         is_sent = sent > 0;
-        done += is_sent ? (size_t)sent : 0;
+        if (is_sent) {
+            done += (size_t)sent;
+        }
     }
     free(text);
     json_decref(request);

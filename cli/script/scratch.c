@@ -14,7 +14,9 @@
 const char *scratch_new(struct arena *arena)
 {
     const char *given = getenv("TMPDIR");
-    given = given != NULL && given[0] != '\0' ? given : "/tmp";
+    if (given == NULL || given[0] == '\0') {
+        given = "/tmp";
+    }
     char parent[PATH_MAX];
     char *folder =
         realpath(given, parent) != NULL ? arena_print(arena, "%s/orrery-XXXXXX", parent) : NULL;

@@ -204,7 +204,9 @@ int connections_serve(struct rpc_server *server, int listener, const char *path)
         /* Skip the recording of an abandoned session: it would take as long as the session did,
          * and nobody waits for it. */
         bool is_abandoned = signal_seen != 0 || standard->is_dead;
-        server->files.record = is_abandoned ? NULL : server->files.record;
+        if (is_abandoned) {
+            server->files.record = NULL;
+        }
         free(rpc_finish(server, NULL).report);
     }
 

@@ -115,7 +115,9 @@ static bool add_param(json_t *params, const struct method *method, const char *a
     bool is_yaml =
         field->type == METHOD_ITEM || field->type == METHOD_INTEGER || field->type == METHOD_FLAG;
     json_t *value = is_yaml ? read_yaml(field->name, text) : json_output_text(text);
-    value = field->type == METHOD_TEXTS ? json_pack("[o]", value) : value;
+    if (field->type == METHOD_TEXTS) {
+        value = json_pack("[o]", value);
+    }
     return json_object_set_new(params, field->name, value) == 0;
 }
 
@@ -167,7 +169,9 @@ static void print_json(const json_t *value)
 static void print_result(const json_t *result)
 {
     const json_t *value = json_object_get(result, "value");
-    value = value != NULL ? value : json_object_get(result, "name");
+    if (value == NULL) {
+        value = json_object_get(result, "name");
+    }
     if (json_object_get(result, "report") != NULL) {
         fputs(text_in(result, "report"), stdout);
     } else if (json_is_string(value)) {
