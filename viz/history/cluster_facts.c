@@ -54,7 +54,9 @@ struct cluster_status cluster_status_at(const struct history *history,
     }
     status.votes_all = (uint32_t)__builtin_popcount(status.votes.voters) + status.votes.extra_votes;
     status.votes_heard = (uint32_t)__builtin_popcount(status.votes.voters & heard & running);
-    status.votes_heard += (heard & running & HISTORY_WITNESS) != 0 ? status.votes.extra_votes : 0;
+    if ((heard & running & HISTORY_WITNESS) != 0) {
+        status.votes_heard += status.votes.extra_votes;
+    }
     return status;
 }
 
@@ -117,7 +119,9 @@ struct history_group_state cluster_group_at(const struct history *history, uint3
         }
         has_instance = has_instance || (stay->machine == state.boots_on && at < stay->until);
     }
-    state.boots_on = has_instance ? state.boots_on : SIM_NONE;
+    if (!has_instance) {
+        state.boots_on = SIM_NONE;
+    }
     return state;
 }
 

@@ -209,9 +209,12 @@ static void take_member(struct history_book *book, const struct record *record)
         /* A leader that has restarted clears its old membership like that of any other node. */
         bool is_own_past =
             machine->origin == record->origin && phase >= HISTORY_OUT && phase <= HISTORY_FENCED;
-        const char *verb = !state->left               ? verbs[phase]
-                           : phase == HISTORY_EXPIRED ? "takes leave of"
-                                                      : "goes on without";
+        const char *verb = "goes on without";
+        if (!state->left) {
+            verb = verbs[phase];
+        } else if (phase == HISTORY_EXPIRED) {
+            verb = "takes leave of";
+        }
         report_add(&words, "%s %s", verb,
                    is_own_past ? "its own earlier membership" : machine->name);
         history_event_says(book, record, words.bytes);

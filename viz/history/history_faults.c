@@ -153,8 +153,9 @@ static void take_fault_end(struct history_book *book, const struct record *recor
     uint32_t number = history_map_find(&book->faults, fault_key(record, said->kind));
     if (number != SIM_NONE) {
         struct history_fault *fault = &book->history.faults[number];
-        fault->until = fault->until == SIM_NEVER || fault->kind != FAULT_DISK_DEAD ? record->time
-                                                                                   : fault->until;
+        if (fault->until == SIM_NEVER || fault->kind != FAULT_DISK_DEAD) {
+            fault->until = record->time;
+        }
         word_event(book, record, fault, "ended: ");
     }
 }

@@ -1,6 +1,7 @@
 /* viz/history/history_memory.c - reads the records of dynamic memory. */
 #include "viz/history/history_memory.h"
 
+#include "sim/basics.h"
 #include "viz/history/history_book.h"
 #include "viz/history/view_facts.h"
 #include "vm/hypervisor/memory_records.h"
@@ -47,7 +48,7 @@ static uint64_t bytes_of(const struct history_book *book, uint64_t instance, enu
 static void follow_vm(struct history_book *book, struct history_memory *memory, uint64_t instance,
                       sim_time at)
 {
-    memory->newest = instance > memory->newest ? instance : memory->newest;
+    memory->newest = max_u64(memory->newest, instance);
     if (bytes_of(book, memory->shown, ASSIGNED) == 0) {
         memory->shown = memory->newest;
     }

@@ -90,7 +90,9 @@ static struct history_health *change(struct history_book *book, const struct rec
 /* Notes that nobody copies what is left, until a coordinator says otherwise. */
 static void suspend_repair(struct history_health *next)
 {
-    next->waiting_bytes += next->health != POOL_HEALTHY ? next->left_bytes : 0;
+    if (next->health != POOL_HEALTHY) {
+        next->waiting_bytes += next->left_bytes;
+    }
     next->left_bytes = 0;
 }
 
@@ -114,7 +116,9 @@ static struct history_health *change_in_epoch(struct history_book *book,
 
 static void set_health(struct history_health *next, int64_t health)
 {
-    next->health = (uint64_t)health < POOL_HEALTHS ? (enum pool_health)health : next->health;
+    if ((uint64_t)health < POOL_HEALTHS) {
+        next->health = (enum pool_health)health;
+    }
     if (next->health >= POOL_NO_COPY) {
         suspend_repair(next);
     } else if (next->health == POOL_HEALTHY) {

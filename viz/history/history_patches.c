@@ -1,6 +1,7 @@
 #include "viz/history/history_patches.h"
 
 #include "cluster/orders/orders_records.h"
+#include "sim/basics.h"
 #include "viz/history/failovers.h"
 #include "viz/history/history_book.h"
 #include "viz/history/history_memory.h"
@@ -30,8 +31,10 @@ const struct history_reading history_patch_readings[] = {{"patch.step", take_ste
 
 static void widen(struct patch_night *night, sim_time from, sim_time until)
 {
-    night->from = night->until == 0 || from < night->from ? from : night->from;
-    night->until = until > night->until ? until : night->until;
+    if (night->until == 0 || from < night->from) {
+        night->from = from;
+    }
+    night->until = max_i64(night->until, until);
 }
 
 /* Extends `night` over the times in which the member was paused. Returns whether the member was
@@ -62,7 +65,13 @@ struct patch_night patch_night_of(const struct history *history)
         }
         paused += host->member != NULL && add_pauses(&by_hand, host->member, history->end);
     }
-    return ordered.until > 0 ? ordered : paused >= 2 ? by_hand : (struct patch_night){0};
+    if (ordered.until > 0) {
+        return ordered;
+    }
+    if (paused >= 2) {
+        return by_hand;
+    }
+    return (struct patch_night){0};
 }
 
 bool patch_touches(const struct history *history, const struct history_cluster *cluster)
@@ -126,8 +135,9 @@ uint64_t spare_memory_of_member(const struct history *history, const struct hist
     for (uint32_t i = 0; i < history->vm_count; i++) {
         const struct history_vm *vm = &history->vms[i];
         uint32_t stay = cluster_of_vm(history, i, at) == NULL ? history_stay_at(vm, at) : SIM_NONE;
-        taken +=
-            stay != SIM_NONE && vm->stays[stay].machine == machine ? spare_memory_of_vm(vm, at) : 0;
+        if (stay != SIM_NONE && vm->stays[stay].machine == machine) {
+            taken += spare_memory_of_vm(vm, at);
+        }
     }
     return host->memory_bytes > taken ? host->memory_bytes - taken : 0;
 }
@@ -160,7 +170,7 @@ static uint32_t lacks_at(const struct history *history, const struct history_clu
         const struct history_member *member = &cluster->members[__builtin_ctz(set)];
         const uint64_t bytes = spare_memory_of_member(history, member, at);
         all += bytes;
-        largest = bytes > largest ? bytes : largest;
+        largest = max_u64(largest, bytes);
     }
     bool lacks_memory = status.quorum && memory_of_vms(history, cluster, at) > all - largest;
     return (uint32_t)lacks_vote << SPARE_NO_VOTE | (uint32_t)lacks_memory << SPARE_NO_MEMORY |

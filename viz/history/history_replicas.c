@@ -127,7 +127,9 @@ static void take_point(struct history_book *book, const struct record *record)
     const struct replica_point_fields *said = record_fields(record);
     struct history_cut *cut = cut_of(book, record);
     if (cut != NULL) {
-        cut->from[said->site] = cut->until[said->site] == 0 ? record->time : cut->from[said->site];
+        if (cut->until[said->site] == 0) {
+            cut->from[said->site] = record->time;
+        }
         cut->until[said->site] = said->kept != 0 ? SIM_NEVER : record->time;
     }
 }
@@ -184,7 +186,9 @@ bool history_note_site_snapshots(struct history_book *book, uint32_t vm, uint32_
             const struct history_replica_moment *now = &replica->moments[replica->moment_count - 1];
             uint32_t site = now->primary;
             for (uint32_t other = 0; other < replica->site_count; other++) {
-                site = now->sites[other].machine == node ? other : site;
+                if (now->sites[other].machine == node) {
+                    site = other;
+                }
             }
             replica->snapshots[site] = snapshots;
             return site == now->primary;

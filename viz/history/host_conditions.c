@@ -85,8 +85,9 @@ static uint64_t clusters_struck(const struct history *history, const struct hist
     uint64_t struck = 0;
     for (uint32_t i = 0; i < history->machine_count; i++) {
         const char *name = recording_origin(history->recording, history->machines[i].origin);
-        struck |=
-            fault_target_text_names(fault->where, name, strlen(name)) ? cluster_bit(history, i) : 0;
+        if (fault_target_text_names(fault->where, name, strlen(name))) {
+            struck |= cluster_bit(history, i);
+        }
     }
     return struck != 0 ? struck : UINT64_MAX;
 }
@@ -124,7 +125,9 @@ uint64_t host_idle_clusters(const struct history *history)
             (machine->member != NULL &&
              cluster_member_at(history, machine->member, history->end).paused);
         all |= cluster_bit(history, i);
-        busy |= has_changed ? cluster_bit(history, i) : 0;
+        if (has_changed) {
+            busy |= cluster_bit(history, i);
+        }
     }
     for (uint32_t i = 0; i < history->vm_count; i++) {
         busy |= clusters_of_busy_vm(history, i);
@@ -218,7 +221,9 @@ const struct history_mirror *host_worst_mirror(const struct history *history, ui
         const enum pool_health health = history_health_at(mirror, at)->health;
         if (health != POOL_HEALTHY &&
             (member == NULL || history_mirror_is_of(mirror, member->cluster))) {
-            worst = worst == NULL || health > history_health_at(worst, at)->health ? mirror : worst;
+            if (worst == NULL || health > history_health_at(worst, at)->health) {
+                worst = mirror;
+            }
             ++*count;
         }
     }

@@ -18,7 +18,9 @@ bool outage_next(const struct history *history, uint32_t vm, struct history_outa
     for (uint32_t i = outage->next; i < own->outage_count; i++) {
         *outage = own->outages[i];
         outage->next = i + 1;
-        outage->until = outage->target != SIM_NONE ? outage->until : history->end;
+        if (outage->target == SIM_NONE) {
+            outage->until = history->end;
+        }
         if (outage->from < outage->until) {
             return true;
         }
@@ -36,7 +38,9 @@ sim_time outage_stopped_within(const struct history *history, uint32_t vm, sim_t
          outage_next(history, vm, &one) && one.from < until;) {
         sim_time begin = one.stopped > from ? one.stopped : from;
         sim_time end = one.until < until ? one.until : until;
-        sum += end > begin ? end - begin : 0;
+        if (end > begin) {
+            sum += end - begin;
+        }
     }
     return sum;
 }

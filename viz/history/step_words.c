@@ -119,9 +119,12 @@ static void add_clause(struct report_text *text, const char *meaning, const char
     const char *end = meaning + strcspn(meaning, ".:;");
     for (const char *at = meaning; at < end;) {
         bool begins_word = at == meaning || at[-1] == ' ';
-        size_t article = strncasecmp(at, "a VM", 4) == 0     ? 4
-                         : strncasecmp(at, "the VM", 6) == 0 ? 6
-                                                             : 0;
+        size_t article = 0;
+        if (strncasecmp(at, "a VM", 4) == 0) {
+            article = 4;
+        } else if (strncasecmp(at, "the VM", 6) == 0) {
+            article = 6;
+        }
         if (vm != NULL && begins_word && article > 0 && !isalpha((unsigned char)at[article])) {
             report_add(text, "%s", vm);
             at += article;

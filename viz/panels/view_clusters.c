@@ -4,6 +4,7 @@
  *     │ ┌ node1 ─────── ✓ db ┐ ┌ node2 ──────── off ┐ ┌ node3 ────── ✗ db ┐ │
  *     │ │ ● leader           │ │ ● lease 3 s ▰▰▰▱▱  │ │ ○ up, no vote     │ │ */
 #include "base/report_text.h"
+#include "sim/basics.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_scene.h"
@@ -19,10 +20,10 @@ static struct box frame_of(const struct scene *scene, const struct history_clust
     for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
         if (cluster->members[i].cluster != NULL && cluster->members[i].machine < scene->nodes) {
             struct box box = scene->boxes[cluster->members[i].machine];
-            left = box.x < left ? box.x : left;
-            top = box.y - scene->heading < top ? box.y - scene->heading : top;
-            right = box.x + box.width > right ? box.x + box.width : right;
-            bottom = box.y + box.height > bottom ? box.y + box.height : bottom;
+            left = min_i32(left, box.x);
+            top = min_i32(top, box.y - scene->heading);
+            right = max_i32(right, box.x + box.width);
+            bottom = max_i32(bottom, box.y + box.height);
         }
     }
     if (left == INT32_MAX) {
@@ -196,9 +197,14 @@ void scene_draw_member(struct display *display, const struct view *view, uint32_
     bool in_order = state.left || history_is_shut_down(&history->machines[machine], at);
     sim_time left = in_order ? 0 : cluster_lease_left(&state, at);
 
-    const char *word = !formed                               ? "joining"
-                       : state.phase == HISTORY_UP && !is_on ? "silent"
-                                                             : member_word(&state, leads);
+    const char *word;
+    if (!formed) {
+        word = "joining";
+    } else if (state.phase == HISTORY_UP && !is_on) {
+        word = "silent";
+    } else {
+        word = member_word(&state, leads);
+    }
     struct report_text whole = {0}, lease = {0};
     char figure[REPORT_FIGURE_BYTES];
     report_add(&whole, "%s%s", word, state.paused && is_on ? ", paused" : "");
@@ -251,9 +257,12 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
     report_add(&full, "%s %s", preferred ? "preferred by" : (open ? "can take" : "cannot take"),
                vm->name);
     int32_t room = head.width - parts_em(view, 12);
-    const char *words = parts_width(view, PARTS_SMALL, full.bytes) <= room ? full.bytes
-                        : parts_width(view, PARTS_SMALL, vm->name) <= room ? vm->name
-                                                                           : "";
+    const char *words = "";
+    if (parts_width(view, PARTS_SMALL, full.bytes) <= room) {
+        words = full.bytes;
+    } else if (parts_width(view, PARTS_SMALL, vm->name) <= room) {
+        words = vm->name;
+    }
 
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     struct box row =

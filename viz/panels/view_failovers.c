@@ -110,7 +110,7 @@ static void share(const struct history *history, struct bar *bar, const struct b
     bar->is_mixed |= parts_family_length(name) != parts_family_length(next_name) ||
                      strncmp(name, next_name, parts_family_length(name)) != 0;
     bar->others++;
-    bar->rank = other->rank < bar->rank ? other->rank : bar->rank;
+    bar->rank = min_u32(bar->rank, other->rank);
     if (next->until - next->from > own->until - own->from) {
         bar->failover = *next;
     }
@@ -209,9 +209,9 @@ static void draw_bar(struct display *display, const struct view *view,
         report_add(&hint, "\n%s: %s", failover_step_words[part.step],
                    report_time(part.until - part.from, figure));
         int32_t from = parts_axis_x(axis, part.from), until = parts_axis_x(axis, part.until);
-        from = from > end ? from : end;
-        until = until > from + parts_em(view, 2) ? until : from + parts_em(view, 2);
-        until = until < right ? until : right;
+        from = max_i32(from, end);
+        until = max_i32(until, from + parts_em(view, 2));
+        until = min_i32(until, right);
         if (part.until >= axis->from && from < until) {
             draw_part(display, view, (struct box){from, row.y, until - from, row.height},
                       part.step);
@@ -278,12 +278,16 @@ static struct legend make_legend(const struct history *history, const struct bar
     uint32_t first = 0;
     for (uint32_t i = 0; i < bars->count && bars->items[first].rank == 0; i++) {
         const struct bar *bar = &bars->items[i];
-        first = bar->rank > 0 || (bar->failover.from <= at && at < bar->failover.until) ? i : first;
+        if (bar->rank > 0 || (bar->failover.from <= at && at < bar->failover.until)) {
+            first = i;
+        }
     }
     for (uint32_t i = 0; i < bars->count; i++) {
         const struct failover *failover = &bars->items[i].failover;
         for (struct failover_part part = {0}; failover_next_part(history, failover, &part);) {
-            legend.took[part.step] += i == first ? part.until - part.from : 0;
+            if (i == first) {
+                legend.took[part.step] += part.until - part.from;
+            }
             legend.occurs[part.step] = true;
         }
     }
@@ -372,9 +376,11 @@ static void draw_bars(struct display *display, const struct view *view, const st
 
     int32_t least = parts_em(view, ROW_LEAST), pitch = inner.height / (int32_t)bars->count;
     uint32_t named = pitch >= least ? bars->count : (uint32_t)(inner.height * 3 / 5 / least);
-    pitch = pitch < least                      ? least
-            : pitch > parts_em(view, ROW_MOST) ? parts_em(view, ROW_MOST)
-                                               : pitch;
+    if (pitch < least) {
+        pitch = least;
+    } else if (pitch > parts_em(view, ROW_MOST)) {
+        pitch = parts_em(view, ROW_MOST);
+    }
 
     struct box rows = inner;
     for (uint32_t i = 0; i < named; i++) {

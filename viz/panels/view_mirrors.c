@@ -63,7 +63,9 @@ static const struct history_health *health_of_pixel(const struct strip *strip,
                                          sizeof *mirror->changes, x, &first);
     for (uint32_t i = 0; worst != NULL && i < count; i += strip_stride(count)) {
         const struct history_health *health = &mirror->changes[first + i];
-        worst = health->at < until && health->health > worst->health ? health : worst;
+        if (health->at < until && health->health > worst->health) {
+            worst = health;
+        }
     }
     return worst;
 }

@@ -325,7 +325,9 @@ static int32_t row_count(const struct history *history)
     int32_t count = 0;
     for (uint32_t i = 0; i < history->cluster_count; i++) {
         const struct history_cluster *cluster = &history->clusters[i];
-        count += has_rows(history, cluster) ? 1 + __builtin_popcount(cluster->present) : 0;
+        if (has_rows(history, cluster)) {
+            count += 1 + __builtin_popcount(cluster->present);
+        }
     }
     return count;
 }
@@ -375,7 +377,7 @@ void view_patch(struct display *display, const struct view *view, struct box box
     struct chart chart = {display, view, parts_axis_place(view, &rest.bar, &rest.label), 0,
                           checked_calloc(history->machine_count, sizeof *chart.middle)};
     int32_t top = rest.bar.y, pitch = rest.bar.height / rows;
-    pitch = pitch < parts_em(view, ROW_MOST) ? pitch : parts_em(view, ROW_MOST);
+    pitch = min_i32(pitch, parts_em(view, ROW_MOST));
 
     parts_axis_labels(display, view, &chart.axis,
                       (struct box){chart.axis.x, below.y, chart.axis.width, below.height});

@@ -226,7 +226,9 @@ static int32_t names_width(const struct view *view, int32_t row_width)
     for (uint32_t i = 0; i < view->history->replica_count; i++) {
         const char *name = view->history->vms[view->history->replicas[i].vm].name;
         int32_t width = parts_width(view, PARTS_BOLD, name) + parts_em(view, 8);
-        widest = width > widest && width <= row_width / 4 ? width : widest;
+        if (width > widest && width <= row_width / 4) {
+            widest = width;
+        }
     }
     return widest;
 }
@@ -265,7 +267,9 @@ void view_replicas(struct display *display, const struct view *view, struct box 
         parts_nothing(display, view, rest, "No VM has a replica.");
     }
     for (uint32_t i = 0; i < count && fit < count; i++) {
-        first = history->replicas[i].vm == view->selection->vm ? i : first;
+        if (history->replicas[i].vm == view->selection->vm) {
+            first = i;
+        }
     }
     for (uint32_t i = 0; i < count && i < fit; i++) {
         const struct history_replica *replica = &history->replicas[(first + i) % count];

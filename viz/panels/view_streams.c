@@ -3,6 +3,7 @@
 
 #include "base/report_text.h"
 #include "cluster/migration/migration_records.h"
+#include "sim/basics.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_strip.h"
 
@@ -19,7 +20,7 @@ static int32_t rows_of(const struct history_move *move)
 {
     uint32_t rows = move != NULL ? move->flow_count : 0;
     for (uint32_t i = 0; move != NULL && i < move->stream_count; i++) {
-        rows = move->streams[i].number > rows ? move->streams[i].number : rows;
+        rows = max_u32(rows, move->streams[i].number);
     }
     return (int32_t)rows;
 }
@@ -27,9 +28,11 @@ static int32_t rows_of(const struct history_move *move)
 int32_t view_streams_height(const struct view *view)
 {
     const int32_t rows = rows_of(view_move(view));
-    return rows > 0 ? parts_em(view, FRAME_HEIGHT) +
-                          rows * parts_em(view, rows <= 4 ? ROW_HEIGHT + 5 : ROW_HEIGHT)
-                    : 0;
+    if (rows > 0) {
+        return parts_em(view, FRAME_HEIGHT) +
+               rows * parts_em(view, rows <= 4 ? ROW_HEIGHT + 5 : ROW_HEIGHT);
+    }
+    return 0;
 }
 
 /* Returns the words for the stream's bottleneck, which are "the network" if no other limit was
@@ -69,7 +72,7 @@ static uint64_t rate_at(const struct history_flow *flow, sim_time at, sim_time s
     if (last == NULL) {
         return 0;
     }
-    span = span > RATE_SAMPLES * last->interval_ns ? span : RATE_SAMPLES * last->interval_ns;
+    span = max_i64(span, RATE_SAMPLES * last->interval_ns);
     const struct history_delivery *first = &flow->samples[facts_first(
         flow->samples, (uint32_t)(last - flow->samples), sizeof *last, last->at - span + 1)];
     return report_bps(last->bytes - (first > flow->samples ? first[-1].bytes : 0),
@@ -90,7 +93,7 @@ static uint64_t highest_rate(const struct strip *strip, const struct history_mov
     for (uint32_t i = 0; i < move->flow_count; i++) {
         for (int32_t pixel = 0; pixel < strip->axis.width; pixel++) {
             const uint64_t rate = rate_of_pixel(strip, &move->flows[i], pixel);
-            most = rate > most ? rate : most;
+            most = max_u64(most, rate);
         }
     }
     return most;
@@ -109,9 +112,14 @@ static void draw_flow(const struct strip *strip, const struct history_flow *flow
     const sim_time at = view->selection->at;
     const struct history_delivery *now = delivery_at(flow, at);
     const uint32_t last = facts_last(flow->samples, flow->sample_count, sizeof *flow->samples, at);
-    const struct history_delivery *named = now != NULL        ? now
-                                           : last != SIM_NONE ? &flow->samples[last]
-                                                              : flow->samples;
+    const struct history_delivery *named;
+    if (now != NULL) {
+        named = now;
+    } else if (last != SIM_NONE) {
+        named = &flow->samples[last];
+    } else {
+        named = flow->samples;
+    }
     const uint64_t rate = rate_at(flow, at, 0);
     const struct text_style name = parts_style(view, PARTS_SMALL, INK_TEXT_DIM);
     const struct text_style figure = parts_aligned(view, PARTS_SMALL,
@@ -222,7 +230,9 @@ static struct box draw_panel(struct display *display, const struct view *view,
     struct report_text whole = {0}, rates = {0};
     char brief[REPORT_FIGURE_BYTES];
     for (uint32_t i = 0; i < move->stream_count; i++) {
-        most = most == NULL || move->streams[i].bytes > most->bytes ? &move->streams[i] : most;
+        if (most == NULL || move->streams[i].bytes > most->bytes) {
+            most = &move->streams[i];
+        }
     }
     report_add(&whole, "%s", report_plural((uint64_t)rows_of(move), "stream", "streams", brief));
     if (most != NULL) {
@@ -251,7 +261,7 @@ void view_streams(struct display *display, const struct view *view, struct box b
                           .view = view,
                           .history = view->history,
                           .axis = parts_axis_place(view, &inner, &labels)};
-    strip.axis.width = strip.axis.width < STRIP_WIDTH_MAX ? strip.axis.width : STRIP_WIDTH_MAX;
+    strip.axis.width = min_i32(strip.axis.width, STRIP_WIDTH_MAX);
     const int32_t height = inner.height / rows;
     const uint64_t most = highest_rate(&strip, move);
     parts_axis_zone(display, &strip.axis, inner.y, inner.y + inner.height);

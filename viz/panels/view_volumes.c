@@ -162,7 +162,9 @@ static int32_t names_width(const struct view *view, const struct table *table, i
     int32_t widest = parts_em(view, 80);
     for (uint32_t i = 0; i < table->rows; i++) {
         int32_t width = parts_width(view, PARTS_SMALL_BOLD, table->volumes[i]) + parts_em(view, 8);
-        widest = width > widest && width <= whole / 4 ? width : widest;
+        if (width > widest && width <= whole / 4) {
+            widest = width;
+        }
     }
     return widest;
 }
@@ -173,9 +175,13 @@ static const char *title_of(const struct history *history)
     for (uint32_t i = 0; i < history->mount_count; i++) {
         shares += history->mounts[i].is_share;
     }
-    return shares == 0                     ? "Shared volumes"
-           : shares < history->mount_count ? "Shared volumes and shares"
-                                           : "Shares";
+    if (shares == 0) {
+        return "Shared volumes";
+    }
+    if (shares < history->mount_count) {
+        return "Shared volumes and shares";
+    }
+    return "Shares";
 }
 
 /* Draws how one node reaches one volume at the selected time, with an outline if the node is the
@@ -276,7 +282,9 @@ static const struct history_access *access_of_pixel(const struct strip *strip,
                                           sizeof *mount->changes, x, &first);
     for (uint32_t i = 0; worst != NULL && i < count; i += strip_stride(count)) {
         const struct history_access *access = &mount->changes[first + i];
-        worst = access->at < until && access->way > worst->way ? access : worst;
+        if (access->at < until && access->way > worst->way) {
+            worst = access;
+        }
     }
     return worst;
 }

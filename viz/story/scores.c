@@ -67,7 +67,9 @@ static enum relation relation_of(const struct inquiry *inquiry, const struct ste
     uint8_t closest = inquiry->has_subject ? UNINVOLVED : SUBJECT;
     for (uint32_t i = 0; i < parts->count; i++) {
         uint8_t relation = inquiry->relations[parts->origins[i]];
-        closest = relation > closest ? relation : closest;
+        if (relation > closest) {
+            closest = relation;
+        }
     }
     return (enum relation)closest;
 }
@@ -167,7 +169,13 @@ static int32_t score_of(const struct inquiry *inquiry, uint32_t index)
         relation = INVOLVED;
     }
     int32_t score = weight_scores[step->rule->weight] + relation_scores[relation];
-    score += step->role == STEP_FAULT ? SCORE_FAULT : step->role == STEP_ORDER ? SCORE_ORDER : 0;
+    if (step->role == STEP_FAULT) {
+        score += SCORE_FAULT;
+    } else if (step->role == STEP_ORDER) {
+        score += SCORE_ORDER;
+    } else {
+        score += 0;
+    }
     if (inquiry->is_cause[index]) {
         score += SCORE_CAUSE + (step->until == inquiry->wrong_at ? SCORE_AT_ONCE : 0);
     }
@@ -204,16 +212,22 @@ static void score_ages(const struct inquiry *inquiry, bool has_moment, int32_t *
     sim_time aged_at = SIM_NEVER;
     for (uint32_t i = inquiry->before; i-- > 0;) {
         bool counts = step_is_input(&items[i]) && scores[i] >= SCORE_WORTH_TELLING;
-        scores[i] += has_moment ? age : 0;
+        if (has_moment) {
+            scores[i] += age;
+        }
         if (counts && items[i].at != aged_at && age > SCORE_OLDEST) {
             age += SCORE_AGE;
             aged_at = items[i].at;
         }
-        first_input = counts && items[i].at > 0 ? i : first_input;
+        if (counts && items[i].at > 0) {
+            first_input = i;
+        }
     }
     for (uint32_t i = 0; i < first_input; i++) {
         bool is_start_up = items[i].at < START_UP_NS && !step_is_input(&items[i]);
-        scores[i] += is_start_up ? SCORE_START_UP : 0;
+        if (is_start_up) {
+            scores[i] += SCORE_START_UP;
+        }
     }
 }
 
@@ -230,7 +244,7 @@ static void score_rivals(const struct inquiry *inquiry, sim_time since, int32_t 
         if (wrong == NULL && step->at == inquiry->wrong_at && step->role == STEP_EFFECT) {
             wrong = step;
         } else if (wrong != NULL && step->rule == wrong->rule && step->vm == wrong->vm) {
-            scores[i] = scores[i] > SCORE_RIVAL ? scores[i] : SCORE_RIVAL;
+            scores[i] = max_i32(scores[i], SCORE_RIVAL);
             return;
         }
     }
@@ -313,10 +327,12 @@ static bool score_order(const struct inquiry *inquiry, uint32_t start, uint32_t 
         for (uint32_t j = 0; j < count && !is_named; j++) {
             is_named = has_part(&items[raised[j]].parts, items[i].vm);
         }
-        scores[i] += is_named || step_is_input(&items[i]) ? 0 : SCORE_WENT_WELL;
+        if (!is_named && !step_is_input(&items[i])) {
+            scores[i] += SCORE_WENT_WELL;
+        }
     }
     for (uint32_t i = 0; i < count; i++) {
-        scores[raised[i]] = scores[raised[i]] > SCORE_SETBACK ? scores[raised[i]] : SCORE_SETBACK;
+        scores[raised[i]] = max_i32(scores[raised[i]], SCORE_SETBACK);
     }
     return true;
 }

@@ -154,9 +154,13 @@ static void take_step(struct choice *choice, uint32_t taken)
             (like_orders > NAMED_MAX && are_like_orders(history, &items[i], step))) {
             choice->told_in[i] = taken;
         }
-        choice->left[i] -= items[i].shape == step->shape ? COST_OF_SAME_SHAPE
-                           : step->role == STEP_EFFECT   ? COST_OF_SAME_KIND
-                                                         : COST_OF_INPUT;
+        if (items[i].shape == step->shape) {
+            choice->left[i] -= COST_OF_SAME_SHAPE;
+        } else if (step->role == STEP_EFFECT) {
+            choice->left[i] -= COST_OF_SAME_KIND;
+        } else {
+            choice->left[i] -= COST_OF_INPUT;
+        }
     }
 }
 

@@ -4,6 +4,7 @@
  * stretch gets the speed nearest to real time at which it is neither missed nor tedious. */
 #include "viz/views/control.h"
 
+#include "sim/basics.h"
 #include "viz/history/history_clusters.h"
 
 /* The limits for a stretch's playback time. */
@@ -23,7 +24,7 @@ struct stretch {
 static void offer(struct stretch *stretch, sim_time milestone)
 {
     if (milestone <= stretch->at) {
-        stretch->from = milestone > stretch->from ? milestone : stretch->from;
+        stretch->from = max_i64(stretch->from, milestone);
     } else if (milestone < stretch->until) {
         stretch->until = milestone;
     }
@@ -106,9 +107,17 @@ sim_time control_first_action(const struct history *history)
     }
     for (uint32_t i = 0; i < history->action_count; i++) {
         sim_time from = history->actions[i].from;
-        first = from > 0 && from < first ? from : first;
+        if (from > 0 && from < first) {
+            first = from;
+        }
     }
-    return first != SIM_NEVER ? first : history->running ? history->end : 0;
+    if (first != SIM_NEVER) {
+        return first;
+    }
+    if (history->running) {
+        return history->end;
+    }
+    return 0;
 }
 
 struct control_pace control_pace(const struct history *history, const struct selection *selection)

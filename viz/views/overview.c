@@ -1,6 +1,7 @@
 /* viz/views/overview.c - all machines, VMs and networks, as large as the window allows. */
 #include "viz/views/views.h"
 
+#include "sim/basics.h"
 #include "viz/panels/view_parts.h"
 
 /* Returns the overview's relevance, which is always WEIGHT_DEFAULT, and the VM that it would
@@ -23,7 +24,7 @@ static void draw(struct display *display, const struct view *view, struct room *
     }
     arrange_events(display, view, room, arrange_world_width(view));
     int32_t pool = view_pool_height(view, rest->width);
-    pool = pool < rest->height / 3 ? pool : rest->height / 3;
+    pool = min_i32(pool, rest->height / 3);
     const int32_t spare = rest->height - pool - view_world_height(view, rest->width, false);
     const bool has_strips = spare >= parts_em(view, 100) && arrange_strips_height(view, NULL) > 0;
     arrange_world(display, view, rest, pool + has_strips);

@@ -33,10 +33,12 @@ static struct view_claim claim(const struct history *history, const struct selec
     for (uint32_t i = 0; i < history->replica_count; i++) {
         const struct history_replica *replica = &history->replicas[i];
         const struct history_replica_moment *now = history_replica_at(replica, selection->at);
-        enum view_weight weight = needs_replica(history, replica->vm, selection->at)
-                                      ? WEIGHT_DISASTER
-                                  : now->sites[now->primary].health > 0 ? WEIGHT_NOTABLE
-                                                                        : WEIGHT_IDLE;
+        enum view_weight weight = WEIGHT_IDLE;
+        if (needs_replica(history, replica->vm, selection->at)) {
+            weight = WEIGHT_DISASTER;
+        } else if (now->sites[now->primary].health > 0) {
+            weight = WEIGHT_NOTABLE;
+        }
         if (weight > made.weight || (weight == made.weight && replica->vm == selection->vm)) {
             made.weight = weight;
             made.vm = replica->vm;

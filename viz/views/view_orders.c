@@ -275,10 +275,14 @@ bool view_orders_take(struct selection *selection, const struct history *history
 
 static struct box moved_into(struct box box, struct box whole)
 {
-    box.width = box.width < whole.width ? box.width : whole.width;
-    box.x = box.x + box.width < whole.width ? box.x : whole.width - box.width;
-    box.y = box.y + box.height < whole.height ? box.y : whole.height - box.height;
-    box.y = box.y > 0 ? box.y : 0;
+    box.width = min_i32(box.width, whole.width);
+    if (box.x + box.width >= whole.width) {
+        box.x = whole.width - box.width;
+    }
+    if (box.y + box.height >= whole.height) {
+        box.y = whole.height - box.height;
+    }
+    box.y = max_i32(box.y, 0);
     return box;
 }
 
@@ -321,7 +325,7 @@ static void draw_menu(struct display *display, const struct view *view)
         struct report_text words = {0};
         add_row_words(&words, view->history, rows[i]);
         int32_t width = parts_width(view, PARTS_PLAIN, words.bytes);
-        widest = width > widest ? width : widest;
+        widest = max_i32(widest, width);
     }
 
     int32_t line = parts_em(view, 18);
