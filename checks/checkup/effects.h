@@ -1,18 +1,22 @@
-/* checks/checkup/effects.h - how the row of an order states what is true after it.
+/* checks/checkup/effects.h - lets each kind of order declare what it changes, so that a checkup can
+ * verify that the world is in the state that was ordered.
  *
- * The state of a world is a set of *subjects*, such as the power of one VM, each with a number as
- * its value. An *effect* says what one order does to one subject if the order succeeds, and what
- * if it fails. ordered.h folds the effects into the values that a checkup accepts.
+ * The state of a world is a set of *subjects*, such as the power of one VM, each with a number as its
+ * value. An *effect* says what one order does to one subject. For example, `success =
+ * BECOMES(POWER_IS_ON)` with `failure = STAYS` says that the VM is on if the order succeeds, and
+ * unchanged if it fails. ordered.h combines the effects of all orders into the values that a checkup
+ * accepts.
  *
  *  E1. A refused order has no effect.
- *  E2. An order that has not ended, or has failed in doubt, may have either effect at any time.
+ *  E2. An order that has not ended, or whose failure is in doubt, may have either effect at any time.
  *  E3. An order changes no subject for which it states no effect. */
 #ifndef ORRERY_CHECKS_EFFECTS_H
 #define ORRERY_CHECKS_EFFECTS_H
 
 #include "language/timeline/scenario_timeline.h"
 
-/* The kinds of subjects. Each has a row in aspects.c. A value without a comment is 0 or 1. */
+/* The kinds of subjects. Each has a row in aspects.c. A comment says what the subject's value is, which
+ * otherwise is 0 or 1. "By disk" means that the subject's `index` is the number of a disk. */
 enum aspect {
     /* The part is a VM. */
     ASPECT_POWER,

@@ -1,16 +1,18 @@
-/* language/files/part_files.h - maps the files of a part of an image (image_store.h), and checks them against its name.
+/* language/files/part_files.h - maps the files of a cached part of an image (image_store.h) into
+ * memory, and makes sure that they are not damaged. Otherwise a truncated disk image, for example,
+ * could look like a bug of the user's server.
  *
- * A part's name is the BLAKE2b digest of its files, in the order of their names and without `source`.
- * The *stamp* of a part is a hash of the inodes, sizes and times of those files.
+ * A part's folder is named by the BLAKE2b digest of its files, in the order of their names and without
+ * `source`. The *stamp* of a part is a hash of the inodes, sizes and times of those files.
  *
- *  F1. The files are handed out only if they have the digest that the folder's name says.
- *  F2. They are read once for each stamp. CACHE/checked remembers the stamps that were found sound;
- *      where that cannot be written, each process reads them once.
+ *  F1. The files are handed out only if their digest is the folder's name.
+ *  F2. The digest is computed once for each stamp. CACHE/checked remembers the stamps that were found
+ *      sound. If that folder cannot be written, each process computes the digest once.
  *  F3. A folder whose name is no digest was not made by Orrery, and only has to have its files.
- *  F4. A mapping shows later writes to its file. So whoever publishes a result first asks
+ *  F4. A mapping shows later writes to its file. So code that publishes a result first calls
  *      part_files_changed.
- *  F5. A part counts as damaged only if its files were read without an error, and are still the
- *      folder's files afterwards.
+ *  F5. A part counts as damaged only if its files were read without an error, and were not replaced
+ *      meanwhile.
  *  F6. Reading a mapping raises SIGBUS if its file has shrunk or its medium fails. The file then reads
  *      as zeros, and its part counts as changed.
  *  F7. A file system gives the same time to all writes within a tick of its clock. So files are read

@@ -1,9 +1,13 @@
-/* language/timeline/test_template.h - the commands of a test template, and schedules for them.
+/* language/timeline/test_template.h - decides in which order, and when, the commands of a test template
+ * run.
  *
- * A test template is a folder of programs in guests, in the layout of Antithesis. The beginning of a
- * program's name gives its kind. A schedule says when each becomes due, and
- * testbed/actions/workload_template.h what may delay it. The run and the search draw schedules with
- * the same functions, so a search knows the schedule of a run that has no other.
+ * A *test template* is a folder of programs in the guests, in the layout of Antithesis. The prefix of a
+ * program's name gives its kind. For example, `first_create_tables` runs once at the start,
+ * `parallel_driver_transfer` many times, and `finally_check_total` at the end.
+ *
+ * A *schedule* lists the commands with the times at which they become due.
+ * testbed/actions/workload_template.h runs a schedule, and may delay its steps. An ordinary run has the
+ * plain schedule, which a search can also compute. The plans of a search draw other schedules.
  *
  * Spec: Antithesis documentation, "Test commands". */
 #ifndef ORRERY_LANGUAGE_TEST_TEMPLATE_H
@@ -82,9 +86,10 @@ uint32_t test_commands_pick(const struct test_commands *commands, enum test_kind
  * least once, but a singleton driver only if there is no other driver. It prefers `finally`. */
 void test_schedule_plain(const struct scenario *scenario, uint32_t item,
                          const struct test_commands *commands, struct test_schedule *out);
-/* Draws a schedule in which some commands are frequent and others missing. If `keeps_drivers` is set,
- * it has a singleton driver just if the plain schedule has. */
-void test_schedule_draw(const struct scenario_workload *as, const struct test_commands *commands,
-                        struct chance chance, bool keeps_drivers, struct test_schedule *out);
+/* Draws a schedule in which some commands are frequent and others missing. With `keeps_drivers`, the
+ * schedule has a singleton driver only if the template has no other driver, like the plain schedule. */
+void test_schedule_draw(const struct scenario_workload *workload,
+                        const struct test_commands *commands, struct chance chance,
+                        bool keeps_drivers, struct test_schedule *out);
 
 #endif

@@ -1,5 +1,11 @@
-/* language/yaml/yaml_patch.h - changes keys and single values in the text of a YAML file, and keeps
- * all its other bytes. */
+/* language/yaml/yaml_patch.h - edits keys and single values in the text of a YAML file, and keeps the
+ * user's comments and layout.
+ *
+ *     struct yaml_patch patch = yaml_patch_begin(arena, "seed: 1  # mine\n");
+ *     yaml_patch_set(&patch, patch.root, "seed", "7", NULL);
+ *     const char *text = yaml_patch_end(&patch);
+ *
+ * This gives "seed: 7  # mine\n". */
 #ifndef ORRERY_LANGUAGE_YAML_PATCH_H
 #define ORRERY_LANGUAGE_YAML_PATCH_H
 

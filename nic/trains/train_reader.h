@@ -1,5 +1,8 @@
 /* nic/trains/train_reader.h - a stand-in for a task that reads pages from a train, piece by piece.
  *
+ * A *train* computes a bulk TCP transfer without an event for each frame (nic/trains.h). This module keeps
+ * that saving when, for example, the target of a migration reads the pages in small pieces.
+ *
  * Such a task spends CPU time on a piece (PAYING), waits until the next piece has arrived, and
  * takes it, which opens the receive window. Each of these steps is an event that would interrupt
  * the train. The stand-in computes the steps inside the train's loops instead, while the task is

@@ -1,6 +1,8 @@
-/* report/cluster/window_doubts.h - which caveats keep a change request from denying something.
+/* report/cluster/window_doubts.h - keeps a change request from promising more than the run has shown.
  *
- * An accepted caveat counts too: accepting it changes the verdict, and not what is known. */
+ * A change request has sentences that deny trouble, such as that no VM goes down. If the scenario only
+ * guesses where VMs may run, that denial is in doubt, and this module counts the caveats that say so. A
+ * caveat that the scenario accepts counts too, because accepting it changes only the verdict. */
 #ifndef ORRERY_REPORT_WINDOW_DOUBTS_H
 #define ORRERY_REPORT_WINDOW_DOUBTS_H
 

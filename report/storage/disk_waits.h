@@ -1,4 +1,5 @@
-/* report/storage/disk_waits.h - what a VM's disks waited for, as far as the run shows it. */
+/* report/storage/disk_waits.h - finds out why a VM had to wait for its disks: a fault on the paths to
+ * its array, a shared volume without a coordinator, or missing OSDs or monitors of Ceph. */
 #ifndef ORRERY_REPORT_DISK_WAITS_H
 #define ORRERY_REPORT_DISK_WAITS_H
 

@@ -1,4 +1,8 @@
-/* search/campaign/failure.h - the failures of a run, in a form that other runs can be compared with.
+/* search/campaign/failure.h - gives each failure of a run a *signature*, by which a search or a
+ * baseline recognizes the same failure in another run.
+ *
+ * For example, an oracle's messages "db1 lost 3 writes" and "db2 lost 7 writes" have the same
+ * signature, because it leaves out names and numbers.
  *
  *  F1. A run has a failure for each failed oracle that is not told by its part, for each distinct
  *      failed assertion of its guests, for each failed expectation, and for each other required

@@ -1,5 +1,9 @@
-/* testbed/run/state_cache.h - lets a run take from the cache what its guests have executed in an
- * earlier run (vm/pc/memo.h). That changes no result. Only guests with an image take part. */
+/* testbed/run/state_cache.h - lets a run skip the instructions that its guests have already executed in
+ * an earlier run (vm/pc/memo.h).
+ *
+ * For example, after an edit of a fault at 60 s, the guests' boot and the start of their servers come
+ * from the cache. That changes no result. Only guests with an image take part. While a guest is
+ * replayed, its processor and memory lag behind, and it has to *catch up* when the run needs them. */
 #ifndef ORRERY_TESTBED_STATE_CACHE_H
 #define ORRERY_TESTBED_STATE_CACHE_H
 
@@ -21,10 +25,10 @@ enum state_cache_role {
     STATE_CACHE_REPEATED, /* It keeps the rest too, as a search's run without faults does. */
     STATE_CACHE_EXAMINED, /* It also keeps the state at each mark, as a finding's run does. */
 };
-/* Call it before a simulated run begins. */
+/* Turns the cache on for a simulated run that has not begun, unless the mode is STATE_CACHE_OFF. */
 void state_cache_use(struct run *run, enum state_cache_role role);
-/* Returns the role for a scenario or recording, which is examined if it is named like those in the
- * folder of a finding. */
+/* Returns STATE_CACHE_EXAMINED for a file that is named like those of a finding, such as minimal.yaml,
+ * and otherwise STATE_CACHE_ORDINARY. */
 enum state_cache_role state_cache_role_of(const char *path);
 /* Keeps the present state of the guests, as far as the role says. run_finish calls it. */
 void state_cache_mark(struct run *run);

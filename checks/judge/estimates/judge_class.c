@@ -47,7 +47,8 @@ struct state {
 
 /* ---- what records show ---- */
 
-static void note(struct state *state, bool has_happened, const char *irregularity)
+/* Keeps the first reason why the run is not plain. */
+static void note_irregularity_if(struct state *state, bool has_happened, const char *irregularity)
 {
     if (has_happened && state->irregularity == NULL) {
         state->irregularity = irregularity;
@@ -56,7 +57,7 @@ static void note(struct state *state, bool has_happened, const char *irregularit
 
 static void take_step(void *context, const struct record *record)
 {
-    note(context, record_says(record, MIGRATION_STEP_SAVE), "a VM was saved");
+    note_irregularity_if(context, record_says(record, MIGRATION_STEP_SAVE), "a VM was saved");
 }
 
 static void take_rule(void *context, const struct record *record)
@@ -65,19 +66,19 @@ static void take_rule(void *context, const struct record *record)
         record_says(record, migration_decision_text(MIGRATION_STOP_THRESHOLD)) ||
         record_says(record, migration_decision_text(MIGRATION_STOP_CLEAN)) ||
         record_says(record, migration_decision_text(MIGRATION_STOP_FEW));
-    note(context, !has_converged, "a migration did not converge");
+    note_irregularity_if(context, !has_converged, "a migration did not converge");
 }
 
 static void take_throttled(void *context, const struct record *record)
 {
     (void)record;
-    note(context, true, "a migration did not converge");
+    note_irregularity_if(context, true, "a migration did not converge");
 }
 
 static void take_ended(void *context, const struct record *record)
 {
     const struct migration_ended_fields *said = record_fields(record);
-    note(context, !said->completed, "a migration failed");
+    note_irregularity_if(context, !said->completed, "a migration failed");
 }
 
 static void take_replica_step(void *context, const struct record *record)
@@ -123,11 +124,13 @@ static void take_runs(void *context, const struct record *record)
     }
     state->had_busy_cores |= judge_cores_are_busy(state->judge, vm->node);
     state->had_moves |= vm->arrived_at == record->time;
-    note(state, judge_memory_is_full(state->judge, vm->node), "a host's memory was full");
-    note(state,
-         vm->arrived_at == record->time &&
-             !share_a_network(&scenario->nodes[vm->node], &scenario->nodes[vm->left_node]),
-         "a VM moved across a line");
+    note_irregularity_if(state, judge_memory_is_full(state->judge, vm->node),
+                         "a host's memory was full");
+    note_irregularity_if(
+        state,
+        vm->arrived_at == record->time &&
+            !share_a_network(&scenario->nodes[vm->node], &scenario->nodes[vm->left_node]),
+        "a VM moved across a line");
 }
 
 /* Notes a time-out of TCP for each VM that stands paused on its node. */
@@ -211,13 +214,15 @@ static void note_orders(struct state *state)
 {
     const struct judge *judge = state->judge;
     const struct scenario *scenario = judge->scenario;
-    note(state, judge_orders_race(judge, RACE_SLACK_PERCENT), "orders race");
+    note_irregularity_if(state, judge_orders_race(judge, RACE_SLACK_PERCENT), "orders race");
     for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
         const struct scenario_item *item = &scenario->timeline[i];
         if (judge_is_timed_order(item) && judge->items[i].started_at != SIM_NEVER) {
-            note(state, judge->items[i].outcome != OUTCOME_SUCCEEDED, "an order did not succeed");
-            note(state, item->kind != SCENARIO_PATCH && scale_item_copies(scenario, item),
-                 "an order copies data");
+            note_irregularity_if(state, judge->items[i].outcome != OUTCOME_SUCCEEDED,
+                                 "an order did not succeed");
+            note_irregularity_if(state,
+                                 item->kind != SCENARIO_PATCH && scale_item_copies(scenario, item),
+                                 "an order copies data");
         }
     }
 }
@@ -250,17 +255,20 @@ static void note_vms(struct state *state)
     const struct judge *judge = state->judge;
     const bool has_repairs =
         repaired_region_bytes(judge) > 0; /* A repair saturates drives by design. */
-    note(state, judge_pause_races(judge, RACE_SLACK_PERCENT), "a hand-over may time out");
+    note_irregularity_if(state, judge_pause_races(judge, RACE_SLACK_PERCENT),
+                         "a hand-over may time out");
     for (uint32_t i = 0; i < judge->scenario->vm_count; i++) {
-        note(state, !has_repairs && judge_met_saturation(judge, i), "storage was saturated");
-        note(state, judge_disks(judge, i)->failed > 0, "a disk request failed");
+        note_irregularity_if(state, !has_repairs && judge_met_saturation(judge, i),
+                             "storage was saturated");
+        note_irregularity_if(state, judge_disks(judge, i)->failed > 0, "a disk request failed");
     }
     for (const struct outage *outage = judge_outages(judge); outage != NULL;
          outage = outage->next) {
-        note(state,
-             outage->ended == SIM_NEVER ||
-                 (outage->restarted && !waited_for_reboot(outage) && !outage->is_restart_move),
-             "a VM was stopped");
+        note_irregularity_if(
+            state,
+            outage->ended == SIM_NEVER ||
+                (outage->restarted && !waited_for_reboot(outage) && !outage->is_restart_move),
+            "a VM was stopped");
     }
 }
 
@@ -310,8 +318,8 @@ static struct judge_class classify(struct state *state)
         return (struct judge_class){.name = CLASS_UNFINISHED,
                                     .why = "it may end before its orders do"};
     }
-    note(state, repaired_region_bytes(state->judge) > POOL_REGION_BYTES_MAX,
-         "a pool has large regions");
+    note_irregularity_if(state, repaired_region_bytes(state->judge) > POOL_REGION_BYTES_MAX,
+                         "a pool has large regions");
     note_orders(state);
     note_vms(state);
     if (state->irregularity != NULL) {

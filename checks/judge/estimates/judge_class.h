@@ -1,11 +1,14 @@
-/* checks/judge/estimates/judge_class.h - the class of a scaled run, which decides what its figures rest on.
+/* checks/judge/estimates/judge_class.h - sorts a scaled run into a class, such as "plain" or "faulty",
+ * which decides how far its estimated figures are trusted.
  *
- * Estimates miss for causes that a run can see in itself. A plain run has none of them: no fault,
- * one chain of orders that all succeed, migrations that converge, no copy of disks or of saved
- * memory, no saturated storage, and no host that is nearly full.
+ * The errors of estimates were measured separately for each class (language/scale/scale_trust.h),
+ * because large errors have causes that the scaled run itself shows. A *plain* run has none of these
+ * causes: it has no fault, one chain of orders that all succeed, migrations that converge, no copy of
+ * disks or of saved memory, no saturated storage, and no host that is nearly full.
  *
- *  C1. Two events race if they are closer than three error bounds, and neither waits for the other.
- *  C2. The class does not depend on the evidence, which is collected by class. */
+ *  C1. Two events *race* if they are closer than three error bounds, and neither waits for the other.
+ *      The exact run may have them in the other order.
+ *  C2. The class does not depend on the measured errors, because these are collected by class. */
 #ifndef ORRERY_CHECKS_JUDGE_CLASS_H
 #define ORRERY_CHECKS_JUDGE_CLASS_H
 
@@ -15,7 +18,8 @@
 struct judge_class {
     enum scale_class name;
     const char *why; /* A clause that says why the run is not plain, or NULL. */
-    /* What the run has and the worlds of its class lacked, or NULL. Then nothing is trusted. */
+    /* Names a feature of the run that the measured worlds of its class lacked, or is NULL. With such a
+     * feature no figure is trusted. */
     const char *lacking;
     /* A cluster has moved a VM for a reason of its own, such as balance. A small shift can change
      * that, so it is not trusted where VMs are. */

@@ -1,5 +1,6 @@
-/* checks/judge/estimates/judge_limits.h - whether a scaled run has come near a limit of its equipment, where
- * a small error has large effects. */
+/* checks/judge/estimates/judge_limits.h - tells whether a scaled run has come near a limit of its
+ * hardware, where a small error has large effects. For example, rounding can decide whether a VM still
+ * fits on a nearly full host. */
 #ifndef ORRERY_CHECKS_JUDGE_LIMITS_H
 #define ORRERY_CHECKS_JUDGE_LIMITS_H
 
@@ -7,7 +8,8 @@
 
 /* Returns whether the node's present VMs might not fit it without the rounding of the scale. */
 bool judge_memory_is_full(const struct judge *judge, uint32_t node);
-/* Returns whether they leave too few cores for migrations. A scale underrates that contention. */
+/* Returns whether the node's VMs leave too few cores for migrations. A scaled run underrates that
+ * contention. */
 bool judge_cores_are_busy(const struct judge *judge, uint32_t node);
 
 /* The next two need a finished run. */

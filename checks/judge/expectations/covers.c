@@ -62,13 +62,15 @@ static enum truth breaking_truth(const struct scenario_expect *expect)
     return expect->kind == SCENARIO_EXPECT_NEVER ? TRUTH_TRUE : TRUTH_FALSE;
 }
 
+/* Returns whether the expectation would fail if the trial's property had this number or word. */
 static bool breaks(struct trial *trial, int64_t number, const char *word)
 {
     trial->value = (struct expression_value){.known = true, .number = number, .word = word};
     return expression_evaluate(trial->condition, resolve, trial) == breaking_truth(trial->expect);
 }
 
-/* Of words such as the steps of a migration none is healthy, so any demand expects something. */
+/* Tries each word of the property. Some properties, such as the step of a migration, have no healthy
+ * word. A condition that rules out any of their words counts as expecting something. */
 static void try_words(struct trial *trial)
 {
     const char *healthy = property_healthy_word(trial->cover.property);
@@ -115,12 +117,12 @@ static bool try_values(struct trial *trial, enum context context)
 }
 
 /* Returns whether the quantifier with this index is any() or min(), which one part can satisfy. */
-static bool is_content_with_one(const struct expression_node *node, uint32_t quantifier)
+static bool is_satisfied_by_one_part(const struct expression_node *node, uint32_t quantifier)
 {
     return node != NULL && (((node->op == EXPRESSION_ANY || node->op == EXPRESSION_MIN) &&
                              node->quantifier == quantifier) ||
-                            is_content_with_one(node->left, quantifier) ||
-                            is_content_with_one(node->right, quantifier));
+                            is_satisfied_by_one_part(node->left, quantifier) ||
+                            is_satisfied_by_one_part(node->right, quantifier));
 }
 
 static void append(struct covers *covers, struct cover cover)
@@ -142,8 +144,9 @@ static void add_reference(struct covers *covers, struct trial *trial)
     trial->cover.part = reference->part;
     trial->cover.property = reference->property;
     trial->cover.is_named = pattern == NULL;
-    const bool covers_all = !is_content_with_one(trial->condition->root, reference->quantifier) &&
-                            try_values(trial, ALL_PARTS_ALIKE);
+    const bool covers_all =
+        !is_satisfied_by_one_part(trial->condition->root, reference->quantifier) &&
+        try_values(trial, ALL_PARTS_ALIKE);
     const bool demands_zero = covers_all && reference->property->type == PROPERTY_QUANTITY &&
                               !trial->cover.expects && breaks(trial, 1, NULL);
 

@@ -1,11 +1,15 @@
-/* checks/judge/expectations/covers.h - which properties the expectations of a finished run limit or expect.
+/* checks/judge/expectations/covers.h - finds out which harm the expectations of a finished run would
+ * have caught, or ask for. Harm that no expectation *covers* in one of these ways becomes a caveat.
  *
- * To read a property is not enough. Each condition is evaluated again with other values for it.
+ * For example, `db.away < 1s` limits the time for which db is away, and `db.state == lost` expects that
+ * db is lost. `db.away >= 0s` reads the same property, but covers nothing. To tell these apart, each
+ * condition is evaluated again with other values for the property.
  *
- *  K1. An expectation expects a harm if the healthy value of the property would break it, whatever
+ *  K1. An expectation *expects* a harm if the healthy value of the property would break it, whatever
  *      the other properties are. So a guard such as `db.state != running or ...` expects nothing.
- *  K2. It limits a harm if a far greater quantity would break it, or each unhealthy word. A
- *      quantity behind a guard counts only if the guard is open at the end. */
+ *  K2. An expectation *limits* a harm if a far greater quantity would break it, or if every unhealthy
+ *      word would. A quantity behind a guard counts only if the guard lets it decide at the end of the
+ *      run. */
 #ifndef ORRERY_CHECKS_COVERS_H
 #define ORRERY_CHECKS_COVERS_H
 
@@ -32,9 +36,9 @@ struct covers covers_open(const struct scenario *scenario, const struct judge *j
 void covers_close(struct covers *covers);
 /* Returns whether the name of the cover's property matches an extended glob. */
 bool cover_is_about(const struct cover *cover, const char *properties);
-/* Returns whether such a property of the part has a cover. */
+/* Returns whether the part has a cover for a property that matches the extended glob. */
 bool covers_have(const struct covers *covers, struct scenario_part part, const char *properties);
-/* Returns whether it has one that expects a harm (K1). */
+/* Works like covers_have, but counts only covers that expect a harm (K1). */
 bool covers_expect(const struct covers *covers, struct scenario_part part, const char *properties);
 /* Returns whether the part has a cover of a property that measures one of `measures` (language/gauge.h). */
 bool covers_measure(const struct covers *covers, struct scenario_part part, uint64_t measures);
@@ -42,8 +46,9 @@ bool covers_measure(const struct covers *covers, struct scenario_part part, uint
 bool cover_breaks_at(const struct scenario *scenario, const struct judge *judge,
                      const struct cover *cover, int64_t number);
 
-/* Times that are made longer: those that measure one of `measures` (language/gauge.h), and those whose
- * names match the extended glob `properties`, which may be NULL. */
+/* Asks what would happen if some times were multiplied by `factor`, and then longer by `added_ns`. It
+ * concerns the properties that measure one of `measures` (language/gauge.h), and those whose names
+ * match the extended glob `properties`, which may be NULL. */
 struct longer_times {
     uint64_t measures;
     const char *properties;

@@ -1,17 +1,25 @@
-/* search/fuzz/archive/archive.h - the plans from which a search among servers goes on, with --breed.
+/* search/fuzz/archive/archive.h - implements `--breed`: it keeps the plans that made servers do
+ * something rare, and lets further plans go on from that moment.
  *
- *     parent   ── reseed ── fault ──●── fault ──►          ● a signal (signal.h)
- *     child    ── reseed ── fault ──┴── reseed, and perhaps new faults and commands ──►
+ * For example, one plan makes a server log "installing snapshot", which is a *signal* (signal.h). A
+ * *child* repeats that plan up to this line, and then goes on with other random numbers and perhaps new
+ * faults.
  *
- *  A1. Each signal has one entry. That keeps the plan which gave the signal with the best value, then
- *      after the fewest faults, then soonest. After many children, any other plan may replace it.
- *  A2. A plan is kept only for a signal that came after its own first item, and only if it has passed.
- *  A3. A child has the items of its parent that start up to the signal, so both run alike until then.
- *      If it does not give the signal, as after a change of the scenario, the entry loses its plan.
- *  A4. The fewer plans have given a signal, children included, the likelier it gets a child. So the
- *      search moves on from a signal to those that its children have found.
- *  A5. A signal is *promising* while at most half of the plans have found it by themselves, and it
- *      has had few children. The kinds of the promising signals decide how many plans are children.
+ *     parent ── reseed ── fault ──●── fault ──►         ● the signal
+ *     child  ── reseed ── fault ──┴── reseed, and perhaps new faults and commands ──►
+ *
+ *  A1. Each signal has one entry, which keeps one plan. It prefers the best value of the signal, then
+ *      the fewest faults before it, then the earliest time. After many children, any other plan may
+ *      replace the kept one.
+ *  A2. A plan is kept only if it has passed, and only for a signal that came after the plan's first
+ *      item.
+ *  A3. A child has those items of its parent that start up to the signal, so both run alike until then.
+ *      If the child does not give the signal, as after an edit of the scenario, the entry loses its
+ *      plan.
+ *  A4. The fewer plans have given a signal, children included, the likelier the signal gets a child. So
+ *      the search moves on to the signals that the children have found.
+ *  A5. A signal is *promising* while at most half of the plans have found it by themselves, and it has
+ *      had few children. The kinds of the promising signals decide how many plans are children.
  *  A6. All choices depend only on the seed, the plan's number, and the results that were noted. */
 #ifndef ORRERY_SEARCH_ARCHIVE_H
 #define ORRERY_SEARCH_ARCHIVE_H

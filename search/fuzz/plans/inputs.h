@@ -1,12 +1,19 @@
-/* search/fuzz/plans/inputs.h - the random numbers of a plan among servers, and what a child of the
- * archive inherits.
+/* search/fuzz/plans/inputs.h - varies the random numbers that the guests get in a plan, and builds the
+ * plans that go on from an archived plan.
  *
- *  I1. Each step after the world adds a `reseed`. That is an *input item*: it is injected, so that
- *      shrinking can remove it, but it counts as no fault. So is the schedule that a child adds.
- *  I2. The item stands at the step's fork. If the step is aimed at something that another run has
- *      shown, the item follows the step's faults instead, so that the run stays the same until then.
- *  I3. A singleton driver may draw all its numbers at its start, so random plans reseed before it.
- *  I4. Some random plans reseed before the `first` command. Their faults wait until it has ended. */
+ * Plans fork from one run, so without this their guests would all draw the same numbers, such as the
+ * same election timeouts. Each plan therefore has an item like `{at: 12s, reseed: {seed: 4711}}`. A
+ * *child* of an archived plan (archive.h) repeats its parent's items up to a signal, and reseeds there.
+ *
+ *  I1. Each step of a plan after the choice of the world adds a `reseed`. That is an *input item*:
+ *      shrinking can remove it like a fault, but it does not count as a fault. A schedule that a child
+ *      adds is an input item too.
+ *  I2. The `reseed` usually stands where the step forks. If the step aims at something that another run
+ *      has shown, the `reseed` follows the step's faults, so that the run stays the same until then.
+ *  I3. The singleton driver of a test template may draw all its numbers at its start, so random plans
+ *      reseed before it starts.
+ *  I4. Some random plans reseed before a template's `first` command. Their faults wait until it has
+ *      ended. */
 #ifndef ORRERY_SEARCH_INPUTS_H
 #define ORRERY_SEARCH_INPUTS_H
 

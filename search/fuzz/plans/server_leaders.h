@@ -1,4 +1,8 @@
-/* search/fuzz/plans/server_leaders.h - what runs show of the server that leads.
+/* search/fuzz/plans/server_leaders.h - describes which of several replicated servers is the leader, so
+ * that plans can aim their faults at it.
+ *
+ * For example, the run without faults shows that db2 leads (struct server_leaders). A plan cuts db2 off
+ * (struct server_absence), and shows that db1 takes over after 5 s (struct server_takeover).
  *
  * search/fuzz/trials/leader_watch.h fills in these structs. They have no pointers, so they can be sent
  * through a pipe. A zeroed struct says that nothing is known. */
@@ -20,9 +24,9 @@ enum leader_evidence {
 
 /* The segments with data that are nearest to a hand-over, a change of the leader without a fault. */
 enum hand_over_segment {
-    HAND_OVER_NEXT_ANSWER,  /* The new leader's first after it. */
-    HAND_OVER_LAST_ANSWER,  /* The new leader's last before it. */
-    HAND_OVER_LAST_REQUEST, /* The last to the new leader before it. */
+    HAND_OVER_NEXT_ANSWER,  /* The first segment from the new leader afterwards. */
+    HAND_OVER_LAST_ANSWER,  /* The last segment from the new leader beforehand. */
+    HAND_OVER_LAST_REQUEST, /* The last segment to the new leader beforehand. */
     HAND_OVER_SEGMENTS
 };
 
@@ -50,8 +54,9 @@ struct server_absence {
 
 /* What the other servers did in a plan that took one away. */
 struct server_takeover {
-    bool was_watched;   /* The run lasted until that server was back. */
-    sim_time lease_ns;  /* After this long they went on without it; 0 if that was not seen. */
+    bool was_watched; /* The run lasted until that server was back. */
+    /* The time until the other servers took over, or 0 if they were not seen to. */
+    sim_time lease_ns;
     uint32_t successor; /* The VM that led then, or SIM_NONE. It is valid only with a lease. */
 };
 

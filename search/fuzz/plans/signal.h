@@ -1,5 +1,9 @@
-/* search/fuzz/plans/signal.h - a signal: something that a run of servers has done, and that another
- * plan may go on from. */
+/* search/fuzz/plans/signal.h - names the interesting things that servers do in a run, so that a search
+ * can recognize a plan that reached something new.
+ *
+ * Such a thing is a *signal*, for example a line "starting election" in a log, or an edge of
+ * instrumented code. search/fuzz/trials/signal_watch.h collects the signals of a run, and
+ * search/fuzz/archive/archive.h keeps for each signal a plan from which further plans go on. */
 #ifndef ORRERY_SEARCH_SIGNAL_H
 #define ORRERY_SEARCH_SIGNAL_H
 
@@ -8,17 +12,17 @@
 /* The results of a search store these numbers. */
 enum signal_kind {
     SIGNAL_ASSERTION, /* A `sometimes` or `reachable` assertion is met. */
-    SIGNAL_GUIDANCE,
-    SIGNAL_EDGE,
-    SIGNAL_STATE, /* A service has a state, or a resource has changed its holder so often. */
-    SIGNAL_LINE,  /* A line of output has a shape. */
+    SIGNAL_GUIDANCE,  /* The software has reported a number that the search is to improve. */
+    SIGNAL_EDGE,      /* Instrumented code has taken an edge of its control flow. */
+    SIGNAL_STATE,     /* A service has a state, or a resource has changed its holder so often. */
+    SIGNAL_LINE,      /* A line was printed. Numbers and generated names in it are ignored. */
     SIGNAL_KINDS
 };
 
 /* The struct has no pointers, so it can be sent through a pipe. */
 struct signal {
     uint64_t key; /* A hash of the kind, and of what was done. */
-    double value; /* Of guidance, where more is better; otherwise 0. */
+    double value; /* The number of SIGNAL_GUIDANCE, where more is better; otherwise 0. */
     sim_time at;  /* When the run first did it, with this value. */
     enum signal_kind kind;
     /* All that a guest does in one slice has the same time. If a VM went on to draw a random number

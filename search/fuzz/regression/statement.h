@@ -1,7 +1,12 @@
-/* search/fuzz/regression/statement.h - writes the key `finding` and relative paths into the text of a finding.
+/* search/fuzz/regression/statement.h - turns the scenario of a failed plan into a file that the user
+ * can keep as a test.
  *
- * Within a search, paths are absolute. A saved finding has them as its scenario had, and names that
- * scenario (language/load/finding_origin.h). */
+ * The file gets the key `finding`, whose content is called its *statement* here:
+ *
+ *     finding: {scenario: "db.yaml", failure: "...", neighbours: 10, failed: 6, run: "..."}
+ *
+ * Within a search all paths are absolute. The saved file gets back the relative paths of the searched
+ * scenario, and names that scenario so that the loader finds them (language/load/finding_origin.h). */
 #ifndef ORRERY_SEARCH_STATEMENT_H
 #define ORRERY_SEARCH_STATEMENT_H
 
@@ -14,18 +19,21 @@ struct statement_origin {
     struct statement_path *paths;
 };
 
-/* What is to be stated. Texts that are NULL leave their keys as they are. */
+/* The values for the key `finding`. A text that is NULL leaves its key as it is. */
 struct statement {
     const char *scenario;
     const char *symptom;
     const char *run;
-    uint32_t judged, failed; /* They are stated if `judged` is not 0. */
+    /* The numbers of neighbours (survey.h). `judged` is 0 if no rate was measured. */
+    uint32_t judged, failed;
     const char *fixed_run;
     uint32_t fixed_passes;
 };
 
+/* Collects the relative paths of the searched scenario. */
 struct statement_origin statement_origin_of(struct arena *arena, const struct scenario *scenario);
-/* Returns a text of the search as it is saved in a folder below `artifacts`. */
+/* Returns the scenario `text` with the statement and with relative paths, for a file below the folder
+ * `artifacts`. Returns `text` itself if it cannot be edited. */
 const char *statement_saved_text(struct arena *arena, const char *text,
                                  const struct statement_origin *origin, const char *artifacts,
                                  struct statement statement);

@@ -1,7 +1,10 @@
-/* search/fuzz/trials/curing_restart.h - finds a server that worked again only after a restart.
+/* search/fuzz/trials/curing_restart.h - notices a server that did not recover from a fault of its
+ * storage until the plan restarted it.
  *
- * A plan restarts a server some time after a fault of its storage, so the checkup cannot tell whether it
- * would have recovered by itself. The operations between the two can (judge_recovery.h). */
+ * For example, a database refuses all writes after its disk was full, even when there is space again. A
+ * plan restarts the server some time after such a fault, so the final checkup passes. Only the
+ * operations between the end of the fault and the restart show the trouble
+ * (checks/judge/servers/judge_recovery.h). */
 #ifndef ORRERY_SEARCH_CURING_RESTART_H
 #define ORRERY_SEARCH_CURING_RESTART_H
 

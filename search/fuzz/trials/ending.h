@@ -1,4 +1,8 @@
-/* search/fuzz/trials/ending.h - the checkups with which every plan ends.
+/* search/fuzz/trials/ending.h - adds checkups and further failures to the end of each plan, to find
+ * damage that the plan has left but that does not show yet.
+ *
+ * For example, all VMs run after the plan's faults, but one node has silently lost a path to its
+ * storage. Only the next failure reveals that. These added items are the plan's *ending*:
  *
  *     checkup ── a part fails ── checkup ──┬── it comes back ── checkup ── it fails again ── checkup
  *                                          └── much later another fails ── checkup

@@ -1,16 +1,20 @@
-/* testbed/run/timeline/default_end.h - decides whether a run without `end` goes on for a pending reaction.
+/* testbed/run/timeline/default_end.h - keeps a run from passing only because it ended before the
+ * cluster had reacted to a fault.
  *
- * A cluster may react minutes after a fault. So at the default end, copies of the process judge
- * the expectations twice: at once, and when the world has settled. The run itself is not touched.
+ * For example, a node loses its storage, and the cluster turns its VMs off only minutes later. So when
+ * a scenario without `end` reaches its default end, two forked copies of the process judge the
+ * expectations: one at once, and one after the world has settled. The copies do not touch the run
+ * itself.
  *
- *  D1. The run goes on only if that changes the result of an expectation that denies a harm.
- *      Otherwise it keeps the figures and the hash of the early end.
- *  D2. It does not go on if the file expects a harm that is there now.
+ *  D1. The run goes on only if the later end changes the result of an expectation that denies a harm.
+ *      Otherwise the run keeps the figures and the hash of the early end.
+ *  D2. The run does not go on if the scenario expects a harm that is there now.
  *  D3. A figure that changes only because the run is longer is no reason to go on.
- *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets what stopped
+ *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets whatever stopped
  *      the copy.
- *  D5. An end that the file has written stays. The copies then only find a caveat, so they start no
- *      further item, and have a budget of events. Sweeps and emulated PCs get no such copies.
+ *  D5. An `end` that the scenario has written is never moved. The copies then only look for a caveat,
+ *      so they start no further item, and have a budget of events. Sweeps and emulated PCs get no such
+ *      copies.
  *  D6. A world can look settled while a timer of its cluster runs. If no result has changed by then,
  *      another copy waits for that timer. */
 #ifndef ORRERY_TESTBED_DEFAULT_END_H
@@ -28,8 +32,8 @@ sim_time default_end_later(struct run *run, struct report_text *hidden);
 /* Appends such a clause for a run that has just reached its written end (D5). An expectation that
  * no longer holds on the settled world comes first. */
 void written_end_examine(struct run *run, struct report_text *hidden);
-/* Does that, and keeps the clause for a caveat. A command that reports the verdict of a whole
- * scenario calls this between run_go and run_finish. */
+/* Calls written_end_examine, and keeps the clause for a caveat. A command that reports the verdict of a
+ * whole scenario calls this between run_go and run_finish. */
 void run_look_past_end(struct run *run);
 
 #endif
