@@ -15,8 +15,10 @@
 #include "cluster/replica/replica_records.h"
 #include "cluster/vms/vms_records.h"
 #include "language/hosts/scenario_clusters.h"
+#include "language/rules/fault_rules.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "nic/net_records.h"
 #include "records/action_end.h"
@@ -464,12 +466,31 @@ static bool waits_for_space(const struct oracle_run *oracle, const struct order 
            !instances_any_running(oracle, order->vm);
 }
 
+/* Returns whether the order is a workload or a command that needs a guest which does not run. The end
+ * of a fault does not start a VM, and other oracles judge whether a host or a cluster has to. */
+static bool waits_for_guest(const struct oracle_run *oracle, const struct order *order)
+{
+    const struct scenario_workload *workload = scenario_workload_of(item_of(oracle, order));
+    const struct scenario_exec *exec = scenario_exec_of(item_of(oracle, order));
+    for (uint32_t vm = 0; vm < oracle->scenario->vm_count && (workload != NULL || exec != NULL);
+         vm++) {
+        const bool is_needed =
+            exec != NULL ? fault_has_part(&exec->vms, (struct scenario_part){SCENARIO_VM, vm})
+                         : oracle->scenario->vms[vm].guest.image != NULL;
+        if (is_needed && !instances_any_running(oracle, vm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the oldest order in progress that is required to end, or NULL. */
 static const struct order *oldest_required_to_end(const struct oracle_run *oracle)
 {
     const struct order *oldest = NULL;
     for (const struct order *order = newest_order(oracle); order != NULL; order = order->next) {
-        if (!waits_to_merge(oracle, order) && !waits_for_space(oracle, order)) {
+        if (!waits_to_merge(oracle, order) && !waits_for_space(oracle, order) &&
+            !waits_for_guest(oracle, order)) {
             oldest = order;
         }
     }
