@@ -1,7 +1,8 @@
 /* testbed/agents/agent_faults.c - injects faults into a guest's clock and disks, and tracks when
  * the disks have recovered.
  *
- * After an I/O error the file system may be read-only until the next boot. A full disk or a
+ * After an I/O error the file system may be read-only until the next boot. A failed sync affects
+ * only the service that made it, but also until then. A full disk or another
  * failed call no longer affects a service that starts after it. A damaged file stays damaged. */
 #include "testbed/agents/agents_private.h"
 
@@ -51,11 +52,12 @@ static void record_disk_disruption(struct agent *agent)
 {
     if (agent->faults.is_full) {
         agent->met_full_disk = all_services(agent);
+        agent->has_other_program_failed = true;
     }
     agent->met_full_disk &= ~agent->reached[SCENARIO_HAS_FINISHED];
     uint32_t disrupted = agent->has_disk_error || agent->is_damaged || agent->truncations > 0
                              ? UINT32_MAX
-                             : agent->met_full_disk;
+                             : agent->met_full_disk | agent->lost_pages;
     if (disrupted != agent->disk_disrupted) {
         agent->disk_disrupted = disrupted;
         agents_say(agent->all, GUEST_DISK_TROUBLE, agent->origin, (const int64_t[]){disrupted}, "");
@@ -86,6 +88,14 @@ void agent_call_failed(struct agent *agent, uint32_t service)
 {
     agent->met_full_disk |=
         service < agent->vm->guest.program_count ? 1U << service : all_services(agent);
+    agent->has_other_program_failed |= service >= agent->vm->guest.program_count;
+    record_disk_disruption(agent);
+}
+
+void agent_sync_failed(struct agent *agent, uint32_t service)
+{
+    agents_say(agent->all, GUEST_DISK_ERROR, agent->origin, NULL, "");
+    agent->lost_pages |= service < agent->vm->guest.program_count ? 1U << service : UINT32_MAX;
     record_disk_disruption(agent);
 }
 
@@ -104,7 +114,6 @@ bool agent_disk_refuses(struct agent *agent, const struct pc_disk_access *access
     const enum disk_op op = access->op;
     SIM_ASSERT(op <= DISK_FLUSH);
     if (op == DISK_WRITE && failing_calls_refuse_write(agent, access)) {
-        agent_disk_failed(agent, 0);
         return true;
     }
 
@@ -119,8 +128,12 @@ bool agent_disk_refuses(struct agent *agent, const struct pc_disk_access *access
 
 void agent_heal_disk(struct agent *agent, uint32_t service)
 {
-    agent->met_full_disk &= service != SIM_NONE ? ~(1U << service) : 0;
-    agent->has_disk_error &= service != SIM_NONE;
+    if (service != SIM_NONE) {
+        agent->met_full_disk &= ~(1U << service);
+    } else {
+        agent->met_full_disk = agent->lost_pages = 0;
+        agent->has_disk_error = agent->has_other_program_failed = false;
+    }
     record_disk_disruption(agent);
 }
 

@@ -17,6 +17,13 @@ static char *behind(char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
 
+/* Returns whether a fault of the disk may affect a program that belongs to no service. */
+static bool has_disk_trouble(const struct agent *agent)
+{
+    return agent->faults.is_full || agent->disk_disrupted == UINT32_MAX ||
+           (agent->disk_disrupted != 0 && agent->has_other_program_failed);
+}
+
 /* Records the end of a main process. `code` is as in "killed, status=6/ABRT". */
 static void hear_exit(struct agent *agent, const char *unit, char *code)
 {
@@ -31,7 +38,7 @@ static void hear_exit(struct agent *agent, const char *unit, char *code)
     const bool is_by_watchdog =
         signal != NULL && strcmp(signal, "SIGABRT") == 0 && agent->watchdog_aborts > 0;
     const bool is_crash = signal != NULL && strstr(program_errors, signal) != NULL &&
-                          !is_by_watchdog && agent->disk_disrupted == 0 && !agent->faults.is_full;
+                          !is_by_watchdog && !has_disk_trouble(agent);
     agent->watchdog_aborts -= is_by_watchdog;
     agents_say(agent->all, GUEST_UNIT_FAILS, agent->origin, (const int64_t[]){status, is_crash},
                unit);

@@ -64,6 +64,10 @@ struct agent {
     uint32_t truncations; /* The number of files that are being truncated. */
     /* One bit per service that has had a full disk or a failed call since it started. */
     uint32_t met_full_disk;
+    uint32_t
+        lost_pages; /* One bit per service whose failed sync has dropped pages since the boot. */
+    /* A program that belongs to no service has had a full disk or a failed call since the boot. */
+    bool has_other_program_failed;
     uint64_t calls_without_room;
     struct failing_calls *failing; /* NULL until a fault fails calls. */
     sim_time holds_until;          /* No held thread goes on before this time. */
@@ -132,6 +136,8 @@ void agent_disk_failed(struct agent *agent, uint64_t cause);
 void agent_end_fault_command(const struct agent *agent, const struct agent_job *job);
 /* Notes that a fault has failed a call of this service, or with SIM_NONE of another program. */
 void agent_call_failed(struct agent *agent, uint32_t service);
+/* Notes that the disk has refused the write of a sync. `service` is as for agent_call_failed. */
+void agent_sync_failed(struct agent *agent, uint32_t service);
 /* Clears the effect of past disk faults on a service that starts. SIM_NONE means that the guest
  * boots, which clears it for all services. */
 void agent_heal_disk(struct agent *agent, uint32_t service);

@@ -324,6 +324,7 @@ bool failing_calls_refuse_write(struct agent *agent, const struct pc_disk_access
         }
         call->is_refused = true;
         call->refused_at = write->first;
+        agent_sync_failed(agent, call->service);
         return true;
     }
     return false;
