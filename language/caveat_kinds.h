@@ -19,7 +19,7 @@
     ROW(CAVEAT_LOST_STORAGE, "lost-storage", "a VM", "Its storage was out of service at the end and no request had noticed that, or a failover left one of its disks behind.") \
     ROW(CAVEAT_FAILED_ORDER, "failed-order", "an order", "It failed, was refused or did not end, and no expectation says so.") \
     ROW(CAVEAT_FAILED_COMMAND, "failed-command", "an `exec`", "It failed or did not end, and no expectation says so.") \
-    ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or stood still for a second or more, and no expectation limits that.") \
+    ROW(CAVEAT_OUTAGE, "outage", "a VM", "It restarted, or it stood still or lacked a service for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_DISK_ERRORS, "disk-errors", "a VM", "Requests to its disks failed, and no expectation limits that.") \
     ROW(CAVEAT_DISK_STALL, "disk-stall", "a VM", "It waited for a disk for a second or more, and no expectation limits that.") \
     ROW(CAVEAT_OFFLINE_STORAGE, "offline-storage", "a VM", "Its storage was out of service for a second or more while it ran, no request stalled or failed, and no expectation says so.") \
@@ -53,15 +53,19 @@
     ROW(CAVEAT_EXCUSED_LOSS, "excused-loss", "a workload", "Values are gone that an operation without an answer may have taken.") \
     ROW(CAVEAT_EMPTY_ANSWER, "empty-answer", "a workload", "After a fault, a read got an empty answer, which was taken for a closed connection.") \
     ROW(CAVEAT_UNREAD_MEMBER, "unread-member", "a VM", "The server answered no read, or none of the checkup, so its data was not checked.") \
+    ROW(CAVEAT_UNREAD_DAMAGE, "unread-damage", "a VM", "A fault failed its writes or damaged its files, and the server was not restarted before the last read. After a failed sync or a fault of the disk, the VM has to reboot.") \
+    ROW(CAVEAT_UNCHECKED_GUEST, "unchecked-guest", "a resource", "It has a `domain` and `survives`, but neither a workload nor a `healthy` has shown that the guest inside QEMU still works.") \
     ROW(CAVEAT_UNREACHED_CHECK, "unreached-check", "a workload", "A container was still running, and had not reached an `always` that it declares.") \
     ROW(CAVEAT_DISABLED_UNIT, "disabled-unit", "a unit", "Orrery started the unit after a reboot, although it is not enabled.") \
     ROW(CAVEAT_REVIVED_UNIT, "revived-unit", "a unit", "The unit started again before systemd had scheduled that, or beyond the default start limit.") \
+    ROW(CAVEAT_EMPTY_UNIT, "empty-unit", "a unit", "A fault was to kill or pause the unit, which has no process.") \
+    ROW(CAVEAT_EARLY_NETWORK, "early-network", "a unit", "The unit needs the network, and does not wait for `network-online.target`. A real host may start it without an address.") \
     ROW(CAVEAT_DROPPED_FRAMES, "dropped-frames", "a protocol", "A guest sent frames that the switches or routers do not carry.") \
     ROW(CAVEAT_MISSING_MODULE, "missing-module", "a kernel module", "A guest asked for the module in the run or in its preparation, and could not load it.") \
     ROW(CAVEAT_OVERLAY_ROOT, "overlay-root", "a use", "A guest tried to put container `layers`, a `swap` file or an NFS `export` on its overlay, where Linux refuses them.") \
     ROW(CAVEAT_CRASHED_DOMAIN, "crashed-domain", "a resource", "The guest of a QEMU panicked or reset itself, or the QEMU crashed while it ran, and its resource has no `survives`.") \
     ROW(CAVEAT_SKIPPED_CHECKUP, "skipped-checkup", "a workload, or a VM with `healthy`", "Nothing has checked that the servers work again.") \
-    ROW(CAVEAT_PARTIAL_CHECKUP, "partial-checkup", "a workload", "The checkup has left something out.") \
+    ROW(CAVEAT_PARTIAL_CHECKUP, "partial-checkup", "a workload, or none", "The checkup has left something out, or no plan of a search had a full checkup.") \
     /* What a search did not try. */ \
     ROW(CAVEAT_EDITED_SCENARIO, "edited-scenario", "none", "Merged results count plans of another version of the scenario.") \
     ROW(CAVEAT_WITHOUT_EXPECTATIONS, "without-expectations", "none", "The scenario has expectations, but plans ran with `--oracles-only`, or all had hard settings.") \

@@ -24,6 +24,9 @@ enum guest_observation {
     /* The guest's preparation has had GUEST_MISSED_MODULE or GUEST_MET_OVERLAY. */
     GUEST_PREPARED_WITHOUT_MODULE,
     GUEST_PREPARED_ON_OVERLAY,
+    GUEST_TALKS,             /* The guest has sent a frame to a single other machine. */
+    GUEST_STRUCK_EMPTY_UNIT, /* A fault was to kill or pause the named unit, which has no process. */
+    GUEST_USED_EARLY_NETWORK, /* The named unit needs the network, and has not waited for it. */
     GUEST_OBSERVATIONS
 };
 

@@ -51,6 +51,7 @@
     ROW(BY_BUSY_HOST,          LACK_WORK,         "a shortage of CPU time") \
     ROW(BY_UNFINISHED_BOOT,    LACK_SERVICES,     "a boot that did not finish") \
     ROW(BY_UNREADY_SERVICE,    LACK_SERVICES,     "a service that is not ready") \
+    ROW(BY_PAUSED_SERVICE,     LACK_SERVICES,     "a paused service") \
     ROW(BY_LOST_WRITES,        LACK_DATA,         "a failover to an older copy") \
     ROW(BY_MISSING_RECORDS,    LACK_DATA,         "missing records") \
     ROW(BY_DAMAGED_RECORDS,    LACK_DATA,         "damaged records") \

@@ -233,5 +233,6 @@ struct lack_record run_service_record(const struct judge *judge)
 
     work_add(&record, judge);
     causes_find(&record, judge);
+    services_find_causes(&record, judge);
     return record;
 }

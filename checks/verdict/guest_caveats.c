@@ -60,6 +60,19 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         report_add(clause, "%s panicked, reset itself or lost its QEMU on %s (see `survives`)",
                    seen->name, vm);
         return CAVEAT_CRASHED_DOMAIN;
+    case GUEST_STRUCK_EMPTY_UNIT:
+        report_add(
+            clause,
+            "a fault found no process in the unit %s of %s (name the unit that runs the server)",
+            seen->name, vm);
+        return CAVEAT_EMPTY_UNIT;
+    case GUEST_USED_EARLY_NETWORK:
+        report_add(clause,
+                   "the unit %s of %s needs the network, but does not wait for "
+                   "network-online.target (see its Wants= and After=)",
+                   seen->name, vm);
+        return CAVEAT_EARLY_NETWORK;
+    case GUEST_TALKS:
     case GUEST_ONLY_SERVES:
     case GUEST_HAS_CLIENT:
     case GUEST_OBSERVATIONS:

@@ -2,6 +2,7 @@
 
 #include "base/child_process.h"
 #include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/workload_limits.h"
 #include "checks/verdict/fault_caveats.h"
 #include "language/expression/expression.h"
 #include "language/user_services.h"
@@ -77,9 +78,11 @@ void sweep_outcome_of(const struct run_result *result, struct sweep_outcome *out
     out->events = result->events;
     memcpy(out->hash, result->hash_text, sizeof out->hash);
     name_caveat(result, out);
-    out->is_idle =
-        !fault_has_met(&(struct run_evidence){.scenario = result->scenario, .judge = result->judge},
-                       result->scenario->sweep.item);
+
+    const struct run_evidence run = {.scenario = result->scenario, .judge = result->judge};
+    out->is_idle = !fault_has_met(&run, result->scenario->sweep.item);
+    out->misses_workloads =
+        !out->is_idle && workload_limits_are_missed_by(&run, result->scenario->sweep.item);
 
     const struct verdict_result *decider = verdict_decider(&result->results);
     if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out) &&

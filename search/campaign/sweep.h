@@ -32,8 +32,9 @@ struct sweep_outcome {
     char actual[SWEEP_ACTUAL_BYTES]; /* what was found instead */
     /* The name of the gravest open caveat, or "", and its clause with the number of the others. */
     char caveat[VERDICT_NAME_BYTES], caveat_clause[VERDICT_REASON_BYTES];
-    bool is_idle;   /* The fault has affected nothing. */
-    bool has_value; /* `actual` is the value of an expectation, and not a clause. */
+    bool is_idle;          /* The fault has affected nothing. */
+    bool has_value;        /* `actual` is the value of an expectation, and not a clause. */
+    bool misses_workloads; /* The fault has met something, but no workload. */
     char hash[17];
     sim_time simulated_ns;
     uint64_t draws, events; /* as in run_result */

@@ -25,6 +25,7 @@
 #define STATUSES 6
 
 static const char idle_text[] = "the fault of the sweep affected nothing at any point";
+static const char unexposed_text[] = "the fault of the sweep missed the workload at each point";
 
 /* Outcomes of one sort: what was struck, and what came of it. */
 struct group {
@@ -33,6 +34,7 @@ struct group {
 };
 
 struct table {
+    const char *miss; /* How the fault has missed at all points, or NULL. */
     const struct sweep_command *command;
     uint32_t workers;
     struct sweep_outcome
@@ -179,11 +181,15 @@ static void add_caveats(struct table *table)
 static void add_idle_fault(struct table *table)
 {
     bool is_idle = table->group_count > 0;
+    bool has_missed = is_idle;
     for (uint64_t i = 0; i < table->count; i++) {
         is_idle &= table->outcomes[i].is_idle;
+        has_missed &= table->outcomes[i].is_idle || table->outcomes[i].misses_workloads;
     }
-    if (is_idle) {
-        caveat_add(&table->results.list, CAVEAT_IDLE_FAULT, "", idle_text);
+    if (has_missed) {
+        table->miss = is_idle ? idle_text : unexposed_text;
+        caveat_add(&table->results.list, is_idle ? CAVEAT_IDLE_FAULT : CAVEAT_UNEXPOSED, "",
+                   table->miss);
         caveats_weigh(&table->results.list, table->command->run->scenario, false);
     }
 }
@@ -474,7 +480,7 @@ static void say_worst(const struct table *table, char out[RUN_SUMMARY_TEXT_BYTES
     }
     if (first == NULL) {
         snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%s",
-                 table->group_count > 0 ? idle_text : "the sweep found no point");
+                 table->miss != NULL ? table->miss : "the sweep found no point");
         return;
     }
     char place[SWEEP_WHAT_BYTES + 32] = "without the fault", rest[48] = "";

@@ -146,9 +146,10 @@ static void on_ended(struct agent_job *job)
 {
     struct template_run *t = job->context;
     struct slot *slot = (struct slot *)job;
-    bool is_killed = job->state == JOB_LOST ||
-                     (job->status != 0 && (judge_vm(t->judge, job->vm)->asked_off ||
-                                           judge_inside(t->judge, job->vm)->has_disk_disruption));
+    bool is_killed =
+        job->state == JOB_LOST ||
+        (job->status != 0 && (judge_vm(t->judge, job->vm)->asked_off ||
+                              judge_inside(t->judge, job->vm)->disrupted_services != 0));
     if (!is_killed && job->status == 0 && !t->of[slot->command].has_passed) {
         t->of[slot->command].has_passed = true;
         say_claim(t, slot->command, true, NULL);

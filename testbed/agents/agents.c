@@ -108,6 +108,9 @@ void agent_ring(struct agents *agents, uint32_t vm)
 void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t holds)
 {
     struct agent_service *own = &agents->of_vm[vm]->services[service];
+    if ((holds & (AGENT_KILLED | AGENT_PAUSED)) != 0) {
+        guest_units_hear_fault(agents->of_vm[vm]->units, service);
+    }
     holds |= agents->of_vm[vm]->is_paused ? AGENT_PAUSED | AGENT_DOWN : 0;
     if (holds != own->holds) {
         /* A kill stays pending until the guest has received it. */
@@ -690,7 +693,7 @@ static void on_boot(void *context)
 
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
     guest_files_boot(agent);
-    guest_units_boot(agent);
+    guest_units_boot(agent, end->spec);
     if (scenario_image_has_modules(agent->vm->guest.image)) {
         agent_install_tap(agent); /* for guest_modules_see_call */
     }

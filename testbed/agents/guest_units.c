@@ -2,12 +2,15 @@
 
 #include "testbed/agents/agents_private.h"
 #include "testbed/agents/linux_thread.h"
+#include "testbed/agents/unit_network.h"
+#include "testbed/agents/unit_order.h"
+#include "vm/hypervisor/vm_instance.h"
 
 #include <fnmatch.h>
 #include <string.h>
 
 #define SYSTEMD_ID 1U
-#define READ_BYTES 4096U /* systemd reads the file of a unit in pieces of this size. */
+#define HOOK_NAME  "orrery-unit" /* The program that reports the state of a unit. */
 
 /* DefaultStartLimitBurst and DefaultStartLimitIntervalSec of systemd's system.conf. */
 #define START_LIMIT_BURST 5U
@@ -28,6 +31,7 @@ struct unit {
     bool is_enabled, has_started, has_died, is_restart_scheduled;
     uint32_t starts; /* Since `interval_at`. */
     sim_time interval_at;
+    bool needs_network, binds_freely; /* N5 */
 };
 
 struct guest_units {
@@ -35,6 +39,14 @@ struct guest_units {
     /* How far systemd has got with loading what multi-user.target wants. */
     enum { NOT_FOLLOWED, BEFORE_TARGET, LOADS_TARGET, HAS_LOADED_TARGET, HAS_REACHED_TARGET } stage;
     uint64_t buffer; /* The address to which systemd's last call has read, or 0. */
+    const struct vm_spec *spec;
+    struct unit_order order;
+    uint32_t
+        never_ready; /* A bit for each unit that has not been ready or finished in this boot. */
+    bool is_online;  /* systemd has reached network-online.target. */
+    /* A bit for each ready unit whose processes are still to be counted, that has none, and that a
+     * fault has struck (N4). */
+    uint32_t uncounted, empty, struck;
     uint32_t count;
     struct unit items[AGENT_SERVICES_MAX];
 };
@@ -80,8 +92,8 @@ static void note_wanted(struct guest_units *units, const char *name)
 /* Finds the dependencies in what systemd has last read. */
 static void scan_buffer(struct guest_units *units, const struct guest_mmu *memory)
 {
-    char text[READ_BYTES + 1];
-    text[guest_peek(memory, units->buffer, text, READ_BYTES)] = '\0';
+    char text[UNIT_READ_BYTES + 1];
+    text[guest_peek(memory, units->buffer, text, UNIT_READ_BYTES)] = '\0';
     for (char *rest = text; rest != NULL;) {
         char *line = strsep(&rest, "\n");
         if (matches("@(Wants|Requires|BindsTo|Upholds|Service|Unit)", strsep(&line, "= "))) {
@@ -102,9 +114,9 @@ static void see_link(struct guest_units *units, const struct x86_thread *on)
     }
 }
 
-void guest_units_see_call(struct guest_units *units, const struct x86_thread *on)
+static void see_loading(struct guest_units *units, const struct x86_thread *on)
 {
-    if (units == NULL || units->stage == NOT_FOLLOWED || units->stage == HAS_REACHED_TARGET) {
+    if (units->stage == NOT_FOLLOWED || units->stage == HAS_REACHED_TARGET) {
         return;
     }
     const uint64_t call = on->general[X86_EAX];
@@ -122,7 +134,7 @@ void guest_units_see_call(struct guest_units *units, const struct x86_thread *on
         scan_buffer(units, on->memory);
     }
     units->buffer =
-        call == LINUX_READ && on->general[X86_EDX] == READ_BYTES ? on->general[X86_ESI] : 0;
+        call == LINUX_READ && on->general[X86_EDX] == UNIT_READ_BYTES ? on->general[X86_ESI] : 0;
 
     if (call == LINUX_READLINKAT) {
         see_link(units, on);
@@ -131,14 +143,104 @@ void guest_units_see_call(struct guest_units *units, const struct x86_thread *on
     }
 }
 
-void guest_units_conclude(const struct guest_units *units)
+/* ---- empty units, and the network (N4, N5) ---- */
+
+static void observe_empty_units(const struct guest_units *units)
 {
-    if (units == NULL || units->stage < HAS_LOADED_TARGET) {
+    for (uint32_t i = 0; i < units->count; i++) {
+        const struct unit *unit = &units->items[i];
+        if (((units->empty & units->struck) >> i & 1U) != 0) {
+            agent_observe(units->agent, GUEST_STRUCK_EMPTY_UNIT, unit->name);
+        }
+    }
+}
+
+void guest_units_hear_fault(struct guest_units *units, uint32_t service)
+{
+    if (units != NULL) {
+        units->struck |= 1U << service;
+        observe_empty_units(units);
+    }
+}
+
+static void note_network_use(struct guest_units *units, uint32_t service, enum network_use use)
+{
+    if (service >= units->count) {
         return;
     }
-    for (const struct unit *unit = units->items; unit < units->items + units->count; unit++) {
-        if (unit->has_started && !unit->is_enabled) {
+    struct unit *unit = &units->items[service];
+    unit->binds_freely |= use == BINDS_FREELY;
+    unit->needs_network |= (use == BINDS_OWN_ADDRESS && !unit->binds_freely) ||
+                           (use == CONNECTS && (units->never_ready >> service & 1U) != 0);
+}
+
+void guest_units_see_call(struct guest_units *units, const struct x86_thread *on)
+{
+    if (units == NULL) {
+        return;
+    }
+    see_loading(units, on);
+
+    const enum network_use use = unit_network_use_of(units->spec, on);
+    const bool may_load_unit = units->never_ready != 0 && units->spec->nic_count > 0 &&
+                               on->general[X86_EAX] == LINUX_READ &&
+                               on->general[X86_EDX] == UNIT_READ_BYTES;
+    if (use == USES_NO_NETWORK && !may_load_unit && units->uncounted == 0) {
+        return;
+    }
+    const struct linux_kernel *kernel = agent_kernel(units->agent, on->memory);
+    if (kernel == NULL) {
+        return;
+    }
+
+    const struct running_thread thread = linux_thread_on(kernel, on);
+    if (may_load_unit && thread.id == SYSTEMD_ID) {
+        unit_order_see_read(&units->order, &units->agent->all->arena, &thread);
+    }
+    if (use != USES_NO_NETWORK) {
+        note_network_use(units, linux_thread_unit(&thread), use);
+    }
+    if (units->uncounted != 0) {
+        units->empty |= units->uncounted & ~linux_thread_populated_units(&thread, HOOK_NAME);
+        units->uncounted = 0;
+        observe_empty_units(units);
+    }
+}
+
+/* Forgets what was known of the processes of a unit whose state changes. */
+static void note_state(struct guest_units *units, uint32_t service, enum agent_state state)
+{
+    const uint32_t bit = 1U << service;
+    units->empty &= ~bit;
+    units->struck &= ~bit;
+    units->uncounted &= ~bit;
+    if (state == AGENT_READY) {
+        units->uncounted |= bit;
+    }
+    if (state == AGENT_READY || state == AGENT_DONE) {
+        units->never_ready &= ~bit;
+    }
+}
+
+/* Returns whether a real host could start the unit before its network is online. By the time that a
+ * unit is ready, the journal has told of the targets for which it has waited. */
+static bool is_early(const struct guest_units *units, const struct unit *unit)
+{
+    char name[sizeof unit->own_name + sizeof ".service"];
+    snprintf(name, sizeof name, "%s.service", unit->own_name);
+    return !units->is_online || (unit_order_lacks(&units->order, name, "network-online.target") &&
+                                 unit_order_lacks(&units->order, name, "multi-user.target"));
+}
+
+void guest_units_conclude(const struct guest_units *units)
+{
+    for (uint32_t i = 0; units != NULL && i < units->count; i++) {
+        const struct unit *unit = &units->items[i];
+        if (units->stage >= HAS_LOADED_TARGET && unit->has_started && !unit->is_enabled) {
             agent_observe(units->agent, GUEST_STARTED_DISABLED_UNIT, unit->name);
+        }
+        if (unit->needs_network && (units->never_ready >> i & 1U) == 0 && is_early(units, unit)) {
+            agent_observe(units->agent, GUEST_USED_EARLY_NETWORK, unit->name);
         }
     }
 }
@@ -150,6 +252,8 @@ void guest_units_hear_systemd(struct guest_units *units, const char *message)
     if (units == NULL) {
         return;
     }
+    units->is_online |=
+        matches("Reached target @(network-online.target|Network is Online)*", message);
     if (units->stage == HAS_LOADED_TARGET &&
         matches("Reached target multi-user.target*", message)) {
         units->stage = HAS_REACHED_TARGET;
@@ -182,10 +286,14 @@ static void note_start(struct agent *agent, struct unit *unit)
 void guest_units_hear_service(struct guest_units *units, uint32_t service,
                               const struct agent_news *news)
 {
-    if (units == NULL || units->items[service].name[0] == '\0' ||
-        units->agent->vm->guest.image->is_as_installed) {
+    if (units == NULL || units->items[service].name[0] == '\0') {
         return;
     }
+    note_state(units, service, (enum agent_state)news->state);
+    if (units->agent->vm->guest.image->is_as_installed) {
+        return;
+    }
+
     struct unit *unit = &units->items[service];
     if (news->state == AGENT_STARTED) {
         note_start(units->agent, unit);
@@ -197,7 +305,7 @@ void guest_units_hear_service(struct guest_units *units, uint32_t service,
 
 /* ---- boots ---- */
 
-void guest_units_boot(struct agent *agent)
+void guest_units_boot(struct agent *agent, const struct vm_spec *spec)
 {
     const struct scenario_guest *guest = &agent->vm->guest;
     if (!guest->has_systemd || guest->program_count == 0) {
@@ -209,17 +317,19 @@ void guest_units_boot(struct agent *agent)
         agent->units = arena_alloc(&agent->all->arena, sizeof *agent->units);
     } else {
         guest_units_conclude(agent->units);
-        agent_install_tap(agent);
     }
+    agent_install_tap(agent);
 
     struct guest_units *units = agent->units;
     *units = (struct guest_units){
         .agent = agent,
+        .spec = spec,
         .stage = is_first || guest->image->is_as_installed ? NOT_FOLLOWED : BEFORE_TARGET,
         .count = guest->program_count};
     for (uint32_t i = 0; i < guest->program_count; i++) {
         const struct scenario_program *program = &guest->programs[i];
         if (program->unit != NULL) {
+            units->never_ready |= 1U << i;
             snprintf(units->items[i].name, sizeof units->items[i].name, "%.*s",
                      scenario_unit_length(program), program->unit);
             memcpy(units->items[i].own_name, units->items[i].name, sizeof units->items[i].name);

@@ -1,11 +1,15 @@
-/* testbed/agents/guest_units.h - notices when the agent starts a unit that systemd would not have.
+/* testbed/agents/guest_units.h - notices when a unit has an easier life than on a real host, as when
+ * the agent starts it and systemd would not have.
  *
  *  N1. It only reads the journal and the guest's memory, and so changes no bit of a run.
  *  N2. The first boot starts each unit because the scenario asks for it. In a later boot, a unit
  *      counts as enabled if systemd reads a link to it or to its socket, timer or path, or a line
  *      of another unit that pulls it in.
  *  N3. A unit is revived if it starts after a failure or a kill, and systemd has scheduled no
- *      restart since. It may have no `Restart=`, or a longer `RestartSec=`. */
+ *      restart since. It may have no `Restart=`, or a longer `RestartSec=`.
+ *  N4. A unit is empty if it has no process when it becomes ready, as with `RemainAfterExit=`. A
+ *      kill or a pause then tests nothing.
+ *  N5. unit_network.h says when a unit has needed the network too early. */
 #ifndef ORRERY_TESTBED_GUEST_UNITS_H
 #define ORRERY_TESTBED_GUEST_UNITS_H
 
@@ -15,10 +19,11 @@
 
 struct agent;
 struct guest_units;
+struct vm_spec;
 struct x86_thread;
 
-/* Begins to follow a guest that boots, if it has units as services. */
-void guest_units_boot(struct agent *agent);
+/* Begins to follow a guest that boots, if it has units as services. `spec` is borrowed. */
+void guest_units_boot(struct agent *agent, const struct vm_spec *spec);
 
 /* In the other functions, `units` may be NULL. */
 
@@ -31,7 +36,9 @@ void guest_units_see_call(struct guest_units *units, const struct x86_thread *on
 void guest_units_hear_systemd(struct guest_units *units, const char *message);
 void guest_units_hear_service(struct guest_units *units, uint32_t service,
                               const struct agent_news *news);
-/* Records the units that have started in this boot without being enabled (N2). */
+/* Notes that a fault kills or pauses the service. */
+void guest_units_hear_fault(struct guest_units *units, uint32_t service);
+/* Records the units that have started in this boot without being enabled (N2), or too early (N5). */
 void guest_units_conclude(const struct guest_units *units);
 
 #endif

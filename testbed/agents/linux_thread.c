@@ -86,7 +86,7 @@ size_t linux_thread_arguments(const struct running_thread *thread, char out[GUES
 
 /* The control groups of services lie directly below the root. They are named "service-NN" by
  * guests/agent/children.c, and "serviceN.slice" by packaging/image/systemd.sh. */
-uint32_t linux_thread_service(const struct running_thread *thread)
+static uint32_t service_of(const struct running_thread *thread, bool wants_unit)
 {
     static const char prefix[] = "service";
     char name[sizeof prefix + 3];
@@ -105,8 +105,39 @@ uint32_t linux_thread_service(const struct running_thread *thread)
     if (strncmp(name, prefix, strlen(prefix)) != 0) {
         return SIM_NONE;
     }
-    const char *digits = name + strlen(prefix) + (name[strlen(prefix)] == '-');
+    const char *digits = name + strlen(prefix) + (name[strlen(prefix)] == '-' && !wants_unit);
     return *digits >= '0' && *digits <= '9' ? (uint32_t)strtoul(digits, NULL, 10) : SIM_NONE;
+}
+
+uint32_t linux_thread_service(const struct running_thread *thread)
+{
+    return service_of(thread, false);
+}
+
+uint32_t linux_thread_unit(const struct running_thread *thread)
+{
+    return service_of(thread, true);
+}
+
+uint32_t linux_thread_populated_units(const struct running_thread *any, const char *ignored)
+{
+    enum { PROCESSES_MAX = 4096, UNITS_MAX = 32 };
+    const uint64_t first = any->kernel->symbols[LINUX_INIT_TASK];
+    struct running_thread each = {.kernel = any->kernel, .on = any->on, .task = first};
+    uint32_t units = 0;
+    for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
+        each.task = field_of(any, each.task, TASK_PROCESSES) - any->kernel->fields[TASK_PROCESSES];
+        if (each.task == first) {
+            return units;
+        }
+
+        char name[LINUX_NAME_BYTES];
+        const uint32_t unit = linux_thread_unit(&each);
+        if (unit < UNITS_MAX && strcmp(linux_thread_name(&each, name), ignored) != 0) {
+            units |= 1U << unit;
+        }
+    }
+    return UINT32_MAX;
 }
 
 /* ---- files ---- */
@@ -207,6 +238,11 @@ void linux_thread_path_of(const struct running_thread *thread, uint32_t descript
 {
     out[0] = '\0';
     prepend_place(thread, file_of(thread, descriptor) + thread->kernel->fields[FILE_PLACE], out);
+}
+
+uint64_t linux_thread_file_bytes(const struct running_thread *thread, uint32_t descriptor)
+{
+    return field_of(thread, field_of(thread, file_of(thread, descriptor), FILE_INODE), INODE_SIZE);
 }
 
 bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,

@@ -39,6 +39,11 @@ struct linux_incarnation linux_thread_incarnation(const struct running_thread *t
 size_t linux_thread_arguments(const struct running_thread *thread, char out[GUEST_OBJECT_BYTES]);
 /* Returns the number of the service whose control group contains the thread at any depth, or SIM_NONE. */
 uint32_t linux_thread_service(const struct running_thread *thread);
+/* Returns the same only for a thread of a service's unit, and not for one of its `ready` or `setup`. */
+uint32_t linux_thread_unit(const struct running_thread *thread);
+/* Returns a bit for each service whose unit has a process, apart from programs with the name `ignored`.
+ * All bits are set if the list of processes cannot be read. */
+uint32_t linux_thread_populated_units(const struct running_thread *any, const char *ignored);
 /* Fills in the process, the object and the effect of the system call that the thread is about to
  * make. */
 void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
@@ -55,6 +60,8 @@ struct linux_file {
 /* Describes an open descriptor. Returns false unless it is a folder, or a file on a disk. */
 bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
                        struct linux_file *out);
+/* Returns the size of the file that a descriptor has open. */
+uint64_t linux_thread_file_bytes(const struct running_thread *thread, uint32_t descriptor);
 /* Writes the path that an open descriptor has now. */
 void linux_thread_path_of(const struct running_thread *thread, uint32_t descriptor,
                           char out[GUEST_OBJECT_BYTES]);

@@ -152,6 +152,11 @@ for cell in wakes restores recovers; do
     expect_exit 0 "$orrery" run crashes.yaml --cell then=$cell
 done
 
+# QEMU also runs a guest that hangs, so something else has to check the guest.
+expect_exit 4 "$orrery" run crashes.yaml --cell then=wakes --strict
+expect_said unchecked-guest/inner
+expect_exit 0 "$orrery" run crashes.yaml --cell then=wakes --strict --set 'vms.a1..a2.guest.healthy=exit 0'
+
 # A QEMU may end with a service that a fault kills.
 cat >killed.yaml <<'END'
 extends: world.yaml

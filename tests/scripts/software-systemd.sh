@@ -2,6 +2,8 @@
 # A guest boots Debian's systemd, and its units are services.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
+# shellcheck source=tests/lib/tools/guest-caveats.sh
+. tests/lib/tools/guest-caveats.sh
 [[ -n $orrery ]] || skip 'there is no program'
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 cd "$scratch" && mkdir empty || exit 1
@@ -62,6 +64,36 @@ expect_exit 0 "$orrery" run it.yaml
 for line in 'db/tick: tick-db' 'db: systemd[1]: Reached target multi-user.target'; do
     grep -qF "$line" db.log || fail "the log lacks '$line'"
 done
+
+# ---- units that need the network before it is online, and one that a kill cannot strike ----
+cat >network.yaml <<'END'
+extends: base.yaml
+networks: {lan: {rate: 1Gbit/s, subnet: 10.9.0.0/24}}
+nodes: {node1: {nics: [lan]}}
+images:
+  it:
+    files:
+      - {to: /etc/systemd/system/hasty.service, text: "[Unit]\nAfter=network.target\n[Service]\nExecStart=/.orrery/busybox httpd -f -p 10.9.0.2:81\n"}
+      - {to: /etc/systemd/system/wide.service, text: "[Service]\nExecStart=/.orrery/busybox httpd -f -p 82\n"}
+      - {to: /etc/systemd/system/patient.service, text: "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/.orrery/busybox httpd -f -p 10.9.0.2:83\n"}
+      - {to: /etc/systemd/system/next@.service, text: "[Unit]\nAfter=patient.service\n[Service]\nExecStart=/.orrery/busybox httpd -f -p 10.9.0.2:84\n"}
+      - {to: /etc/systemd/system/hollow.service, text: "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=true\n"}
+vms:
+  db:
+    nics: [lan]
+    guest:
+      services:
+        hasty: {unit: hasty, waits-for: [{vm: db, service: patient}]}
+        next: {unit: next@1}
+        wide: {unit: wide, ready: "/.orrery/busybox nc 10.9.0.2 82 </dev/null"}
+        patient: {unit: patient}
+        hollow: {unit: hollow}
+timeline: [{when: db.ready, as: pause, fault: {machine: db, pause: true, for: 10ms}}]
+end: {at: null, when: pause.end, at-most: 1min}
+END
+build_images network.yaml
+expect_exit 0 "$orrery" run network.yaml --json run.json
+expect_all_caveats 'early-network/hasty empty-unit/hollow' network.yaml
 
 is_long 'units that fail, and searches of the example with systemd' || exit 0
 

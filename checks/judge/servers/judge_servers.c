@@ -52,6 +52,16 @@ static bool has_stopped(const struct judge *judge, uint32_t vm)
            judge_vm(judge, vm)->state != JUDGE_VM_RUNNING;
 }
 
+sim_time judge_servers_acted_until(const struct judge *judge, uint32_t item)
+{
+    const struct scenario_item *own = &judge_scenario(judge)->timeline[item];
+    const char *how = NULL;
+    if (own->kind == SCENARIO_FAULT && fault_is_instant(&own->action.fault)) {
+        return judge_action_start(judge, item);
+    }
+    return judge_action_end(judge, item, &how);
+}
+
 bool judge_servers_are_hindered(const struct judge *judge, struct report_text *why)
 {
     const struct scenario *scenario = judge_scenario(judge);
@@ -162,7 +172,7 @@ bool judge_servers_are_unready(const struct judge *judge, struct report_text *wh
 bool judge_servers_have_skip_reason(const struct judge *judge, struct report_text *why)
 {
     for (uint32_t i = 0; i < judge_scenario(judge)->vm_count; i++) {
-        if (has_stopped(judge, i) || judge_inside(judge, i)->has_disk_disruption) {
+        if (has_stopped(judge, i) || judge_inside(judge, i)->disrupted_services != 0) {
             report_add(why,
                        has_stopped(judge, i) ? "%s does not run"
                                              : "%s may stay down after the fault of its disk",

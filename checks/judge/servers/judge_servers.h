@@ -12,6 +12,10 @@ struct judge_disturbances {
 };
 struct judge_disturbances judge_servers_disturbances(const struct judge *judge);
 
+/* Returns when an item stopped acting, or SIM_NEVER. A fault that strikes once, such as a kill without
+ * `for`, has no end in the timeline, and stops acting at its start. */
+sim_time judge_servers_acted_until(const struct judge *judge, uint32_t item);
+
 /* Returns why systemd leaves the unit of a service down, or NULL if it has not said that it does. */
 const char *judge_servers_why_left_down(const struct judge *judge, uint32_t vm, uint32_t service);
 

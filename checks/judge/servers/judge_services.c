@@ -145,7 +145,12 @@ static void take_clock(void *context, const struct record *record)
 static void take_disk_trouble(void *context, const struct record *record)
 {
     const struct guest_disk_trouble_fields *said = record_fields(record);
-    ((struct judge_inside *)context)->has_disk_disruption = said->services != 0;
+    ((struct judge_inside *)context)->disrupted_services = (uint32_t)said->services;
+}
+
+static void take_storage_failure(void *context, const struct record *record)
+{
+    ((struct judge_inside *)context)->storage_failed_at = record->time;
 }
 
 static void set_state(struct judge_service *service, enum agent_state state, sim_time now)
@@ -444,6 +449,8 @@ static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_SERVICE], take_service),
     READS(guest_record_kinds[GUEST_CLOCK], take_clock),
     READS_INTO(guest_record_kinds[GUEST_DISK_TROUBLE], find_vm, take_disk_trouble),
+    READS_INTO(guest_record_kinds[GUEST_DISK_ERROR], find_vm, take_storage_failure),
+    READS_INTO(guest_record_kinds[GUEST_CALL_FAILS], find_vm, take_storage_failure),
     READS(guest_record_kinds[GUEST_DETAILS], take_details),
     READS(guest_record_kinds[GUEST_OUTPUT], take_output),
     READS_INTO(guest_record_kinds[GUEST_PROBE], find_vm, take_probe),

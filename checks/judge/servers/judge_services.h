@@ -66,7 +66,9 @@ struct judge_inside {
     struct judge_service *services;
     struct judge_failed_unit *failed_units;
     struct judge_healthy healthy;
-    bool has_disk_disruption;
+    uint32_t
+        disrupted_services; /* A bit for each service that a fault of its files still affects. */
+    sim_time storage_failed_at; /* When a disk request or a call on a file last failed, or 0. */
     bool has_clock;
     sim_time first_clock;                /* The wall clock's offset after the first boot. */
     struct guest_busiest_fields busiest; /* Known at the end of the run, unless `busy` is 0. */

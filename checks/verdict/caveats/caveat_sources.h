@@ -9,5 +9,7 @@
 void order_caveats_add(struct verdict_list *list, const struct uncovered *uncovered);
 /* Adds those for expectations about VMs that hold, and say less than they seem to. */
 void weak_limits_add(struct verdict_list *list, const struct uncovered *uncovered);
+/* Adds those for services and nested guests that count as working although nothing has asked them. */
+void unchecked_software_add(struct verdict_list *list, const struct run_evidence *run);
 
 #endif

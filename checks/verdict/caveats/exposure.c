@@ -7,6 +7,7 @@
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
+#include "checks/verdict/caveats/software_vms.h"
 #include "checks/verdict/fault_caveats.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_networks.h"
@@ -15,6 +16,7 @@
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_expect.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
@@ -35,6 +37,7 @@ struct subjects {
     bool uses_all;     /* No item can miss by its place. */
     bool uses_arrays, has_disk_load, has_stalled, has_moved;
     bool has_only_orders, has_only_moves;
+    bool has_software;    /* A subject is one of software_vms.h. */
     sim_time from, until; /* When the orders among the subjects ran. */
 };
 
@@ -108,12 +111,30 @@ static void add_item(struct subjects *s, uint32_t index)
     }
 }
 
+/* Adds the VMs on which software depends. Its guests may log in to any array themselves. */
+static void add_software(struct subjects *s, struct scenario_part part)
+{
+    s->has_only_orders = s->has_only_moves = false;
+    s->has_software = s->uses_arrays = s->has_disk_load = s->has_stalled = true;
+    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+        if (software_uses_vm(s->run->judge, part, vm)) {
+            add(s, SCENARIO_VM, vm);
+        }
+    }
+    for (uint32_t lun = 0; lun < scenario_part_count(s->scenario, SCENARIO_LUN); lun++) {
+        add(s, SCENARIO_LUN, lun);
+    }
+}
+
 static bool is_in_group(const struct subjects *s, const struct cover *cover)
 {
     const struct scenario_item *item =
         cover->part.kind == SCENARIO_ACTION ? &s->scenario->timeline[cover->part.index] : NULL;
     if (s->group == ALL_COVERS || cover->property->type != PROPERTY_QUANTITY || cover->expects) {
         return s->group == ALL_COVERS;
+    }
+    if (item != NULL && software_is_part(s->scenario, cover->part)) {
+        return s->group == FIGURES_OF_VMS && scenario_workload_of(item) != NULL;
     }
     if (s->group == FIGURES_OF_ORDERS) {
         return item != NULL && item_is_order(item);
@@ -129,6 +150,12 @@ static void add_cover(struct subjects *s, const struct cover *cover)
         property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_TIME));
     s->limits_downtime |= allows_downtime;
     s->limits_only_downtime &= allows_downtime;
+    if (software_is_part(s->scenario, cover->part)) {
+        add_software(s, cover->part);
+        if (cover->part.kind != SCENARIO_VM) {
+            return;
+        }
+    }
     if (cover->part.kind == SCENARIO_ACTION) {
         add(s, SCENARIO_ACTION, cover->part.index);
         add_item(s, cover->part.index);
@@ -188,7 +215,7 @@ static void add_vm(struct subjects *s, uint32_t index)
     const int64_t stall =
         value_named(s->run->judge, (struct scenario_part){SCENARIO_VM, index}, "io.longest-stall")
             .number;
-    s->uses_all |= vm->guest.machine != SCENARIO_MODEL || stall >= SIM_S;
+    s->uses_all |= (vm->guest.machine != SCENARIO_MODEL && !s->has_software) || stall >= SIM_S;
     s->has_stalled |= stall >= 100 * SIM_MS;
 
     add(s, SCENARIO_NODE, judge_vm(judge, index)->node);
@@ -436,7 +463,7 @@ static struct tally tally_of(const struct subjects *s,
     struct tally tally = {0};
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
-        if (!is_of_class(item) ||
+        if (!is_of_class(item) || scenario_workload_of(item) != NULL ||
             (!is_swept(s, i) && judge_item(s->run->judge, i)->started_at == SIM_NEVER)) {
             continue;
         }

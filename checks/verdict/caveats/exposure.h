@@ -1,6 +1,6 @@
 /* checks/verdict/caveats/exposure.h - finds faults and orders that missed what the expectations are about.
  *
- *  E1. The subjects are the VMs, migrations and traffic that expectations limit. They use nodes,
+ *  E1. The subjects are the VMs, migrations, traffic and software that expectations limit. They use nodes,
  *      networks and storage. An expectation on any other part ends the search.
  *  E2. An item misses if it acts only on parts that no subject uses then or later. If all subjects are orders, it
  *      also misses if it ran at another time. Whatever is not known to miss is taken to hit.

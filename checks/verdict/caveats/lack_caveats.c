@@ -165,7 +165,14 @@ static void describe(struct report_text *clause, const struct scenario *scenario
         report_add(clause, "%s did not finish booting", name);
         break;
     case BY_UNREADY_SERVICE:
-        report_add(clause, "the service %s of %s was not ready at the end", lack->part, name);
+    case BY_PAUSED_SERVICE:
+        report_add(clause, "the service %s of %s was %s", lack->part, name,
+                   lack->cause.reason == BY_PAUSED_SERVICE ? "paused" : "not ready");
+        if (lack->has_ended) {
+            report_add(clause, " for %s", length);
+        } else {
+            report_add(clause, " at the end");
+        }
         break;
     default:
         report_add(clause, "%s had %s for %s", name, lack_reasons[lack->cause.reason].name, length);

@@ -10,6 +10,7 @@
 #include "checks/verdict/caveats/differences.h"
 #include "checks/verdict/caveats/exposure.h"
 #include "checks/verdict/caveats/untested_limits.h"
+#include "checks/verdict/caveats/workload_limits.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/part_labels.h"
@@ -145,6 +146,9 @@ static void add_miss(const struct survey *s)
 {
     struct report_text clause = {0};
     const char *item = exposure_describe_miss(&clause, &s->uncovered);
+    if (clause.length == 0) {
+        item = workload_describe_miss(&clause, &s->uncovered);
+    }
     if (clause.length > 0) {
         caveat_add_joined(s->list, CAVEAT_UNEXPOSED, item, clause.bytes);
     }
@@ -286,8 +290,11 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
     weak_limits_add(list, &s.uncovered);
     order_caveats_add(list, &s.uncovered);
     untested_limits_add(list, &s.uncovered);
+    unchecked_software_add(list, run);
+    workload_add_unread_damage(list, &s.uncovered);
 
     if (!s.uncovered.is_swept) {
+        workload_add_unended_outages(list, &s.uncovered);
         add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
         add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
         add_waiting_clients(&s);

@@ -3,6 +3,7 @@
 #include "checks/judge/expectations/judge_within.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
+#include "checks/verdict/caveats/software_vms.h"
 #include "checks/verdict/orders.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/item.h"
@@ -138,7 +139,10 @@ enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack)
     case LACK_WORK:
         return lack_is_starvation(lack) ? CAVEAT_STARVED : CAVEAT_KINDS;
     case LACK_SERVICES:
-        return lack->has_ended ? CAVEAT_KINDS : CAVEAT_STILL_DOWN;
+        if (!lack->has_ended) {
+            return CAVEAT_STILL_DOWN;
+        }
+        return lack->amount >= LACK_NOTABLE_NS ? CAVEAT_OUTAGE : CAVEAT_KINDS;
     case LACK_DATA:
         return caveat_of_data(lack);
     case LACK_NONE:
@@ -189,16 +193,11 @@ uint32_t uncovered_vm_of(const struct scenario *scenario, struct scenario_part p
     return part.kind == SCENARIO_VM ? part.index : SIM_NONE;
 }
 
-/* Returns whether a cover has watched the VM's state during the outage. A `within` stops watching
+/* Returns whether the condition of a cover was watched during the outage. A `within` stops watching
  * when it is met. If it never had to wait, it has missed an outage that outlasts its period. */
-static bool has_watched(const struct uncovered *s, const struct cover *cover,
-                        const struct lack_interval *outage)
+static bool has_watched_during(const struct uncovered *s, const struct cover *cover,
+                               const struct lack_interval *outage)
 {
-    if (!cover->is_watched || !scenario_same_part(cover->part, run_service_part(outage->subject)) ||
-        harms_measured(cover) != VM_STILL_DOWN) {
-        return false;
-    }
-
     const struct scenario_expect *expect = &s->run->scenario->expect[cover->expectation];
     struct judge_expectation result;
     judge_expectation(s->run->judge, cover->expectation, &result);
@@ -209,6 +208,15 @@ static bool has_watched(const struct uncovered *s, const struct cover *cover,
     return expect->kind != SCENARIO_EXPECT_WITHIN ||
            (outage->from <= result.decided_at &&
             outage->until >= result.decided_at - expect->within_ns);
+}
+
+/* Returns whether a cover has watched the VM's state during the outage. */
+static bool has_watched(const struct uncovered *s, const struct cover *cover,
+                        const struct lack_interval *outage)
+{
+    return cover->is_watched &&
+           scenario_same_part(cover->part, run_service_part(outage->subject)) &&
+           harms_measured(cover) == VM_STILL_DOWN && has_watched_during(s, cover, outage);
 }
 
 /* Returns the harms of a VM that a cover of one of its own properties is about. */
@@ -304,6 +312,7 @@ static bool has_own_cover(const struct uncovered *s, const struct lack_interval 
         return covers_have(covers, subject, "@(state|health)");
     case BY_UNFINISHED_BOOT:
     case BY_UNREADY_SERVICE:
+    case BY_PAUSED_SERVICE:
         return covers_expect(covers, subject, "ready") ||
                covers_have(covers, subject, "services.*");
     case BY_SECOND_INSTANCE:
@@ -318,6 +327,33 @@ static bool has_own_cover(const struct uncovered *s, const struct lack_interval 
     default:
         return false;
     }
+}
+
+/* Returns whether a cover has measured an outage of a server that has ended. A limit on the gaps or
+ * failures of a workload or a resource does, and so does a watch on the VM's `ready`. */
+static bool has_measured_server(const struct uncovered *s, const struct cover *cover,
+                                const struct lack_interval *lack)
+{
+    const bool is_outage = lack->lack == LACK_RUNNING || lack->lack == LACK_SERVICES;
+    if (!is_outage || !lack->has_ended || lack->subject.kind != SUBJECT_VM ||
+        !software_is_part(s->run->scenario, cover->part)) {
+        return false;
+    }
+    if (cover->part.kind == SCENARIO_VM) {
+        return cover->part.index == lack->subject.index && cover->is_watched &&
+               cover_is_about(cover, "ready") && has_watched_during(s, cover, lack);
+    }
+
+    if (!property_measures(cover->property,
+                           MEASURE_OUTAGE(GAUGE_TIME) | MEASURE_OUTAGE(GAUGE_LOSS)) ||
+        !software_uses_vm(s->run->judge, cover->part, lack->subject.index)) {
+        return false;
+    }
+    if (cover->part.kind == SCENARIO_RESOURCE) {
+        return true;
+    }
+    const struct judge_item *workload = judge_item(s->run->judge, cover->part.index);
+    return workload->started_at < lack->until && lack->from < workload->ended_at;
 }
 
 /* Returns whether an expectation covers the lack (U2). A state that is watched covers the outages
@@ -335,6 +371,11 @@ static bool is_covered(const struct uncovered *s, const uint32_t *covered,
         if ((is_past_outage && has_watched(s, cover, lack)) ||
             (harm != 0 && cover->part.kind == SCENARIO_ACTION &&
              item_has_measured(s, cover, lack))) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < s->covers.count; i++) {
+        if (has_measured_server(s, &s->covers.items[i], lack)) {
             return true;
         }
     }
@@ -365,6 +406,7 @@ static bool stands_for(const struct uncovered *s, const struct lack_interval *ot
         return is_outage && lack_overlap(other, lack) > lack->amount / 2;
     case BY_UNFINISHED_BOOT:
     case BY_UNREADY_SERVICE:
+    case BY_PAUSED_SERVICE:
         return is_outage && both_last;
     case BY_CRITICAL_REPLICA:
     case BY_WARNED_REPLICA: /* The replica was on time until its VM went down with its host. */

@@ -1,0 +1,115 @@
+/* checks/verdict/caveats/unchecked_software.c - finds services and nested guests that count as working
+ * although nothing has asked them. */
+#include "checks/judge/judge_item.h"
+#include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_templates.h"
+#include "checks/judge/servers/judge_workloads.h"
+#include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/caveat_sources.h"
+#include "language/expression/expectation_reads.h"
+#include "language/timeline/item.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_resources.h"
+#include "language/vms/scenario_vms.h"
+
+/* Adds a caveat if a `within` has timed the return of a command that has no `ready`. Such a service
+ * counts as ready when it has started, however long it then needs to recover. */
+static void add_unprobed_return(struct verdict_list *list, const struct run_evidence *run,
+                                uint32_t index)
+{
+    bool is_timed = false;
+    for (uint32_t i = 0; i < run->scenario->expect_count; i++) {
+        const struct scenario_expect *expect = &run->scenario->expect[i];
+        is_timed |=
+            expect->kind == SCENARIO_EXPECT_WITHIN &&
+            expression_reads(expect->holds, (struct scenario_part){SCENARIO_VM, index}, "ready");
+    }
+
+    const struct scenario_vm *vm = &run->scenario->vms[index];
+    for (uint32_t i = 0; is_timed && i < vm->guest.program_count; i++) {
+        const struct scenario_program *program = &vm->guest.programs[i];
+        if (program->run != NULL && program->ready == NULL &&
+            judge_inside(run->judge, index)->services[i].longest_return_ns > 0) {
+            struct report_text clause = {0};
+            report_add(&clause,
+                       "the limit on `%s.ready` timed only the start of the service %s, which has "
+                       "no `ready`",
+                       vm->name, program->name);
+            caveat_add(list, CAVEAT_UNTESTED_LIMIT, vm->name, clause.bytes);
+        }
+    }
+}
+
+/* Returns whether an operation or a test command has succeeded that began at `from` or later. */
+static bool has_work_since(const struct run_evidence *run, sim_time from)
+{
+    for (uint32_t i = 0; i < run->scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(run->judge, i);
+        if (workload == NULL) {
+            continue;
+        }
+        const struct op_tally tally = op_history_tally(&workload->history, from, SIM_NEVER, NULL);
+        const struct judge_template *template = judge_template(run->judge, i);
+        if (tally.reads_ok + tally.changes_ok > 0 ||
+            (template != NULL && template->has_last_ended &&
+             judge_item(run->judge, i)->ended_at >= from)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the `healthy` of any guest has succeeded at `from` or later. */
+static bool has_health_since(const struct run_evidence *run, sim_time from)
+{
+    for (uint32_t vm = 0; vm < run->scenario->vm_count; vm++) {
+        const struct judge_healthy *healthy = &judge_inside(run->judge, vm)->healthy;
+        if (healthy->outcome == GUEST_HEALTH_HELD && healthy->ended_at >= from) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds a caveat if only QEMU says that a guest has survived, because QEMU also runs a guest that
+ * hangs. A check counts if it came after the guest's last resumption, and after the last fault began. */
+static void add_unchecked_guest(struct verdict_list *list, const struct run_evidence *run,
+                                uint32_t index)
+{
+    const struct scenario_resource *resource = &run->scenario->resources[index];
+    const struct judge_resource *facts = judge_resource(run->judge, index);
+    if (resource->domain == NULL || resource->survives_ns <= 0 || facts->holders == 0) {
+        return;
+    }
+
+    sim_time from = facts->changed_at;
+    for (uint32_t i = 0; i < run->scenario->item_count; i++) {
+        const sim_time at = judge_action_start(run->judge, i);
+        if (item_role_of(&run->scenario->timeline[i]) == ITEM_BREAKS && at != SIM_NEVER &&
+            at > from) {
+            from = at;
+        }
+    }
+
+    if (!has_work_since(run, from) && !has_health_since(run, from)) {
+        struct report_text clause = {0};
+        report_add(&clause,
+                   "%s may hang inside its QEMU, because no workload and no `healthy` checked it "
+                   "at the end",
+                   resource->name);
+        caveat_add(list, CAVEAT_UNCHECKED_GUEST, resource->name, clause.bytes);
+    }
+}
+
+void unchecked_software_add(struct verdict_list *list, const struct run_evidence *run)
+{
+    for (uint32_t i = 0; i < run->scenario->vm_count; i++) {
+        if (run->scenario->vms[i].guest.program_count > 0) {
+            add_unprobed_return(list, run, i);
+        }
+    }
+    for (uint32_t i = 0; i < run->scenario->resource_count; i++) {
+        add_unchecked_guest(list, run, i);
+    }
+}
