@@ -45,6 +45,8 @@ static bool concerns_search(enum caveat_kind kind)
     case CAVEAT_UNREAD_MEMBER:
     case CAVEAT_DISABLED_UNIT:
     case CAVEAT_REVIVED_UNIT:
+    case CAVEAT_EMPTY_UNIT:
+    case CAVEAT_EARLY_NETWORK:
     case CAVEAT_DROPPED_FRAMES:
     case CAVEAT_MISSING_MODULE:
     case CAVEAT_SKIPPED_CHECKUP:
@@ -55,10 +57,29 @@ static bool concerns_search(enum caveat_kind kind)
     }
 }
 
+/* Returns whether a caveat says that a checkup has left something out. */
+static bool lacks_full_checkup(const struct verdict_list *list)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        const enum caveat_kind kind = caveat_kind_of(list->items[i].name);
+        if (list->items[i].kind == VERDICT_CAVEAT &&
+            (kind == CAVEAT_SKIPPED_CHECKUP || kind == CAVEAT_PARTIAL_CHECKUP ||
+             kind == CAVEAT_UNREAD_MEMBER)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
                             const struct trial *trial)
 {
     struct verdict_list caveats = caveats_of(trial);
+    if (plan_kind(&subject->rules)->tests_guests && !trial_failed(&trial->verdict) &&
+        lacks_full_checkup(&caveats)) {
+        subject->premises.partly_checked_plans++;
+    }
+
     const char *workload = trial->verdict.restart.workload;
     if (workload[0] != '\0') {
         struct report_text clause = {0};
@@ -110,6 +131,18 @@ static void add_weak_plans(struct verdict_list *list, const struct fuzz_subject 
     add_plans(list, subject, CAVEAT_WITHOUT_EXPECTATIONS,
               is_all ? subject->plans : premises->oracles_only_plans,
               "ran without the scenario's expectations");
+}
+
+/* Adds a caveat if each plan that did not fail had only a part of its checkup, unless another caveat
+ * already says what the checkups lacked. */
+static void add_partial_checkups(struct verdict_list *list, const struct fuzz_subject *subject)
+{
+    const uint64_t of_servers = subject->premises.partly_checked_plans;
+    const bool has_none = (subject->checked > 0 && subject->fully_checked == 0) ||
+                          (of_servers > 0 && of_servers + subject->failed >= subject->plans);
+    if (has_none && !lacks_full_checkup(&subject->premises.caveats)) {
+        caveat_add(list, CAVEAT_PARTIAL_CHECKUP, "", "no plan had a full checkup");
+    }
 }
 
 static void add_untried_faults(struct verdict_list *list, const struct fuzz_subject *subject)
@@ -169,6 +202,7 @@ void fuzz_caveats_add_results(struct verdict_list *list, const struct fuzz *fuzz
     add_weak_plans(list, subject);
     caveats_weigh(list, NULL, is_strict);
 
+    add_partial_checkups(list, subject);
     add_untried_faults(list, subject);
     add_unsuccessful_orders(list, &subject->coverage);
     caveats_weigh(list, NULL, is_strict && fuzz->options.shard_count == 1); /* K3 */

@@ -3,9 +3,12 @@
 
 #include "base/json_output.h"
 #include "checks/verdict/assumption_caveats.h"
+#include "checks/verdict/caveat.h"
 #include "language/accepted_caveats.h"
 #include "language/caveat_kinds.h"
 #include "language/load/portable.h"
+#include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/basics.h"
@@ -87,6 +90,30 @@ static uint64_t version_of(struct arena *arena, struct yaml_node *root, const st
     return digest;
 }
 
+/* Adds a caveat if each workload has a `checkup` other than `full`, which plans then keep. */
+static void add_lesser_checkup(struct verdict_list *list, const struct scenario *scenario)
+{
+    const char *name = NULL;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
+        if (workload == NULL) {
+            continue;
+        }
+        if (workload->checkup == SCENARIO_CHECKS_WRITES ||
+            yaml_tree_get(workload->source, "checkup") == NULL) {
+            return;
+        }
+        name = scenario->timeline[i].name;
+    }
+
+    if (name != NULL) {
+        struct report_text clause = {0};
+        report_add(&clause, "no plan had a full checkup, because the `checkup` of %s is not `full`",
+                   name);
+        caveat_add(list, CAVEAT_PARTIAL_CHECKUP, name, clause.bytes);
+    }
+}
+
 struct fuzz_premises fuzz_premises_of(const struct scenario *scenario, const struct worlds *worlds,
                                       const struct plan_rules *rules)
 {
@@ -101,6 +128,7 @@ struct fuzz_premises fuzz_premises_of(const struct scenario *scenario, const str
                               json_output_text(accepted_caveats_entry(scenario, i)));
     }
     assumption_caveats_add(&premises.caveats, scenario, NULL);
+    add_lesser_checkup(&premises.caveats, scenario);
 
     struct arena arena = {0};
     struct yaml_node *root = portable_tree(&arena, scenario, scenario->directory);
@@ -115,6 +143,7 @@ struct fuzz_premises fuzz_premises_copy(const struct fuzz_premises *premises)
     struct fuzz_premises copy = *premises;
     copy.accept = json_incref(premises->accept);
     copy.plans_by_version = NULL;
+    copy.partly_checked_plans = 0;
     copy.caveats = (struct verdict_list){0};
     for (uint32_t i = 0; i < premises->caveats.count; i++) {
         const enum caveat_kind kind = caveat_kind_of(premises->caveats.items[i].name);
@@ -172,9 +201,10 @@ json_t *fuzz_premises_json(const struct fuzz_premises *premises, uint64_t plans)
                            : json_pack("{sI}", premises->version, (json_int_t)plans);
     const uint64_t oracles_only =
         premises->ignores_expectations ? plans : premises->oracles_only_plans;
-    return json_pack("{ss so so sI sb sO so}", "version", premises->version, "plans_by_version",
+    return json_pack("{ss so so sI sI sb sO so}", "version", premises->version, "plans_by_version",
                      versions, "possible_faults", groups, "oracles_only", (json_int_t)oracles_only,
-                     "strict", premises->is_strict, "accept", premises->accept, "caveats_of_runs",
+                     "partly_checked", (json_int_t)premises->partly_checked_plans, "strict",
+                     premises->is_strict, "accept", premises->accept, "caveats_of_runs",
                      verdict_list_json(&premises->caveats));
 }
 
@@ -242,9 +272,12 @@ bool fuzz_premises_merge(struct fuzz_premises *premises, json_t *object, uint64_
     const json_t *version = json_object_get(object, "version");
     const json_t *groups = json_object_get(object, "possible_faults");
     const json_t *oracles_only = json_object_get(object, "oracles_only");
+    const json_t *partly_checked =
+        json_object_get(object, "partly_checked"); /* Older results lack it. */
     json_t *accept = json_object_get(object, "accept");
     if (json_string_length(version) != FUZZ_VERSION_BYTES - 1 || !is_list_of_texts(groups) ||
-        !is_list_of_texts(accept) || !is_count(oracles_only, plans)) {
+        !is_list_of_texts(accept) || !is_count(oracles_only, plans) ||
+        (partly_checked != NULL && !is_count(partly_checked, plans))) {
         return false;
     }
 
@@ -260,6 +293,7 @@ bool fuzz_premises_merge(struct fuzz_premises *premises, json_t *object, uint64_
 
     premises->possible_groups |= groups_named(groups);
     premises->oracles_only_plans += (uint64_t)json_number_value(oracles_only);
+    premises->partly_checked_plans += (uint64_t)json_number_value(partly_checked);
     return merge_versions(premises, json_object_get(object, "plans_by_version"), plans) &&
            merge_caveats(premises, json_object_get(object, "caveats_of_runs"));
 }

@@ -22,6 +22,7 @@ struct fuzz_premises {
     uint32_t possible_groups;        /* A bit for each group of faults that the world allows. */
     bool ignores_expectations;       /* The running search has dropped them. */
     uint64_t oracles_only_plans;     /* The merged plans of such searches. */
+    uint64_t partly_checked_plans;   /* Plans in which the checkup of servers left something out. */
     bool is_strict;
     struct json_t *accept;       /* An array of the scenario's entries, or NULL. */
     struct verdict_list caveats; /* Those of its assumptions, and those that runs have reported. */

@@ -36,6 +36,13 @@ expect_exit 4 "$orrery" merge r.json --strict --junit r.xml
 expect_exit 0 grep -q '<error message="the caveat untried-faults/network' r.xml
 expect_exit 4 "${fuzz[@]}" world.yaml --runs 3 --faults clock --strict
 
+# A search has a caveat if no plan had a full checkup, of the cluster or of its servers.
+for edit in '.fully_checked = 0' '.premises.partly_checked = .plans'; do
+    jq ".scenarios[0] |= ($edit)" r.json >partial.json
+    expect_exit 0 "$orrery" merge partial.json --json merged.json
+    expect_open merged.json 'partial-checkup untried-faults'
+done
+
 # The keys reach a merge, which judges what the shards have left out.
 for shard in 1 2; do
     expect_exit 0 "${fuzz[@]}" strict.yaml --runs 4 --faults clock --shard $shard/2 --json $shard.json
