@@ -78,7 +78,7 @@ unexposed/f|{when: db.ready, as: f, $kill}|$gap|timeline.w.delay=2s
 unexposed/f|{@4s, as: f, live-migrate: {vm: client, to: node3}}|$gap
 unexposed/f|{@500ms, as: f, fault: {machine: db, pause: true, for: 1s}}|$gap|timeline.w.workload.every=2s
 untested-limit/w|{@2500ms, fault: {machine: db, kill: true, for: 9s}}|$gap
-untested-limit/db|{@1s, as: f, $kill}|{within: 2s, after: f.start, holds: db.ready}
+optimistic-limit/db|{@1s, as: f, $kill}|{within: 2s, after: f.start, holds: db.ready}
 unread-damage/db|{$fails: write}}|$lost
 |{$fails: write}}, {@4s, $kill}|$lost
 unread-damage/db|{$fails: write}}, {@4s, fault: {machine: db, service: other, kill: true}}|$lost

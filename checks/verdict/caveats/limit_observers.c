@@ -2,6 +2,7 @@
  * limit_questions.h). */
 #include "checks/judge/judge_item.h"
 #include "checks/verdict/caveats/limit_questions.h"
+#include "checks/verdict/caveats/workload_limits.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 
@@ -108,6 +109,12 @@ static struct limit_doubt doubt_about_guest(const struct limit *limit)
 
 struct limit_doubt limit_lacks_observer(const struct limit *limit)
 {
+    if (workload_has_ended_in_outage(limit->uncovered, &limit->cover)) {
+        return (struct limit_doubt){
+            .reason = "it ended before its servers answered again (raise its `for`)",
+            .is_premature = true};
+    }
+
     if (limit->item != NULL && uncovered_is_probe(limit->item)) {
         const struct property_row *property = limit->cover.property;
         if (property->lack == LACK_REACHABILITY && property->gauge != GAUGE_LATENCY) {

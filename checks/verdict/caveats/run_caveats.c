@@ -294,7 +294,6 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
     workload_add_unread_damage(list, &s.uncovered);
 
     if (!s.uncovered.is_swept) {
-        workload_add_unended_outages(list, &s.uncovered);
         add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
         add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
         add_waiting_clients(&s);

@@ -36,7 +36,7 @@ static void add_unprobed_return(struct verdict_list *list, const struct run_evid
                        "the limit on `%s.ready` timed only the start of the service %s, which has "
                        "no `ready`",
                        vm->name, program->name);
-            caveat_add(list, CAVEAT_UNTESTED_LIMIT, vm->name, clause.bytes);
+            caveat_add(list, CAVEAT_OPTIMISTIC_LIMIT, vm->name, clause.bytes);
         }
     }
 }

@@ -4,7 +4,6 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_workloads.h"
-#include "checks/verdict/caveats/caveat_cases.h"
 #include "checks/verdict/caveats/software_vms.h"
 #include "checks/verdict/fault_caveats.h"
 #include "language/rules/fault_rules.h"
@@ -370,44 +369,24 @@ static bool follows_failure(const struct op_history *history, const struct opera
     return false;
 }
 
-/* Returns the disturbance during which changes began to fail until the workload ended, or SIM_NONE.
- * If changes fail and succeed in turn, as when one of several servers is down, that is no outage. */
-static uint32_t find_unended_outage(const struct uncovered *uncovered,
-                                    const struct op_history *history, uint32_t workload)
+/* If changes fail and succeed in turn, as when one of several servers is down, that is no outage. */
+bool workload_has_ended_in_outage(const struct uncovered *uncovered, const struct cover *limit)
 {
+    const struct op_history *history = workload_limited_history(uncovered, limit);
+    if (history == NULL || workload_limits_data(limit)) {
+        return false;
+    }
+
     const struct operation *failure = first_of_last_failures(history);
     for (uint32_t i = 0; failure != NULL && i < uncovered->run->scenario->item_count; i++) {
         if (!can_disturb(uncovered->run, i)) {
             continue;
         }
-        const struct disturbance own = disturbance_of(uncovered, i, workload);
+        const struct disturbance own = disturbance_of(uncovered, i, limit->part.index);
         if (own.from <= failure->completed_at && failure->is.at - LACK_NOTABLE_NS < own.until &&
             !follows_failure(history, failure, own.from)) {
-            return i;
+            return true;
         }
     }
-    return SIM_NONE;
-}
-
-void workload_add_unended_outages(struct verdict_list *list, const struct uncovered *uncovered)
-{
-    const struct scenario *scenario = uncovered->run->scenario;
-    for (uint32_t i = 0; i < uncovered->covers.count; i++) {
-        const struct cover *limit = &uncovered->covers.items[i];
-        const struct op_history *history = workload_limited_history(uncovered, limit);
-        if (history == NULL || workload_limits_data(limit)) {
-            continue;
-        }
-
-        const uint32_t item = find_unended_outage(uncovered, history, limit->part.index);
-        if (item != SIM_NONE) {
-            const char *name = scenario_part_name(scenario, limit->part);
-            struct report_text clause = {0};
-            report_add(&clause,
-                       "`%s.%s` has only a part of the outage after %s: changes still failed when "
-                       "the workload ended (raise its `for`)",
-                       name, limit->property->name, scenario->timeline[item].given);
-            caveat_add(list, CAVEAT_UNTESTED_LIMIT, name, clause.bytes);
-        }
-    }
+    return false;
 }

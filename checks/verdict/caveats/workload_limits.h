@@ -34,8 +34,9 @@ bool workload_limits_are_missed_by(const struct run_evidence *run, uint32_t item
 /* Appends a clause if disturbances have missed the limits (W1 to W3). Returns the name of the first
  * such item, or "". */
 const char *workload_describe_miss(struct report_text *clause, const struct uncovered *uncovered);
-/* Adds a caveat for each limit on gaps or failures whose workload ended during an outage. */
-void workload_add_unended_outages(struct verdict_list *list, const struct uncovered *uncovered);
+/* Returns whether the cover limits the gaps or failures of a workload whose changes began to fail
+ * during a disturbance, and failed until its end. */
+bool workload_has_ended_in_outage(const struct uncovered *uncovered, const struct cover *limit);
 /* Adds a caveat for each server whose damaged files were not read again (W4). */
 void workload_add_unread_damage(struct verdict_list *list, const struct uncovered *uncovered);
 
