@@ -152,6 +152,14 @@ static void take_items(struct hindrance *hindrance, const struct judge *judge,
     }
 }
 
+bool run_service_has_returned_quickly(const struct judge *judge, const struct lack_interval *lack,
+                                      sim_time from)
+{
+    const sim_time start_ns =
+        judge_inside(judge, lack->subject.index)->first_ready_at + PROBE_NS_MAX;
+    return lack->has_ended && lack->until - from < start_ns + LACK_NOTABLE_NS;
+}
+
 static void find_cause(const struct lack_record *own, const struct judge *judge,
                        struct lack_interval *lack)
 {
@@ -167,11 +175,8 @@ static void find_cause(const struct lack_record *own, const struct judge *judge,
         return;
     }
 
-    const sim_time start_ns =
-        judge_inside(judge, lack->subject.index)->first_ready_at + PROBE_NS_MAX;
     lack->cause.item = hindrance.item;
-    lack->cause.is_just_the_fault =
-        lack->has_ended && lack->until - hindrance.until < start_ns + LACK_NOTABLE_NS;
+    lack->cause.is_just_the_fault = run_service_has_returned_quickly(judge, lack, hindrance.until);
 }
 
 void services_find_causes(struct lack_record *record, const struct judge *judge)

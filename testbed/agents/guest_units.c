@@ -289,6 +289,7 @@ void guest_units_hear_service(struct guest_units *units, uint32_t service,
     if (units == NULL || units->items[service].name[0] == '\0') {
         return;
     }
+    const bool was_empty = (units->empty >> service & 1U) != 0;
     note_state(units, service, (enum agent_state)news->state);
     if (units->agent->vm->guest.image->is_as_installed) {
         return;
@@ -299,7 +300,7 @@ void guest_units_hear_service(struct guest_units *units, uint32_t service,
         note_start(units->agent, unit);
     } else if (news->state == AGENT_WAS_KILLED ||
                (news->state == AGENT_ENDED && news->status != 0)) {
-        unit->has_died = unit->has_started;
+        unit->has_died = unit->has_started && !was_empty;
     }
 }
 
