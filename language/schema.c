@@ -162,7 +162,8 @@ const char *schema_expected(const struct schema_key *key, char *out, size_t capa
     case SCHEMA_MAP_LIST:
         append(out, capacity,
                key->map->shorthand == NULL ? "a list of maps"
-               : key->map->key_count == 1 && key->map->keys->type == SCHEMA_TEXT
+               : key->map->key_count == 1 && (key->map->keys->type == SCHEMA_TEXT ||
+                                              key->map->keys->type == SCHEMA_CHOICE)
                    ? "a list, as in [one, two]"
                    : "a list, as in [web.node == node2]");
         break;

@@ -250,7 +250,7 @@ bool guest_load_registers(struct guest_mmu *mmu, const struct guest_paging_regis
     bool no_execute = pae && (registers->efer & GUEST_EFER_NXE) != 0;
     bool smep = (registers->cr4 & CR4_SMEP) != 0;
     uint64_t pointers[4] = {0};
-    if ((mmu->shadow != NULL && (four || no_execute || smep)) ||
+    if ((mmu->shadow != NULL && (four || no_execute || smep || (registers->cr4 & CR4_SMAP) != 0)) ||
         (paging && pae && !four && !mmu->has_nested_tables &&
          !load_pointers(mmu, (uint32_t)registers->cr3, pointers))) {
         return false;
@@ -349,6 +349,9 @@ static inline enum guest_mmu_answer reach(struct guest_mmu *mmu, uint64_t linear
     }
     bool stores = (*known & (FRAME_OPEN | FRAME_ROM | FRAME_TABLE | FRAME_GUARDED)) == FRAME_OPEN &&
                   leaf->dirty && guest_allows(mmu, leaf->rights, true, user);
+    if (guest_meets_smap(mmu, leaf->rights, user) && mmu->is_admitted) {
+        guest_tlb_note_admitted(mmu, at);
+    }
     uint8_t state = (uint8_t)(leaf->state | (stores ? TLB_STORES : 0));
     const struct guest_tlb_entry *entry =
         guest_tlb_fill(mmu, (struct guest_translation){at, (uint32_t)leaf->frame, state, user});
@@ -402,8 +405,8 @@ static inline __attribute__((always_inline)) enum guest_mmu_answer access_paged(
     bool found = mmu->format == GUEST_FORMAT_FOUR_LEVEL && pae
                      ? guest_tables_walk_four(mmu, linear, access, user, &leaf, out)
                      : guest_tables_walk(mmu, pae, (uint32_t)linear, access, user, &leaf, out);
-    if (!pae && SIM_UNLIKELY(mmu->directory == NULL) && mmu->smep_bit == 0 &&
-        guest_is_ram(mmu, leaf.tables[0])) {
+    if (!pae && SIM_UNLIKELY(mmu->directory == NULL) &&
+        (mmu->registers.cr4 & (CR4_SMEP | CR4_SMAP)) == 0 && guest_is_ram(mmu, leaf.tables[0])) {
         mmu->directory = (const uint32_t *)(const void *)guest_frame_bytes(mmu, leaf.tables[0]);
     }
     out->references = count_references(mmu, &leaf, found);
@@ -528,6 +531,9 @@ static __attribute__((noinline)) enum guest_mmu_answer miss_compared(struct gues
         mmu->observer(mmu->observer_context, linear, access, user, &walk);
     }
     enum guest_mmu_answer answer = miss(mmu, linear, access, user, out);
+    if (answer == GUEST_MMU_FAULT && guest_smap_forbids(mmu, ENTRY_USER, access, user)) {
+        return answer; /* SMAP may be the reason, and the plain walk ignores SMAP. */
+    }
     SIM_ASSERT((answer == GUEST_MMU_FAULT) == (walk.answer == GUEST_MMU_FAULT));
     SIM_ASSERT((answer == GUEST_MMU_DEVICE) == (walk.answer == GUEST_MMU_DEVICE));
     SIM_ASSERT(answer != GUEST_MMU_FAULT || out->error_code == walk.error_code);

@@ -25,7 +25,8 @@
 #define CR4_PAE       (1u << 5)
 #define CR4_PGE       (1u << 7)
 #define CR4_SMEP      (1u << 20)
-#define CR4_OF_PAGING (CR4_PSE | CR4_PAE | CR4_PGE | CR4_SMEP)
+#define CR4_SMAP      (1u << 21)
+#define CR4_OF_PAGING (CR4_PSE | CR4_PAE | CR4_PGE | CR4_SMEP | CR4_SMAP)
 
 /* Flags of guest entries of both formats (SDM Vol. 3, "32-Bit Paging" and "PAE Paging"). */
 #define ENTRY_PRESENT    (1u << 0)
@@ -96,8 +97,9 @@ struct guest_translation {
     bool user;
 };
 
-#define LARGE_REGIONS 4096u
-#define HUGE_SHIFT    30u
+#define ADMITTED_PAGES 8u
+#define LARGE_REGIONS  4096u
+#define HUGE_SHIFT     30u
 
 enum guest_format {
     GUEST_FORMAT_OFF,
@@ -143,6 +145,10 @@ struct guest_mmu {
     uint64_t huge_regions[LARGE_REGIONS / 64]; /* the same by 1 GiB */
     struct shadow_paging *shadow;              /* NULL: the host has a second level */
     struct guest_mmu_statistics statistics;
+    /* mmu/guest_smap.h: whether the supervisor is admitted, and the pages of users that its half of the TLB may hold. */
+    bool is_admitted;
+    uint32_t admitted_count;
+    uint64_t admitted_pages[ADMITTED_PAGES];
     struct guest_mmu_costs costs;
     void (*code_changed)(void *context, struct gpa gpa, uint32_t bytes);
     void *context;

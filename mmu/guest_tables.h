@@ -111,6 +111,19 @@ static inline bool guest_forbids_fetch(const struct guest_mmu *mmu, uint64_t all
     return (any & ENTRY_NO_EXECUTE) != 0 || ((all & mmu->smep_bit) != 0 && !user);
 }
 
+/* Whether SMAP applies to accesses with this privilege to a page with these rights. */
+static inline bool guest_meets_smap(const struct guest_mmu *mmu, uint64_t rights, bool user)
+{
+    return SIM_UNLIKELY((mmu->registers.cr4 & CR4_SMAP) != 0) && !user &&
+           (rights & ENTRY_USER) != 0;
+}
+
+static inline bool guest_smap_forbids(const struct guest_mmu *mmu, uint64_t rights,
+                                      enum guest_access access, bool user)
+{
+    return guest_meets_smap(mmu, rights, user) && access != GUEST_EXECUTE && !mmu->is_admitted;
+}
+
 /* The bits of a page fault's error code that describe the access. */
 static inline uint32_t guest_error(const struct guest_mmu *mmu, enum guest_access access, bool user)
 {
@@ -177,6 +190,7 @@ static inline __attribute__((always_inline)) bool guest_tables_walk(
     bool no_execute = guest_forbids_fetch(mmu, leaf->rights, above | entry, user);
     leaf->state |= no_execute ? TLB_NO_EXECUTE : 0;
     if (SIM_UNLIKELY(!guest_allows(mmu, leaf->rights, write, user) ||
+                     guest_smap_forbids(mmu, leaf->rights, access, user) ||
                      (no_execute && access == GUEST_EXECUTE))) {
         out->error_code = error | ERROR_PRESENT;
         return false;
@@ -223,6 +237,7 @@ static inline bool guest_tables_walk_four(struct guest_mmu *mmu, uint64_t linear
     bool no_execute = guest_forbids_fetch(mmu, all, any, user);
     leaf->rights = (uint32_t)all & (ENTRY_WRITE | ENTRY_USER);
     if (SIM_UNLIKELY(!guest_allows(mmu, leaf->rights, write, user) ||
+                     guest_smap_forbids(mmu, leaf->rights, access, user) ||
                      (no_execute && access == GUEST_EXECUTE))) {
         out->error_code = guest_error(mmu, access, user) | ERROR_PRESENT;
         return false;

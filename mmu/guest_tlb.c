@@ -1,5 +1,6 @@
 #include "mmu/guest_tlb.h"
 
+#include "mmu/guest_smap.h"
 #include "sim/pages/sparse_array.h"
 
 #include <string.h>
@@ -166,6 +167,37 @@ void guest_mmu_intercept_stores(struct guest_mmu *mmu, bool (*wants)(void *conte
     }
 }
 
+/* ---- SMAP ---- */
+
+static void drop_oldest_admitted(struct guest_mmu *mmu)
+{
+    const uint64_t page = mmu->admitted_pages[0];
+    const uint32_t slot = guest_tlb_slot(mmu, page, false), victim = find_victim(mmu, page, false);
+    if (victim != SIM_NONE) {
+        drop_victim(mmu, victim);
+    } else if (mmu->tlb.slots[slot].read == page) {
+        clear_slot(mmu, slot);
+    }
+    mmu->admitted_count--;
+    memmove(mmu->admitted_pages, mmu->admitted_pages + 1, mmu->admitted_count * sizeof page);
+}
+
+void guest_tlb_note_admitted(struct guest_mmu *mmu, uint64_t page)
+{
+    if (mmu->admitted_count == ADMITTED_PAGES) {
+        drop_oldest_admitted(mmu);
+    }
+    mmu->admitted_pages[mmu->admitted_count++] = page;
+}
+
+void guest_smap_admit(struct guest_mmu *mmu, bool is_admitted)
+{
+    mmu->is_admitted = is_admitted;
+    while (!is_admitted && mmu->admitted_count > 0) {
+        drop_oldest_admitted(mmu);
+    }
+}
+
 /* ---- flushes ---- */
 
 static void flush_list(struct guest_mmu *mmu, uint32_t list)
@@ -190,6 +222,7 @@ void guest_tlb_flush(struct guest_mmu *mmu, bool keep_global)
     flush_list(mmu, 0);
     if (!keep_global) {
         flush_list(mmu, 1);
+        mmu->admitted_count = 0;
         memset(mmu->large_regions, 0, sizeof mmu->large_regions);
         memset(mmu->huge_regions, 0, sizeof mmu->huge_regions);
     }
@@ -280,7 +313,7 @@ void guest_tlb_invalidate(struct guest_mmu *mmu, uint64_t linear)
     }
 }
 
-/* ---- snapshots: the slots and then the victims, each ended by a state of 0 ---- */
+/* ---- snapshots: the slots and then the victims, each ended by a state of 0; and with SMAP the admitted pages ---- */
 
 static void put_translation(struct state_writer *out, struct guest_translation it)
 {
@@ -319,6 +352,13 @@ void guest_tlb_save(const struct guest_mmu *mmu, struct state_writer *out)
         put_translation(out, mmu->victims[i]);
     }
     state_put_u8(out, 0);
+
+    if ((mmu->registers.cr4 & CR4_SMAP) != 0) {
+        state_put_u32(out, mmu->admitted_count);
+        for (uint32_t i = 0; i < mmu->admitted_count; i++) {
+            state_put_u64(out, mmu->admitted_pages[i]);
+        }
+    }
 }
 
 void guest_tlb_load(struct guest_mmu *mmu, struct state_reader *in)
@@ -331,6 +371,12 @@ void guest_tlb_load(struct guest_mmu *mmu, struct state_reader *in)
     while (get_translation(in, &it)) {
         SIM_ASSERT(mmu->victim_count < GUEST_TLB_VICTIMS);
         mmu->victims[mmu->victim_count++] = it;
+    }
+
+    if ((mmu->registers.cr4 & CR4_SMAP) != 0) {
+        for (uint32_t left = state_get_u32(in); left > 0; left--) {
+            guest_tlb_note_admitted(mmu, state_get_u64(in));
+        }
     }
 }
 

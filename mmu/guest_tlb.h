@@ -4,7 +4,7 @@
  * the supervisor half. A large TLB also keeps the last entries that lost their slots, the *victims*.
  *
  *  B1. Each half has a page at most once: in its slot, or among the victims.
- *  B2. A large TLB drops an entry only if a flush or INVLPG covers it, or if all victims are in use.
+ *  B2. A large TLB drops an entry only if a flush or INVLPG covers it, if SMAP demands it, or if all victims are in use.
  *  B3. Each valid slot is in a list of used slots, so that nothing has to search the whole table.
  *  B4. If a slot has TLB_STORES, the `writers` of its frame name it or say WRITERS_MANY. */
 #ifndef ORRERY_MMU_GUEST_TLB_H
@@ -38,6 +38,9 @@ bool guest_tlb_recall(struct guest_mmu *mmu, uint64_t linear, bool user);
 void guest_tlb_keep_victim(struct guest_mmu *mmu, uint32_t slot);
 /* Notes that the TLB holds a part of a large or huge page. */
 void guest_tlb_note_region(struct guest_mmu *mmu, uint64_t page, uint32_t state);
+
+/* Notes a page of users that is about to enter the supervisor's half (mmu/guest_smap.h). */
+void guest_tlb_note_admitted(struct guest_mmu *mmu, uint64_t page);
 
 /* Enters a translation to a frame that has FRAME_READ, and returns its entry. The page must not be a
  * victim (B1). */

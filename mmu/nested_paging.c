@@ -126,6 +126,7 @@ static SIM_INLINE bool finish(struct guest_mmu *mmu, struct descent *descent,
 {
     const bool writes = access == GUEST_WRITE;
     if (!guest_allows(descent->mode, (uint32_t)descent->all, writes, user) ||
+        guest_smap_forbids(descent->mode, descent->all, access, user) ||
         (access == GUEST_EXECUTE &&
          guest_forbids_fetch(descent->mode, descent->all, descent->any, user))) {
         descent->error = ERROR_PRESENT;

@@ -5,6 +5,7 @@
 #include "cpu/x86/x86_flags.h"
 #include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_translated.h"
+#include "mmu/guest_smap.h"
 #include "sim/assert.h"
 
 #include <stdlib.h>
@@ -153,6 +154,14 @@ uint32_t x86_flags(const struct x86 *cpu)
     return (cpu->eflags & ~X86_ARITHMETIC) | x86_arithmetic_flags(cpu);
 }
 
+/* Tells the MMU whether SMAP lets the supervisor reach the pages of users now. */
+static void update_smap(struct x86 *cpu)
+{
+    if ((cpu->cr4 & X86_CR4_SMAP) != 0) {
+        guest_smap_admit(cpu->memory, cpu->cpl < 3 && (cpu->eflags & X86_AC) != 0);
+    }
+}
+
 void x86_set_flags(struct x86 *cpu, uint32_t value, uint32_t mask)
 {
     uint32_t kept = ~mask & X86_ARITHMETIC;
@@ -162,6 +171,9 @@ void x86_set_flags(struct x86 *cpu, uint32_t value, uint32_t mask)
     }
     mask &= ~X86_ARITHMETIC;
     cpu->eflags = (cpu->eflags & ~mask) | (value & mask);
+    if ((mask & X86_AC) != 0) {
+        update_smap(cpu);
+    }
 }
 
 /* Base 0, up to 4 GiB, and what the segment register is for is allowed. */
@@ -200,6 +212,7 @@ void x86_update_mode(struct x86 *cpu)
     struct guest_tlb *tlb = guest_mmu_tlb(cpu->memory);
     cpu->tlb = cpu->cpl == 3 ? tlb->user : tlb->supervisor;
     cpu->stack_hint = cpu->tlb;
+    update_smap(cpu);
     cpu->fetch = X86_FETCH_NONE;
     /* An interrupt right behind a jump does not make its handler the jump's target. */
     cpu->link = NULL;

@@ -369,3 +369,30 @@ bool x86_cmpxchg8b(struct x86 *cpu, const struct x86_op *op)
     x86_set_flags(cpu, equal ? X86_ZF : 0, X86_ZF);
     return true;
 }
+
+/* Adds with one flag as the carry, and changes no other flag. The prefix 66 belongs to the opcode. */
+static bool add_with_flag(struct x86 *cpu, const struct x86_op *op, uint32_t flag)
+{
+    const uint32_t bytes = (op->form & X86_FORM_QUAD) != 0 ? 8 : 4;
+    uint64_t addend;
+    if (!x86_get_rm(cpu, op, bytes, &addend)) {
+        return false;
+    }
+
+    const bool carry = (x86_flags(cpu) & flag) != 0;
+    const uint64_t sum = (x86_get(cpu, x86_reg(op), bytes) + addend + carry) & x86_mask(bytes);
+    const bool wraps = carry ? sum <= addend : sum < addend;
+    x86_put(cpu, x86_reg(op), bytes, sum);
+    x86_set_flags(cpu, wraps ? flag : 0, flag);
+    return true;
+}
+
+bool x86_adcx(struct x86 *cpu, const struct x86_op *op)
+{
+    return add_with_flag(cpu, op, X86_CF);
+}
+
+bool x86_adox(struct x86 *cpu, const struct x86_op *op)
+{
+    return add_with_flag(cpu, op, X86_OF);
+}

@@ -99,7 +99,7 @@ bool x86_sti(struct x86 *cpu)
      X86_CR0_AM | X86_CR0_NW | X86_CR0_CD | X86_CR0_PG)
 
 #define CR4_SMEP      (1u << 20)
-#define CR4_OF_PAGING (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE | CR4_SMEP)
+#define CR4_OF_PAGING (X86_CR4_PAE | X86_CR4_PSE | X86_CR4_PGE | CR4_SMEP | X86_CR4_SMAP)
 
 /* CR4's bits come with the features that they switch on. */
 static uint32_t cr4_defined(const struct x86 *cpu)
@@ -119,6 +119,8 @@ static uint32_t cr4_defined(const struct x86 *cpu)
         {X86_HAS_SSE, X86_CR4_OSXMMEXCPT},
         {X86_HAS_XSAVE, X86_CR4_OSXSAVE},
         {X86_HAS_SVM, CR4_SMEP},
+        {X86_HAS_SMAP, X86_CR4_SMAP},
+        {X86_HAS_FSGSBASE, X86_CR4_FSGSBASE},
     };
     uint32_t defined = 0;
     for (uint32_t i = 0; i < sizeof bits / sizeof *bits; i++) {
@@ -258,7 +260,8 @@ bool x86_write_control(struct x86 *cpu, uint32_t number, uint64_t value)
 uint32_t x86_efer_bits(const struct x86 *cpu)
 {
     return X86_EFER_SCE | (cpu->features & X86_HAS_64 ? X86_EFER_LME | X86_EFER_NXE : 0) |
-           (cpu->svm != NULL ? X86_EFER_SVME : 0);
+           (cpu->svm != NULL ? X86_EFER_SVME : 0) |
+           (cpu->features & X86_HAS_FAST_FXSAVE ? X86_EFER_FFXSR : 0);
 }
 
 bool x86_write_efer(struct x86 *cpu, uint64_t value)

@@ -15,6 +15,7 @@ x86_execute x86_test_rm_reg, x86_test_a_imm, x86_test_rm_imm;
 x86_execute x86_inc_reg, x86_dec_reg, x86_inc_rm, x86_dec_rm, x86_not_rm, x86_neg_rm;
 x86_execute x86_mul_rm, x86_imul_rm, x86_div_rm, x86_idiv_rm, x86_imul_reg_rm, x86_imul_reg_rm_imm;
 x86_execute x86_xadd, x86_cmpxchg, x86_cmpxchg8b;
+x86_execute x86_adcx, x86_adox;
 /* Result and flags of one of the eight operations on zero-extended operands. */
 uint64_t x86_alu(struct x86 *cpu, uint32_t operation, uint64_t a, uint64_t b, uint32_t bytes);
 
@@ -74,17 +75,23 @@ x86_execute x86_cli_op, x86_sti_op, x86_hlt, x86_clts_op, x86_invd, x86_mov_r_cr
 x86_execute x86_sldt, x86_str, x86_lldt_op, x86_ltr_op, x86_verr, x86_verw, x86_lar, x86_lsl;
 x86_execute x86_sgdt, x86_sidt, x86_lgdt, x86_lidt, x86_smsw, x86_lmsw_op, x86_invlpg_op;
 x86_execute x86_pause, x86_vmcall;
+x86_execute x86_set_ac; /* variant: 0 CLAC, 1 STAC */
 x86_execute x86_wrmsr_op, x86_rdmsr_op, x86_rdtsc_op, x86_rdpmc_op, x86_cpuid_op, x86_sysenter_op,
     x86_sysexit_op, x86_arpl;
 
 /* vector/x86_vector.c; the first one is all other instructions of MMX and SSE */
 x86_execute x86_vector, x86_emms, x86_ldmxcsr, x86_stmxcsr, x86_crc32;
 
+/* vector/x86_sse4a.c */
+x86_execute x86_extrq, x86_insertq; /* variant: 1 if the immediate describes the field */
+x86_execute x86_store_scalar;       /* variant: bytes */
+
 /* vector/x86_save_area.c; variant: 0 FXSAVE, FXRSTOR and XGETBV; 1 XSAVE, XRSTOR and XSETBV */
-x86_execute x86_save_area, x86_restore_area, x86_move_xcr;
+x86_execute x86_save_area, x86_save_compacted, x86_restore_area, x86_move_xcr;
 
 /* long/x86_syscall.c */
 x86_execute x86_syscall, x86_sysret, x86_swapgs, x86_rdtscp;
+x86_execute x86_read_base, x86_write_base; /* variant: X86_FS or X86_GS */
 
 /* x86_float_ops.c */
 x86_execute x86_float, x86_fwait;

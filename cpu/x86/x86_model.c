@@ -42,7 +42,7 @@
     {"amd/k8"            SUFFIX, X86_AMD,   0x20f32,  PENTIUM2,                 {0x40020140, 0x04008140}, "AMD Opteron(tm) Processor"},       \
     {"amd/k10"           SUFFIX, X86_AMD,   0x100f42, NEHALEM & ~(uint64_t)(HIDDEN),      {0x40020140, 0x02008140}, "AMD Opteron(tm) Processor (K10)"}, \
     {"amd/zen"           SUFFIX, X86_AMD,   0x800f12, HASWELL & ~(uint64_t)(HIDDEN),      {0x20080140, 0x02006140}, "AMD EPYC Processor"}
-#define MODELS_64(SUFFIX, OF_WESTMERE, OF_INTEL, OF_AMD, V3, SHA)                                                                                 \
+#define MODELS_64(SUFFIX, OF_WESTMERE, OF_INTEL, OF_AMD, V3, SHA, EPYC)                                                                           \
     {"intel/nehalem-64"   SUFFIX, X86_INTEL, 0x106a5,  NEHALEM_64,              {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Nehalem)"},      \
     {"intel/westmere-64"  SUFFIX, X86_INTEL, 0x206c2,  NEHALEM_64 | (OF_WESTMERE), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Westmere)"},  \
     {"intel/haswell-64"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},      \
@@ -52,14 +52,15 @@
     {"intel/haswell-v3"   SUFFIX, X86_INTEL, 0x306f2,  NEHALEM_64 | (OF_INTEL) | (V3),         {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Haswell)"},  \
     {"intel/icelake-v3"   SUFFIX, X86_INTEL, 0x606a6,  NEHALEM_64 | (OF_INTEL) | (V3) | (SHA), {0x03020101, 0x2c30007a}, "Intel(R) Xeon(R) CPU (Ice Lake)"}, \
     {"amd/zen-v3"         SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA),       {0x20080140, 0x02006140}, "AMD EPYC Processor"},              \
-    {"amd/zen-svm"        SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA) | X86_HAS_SVM, {0x20080140, 0x02006140}, "AMD EPYC Processor"}
+    {"amd/zen-svm"        SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA) | X86_HAS_SVM, {0x20080140, 0x02006140}, "AMD EPYC Processor"},      \
+    {"amd/epyc"           SUFFIX, X86_AMD,   0x800f12, K10_64 | (OF_AMD) | (V3) | (SHA) | X86_HAS_SVM | (EPYC), {0x20080140, 0x02006140}, "AMD EPYC Processor"}
 /* clang-format on */
 
 static const struct x86_model models[] = {
     MODELS("", 0u),
     MODELS_64("", X86_HAS_HUGE_PAGES, X86_HAS_HUGE_PAGES | X86_HAS_X2APIC | AFTER_NEHALEM,
-              AFTER_K10 | AFTER_NEHALEM, LEVEL_3, X86_HAS_SHA),
-    MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u, 0u, 0u, 0u)};
+              AFTER_K10 | AFTER_NEHALEM, LEVEL_3, X86_HAS_SHA, X86_EPYC_FEATURES),
+    MODELS("/compatible", NEWER), MODELS_64("/compatible", 0u, 0u, 0u, 0u, 0u, 0u)};
 #define MODEL_COUNT (sizeof models / sizeof *models)
 
 const struct x86_model *x86_model_find(const char *name)
@@ -148,6 +149,20 @@ const char *x86_feature_name(uint64_t features)
         {X86_HAS_AVX512, "AVX-512"},
         {X86_HAS_HUGE_PAGES, "pages of 1 GiB"},
         {X86_HAS_X2APIC, "x2APIC"},
+        {X86_HAS_FSGSBASE, "FSGSBASE"},
+        {X86_HAS_RDSEED, "RDSEED"},
+        {X86_HAS_ADX, "ADX"},
+        {X86_HAS_SMAP, "SMAP"},
+        {X86_HAS_CLFLUSHOPT, "CLFLUSHOPT"},
+        {X86_HAS_SSE4A, "SSE4a"},
+        {X86_HAS_MISALIGNED_SSE, "misaligned SSE"},
+        {X86_HAS_XSAVEOPT, "XSAVEOPT"},
+        {X86_HAS_XSAVEC, "XSAVEC"},
+        {X86_HAS_XGETBV1, "XGETBV1"},
+        {X86_HAS_TSC_RATIO, "the TSC ratio"},
+        {X86_HAS_FAST_FXSAVE, "fast FXSAVE"},
+        {X86_HAS_LEGACY_CR8, "CR8 outside 64-bit mode"},
+        {X86_HAS_AMD_FLAGS, "OSVW"},
     };
 
     for (uint32_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -183,12 +198,80 @@ static uint32_t text_at(const char *text, size_t at)
 #define HAS_FMA    (1u << 12)
 #define USES_XSAVE (1u << 27)
 #define HAS_F16C   (1u << 29)
-/* Leaf 7, EBX */
-#define HAS_BMI1 (1u << 3)
-#define HAS_AVX2 (1u << 5)
-#define HAS_SMEP (1u << 7)
-#define HAS_BMI2 (1u << 8)
-#define HAS_SHA  (1u << 29)
+
+/* A bit of a register of CPUID, and the feature that sets it. A list ends with an empty row. */
+struct flag {
+    uint32_t bit;
+    uint64_t feature;
+};
+static const struct flag leaf_7_ebx[] = {
+    {0, X86_HAS_FSGSBASE},    {3, X86_HAS_BMI}, /* BMI1 */
+    {5, X86_HAS_AVX},                           /* AVX2 */
+    {7, X86_HAS_SVM},                           /* SMEP */
+    {8, X86_HAS_BMI},                           /* BMI2 */
+    {18, X86_HAS_RDSEED},     {19, X86_HAS_ADX}, {20, X86_HAS_SMAP},
+    {23, X86_HAS_CLFLUSHOPT}, {29, X86_HAS_SHA}, {0},
+};
+static const struct flag xsave_eax[] = {
+    {0, X86_HAS_XSAVEOPT}, {1, X86_HAS_XSAVEC}, {2, X86_HAS_XGETBV1}, {0}};
+static const struct flag extended_ecx[] = {
+    {0, X86_HAS_64}, /* LAHF */
+    {2, X86_HAS_SVM},
+    {4, X86_HAS_LEGACY_CR8},
+    {5, X86_HAS_BMI}, /* LZCNT */
+    {6, X86_HAS_SSE4A},
+    {7, X86_HAS_MISALIGNED_SSE},
+    {8, X86_HAS_AMD_FLAGS}, /* PREFETCHW */
+    {9, X86_HAS_AMD_FLAGS}, /* OSVW */
+    {0},
+};
+static const struct flag extended_edx[] = {
+    {11, X86_HAS_64},        /* SYSCALL */
+    {20, X86_HAS_64},        /* execute-disable */
+    {22, X86_HAS_AMD_FLAGS}, /* the extensions of MMX */
+    {25, X86_HAS_FAST_FXSAVE}, {26, X86_HAS_HUGE_PAGES},
+    {27, X86_HAS_64}, /* RDTSCP */
+    {29, X86_HAS_64},          {0},
+};
+static const struct flag svm_edx[] = {
+    {0, X86_HAS_SVM}, /* nested paging */
+    {3, X86_HAS_SVM}, /* the next RIP */
+    {4, X86_HAS_TSC_RATIO},
+    {6, X86_HAS_SVM},  /* flushes by ASID */
+    {10, X86_HAS_SVM}, /* the pause filter */
+    {12, X86_HAS_SVM}, /* its threshold */
+    {0},
+};
+
+static uint32_t flags_of(const struct x86_model *model, const struct flag *flags)
+{
+    uint32_t bits = 0;
+    for (const struct flag *flag = flags; flag->feature != 0; flag++) {
+        if ((model->features & flag->feature) != 0) {
+            bits |= 1u << flag->bit;
+        }
+    }
+    return bits;
+}
+
+/* The subleaves describe the whole area, the variants of XSAVE, and the part of AVX. */
+static struct x86_cpuid xsave_leaf(const struct x86_model *model,
+                                   struct x86_cpuid_question question)
+{
+    const uint32_t bytes = x86_xsave_bytes(question.xcr0);
+    switch (question.subleaf) {
+    case 0:
+        return (struct x86_cpuid){.eax = X86_XCR0_ALL, .ebx = bytes, .ecx = X86_XSAVE_BYTES};
+    case 1:
+        return (struct x86_cpuid){.eax = flags_of(model, xsave_eax),
+                                  .ebx = (model->features & X86_HAS_XSAVEC) != 0 ? bytes : 0};
+    case 2:
+        return (struct x86_cpuid){.eax = X86_XSAVE_BYTES - X86_XSAVE_AVX_AT,
+                                  .ebx = X86_XSAVE_AVX_AT};
+    default:
+        return (struct x86_cpuid){0};
+    }
+}
 
 static uint32_t last_basic_leaf(const struct x86_model *model)
 {
@@ -203,11 +286,8 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model,
 {
     const char *maker = model->maker == X86_INTEL ? "GenuineIntel" : "AuthenticAMD";
     uint64_t elsewhere = X86_HAS_POPCNT | X86_HAS_MOVBE | X86_HAS_64 | X86_HAS_HUGE_PAGES |
-                         X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA | X86_HAS_SVM;
-    uint32_t of_leaf_7 = (model->features & X86_HAS_BMI ? HAS_BMI1 | HAS_BMI2 : 0) |
-                         (model->features & X86_HAS_AVX ? HAS_AVX2 : 0) |
-                         (model->features & X86_HAS_SVM ? HAS_SMEP : 0) |
-                         (model->features & X86_HAS_SHA ? HAS_SHA : 0);
+                         X86_HAS_X2APIC | X86_HAS_BMI | X86_HAS_SHA | X86_HAS_SVM |
+                         X86_EPYC_FEATURES;
     switch (question.leaf) {
     case 0:
         return (struct x86_cpuid){last_basic_leaf(model), text_at(maker, 0), text_at(maker, 8),
@@ -228,34 +308,19 @@ static struct x86_cpuid basic_leaf(const struct x86_model *model,
                    ? (struct x86_cpuid){.eax = model->caches[0], .edx = model->caches[1]}
                    : (struct x86_cpuid){0};
     case 7:
-        return (struct x86_cpuid){.ebx = question.subleaf == 0 ? of_leaf_7 : 0};
-    case XSAVE_LEAF: /* the whole area, and then the size and place of each further part */
-        return question.subleaf == 0
-                   ? (struct x86_cpuid){X86_XCR0_ALL, x86_xsave_bytes(question.xcr0),
-                                        X86_XSAVE_BYTES, 0}
-               : question.subleaf == 2
-                   ? (struct x86_cpuid){X86_XSAVE_BYTES - X86_XSAVE_AVX_AT, X86_XSAVE_AVX_AT, 0, 0}
-                   : (struct x86_cpuid){0};
+        return (struct x86_cpuid){.ebx = question.subleaf == 0 ? flags_of(model, leaf_7_ebx) : 0};
+    case XSAVE_LEAF:
+        return xsave_leaf(model, question);
     default:
         return (struct x86_cpuid){0};
     }
 }
 
-#define HAS_LAHF          (1u << 0)
-#define HAS_SVM           (1u << 2)
-#define HAS_LZCNT         (1u << 5)
-#define HAS_SYSCALL       (1u << 11)
-#define HAS_NX            (1u << 20)
-#define HAS_HUGE_PAGES    (1u << 26)
-#define HAS_RDTSCP        (1u << 27)
-#define HAS_LONG_MODE     (1u << 29)
 #define INTEL_LEVEL_2     0x01006040u /* 256 KiB in 8 ways, with lines of 64 bytes */
 #define HAS_INVARIANT_TSC (1u << 8)
 
 #define SVM_LEAF  0x8000000au
 #define SVM_ASIDS 32768u
-/* Nested paging, the next RIP, flushes by ASID, and the pause filter with its threshold. */
-#define SVM_FEATURES (1u << 0 | 1u << 3 | 1u << 6 | 1u << 10 | 1u << 12)
 
 static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t leaf)
 {
@@ -272,13 +337,9 @@ static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t le
                                          : amd    ? 0x80000006
                                                   : 0x80000004};
     case 0x80000001: /* AMD repeats what leaf 1 says */
-        return (struct x86_cpuid){
-            .eax = amd ? model->signature : 0,
-            .ecx = (has_64 ? HAS_LAHF : 0) | (model->features & X86_HAS_BMI ? HAS_LZCNT : 0) |
-                   (has_svm ? HAS_SVM : 0),
-            .edx = (amd ? shared : 0) |
-                   (has_64 ? HAS_SYSCALL | HAS_NX | HAS_RDTSCP | HAS_LONG_MODE : 0) |
-                   (model->features & X86_HAS_HUGE_PAGES ? HAS_HUGE_PAGES : 0)};
+        return (struct x86_cpuid){.eax = amd ? model->signature : 0,
+                                  .ecx = flags_of(model, extended_ecx),
+                                  .edx = (amd ? shared : 0) | flags_of(model, extended_edx)};
     case 0x80000005:
         return amd ? (struct x86_cpuid){.ecx = model->caches[0], .edx = model->caches[0]}
                    : (struct x86_cpuid){0};
@@ -291,7 +352,7 @@ static struct x86_cpuid extended_leaf(const struct x86_model *model, uint32_t le
     case 0x80000009:
         return (struct x86_cpuid){0};
     case SVM_LEAF:
-        return (struct x86_cpuid){.eax = 1, .ebx = SVM_ASIDS, .edx = SVM_FEATURES};
+        return (struct x86_cpuid){.eax = 1, .ebx = SVM_ASIDS, .edx = flags_of(model, svm_edx)};
     default:
         return (struct x86_cpuid){text_at(model->brand, at), text_at(model->brand, at + 4),
                                   text_at(model->brand, at + 8), text_at(model->brand, at + 12)};

@@ -5,7 +5,8 @@
  *
  *  The table has the processors of the scenario language (language/hosts/cpu_table.h) as a 32-bit guest sees them, and the generations before them. Each is there
  *  twice: whole, and as processor compatibility mode shows it, "intel/haswell/compatible". Such a model has neither SSE nor 64-bit mode;
- *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3. "amd/zen-svm" adds SVM to that.
+ *  "intel/haswell-64" is the same processor with both, up to x86-64-v2, and "intel/haswell-v3" has x86-64-v3. "amd/zen-svm" adds SVM to that,
+ *  and "amd/epyc" all else that QEMU's model EPYC demands.
  *  What is shown is what cpu/ executes. The local APIC is the board's.
  *
  * Spec: Intel SDM Vol. 2, CPUID; AMD's "CPUID Specification"; Intel AP-485 for signatures and cache descriptors. */
@@ -60,6 +61,27 @@
 #define X86_HAS_SHA    (UINT64_C(1) << 35)
 /* AMD's virtualization, with nested paging and a time-stamp counter of constant rate. */
 #define X86_HAS_SVM (UINT64_C(1) << 36)
+/* Those of "amd/epyc". CPUID has them in other leaves. */
+#define X86_HAS_FSGSBASE       (UINT64_C(1) << 37)
+#define X86_HAS_RDSEED         (UINT64_C(1) << 38)
+#define X86_HAS_ADX            (UINT64_C(1) << 39)
+#define X86_HAS_SMAP           (UINT64_C(1) << 40)
+#define X86_HAS_CLFLUSHOPT     (UINT64_C(1) << 42)
+#define X86_HAS_SSE4A          (UINT64_C(1) << 43)
+#define X86_HAS_MISALIGNED_SSE (UINT64_C(1) << 44)
+#define X86_HAS_XSAVEOPT       (UINT64_C(1) << 46)
+#define X86_HAS_XSAVEC         (UINT64_C(1) << 47)
+#define X86_HAS_XGETBV1        (UINT64_C(1) << 49)
+#define X86_HAS_TSC_RATIO      (UINT64_C(1) << 50)
+#define X86_HAS_FAST_FXSAVE    (UINT64_C(1) << 54)
+#define X86_HAS_LEGACY_CR8     (UINT64_C(1) << 55)
+/* CPUID announces what AMD's other 64-bit models have silently: the extensions of MMX, PREFETCHW, and an empty list of errata (OSVW). */
+#define X86_HAS_AMD_FLAGS (UINT64_C(1) << 56)
+#define X86_EPYC_FEATURES                                                                          \
+    (X86_HAS_FSGSBASE | X86_HAS_RDSEED | X86_HAS_ADX | X86_HAS_SMAP | X86_HAS_CLFLUSHOPT |         \
+     X86_HAS_SSE4A | X86_HAS_MISALIGNED_SSE | X86_HAS_XSAVEOPT | X86_HAS_XSAVEC |                  \
+     X86_HAS_XGETBV1 | X86_HAS_TSC_RATIO | X86_HAS_FAST_FXSAVE | X86_HAS_LEGACY_CR8 |              \
+     X86_HAS_AMD_FLAGS)
 /* No model has this. */
 #define X86_HAS_AVX512 (UINT64_C(1) << 61)
 

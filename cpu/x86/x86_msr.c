@@ -141,8 +141,10 @@ uint64_t x86_time_stamp(const struct x86 *cpu)
 static uint64_t read_time_stamp(const struct x86 *cpu)
 {
     uint64_t cycle = x86_cycles(cpu);
-    return cpu->tsc_offset + (cpu->nested != 0 ? svm_time_offset(cpu) : 0) +
-           (cpu->platform != NULL ? cpu->platform->stamp(cpu->bus_context, cycle) : cycle);
+    uint64_t stamp =
+        cpu->tsc_offset +
+        (cpu->platform != NULL ? cpu->platform->stamp(cpu->bus_context, cycle) : cycle);
+    return cpu->nested != 0 ? svm_guest_time_stamp(cpu, stamp) : stamp;
 }
 
 /* Whether the platform has answered; that is an exit. */

@@ -160,6 +160,7 @@ static void take_immediate(struct reader *reader, uint32_t format, struct x86_in
         op->immediate = take_signed8(reader);
         break;
     case X86_IMM16:
+    case X86_MODRM_IMM16:
         op->immediate = take(reader, 2);
         break;
     case X86_IMM:
@@ -244,6 +245,13 @@ static const struct x86_row *escaped_row(const struct reader *reader, uint32_t o
 {
     const struct x86_row *row = opcode < 0x200 ? x86_row(opcode) : &no_row;
     uint8_t prefix = prefixes->repeat != 0 ? prefixes->repeat : prefixes->operand ? 0x66 : 0;
+    if ((reader->features & X86_EPYC_FEATURES) != 0) {
+        const struct x86_row *added =
+            x86_epyc_row(reader->features, prefix, opcode, peek_modrm(reader));
+        if (added != NULL) {
+            return added;
+        }
+    }
     if ((opcode & ~1u) == 0x2f0) {
         return prefix == 0xf3   ? &no_row
                : prefix == 0xf2 ? &x86_row_crc32[opcode & 1]
@@ -298,7 +306,7 @@ static const struct x86_row *take_opcode(struct reader *reader, uint8_t first,
 static bool has_modrm(const struct x86_row *row)
 {
     return row->format == X86_MODRM || row->format == X86_MODRM_IMM8 ||
-           row->format == X86_MODRM_IMM;
+           row->format == X86_MODRM_IMM16 || row->format == X86_MODRM_IMM;
 }
 
 static const struct x86_row *row_in_group(const struct reader *reader,
@@ -369,6 +377,17 @@ static uint8_t operand_size(const struct x86_row *row, const struct prefixes *pr
            ((row->flags & X86_ROW_BYTE) != 0 ? X86_FORM_BYTE : 0);
 }
 
+/* On AMD's processors, LOCK turns a move from or to CR0 into one of CR8. */
+static void take_lock_as_cr8(const struct reader *reader, struct prefixes *prefixes,
+                             struct x86_instruction *i)
+{
+    if (prefixes->lock && (reader->features & X86_HAS_LEGACY_CR8) != 0 &&
+        (i->opcode == 0x120 || i->opcode == 0x122) && i->op.a == 0) {
+        prefixes->lock = false;
+        i->op.a = 8;
+    }
+}
+
 /* SDM Vol. 2, LOCK: only with a destination in memory, and only for some. */
 static bool is_defined(const struct x86_instruction *i, const struct prefixes *prefixes,
                        const struct reader *reader)
@@ -415,6 +434,7 @@ enum x86_parsed x86_parse(const uint8_t *code, uint32_t available, uint32_t mode
     if (reader.ended) {
         return reader.limit == X86_INSTRUCTION_BYTES ? X86_PARSE_LONG : X86_PARSE_SHORT;
     }
+    take_lock_as_cr8(&reader, &prefixes, out);
     if (!is_defined(out, &prefixes, &reader)) {
         out->lacks |= out->row->feature & ~features;
         return X86_PARSE_UNDEFINED;

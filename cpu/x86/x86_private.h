@@ -72,13 +72,16 @@
 #define X86_CR4_PCE        (1u << 8)
 #define X86_CR4_OSFXSR     (1u << 9)
 #define X86_CR4_OSXMMEXCPT (1u << 10)
+#define X86_CR4_FSGSBASE   (1u << 16)
 #define X86_CR4_OSXSAVE    (1u << 18)
+#define X86_CR4_SMAP       (1u << 21)
 
-#define X86_EFER_SCE  (1u << 0)
-#define X86_EFER_LME  (1u << 8)
-#define X86_EFER_LMA  GUEST_EFER_LMA
-#define X86_EFER_NXE  GUEST_EFER_NXE
-#define X86_EFER_SVME (1u << 12)
+#define X86_EFER_SCE   (1u << 0)
+#define X86_EFER_LME   (1u << 8)
+#define X86_EFER_LMA   GUEST_EFER_LMA
+#define X86_EFER_NXE   GUEST_EFER_NXE
+#define X86_EFER_SVME  (1u << 12)
+#define X86_EFER_FFXSR (1u << 14)
 
 /* ---- DR6, DR7 ---- */
 #define X86_DR6_BD      (1u << 13) /* debug registers were touched */
@@ -175,6 +178,11 @@ union x86_vector_value {
 };
 #define X86_MXCSR_RESET 0x1f80u
 #define X86_MXCSR_BITS  0xffffu
+#define X86_MXCSR_MISALIGNED                                                                       \
+    (1u << 17) /* With X86_HAS_MISALIGNED_SSE, only moves need alignment. */
+
+#define X86_TSC_RATIO_ONE (UINT64_C(1) << 32)
+#define X86_TSC_RATIO_MAX ((UINT64_C(1) << 40) - 1)
 
 /* The registers of SYSCALL, SWAPGS and RDTSCP. */
 enum { X86_STAR, X86_LSTAR, X86_CSTAR, X86_FMASK, X86_KERNEL_GS_BASE, X86_TSC_AUX, X86_LONG_MSRS };
@@ -268,6 +276,7 @@ struct x86 {
     uint64_t trail_count;
     uint64_t long_mode_asked; /* instructions before it last looked for 64-bit mode, plus 1; or 0 */
 
+    uint64_t tsc_ratio; /* The rate of a nested guest's time-stamp counter, in units of 2^-32. */
     uint32_t xcr0;
     _Alignas(max_align_t) union x86_vector_value ymm_upper[X86_REGISTERS];
 
@@ -316,6 +325,12 @@ static inline bool x86_in_long_mode(const struct x86 *cpu)
 static inline bool x86_in_64_bit_mode(const struct x86 *cpu)
 {
     return (cpu->mode & X86_MODE_64) != 0;
+}
+/* Returns the bits of MXCSR that software may set. */
+static inline uint32_t x86_mxcsr_bits(const struct x86 *cpu)
+{
+    return X86_MXCSR_BITS |
+           ((cpu->features & X86_HAS_MISALIGNED_SSE) != 0 ? X86_MXCSR_MISALIGNED : 0);
 }
 /* Of all XMM registers that the mode has. */
 static inline size_t x86_xmm_bytes(const struct x86 *cpu)

@@ -10,11 +10,13 @@
 #define STATE_TAG UINT32_C(0x58383653) /* "X86S" */
 /* Version 2 is that of models with 64-bit mode. It adds the upper halves, and the registers that only they have.
  * Version 3 is that of models with XSAVE. It adds XCR0 and the upper halves of the YMM registers.
- * Version 4 is that of models with SVM. It adds the state of that, with the nested guest that runs. */
-#define VERSION_32  1u
-#define VERSION_64  2u
-#define VERSION_AVX 3u
-#define VERSION_SVM 4u
+ * Version 4 is that of models with SVM. It adds the state of that, with the nested guest that runs.
+ * Version 5 is that of "amd/epyc". It adds the TSC ratio and all of MXCSR. */
+#define VERSION_32   1u
+#define VERSION_64   2u
+#define VERSION_AVX  3u
+#define VERSION_SVM  4u
+#define VERSION_EPYC 5u
 
 #define EFLAGS_FIXED 2u /* bit 1 is always set */
 
@@ -64,6 +66,7 @@ void x86_reset(struct x86 *cpu)
     memset(cpu->msr_mtrr_variable, 0, sizeof cpu->msr_mtrr_variable);
     memset(cpu->msr_mtrr_fixed, 0, sizeof cpu->msr_mtrr_fixed);
     cpu->tsc_offset = 0 - x86_cycles(cpu);
+    cpu->tsc_ratio = X86_TSC_RATIO_ONE;
     x87_init(&cpu->x87);
     memset(cpu->msr_long, 0, sizeof cpu->msr_long);
     memset(cpu->xmm, 0, sizeof cpu->xmm);
@@ -366,6 +369,19 @@ static bool load_avx(struct x86 *cpu, struct state_reader *reader)
     return x86_is_xcr0(cpu->xcr0);
 }
 
+static void save_epyc(const struct x86 *cpu, struct state_writer *writer)
+{
+    state_put_u64(writer, cpu->tsc_ratio);
+    state_put_u32(writer, cpu->mxcsr);
+}
+
+static bool load_epyc(struct x86 *cpu, struct state_reader *reader)
+{
+    cpu->tsc_ratio = state_get_u64(reader);
+    cpu->mxcsr = state_get_u32(reader);
+    return cpu->tsc_ratio <= X86_TSC_RATIO_MAX && (cpu->mxcsr & ~x86_mxcsr_bits(cpu)) == 0;
+}
+
 /* Pins, and what stands between two instructions. */
 #define CONDITIONS 8u
 #define SECOND_NMI (1u << (CONDITIONS + 4)) /* above the four breakpoints */
@@ -393,14 +409,25 @@ static void load_conditions(struct x86 *cpu, uint32_t bits)
     cpu->second_nmi = (bits & SECOND_NMI) != 0;
 }
 
+/* Returns the oldest version that has room for all the state of a processor. */
+static uint32_t version_for(const struct x86 *cpu)
+{
+    static const uint64_t added[] = {[VERSION_64] = X86_HAS_64,
+                                     [VERSION_AVX] = X86_HAS_XSAVE,
+                                     [VERSION_SVM] = X86_HAS_SVM,
+                                     [VERSION_EPYC] = X86_EPYC_FEATURES};
+    uint32_t version = VERSION_EPYC;
+    while (version > VERSION_32 && (cpu->features & added[version]) == 0) {
+        version--;
+    }
+    return version;
+}
+
 void x86_save(const struct x86 *cpu, struct state_writer *writer)
 {
     struct x86_registers registers;
     x86_get_registers(cpu, &registers);
-    uint32_t version = cpu->svm != NULL                       ? VERSION_SVM
-                       : (cpu->features & X86_HAS_XSAVE) != 0 ? VERSION_AVX
-                       : (cpu->features & X86_HAS_64) != 0    ? VERSION_64
-                                                              : VERSION_32;
+    uint32_t version = version_for(cpu);
     size_t section = state_begin_section(writer, STATE_TAG, version);
     state_put_u32(writer, (uint32_t)cpu->features);
     state_put_u64(writer, SIM_PLANTED(cycles_go_back) ? x86_cycles(cpu) & ~UINT64_C(1023)
@@ -414,6 +441,9 @@ void x86_save(const struct x86 *cpu, struct state_writer *writer)
     }
     if (version >= VERSION_AVX) {
         save_avx(cpu, writer);
+    }
+    if (version >= VERSION_EPYC) {
+        save_epyc(cpu, writer);
     }
     if (version >= VERSION_SVM) {
         svm_save(cpu, writer);
@@ -429,10 +459,10 @@ static bool has_version(struct state_reader reader, uint32_t version)
 bool x86_load(struct x86 *cpu, struct state_reader *reader)
 {
     struct x86_registers registers = {0};
-    uint32_t version = has_version(*reader, VERSION_SVM)   ? VERSION_SVM
-                       : has_version(*reader, VERSION_AVX) ? VERSION_AVX
-                       : has_version(*reader, VERSION_64)  ? VERSION_64
-                                                           : VERSION_32;
+    uint32_t version = VERSION_EPYC;
+    while (version > VERSION_32 && !has_version(*reader, version)) {
+        version--;
+    }
     struct state_reader section = state_get_section(reader, STATE_TAG, version);
     uint64_t features = state_get_u32(&section);
     uint64_t cycles = state_get_u64(&section);
@@ -443,6 +473,8 @@ bool x86_load(struct x86 *cpu, struct state_reader *reader)
     features |= version >= VERSION_64 ? load_64(cpu, &registers, &section) : 0;
     reset_avx(cpu);
     loaded = loaded && (version < VERSION_AVX || load_avx(cpu, &section));
+    cpu->tsc_ratio = X86_TSC_RATIO_ONE;
+    loaded = loaded && (version < VERSION_EPYC || load_epyc(cpu, &section));
     features |= version >= VERSION_SVM ? X86_HAS_SVM : 0;
     loaded = loaded && state_reader_ok(&section) && (features & ~cpu->features) == 0;
     if (loaded) {

@@ -111,8 +111,8 @@ enum x86_msr_answer svm_read_msr(const struct x86 *cpu, uint32_t number, uint64_
 enum x86_msr_answer svm_write_msr(struct x86 *cpu, uint32_t number, uint64_t value);
 /* Returns whether VM_CR forbids EFER.SVME. */
 bool svm_is_disabled(const struct x86 *cpu);
-/* Returns what a nested guest's time-stamp counter is ahead of the processor's. */
-uint64_t svm_time_offset(const struct x86 *cpu);
+/* Returns a nested guest's time-stamp counter: the processor's `stamp`, scaled and then shifted. */
+uint64_t svm_guest_time_stamp(const struct x86 *cpu, uint64_t stamp);
 
 /* ---- intercepts (svm/svm_intercepts.c); false is an exit that has begun (G2) ---- */
 

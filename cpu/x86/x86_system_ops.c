@@ -169,6 +169,15 @@ static bool put_native(struct x86 *cpu, const struct x86_op *op, uint64_t value)
     return true;
 }
 
+bool x86_set_ac(struct x86 *cpu, const struct x86_op *op)
+{
+    if (cpu->cpl != 0) {
+        return x86_fault(cpu, X86_UD);
+    }
+    x86_set_flags(cpu, x86_variant(op) != 0 ? X86_AC : 0, X86_AC);
+    return true;
+}
+
 bool x86_mov_r_cr(struct x86 *cpu, const struct x86_op *op)
 {
     uint64_t value;

@@ -2,6 +2,7 @@
 #include "cpu/x86/x86_table.h"
 
 #include "cpu/x86/x86_svm.h"
+#include "sim/basics.h"
 
 #define BYTE     X86_ROW_BYTE
 #define LOCK     X86_ROW_LOCK
@@ -377,4 +378,52 @@ const struct x86_row x86_row_crc32[2] = {
 const struct x86_row *x86_row(uint32_t opcode)
 {
     return (opcode & 0x100) != 0 ? &rows_0f[opcode & 0xff] : &rows[opcode & 0xff];
+}
+
+/* ---- what "amd/epyc" adds ---- */
+
+#define NO_MEMORY X86_ROW_NO_MEMORY
+#define ANY_DIGIT 8u
+
+/* clang-format off */
+static const struct extension {
+    uint8_t prefix;
+    uint16_t opcode;
+    uint8_t digit, first_modrm, last_modrm;
+    struct x86_row row;
+} extensions[] = {
+    {0,    0x101, 1,         0xca, 0xca, FEATURE(x86_set_ac, X86_MODRM, 0, 0, 2, X86_HAS_SMAP)},
+    {0,    0x101, 1,         0xcb, 0xcb, FEATURE(x86_set_ac, X86_MODRM, 0, 1, 2, X86_HAS_SMAP)},
+    {0xf3, 0x12b, ANY_DIGIT, 0,    0xff, FEATURE(x86_store_scalar, X86_MODRM, MEMORY, 4, 1, X86_HAS_SSE4A)},
+    {0xf2, 0x12b, ANY_DIGIT, 0,    0xff, FEATURE(x86_store_scalar, X86_MODRM, MEMORY, 8, 1, X86_HAS_SSE4A)},
+    {0x66, 0x178, ANY_DIGIT, 0,    0xff, FEATURE(x86_extrq, X86_MODRM_IMM16, NO_MEMORY, 1, 2, X86_HAS_SSE4A)},
+    {0x66, 0x179, ANY_DIGIT, 0,    0xff, FEATURE(x86_extrq, X86_MODRM, NO_MEMORY, 0, 2, X86_HAS_SSE4A)},
+    {0xf2, 0x178, ANY_DIGIT, 0,    0xff, FEATURE(x86_insertq, X86_MODRM_IMM16, NO_MEMORY, 1, 2, X86_HAS_SSE4A)},
+    {0xf2, 0x179, ANY_DIGIT, 0,    0xff, FEATURE(x86_insertq, X86_MODRM, NO_MEMORY, 0, 2, X86_HAS_SSE4A)},
+    {0xf3, 0x1ae, 0,         0xc0, 0xff, FEATURE(x86_read_base, X86_MODRM, 0, X86_FS, 4, X86_HAS_FSGSBASE)},
+    {0xf3, 0x1ae, 1,         0xc0, 0xff, FEATURE(x86_read_base, X86_MODRM, 0, X86_GS, 4, X86_HAS_FSGSBASE)},
+    {0xf3, 0x1ae, 2,         0xc0, 0xff, FEATURE(x86_write_base, X86_MODRM, 0, X86_FS, 20, X86_HAS_FSGSBASE)},
+    {0xf3, 0x1ae, 3,         0xc0, 0xff, FEATURE(x86_write_base, X86_MODRM, 0, X86_GS, 20, X86_HAS_FSGSBASE)},
+    {0,    0x1ae, 6,         0,    0xbf, FEATURE(x86_save_area, X86_MODRM, 0, 1, 80, X86_HAS_XSAVEOPT)},
+    {0x66, 0x1ae, 7,         0,    0xbf, FEATURE(x86_flush_line, X86_MODRM, 0, 0, 10, X86_HAS_CLFLUSHOPT)},
+    {0,    0x1c7, 4,         0,    0xbf, FEATURE(x86_save_compacted, X86_MODRM, 0, 1, 80, X86_HAS_XSAVEC)},
+    {0,    0x1c7, 7,         0xc0, 0xff, FEATURE(x86_rdrand, X86_MODRM, 0, 0, 200, X86_HAS_RDSEED)},
+    {0x66, 0x1c7, 7,         0xc0, 0xff, FEATURE(x86_rdrand, X86_MODRM, 0, 0, 200, X86_HAS_RDSEED)},
+    {0x66, 0x2f6, ANY_DIGIT, 0,    0xff, FEATURE(x86_adcx, X86_MODRM, 0, 0, 1, X86_HAS_ADX)},
+    {0xf3, 0x2f6, ANY_DIGIT, 0,    0xff, FEATURE(x86_adox, X86_MODRM, 0, 0, 1, X86_HAS_ADX)},
+};
+/* clang-format on */
+
+const struct x86_row *x86_epyc_row(uint64_t features, uint8_t prefix, uint32_t opcode,
+                                   uint8_t modrm)
+{
+    for (const struct extension *it = extensions; it < extensions + ARRAY_LENGTH(extensions);
+         it++) {
+        if (it->opcode == opcode && it->prefix == prefix && (features & it->row.feature) != 0 &&
+            (it->digit == ANY_DIGIT || it->digit == (modrm >> 3 & 7)) && modrm >= it->first_modrm &&
+            modrm <= it->last_modrm) {
+            return &it->row;
+        }
+    }
+    return NULL;
 }

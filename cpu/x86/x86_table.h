@@ -14,6 +14,7 @@ enum x86_format {
     X86_IMM16,
     X86_IMM, /* of the operand's size */
     X86_MODRM_IMM8,
+    X86_MODRM_IMM16,
     X86_MODRM_IMM,
     X86_OFFSET, /* an address without ModRM, of the address's size */
     X86_FAR,    /* offset and selector */
@@ -57,6 +58,10 @@ static inline uint32_t x86_row_cost(const struct x86_row *row)
 
 /* 0 to 0xff: one byte; 0x100 to 0x1ff: behind 0F. NULL: #UD. */
 const struct x86_row *x86_row(uint32_t opcode);
+/* Returns the row of an instruction of X86_EPYC_FEATURES, or NULL if it is none of those in `features`.
+ * `prefix` is 0, 66, F2 or F3; `opcode` has its map in bits 9:8. */
+const struct x86_row *x86_epyc_row(uint64_t features, uint8_t prefix, uint32_t opcode,
+                                   uint8_t modrm);
 /* 0F 38 F0 and F1 */
 extern const struct x86_row x86_row_movbe[2];
 /* F3 0F B8 */

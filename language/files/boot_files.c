@@ -23,6 +23,9 @@
 
 const struct x86_model *boot_files_model(const struct scenario_guest *guest)
 {
+    if (guest->reduced_cpu != NULL) {
+        return guest->reduced_cpu;
+    }
     const struct x86_model *model = x86_model_find(scenario_pc_cpu(guest));
     SIM_ASSERT(model != NULL);
     return guest->compatible ? x86_model_compatible(model) : model;

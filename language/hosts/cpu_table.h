@@ -18,8 +18,9 @@
 
 /* The best that the processor has: what `auto` stands for. */
 enum scenario_paging cpu_table_paging(enum scenario_cpu cpu);
-/* The PC's processor that can run guests of its own. Nodes from AMD's Zen on offer it. */
-#define CPU_TABLE_SVM_MODEL "amd/zen-svm"
+/* The PC's processors that can run guests of their own: the default, and the richest. Nodes from AMD's Zen on offer both. */
+#define CPU_TABLE_SVM_MODEL  "amd/zen-svm"
+#define CPU_TABLE_EPYC_MODEL "amd/epyc"
 enum scenario_dirty_log cpu_table_dirty_log(enum scenario_cpu cpu, enum scenario_paging paging);
 /* Why a VM that was booted on one processor does not run on another: "another processor", of the other maker, or "an older processor",
  * whose features it would miss. NULL if it runs there. A `compatible` guest was shown no feature that an older one lacks. */

@@ -30,9 +30,33 @@ const char *pc_rules_lacks(const struct scenario_guest *guest, const struct scen
         return "64-bit mode over EPT or NPT";
     }
     if (!scenario_cpu_is_intel(node->cpu) && node->cpu >= SCENARIO_CPU_ZEN) {
-        host = x86_model_find(CPU_TABLE_SVM_MODEL);
+        host = x86_model_find(CPU_TABLE_EPYC_MODEL);
     }
     return x86_model_lacks(shown, x86_model_64(host) != NULL ? x86_model_64(host) : host);
+}
+
+/* Gives a guest with `cpu-without` a processor model of its own. */
+static void reduce_cpu(struct scenario *scenario, struct scenario_guest *guest,
+                       struct diagnostics *diagnostics)
+{
+    if (guest->cpu_without_count == 0) {
+        return;
+    }
+
+    const struct x86_model *whole = boot_files_model(guest);
+    struct x86_model *reduced = arena_alloc(&scenario->arena, sizeof *reduced);
+    *reduced = *whole;
+    for (uint32_t i = 0; i < guest->cpu_without_count; i++) {
+        const uint64_t feature = UINT64_C(1) << guest->cpu_without[i].bit;
+        if ((whole->features & feature) == 0) {
+            diagnostics_error(
+                diagnostics, loader_place(guest->source, "cpu-without"),
+                "%s cannot be switched off, because the processor %s does not have it",
+                x86_feature_name(feature), whole->name);
+        }
+        reduced->features &= ~feature;
+    }
+    guest->reduced_cpu = reduced;
 }
 
 /* A VM begins only where its guest's processor can be shown to it. */
@@ -225,6 +249,7 @@ void pc_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
         check_cpu_type(scenario, &scenario->vms[i], diagnostics);
         if (scenario->vms[i].guest.machine == SCENARIO_PC) {
             name_console_file(&scenario->arena, &scenario->vms[i]);
+            reduce_cpu(scenario, &scenario->vms[i].guest, diagnostics);
             check_vm(&scenario->vms[i], diagnostics);
             check_node(scenario, &scenario->vms[i], diagnostics);
             fencing_rules_check_vm(scenario, &scenario->vms[i], diagnostics);

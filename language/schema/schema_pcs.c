@@ -1,4 +1,5 @@
 /* language/schema/schema_pcs.c - rows of the schema: guests that are machines. */
+#include "cpu/x86/x86_model.h"
 #include "language/schema_maps.h"
 #include "language/vms/scenario_vms.h"
 
@@ -29,7 +30,48 @@ const struct schema_choice schema_pc_cpus[] = {
     {"intel/icelake-v3", 19, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
     {"amd/zen-v3", 20, "x86-64-v3, AES-NI, PCLMULQDQ, SHA"},
     {"amd/zen-svm", 21, "the same, and SVM with nested paging for a hypervisor in the guest"},
+    {"amd/epyc", 22, "the same, the TSC ratio, and all else that QEMU's model `EPYC` demands"},
     {0}};
+
+#define BIT_OF(feature) __builtin_ctzll(X86_HAS_##feature)
+
+static const struct schema_choice cpu_features[] = {
+    {"adx", BIT_OF(ADX), "ADCX and ADOX"},
+    {"aes", BIT_OF(AES), "AES-NI"},
+    {"avx", BIT_OF(AVX), "AVX, and with it AVX2, FMA and F16C"},
+    {"bmi", BIT_OF(BMI), "BMI1, BMI2 and LZCNT"},
+    {"clflushopt", BIT_OF(CLFLUSHOPT), "CLFLUSHOPT"},
+    {"fsgsbase", BIT_OF(FSGSBASE), "the instructions for the bases of FS and GS"},
+    {"misalignsse", BIT_OF(MISALIGNED_SSE), "the mode in which SSE needs no alignment"},
+    {"movbe", BIT_OF(MOVBE), "MOVBE"},
+    {"pclmulqdq", BIT_OF(PCLMUL), "PCLMULQDQ"},
+    {"popcnt", BIT_OF(POPCNT), "POPCNT"},
+    {"rdrand", BIT_OF(RDRAND), "RDRAND"},
+    {"rdseed", BIT_OF(RDSEED), "RDSEED"},
+    {"sha-ni", BIT_OF(SHA), "the instructions for SHA"},
+    {"smap", BIT_OF(SMAP), "supervisor-mode access prevention"},
+    {"sse4a", BIT_OF(SSE4A), "SSE4a"},
+    {"tsc-scale", BIT_OF(TSC_RATIO), "the TSC ratio of SVM"},
+    {"xgetbv1", BIT_OF(XGETBV1), "XGETBV of the parts in use"},
+    {"xsavec", BIT_OF(XSAVEC), "XSAVEC"},
+    {"xsaveopt", BIT_OF(XSAVEOPT), "XSAVEOPT"},
+    {0}};
+
+static const struct schema_key cpu_feature_keys[] = {
+    {.name = "feature",
+     AT(scenario_cpu_feature, bit),
+     .type = SCHEMA_CHOICE,
+     .choices = cpu_features,
+     .required = true,
+     .meaning = "CPUID does not show it, and the processor does not have it."},
+};
+const struct schema_map schema_cpu_feature = {
+    .name = "guest.cpu-without",
+    .bytes = sizeof(struct scenario_cpu_feature),
+    KEYS(cpu_feature_keys),
+    .shorthand = "feature",
+    .meaning = "A feature of a PC's processor that is switched off.",
+};
 
 const struct schema_choice schema_pc_boards[] = {
     {"legacy", SCENARIO_LEGACY_BOARD, "one processor, and the chips of a PC/AT"},

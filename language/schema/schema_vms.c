@@ -307,7 +307,8 @@ static const struct schema_key guest_keys[] = {
      .default_text = "false",
      .after = "image",
      .undrawn = UNDRAWN_GUEST,
-     .meaning = "It has /dev/kvm. Its `cpu` is `amd/zen-svm`, its image gets the module kvm_amd, "
+     .meaning = "It has /dev/kvm. Its `cpu` is `amd/zen-svm` unless you choose `amd/epyc`, its "
+                "image gets the module kvm_amd, "
                 "and nodes without a `cpu` are `amd/zen`."},
     {.name = "units-may-crash",
      AT(scenario_guest, units_may_crash),
@@ -354,6 +355,13 @@ static const struct schema_key guest_keys[] = {
      .undrawn = UNDRAWN_GUEST,
      .meaning = "The processor model that the guest sees. It can migrate only to nodes with all "
                 "its features."},
+    {.name = "cpu-without",
+     LIST_AT(scenario_guest, cpu_without, cpu_without_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_cpu_feature,
+     .after = "machine",
+     .undrawn = UNDRAWN_GUEST,
+     .meaning = "Features of its `cpu` that are switched off, as in `[adx, smap]`."},
     {.name = "compatible",
      AT(scenario_guest, compatible),
      .type = SCHEMA_FLAG,

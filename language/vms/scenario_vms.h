@@ -146,6 +146,11 @@ struct scenario_healthy {
     int64_t timeout_ns;
 };
 
+struct scenario_cpu_feature {
+    const struct yaml_node *source;
+    int bit; /* The number of its bit among X86_HAS_*. */
+};
+
 struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
@@ -153,6 +158,10 @@ struct scenario_guest {
     int cpu_type; /* An enum scenario_cpu_type. */
     /* The settings of a PC. */
     int cpu; /* The processor model, as an index for x86_model_at. */
+    struct scenario_cpu_feature *cpu_without;
+    uint32_t cpu_without_count;
+    const struct x86_model
+        *reduced_cpu; /* Derived: the model without those features, or NULL if there are none. */
     int64_t clock_hz;
     const char *date; /* NULL if not given. */
     enum scenario_pc_board board;

@@ -80,6 +80,33 @@ bool x86_swapgs(struct x86 *cpu, const struct x86_op *op)
     return true;
 }
 
+static bool reaches_bases(struct x86 *cpu)
+{
+    return (x86_in_64_bit_mode(cpu) && (cpu->cr4 & X86_CR4_FSGSBASE) != 0) ||
+           x86_fault(cpu, X86_UD);
+}
+
+bool x86_read_base(struct x86 *cpu, const struct x86_op *op)
+{
+    return reaches_bases(cpu) &&
+           x86_put_rm(cpu, op, x86_operand_bytes(op), cpu->segments[x86_variant(op)].base);
+}
+
+bool x86_write_base(struct x86 *cpu, const struct x86_op *op)
+{
+    const uint32_t segment = x86_variant(op);
+    const uint64_t base = x86_get(cpu, x86_rm(op), x86_operand_bytes(op));
+    if (!reaches_bases(cpu)) {
+        return false;
+    }
+    if (!guest_is_canonical(base)) {
+        return x86_fault_code(cpu, X86_GP, 0);
+    }
+    cpu->segments[segment].base = base;
+    cpu->r[segment == X86_FS ? X86_FS_BASE : X86_GS_BASE] = base;
+    return true;
+}
+
 bool x86_rdtscp(struct x86 *cpu, const struct x86_op *op)
 {
     (void)op;

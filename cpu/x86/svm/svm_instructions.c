@@ -3,6 +3,7 @@
 
 #include "cpu/x86/x86_functions.h"
 
+#define MSR_TSC_RATIO   0xc0000104u
 #define MSR_VM_CR       0xc0010114u
 #define MSR_VM_HSAVE_PA 0xc0010117u
 
@@ -91,8 +92,17 @@ bool x86_rsm(struct x86 *cpu, const struct x86_op *op)
 
 /* ---- registers ---- */
 
+static bool is_tsc_ratio(const struct x86 *cpu, uint32_t number)
+{
+    return number == MSR_TSC_RATIO && (cpu->features & X86_HAS_TSC_RATIO) != 0;
+}
+
 enum x86_msr_answer svm_read_msr(const struct x86 *cpu, uint32_t number, uint64_t *out)
 {
+    if (is_tsc_ratio(cpu, number)) {
+        *out = cpu->tsc_ratio;
+        return X86_MSR_DONE;
+    }
     if (number != MSR_VM_CR && number != MSR_VM_HSAVE_PA) {
         return X86_MSR_UNKNOWN;
     }
@@ -103,6 +113,13 @@ enum x86_msr_answer svm_read_msr(const struct x86 *cpu, uint32_t number, uint64_
 enum x86_msr_answer svm_write_msr(struct x86 *cpu, uint32_t number, uint64_t value)
 {
     struct svm *svm = cpu->svm;
+    if (is_tsc_ratio(cpu, number)) {
+        if (value > X86_TSC_RATIO_MAX) {
+            return X86_MSR_REFUSED;
+        }
+        cpu->tsc_ratio = value;
+        return X86_MSR_DONE;
+    }
     if (number == MSR_VM_HSAVE_PA) {
         if (!svm_is_page(value)) {
             return X86_MSR_REFUSED;
@@ -128,7 +145,9 @@ bool svm_is_disabled(const struct x86 *cpu)
     return (cpu->svm->vm_cr & SVM_DISABLED) != 0;
 }
 
-uint64_t svm_time_offset(const struct x86 *cpu)
+uint64_t svm_guest_time_stamp(const struct x86 *cpu, uint64_t stamp)
 {
-    return cpu->svm->control.tsc_offset;
+    __extension__ typedef unsigned __int128 wide;
+    return (uint64_t)((wide)stamp * cpu->tsc_ratio / X86_TSC_RATIO_ONE) +
+           cpu->svm->control.tsc_offset;
 }

@@ -93,7 +93,8 @@ static void emit_switch(struct emitter *e, struct host_operand value, int32_t bi
 void jit_emit_load_mxcsr(struct emitter *e)
 {
     emit_move(e, 4, JIT_T1, JIT_FIELD(cpu.mxcsr));
-    emit_alu_constant(e, HOST_AND, 4, host_direct(JIT_T1), MXCSR_MASKS);
+    /* A host without misaligned SSE would fault on that bit. */
+    emit_alu_constant(e, HOST_AND, 4, host_direct(JIT_T1), MXCSR_MASKS | X86_MXCSR_MISALIGNED);
     emit_alu_constant(e, HOST_CMP, 4, host_direct(JIT_T1), MXCSR_MASKS);
     uint8_t *unmasked = emit_skip(e, HOST_IF_NE);
 

@@ -37,6 +37,11 @@ static bool is_available(struct x86 *cpu, bool uses_xmm, bool uses_mmx)
                                         : !uses_mmx || x86_float_is_quiet(cpu);
 }
 
+bool x86_sse_is_available(struct x86 *cpu)
+{
+    return is_available(cpu, true, false);
+}
+
 /* Sets the x87 tags and clears TOP, because the MMX registers alias the x87's significands. */
 static void set_x87_tags(struct x86 *cpu, uint8_t valid)
 {
@@ -104,6 +109,12 @@ bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
     return done;
 }
 
+static bool needs_aligned_source(const struct x86 *cpu, const struct x86_vector_row *row)
+{
+    return x86_vector_is_aligned(row) &&
+           ((cpu->mxcsr & X86_MXCSR_MISALIGNED) == 0 || row->compute == x86_vector_move);
+}
+
 /* Executes an instruction whose destination is ModRM.reg. */
 static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_vector_row *row,
                    struct x86_vector_work *w)
@@ -111,7 +122,7 @@ static bool to_reg(struct x86 *cpu, const struct x86_op *op, const struct x86_ve
     w->a = get(cpu, row->reg, op->a);
     if (!w->memory) {
         w->b = get(cpu, row->rm, op->b);
-    } else if (!x86_vector_locate(cpu, op, w->bytes, x86_vector_is_aligned(row), GUEST_READ) ||
+    } else if (!x86_vector_locate(cpu, op, w->bytes, needs_aligned_source(cpu, row), GUEST_READ) ||
                !x86_read_bytes(cpu, cpu->linear, &w->b, w->bytes)) {
         return false;
     }
@@ -177,7 +188,7 @@ bool x86_emms(struct x86 *cpu, const struct x86_op *op)
 
 static bool reaches_mxcsr(struct x86 *cpu, const struct x86_op *op)
 {
-    return x86_vex_has(op, X86_VEX) ? x86_avx_is_available(cpu) : is_available(cpu, true, false);
+    return x86_vex_has(op, X86_VEX) ? x86_avx_is_available(cpu) : x86_sse_is_available(cpu);
 }
 
 bool x86_ldmxcsr(struct x86 *cpu, const struct x86_op *op)
@@ -186,7 +197,7 @@ bool x86_ldmxcsr(struct x86 *cpu, const struct x86_op *op)
     if (!reaches_mxcsr(cpu, op) || !x86_get_rm(cpu, op, 4, &value)) {
         return false;
     }
-    if (value > X86_MXCSR_BITS) {
+    if ((value & ~x86_mxcsr_bits(cpu)) != 0) {
         return x86_fault_code(cpu, X86_GP, 0);
     }
     cpu->mxcsr = (uint32_t)value;

@@ -98,6 +98,8 @@ SIM_CHECKED bool x86_vector_locate(struct x86 *cpu, const struct x86_op *op, uin
 /* Stores at DS:rDI those bytes of `a` whose byte in `b` is negative. */
 SIM_CHECKED bool x86_vector_store_masked(struct x86 *cpu, const struct x86_op *op,
                                          const struct x86_vector_work *w);
+/* Raises #UD or #NM, and returns false, if the control registers forbid SSE. */
+SIM_CHECKED bool x86_sse_is_available(struct x86 *cpu);
 /* Records exceptions in MXCSR. If any is unmasked, raises a fault and returns false. */
 SIM_CHECKED bool x86_vector_conclude(struct x86 *cpu, uint32_t raised);
 

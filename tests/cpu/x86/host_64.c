@@ -3,8 +3,10 @@
 #include "tests/cpu/x86/host_64.h"
 
 #ifdef __x86_64__
+#include <cpuid.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <ucontext.h>
 
@@ -84,6 +86,18 @@ bool host_64_open(void)
     return is_open;
 }
 
+bool host_64_is_epyc(void)
+{
+    enum { MISALIGNED_SSE = 1 << 7, XSAVE_VARIANTS = 7, KERNEL_ALLOWS_FSGSBASE = 2 };
+    const unsigned of_leaf_7 = bit_ADX | bit_RDSEED | bit_CLFLUSHOPT,
+                   of_amd = bit_SSE4a | MISALIGNED_SSE;
+    unsigned a = 0, b = 0, c = 0, d = 0;
+    return __get_cpuid_count(7, 0, &a, &b, &c, &d) && (b & of_leaf_7) == of_leaf_7 &&
+           __get_cpuid_count(0xd, 1, &a, &b, &c, &d) && (a & XSAVE_VARIANTS) == XSAVE_VARIANTS &&
+           __get_cpuid(0x80000001, &a, &b, &c, &d) && (c & of_amd) == of_amd &&
+           (getauxval(AT_HWCAP2) & KERNEL_ALLOWS_FSGSBASE) != 0;
+}
+
 void host_64_run(struct case_64 *c)
 {
     running = c;
@@ -93,6 +107,11 @@ void host_64_run(struct case_64 *c)
     memcpy(c->data, window + 3 * MMU_PAGE_BYTES, sizeof c->data);
 }
 #else
+bool host_64_is_epyc(void)
+{
+    return false;
+}
+
 bool host_64_open(void)
 {
     return false;

@@ -30,6 +30,8 @@ struct case_64 {
 /* Maps the window and installs the signal handlers. Returns false if that fails or if the host
  * lacks x86-64-v2. */
 bool host_64_open(void);
+/* Returns whether the host is one of AMD's with all that "amd/epyc" adds for programs. */
+bool host_64_is_epyc(void);
 /* Runs the case until its first exception, and stores the resulting state in `c`. */
 void host_64_run(struct case_64 *c);
 

@@ -11,8 +11,13 @@ void hypervisor_intercept(struct hypervisor *h, uint32_t code)
 
 void hypervisor_open(struct hypervisor *h, struct program guest)
 {
+    hypervisor_open_on(h, "amd/zen-svm", guest);
+}
+
+void hypervisor_open_on(struct hypervisor *h, const char *model, struct program guest)
+{
     struct machine *m = &h->machine;
-    long_machine_open(m, "amd/zen-svm", 0);
+    long_machine_open(m, model, 0);
     machine_write(m, HYPERVISOR_CODE, runs_once_start, (uint32_t)(runs_once_end - runs_once_start));
     machine_write(m, PROGRAM_AT, guest.start, (uint32_t)(guest.end - guest.start));
     cr_assert(x86_write_efer(m->cpu, m->cpu->msr_efer | X86_EFER_SVME));

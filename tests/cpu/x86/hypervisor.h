@@ -22,6 +22,8 @@ struct hypervisor {
 };
 
 void hypervisor_open(struct hypervisor *h, struct program guest);
+/* The same on another processor than "amd/zen-svm". */
+void hypervisor_open_on(struct hypervisor *h, const char *model, struct program guest);
 void hypervisor_intercept(struct hypervisor *h, uint32_t code);
 /* Writes the control block, and puts the processor before the hypervisor's first instruction. */
 void hypervisor_prepare(struct hypervisor *h);

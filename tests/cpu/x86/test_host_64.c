@@ -5,7 +5,9 @@
 #include "cpu/x86/translator/translator.h"
 #include "cpu/x86/vector/x86_vector.h"
 #include "cpu/x86/x86_vex.h"
+#include "sim/basics.h"
 #include "tests/cpu/x86/host_64.h"
+#include "tests/cpu/x86/program.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -13,7 +15,6 @@
 
 #define COUNT(array) ((uint32_t)(sizeof(array) / sizeof *(array)))
 
-#define MODEL   "intel/icelake-v3"
 #define CODE_AT 0x10000u
 #define DATA_AT 0x20000u
 #define START   0x800u
@@ -21,6 +22,7 @@
 
 /* ---- cases ---- */
 
+static const char *model = "intel/icelake-v3"; /* Each test is a process of its own. */
 static uint64_t drawn;
 
 static uint64_t bits(void)
@@ -203,7 +205,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
     }
 
     bool is_defined = x86_parse(text, length + 8, X86_MODE_64 | X86_MODE_CODE32,
-                                x86_model_find(MODEL)->features, &i.parsed) == X86_PARSED;
+                                x86_model_find(model)->features, &i.parsed) == X86_PARSED;
     i.bytes = is_defined ? i.parsed.bytes : length + 8;
     memcpy(code, text, i.bytes);
     return i;
@@ -214,7 +216,7 @@ static struct instruction write_instruction(uint8_t *code, const char *opcodes, 
 static void open_machine(struct machine *m, bool fast)
 {
     x86_translator_choose(X86_TRANSLATE_NOTHING);
-    long_machine_open(m, MODEL, 3);
+    long_machine_open(m, model, 3);
     long_machine_poke(m, LONG_TABLES, 0); /* Leave only the window mapped. */
     long_machine_map(m, 1, CODE_AT | 7);
     long_machine_map(m, 3, UINT64_C(1) << 63 | DATA_AT | 7);
@@ -430,7 +432,8 @@ static bool compare_case(const struct case_64 *given, const struct instruction *
         return false;
     }
     host_64_run(&host);
-    if (host.units.mxcsr > X86_MXCSR_BITS) { /* AMD's MXCSR has an additional bit. */
+    if ((host.units.mxcsr & ~x86_mxcsr_bits(so_far.machine.cpu)) !=
+        0) { /* AMD's MXCSR has an additional bit. */
         return false;
     }
     so_far.compared += own.vector != X86_UD;
@@ -486,6 +489,84 @@ Test(x86_64, sha_does_what_the_host_does)
 Test(x86_64, counts_of_zeros_do_what_the_host_does)
 {
     compare_with_host(X86_HAS_BMI, "1bc-1bd", 2000, 1000);
+}
+
+/* ---- what "amd/epyc" adds ---- */
+
+static void open_epyc_comparison(void)
+{
+    if (!host_64_is_epyc()) {
+        cr_skip_test("this machine has no processor with the features of AMD's EPYC");
+    }
+    model = "amd/epyc";
+    open_comparison(X86_HAS_AVX);
+    so_far.machine.cpu->cr4 |= X86_CR4_FSGSBASE;
+}
+
+Test(x86_64, adx_and_sse4a_do_what_the_host_does)
+{
+    open_epyc_comparison();
+    static struct case_64 given;
+    for (uint32_t n = scaled(12000); n > 0; n--) {
+        draw_state(&given, draw(5));
+        struct instruction i = write_instruction(given.code + START, "178-179 2f6", 0);
+        (void)compare_case(&given, &i);
+    }
+    cr_expect_gt(so_far.compared, scaled(1000));
+    machine_close(&so_far.machine);
+}
+
+Test(x86_64, misaligned_sse_does_what_the_host_does)
+{
+    open_epyc_comparison();
+    static struct case_64 given;
+    for (uint32_t n = scaled(10000); n > 0; n--) {
+        draw_state(&given, 7);
+        given.units.mxcsr |= X86_MXCSR_MISALIGNED;
+        struct instruction i = write_instruction(given.code + START, vector_opcodes, 0);
+        (void)compare_case(&given, &i);
+    }
+    cr_expect_gt(so_far.compared, scaled(2500));
+    machine_close(&so_far.machine);
+}
+
+/* Each snippet hides what processors may choose: random numbers, and the x87's last pointers. */
+#define SNIPPET(name, text) PROGRAM(name, ".code64\n" text)
+#define AREA                "and $-64, %rsp; sub $1024, %rsp; xor %edx, %edx; and $6, %eax;"
+SNIPPET(stores_scalars, "movntss %xmm9, (%rsp); movntsd %xmm2, 9(%rsp)");
+SNIPPET(flushes_line, "clflushopt (%rsp)");
+SNIPPET(draws_seed,
+        "1: rdseed %bx; jnc 1b; mov $0, %bx; 2: rdseed %r9d; jnc 2b; shr $32, %r9; cmp %eax, %eax");
+SNIPPET(moves_base, "wrgsbase %r10d; rdgsbase %rbx; wrgsbase %rsp; rdgsbase %r9d; mov %gs:8, %rcx");
+SNIPPET(asks_use, "mov $1, %ecx; xgetbv; and $6, %eax; inc %ecx; xgetbv");
+SNIPPET(saves_optimized, AREA "xsaveopt (%rsp); cmp %eax, %eax");
+SNIPPET(saves_compacted, AREA "xsavec (%rsp); cmp %eax, %eax");
+SNIPPET(restores_compacted,
+        AREA "xsavec (%rsp); and %bl, 512(%rsp); and %cl, 520(%rsp); vpcmpeqb %ymm3, %ymm3, %ymm3;"
+             "movl $0x3f80, -4(%rsp); ldmxcsr -4(%rsp); mov %esi, %eax; and $6, %eax; cmp %eax, "
+             "%eax; xrstor (%rsp)");
+
+Test(x86_64, further_instructions_of_epyc_do_what_the_host_does)
+{
+    const struct program snippets[] = {PROGRAM_OF(stores_scalars),  PROGRAM_OF(flushes_line),
+                                       PROGRAM_OF(draws_seed),      PROGRAM_OF(moves_base),
+                                       PROGRAM_OF(asks_use),        PROGRAM_OF(saves_optimized),
+                                       PROGRAM_OF(saves_compacted), PROGRAM_OF(restores_compacted)};
+    static struct case_64 given;
+    open_epyc_comparison();
+    for (const struct program *it = snippets; it < snippets + ARRAY_LENGTH(snippets); it++) {
+        const struct instruction whole = {.bytes = (uint32_t)(it->end - it->start)};
+        so_far.compared = 0;
+        for (uint32_t n = scaled(100); n > 0; n--) {
+            draw_state(&given, 0);
+            given.general[X86_ESP] = WINDOW_DATA + MMU_PAGE_BYTES - draw(200);
+            given.code[START] = 0x90; /* After a NOP, no prefix looks reserved. */
+            memcpy(given.code + START + 1, it->start, whole.bytes);
+            (void)compare_case(&given, &whole);
+        }
+        cr_expect_eq(so_far.compared, scaled(100));
+    }
+    machine_close(&so_far.machine);
 }
 
 /* ---- with a VEX prefix ---- */
