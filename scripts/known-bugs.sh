@@ -50,6 +50,8 @@ bug     600 qemu-order.yaml            qemu=bookworm --runs=200
 control 600 qemu-order.yaml            qemu=backports
 bug     600 qemu-postcopy.yaml         qemu=bookworm --runs=200
 control 600 qemu-postcopy.yaml         qemu=backports
+bug     600 qemu-paused.yaml           qemu=bookworm
+control 600 qemu-paused.yaml           qemu=backports
 bug     600 qemu-neither.yaml          completion=unconfirmed
 control 600 qemu-neither.yaml          completion=confirmed
 bug     600 qemu-both.yaml             autostart=true
@@ -76,7 +78,7 @@ END
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
     [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost
-    [rabbitmq-autoheal]=writes.lost [redis]=writes.lost)
+    [rabbitmq-autoheal]=writes.lost [redis]=writes.lost [qemu-paused]='deactivates a disk')
 
 install_releases() { # FILE
     local release

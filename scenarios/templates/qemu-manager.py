@@ -5,7 +5,9 @@ usage: qemu-manager.py QEMU [OPTION...]
 Each host runs one manager. It takes a line on TCP port 7000, and answers when the order has ended:
 
     boot HOST       The guest starts on HOST. Any other host starts a QEMU that waits for it.
-    migrate HOST    The guest moves to HOST.
+    migrate HOST    The guest moves to HOST. A paused guest stays paused there.
+    pause           The guest stops running.
+    resume          The paused guest runs again.
 
 The source's manager leads a migration, and sends requests to the destination's over UDP. A manager
 that has restarted has no guest. The settings are environment variables, which docs/guides/testing/qemu.md lists.
@@ -24,6 +26,7 @@ from collections.abc import Callable
 
 GUEST = os.getenv("GUEST", "guest")
 SERVICE = os.getenv("SERVICE", "qemu")
+OPTIONS = os.getenv("OPTIONS", "").split()
 CAPABILITIES = os.getenv("CAPABILITIES", "return-path").split()
 PARAMETERS = json.loads(os.getenv("PARAMETERS", "{}"))
 POSTCOPY_AFTER = int(os.getenv("POSTCOPY_AFTER", "0"))
@@ -108,12 +111,13 @@ class Qemu:
         self.commands = self.signs_of_life = 0
         self.first_count = self.last_count = -1  # The numbers of COUNTER in its output; -1 before the first.
         self.runs = self.has_run = self.has_ended = self.is_killed = False
+        self.is_paused = False  # It has the guest, which the order "pause" has stopped here or on an earlier host.
         self.is_receiving = "-incoming" in options  # Such a QEMU exits if its migration fails.
         self.monitor, its_monitor = socket.socketpair()
         output, its_output = socket.socketpair()
         with its_monitor, its_output:
             its_monitor.set_inheritable(True)
-            command = [*sys.argv[1:], *options, "-chardev", f"socket,id=manager,fd={its_monitor.fileno()}",
+            command = [*sys.argv[1:], *OPTIONS, *options, "-chardev", f"socket,id=manager,fd={its_monitor.fileno()}",
                        "-mon", "manager,mode=control"]
             self.pid = os.posix_spawnp(command[0], command, os.environ, file_actions=[
                 (os.POSIX_SPAWN_DUP2, its_output.fileno(), fd) for fd in (0, 1, 2)])
@@ -143,6 +147,7 @@ class Qemu:
 
     def require(self, command: str, arguments: dict) -> None:
         if self.ask(command, arguments, LIMIT_S) is None:
+            self.kill()
             raise RuntimeError(f"QEMU did not accept {command}: {self.complaint}")
 
     def wait(self, is_done: Callable[[], object], seconds: float) -> bool:
@@ -153,6 +158,26 @@ class Qemu:
         """Waits until the guest runs and has printed ALIVE in so many further lines."""
         goal = self.signs_of_life + (lines if ALIVE else 0)
         return self.wait(lambda: self.runs and self.signs_of_life >= goal, LIMIT_S)
+
+    def verify(self, source_count: int) -> None:
+        """Checks that the guest goes on after its arrival. The second line follows a whole sweep at this host."""
+        check(self.shows_life(2), "the guest goes on at the destination after a migration", self.status)
+        if self.first_count >= 0:
+            check(self.first_count > source_count, "the guest counts on from where it was at the source",
+                  f"{source_count} at the source, then {self.first_count}")
+
+    def pause(self) -> None:
+        self.require("stop", {})
+        self.is_paused = True
+
+    def resume(self) -> None:
+        has_moved, count = not self.has_run, self.last_count
+        self.require("cont", {})
+        self.is_paused = False
+        if has_moved:
+            self.verify(count)
+        else:
+            check(self.shows_life(1), "the guest goes on after a pause", self.status)
 
     def disconnect(self) -> None:
         self.ask("yank", {"instances": [{"type": "migration"}]})
@@ -202,8 +227,9 @@ class Qemu:
 
     def on_exit(self) -> None:
         code = os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
-        has_guest = self.has_run and not self.is_receiving and (self.runs or self.status != "completed")
+        has_guest = not self.is_receiving and (self.runs or self.is_paused or (self.has_run and self.status != "completed"))
         self.has_ended = True
+        self.is_paused = False
         self.set_running(False)
         if code < 0 and not self.is_killed:
             check(False, f"QEMU does not crash in the migration state {self.status}", signal.Signals(-code).name)
@@ -230,6 +256,7 @@ class Migration:
     def __init__(self, qemu: Qemu, destination: str) -> None:
         self.qemu, self.destination = qemu, destination
         self.port = MIGRATION_PORT
+        self.is_live = not qemu.is_paused
         self.step = "connect"
         self.rounds = self.progress = 0
         self.reported = {"pages": 0, "zero-pages": 0, "bytes": 0}
@@ -307,11 +334,17 @@ class Migration:
 
     def roll_back(self, reason: str) -> Failed:
         """Keeps the guest at the source, and returns the error to raise."""
-        if self.qemu.status == "completed":
+        if self.is_live and self.qemu.status == "completed":
             self.qemu.send("cont")
         self.call("discard", STALL_S)
-        check(self.qemu.shows_life(1), "the guest goes on at the source after a failed migration", self.qemu.status)
+        if self.is_live:
+            check(self.qemu.shows_life(1), "the guest goes on at the source after a failed migration", self.qemu.status)
         return Failed(reason)
+
+    def give_guest(self) -> str:
+        """Makes the destination the owner of the guest, and returns the state of the destination."""
+        self.qemu.is_paused = False
+        return self.call("run" if self.is_live else "keep")
 
     def hand_over(self) -> None:
         """Lets the guest run at the destination, once all of it has arrived there."""
@@ -328,12 +361,12 @@ class Migration:
         check(state != "failed" and not (state == "absent" and missing > 0),
               "the guest has reached the destination if the source says 'completed'",
               f"the destination's QEMU: {state}; unacknowledged bytes: {missing}")
-        if state != "arrived" or (state := self.call("run")) != "arrived":
+        if state != "arrived" or (state := self.give_guest()) != "arrived":
             raise Failed(f"the destination did not confirm that the guest runs ({state})")
 
     def post_copy(self) -> None:
         """Follows post-copy to its end, and connects again whenever it breaks or stalls."""
-        self.call("run")
+        self.give_guest()
         while (event := self.next_event()) != "completed":
             if event == "failed":
                 raise self.roll_back("QEMU gave up after the switch to post-copy")
@@ -394,7 +427,8 @@ class Migration:
             return f"failed: {failure}"
         report({"migration": GUEST, "outcome": "succeeded"})
         self.qemu.kill()
-        self.call("verify", LOCAL_S)
+        if self.is_live:
+            self.call("verify", LOCAL_S)
         return "done"
 
 
@@ -414,7 +448,7 @@ class Host:
     def prepare(self) -> str:
         """Makes sure that a fresh QEMU listens for the guest."""
         if self.qemu is not None and not self.qemu.has_ended:
-            if self.qemu.has_run:
+            if self.qemu.has_run or self.qemu.is_paused:
                 return "occupied"
             if self.qemu.status in ("none", "setup"):
                 return "listening"
@@ -430,7 +464,10 @@ class Host:
         """
         qemu = self.qemu
         if verb == "prepare":
-            return self.prepare()
+            try:
+                return self.prepare()
+            except RuntimeError as error:  # This host may lack what the guest needs.
+                return f"unfit: {error}"[:200]
         if qemu is None:
             return "absent"
         if verb == "await":
@@ -438,11 +475,11 @@ class Host:
         elif verb == "run":
             qemu.send("cont")
             qemu.wait(lambda: qemu.runs or qemu.status != "completed", LOCAL_S)
-        elif verb == "verify":  # The second line follows a whole sweep at this host.
-            check(qemu.shows_life(2), "the guest goes on at the destination after a migration", qemu.status)
-            if qemu.first_count >= 0:
-                check(qemu.first_count > int(source_count), "the guest counts on from where it was at the source",
-                      f"{source_count} at the source, then {qemu.first_count}")
+        elif verb == "keep" and not qemu.has_ended:
+            qemu.is_paused = True
+            qemu.last_count = int(source_count)
+        elif verb == "verify":
+            qemu.verify(int(source_count))
         elif verb == "discard" and not qemu.has_run:
             qemu.kill()
         elif verb == "recover":
@@ -468,15 +505,25 @@ class Host:
                 if not self.qemu.shows_life(1):
                     raise RuntimeError(f"the guest does not print '{ALIVE}'")
                 return "done"
-            case ["migrate", host]:
+            case ["pause"]:
                 if self.qemu is None or not self.qemu.runs:
+                    return "failed: the guest does not run here"
+                self.qemu.pause()
+                return "done"
+            case ["resume"]:
+                if self.qemu is None or not self.qemu.is_paused:
+                    return "failed: the guest is not paused here"
+                self.qemu.resume()
+                return "done"
+            case ["migrate", host]:
+                if self.qemu is None or not (self.qemu.runs or self.qemu.is_paused):
                     return "failed: the guest does not run here"
                 try:
                     socket.gethostbyname(host.encode())
                 except OSError:
                     return f"failed: there is no host '{host}'"
                 return Migration(self.qemu, host).run()
-        return "failed: the orders are 'boot HOST' and 'migrate HOST'"
+        return "failed: the orders are 'boot HOST', 'migrate HOST', 'pause' and 'resume'"
 
     def on_request(self) -> None:
         data, sender = self.requests.recvfrom(512)

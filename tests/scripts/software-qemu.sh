@@ -13,6 +13,8 @@ for memory in 64MiB 96MiB; do
     expect_exit 2 "$orrery" check qemu.yaml --cell mode=pre-copy --set vms.host1..host2.memory=$memory
     expect_said "a guest with \`kvm\` needs at least 128MiB"
 done
+expect_exit 2 "$orrery" check qemu.yaml --cell mode=pre-copy --set 'vms.host1..host2.guest.cpu-without=[adx]'
+expect_said 'ADX cannot be switched off'
 build_images qemu.yaml
 
 # Under KVM the guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
@@ -102,6 +104,20 @@ build_images tcg.yaml two.yaml
 for file in tcg.yaml two.yaml; do
     expect_exit 0 "$orrery" run $file --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.migration.rounds > 1]'
 done
+
+# A guest moves there and back: in each mode, between two versions, between unlike hosts, and paused.
+examples=$root/scenarios/software
+build_images "$examples"/qemu-{return,versions,unlike,paused}.yaml
+expect_exit 0 "$orrery" run "$examples/qemu-return.yaml" --jobs 1 --set 'expect=[guest.moves == 2]'
+expect_exit 0 "$orrery" run "$examples/qemu-versions.yaml" --cell machine=pc-i440fx-7.2
+expect_exit 1 "$orrery" run "$examples/qemu-versions.yaml" --cell machine=pc
+expect_exit 0 "$orrery" run "$examples/qemu-unlike.yaml" --cell model=common
+expect_exit 1 "$orrery" run "$examples/qemu-unlike.yaml" --cell model=whole
+expect_said unfit
+expect_exit 5 "$orrery" run "$examples/qemu-paused.yaml" --cell qemu=bookworm
+expect_said 'deactivates a disk only once'
+expect_exit 0 "$orrery" run "$examples/qemu-paused.yaml" --cell qemu=backports \
+    --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
 
 # Reads a timeline. The bug must fail with the words, and the control must pass with the guest on the host.
 compare() { # NAME BUG CONTROL WORDS HOST
