@@ -23,7 +23,7 @@ images:
   host:
     as-installed: true
     debian: [ganeti, ganeti-os-noop, drbd-utils, qemu-system-x86, cron, linux-image-cloud-amd64, tiny-initramfs]
-  client: {release: trixie, debian: [ansible-core]}
+  client: {release: trixie, debian: [ansible-core], files: [{from: kvm-client.sh, to: /kvm-client.sh}]}
 prepare:
   from: client
   playbook: ganeti-playbook.yml
@@ -61,7 +61,7 @@ timeline:
     as: writes
     workload:
       vm: client
-      open: nc 10.0.1.200 7000
+      open: sh /kvm-client.sh
       add: add {value} 16
       list: list
       every: 250ms

@@ -2,103 +2,287 @@
 
 It answers lines on TCP port 7000:
 
-    add VALUE PAGES    Checks and rewrites so many pages, appends VALUE to the disk, and says OK once that is flushed.
+    add VALUE PAGES    Checks and changes so many pages, appends VALUE to the disk, and says OK once that is flushed.
     list               Checks all pages, and prints the values that the disk has.
     echo TEXT          Prints the text.
 
-A stale page ends the program, and Linux then panics. It imports only modules that are built into Python.
+A hypervisor logs the writes of the processor, of a disk and of a NIC in three different ways. So Memory, Log and Stream
+each have pages that only one of the three writes. Each page is checked before it is written again.
+After a wrong page, the program tells its clients "lost write: ..." and ends, and Linux then panics.
+It imports only modules that are built into Python.
 """
 import _socket
+import array
 import os
 import select
 import sys
+import time
 
-PAGES = 4096
-WORDS_PER_PAGE = 512
-BLOCK_BYTES = 4096  # Linux writes whole pages of its cache.
-SEARCH_BYTES = 64 * BLOCK_BYTES
+PAGE_BYTES = 4096  # This is also the size of a block of the log.
+WORD_BYTES = 8
+ZEROS = bytes(PAGE_BYTES)
+
+MEMORY_PAGES = 4096
+DISK_PAGES = 64
+SEARCH_BLOCKS = 64
+
+REQUEST_PORT, STREAM_PORT = 7000, 7001
+STREAM_TEXT = b"".join(b"%d\n" % number for number in range(1, 1001))  # kvm-client.sh repeats this text.
+STREAM_BUFFER_BYTES = 128 * 1024
+STREAM_STEP_BYTES = 8 * 1024
+
+# After a request, the guest takes some small steps by itself. So it writes during short rounds even if its client is slow.
+OWN_STEPS, OWN_STEP_PAGES, OWN_STEP_SECONDS = 10, 4, 0.025
+
+
+class LostWrite(Exception):
+    """The memory does not hold what was written to it."""
+
+
+def describe_difference(expected: bytes, found: bytes) -> str:
+    at = next(at for at in range(len(found)) if found[at] != expected[at])
+    return f"expected {expected[at:at + 4].hex()}, found {found[at:at + 4].hex()} at byte {at}"
+
+
+class Pages:
+    """A list of buffers, each of which is exactly one page of the RAM."""
+
+    def __init__(self, count: int, writer: str) -> None:
+        buffer = array.array("B", ZEROS) * (count + 1)
+        address = buffer.buffer_info()[0]
+        padding = -address % PAGE_BYTES
+        aligned = memoryview(buffer)[padding:]
+        self.views = [aligned[page * PAGE_BYTES:(page + 1) * PAGE_BYTES] for page in range(count)]
+        self.first_virtual_page = (address + padding) // PAGE_BYTES
+        self.writer = writer
+
+    def physical_page(self, page: int) -> int:
+        with open("/proc/self/pagemap", "rb", buffering=0) as entries:
+            entries.seek((self.first_virtual_page + page) * WORD_BYTES)
+            return int.from_bytes(entries.read(WORD_BYTES), "little") % 2**55  # The higher bits are flags.
+
+    def check(self, page: int, expected: bytes) -> None:
+        if not expected.startswith(self.views[page]):  # This is much faster than == with a memoryview.
+            difference = describe_difference(expected, bytes(self.views[page]))
+            raise LostWrite(f"page {self.physical_page(page)}, written by {self.writer}: {difference}")
 
 
 class Memory:
-    """Visits its pages in a circle. Each holds the number of visits that it has had."""
+    """Visits its pages in a circle. In four laps, a page is filled, changes twice in one word, and becomes zero."""
+
+    PHASES, FILLED, CLEARED = 4, 0, 3
 
     def __init__(self) -> None:
-        self.counters = memoryview(bytearray(PAGES * WORDS_PER_PAGE * 8)).cast("Q")[::WORDS_PER_PAGE]
+        self.pages = Pages(MEMORY_PAGES, "the processor")
         self.visits = 0
+        for page, view in enumerate(self.pages.views):
+            view[:] = self.content(page, 0)
+
+    @staticmethod
+    def word(page: int, lap: int) -> bytes:
+        """Returns a word that is not zero, and belongs to no other page or lap."""
+        return (2**63 + lap * MEMORY_PAGES + page).to_bytes(WORD_BYTES, "little")
+
+    def content(self, page: int, lap: int) -> bytes:
+        """Returns what the page holds at the start of the lap."""
+        phase = (page + lap) % self.PHASES
+        if phase == self.CLEARED:
+            return ZEROS
+        content = bytearray(self.word(page, lap - phase)) * (PAGE_BYTES // WORD_BYTES)
+        self.change_word(content, page, lap)
+        return content
+
+    def change_word(self, content: bytearray | memoryview, page: int, lap: int) -> None:
+        at = page * WORD_BYTES % PAGE_BYTES
+        content[at:at + WORD_BYTES] = self.word(page, lap)
 
     def visit(self, count: int) -> None:
         for visit in range(self.visits, self.visits + count):
-            lap, page = divmod(visit, PAGES)
-            if self.counters[page] != lap:
-                sys.exit(f"page {page} is stale: it holds {self.counters[page]} instead of {lap}")
-            self.counters[page] = lap + 1
+            lap, page = divmod(visit, MEMORY_PAGES)
+            self.pages.check(page, self.content(page, lap))
+            if (page + lap + 1) % self.PHASES in (self.FILLED, self.CLEARED):
+                self.pages.views[page][:] = self.content(page, lap + 1)
+            else:
+                self.change_word(self.pages.views[page], page, lap + 1)
         self.visits += count
 
 
 class Log:
-    """Keeps each line in a block of its own on the raw disk, so that no later write repairs a lost one."""
+    """Keeps each line in a block of its own on the raw disk, so that no later write repairs a lost one.
 
-    def __init__(self) -> None:
-        self.disk = os.open("/dev/vda", os.O_RDWR | os.O_DSYNC)
-        self.size = os.lseek(self.disk, 0, os.SEEK_END)
+    Behind its line, a block has the number of appends since the boot. If all pages go back in time together, they agree
+    with each other, but not with that number.
+    """
+
+    def __init__(self, disk: int) -> None:
+        self.disk = disk
+        self.boot = b"%d" % time.time_ns()
+        self.appends = 0
+        self.size = os.lseek(disk, 0, os.SEEK_END)
         self.end = 0
+        self.buffers = Pages(SEARCH_BLOCKS, "the disk").views
+        self.copies = Pages(DISK_PAGES, "the disk")  # The last blocks, which the disk has read back into these pages.
+        self.expected: dict[int, bytes] = {}
         self.read()
 
+    def check_appends(self, block: bytes) -> None:
+        match block.split(b"\0", 3):
+            case [_, self.boot, appends, _] if appends.isdigit() and int(appends) > self.appends:
+                raise LostWrite(f"the memory knows of {self.appends} appends, but the disk has append {int(appends)}")
+
+    def read_blocks(self, offset: int, count: int) -> list[bytes]:
+        count = os.preadv(self.disk, self.buffers[:count], offset) // PAGE_BYTES
+        blocks = [bytes(buffer) for buffer in self.buffers[:count]]
+        for block in blocks:
+            self.check_appends(block)
+        return blocks
+
     def read(self) -> bytes:
-        """Returns all lines, and moves the end behind the last. It skips holes, and stops SEARCH_BYTES after the end."""
-        os.posix_fadvise(self.disk, 0, 0, os.POSIX_FADV_DONTNEED)
+        """Returns all lines, and moves the end behind the last. It skips holes of up to SEARCH_BLOCKS."""
         lines, offset = b"", 0
-        while offset < min(self.end + SEARCH_BYTES, self.size):
-            line = os.pread(self.disk, BLOCK_BYTES, offset).partition(b"\0")[0]
-            offset += BLOCK_BYTES
-            if line:
-                lines += line
-                self.end = max(self.end, offset)
+        while offset < min(self.end + SEARCH_BLOCKS * PAGE_BYTES, self.size):
+            for block in self.read_blocks(offset, SEARCH_BLOCKS):
+                offset += PAGE_BYTES
+                if line := block.partition(b"\0")[0]:
+                    lines += line
+                    self.end = max(self.end, offset)
         return lines
 
     def append(self, value: bytes) -> bool:
         """Returns whether the value is stored."""
-        if self.end == self.size:
+        offset = self.end
+        if offset == self.size:
             return False
-        self.end += os.pwrite(self.disk, (value + b"\n").ljust(BLOCK_BYTES, b"\0"), self.end)
+        self.read_blocks(offset, 1)  # A guest that has gone back in time would overwrite the evidence.
+        self.appends += 1
+        block = (b"%s\n\0%s\0%d" % (value, self.boot, self.appends)).ljust(PAGE_BYTES, b"\0")
+        self.buffers[0][:] = block
+        self.end += os.pwrite(self.disk, self.buffers[0], offset)
+        self.read_back(offset, block)
         return True
 
+    def read_back(self, offset: int, block: bytes) -> None:
+        page = offset // PAGE_BYTES % DISK_PAGES
+        if page in self.expected:
+            self.copies.check(page, self.expected.pop(page))
+        os.preadv(self.disk, [self.copies.views[page]], offset)
+        # If the disk itself has lost the block, the memory is not to blame. The client notices that loss.
+        if block.startswith(self.copies.views[page]) or self.read_blocks(offset, 1) == [block]:
+            self.expected[page] = block
 
-def answer(line: bytes, memory: Memory, log: Log) -> bytes:
-    match line.split():
-        case [b"add", value, pages]:
-            memory.visit(int(pages))
-            return b"OK\n" if log.append(value) else b"the log is full\n"
-        case [b"list"]:
-            memory.visit(PAGES)
-            return log.read()
-        case [b"echo", text]:
-            return text + b"\n"
-    return b"unknown request\n"
+    def check(self) -> None:
+        for page, block in self.expected.items():
+            self.copies.check(page, block)
 
 
-def main() -> None:
-    memory, log = Memory(), Log()
-    listener = _socket.socket()
-    listener.setsockopt(_socket.IPPROTO_TCP, _socket.TCP_NODELAY, 1)
-    listener.bind(("", 7000))
-    listener.listen()
+class Stream:
+    """Reads a known text more slowly than the client sends it. The unread part waits in the pages that the NIC wrote."""
 
-    unfinished: dict[int, bytes] = {}  # The beginning of each client's next line.
-    while True:
-        client = select.select([listener, *unfinished], [], [])[0][0]
-        if client is listener:
-            unfinished[listener._accept()[0]] = b""
-            continue
+    def __init__(self, connection: int) -> None:
+        os.set_blocking(connection, False)
+        self.connection = connection
+        self.offset = 0
+
+    def check(self, count: int = 2 * STREAM_BUFFER_BYTES) -> None:
+        """Checks the next bytes, by default all that wait. Linux makes a buffer twice as large as it was asked to."""
+        try:
+            found = os.read(self.connection, count)
+        except OSError:  # Nothing waits, or the client has gone.
+            return
+        expected = STREAM_TEXT[self.offset % len(STREAM_TEXT):] + STREAM_TEXT * (len(found) // len(STREAM_TEXT) + 1)
+        if not expected.startswith(found):
+            raise LostWrite(f"a page written by the NIC: {describe_difference(expected, found)} after {self.offset} of the stream")
+        self.offset += len(found)
+
+
+class Guest:
+    """Serves the clients."""
+
+    def __init__(self, disk: int) -> None:
+        self.memory = Memory()
+        self.log = Log(disk)
+        self.stream: Stream | None = None
+        self.own_steps_left = 0
+        self.unfinished: dict[int, bytes] = {}  # The beginning of each client's next line.
+
+    def answer(self, line: bytes) -> bytes:
+        match line.split():
+            case [b"add", value, pages]:
+                self.own_steps_left = OWN_STEPS
+                self.memory.visit(int(pages))
+                if self.stream is not None:
+                    self.stream.check(STREAM_STEP_BYTES)
+                return b"OK\n" if self.log.append(value) else b"the log is full\n"
+            case [b"list"]:
+                lines = self.log.read()
+                self.log.check()
+                self.memory.visit(MEMORY_PAGES)
+                if self.stream is not None:
+                    self.stream.check()
+                return lines
+            case [b"echo", text]:
+                return text + b"\n"
+        return b"unknown request\n"
+
+    def replace_stream(self, connection: int) -> None:
+        if self.stream is not None:
+            self.stream.check()
+            os.close(self.stream.connection)
+        self.stream = Stream(connection)
+
+    def serve(self, client: int) -> None:
         try:
             data = os.read(client, 4096)
-            *lines, unfinished[client] = (unfinished[client] + data).split(b"\n")
-            os.write(client, b"".join(answer(line, memory, log) for line in lines))
+            *lines, self.unfinished[client] = (self.unfinished[client] + data).split(b"\n")
+            os.write(client, b"".join(self.answer(line) for line in lines))
         except OSError:  # The client has gone, or the disk has failed.
             data = b""
         if not data:
             os.close(client)
-            del unfinished[client]
+            del self.unfinished[client]
+
+    def run(self) -> None:
+        streams, requests = listen(STREAM_PORT), listen(REQUEST_PORT)
+        while True:
+            timeout = OWN_STEP_SECONDS if self.own_steps_left > 0 else None
+            ready = select.select([requests, streams, *self.unfinished], [], [], timeout)[0]
+            if not ready:
+                self.own_steps_left -= 1
+                self.memory.visit(OWN_STEP_PAGES)
+            elif ready[0] is requests:
+                self.unfinished[requests._accept()[0]] = b""
+            elif ready[0] is streams:
+                self.replace_stream(streams._accept()[0])
+            else:
+                self.serve(ready[0])
+
+    def end(self, message: str) -> None:
+        for client in self.unfinished:
+            try:
+                os.write(client, f"{message}\n".encode())
+            except OSError:
+                pass  # The panic fails the run even if no client hears the message.
+        time.sleep(1)  # TCP may have to send the message again.
+        sys.exit(message)
 
 
-main()
+def listen(port: int) -> _socket.socket:
+    listener = _socket.socket()
+    listener.setsockopt(_socket.IPPROTO_TCP, _socket.TCP_NODELAY, 1)
+    listener.setsockopt(_socket.SOL_SOCKET, _socket.SO_RCVBUF, STREAM_BUFFER_BYTES)
+    listener.bind(("", port))
+    listener.listen()
+    return listener
+
+
+def main() -> None:
+    # With O_DIRECT, the disk writes straight into the program's pages.
+    guest = Guest(os.open("/dev/vda", os.O_RDWR | os.O_DSYNC | os.O_DIRECT))
+    try:
+        guest.run()
+    except LostWrite as lost:
+        guest.end(f"lost write: {lost}")
+
+
+if __name__ == "__main__":
+    main()

@@ -4,7 +4,7 @@
 set -eu
 
 root=$(mktemp -d)
-mkdir "$root/dev"
+mkdir "$root/dev" "$root/proc"
 cp "$1" "$root/kvm-guest.py"
 cp /.orrery/busybox "$root"
 cd "$root"
@@ -21,13 +21,16 @@ for driver in virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev vir
     drivers="$drivers $driver"
 done
 
+# Python's built-in module `array` imports collections.abc, and needs nothing else of that package.
 # shellcheck disable=SC2046
 cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') /usr/lib/python3.*/os.py \
-    /usr/lib/python3.*/encodings/__init__.py /usr/lib/python3.*/encodings/aliases.py /usr/lib/python3.*/encodings/utf_8.py .
+    /usr/lib/python3.*/encodings/__init__.py /usr/lib/python3.*/encodings/aliases.py /usr/lib/python3.*/encodings/utf_8.py \
+    /usr/lib/python3.*/collections/abc.py .
 
 cat >init <<END
 #!/busybox sh
 /busybox mount -t devtmpfs dev /dev
+/busybox mount -t proc proc /proc
 for driver in $drivers; do /busybox insmod /\$driver.ko; done
 /busybox ifconfig eth0 10.0.1.200 netmask 255.255.255.0
 PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py

@@ -27,7 +27,7 @@ images:
     debian: [systemd-sysv, dbus, udev, openssh-server, libvirt-daemon-system, libvirt-clients, qemu-system-x86, open-iscsi,
              nfs-kernel-server, iproute2, linux-image-cloud-amd64, tiny-initramfs, python3-minimal]
     modules: [iscsi_tcp, bridge, tun, vhost_net, nfsv4, nfsd]
-    files: [{from: kvm-restart.sh, to: /kvm-restart.sh}]
+    files: [{from: kvm-restart.sh, to: /kvm-restart.sh}, {from: kvm-client.sh, to: /kvm-client.sh}]
 prepare: {from: client, script: kvm-set-up.sh, files: [kvm-guest.py, kvm-pack-guest.sh]}
 resources:
   guest: {domain: guest, survives: 2min}   # It never runs twice or crashes, and is lost only with its host.
@@ -54,7 +54,7 @@ timeline:
     as: writes
     workload:
       vm: client
-      open: nc 10.0.1.200 7000
+      open: sh /kvm-client.sh
       add: add {value} $pages
       list: list
       every: 20ms

@@ -6,11 +6,15 @@
  *     last-log     The log is not read once the guest has stopped.
  *     ring-entry   One entry of the dirty ring is lost.
  *     zero-page    The log lacks the pages that have become zero.
- *     last-round   Once the guest has stopped, a page is sent as it was sent before. */
+ *     last-round   Once the guest has stopped, a page is sent as it was sent before.
+ *     disk-page    A page is sent without what the disk has written to it during the migration.
+ *     vhost-log    vhost does not log the buffers that it fills. */
 #include <linux/kvm.h>
+#include <linux/vhost.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -19,16 +23,16 @@
 
 #define PAGE_BYTES      4096U
 #define SLOTS           64U
-#define RAM_BYTES_MAX   (8U << 20)
+#define RAM_BYTES_MAX   (128U << 20)
 #define LOST_RING_ENTRY 60U /* By then, QEMU has sent its page in the first round. */
 
 static char bug[32];
 static struct kvm_userspace_memory_region slots[SLOTS];
 static uintptr_t ram; /* The address of the guest's RAM in QEMU. */
 static uint64_t ram_bytes;
-static bool has_stopped;
+static bool is_logging, has_stopped;
 static struct kvm_dirty_gfn *ring;
-static uint8_t sent[RAM_BYTES_MAX]; /* What has been sent of the RAM. */
+static uint8_t *old_pages[RAM_BYTES_MAX / PAGE_BYTES]; /* Earlier contents of the RAM, or NULL. */
 
 static bool is_bug(const char *name)
 {
@@ -49,6 +53,21 @@ static bool is_ram(const void *address)
     return (uintptr_t)address - ram < ram_bytes;
 }
 
+static uint8_t **old_page(const void *address)
+{
+    return &old_pages[((uintptr_t)address - ram) / PAGE_BYTES];
+}
+
+/* Returns the place of a byte of the RAM in the old copy of its page, which is zero at first. */
+static uint8_t *old_bytes(const void *address)
+{
+    uint8_t **page = old_page(address);
+    if (*page == NULL) {
+        *page = calloc(1, PAGE_BYTES);
+    }
+    return *page + (uintptr_t)address % PAGE_BYTES;
+}
+
 static void note_slot(const struct kvm_userspace_memory_region *slot)
 {
     const uint64_t end = slot->guest_phys_addr + slot->memory_size;
@@ -58,6 +77,9 @@ static void note_slot(const struct kvm_userspace_memory_region *slot)
     if (end > ram_bytes && end <= RAM_BYTES_MAX) {
         ram = slot->userspace_addr - slot->guest_phys_addr;
         ram_bytes = end;
+    }
+    if (end == ram_bytes) {
+        is_logging = (slot->flags & KVM_MEM_LOG_DIRTY_PAGES) != 0;
     }
 }
 
@@ -106,10 +128,16 @@ static void drop_ring_entry(int processor)
 int ioctl(int file, unsigned long long_request, void *argument)
 {
     const unsigned request = (unsigned)long_request;
-    if (request == KVM_CREATE_VM) {
+
+    /* A migration begins with these requests, so a test can choose its bug after the boot. */
+    if (request == KVM_SET_USER_MEMORY_REGION || request == VHOST_SET_FEATURES) {
         read_bug();
-    } else if (request == KVM_SET_USER_MEMORY_REGION) {
+    }
+
+    if (request == KVM_SET_USER_MEMORY_REGION) {
         note_slot(argument);
+    } else if (request == VHOST_SET_FEATURES && is_bug("vhost-log")) {
+        *(uint64_t *)argument &= ~(UINT64_C(1) << VHOST_F_LOG_ALL);
     } else if (request == KVM_RUN || request == KVM_GET_REGS) {
         has_stopped = request == KVM_GET_REGS;
     } else if (request == KVM_GET_DIRTY_LOG &&
@@ -128,19 +156,28 @@ int ioctl(int file, unsigned long long_request, void *argument)
     return result;
 }
 
+/* QEMU reads a block of a disk straight into the guest's RAM. */
+ssize_t pread64(int file, void *to, size_t bytes, off_t offset)
+{
+    if (is_bug("disk-page") && is_logging && is_ram(to) && (uintptr_t)to % PAGE_BYTES == 0 &&
+        *old_page(to) == NULL) {
+        memcpy(old_bytes(to), to, PAGE_BYTES);
+    }
+    return syscall(SYS_pread64, file, to, bytes, offset);
+}
+
 /* QEMU sends pages straight from the guest's RAM. */
 ssize_t sendmsg(int socket, const struct msghdr *message, int flags)
 {
-    for (size_t i = 0; is_bug("last-round") && i < message->msg_iovlen; i++) {
-        const struct iovec *part = &message->msg_iov[i];
+    for (size_t i = 0; i < message->msg_iovlen; i++) {
+        struct iovec *part = &message->msg_iov[i];
         if (!is_ram(part->iov_base)) {
             continue;
         }
-        uint8_t *copy = sent + ((uintptr_t)part->iov_base - ram);
-        if (has_stopped) {
-            memcpy(part->iov_base, copy, part->iov_len);
-        } else {
-            memcpy(copy, part->iov_base, part->iov_len);
+        if (is_bug("last-round") && !has_stopped) {
+            memcpy(old_bytes(part->iov_base), part->iov_base, part->iov_len);
+        } else if (is_bug("last-round") || *old_page(part->iov_base) != NULL) {
+            part->iov_base = old_bytes(part->iov_base);
         }
     }
     return syscall(SYS_sendmsg, socket, message, flags);
