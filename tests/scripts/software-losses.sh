@@ -71,7 +71,7 @@ causes_are 'unsynced /data/values' {disk,baseline,known,merged}.json
 
 search memory --write-baseline no-file.json --json memory.json
 expect_said 'it fails in the same way if all files are synced'
-grep -A 1 'expected w.lost' out | grep -q 'node1 lost power' || fail "the fault does not lead: $(<out)"
+grep -m 1 -A 1 ' run .*minimal.yaml' out | grep -q 'node1 lost power' || fail "the fault does not lead: $(<out)"
 grep -q discarded out && fail "a file is named: $(<out)"
 expect_exit 1 "$orrery" run memory/*/minimal.yaml
 causes_are '' no-file.json memory.json
