@@ -297,6 +297,18 @@ static void limit_alike(struct fuzz *fuzz, const struct fuzz_subject *subject,
     }
 }
 
+/* Returns the sketch's injected items as YAML, one per line. */
+static const char *item_lines(struct arena *arena, const struct sketch *sketch)
+{
+    const struct yaml_node *schedule = sketch_schedule(sketch);
+    const char *lines =
+        schedule != NULL ? arena_print(arena, "%s\n", yaml_flow_text(arena, schedule)) : "";
+    for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
+        lines = arena_print(arena, "%s%s\n", lines, yaml_flow_text(arena, item));
+    }
+    return lines;
+}
+
 /* Appends a finding for one failure of the trial, which `verdict` has, and writes its plan.yaml. */
 static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *subject,
                                         uint64_t plan, const struct trial *trial,
@@ -326,6 +338,11 @@ static struct fuzz_finding *add_finding(struct fuzz *fuzz, struct fuzz_subject *
                                          .set_count = fuzz->options.load.set_count});
         return finding;
     }
+
+    struct sketch sketch;
+    sketch_from_text(&sketch, trial->text, finding->injected);
+    finding->items = item_lines(&fuzz->arena, &sketch);
+    sketch_close(&sketch);
 
     set_scenario(fuzz, finding, "", trial->text);
     (void)durable_name_make_folder(fuzz->options.artifacts,
@@ -405,18 +422,6 @@ static void write_passing(struct fuzz *fuzz, const struct fuzz_subject *subject,
     sketch_close(&sketch);
 }
 
-/* Returns the sketch's injected items as YAML, one per line. */
-static const char *item_lines(struct arena *arena, const struct sketch *sketch)
-{
-    const struct yaml_node *schedule = sketch_schedule(sketch);
-    const char *lines =
-        schedule != NULL ? arena_print(arena, "%s\n", yaml_flow_text(arena, schedule)) : "";
-    for (const struct yaml_node *item = sketch_injected(sketch); item != NULL; item = item->next) {
-        lines = arena_print(arena, "%s%s\n", lines, yaml_flow_text(arena, item));
-    }
-    return lines;
-}
-
 /* Updates the finding with the result of shrinking. Writes minimal.yaml, and passing.yaml if a
  * similar plan passes. */
 static void write_minimal(struct fuzz *fuzz, const struct fuzz_subject *subject,
@@ -456,7 +461,7 @@ static void write_minimal(struct fuzz *fuzz, const struct fuzz_subject *subject,
     }
 
     finding->minimal = result->complete;
-    finding->items = finding->minimal ? item_lines(&fuzz->arena, sketch) : NULL;
+    finding->items = item_lines(&fuzz->arena, sketch);
     set_scenario(fuzz, finding, notes, sketch_text(sketch));
     write_scenario(fuzz, subject, finding, "minimal.yaml");
 }

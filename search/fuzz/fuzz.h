@@ -64,7 +64,7 @@ struct fuzz_finding {
     const char *repeat;    /* The command that runs `file`. */
     uint32_t faults;       /* The number of faults injected into `file`. */
     uint32_t injected;     /* The number of added items: the faults and the plan's ending. */
-    const char *items;     /* The added items, one per line; NULL unless `minimal` is set. */
+    const char *items;     /* The added items, one per line; may be NULL. */
     const char *explain;   /* The command that explains the failure, or NULL. */
     const char *log;       /* The output of the servers, if the finding has prevented the search. */
     const char *full_size; /* The result of --confirm for `file`, in words, or NULL. */

@@ -128,7 +128,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     set_text(set_container(object, "repeat", json_object()), "command", finding->repeat);
     set_text(object, "explain", finding->explain);
     set_text(object, "full_size", finding->full_size);
-    set_text(object, "items", finding->items);
+    set_text(object, "items", finding->minimal ? finding->items : NULL);
     set_text(object, "scenario", finding->text);
     return object;
 }
