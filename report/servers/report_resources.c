@@ -45,6 +45,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
     teller_say_as(teller, &text, traits);
     teller_explain(teller, name, "*");
     teller_state_lack(teller, name, BY_NO_HOLDER);
+    sentences_last(teller->sentences)->is_news = true;
     if (own->holders == 0) {
         struct report_text gist = {0};
         report_add(&gist, "%s had no holder at the end", name);

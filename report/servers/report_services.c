@@ -23,8 +23,10 @@ void report_add_last_lines(struct report_text *text, const struct judge_lines *l
     report_end_gist(text);
     uint64_t first = lines->count > JUDGE_LAST_LINES ? lines->count - JUDGE_LAST_LINES : 0;
     for (uint64_t i = first; i < lines->count; i++) {
-        report_add(text, "%s'%s'", i > first ? ", " : "; its output ends with ",
-                   lines->lines[i % JUDGE_LAST_LINES]);
+        const char *line = lines->lines[i % JUDGE_LAST_LINES];
+        if (i == first || strcmp(line, lines->lines[(i - 1) % JUDGE_LAST_LINES]) != 0) {
+            report_add(text, "%s'%s'", i > first ? ", " : "; its output ends with ", line);
+        }
     }
 }
 

@@ -92,6 +92,7 @@ void report_tell_template(const struct teller *teller, uint32_t item)
     add_ignored(&text, judge_ignored(teller->judge, item));
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
+    sentences_last(teller->sentences)->is_news = true;
 }
 
 const char *report_template_failure(const struct judge *judge, const char *message)

@@ -418,6 +418,7 @@ static void tell_course(const struct teller *teller, uint32_t index,
 
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = is_stuck ? HARM_STUCK : HARM_NONE});
+    sentences_last(teller->sentences)->is_news = true;
 }
 
 static void tell_wrong_answers(const struct teller *teller, uint32_t item,

@@ -1,6 +1,8 @@
 #include "report/summary/opening.h"
 
+#include "checks/judge/judge_item.h"
 #include "checks/verdict/caveat.h"
+#include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "report/caveats/report_caveats.h"
 #include "report/summary/report_faults.h"
@@ -22,6 +24,7 @@ struct writer {
     bool *is_placed; /* For each line of the account. */
     bool *is_named;  /* For each item: whether the paragraph gives it as a cause. */
     bool has_faults;
+    bool has_harm; /* The paragraph has told of harm so far. */
 };
 
 static void append(struct writer *writer, struct opening_lines *lines, const char *lead,
@@ -80,10 +83,30 @@ static bool has_begun(const struct writer *writer, const struct account_line *li
            judge_action_start(writer->result->judge, line->sentence->item_index) != SIM_NEVER;
 }
 
+/* Returns whether the line is about a client that had no trouble, or a small order that went well.
+ * Maintenance or a failover is never small, and neither is an order that discards data. */
+static bool is_plain_success(const struct writer *writer, const struct account_line *line)
+{
+    if (!has_begun(writer, line)) {
+        return false;
+    }
+    const uint32_t index = line->sentence->item_index;
+    const struct scenario_item *item = &writer->result->scenario->timeline[index];
+    const struct judge_item *facts = judge_item(writer->result->judge, index);
+    if (line->heading == HEADING_CLIENTS) {
+        return item->kind == SCENARIO_PING && facts->ping.lost == 0;
+    }
+    return item_is_order(item) && facts->ended_at != SIM_NEVER &&
+           facts->outcome == OUTCOME_SUCCEEDED && item->kind != SCENARIO_PATCH &&
+           item->kind != SCENARIO_DRAIN && item->kind != SCENARIO_FAIL_OVER &&
+           !action_has(item, ACTION_REVERTS_DISKS);
+}
+
 /* Returns whether the line tells what an order or a client achieved. Without faults, each line does. */
 static bool is_result(const struct writer *writer, const struct account_line *line)
 {
-    if (line->is_consequence) {
+    if (line->is_consequence ||
+        (writer->has_faults && writer->has_harm && is_plain_success(writer, line))) {
         return false;
     }
     return !writer->has_faults || line->heading == HEADING_ORDERS ||
@@ -98,7 +121,7 @@ static bool is_unnamed_fault(const struct writer *writer, const struct account_l
 
 /* ---- sentences (O1) ---- */
 
-/* Appends the other harms of the sentence's subjects as clauses. Their own sentences become details. */
+/* Appends the lesser harms of the sentence's subjects as clauses. Their own sentences become details. */
 static void add_other_harms(struct writer *writer, struct report_text *text,
                             const struct sentence *worst)
 {
@@ -106,7 +129,7 @@ static void add_other_harms(struct writer *writer, struct report_text *text,
     const char *link = worst->subject_count > 1 ? "; they also " : "; it also ";
     for (uint32_t i = 0; i < account->count; i++) {
         const struct sentence *other = account->lines[i].sentence;
-        if (!writer->is_placed[i] && other != NULL && other->predicate != NULL &&
+        if (!writer->is_placed[i] && other != NULL && other > worst && other->predicate != NULL &&
             !other->is_cause && other->item == NULL && strcmp(other->whom, worst->whom) == 0) {
             report_add(text, "%s%s", link, other->predicate);
             link = ", and ";
@@ -123,6 +146,8 @@ static void place(struct writer *writer, uint32_t index)
     struct report_text text = {0};
     report_add(&text, "%s", line->text);
     writer->is_placed[index] = true;
+    writer->has_harm |=
+        sentence != NULL && (sentence->traits.harm > HARM_AT_RISK || sentence->is_caveat);
 
     if (sentence != NULL && sentence->predicate != NULL && !writer->result->verbose) {
         add_other_harms(writer, &text, sentence);

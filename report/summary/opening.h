@@ -4,12 +4,13 @@
  *
  *     PASS  although web was down for 5.07 s from 10 s because node2 lost power; it restarted on node1
  *
- *  O1. It has every harm of the account, and the result of every order. A subject's worst harm has
+ *  O1. It has every harm of the account, and the results of orders. A subject's worst harm has
  *      a sentence, and further outages, waits and losses are clauses of that sentence.
  *  O2. A caveat that a sentence tells is not told again. A caveat about the model is left to the
  *      line `model`, unless `strict` makes it the reason for the verdict.
  *  O3. It names the faults, except those that a sentence gives as its cause. Many share a sentence.
- *  O4. After a fault, all other sentences are details, which the report prints further down. */
+ *  O4. After a fault, all other sentences are details, which the report prints further down.
+ *      So is an order that went well in a run with harm, unless it has caused some of that. */
 #ifndef ORRERY_REPORT_OPENING_H
 #define ORRERY_REPORT_OPENING_H
 

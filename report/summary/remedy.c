@@ -22,6 +22,8 @@ static const struct {
     {VERDICT_SERVICE, "check its command and its `ready`, or give the run a later `end`"},
     {VERDICT_RESOURCE, "check how its guests report it"},
     {VERDICT_WORKLOAD, "check its commands, and that it has time to end"},
+    {VERDICT_TEMPLATE, "check its commands, and that it has time to end"},
+    {VERDICT_CHECKUP, "end all faults, and leave time after them"},
     {VERDICT_RUN, "add a condition under `expect`"},
 };
 
@@ -66,7 +68,9 @@ static void advise_on_outage(struct report_text *text, const struct run_result *
 /* Advises on the first VM whose services had been ready, and which an item has left down. */
 static void advise_on_servers(struct remedy *remedy, const struct run_result *result)
 {
-    if (obstacle_of(result, VERDICT_WORKLOAD) == NULL) {
+    if (obstacle_of(result, VERDICT_WORKLOAD) == NULL &&
+        obstacle_of(result, VERDICT_TEMPLATE) == NULL &&
+        obstacle_of(result, VERDICT_CHECKUP) == NULL) {
         return;
     }
 

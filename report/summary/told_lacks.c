@@ -161,6 +161,16 @@ static void tell_lack(const struct teller *teller, const struct uncovered *uncov
     if (sentence->explained_at == lack->from && is_whole_fault(teller->scenario, lack)) {
         sentence->named_fault = lack->cause.item;
     }
+
+    /* An order that has caused harm is a part of the answer, even if it went well. */
+    const struct sentences *all = teller->sentences;
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        if (each->topic == TOPIC_ORDER && each->item != NULL &&
+            each->item_index == lack->cause.item) {
+            each->is_news = true;
+            break;
+        }
+    }
 }
 
 /* Tells the harm of one subject. The greatest lack comes first, so that its sentence can stand for

@@ -39,7 +39,7 @@ vms: {db: {node: hv1, memory: 1MiB}, web: {node: hv2, memory: 1MiB}, spare: {nod
 end: {at: 10s}
 END
 ask run lone.yaml '{at: 1s, live-migrate: {vm: web, to: hv3}}, {at: 5s, fault: {machine: hv1, crash: true}}'
-says '^PASS although db was lost with hv1 at 5.000 s web moved'
+says '^PASS although db was lost with hv1 at 5.000 s .*web moved'
 ask run lone.yaml '{at: 1s, drain: hv3}'
 says 'hv3 had no running VM to drain'
 

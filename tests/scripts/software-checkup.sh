@@ -45,6 +45,11 @@ done <<END
 0#add: "add {value} {server}", list: "if {server} db list|exit 1", checkup: full#w.lost == 0 and w.end > 9s#answered no read of w
 END
 
+# A loss names the server that lacks the values, even if only one server takes writes.
+mirrored=$(work "$adds, list: \"if {server} db list|exit 0\", list-from: [db, other]")
+expect_run 1 "${mirrored/servers: \[db, other\]/servers: db}, $fault" 'w.lost == 0'
+expect_said 'by the list from other'
+
 # What succeeded between the fault and the checkup does not count.
 expect_run 5 "$(work 'add: "after 90 exit 1|add {value}", list: list, checkup: full'), $kill" db.ready
 expect_run 5 "$(work "$writes, read: \"if {server} db read|after 100 exit 1|read\""), {at: 700ms, exec: {vm: db, run: exit 0}}" db.ready
@@ -93,6 +98,9 @@ expect_run 0 "$(work "$adds, list: \"if {server} db list|exit 0\""), ${fault/, f
 expect_said 'not judged, because the fault fault1 has no end'
 expect_run 0 "$(work "$adds, list: list"), {at: 500ms, fault: {machine: node2, crash: true, for: 1ms}}" 'w.lost == 0'
 expect_said 'nothing starts other again'
+expect_run 4 "$(work "$adds, list: list"), {at: 500ms, fault: {machine: node1, crash: true, for: 1ms}}" 'w.lost == 0' \
+    --set vms.db.starts-with-node=false --set end.at-most=4s
+expect_said 'db did not start again after node1 lost power; give it'
 expect_run 4 "$(work "$writes, read: \"after 90 exit 1|read\""), $fault" w.linearizable --set end.at-most=4s
 expect_said 'the run ended too soon'
 expect_said 'all reads after the last fault failed'

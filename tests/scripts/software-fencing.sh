@@ -57,6 +57,11 @@ timeline:
 expect: [each(a*.resets == 1), each(a*.ready), a1.watchdog-resets == 0]
 END
 
+# Only --verbose has the consoles and the registers of these reboots.
+grep -q '^console of a2' out || fail '--verbose lacks a console'
+expect_exit 0 "$orrery" run it.yaml
+! grep -qE '^console of|ended at' out || fail "a run that passes has consoles: $(<out)"
+
 # The watchdog moves with its VM, and fires in a frozen guest and in a halted one.
 passes 'a1 was reset by its watchdog at 3.' 'a2 was reset by its watchdog at 3.0' <<'END'
 timeline:
