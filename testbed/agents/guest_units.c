@@ -57,7 +57,7 @@ static bool matches(const char *pattern, const char *text)
 }
 
 /* Returns whether `text` is a unit's name, followed by what the pattern `rest` matches. */
-static bool names(const char *name, const char *text, const char *rest)
+static bool begins_with_unit(const char *name, const char *text, const char *rest)
 {
     const size_t length = strlen(name);
     return length > 0 && strncmp(text, name, length) == 0 && matches(rest, text + length);
@@ -73,7 +73,7 @@ void guest_units_hear_name(struct guest_units *units, uint32_t service, const ch
 bool guest_units_include(const struct guest_units *units, const char *name)
 {
     for (uint32_t i = 0; units != NULL && i < units->count; i++) {
-        if (names(units->items[i].own_name, name, "")) {
+        if (begins_with_unit(units->items[i].own_name, name, "")) {
             return true;
         }
     }
@@ -82,14 +82,15 @@ bool guest_units_include(const struct guest_units *units, const char *name)
 
 /* ---- enabled units (N2) ---- */
 
+/* Marks the unit that a file name such as "redis.socket" belongs to as enabled. */
 static void note_wanted(struct guest_units *units, const char *name)
 {
     for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
-        unit->is_enabled |= names(unit->name, name, ".@(service|socket|timer|path)");
+        unit->is_enabled |= begins_with_unit(unit->name, name, ".@(service|socket|timer|path)");
     }
 }
 
-/* Finds the dependencies in what systemd has last read. */
+/* Marks the units as enabled that the file which systemd has just read depends on. */
 static void scan_buffer(struct guest_units *units, const struct guest_mmu *memory)
 {
     char text[UNIT_READ_BYTES + 1];
@@ -104,6 +105,7 @@ static void scan_buffer(struct guest_units *units, const struct guest_mmu *memor
     }
 }
 
+/* Handles systemd's readlinkat(2) of a link such as multi-user.target.wants/redis.service. */
 static void see_link(struct guest_units *units, const struct x86_thread *on)
 {
     char path[2 * GUEST_OBJECT_BYTES];
@@ -261,10 +263,12 @@ void guest_units_hear_systemd(struct guest_units *units, const char *message)
 
     for (struct unit *unit = units->items; unit < units->items + units->count; unit++) {
         unit->is_restart_scheduled |=
-            names(unit->own_name, message, ".service: Scheduled restart job*");
+            begins_with_unit(unit->own_name, message, ".service: Scheduled restart job*");
     }
 }
 
+/* Records a start that systemd would not have made: without a scheduled restart, or beyond its start
+ * limit. */
 static void note_start(struct agent *agent, struct unit *unit)
 {
     const sim_time now = sim_now(recorder_sim(agent->all->recorder));

@@ -1,5 +1,8 @@
-/* testbed/agents/guest_units.h - notices when a unit has an easier life than on a real host, as when
- * the agent starts it and systemd would not have.
+/* testbed/agents/guest_units.h - notices when a systemd unit works in a run, but might not on a real
+ * host, so that the verdict can have a caveat.
+ *
+ * For example, a playbook forgets `systemctl enable redis`. After a reboot the agent starts the unit
+ * anyway, because the scenario lists it as a service, and so hides the mistake.
  *
  *  N1. It only reads the journal and the guest's memory, and so changes no bit of a run.
  *  N2. The first boot starts each unit because the scenario asks for it. In a later boot, a unit
@@ -31,9 +34,11 @@ void guest_units_boot(struct agent *agent, const struct vm_spec *spec);
 void guest_units_hear_name(struct guest_units *units, uint32_t service, const char *name);
 /* Returns whether systemd has this name for the unit of a service. */
 bool guest_units_include(const struct guest_units *units, const char *name);
+/* Examines a system call that a thread of the guest is about to make (N2). */
 void guest_units_see_call(struct guest_units *units, const struct x86_thread *on);
 /* Takes a message that systemd itself has written to the journal. */
 void guest_units_hear_systemd(struct guest_units *units, const char *message);
+/* Takes the agent's news that a service has started or ended, and records a revived unit (N3). */
 void guest_units_hear_service(struct guest_units *units, uint32_t service,
                               const struct agent_news *news);
 /* Notes that a fault kills or pauses the service. */
