@@ -1,17 +1,20 @@
-/* search/fuzz/fuzz_caveats.h - the caveats of a search (checks/verdict/caveat.h).
+/* search/fuzz/fuzz_caveats.h - collects what weakens the PASS of a search, such as "no plan had a
+ * partition" (checks/verdict/caveat.h).
  *
- *  K1. A search has the caveats of the scenario's run as it is written, and its own.
- *  K2. From a plan it takes only what Orrery did for a guest, and what a workload left unchecked. A
- *      drawn fault may meet nothing, and it is meant to do harm.
- *  K3. What one shard has not tried, another may have. Under `strict`, that counts only in the
- *      merge. */
+ *  K1. A search has the caveats of the scenario's own run, and caveats about its plans as a whole.
+ *  K2. From a single plan it takes only the caveats that say how Orrery helped a guest, or what a
+ *      workload left unchecked. The other caveats of a plan mean nothing, because a random fault may
+ *      have no effect, and is meant to do harm.
+ *  K3. What one shard has not tried, another may have. Under `strict`, untried faults and orders
+ *      therefore count only in the merge. */
 #ifndef ORRERY_SEARCH_FUZZ_CAVEATS_H
 #define ORRERY_SEARCH_FUZZ_CAVEATS_H
 
 #include "search/fuzz/fuzz.h"
 
-/* These two keep the caveats of a run (K1, K2). */
+/* Keeps the caveats of the scenario's own run (K1). */
 void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial *trial);
+/* Keeps those caveats of a plan that concern the search (K2). */
 void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
                             const struct trial *trial);
 

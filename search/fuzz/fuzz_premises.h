@@ -1,9 +1,14 @@
-/* search/fuzz/fuzz_premises.h - what the caveats of a search need to know of its scenario. Results
- * store it, because a merge does not read the scenario.
+/* search/fuzz/fuzz_premises.h - keeps the facts about a scenario from which the caveats of its search
+ * are derived, its *premises*.
  *
- *  M1. The version of a scenario is a digest of its keys after `extends` and `--set`. Comments, its
- *      folder, the files that it names and keys that change no plan are not part of that.
- *  M2. Of several versions, the one that was read last is the present one. */
+ * For example, a caveat that no partition was tried needs to know that the scenario allows partitions.
+ * A merge of shards reads only their results and not the scenario, so the results store the premises.
+ *
+ *  M1. The *version* of a scenario is a digest of its keys after `extends` and `--set`. The digest
+ *      leaves out comments, the scenario's folder, the content of the files that it names, and keys
+ *      that change no plan.
+ *  M2. If merged results have different versions, the premises are those of the version that was read
+ *      last. */
 #ifndef ORRERY_SEARCH_FUZZ_PREMISES_H
 #define ORRERY_SEARCH_FUZZ_PREMISES_H
 
@@ -20,12 +25,14 @@ struct fuzz_premises {
     char version[FUZZ_VERSION_BYTES];
     struct json_t *plans_by_version; /* An object; NULL unless results were merged. */
     uint32_t possible_groups;        /* A bit for each group of faults that the world allows. */
-    bool ignores_expectations;       /* The running search has dropped them. */
-    uint64_t oracles_only_plans;     /* The merged plans of such searches. */
-    uint64_t partly_checked_plans;   /* Plans in which the checkup of servers left something out. */
+    /* The running search judges by the oracles alone, although the scenario has expectations. */
+    bool ignores_expectations;
+    uint64_t oracles_only_plans;   /* The merged plans of such searches. */
+    uint64_t partly_checked_plans; /* Plans in which the checkup of servers left something out. */
     bool is_strict;
-    struct json_t *accept;       /* An array of the scenario's entries, or NULL. */
-    struct verdict_list caveats; /* Those of its assumptions, and those that runs have reported. */
+    struct json_t *accept; /* An array of the scenario's entries, or NULL. */
+    /* The caveats of the scenario's assumptions, and those that runs have reported. */
+    struct verdict_list caveats;
 };
 
 /* Returns a bit for each group to which the row belongs. */
@@ -45,7 +52,7 @@ uint64_t fuzz_premises_other_plans(const struct fuzz_premises *premises, const c
 
 /* Returns the premises of a subject with so many plans as a new JSON object. */
 struct json_t *fuzz_premises_json(const struct fuzz_premises *premises, uint64_t plans);
-/* Adds such an object, and returns false if it has another form. */
+/* Merges an object of fuzz_premises_json into the premises. Returns false if it is malformed. */
 SIM_CHECKED bool fuzz_premises_merge(struct fuzz_premises *premises, struct json_t *object,
                                      uint64_t plans);
 
