@@ -12,7 +12,9 @@
  *     RECORD_STRUCTS(VM_KINDS)
  *
  * Its source file makes the table with RECORD_ROWS, or in node software with RT_RECORD_ROWS.
- * Readers name the fields:
+ * Writers and readers name the fields:
+ *
+ *     rt_record(rt, &vm_kinds[VM_LOG], RECORD_VALUES(vm_log, .instance = number, .on = true), "");
  *
  *     const struct vm_log_fields *said = record_fields(record);
  *     if (said->on) ...
@@ -33,6 +35,11 @@
 /* Returns the values of a struct record, to be read as a `..._fields` struct. They live as long
  * as the record. */
 #define record_fields(record) ((const void *)(record)->values)
+/* Returns a `..._fields` struct as the array of values that the writers of records take. */
+#define record_values(fields) ((const int64_t *)(const void *)(fields))
+/* Returns the values of one record from the initialisers of its fields. A field that is left out is
+ * 0. The values live until the end of the enclosing block. */
+#define RECORD_VALUES(stem, ...) ((int64_t *)(void *)&(struct stem##_fields){__VA_ARGS__})
 /* Returns whether a record's text is `word`, a constant that is defined beside the list of
  * kinds. */
 #define record_says(record, word) (strcmp((record)->text, (word)) == 0)

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Finds code that reads records without using the declarations of rt/record_list.h.
+"""Finds code that reads or writes records without using the declarations of rt/record_list.h.
 
 usage: scripts/check-records.py [ROOT]
 
 A reader may not take a field by its position, nor compare a record's text with a word that it spells
 itself. It may use the struct of another kind only for fields that both kinds have at the same place.
+A writer may not list values by position, and the struct that it fills has the fields of its kind.
 Prints FILE:LINE: what is wrong, and exits with 1 if there is anything.
 """
 import re
@@ -79,17 +80,32 @@ def breaches(source: str, kinds: list[Kind]) -> Iterator[tuple[int, str]]:
                         yield function.start(), f"{kind.name} has no `{field}` where {stem} has it"
 
 
+def writer_breaches(source: str, kinds: list[Kind]) -> Iterator[tuple[int, str]]:
+    """Yields the offset and the message of each record that is not written by the names of its fields."""
+    for found in re.finditer(r"\((const )?int64_t\[\d*\]\)\{|\bint64_t values\[\w*\] =\s+\{(?!\s*\[|0\})", source):
+        yield found.start(), "a record is written by position; use RECORD_VALUES"
+    if "RECORD_VALUES(" not in source:
+        return
+    by_word = {word: kind for kind in kinds for word in (kind.constant, kind.stem)}
+    for found in re.finditer(r"\b([A-Z_]+)\]?,[^;A-Z]*(?:NULL,\s*)?RECORD_VALUES\(\s*(\w+)", source):
+        kind, filled = by_word.get(found[1]), by_word.get(found[2])
+        if kind is not None and filled is not None and filled.fields[: len(kind.fields)] != kind.fields:
+            yield found.start(), f"{kind.name} has other fields than {filled.stem}"
+
+
 def main() -> int:
     root = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).parent.parent
     kinds = list(declared_kinds(root))
+    exempt = set(Path(__file__).with_name("lint-exempt.txt").read_text().splitlines())
     count = 0
-    for path in sorted(path for room in READERS for path in (root / room).rglob("*.[ch]")):
-        if str(path.relative_to(root)).startswith(NOT_CHECKED):
-            continue
-        source = path.read_text()
-        for offset, why in breaches(source, kinds):
+    for path in sorted(path for room in DECLARERS for path in (root / room).rglob("*.[ch]")):
+        name, source = str(path.relative_to(root)), path.read_text()
+        found = [] if name in exempt else list(writer_breaches(source, kinds))
+        if name.split("/")[0] in READERS and not name.startswith(NOT_CHECKED):
+            found += breaches(source, kinds)
+        for offset, why in found:
             line = source.count("\n", 0, offset) + 1
-            print(f"{path.relative_to(root)}:{line}: {why}")
+            print(f"{name}:{line}: {why}")
             count += 1
     return 1 if count > 0 else 0
 

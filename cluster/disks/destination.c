@@ -105,10 +105,13 @@ void move_clean_up(const struct move *move, const struct layout *side, uint64_t 
 void move_record_equal(const struct move *move)
 {
     for (uint32_t part = 0; part < move->to->part_count; part++) {
-        const int64_t values[] = {move->vm->settings->number, move->from->locations[part],
-                                  move->to->locations[part]};
+        const struct storage_equal_fields fields = {
+            .vm = move->vm->settings->number,
+            .from = move->from->locations[part],
+            .to = move->to->locations[part],
+        };
         if (move_copies(move, part)) {
-            rt_record(move->vm->rt, &disks_record_kinds[DISKS_EQUAL], values, "");
+            rt_record(move->vm->rt, &disks_record_kinds[DISKS_EQUAL], record_values(&fields), "");
         }
     }
 }

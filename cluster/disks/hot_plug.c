@@ -12,9 +12,13 @@
 
 static void record(const struct disk_order *order, enum disks_record kind, uint32_t disk)
 {
-    const int64_t values[] = {order->vm->settings->number, disk,
-                              order->next->slots[disk] != RT_SCSI_DETACHED};
-    rt_record(order->vm->rt, &disks_record_kinds[kind], values, order->vm->settings->volumes[disk]);
+    const struct scsi_changed_fields fields = {
+        .vm = order->vm->settings->number,
+        .disk = disk,
+        .attached = order->next->slots[disk] != RT_SCSI_DETACHED,
+    };
+    rt_record(order->vm->rt, &disks_record_kinds[kind], record_values(&fields),
+              order->vm->settings->volumes[disk]);
 }
 
 /* ---- adding ---- */

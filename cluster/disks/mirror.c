@@ -50,9 +50,12 @@ static void record_progress(struct mirror *mirror)
     for (uint32_t i = 0; i < mirror->part_count; i++) {
         left += changed_bytes(&mirror->parts[i]);
     }
-    const int64_t values[] = {(int64_t)mirror->options.request, (int64_t)mirror->copied_bytes,
-                              (int64_t)left};
-    rt_record(mirror->rt, &disks_record_kinds[DISKS_PROGRESS], values,
+    const struct storage_progress_fields fields = {
+        .request = (int64_t)mirror->options.request,
+        .copied = (int64_t)mirror->copied_bytes,
+        .left = (int64_t)left,
+    };
+    rt_record(mirror->rt, &disks_record_kinds[DISKS_PROGRESS], record_values(&fields),
               mirror->move->vm->settings->vm);
     mirror->progress_at =
         now + (rt_time)min_u64((uint64_t)(now - mirror->began_at + POLL_NS) / 16, RT_S);
@@ -145,13 +148,15 @@ RT_BLOCKS static void copy_round(struct mirrored_part *part)
     mirror->round_left_bytes = 0;
 
     if (await_copies(mirror, 0, 0)) {
-        const int64_t values[] = {(int64_t)mirror->options.request,
-                                  part->number,
-                                  part->rounds,
-                                  (int64_t)(mirror->copied_bytes - before),
-                                  rt_now(mirror->rt) - began,
-                                  part->mirrors};
-        rt_record(mirror->rt, &disks_record_kinds[DISKS_ROUND], values, "");
+        const struct storage_round_fields fields = {
+            .request = (int64_t)mirror->options.request,
+            .disk = part->number,
+            .round = part->rounds,
+            .bytes = (int64_t)(mirror->copied_bytes - before),
+            .took = rt_now(mirror->rt) - began,
+            .mirrored = part->mirrors,
+        };
+        rt_record(mirror->rt, &disks_record_kinds[DISKS_ROUND], record_values(&fields), "");
     }
 }
 
@@ -331,10 +336,15 @@ const char *mirror_why(const struct mirror *mirror)
 void mirror_stop(struct mirror *mirror)
 {
     struct vm_layout *vm = mirror->move->vm;
-    const int64_t values[] = {(int64_t)mirror->options.request, (int64_t)mirror->copied_bytes,
-                              (int64_t)mirror->again_bytes, (int64_t)mirror->mirrored_bytes,
-                              mirror->held_at != 0 ? rt_now(mirror->rt) - mirror->held_at : 0};
-    rt_record(mirror->rt, &disks_record_kinds[DISKS_TOTALS], values, vm->settings->vm);
+    const struct storage_totals_fields fields = {
+        .request = (int64_t)mirror->options.request,
+        .copied = (int64_t)mirror->copied_bytes,
+        .again = (int64_t)mirror->again_bytes,
+        .mirrored = (int64_t)mirror->mirrored_bytes,
+        .held = mirror->held_at != 0 ? rt_now(mirror->rt) - mirror->held_at : 0,
+    };
+    rt_record(mirror->rt, &disks_record_kinds[DISKS_TOTALS], record_values(&fields),
+              vm->settings->vm);
     mirror_fail(mirror, RT_CANCELLED, "cancelled");
     for (uint32_t i = 0; i < mirror->part_count; i++) {
         layout_set_tap(vm, mirror->parts[i].number, NULL);

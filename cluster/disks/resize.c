@@ -18,8 +18,13 @@
 
 static void record(const struct disk_order *order, enum disks_record kind, uint32_t disk)
 {
-    const int64_t values[] = {order->vm->settings->number, disk, (int64_t)order->next->sizes[disk]};
-    rt_record(order->vm->rt, &disks_record_kinds[kind], values, order->vm->settings->volumes[disk]);
+    const struct storage_resized_fields fields = {
+        .vm = order->vm->settings->number,
+        .disk = disk,
+        .bytes = (int64_t)order->next->sizes[disk],
+    };
+    rt_record(order->vm->rt, &disks_record_kinds[kind], record_values(&fields),
+              order->vm->settings->volumes[disk]);
 }
 
 /* Refuses the order if the disk cannot be given the new size now. */

@@ -28,7 +28,7 @@ static rt_time in(const struct group *group, rt_time ns)
  * the cluster began has opened its disks without taking them, so they are closed here. */
 RT_BLOCKS static void discard_vm(struct group *group)
 {
-    group_record(group, GROUPS_STOPS, REASON_OWNER_LOST);
+    group_record(group, GROUPS_STOPS, RECORD_VALUES(group_stops, .reason = REASON_OWNER_LOST));
     group_destroy_vm(group);
     group->end = GUEST_LIVES;
     if (!group->holds_disks && !RT_PLANTED(replica_outlives_owner)) {
@@ -41,7 +41,7 @@ RT_BLOCKS static void discard_vm(struct group *group)
 RT_BLOCKS static void turn_off_doomed(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group->vm != NULL && group->hold.ticket == 0);
-    group_record(group, GROUPS_STOPS, group->doom);
+    group_record(group, GROUPS_STOPS, RECORD_VALUES(group_stops, .reason = group->doom));
     if (group->doom == REASON_GUEST_HUNG && group->end == GUEST_LIVES) {
         group->end = GUEST_DIED;
     }
@@ -79,7 +79,7 @@ RT_BLOCKS static void stop_vm(struct group *group)
 {
     RT_ASSERT(group->groups->rt, group_vm_is_current(group) && group->hold.ticket == 0); /* G5 */
     enum group_reason reason = reason_to_stop(group);
-    group_record(group, GROUPS_STOPS, reason);
+    group_record(group, GROUPS_STOPS, RECORD_VALUES(group_stops, .reason = reason));
     bool goes_offline = reason == REASON_PREEMPTED || reason == REASON_HOST_SHUT_DOWN;
     if (group->entry.state != GROUP_TURNED_OFF && reason != REASON_STORAGE_LOST &&
         !(goes_offline && group->settings->is_turned_off_offline) && !group_save(group, reason)) {
@@ -774,7 +774,9 @@ static void abort_unwanted_boot(struct group *group)
 
     /* A container has arrived, and no worker runs while its migration holds the group. */
     const enum group_reason reason = group->doomed ? group->doom : reason_to_stop(group);
-    group_record(group, GROUPS_STOPS, group_vm_is_current(group) ? reason : REASON_OWNER_LOST);
+    group_record(group, GROUPS_STOPS,
+                 RECORD_VALUES(group_stops,
+                               .reason = group_vm_is_current(group) ? reason : REASON_OWNER_LOST));
     group_destroy_vm(group);
 }
 

@@ -66,7 +66,8 @@ static void end(struct group *first, uint64_t ticket)
             group_set_holds_disks(first, true);
         } else if (first->vm != NULL) {
             if (first->entry.state == GROUP_TURNED_OFF && !vms_is_off(first->record)) {
-                group_record(first, GROUPS_STOPS, REASON_ADMINISTRATOR);
+                group_record(first, GROUPS_STOPS,
+                             RECORD_VALUES(group_stops, .reason = REASON_ADMINISTRATOR));
             }
             group_destroy_vm(first);
         }

@@ -102,7 +102,8 @@ static bool admit(void *context, struct rt_vm *instance)
               group->vm == NULL && group->vm_epoch != group->boot_epoch); /* G1 */
     group_attach(group, instance);
     groups_notify(group->groups);
-    group_record(group, GROUPS_BOOTS, (int64_t)group->boot_epoch);
+    group_record(group, GROUPS_BOOTS,
+                 RECORD_VALUES(group_boots, .epoch = (int64_t)group->boot_epoch));
     RT_REACHED("an owner boots a VM");
     return true;
 }

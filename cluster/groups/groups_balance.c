@@ -169,15 +169,18 @@ static void record(const struct balance *balance, enum groups_record kind, const
 {
     const struct groups *groups = balance->groups;
     struct load here = load_of(balance, groups->status.self, 0, 0);
-    const int64_t values[] = {move->group->settings->number,
-                              move->to,
-                              level(here),
-                              level(load_of(balance, move->to, 0, 0)),
-                              move->here_after,
-                              move->there_after,
-                              here.memory > here.processor,
-                              groups->settings->balance.mode == BALANCE_MOVE};
-    rt_record(groups->rt, &groups_record_kinds[kind], values, move->group->settings->name);
+    const struct group_balance_fields fields = {
+        .vm = move->group->settings->number,
+        .to = move->to,
+        .here = level(here),
+        .there = level(load_of(balance, move->to, 0, 0)),
+        .here_after = move->here_after,
+        .there_after = move->there_after,
+        .memory = here.memory > here.processor,
+        .moves = groups->settings->balance.mode == BALANCE_MOVE,
+    };
+    rt_record(groups->rt, &groups_record_kinds[kind], record_values(&fields),
+              move->group->settings->name);
 }
 
 RT_BLOCKS static bool carry_out(const struct move *move)

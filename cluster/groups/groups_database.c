@@ -51,17 +51,22 @@ void group_record_news(struct group *group)
     }
     if (entry->epoch != group->told_epoch) {
         group->told_state = GROUP_ONLINE;
-        const int64_t values[] = {group->settings->number, (int64_t)entry->epoch,
-                                  entry->peer == MEMBER_NONE ? -1 : (int64_t)entry->peer,
-                                  entry->reason, entry->state == GROUP_ONLINE};
+        const struct group_owned_fields fields = {
+            .vm = group->settings->number,
+            .epoch = (int64_t)entry->epoch,
+            .from = entry->peer == MEMBER_NONE ? -1 : (int64_t)entry->peer,
+            .reason = entry->reason,
+            .online = entry->state == GROUP_ONLINE,
+        };
         group->told_epoch = entry->epoch;
-        rt_record(group->groups->rt, &groups_record_kinds[GROUPS_OWNED], values,
+        rt_record(group->groups->rt, &groups_record_kinds[GROUPS_OWNED], record_values(&fields),
                   group->settings->name);
     }
     if (entry->state != group->told_state &&
         (entry->state == GROUP_OFFLINE || entry->state == GROUP_TURNED_OFF ||
          entry->state == GROUP_FAILED)) {
-        group_record(group, GROUPS_OFFLINE, entry->state == GROUP_FAILED);
+        group_record(group, GROUPS_OFFLINE,
+                     RECORD_VALUES(group_offline, .failed = entry->state == GROUP_FAILED));
     }
     group->told_state = entry->state;
 }
@@ -80,7 +85,8 @@ static void on_group(void *context, const char *key)
     read_group(group, db_get(groups->db, key));
     if (group->entry.epoch < before.epoch ||
         (group->entry.epoch == before.epoch && group->entry.owner != before.owner)) {
-        group_record(group, GROUPS_REVERTED, (int64_t)before.epoch);
+        group_record(group, GROUPS_REVERTED,
+                     RECORD_VALUES(group_reverted, .epoch = (int64_t)before.epoch));
     }
 
     group->orphan_since = group->unplaced_since = 0;

@@ -61,7 +61,7 @@ void groups_note_overfill(struct groups *groups, const struct placement *placeme
     const uint32_t member = placement_ha_overfilled(placement, request);
     if (member != MEMBER_NONE && (group->told_overfills >> member & 1) == 0) {
         group->told_overfills |= 1U << member;
-        group_record(group, GROUPS_OVERFILLS, member);
+        group_record(group, GROUPS_OVERFILLS, RECORD_VALUES(group_overfills, .to = member));
     }
 }
 

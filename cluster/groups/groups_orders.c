@@ -27,8 +27,8 @@ bool groups_is_paused(const struct groups *groups, uint32_t member)
 
 void groups_record_pause(const struct groups *groups, uint32_t member, bool paused)
 {
-    const int64_t values[] = {member, paused};
-    rt_record(groups->rt, &groups_record_kinds[GROUPS_HOST_PAUSED], values,
+    const struct group_host_paused_fields fields = {.member = member, .paused = paused};
+    rt_record(groups->rt, &groups_record_kinds[GROUPS_HOST_PAUSED], record_values(&fields),
               groups_member(groups, member).name);
 }
 
@@ -165,7 +165,12 @@ static void order_migration(struct group *group, uint32_t to, enum group_reason 
         .announcement = group->settings->announcement,
         .cause = &group->move_cause,
     };
-    const int64_t values[] = {group->settings->number, to, reason, (int64_t)order.request};
+    const struct group_moves_fields fields = {
+        .vm = group->settings->number,
+        .to = to,
+        .reason = reason,
+        .request = (int64_t)order.request,
+    };
     format_text(order.vm, sizeof order.vm, "%s", group->settings->name);
     /* Without post-copy the target never calls back (A3), so the address of this node is only for form. */
     order.self.address_count = 1;
@@ -177,7 +182,7 @@ static void order_migration(struct group *group, uint32_t to, enum group_reason 
     if (terms != NULL) {
         terms->amend(terms->context, to, &order);
     }
-    rt_record(groups->rt, &groups_record_kinds[GROUPS_MOVES], values, order.vm);
+    rt_record(groups->rt, &groups_record_kinds[GROUPS_MOVES], record_values(&fields), order.vm);
     (void)!migration_service_order(groups->with.migration, &order);
 }
 

@@ -234,7 +234,7 @@ RT_BLOCKS void groups_sleep(struct groups *groups, rt_time ns);
 /* Waits for groups_notify; false once the deadline has passed. */
 RT_BLOCKS bool groups_wait(struct groups *groups, rt_time deadline);
 /* Records a kind that has one field after `vm`. */
-void group_record(const struct group *group, enum groups_record kind, int64_t value);
+void group_record(const struct group *group, enum groups_record kind, int64_t *values);
 /* Records why the VM cannot start, unless the same reason was the last recorded in this epoch. */
 void group_record_wait(struct group *group, const char *why);
 

@@ -156,7 +156,8 @@ RT_BLOCKS static void run(struct group *group, struct rt_vm *instance)
     struct groups *groups = group->groups;
     RT_ASSERT(groups->rt, !group->entry.saved && group->vm_epoch != group->entry.epoch); /* G1 */
     group_attach(group, instance);
-    group_record(group, GROUPS_BOOTS, (int64_t)group->entry.epoch);
+    group_record(group, GROUPS_BOOTS,
+                 RECORD_VALUES(group_boots, .epoch = (int64_t)group->entry.epoch));
     layout_apply(groups->with.storage, group->settings->name);
     if (rt_vm_disks_acquire(groups->rt, instance, rt_now(groups->rt) + GROUPS_DISK_NS) != RT_OK ||
         vms_run(group->record, instance) != RT_OK) {

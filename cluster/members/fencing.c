@@ -87,7 +87,10 @@ void fencing_record(struct members *m)
             for (uint32_t lun = 0; lun < m->settings->lun_count; lun++) {
                 first = is_left(object, lun) && count++ == 0 ? m->settings->luns[lun] : first;
             }
-            MEMBERS_RECORD(m, CLUSTER_UNFENCED, first, i, count, (int64_t)m->db.applied);
+            members_record(m, CLUSTER_UNFENCED,
+                           RECORD_VALUES(cluster_unfenced, .member = i, .luns = count,
+                                         .index = (int64_t)m->db.applied),
+                           first);
         }
         if (leads || m->raft.role != RAFT_LEADER) {
             m->peers[i].recorded_unfenced = version;
@@ -263,7 +266,9 @@ RT_BLOCKS static enum rt_error fence_expired(struct members *m, uint32_t *failed
         if ((err != RT_OK || verdict.left[i] != NULL) && !set_has(*failed, i) &&
             m->peers[i].entry.phase == PHASE_EXPIRED) {
             *failed |= set_of(i);
-            MEMBERS_RECORD(m, CLUSTER_FENCE_FAILED, m->settings->nodes[i].name, i);
+            members_record(m, CLUSTER_FENCE_FAILED,
+                           RECORD_VALUES(cluster_fence_failed, .member = i),
+                           m->settings->nodes[i].name);
         }
     }
     if (err == RT_OK) {

@@ -88,8 +88,10 @@ static void compare_clocks(struct members *m, uint32_t member)
     if (faster || stretched(m, theirs) < at_least) {
         rt_time difference = faster ? theirs - at_most : at_least - theirs;
         s->clock_reported = true;
-        MEMBERS_RECORD(m, CLUSTER_CLOCK, m->settings->nodes[member].name, member,
-                       difference / (at_most / MILLION + 1), faster);
+        members_record(m, CLUSTER_CLOCK,
+                       RECORD_VALUES(cluster_clock, .member = member,
+                                     .ppm = difference / (at_most / MILLION + 1), .faster = faster),
+                       m->settings->nodes[member].name);
     }
 }
 
@@ -243,8 +245,11 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
     if (lease->quorum != quorum) {
         lease->quorum = quorum;
         m->has_changed = true;
-        MEMBERS_RECORD(m, CLUSTER_QUORUM, "", quorum, (int64_t)lease->incarnation,
-                       max_i64(0, now - lease->quorum_until));
+        members_record(m, CLUSTER_QUORUM,
+                       RECORD_VALUES(cluster_quorum, .has = quorum,
+                                     .incarnation = (int64_t)lease->incarnation,
+                                     .late = max_i64(0, now - lease->quorum_until)),
+                       "");
     }
 }
 
@@ -313,8 +318,10 @@ void leases_turn(struct members *m)
     rt_time overdue_at = lease->quorum_until - m->lease_ns + m->interval_ns * 3 / 2;
     if (lease->overdue != (now >= overdue_at)) {
         lease->overdue = !lease->overdue;
-        MEMBERS_RECORD(m, CLUSTER_LEASE, "", !lease->overdue,
-                       lease->quorum_until + m->settings->isolation_ns - now);
+        members_record(m, CLUSTER_LEASE,
+                       RECORD_VALUES(cluster_lease, .renewed = !lease->overdue,
+                                     .left = lease->quorum_until + m->settings->isolation_ns - now),
+                       "");
     }
     members_wake_by(m, lease->overdue ? lease->quorum_until : overdue_at);
 }

@@ -73,8 +73,12 @@ static bool apply_next(struct members *m)
         roster_load(m);
     }
     if (applied && index <= m->raft.commit) {
-        MEMBERS_RECORD(m, CLUSTER_APPLIED, snapshot ? "" : m->first_written, (int64_t)index,
-                       (int64_t)entry.term, (int64_t)m->raft.term, m->db.digest, snapshot);
+        members_record(m, CLUSTER_APPLIED,
+                       RECORD_VALUES(cluster_applied, .index = (int64_t)index,
+                                     .entry_term = (int64_t)entry.term,
+                                     .term = (int64_t)m->raft.term, .digest = m->db.digest,
+                                     .snapshot = snapshot),
+                       snapshot ? "" : m->first_written);
         fencing_record(m);
         roster_record(m);
     }
@@ -121,7 +125,10 @@ static bool force_quorum(struct members *m)
     if (!apply_up_to(m, last) || !db_snapshot(&m->db, &state)) {
         return false;
     }
-    MEMBERS_RECORD(m, CLUSTER_FORCED, "", (int64_t)last, (int64_t)raft_forced_index(&m->raft));
+    members_record(m, CLUSTER_FORCED,
+                   RECORD_VALUES(cluster_forced, .last_index = (int64_t)last,
+                                 .new_index = (int64_t)raft_forced_index(&m->raft)),
+                   "");
     raft_force(&m->raft, &state);
     m->force_wanted = false;
     return true;
@@ -176,8 +183,10 @@ static void announce_changes(struct members *m)
         m->announced.leader = raft->leader;
         m->announced.term = raft->term;
         m->has_changed = true;
-        MEMBERS_RECORD(m, CLUSTER_LEADER, known ? m->settings->nodes[raft->leader].name : "",
-                       (int64_t)raft->term, known ? (int64_t)raft->leader : -1);
+        members_record(m, CLUSTER_LEADER,
+                       RECORD_VALUES(cluster_leader, .term = (int64_t)raft->term,
+                                     .member = known ? (int64_t)raft->leader : -1),
+                       known ? m->settings->nodes[raft->leader].name : "");
     }
     if (m->has_changed || m->announced.leads != supervisor_leads(m)) {
         m->has_changed = false;
@@ -291,7 +300,7 @@ RT_BLOCKS static bool persevere(struct members *m, enum rt_error (*step)(struct 
             return true;
         }
         if (first) {
-            MEMBERS_RECORD(m, CLUSTER_STALLED, format_error(err), 0);
+            members_record(m, CLUSTER_STALLED, NULL, format_error(err));
         }
         if (rt_sleep_until(m->rt, rt_now(m->rt) + m->interval_ns / 4) != RT_OK) {
             return false;
@@ -309,13 +318,16 @@ RT_BLOCKS static void run(struct rt *rt, void *context)
         return;
     }
     m->proposals.number = (uint64_t)m->boot << 32;
-    MEMBERS_RECORD(m, CLUSTER_STARTED, settings->cluster, m->self, m->boot, settings->node_count,
-                   m->lease_ns + settings->isolation_ns);
+    members_record(m, CLUSTER_STARTED,
+                   RECORD_VALUES(cluster_started, .member = m->self, .boot = m->boot,
+                                 .nodes = settings->node_count,
+                                 .lease = m->lease_ns + settings->isolation_ns),
+                   settings->cluster);
     heartbeats_start(m);
     if (!spawn_eventually(rt, "cluster-receive", transport_receive, m) ||
         !spawn_eventually(rt, "cluster-fence", fencing_run, m) ||
         (settings->witness.kind == WITNESS_DISK && !witness_disk_start(m))) {
-        MEMBERS_RECORD(m, CLUSTER_STALLED, format_error(RT_NO_MEMORY), 0);
+        members_record(m, CLUSTER_STALLED, NULL, format_error(RT_NO_MEMORY));
         return;
     }
     while (persevere(m, take_turn)) {

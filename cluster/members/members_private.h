@@ -169,9 +169,6 @@ struct members {
     uint8_t incoming[MEMBERS_DATAGRAM_BYTES_MAX], outgoing[MEMBERS_DATAGRAM_BYTES_MAX];
 };
 
-#define MEMBERS_RECORD(m, kind, text, ...)                                                         \
-    members_record(m, kind, (const int64_t[]){__VA_ARGS__}, text)
-
 static inline void members_record(const struct members *m, uint32_t kind, const int64_t *values,
                                   const char *text)
 {

@@ -113,8 +113,12 @@ void roster_record(struct members *m)
             char text[DB_KEY_BYTES];
             format_text(text, sizeof text, "%s %s", m->settings->nodes[i].name,
                         member_phase_name(entry->phase));
-            MEMBERS_RECORD(m, CLUSTER_MEMBER, text, i, entry->phase, entry->reason,
-                           (int64_t)entry->incarnation, (int64_t)version);
+            members_record(m, CLUSTER_MEMBER,
+                           RECORD_VALUES(cluster_member, .member = i, .state = entry->phase,
+                                         .reason = entry->reason,
+                                         .incarnation = (int64_t)entry->incarnation,
+                                         .version = (int64_t)version),
+                           text);
         }
         if (leads || m->raft.role != RAFT_LEADER) {
             peer->recorded_version = version;

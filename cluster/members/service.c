@@ -12,7 +12,10 @@
 
 static void record_state(struct members *m)
 {
-    MEMBERS_RECORD(m, CLUSTER_SERVICE, "", !m->service.stopped, m->service.only_joins);
+    members_record(m, CLUSTER_SERVICE,
+                   RECORD_VALUES(cluster_service, .runs = !m->service.stopped,
+                                 .only_joins = m->service.only_joins),
+                   "");
     m->has_changed = true;
     members_wake(m);
 }

@@ -63,8 +63,9 @@ void transport_refuse(struct rt *rt, uint64_t counts[REFUSALS], enum refusal ref
 {
     uint64_t count = ++counts[refusal];
     if ((count & (count - 1)) == 0) {
-        const int64_t values[] = {ip4, (int64_t)count};
-        rt_record(rt, &members_record_kinds[CLUSTER_REFUSED], values, refusal_text(refusal));
+        const struct cluster_refused_fields fields = {.address = ip4, .count = (int64_t)count};
+        rt_record(rt, &members_record_kinds[CLUSTER_REFUSED], record_values(&fields),
+                  refusal_text(refusal));
     }
 }
 

@@ -214,7 +214,10 @@ void witness_disk_turn(struct witness_disk *disk)
     }
     struct raft_position last = raft_log_last(&disk->copy);
     if (raft_adopt(&disk->m->raft, &disk->copy, disk->copy_term)) {
-        MEMBERS_RECORD(disk->m, CLUSTER_ADOPTED, "", (int64_t)last.term, (int64_t)last.index);
+        members_record(disk->m, CLUSTER_ADOPTED,
+                       RECORD_VALUES(cluster_adopted, .last_term = (int64_t)last.term,
+                                     .last_index = (int64_t)last.index),
+                       "");
     }
     raft_log_close(&disk->copy);
     disk->copy_term = 0;

@@ -66,10 +66,18 @@ void migration_meter_record(struct rt *rt, struct migration_meter *meter, uint64
             most = percent;
         }
     }
-    const int64_t values[] = {(int64_t)request, meter->number, meter->ip4, (int64_t)meter->bytes,
-                              took_ns,          limit,         most,       meter->broke};
+    const struct migration_stream_fields fields = {
+        .request = (int64_t)request,
+        .number = meter->number,
+        .address = meter->ip4,
+        .bytes = (int64_t)meter->bytes,
+        .took = took_ns,
+        .limit = limit,
+        .percent = most,
+        .broke = meter->broke,
+    };
     if (meter->bytes > 0 || meter->broke) {
-        rt_record(rt, &migration_record_kinds[MIGRATION_STREAM], values, end);
+        rt_record(rt, &migration_record_kinds[MIGRATION_STREAM], record_values(&fields), end);
     }
     meter->bytes = 0;
     meter->broke = false;

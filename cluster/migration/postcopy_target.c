@@ -97,10 +97,14 @@ void postcopy_target_close(struct migration_incoming *incoming)
 static void set_interrupted(struct postcopy_target *target, bool is_interrupted)
 {
     if (target->is_interrupted != is_interrupted) {
-        const int64_t values[] = {(int64_t)target->entry.request, is_interrupted};
+        const struct migration_interrupted_fields fields = {
+            .request = (int64_t)target->entry.request,
+            .interrupted = is_interrupted,
+        };
         RT_SOMETIMES(!is_interrupted, "an interrupted post-copy is resumed");
         target->is_interrupted = is_interrupted;
-        rt_record(target->service->rt, &migration_record_kinds[MIGRATION_INTERRUPTED], values, "");
+        rt_record(target->service->rt, &migration_record_kinds[MIGRATION_INTERRUPTED],
+                  record_values(&fields), "");
     }
 }
 
@@ -308,11 +312,15 @@ RT_BLOCKS static void stop_channel(struct rt *rt, struct channel *channel)
 static void record_received(struct rt *rt, struct postcopy_target *target)
 {
     const struct migration_sent received = target->received;
-    const int64_t values[] = {(int64_t)target->entry.request, (int64_t)received.pages,
-                              (int64_t)received.zero_pages, (int64_t)received.bytes};
+    const struct migration_fetched_fields fields = {
+        .request = (int64_t)target->entry.request,
+        .pages = (int64_t)received.pages,
+        .zero_pages = (int64_t)received.zero_pages,
+        .bytes = (int64_t)received.bytes,
+    };
     target->received = (struct migration_sent){0};
     if (received.pages > 0) {
-        rt_record(rt, &migration_record_kinds[MIGRATION_FETCHED], values, "");
+        rt_record(rt, &migration_record_kinds[MIGRATION_FETCHED], record_values(&fields), "");
     }
 }
 
@@ -366,14 +374,19 @@ static void finish(struct rt *rt, struct postcopy_target *target)
 RT_BLOCKS static void supervise(struct rt *rt, void *context)
 {
     struct postcopy_target *target = context;
-    const int64_t values[] = {(int64_t)target->entry.request, LIVE_MIGRATION_POST_COPY};
-    rt_record(rt, &migration_record_kinds[MIGRATION_STEP], values, MIGRATION_STEP_POST_COPY);
+    const struct migration_step_fields fields = {
+        .request = (int64_t)target->entry.request,
+        .number = LIVE_MIGRATION_POST_COPY,
+    };
+    rt_record(rt, &migration_record_kinds[MIGRATION_STEP], record_values(&fields),
+              MIGRATION_STEP_POST_COPY);
 
     while (needs_pages(rt, target)) {
         const char *why = reason_to_abandon(rt, target);
         if (why != NULL) {
             RT_REACHED("a VM is lost in post-copy");
-            rt_record(rt, &migration_record_kinds[MIGRATION_ABANDONED], values, why);
+            rt_record(rt, &migration_record_kinds[MIGRATION_ABANDONED], record_values(&fields),
+                      why);
             rt_vm_pages_abandon(rt, target->vm);
             break;
         }

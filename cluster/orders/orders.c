@@ -155,11 +155,27 @@ bool job_is_late(const struct job *job)
     return rt_now(job->orders->rt) - job->changed_at >= job->order.limit_ns;
 }
 
-void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
-                   const char *text)
+void orders_record_end(const struct orders *orders, uint64_t id, enum order_outcome result,
+                       const char *why)
 {
-    const int64_t values[] = {(int64_t)id, value, reason_cause(text)};
-    rt_record(orders->rt, &orders_record_kinds[kind], values, text);
+    rt_record(orders->rt, &orders_record_kinds[ORDERS_ENDS],
+              RECORD_VALUES(order_ends, .order = (int64_t)id, .result = result,
+                            .cause = reason_cause(why)),
+              why);
+}
+
+void orders_record_drop(const struct orders *orders, uint64_t id, bool is_in_doubt, const char *why)
+{
+    rt_record(orders->rt, &orders_record_kinds[ORDERS_DROPPED],
+              RECORD_VALUES(order_dropped, .order = (int64_t)id, .in_doubt = is_in_doubt,
+                            .cause = reason_cause(why)),
+              why);
+}
+
+void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, const char *why)
+{
+    rt_record(orders->rt, &orders_record_kinds[ORDERS_STAYS],
+              RECORD_VALUES(order_stays, .order = (int64_t)id, .vm = vm), why);
 }
 
 /* ---- jobs: their tasks are never cancelled ---- */
@@ -239,7 +255,7 @@ void orders_give(struct orders *orders, const struct stored_order *order,
     struct job *job = orders_find_job(orders, order->id);
     job = job != NULL ? job : orders_add_job(orders, order);
     if (job == NULL) {
-        orders_record(orders, ORDERS_DROPPED, order->id, false, ORDERS_NO_MEMORY);
+        orders_record_drop(orders, order->id, false, ORDERS_NO_MEMORY);
         return;
     }
     if (!job->is_taken && order->kind != ORDER_PATCH) {

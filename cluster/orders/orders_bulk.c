@@ -70,7 +70,7 @@ static void choose_target(const struct job *job, struct placement *picture, stru
     if (best != NULL) {
         best->free_pages -= pages;
     } else {
-        orders_record(job->orders, ORDERS_STAYS, job->order.id, move->vm, reason_sentence(why));
+        orders_record_stay(job->orders, job->order.id, move->vm, reason_sentence(why));
     }
 }
 
@@ -109,10 +109,13 @@ const char *job_migrate_in_bulk(const struct job *job, const struct order_move *
     /* The patch, its phase and the guest make the number unique. */
     order.request =
         FIRST_REQUEST + ((uint64_t)job->order.first_request << 24) + (job->phase << 16) + move->vm;
-    const int64_t values[] = {move->vm, orders_member_of(orders, move->target),
-                              move->source == job->order.host ? REASON_DRAIN : REASON_ADMINISTRATOR,
-                              (int64_t)order.request};
-    rt_record(orders->rt, &groups_record_kinds[GROUPS_MOVES], values, order.vm);
+    const struct group_moves_fields fields = {
+        .vm = move->vm,
+        .to = orders_member_of(orders, move->target),
+        .reason = move->source == job->order.host ? REASON_DRAIN : REASON_ADMINISTRATOR,
+        .request = (int64_t)order.request,
+    };
+    rt_record(orders->rt, &groups_record_kinds[GROUPS_MOVES], record_values(&fields), order.vm);
 
     bool was_cancelled = false;
     return migration_service_run(orders->with.migration, &order, NULL, &was_cancelled) != RT_OK

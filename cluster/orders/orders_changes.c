@@ -42,7 +42,10 @@ static void settle(struct job *job, uint32_t digest)
                           ? rests[change->rest]
                           : REASON(INTERRUPTED, "it was interrupted before it took effect");
     RT_SOMETIMES(digest == change->digest, "an order is found to have outlived its node");
-    orders_record(job->orders, ORDERS_SETTLED, job->order.first_request, why[0] != 0, why);
+    rt_record(job->orders->rt, &orders_record_kinds[ORDERS_SETTLED],
+              RECORD_VALUES(order_settled, .request = (int64_t)job->order.first_request,
+                            .failed = why[0] != 0, .cause = reason_cause(why)),
+              why);
     job->has_result = true;
     orders_notify(job->orders);
 }
@@ -186,7 +189,8 @@ RT_BLOCKS static const char *reach(struct commit_point *point, uint32_t digest,
         why = REASON(CANCELLED, "the order was given up");
     }
     if (why == NULL) {
-        orders_record(orders, ORDERS_COMMITS, change->request, 0, name);
+        rt_record(orders->rt, &orders_record_kinds[ORDERS_COMMITS],
+                  RECORD_VALUES(order_commits, .request = (int64_t)change->request), name);
     }
     return why;
 }

@@ -147,7 +147,8 @@ static void record_taken(struct job *job)
         groups_record_pause(job->orders->with.groups, orders_member_of(job->orders, order->host),
                             order_kinds[order->kind].pauses);
     }
-    orders_record(job->orders, ORDERS_TAKEN, order->id, 0, "");
+    rt_record(job->orders->rt, &orders_record_kinds[ORDERS_TAKEN],
+              RECORD_VALUES(order_taken, .order = (int64_t)order->id), "");
 }
 
 bool job_read(struct job *job)
@@ -197,7 +198,7 @@ static void add_jobs(struct orders *orders)
                 job->is_taken = true;
                 job->owes_answer = has_said_so && order.kind != ORDER_VM_CHANGE;
             } else if (!has_said_so && order.kind != ORDER_VM_CHANGE) {
-                orders_record(orders, ORDERS_DROPPED, order.id, false, ORDERS_NO_MEMORY);
+                orders_record_drop(orders, order.id, false, ORDERS_NO_MEMORY);
             }
         }
     }
@@ -427,9 +428,8 @@ bool job_take_in_cluster(struct job *job)
         } else if (last.id == job->order.id) {
             RT_REACHED("a member gets an order that has ended");
             record_taken(job);
-            orders_record(
-                orders, ORDERS_ENDS, id,
-                kind->subject == OF_HOST ? OUTCOME_SUCCEEDED : OUTCOME_IN_DOUBT,
+            orders_record_end(
+                orders, id, kind->subject == OF_HOST ? OUTCOME_SUCCEEDED : OUTCOME_IN_DOUBT,
                 kind->subject == OF_HOST
                     ? ""
                     : REASON(NO_QUORUM,
@@ -437,8 +437,8 @@ bool job_take_in_cluster(struct job *job)
             return false;
         } else if (last.id > job->order.id) {
             RT_REACHED("an order is overtaken by a later one");
-            orders_record(orders, ORDERS_ENDS, id, OUTCOME_FAILED,
-                          REASON(OVERTAKEN, "a later order came first"));
+            orders_record_end(orders, id, OUTCOME_FAILED,
+                              REASON(OVERTAKEN, "a later order came first"));
             return false;
         } else if (may_rival_have_ended(job, &last, has_caught_up)) {
             if (has_caught_up) {
@@ -446,11 +446,11 @@ bool job_take_in_cluster(struct job *job)
             }
             has_caught_up = has_caught_up || catch_up(orders, &last);
         } else if (refusal(job, &last) != NULL) {
-            orders_record(orders, ORDERS_DROPPED, id, has_proposed, refusal(job, &last));
+            orders_record_drop(orders, id, has_proposed, refusal(job, &last));
             return false;
         } else if (objection != NULL) {
             if (RT_PLANTED(refusal_not_final) || commit_refusal(job, &last)) {
-                orders_record(orders, ORDERS_ENDS, id, OUTCOME_REFUSED, objection);
+                orders_record_end(orders, id, OUTCOME_REFUSED, objection);
                 return false;
             }
         } else if (!is_prepared) {
@@ -536,10 +536,10 @@ void job_end_in_cluster(struct job *job, enum order_outcome result, const char *
     }
     for (uint32_t i = 0; i < order->move_count && !job->has_planned; i++) {
         if (order->moves[i].state == MOVE_STAYS) {
-            orders_record(job->orders, ORDERS_STAYS, order->id, order->moves[i].vm,
-                          REASON(NO_TARGET, "no node could take it"));
+            orders_record_stay(job->orders, order->id, order->moves[i].vm,
+                               REASON(NO_TARGET, "no node could take it"));
         }
     }
-    orders_record(job->orders, ORDERS_ENDS, order->id, result, why);
+    orders_record_end(job->orders, order->id, result, why);
     job_remove_entry(job);
 }

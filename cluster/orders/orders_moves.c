@@ -18,9 +18,15 @@
 static void record_move(const struct job *job, enum orders_record kind,
                         const struct order_move *move, enum order_outcome outcome, const char *text)
 {
-    const int64_t values[] = {(int64_t)job->order.id, move->vm, move->source,
-                              move->target,           outcome,  reason_cause(text)};
-    rt_record(job->orders->rt, &orders_record_kinds[kind], values, text);
+    const struct order_move_fails_fields fields = {
+        .order = (int64_t)job->order.id,
+        .vm = move->vm,
+        .source = move->source,
+        .target = move->target,
+        .outcome = outcome,
+        .cause = reason_cause(text),
+    };
+    rt_record(job->orders->rt, &orders_record_kinds[kind], record_values(&fields), text);
 }
 
 /* ---- one move ---- */

@@ -131,9 +131,14 @@ RT_BLOCKS const char *job_shut_down(struct job *job);
  * such a reason a drain is refused and a patch waits. The wait has no limit while `*is_mending`
  * says that a repair only needs time. */
 const char *orders_keep_host(const struct orders *orders, bool *is_mending);
-/* Records a kind that has at most one field between the order and the cause. */
-void orders_record(const struct orders *orders, enum orders_record kind, uint64_t id, int64_t value,
-                   const char *text);
+/* Records that the order has ended. */
+void orders_record_end(const struct orders *orders, uint64_t id, enum order_outcome result,
+                       const char *why);
+/* Records that this node has dropped the order. */
+void orders_record_drop(const struct orders *orders, uint64_t id, bool is_in_doubt,
+                        const char *why);
+/* Records that the order leaves a VM on its node. */
+void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, const char *why);
 
 /* ---- orders_database.c ---- */
 

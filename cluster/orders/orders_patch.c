@@ -35,9 +35,13 @@ static void record_step(const struct job *job, uint32_t at, enum patch_step step
     struct member_info info;
     members_info(job->orders->with.members, orders_member_of(job->orders, order->patch.hosts[at]),
                  &info);
-    const int64_t values[] = {(int64_t)order->id, order->first_request, order->patch.hosts[at],
-                              step};
-    rt_record(job->orders->rt, &orders_record_kinds[ORDERS_PATCH_STEP], values,
+    const struct patch_step_fields fields = {
+        .order = (int64_t)order->id,
+        .request = order->first_request,
+        .host = order->patch.hosts[at],
+        .step = step,
+    };
+    rt_record(job->orders->rt, &orders_record_kinds[ORDERS_PATCH_STEP], record_values(&fields),
               why != NULL ? why : info.name);
 }
 
@@ -270,7 +274,8 @@ RT_BLOCKS static void rebooting(struct job *job)
     } else {
         (void)job_shut_down(job);
         (void)!rt_store_put(orders->rt, REBOOTED_KEY, id, sizeof id, rt_now(orders->rt) + RT_S);
-        orders_record(orders, ORDERS_REBOOTS, job->order.id, 0, "");
+        rt_record(orders->rt, &orders_record_kinds[ORDERS_REBOOTS],
+                  RECORD_VALUES(order_reboots, .order = (int64_t)job->order.id), "");
         (void)!rt_sleep_until(orders->rt, RT_FOREVER); /* until the power goes */
     }
 }

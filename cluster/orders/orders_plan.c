@@ -130,7 +130,7 @@ void job_explain_plan(const struct job *job, struct placement *picture)
     char why[PLACEMENT_WHY_BYTES];
     for (const struct order_move *move = moves; move < moves + job->order.move_count; move++) {
         if (move->state != MOVE_SKIPPED && place(job, picture, move, why) == MEMBER_NONE) {
-            orders_record(job->orders, ORDERS_STAYS, job->order.id, move->vm, why);
+            orders_record_stay(job->orders, job->order.id, move->vm, why);
         }
     }
 }
@@ -152,7 +152,7 @@ struct drain_rest job_explain_rest(const struct job *job, char *out, size_t capa
             rest.movable++;
             continue;
         }
-        orders_record(job->orders, ORDERS_STAYS, job->order.id, moves[i].vm, why);
+        orders_record_stay(job->orders, job->order.id, moves[i].vm, why);
         if (rest.unmovable++ == 0) {
             format_text(out, capacity, REASON(NO_TARGET, "%s could not move away, because %s"),
                         job->orders->settings->vms[moves[i].vm].name, why);

@@ -51,7 +51,8 @@ void job_take_here(struct job *job)
     RT_ASSERT(job->orders->rt, !job->order.in_cluster && !job->is_taken); /* O6 */
     job->is_taken = true;
     if (job->order.kind != ORDER_SETTINGS && takes_time(job) && job_store(job)) {
-        orders_record(job->orders, ORDERS_TAKEN, job->order.id, 0, "");
+        rt_record(job->orders->rt, &orders_record_kinds[ORDERS_TAKEN],
+                  RECORD_VALUES(order_taken, .order = (int64_t)job->order.id), "");
     }
 }
 
@@ -60,7 +61,7 @@ void job_end_here(struct job *job, enum order_outcome result, const char *why)
 {
     RT_ASSERT(job->orders->rt, !job->order.in_cluster && job->is_taken); /* O6 */
     (void)job_remove_stored(job);
-    orders_record(job->orders, ORDERS_ENDS, job->order.id, result, why);
+    orders_record_end(job->orders, job->order.id, result, why);
 }
 
 /* ---- the next boot ---- */
@@ -119,8 +120,8 @@ RT_BLOCKS static enum rt_error recall(struct orders *orders, const char *key)
     }
     if (is_order) {
         RT_REACHED("a node boots with an order in its store");
-        orders_record(orders, ORDERS_ENDS, order.id, OUTCOME_FAILED,
-                      REASON(NODE_LOST, "its node lost power"));
+        orders_record_end(orders, order.id, OUTCOME_FAILED,
+                          REASON(NODE_LOST, "its node lost power"));
     }
     (void)!rt_store_remove(orders->rt, key, rt_now(orders->rt) + STORE_NS);
     return RT_OK;

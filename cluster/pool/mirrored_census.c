@@ -147,9 +147,13 @@ void census_record(struct mirrored *mirror, const struct census *census)
         struct drive_link *link = &mirror->links[i];
         states[i] = state_of(link);
         if (states[i] != link->recorded) {
-            const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, i,
-                                      state_of(link)};
-            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], values,
+            const struct mirror_drive_fields fields = {
+                .number = mirror->shape->volume,
+                .epoch = (int64_t)mirror->epoch,
+                .drive = i,
+                .state = state_of(link),
+            };
+            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_DRIVE], record_values(&fields),
                       mirror->layout->drives[i].name);
             link->recorded = state_of(link);
             link_show(link);
@@ -157,10 +161,15 @@ void census_record(struct mirrored *mirror, const struct census *census)
         }
     }
     if (differs) {
-        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, census->health,
-                                  census->present, census->expected};
+        const struct mirror_health_fields fields = {
+            .number = mirror->shape->volume,
+            .epoch = (int64_t)mirror->epoch,
+            .health = census->health,
+            .drives = census->present,
+            .of = census->expected,
+        };
         if (!pool_is_ceph(mirror->service)) { /* There the observer sums the stripes up. */
-            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], values,
+            rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_HEALTH], record_values(&fields),
                       mirror->shape->name);
         }
         mirror->recorded = census->health;

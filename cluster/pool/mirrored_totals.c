@@ -183,8 +183,13 @@ static void record_backlog(struct mirrored *mirror, uint64_t waiting)
 {
     struct repair *repair = &mirror->repair;
     if (!repair->has_recorded_backlog || waiting != repair->recorded_backlog) {
-        const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch, (int64_t)waiting};
-        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_BACKLOG], values, mirror->shape->name);
+        const struct mirror_backlog_fields fields = {
+            .number = mirror->shape->volume,
+            .epoch = (int64_t)mirror->epoch,
+            .waiting = (int64_t)waiting,
+        };
+        rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_BACKLOG], record_values(&fields),
+                  mirror->shape->name);
         repair->has_recorded_backlog = true;
         repair->recorded_backlog = waiting;
     }
@@ -192,9 +197,14 @@ static void record_backlog(struct mirrored *mirror, uint64_t waiting)
 
 static void record_repair(struct mirrored *mirror, const struct pool_totals *totals)
 {
-    const int64_t values[] = {mirror->shape->volume, (int64_t)mirror->epoch,
-                              (int64_t)totals->copied, (int64_t)totals->left};
-    rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, mirror->shape->name);
+    const struct mirror_repair_fields fields = {
+        .number = mirror->shape->volume,
+        .epoch = (int64_t)mirror->epoch,
+        .copied = (int64_t)totals->copied,
+        .left = (int64_t)totals->left,
+    };
+    rt_record(mirror->rt, &pool_record_kinds[POOL_RECORD_REPAIR], record_values(&fields),
+              mirror->shape->name);
     mirror->repair.has_recorded_backlog = true;
     mirror->repair.recorded_backlog = 0; /* That record ends the backlog, unless another follows. */
 }

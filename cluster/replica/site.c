@@ -60,8 +60,9 @@ static void say(const struct relation *relation, enum replica_record kind, const
                 int64_t *values)
 {
     const struct replica_settings *settings = relation->service->settings;
-    values[0] = relation->vm->number;
-    values[1] = relation->vm->site;
+    struct replica_step_fields *common = (void *)values; /* Every kind begins like this one. */
+    common->vm = relation->vm->number;
+    common->site = relation->vm->site;
     rt_record(relation->service->rt, &replica_record_kinds[kind], values, text);
     if (settings->observer != NULL) {
         settings->observer(settings->context, kind, values, reason_sentence(text));
@@ -80,23 +81,25 @@ void relation_answer(const struct relation *relation, uint32_t request, const ch
 {
     enum replica_outcome outcome = why == NULL ? REPLICA_SUCCEEDED : failure;
     say(relation, REPLICA_ENDED, why != NULL ? why : "",
-        (int64_t[8]){0, 0, request, outcome, reason_cause(why)});
+        RECORD_VALUES(replica_ended, .request = request, .outcome = outcome,
+                      .cause = reason_cause(why)));
 }
 
 void site_say_commit(const struct site *site)
 {
-    const int64_t values[] = {site->state.start.request};
-    rt_record(site->rt, &orders_record_kinds[ORDERS_COMMITS], values, site->vm->name);
+    const struct order_commits_fields fields = {.request = site->state.start.request};
+    rt_record(site->rt, &orders_record_kinds[ORDERS_COMMITS], record_values(&fields),
+              site->vm->name);
 }
 
 void site_step(struct site *site, const char *step)
 {
-    SITE_SAY(site, REPLICA_STEP, step, 0);
+    site_say(site, REPLICA_STEP, step, RECORD_VALUES(replica_step, 0));
 }
 
 void relation_step(const struct relation *relation, const char *step)
 {
-    say(relation, REPLICA_STEP, step, (int64_t[8]){0});
+    say(relation, REPLICA_STEP, step, RECORD_VALUES(replica_step, 0));
 }
 
 const char *site_error_text(enum rt_error err)
@@ -111,7 +114,7 @@ void site_complain(struct site *site, const char *what, enum rt_error err)
 {
     char text[REPLICA_REASON_BYTES];
     format_text(text, sizeof text, "%s: %s", what, site_error_text(err));
-    SITE_SAY(site, REPLICA_ERROR, text, reason_cause(text));
+    site_say(site, REPLICA_ERROR, text, RECORD_VALUES(replica_error, .cause = reason_cause(text)));
 }
 
 /* ---- committing and closing ---- */
@@ -256,14 +259,21 @@ static void announce(struct site *site)
     if (start->request != 0 && (start->how != REPLICA_HOW_NONE || site->state.handing_over)) {
         site_say_commit(site);
     }
-    SITE_SAY(site, REPLICA_OPENED, "", (int64_t)in->latest.id, site->state.role == SITE_REPLICA,
-             site->state.role == SITE_REPLICA && in->work == SITE_IDLE && in->latest.id != 0,
-             site_points_offered(site, false), site_points_offered(site, true));
+    site_say(site, REPLICA_OPENED, "",
+             RECORD_VALUES(replica_opened, .cut = (int64_t)in->latest.id,
+                           .replica = site->state.role == SITE_REPLICA,
+                           .intact = site->state.role == SITE_REPLICA && in->work == SITE_IDLE &&
+                                     in->latest.id != 0,
+                           .points = site_points_offered(site, false),
+                           .consistent_points = site_points_offered(site, true)));
     for (uint32_t i = 0; i < in->point_count; i++) {
         const struct site_cut *cut = &in->points[i].cut;
         if (cut->keep) {
-            SITE_SAY(site, REPLICA_POINT, "", (int64_t)cut->id, true, cut->consistent,
-                     site_points_offered(site, false), site_points_offered(site, true));
+            site_say(site, REPLICA_POINT, "",
+                     RECORD_VALUES(replica_point, .cut = (int64_t)cut->id, .kept = true,
+                                   .consistent = cut->consistent,
+                                   .points = site_points_offered(site, false),
+                                   .consistent_points = site_points_offered(site, true)));
         }
     }
     if (site->state.out.log_open && !RT_PLANTED(replica_trusts_open_log)) {

@@ -199,9 +199,7 @@ rt_time site_clock(const struct site *site);
 uint64_t site_new_id(struct site *site);
 /* Whether the VM may run here. */
 bool site_is_active(const struct site *site);
-/* Writes a record unless the site is closed. The variable arguments are the values that follow
- * `vm` and `site`. */
-#define SITE_SAY(site, kind, text, ...) site_say(site, kind, text, (int64_t[8]){0, 0, __VA_ARGS__})
+/* Writes a record unless the site is closed. Fills in the fields `vm` and `site`. */
 void site_say(struct site *site, enum replica_record kind, const char *text, int64_t *values);
 /* Records the end of an order: as a success if `why` is NULL, otherwise with the outcome
  * `failure`. */

@@ -108,8 +108,10 @@ static void report(struct site *site, bool always, bool missed)
     uint32_t summary = 1U | (uint32_t)extended << 1 | own->out.to << 2 | (uint32_t)health << 4 |
                        (uint32_t)state << 6;
     if (always || summary != site->sender.said || strcmp(why, site->sender.said_why) != 0) {
-        SITE_SAY(site, REPLICA_STATUS, why, own->out.to, extended, state, health,
-                 site_log_bytes(site), missed);
+        site_say(site, REPLICA_STATUS, why,
+                 RECORD_VALUES(replica_status, .to = own->out.to, .extended = extended,
+                               .state = state, .health = health, .pending = site_log_bytes(site),
+                               .missed = missed));
     }
     site->sender.said = summary;
     format_text(site->sender.said_why, sizeof site->sender.said_why, "%s", why);

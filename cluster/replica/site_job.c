@@ -157,7 +157,8 @@ enum rt_error site_job_follow(struct site *site)
     site->relation->is_announced = false;
     if (has_sent_all || RT_PLANTED(job_keeps_lost_writes)) {
         site_become_replica(site, peer_of(site), out->base);
-        SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)out->base);
+        site_say(site, REPLICA_RECEIVED, "",
+                 RECORD_VALUES(replica_received, .cut = (int64_t)out->base));
     } else {
         site->state.role = SITE_SUPERSEDED;
         site_keep_own_disks(site, peer_of(site));

@@ -41,8 +41,9 @@ void site_log_drop(struct site *site, const char *why)
 {
     struct site_sending *out = &site->state.out;
     if (why != NULL && out->phase != SITE_UNTRACKED) {
-        SITE_SAY(site, REPLICA_LOG_LOST, why, site->state.role == SITE_REPLICA,
-                 site_log_bytes(site));
+        site_say(site, REPLICA_LOG_LOST, why,
+                 RECORD_VALUES(replica_log_lost, .extended = site->state.role == SITE_REPLICA,
+                               .logged = site_log_bytes(site)));
     }
     while (site->log.first != NULL) {
         batch_free(site->rt, take_first(&site->log));
@@ -194,7 +195,9 @@ void site_log_cut(struct site *site, struct site_cut cut)
         RT_ASSERT(site->rt, out->cut.id == 0 && out->sealed.pages == 0);
         if (cut.id == 0) {
             cut.id = site_new_id(site);
-            SITE_SAY(site, REPLICA_CUT, "", (int64_t)cut.id, cut.consistent);
+            site_say(
+                site, REPLICA_CUT, "",
+                RECORD_VALUES(replica_cut, .cut = (int64_t)cut.id, .consistent = cut.consistent));
         }
         site->sender.cuts++;
         site->sender.due = false;

@@ -73,7 +73,9 @@ RT_BLOCKS static enum rt_error export_to(struct media *media, enum rt_error open
     }
     err = opened != RT_OK && err == RT_OK ? write_label(media) : err;
     if (err == RT_OK) {
-        SITE_SAY(site, REPLICA_EXPORTED, "", (int64_t)(media->file.pages * RT_PAGE_BYTES));
+        site_say(
+            site, REPLICA_EXPORTED, "",
+            RECORD_VALUES(replica_exported, .bytes = (int64_t)(media->file.pages * RT_PAGE_BYTES)));
         site->state.out.exported = true;
         site_commit(site);
     }

@@ -174,8 +174,10 @@ RT_BLOCKS static const char *change_role(struct job *job)
     RT_ASSERT(site->rt, !site_is_active(site)); /* R6 */
     site_say_commit(site);
     job->answered_later = site_commit(site);
-    SITE_SAY(site, REPLICA_LOCKED, "", job->order.request, state->life.number, peer);
-    SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
+    site_say(site, REPLICA_LOCKED, "",
+             RECORD_VALUES(replica_locked, .request = job->order.request,
+                           .life = state->life.number, .at = peer));
+    site_say(site, REPLICA_RECEIVED, "", RECORD_VALUES(replica_received, .cut = (int64_t)cut));
     site_step(site, "hand over");
     job->is_in_doubt = !job->answered_later;
     return job->answered_later ? NULL : LOST_COMMIT;

@@ -39,8 +39,11 @@ static void set_offered(struct site *site, struct site_cut *cut, bool offered)
 {
     if (cut->keep != offered) {
         cut->keep = offered;
-        SITE_SAY(site, REPLICA_POINT, "", (int64_t)cut->id, offered, cut->consistent,
-                 site_points_offered(site, false), site_points_offered(site, true));
+        site_say(site, REPLICA_POINT, "",
+                 RECORD_VALUES(replica_point, .cut = (int64_t)cut->id, .kept = offered,
+                               .consistent = cut->consistent,
+                               .points = site_points_offered(site, false),
+                               .consistent_points = site_points_offered(site, true)));
     }
 }
 
@@ -108,7 +111,8 @@ bool site_points_make_room(struct site *site)
     if (site->state.in.point_count == 0 || site->state.role != SITE_REPLICA) {
         return false;
     }
-    SITE_SAY(site, REPLICA_ERROR, "the oldest recovery point was dropped for lack of space", 0);
+    site_say(site, REPLICA_ERROR, "the oldest recovery point was dropped for lack of space",
+             RECORD_VALUES(replica_error, .cause = 0));
     drop_point(site, 0);
     return site_commit(site);
 }
@@ -251,7 +255,9 @@ enum rt_error site_point_damage(struct site *site, uint32_t index)
     err = rt_page_make(site->rt, &(struct rt_slice){.bytes = bytes, .length = RT_PAGE_BYTES}, 1,
                        &page);
     if (err == RT_OK) {
-        SITE_SAY(site, REPLICA_DAMAGED, "", (int64_t)site->state.in.points[index].cut.id);
+        site_say(
+            site, REPLICA_DAMAGED, "",
+            RECORD_VALUES(replica_damaged, .cut = (int64_t)site->state.in.points[index].cut.id));
         err = spool_write_page(&site->spool, undo, 1, page);
         rt_page_unref(site->rt, page);
     }
@@ -266,7 +272,7 @@ RT_BLOCKS static enum rt_error arrive_at(struct site *site, uint64_t cut)
     struct site_receiving *in = &site->state.in;
     if (cut != in->latest.id) {
         in->latest = (struct site_cut){.id = cut};
-        SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
+        site_say(site, REPLICA_RECEIVED, "", RECORD_VALUES(replica_received, .cut = (int64_t)cut));
     }
     in->is_own &= cut == in->merged;
     in->merged = cut;
@@ -274,7 +280,7 @@ RT_BLOCKS static enum rt_error arrive_at(struct site *site, uint64_t cut)
     spool_delete(&site->spool, &in->inbox);
     trim_points(site);
     if (site_commit(site) && cut != 0) {
-        SITE_SAY(site, REPLICA_MERGED, "", (int64_t)cut);
+        site_say(site, REPLICA_MERGED, "", RECORD_VALUES(replica_merged, .cut = (int64_t)cut));
     }
     return site->closed ? RT_CANCELLED : RT_OK;
 }
@@ -378,8 +384,10 @@ RT_BLOCKS static enum rt_error cancel(struct site *site)
     state->role = SITE_REPLICA;
     state->can_cancel = false;
     state->life = state->life_before;
-    SITE_SAY(site, REPLICA_LIFE, "", state->start.request, (int64_t)state->in.latest.id,
-             REPLICA_HOW_CANCELLED, state->life.number);
+    site_say(site, REPLICA_LIFE, "",
+             RECORD_VALUES(replica_life, .request = state->start.request,
+                           .cut = (int64_t)state->in.latest.id, .how = REPLICA_HOW_CANCELLED,
+                           .life = state->life.number));
     return arrive_at(site, state->in.latest.id);
 }
 

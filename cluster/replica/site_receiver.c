@@ -544,7 +544,8 @@ RT_BLOCKS static struct verdict serve_commit(struct connection *connection)
     if (!RT_PLANTED(replica_acknowledges_early)) {
         site_commit(site);
     }
-    SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)request->cut);
+    site_say(site, REPLICA_RECEIVED, "",
+             RECORD_VALUES(replica_received, .cut = (int64_t)request->cut));
     site_step(site, REPLICA_STEP_RECEIVED);
     rt_signal_all(site->rt, &site->changed);
     return ACCEPTED;

@@ -37,7 +37,7 @@ void site_become_replica(struct site *site, uint32_t from, uint64_t cut)
     site->state.in.from = from;
     site->state.start = (struct site_start){0};
     if (cut == 0) {
-        SITE_SAY(site, REPLICA_RECEIVED, "", 0);
+        site_say(site, REPLICA_RECEIVED, "", RECORD_VALUES(replica_received, .cut = 0));
     }
 }
 
@@ -53,10 +53,12 @@ void site_keep_own_disks(struct site *site, uint32_t from)
     uint64_t cut = site_new_id(site);
     site_step(site, REPLICA_STEP_KEEP_DISKS);
     uint64_t same_as = site->state.start.how != REPLICA_HOW_NONE ? site->state.start.cut : 0;
-    SITE_SAY(site, REPLICA_CUT, "", (int64_t)cut, false, (int64_t)same_as);
+    site_say(site, REPLICA_CUT, "",
+             RECORD_VALUES(replica_cut, .cut = (int64_t)cut, .consistent = false,
+                           .same_as = (int64_t)same_as));
     site_become_replica(site, from, cut);
     site->state.in.is_own = true;
-    SITE_SAY(site, REPLICA_RECEIVED, "", (int64_t)cut);
+    site_say(site, REPLICA_RECEIVED, "", RECORD_VALUES(replica_received, .cut = (int64_t)cut));
 }
 
 void site_become_primary(struct site *site)
@@ -88,7 +90,9 @@ bool site_heed_rival(struct site *site)
         if (!state->start.due) { /* the VM starts again if that failover is cancelled */
             state->start = (struct site_start){.due = vms_should_run(site->relation->record)};
         }
-        SITE_SAY(site, REPLICA_LOCKED, "", 0, rival.number, rival.site);
+        site_say(
+            site, REPLICA_LOCKED, "",
+            RECORD_VALUES(replica_locked, .request = 0, .life = rival.number, .at = rival.site));
     } else if (!is_behind && state->role == SITE_SUPERSEDED) {
         state->role = state->can_cancel ? SITE_FAILED_OVER : SITE_PRIMARY;
     } else {
@@ -124,8 +128,9 @@ RT_BLOCKS static void start_vm(struct site *site)
     }
 
     if (start->how != REPLICA_HOW_NONE) {
-        SITE_SAY(site, REPLICA_LIFE, "", start->request, (int64_t)start->cut, start->how,
-                 site->state.life.number);
+        site_say(site, REPLICA_LIFE, "",
+                 RECORD_VALUES(replica_life, .request = start->request, .cut = (int64_t)start->cut,
+                               .how = start->how, .life = site->state.life.number));
         site->relation->takeovers++;
         start->how = REPLICA_HOW_NONE;
         site_commit(site);

@@ -160,7 +160,8 @@ RT_BLOCKS static void cut_quiesced(struct site *site, struct site_cut cut)
     if (err == RT_OK) {
         (void)!rt_vm_quiesce(rt, vm, false, rt_now(rt) + QUIESCE_NS); /* The VM may be gone. */
     } else {
-        SITE_SAY(site, REPLICA_ERROR, "the guest did not flush and hold for a consistent point", 0);
+        site_say(site, REPLICA_ERROR, "the guest did not flush and hold for a consistent point",
+                 RECORD_VALUES(replica_error, .cause = 0));
     }
 }
 
@@ -211,9 +212,12 @@ RT_BLOCKS static void finish_cycle(const struct site_call *call)
     enum replica_cycle_kind kind = out->phase == SITE_TRACKING ? REPLICA_CYCLE_CHANGES
                                    : out->has_copied           ? REPLICA_CYCLE_RESYNC
                                                                : REPLICA_CYCLE_FIRST;
-    SITE_SAY(site, REPLICA_CYCLE, "", out->to, site->state.role == SITE_REPLICA,
-             (int64_t)out->cut.id, kind, (int64_t)(out->sealed.pages * RT_PAGE_BYTES),
-             site_clock(site) - out->began);
+    site_say(site, REPLICA_CYCLE, "",
+             RECORD_VALUES(replica_cycle, .to = out->to,
+                           .extended = site->state.role == SITE_REPLICA,
+                           .cut = (int64_t)out->cut.id, .kind = kind,
+                           .logged = (int64_t)(out->sealed.pages * RT_PAGE_BYTES),
+                           .took = site_clock(site) - out->began));
     site_step(site, "acknowledged");
     if (kind != REPLICA_CYCLE_CHANGES) {
         restart_schedule(site);
@@ -518,7 +522,8 @@ static rt_time judge_attempt(const struct site_call *call, enum rt_error err, rt
     }
 
     if (strcmp(site_call_why(call, err, why), sender->trouble) != 0) {
-        SITE_SAY(site, REPLICA_ERROR, why, reason_cause(why));
+        site_say(site, REPLICA_ERROR, why,
+                 RECORD_VALUES(replica_error, .cause = reason_cause(why)));
     }
     format_text(sender->trouble, sizeof sender->trouble, "%s", why);
     if (status == REPLICA_HTTP_NOT_RESIZED) {              /* R11 */

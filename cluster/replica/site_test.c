@@ -26,8 +26,9 @@ const char *site_test_start(struct site *site, uint32_t request, uint64_t cut)
     site->test.request = request;
     site->test.cut = cut;
     site_step(site, "start test");
-    SITE_SAY(site, REPLICA_LIFE, "", request, (int64_t)cut, REPLICA_HOW_TEST,
-             site->state.life.number);
+    site_say(site, REPLICA_LIFE, "",
+             RECORD_VALUES(replica_life, .request = request, .cut = (int64_t)cut,
+                           .how = REPLICA_HOW_TEST, .life = site->state.life.number));
     return NULL;
 }
 

@@ -108,9 +108,11 @@ static void say_sent(const struct upload *upload)
     uint64_t pages = site->relation->pages;
     uint64_t position = upload->position < pages ? upload->position : pages;
     if (upload->call->line->bytes > 0) {
-        SITE_SAY(site, REPLICA_SENT, "", site->state.role == SITE_REPLICA,
-                 (int64_t)upload->call->line->bytes, (int64_t)(position * RT_PAGE_BYTES),
-                 (int64_t)(pages * RT_PAGE_BYTES));
+        site_say(site, REPLICA_SENT, "",
+                 RECORD_VALUES(replica_sent, .extended = site->state.role == SITE_REPLICA,
+                               .bytes = (int64_t)upload->call->line->bytes,
+                               .position = (int64_t)(position * RT_PAGE_BYTES),
+                               .size = (int64_t)(pages * RT_PAGE_BYTES)));
     }
     upload->call->line->bytes = 0;
 }

@@ -157,17 +157,22 @@ static void note_write(void *context, struct share_file *file, uint32_t ip4)
     if (file->last_writer == ip4 || is_elsewhere(context)) {
         return;
     }
-    int64_t values[] = {0, -1, -1};
-    while (server->units[values[0]].files != file->files) {
-        values[0]++;
+    struct share_writer_fields fields = {.share = 0, .node = -1, .before = -1};
+    while (server->units[fields.share].files != file->files) {
+        fields.share++;
     }
     for (uint32_t i = 0; i < settings->client_count; i++) {
         const struct file_server_client *client = &settings->clients[i];
-        values[1] = client->ip4 == ip4 ? client->number : values[1];
-        values[2] = client->ip4 == file->last_writer ? client->number : values[2];
+        if (client->ip4 == ip4) {
+            fields.node = client->number;
+        }
+        if (client->ip4 == file->last_writer) {
+            fields.before = client->number;
+        }
     }
     file->last_writer = ip4;
-    rt_record(server->rt, &shares_record_kinds[SHARE_WRITER], values, ext4_files_path(file));
+    rt_record(server->rt, &shares_record_kinds[SHARE_WRITER], record_values(&fields),
+              ext4_files_path(file));
 }
 
 /* Opens the disk of share `index`, seizes it for this controller, and describes the share in `out`.
@@ -255,7 +260,8 @@ static void say_served(struct file_server *server, bool is_serving)
 {
     server->is_serving = is_serving;
     server->starts += is_serving;
-    rt_record(server->rt, &shares_record_kinds[SHARE_SERVED], (const int64_t[]){is_serving}, "");
+    rt_record(server->rt, &shares_record_kinds[SHARE_SERVED],
+              RECORD_VALUES(share_served, .on = is_serving), "");
 }
 
 /* The task that starts and stops serving as the term changes. */

@@ -111,7 +111,8 @@ RT_BLOCKS static enum rt_error bar_the_fenced(struct hold *hold)
         }
         mount->barred[member] = up_to > mount->barred[member] ? up_to : mount->barred[member];
         rt_record(mount->rt, &shares_record_kinds[SHARE_BARRED],
-                  (const int64_t[]){member, (int64_t)up_to}, mount->settings->medium);
+                  RECORD_VALUES(share_barred, .member = member, .incarnation = (int64_t)up_to),
+                  mount->settings->medium);
     }
     return RT_OK;
 }

@@ -42,18 +42,22 @@ const char *keeper_explain(const struct keeper *keeper, enum rt_error err)
 
 void keeper_step(const struct keeper *keeper, const char *step)
 {
-    const int64_t values[] = {keeper->vm->number};
-    rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_STEP], values, step);
+    const struct snapshot_step_fields fields = {.vm = keeper->vm->number};
+    rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_STEP], record_values(&fields), step);
 }
 
 void keeper_problem(struct keeper *keeper, enum rt_error err)
 {
     const char *why = keeper_explain(keeper, err);
-    const int64_t values[] = {keeper->vm->number, reason_cause(why)};
+    const struct snapshot_problem_fields fields = {
+        .vm = keeper->vm->number,
+        .cause = reason_cause(why),
+    };
     uint32_t checksum = rt_crc32c(keeper->rt, 0, why, strlen(why));
     if (checksum != keeper->told_problem) {
         keeper->told_problem = checksum;
-        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_PROBLEM], values, why);
+        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_PROBLEM], record_values(&fields),
+                  why);
     }
 }
 
@@ -77,11 +81,16 @@ static void record_tree(struct keeper *keeper, bool has_changed)
         bytes += manifest->layers[i].disk_bytes + manifest->layers[i].memory_bytes;
     }
     if (has_changed || (bytes != keeper->told_bytes && !keeper->tree->unsaved)) {
-        const int64_t values[] = {keeper->vm->number, manifest_snapshots(manifest),
-                                  manifest_depth(manifest, manifest->active), (int64_t)bytes,
-                                  keeper_is_tidy(keeper)};
+        const struct snapshot_tree_fields fields = {
+            .vm = keeper->vm->number,
+            .snapshots = manifest_snapshots(manifest),
+            .depth = manifest_depth(manifest, manifest->active),
+            .bytes = (int64_t)bytes,
+            .tidy = keeper_is_tidy(keeper),
+        };
         keeper->told_bytes = bytes;
-        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_TREE], values, keeper->vm->name);
+        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_TREE], record_values(&fields),
+                  keeper->vm->name);
     }
 }
 
@@ -98,14 +107,17 @@ static void on_committed(void *context)
     }
     for (uint32_t i = 0; i < manifest->count; i++) {
         const struct layer *layer = &manifest->layers[i];
-        const int64_t values[] = {keeper->vm->number,
-                                  i,
-                                  layer->number,
-                                  layer->parent,
-                                  (int64_t)layer->disk_bytes,
-                                  (int64_t)layer->memory_bytes,
-                                  layer->number == manifest->active};
-        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_LAYER], values, layer->name);
+        const struct snapshot_layer_fields fields = {
+            .vm = keeper->vm->number,
+            .index = i,
+            .number = layer->number,
+            .parent = layer->parent,
+            .disks = (int64_t)layer->disk_bytes,
+            .memory = (int64_t)layer->memory_bytes,
+            .active = layer->number == manifest->active,
+        };
+        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_LAYER], record_values(&fields),
+                  layer->name);
     }
     record_tree(keeper, true);
     keeper_wake(keeper);

@@ -69,10 +69,15 @@ RT_BLOCKS static enum rt_error merge_block(struct keeper *keeper, struct open_la
                                             &moved, tree_deadline(keeper->tree));
         rt_time rest_ns = rt_copy_pass(keeper->rt);
         if (err == RT_OK) {
-            const int64_t values[] = {keeper->vm->number, (int64_t)moved.bytes,
-                                      (int64_t)moved.pieces, rt_now(keeper->rt) - began + rest_ns,
-                                      (int64_t)moved.blocks};
-            rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_MERGED], values, "");
+            const struct snapshot_merged_fields fields = {
+                .vm = keeper->vm->number,
+                .bytes = (int64_t)moved.bytes,
+                .pieces = (int64_t)moved.pieces,
+                .took = rt_now(keeper->rt) - began + rest_ns,
+                .blocks = (int64_t)moved.blocks,
+            };
+            rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_MERGED], record_values(&fields),
+                      "");
         } else if (err == RT_UNREACHABLE) {
             keeper_problem(keeper, err);
         }

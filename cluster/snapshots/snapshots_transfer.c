@@ -70,8 +70,12 @@ RT_BLOCKS static enum rt_error copy_and_commit(struct transfer *transfer)
     err = imports ? keeper_commit(keeper, order) : tree_save(copy->to);
 
     if (err == RT_OK) {
-        const int64_t values[] = {keeper->vm->number, (int64_t)copy->bytes, imports};
-        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_COPIED], values, "");
+        const struct snapshot_copied_fields fields = {
+            .vm = keeper->vm->number,
+            .bytes = (int64_t)copy->bytes,
+            .import = imports,
+        };
+        rt_record(keeper->rt, &snapshot_record_kinds[SNAPSHOT_COPIED], record_values(&fields), "");
     }
     if (err == RT_OK && copy->memories_dropped > 0) {
         format_text(

@@ -54,9 +54,13 @@ void layout_record(const struct vm_layout *vm)
         return;
     }
     for (uint32_t disk = 0; disk < vm->settings->disk_count; disk++) {
-        const int64_t values[] = {vm->settings->number, disk, vm->current->locations[disk]};
-        rt_record(vm->rt, &storage_record_kinds[STORAGE_DISK_PLACED], values,
-                  vm->settings->locations[values[2]].place);
+        const struct storage_placed_fields fields = {
+            .vm = vm->settings->number,
+            .disk = disk,
+            .location = vm->current->locations[disk],
+        };
+        rt_record(vm->rt, &storage_record_kinds[STORAGE_DISK_PLACED], record_values(&fields),
+                  vm->settings->locations[fields.location].place);
     }
 }
 

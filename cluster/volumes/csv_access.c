@@ -73,7 +73,8 @@ static void record_carried(struct csv_volume *volume)
     struct csv_tally *tally = &volume->access.carried;
     if (tally->requests > 0) {
         csv_record(volume, CSV_RECORD_CARRIED, NULL,
-                   (struct csv_values){{tally->requests, tally->bytes, tally->busy_ns}});
+                   RECORD_VALUES(volume_carried, .requests = tally->requests, .bytes = tally->bytes,
+                                 .time = tally->busy_ns));
     }
     *tally = (struct csv_tally){.since = rt_now(volume->rt)};
 }
@@ -122,10 +123,10 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
         access->reported_trouble = event != CSV_EVENT_RESUMED;
     }
     record_carried(volume);
-    csv_record(
-        volume, CSV_RECORD_ACCESS, NULL,
-        (struct csv_values){{state, reason, event, redirected ? (int64_t)volume->link.member : -1,
-                             redirected ? csv_link_address(&volume->link) : 0}});
+    csv_record(volume, CSV_RECORD_ACCESS, NULL,
+               RECORD_VALUES(volume_access, .state = state, .reason = reason, .event = event,
+                             .through = redirected ? (int64_t)volume->link.member : -1,
+                             .address = redirected ? csv_link_address(&volume->link) : 0));
     access->state = state;
     access->reason = reason;
     access->recorded_serial = access->link_serial;

@@ -199,7 +199,8 @@ RT_BLOCKS static enum rt_error take_snapshot(struct csv_copy *copy)
         const struct backup_snapshot taken = settle_changes(copy);
         copy->chunks.order->snapshot(copy->chunks.order->context, &taken);
         csv_record(coordinator->volume, CSV_RECORD_SNAPSHOT, NULL,
-                   (struct csv_values){{copy->vms, copy->quiesced, rt_now(rt) - began}});
+                   RECORD_VALUES(volume_snapshot, .vms = copy->vms, .quiesced = copy->quiesced,
+                                 .time = rt_now(rt) - began));
     }
     return err;
 }

@@ -168,10 +168,10 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
     struct csv_volume *volume = coordinator->volume;
     struct ext4_info info;
     ext4_info(coordinator->fs, &info);
-    csv_record(
-        volume, CSV_RECORD_MOUNTED, NULL,
-        (struct csv_values){{(int64_t)coordinator->epoch, fence_ns, mount_ns, (int64_t)info.bytes,
-                             (int64_t)info.free_bytes, (int64_t)coordinator->key}});
+    csv_record(volume, CSV_RECORD_MOUNTED, NULL,
+               RECORD_VALUES(volume_mounted, .epoch = (int64_t)coordinator->epoch,
+                             .fence = fence_ns, .mount = mount_ns, .size = (int64_t)info.bytes,
+                             .free = (int64_t)info.free_bytes, .key = (int64_t)coordinator->key));
     if (info.read_only) {
         csv_problem(volume, "it is mounted read-only: %s", ext4_why(coordinator->fs));
     }
@@ -207,8 +207,8 @@ RT_BLOCKS static void serve(struct csv_coordinator *coordinator, rt_time fence_n
         rt_free(volume->rt, client->maps);
     }
     csv_record(volume, CSV_RECORD_UNMOUNTED, NULL,
-               (struct csv_values){
-                   {(int64_t)coordinator->epoch, clean, csv_key(volume) != coordinator->key}});
+               RECORD_VALUES(volume_unmounted, .epoch = (int64_t)coordinator->epoch, .clean = clean,
+                             .in_doubt = csv_key(volume) != coordinator->key));
     if (clean && volume->role.owner != volume->service->self && volume->settings->unmount_ns > 0 &&
         !RT_PLANTED(unmount_time_ignored)) {
         (void)csv_back_off(volume->rt, volume->settings->unmount_ns);

@@ -35,9 +35,9 @@ static void take_map(struct csv_file *file, struct csv_message *reply)
         uint64_t skip = known > extent->file_sector ? known - extent->file_sector : 0;
         if (skip < extent->sectors) {
             csv_record(file->volume, CSV_RECORD_MAPPED, file->path,
-                       (struct csv_values){{file->handle, file->inode,
-                                            (int64_t)(extent->medium_sector + skip),
-                                            (int64_t)(extent->sectors - skip)}});
+                       RECORD_VALUES(volume_mapped, .handle = file->handle, .inode = file->inode,
+                                     .sector = (int64_t)(extent->medium_sector + skip),
+                                     .sectors = (int64_t)(extent->sectors - skip)));
         }
     }
 }
@@ -152,7 +152,8 @@ static void close_file(struct folder_file *base)
 static void record_wait(struct folder_file *base, rt_time waited_ns)
 {
     const struct csv_file *file = (struct csv_file *)base;
-    csv_record(file->volume, CSV_RECORD_GROWTH_WAIT, file->path, (struct csv_values){{waited_ns}});
+    csv_record(file->volume, CSV_RECORD_GROWTH_WAIT, file->path,
+               RECORD_VALUES(volume_growth_wait, .time = waited_ns));
 }
 
 static const struct folder_file_kind kind = {.run = csv_file_run,
@@ -267,7 +268,8 @@ void csv_files_return(struct csv_volume *volume)
         struct csv_message request = {
             .op = CSV_CLOSE, .handle = file->handle, .inode = file->inode};
         struct csv_message reply;
-        csv_record(volume, CSV_RECORD_UNMAPPED, file->path, (struct csv_values){{file->handle}});
+        csv_record(volume, CSV_RECORD_UNMAPPED, file->path,
+                   RECORD_VALUES(volume_unmapped, .handle = file->handle));
         rt_free(volume->rt, file->map.extents);
         rt_free(volume->rt, file);
         /* If this is lost, so is the link, and the next one reports the maps that are left. */

@@ -41,13 +41,14 @@ RT_BLOCKS static void save_for_snapshot(struct freeze *freeze, const char *name)
     struct rt_vm *instance = vms_begin_backup(vms_find(volume->service->vms, name), &operation);
     rt_time began = rt_now(volume->rt);
     if (instance != NULL) {
-        csv_record(volume, CSV_RECORD_VM_PAUSED, name, (struct csv_values){{CSV_BACKUP}});
+        csv_record(volume, CSV_RECORD_VM_PAUSED, name,
+                   RECORD_VALUES(volume_vm_paused, .reason = CSV_BACKUP));
     }
     answer_and_await_snapshot(freeze);
     if (instance != NULL) {
         bool goes_on = vms_end_backup(&operation, instance);
         csv_record(volume, goes_on ? CSV_RECORD_VM_RESUMED : CSV_RECORD_VM_NOT_RESUMED, name,
-                   (struct csv_values){{rt_now(volume->rt) - began}});
+                   RECORD_VALUES(volume_vm_resumed, .time = rt_now(volume->rt) - began));
     }
 }
 

@@ -80,7 +80,7 @@ static void allow_for_backup(struct departure *departure, const struct csv_volum
     departure->since = rt_now(volume->rt);
     if (departure->member == departure->service->self &&
         (departure->told == NULL || departure->told->number < volume->number)) {
-        csv_record(volume, CSV_RECORD_DRAIN_WAITS, NULL, (struct csv_values){{0}});
+        csv_record(volume, CSV_RECORD_DRAIN_WAITS, NULL, RECORD_VALUES(volume_drain_waits, 0));
         departure->told = volume;
     }
 }

@@ -49,7 +49,8 @@ RT_BLOCKS static void pause_vm(struct csv_hold *hold, enum csv_reason reason)
         RT_ASSERT(rt, hold->pause.instance == NULL &&
                           hold->deadline == RT_FOREVER); /* C6: once, and only for a guest */
         hold->pause = (struct csv_pause){instance, VMS_FOR_VOLUME, reason, rt_now(rt)};
-        csv_record(hold->volume, CSV_RECORD_VM_PAUSED, name, (struct csv_values){{reason}});
+        csv_record(hold->volume, CSV_RECORD_VM_PAUSED, name,
+                   RECORD_VALUES(volume_vm_paused, .reason = reason));
     }
 }
 
@@ -76,18 +77,21 @@ void csv_end_pause(struct csv_volume *volume, const char *name, struct csv_pause
 {
     struct vms_vm *vm = vms_find(volume->service->vms, name);
     bool was_full = pause.reason == CSV_VOLUME_FULL || pause.reason == CSV_LUN_FULL;
-    const struct csv_values paused = {{rt_now(volume->rt) - pause.at}};
+    const rt_time paused_ns = rt_now(volume->rt) - pause.at;
     if (vms_instance(vm) != pause.instance) {
-        csv_record(volume, CSV_RECORD_VM_NOT_RESUMED, name, paused);
+        csv_record(volume, CSV_RECORD_VM_NOT_RESUMED, name,
+                   RECORD_VALUES(volume_vm_not_resumed, .time = paused_ns));
         return;
     }
     if (was_full && volume->settings->resumes_by_hand) {
         vms_leave_paused(vm, pause.instance, pause.kind);
-        csv_record(volume, CSV_RECORD_VM_LEFT_PAUSED, name, (struct csv_values){{0}});
+        csv_record(volume, CSV_RECORD_VM_LEFT_PAUSED, name,
+                   RECORD_VALUES(volume_vm_left_paused, 0));
         return;
     }
     (void)vms_resume(vm, pause.instance, pause.kind);
-    csv_record(volume, CSV_RECORD_VM_RESUMED, name, paused);
+    csv_record(volume, CSV_RECORD_VM_RESUMED, name,
+               RECORD_VALUES(volume_vm_resumed, .time = paused_ns));
 }
 
 void csv_hold_end(struct csv_hold *hold)

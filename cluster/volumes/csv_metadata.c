@@ -23,8 +23,9 @@ static void record_change(const struct csv_coordinator *coordinator, const char 
     struct ext4_info info;
     ext4_info(coordinator->fs, &info);
     csv_record(coordinator->volume, CSV_RECORD_CHANGED, path,
-               (struct csv_values){{(int64_t)coordinator->epoch, (int64_t)info.bytes,
-                                    (int64_t)info.free_bytes, freed}});
+               RECORD_VALUES(volume_changed, .epoch = (int64_t)coordinator->epoch,
+                             .size = (int64_t)info.bytes, .free = (int64_t)info.free_bytes,
+                             .freed = freed));
 }
 
 /* Makes room for `more` numbers behind the `count` that a list has. */
@@ -154,7 +155,8 @@ static bool is_foreign(const char *name)
 
 static void warn_of_foreign(const struct csv_volume *volume, const char *path, uint64_t bytes)
 {
-    csv_record(volume, CSV_RECORD_FOREIGN_FILE, path, (struct csv_values){{(int64_t)bytes}});
+    csv_record(volume, CSV_RECORD_FOREIGN_FILE, path,
+               RECORD_VALUES(volume_foreign_file, .size = (int64_t)bytes));
 }
 
 struct directory {

@@ -181,13 +181,9 @@ void csv_changed(struct csv_volume *volume);
 RT_BLOCKS void csv_follow(struct csv_volume *volume, rt_time (*step)(struct csv_volume *));
 /* Sleeps. Returns false if the task was cancelled. */
 RT_BLOCKS bool csv_back_off(struct rt *rt, rt_time duration_ns);
-/* The values that follow the volume's number. */
-struct csv_values {
-    int64_t of[7];
-};
-/* Writes a record for the volume. If `text` is NULL, the volume's name is used. */
+/* Writes a record, and fills in the `number` of the volume. If `text` is NULL, the volume's name is used. */
 void csv_record(const struct csv_volume *volume, enum csv_record kind, const char *text,
-                struct csv_values values);
+                int64_t *values);
 __attribute__((format(printf, 2, 3))) void csv_problem(const struct csv_volume *volume,
                                                        const char *format, ...);
 

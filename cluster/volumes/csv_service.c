@@ -35,11 +35,11 @@ bool csv_back_off(struct rt *rt, rt_time duration_ns)
 }
 
 void csv_record(const struct csv_volume *volume, enum csv_record kind, const char *text,
-                struct csv_values values)
+                int64_t *values)
 {
-    int64_t all[8] = {volume->number};
-    memcpy(all + 1, values.of, sizeof values.of);
-    rt_record(volume->rt, &csv_record_kinds[kind], all,
+    struct volume_problem_fields *common = (void *)values; /* Every kind begins like this one. */
+    common->number = volume->number;
+    rt_record(volume->rt, &csv_record_kinds[kind], values,
               text != NULL ? text : volume->settings->name);
 }
 
@@ -50,7 +50,7 @@ void csv_problem(const struct csv_volume *volume, const char *format, ...)
     va_start(arguments, format);
     format_text_list(text, sizeof text, format, arguments);
     va_end(arguments);
-    csv_record(volume, CSV_RECORD_PROBLEM, text, (struct csv_values){{0}});
+    csv_record(volume, CSV_RECORD_PROBLEM, text, RECORD_VALUES(volume_problem, 0));
 }
 
 /* ---- cluster events ------------------------------------------------------------------------- */

@@ -135,7 +135,8 @@ RT_BLOCKS static void pause_vm(struct watched *watched, struct csv_volume *volum
         vms_pause(watched->vm, instance, VMS_FOR_STORAGE) == RT_OK) {
         watched->pause = (struct csv_pause){instance, VMS_FOR_STORAGE, reason, rt_now(volume->rt)};
         watched->paused_on = volume;
-        csv_record(volume, CSV_RECORD_VM_PAUSED, watched->name, (struct csv_values){{reason}});
+        csv_record(volume, CSV_RECORD_VM_PAUSED, watched->name,
+                   RECORD_VALUES(volume_vm_paused, .reason = reason));
     }
 }
 

@@ -352,10 +352,14 @@ static void complete_link(const struct copy *copy, struct report_text *text)
     const struct scenario *scenario = world->scenario;
     const char *disk =
         backup->target.disk != SIM_NONE ? scenario->disks[backup->target.disk]->name : "";
-    const int64_t values[] = {(int64_t)copy->bytes, copy->taken.is_incremental,
-                              world_backup_is_durable(copy->link), (int64_t)copy->written_bytes};
-    (void)world_say(world, RUN_BACKUP_STORED, world->action_origins[copy->item->number], 0, values,
-                    disk);
+    const struct backup_stored_fields fields = {
+        .copied = (int64_t)copy->bytes,
+        .incremental = copy->taken.is_incremental,
+        .durable = world_backup_is_durable(copy->link),
+        .written = (int64_t)copy->written_bytes,
+    };
+    (void)world_say(world, RUN_BACKUP_STORED, world->action_origins[copy->item->number], 0,
+                    record_values(&fields), disk);
 
     if (copy->kept != NULL) {
         memory_disk_copy(copy->kept, &copy->link->image);
@@ -451,8 +455,11 @@ static void report_result(const struct copy *copy, enum rt_error err)
         const bool is_equal = copy->link != NULL
                                   ? world_backup_is_equal(copy->link)
                                   : content_hash_equal(copy->digest, copy->snapshot_digest);
-        const int64_t values[] = {(int64_t)copy->bytes, is_equal};
-        (void)world_say(world, RUN_BACKUP_COMPARED, copy->node->origin, 0, values,
+        const struct backup_compared_fields fields = {
+            .copied = (int64_t)copy->bytes,
+            .equal = is_equal,
+        };
+        (void)world_say(world, RUN_BACKUP_COMPARED, copy->node->origin, 0, record_values(&fields),
                         scenario_part_name(world->scenario, copy->volume));
 
         if (copy->link != NULL) {

@@ -68,9 +68,13 @@ static void end_checkup(struct timeline_item *item, const struct checkup_result 
     struct world *world = item->timeline->world;
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
-    const int64_t values[] = {result->met_count, result->failure.length > 0, result->skip_reasons};
-    world_say(world, RUN_CHECKUP, world->action_origins[item->number], item->cause, values,
-              result->failure.bytes);
+    const struct checkup_result_fields fields = {
+        .held = result->met_count,
+        .failed = result->failure.length > 0,
+        .excuses = result->skip_reasons,
+    };
+    world_say(world, RUN_CHECKUP, world->action_origins[item->number], item->cause,
+              record_values(&fields), result->failure.bytes);
     if (result->failure.length > 0) {
         timeline_end_as(item, OUTCOME_FAILED, REASON(STALLED, "%s"), result->failure.bytes);
         return;

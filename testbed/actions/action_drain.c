@@ -143,10 +143,13 @@ static void say_target(const struct timeline_item *item, const struct move_news 
 {
     struct world *world = item->timeline->world;
     struct timeline_item *move = migration_of(item, news->vm);
-    const int64_t values[] = {(int64_t)item->number + 1, (int64_t)world->nodes[news->target].origin,
-                              (int64_t)world->nodes[news->source].origin};
+    const struct drain_moves_fields fields = {
+        .drain = (int64_t)item->number + 1,
+        .node = (int64_t)world->nodes[news->target].origin,
+        .from = (int64_t)world->nodes[news->source].origin,
+    };
     move->trigger = world_say(world, RUN_DRAIN_MOVES, world->action_origins[move->number], 0,
-                              values, world->scenario->vms[news->vm].name);
+                              record_values(&fields), world->scenario->vms[news->vm].name);
 }
 
 /* Records the start of one of the drain's migrations, and tracks the migration if it has really

@@ -393,7 +393,7 @@ static void say(const struct workload_checkup *c, enum guest_checkup outcome, ui
 {
     remark->bytes[RECORD_TEXT_MAX] = '\0';
     agents_say(c->world->agents, GUEST_CHECKUP, c->world->action_origins[c->item->number],
-               (const int64_t[]){outcome, list}, remark->bytes);
+               RECORD_VALUES(guest_checkup, .outcome = outcome, .list = list), remark->bytes);
 }
 
 static void give_up_judging(struct workload_checkup *c, struct report_text *why)

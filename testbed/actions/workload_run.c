@@ -109,7 +109,8 @@ static void take_result(struct workload *w, struct client *client)
                  is_list ? "a whole number on each line" : "one whole number or nothing",
                  numbers.are_all ? "several" : numbers.other);
         complete(w, client, OPERATION_FAIL, NULL);
-        agents_say(w->world->agents, GUEST_REFUSED, w->origin, (const int64_t[]){false},
+        agents_say(w->world->agents, GUEST_REFUSED, w->origin,
+                   RECORD_VALUES(guest_refused, .flooded = false),
                    "an answer that is no whole number");
     } else {
         client->event.has_value = !is_list && numbers.count == 1;
@@ -240,7 +241,9 @@ static void invoke(struct workload *w, struct client *client, enum operation_f f
     snprintf(old, sizeof old, "%" PRId64, w->latest);
     if (f == OPERATION_CAS) {
         agents_say(w->world->agents, GUEST_STEP, w->origin,
-                   (const int64_t[]){false, 0, true, w->latest}, "");
+                   RECORD_VALUES(guest_step, .appends = false, .key = 0, .has_value = true,
+                                 .value = w->latest),
+                   "");
     }
     agents_say_operation(w->world->agents, w->origin, &client->event, NULL, 0);
     run(w, client, texts[f],

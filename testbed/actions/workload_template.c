@@ -88,7 +88,8 @@ static void say(const struct template_run *t, enum guest_test event, uint32_t co
 {
     const struct test_command *own = command != SIM_NONE ? &t->commands->items[command] : NULL;
     agents_say(t->world->agents, GUEST_TEST, t->origin,
-               (const int64_t[]){event, own != NULL ? (int64_t)own->vm : -1, status},
+               RECORD_VALUES(guest_test, .event = event, .vm = own != NULL ? (int64_t)own->vm : -1,
+                             .status = status),
                own != NULL ? own->name : t->listing.name);
 }
 
@@ -216,7 +217,8 @@ static sim_time conclude(struct template_run *t, enum guest_checkup outcome,
     }
     text->bytes[RECORD_TEXT_MAX] = '\0';
     agents_say(t->world->agents, GUEST_CHECKUP, t->origin,
-               (const int64_t[]){outcome, HISTORY_NEVER}, text->bytes);
+               RECORD_VALUES(guest_checkup, .outcome = outcome, .list = HISTORY_NEVER),
+               text->bytes);
     timeline_say_done(t->item, "done");
     return SIM_NEVER;
 }

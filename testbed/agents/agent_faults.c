@@ -60,7 +60,8 @@ static void record_disk_disruption(struct agent *agent)
                              : agent->met_full_disk | agent->lost_pages;
     if (disrupted != agent->disk_disrupted) {
         agent->disk_disrupted = disrupted;
-        agents_say(agent->all, GUEST_DISK_TROUBLE, agent->origin, (const int64_t[]){disrupted}, "");
+        agents_say(agent->all, GUEST_DISK_TROUBLE, agent->origin,
+                   RECORD_VALUES(guest_disk_trouble, .services = disrupted), "");
     }
 }
 

@@ -71,8 +71,11 @@ void agent_hear_fence(struct agent *agent, const struct json_t *message)
         agent_refuse(agent, "a fence request with an invalid action or id");
         return;
     }
-    const int64_t values[] = {action, find_target(agent, agent_text_of(message, "plug"))};
-    agents_say(agent->all, GUEST_FENCE_REQUEST, agent->origin, values, id);
+    const struct guest_fence_request_fields fields = {
+        .action = action,
+        .target = find_target(agent, agent_text_of(message, "plug")),
+    };
+    agents_say(agent->all, GUEST_FENCE_REQUEST, agent->origin, record_values(&fields), id);
 }
 
 static void ignore_end(struct agent_job *job)

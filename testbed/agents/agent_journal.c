@@ -40,8 +40,8 @@ static void hear_exit(struct agent *agent, const char *unit, char *code)
     const bool is_crash = signal != NULL && strstr(program_errors, signal) != NULL &&
                           !is_by_watchdog && !has_disk_trouble(agent);
     agent->watchdog_aborts -= is_by_watchdog;
-    agents_say(agent->all, GUEST_UNIT_FAILS, agent->origin, (const int64_t[]){status, is_crash},
-               unit);
+    agents_say(agent->all, GUEST_UNIT_FAILS, agent->origin,
+               RECORD_VALUES(guest_unit_fails, .status = status, .is_crash = is_crash), unit);
 }
 
 void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)

@@ -89,7 +89,9 @@ void agents_say_always(struct agents *agents, uint32_t origin, const char *messa
 {
     char all[DETAILS_BYTES_MAX + 2];
     agents_say(agents, GUEST_ASSERTION, origin,
-               (const int64_t[]){GUEST_ALWAYS, is_hit, is_hit && failure == NULL}, message);
+               RECORD_VALUES(guest_assertion, .kind = GUEST_ALWAYS, .hit = is_hit,
+                             .condition = is_hit && failure == NULL),
+               message);
     int used =
         snprintf(all, sizeof all, "%.*s\n", (int)DETAILS_BYTES_MAX, failure != NULL ? failure : "");
     say_detail_lines(agents, origin, all, (size_t)used);
@@ -125,7 +127,9 @@ static void refuse_assertion(struct agent *agent, const char *what)
     const struct guest_assertion_fields fields = {GUEST_UNREACHABLE, true, false};
     if (is_news(agent, &fields, message)) {
         agents_say(agent->all, GUEST_ASSERTION, agent->origin,
-                   (const int64_t[]){fields.kind, fields.hit, fields.condition}, message);
+                   RECORD_VALUES(guest_assertion, .kind = fields.kind, .hit = fields.hit,
+                                 .condition = fields.condition),
+                   message);
         agents_say(agent->all, GUEST_EVENT, agent->origin, NULL, what);
     }
 }
@@ -165,7 +169,9 @@ static void hear_assertion(struct agent *agent, const json_t *assertion, struct 
 
     if (is_news(agent, &fields, agent_clean(said, strlen(said), message))) {
         agents_say(agent->all, GUEST_ASSERTION, agent->origin,
-                   (const int64_t[]){fields.kind, fields.hit, fields.condition}, message);
+                   RECORD_VALUES(guest_assertion, .kind = fields.kind, .hit = fields.hit,
+                                 .condition = fields.condition),
+                   message);
         if (guest_assertion_fails(&fields)) {
             say_details(agent, assertion, details);
         }

@@ -50,15 +50,21 @@ static void say_step(struct agent_migration *move, enum reported_step step)
     if (step <= REPORTED_STOP_COPY) {
         move->round_began = now_of(move->source);
     }
-    say(move, MIGRATION_STEP, (const int64_t[]){move->request, 0}, reported_step_words[step]);
+    say(move, MIGRATION_STEP, RECORD_VALUES(migration_step, .request = move->request, .number = 0),
+        reported_step_words[step]);
 }
 
 static void say_end(struct agent_migration *move, enum order_outcome outcome, const char *how)
 {
     bool completed = outcome == OUTCOME_SUCCEEDED;
-    const int64_t values[] = {move->request, completed, 0, outcome,
-                              completed ? CAUSE_NONE : CAUSE_GUEST};
-    say(move, MIGRATION_ENDED, values, how);
+    const struct migration_ended_fields fields = {
+        .request = move->request,
+        .completed = completed,
+        .id = 0,
+        .outcome = outcome,
+        .cause = completed ? CAUSE_NONE : CAUSE_GUEST,
+    };
+    say(move, MIGRATION_ENDED, record_values(&fields), how);
     move->source = NULL;
 }
 
@@ -101,9 +107,14 @@ static const char *hear_start(struct agent *agent, struct agent_migration *move,
         .to = &agent->all->scenario->vms[scenario_find(agent->all->scenario, to).index],
         .port = json_integer_value(json_object_get(message, "port"))};
 
-    const int64_t values[] = {move->request, sim_origin_find(sim, name), sim_origin_find(sim, to),
-                              memory};
-    move->last_record = agents_say(agent->all, GUEST_MIGRATION, agent->origin, values, name);
+    const struct guest_migration_fields fields = {
+        .request = move->request,
+        .resource = sim_origin_find(sim, name),
+        .to = sim_origin_find(sim, to),
+        .memory = memory,
+    };
+    move->last_record =
+        agents_say(agent->all, GUEST_MIGRATION, agent->origin, record_values(&fields), name);
     say_step(move, REPORTED_CONNECT);
     return NULL;
 }
@@ -132,10 +143,18 @@ static const char *hear_round(struct agent_migration *move, const json_t *round)
     if (keys != json_object_size(round)) {
         return "a migration's `round` with an unknown key, or a figure that is no whole number";
     }
-    const int64_t values[] = {move->request, ++move->rounds, said.pages,   said.zero_pages,
-                              said.bytes,    said.took,      said.dirtied, said.pause_if_stopped};
+    const struct migration_round_fields fields = {
+        .request = move->request,
+        .round = ++move->rounds,
+        .pages = said.pages,
+        .zero_pages = said.zero_pages,
+        .bytes = said.bytes,
+        .took = said.took,
+        .dirtied = said.dirtied,
+        .pause_if_stopped = said.pause_if_stopped,
+    };
     move->round_began += said.took;
-    say(move, MIGRATION_ROUND, values, NULL);
+    say(move, MIGRATION_ROUND, record_values(&fields), NULL);
     return NULL;
 }
 

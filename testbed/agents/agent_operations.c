@@ -18,8 +18,8 @@ static void say_listed(struct agents *agents, uint32_t origin, const int64_t *li
                listed[last + 1] == listed[last] + 1) {
             last++;
         }
-        agents_say(agents, GUEST_LISTED, origin, (const int64_t[]){listed[first], listed[last]},
-                   "");
+        agents_say(agents, GUEST_LISTED, origin,
+                   RECORD_VALUES(guest_listed, .first = listed[first], .last = listed[last]), "");
     }
 }
 
@@ -30,9 +30,15 @@ void agents_say_operation(struct agents *agents, uint32_t origin,
         qsort(listed, count, sizeof *listed, op_history_compare_values);
     }
     say_listed(agents, origin, listed, count);
-    const int64_t values[] = {event->process, event->type,      event->f,
-                              event->key,     event->has_value, event->value};
-    agents_say(agents, GUEST_OPERATION, origin, values, event->server);
+    const struct guest_operation_fields fields = {
+        .process = event->process,
+        .type = event->type,
+        .f = event->f,
+        .key = event->key,
+        .has_value = event->has_value,
+        .value = event->value,
+    };
+    agents_say(agents, GUEST_OPERATION, origin, record_values(&fields), event->server);
     if (event->type == OPERATION_INVOKE) {
         profile_log_operation(agents);
     }
@@ -42,7 +48,8 @@ void agents_say_failure(struct agents *agents, uint32_t origin, enum guest_opera
                         int64_t status, const char *error)
 {
     char line[RECORD_TEXT_MAX + 1];
-    agents_say(agents, GUEST_OPERATION_FAILS, origin, (const int64_t[]){end, status},
+    agents_say(agents, GUEST_OPERATION_FAILS, origin,
+               RECORD_VALUES(guest_operation_fails, .end = end, .status = status),
                agent_clean(error, strcspn(error, "\n"), line));
 }
 
@@ -50,7 +57,8 @@ void agent_refuse_operation(struct agent *agent, const char *what)
 {
     agent_refuse(agent, what);
     if (agent->collector != SIM_NONE) {
-        agents_say(agent->all, GUEST_REFUSED, agent->collector, (const int64_t[]){false}, what);
+        agents_say(agent->all, GUEST_REFUSED, agent->collector,
+                   RECORD_VALUES(guest_refused, .flooded = false), what);
     }
 }
 
@@ -148,7 +156,9 @@ static void say_step(struct agent *agent, bool appends, int64_t key, const json_
     int64_t *listed = numbers_of(agent, value);
     say_listed(agent->all, agent->collector, listed, json_array_size(value));
     agents_say(agent->all, GUEST_STEP, agent->collector,
-               (const int64_t[]){appends, key, json_is_integer(value), json_integer_value(value)},
+               RECORD_VALUES(guest_step, .appends = appends, .key = key,
+                             .has_value = json_is_integer(value),
+                             .value = json_integer_value(value)),
                "");
     free(listed);
 }

@@ -100,7 +100,8 @@ void agent_log(struct agent *agent, uint32_t origin, int64_t service, struct age
                 memcpy(line->previous, text, strlen(text) + 1);
             }
         } else {
-            agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){false},
+            agents_say(agent->all, GUEST_REFUSED, agent->origin,
+                       RECORD_VALUES(guest_refused, .flooded = false),
                        "more than 200,000 lines of output");
         }
     }

@@ -198,7 +198,8 @@ void agents_say_busiest(struct agents *agents)
         }
         if (busiest.busy_ns > 0) {
             agents_say(agents, GUEST_BUSIEST, agent->origin,
-                       (const int64_t[]){busiest.worker, (int32_t)busiest.service, busiest.busy_ns},
+                       RECORD_VALUES(guest_busiest, .worker = busiest.worker,
+                                     .service = (int32_t)busiest.service, .busy = busiest.busy_ns),
                        agent_clean(busiest.name, strlen(busiest.name), name));
         }
     }

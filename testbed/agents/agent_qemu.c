@@ -80,8 +80,8 @@ static void log_event(const struct agent_qemu *qemu, const char *event, const ch
     char clean[RECORD_TEXT_MAX + 1];
     snprintf(line, sizeof line, REPORTED_QEMU_PREFIX "%s: %s%s%s", qemu->domain->resource->name,
              event, detail[0] != '\0' ? " " : "", detail);
-    agents_say(qemu->agent->all, GUEST_OUTPUT, qemu->agent->origin, (const int64_t[]){-1},
-               agent_clean(line, strlen(line), clean));
+    agents_say(qemu->agent->all, GUEST_OUTPUT, qemu->agent->origin,
+               RECORD_VALUES(guest_output, .service = -1), agent_clean(line, strlen(line), clean));
 }
 
 /* ---- migrations ---- */
@@ -247,8 +247,10 @@ static void report_failure(const struct agent_qemu *qemu, const char *how, bool 
 {
     struct agent *agent = qemu->agent;
     if (qemu->domain->resource->survives_ns > 0) {
-        agents_say(agent->all, GUEST_RESOURCE_FAILS, agent->origin,
-                   (const int64_t[]){qemu->domain - agent->all->domains}, how);
+        agents_say(
+            agent->all, GUEST_RESOURCE_FAILS, agent->origin,
+            RECORD_VALUES(guest_resource_fails, .resource = qemu->domain - agent->all->domains),
+            how);
     } else if (is_crash) {
         agent_observe(agent, GUEST_CRASHED_DOMAIN, qemu->domain->resource->name);
     }
@@ -287,9 +289,13 @@ static void set_running(struct agent_qemu *qemu, bool runs, const json_t *servic
                              (uint64_t)json_integer_value(service) < agent->vm->guest.program_count;
     qemu->service = has_service ? &agent->services[json_integer_value(service)] : NULL;
     qemu->kills = has_service ? qemu->service->kills : 0;
-    const int64_t values[] = {domain - agent->all->domains, runs,
-                              has_service ? json_integer_value(service) : -1};
-    agents_say(agent->all, GUEST_RESOURCE, agent->origin, values, domain->resource->name);
+    const struct guest_resource_fields fields = {
+        .resource = domain - agent->all->domains,
+        .holds = runs,
+        .service = has_service ? json_integer_value(service) : -1,
+    };
+    agents_say(agent->all, GUEST_RESOURCE, agent->origin, record_values(&fields),
+               domain->resource->name);
 }
 
 static void hear_name(struct agent_qemu *qemu, const char *name)
@@ -363,7 +369,9 @@ static void hear_liveness(const struct agent_qemu *qemu, bool answers)
     log_event(qemu, answers ? "answers again" : "does not answer", "");
     if (qemu->runs && resource->survives_ns > 0) {
         agents_say(agent->all, GUEST_RESOURCE_HANGS, agent->origin,
-                   (const int64_t[]){qemu->domain - agent->all->domains, !answers}, resource->name);
+                   RECORD_VALUES(guest_resource_hangs,
+                                 .resource = qemu->domain - agent->all->domains, .hangs = !answers),
+                   resource->name);
     }
 }
 

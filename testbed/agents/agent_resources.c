@@ -30,8 +30,11 @@ void agent_hear_resource(struct agent *agent, const json_t *message)
         agent_refuse_resource(agent, "a `service` that it does not have",
                               agent_text_of(message, "service"));
     } else {
-        const int64_t values[] = {resource.index, holds,
-                                  service == SIM_NONE ? -1 : (int64_t)service};
-        agents_say(agent->all, GUEST_RESOURCE, agent->origin, values, name);
+        const struct guest_resource_fields fields = {
+            .resource = resource.index,
+            .holds = holds,
+            .service = service == SIM_NONE ? -1 : (int64_t)service,
+        };
+        agents_say(agent->all, GUEST_RESOURCE, agent->origin, record_values(&fields), name);
     }
 }

@@ -46,16 +46,19 @@ uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t orig
 void agent_refuse(struct agent *agent, const char *what)
 {
     if (agent->refusals++ < REFUSALS_SAID) {
-        agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){false}, what);
+        agents_say(agent->all, GUEST_REFUSED, agent->origin,
+                   RECORD_VALUES(guest_refused, .flooded = false), what);
     }
 }
 
 void agent_close(struct agent *agent, const char *what)
 {
     agent->is_closed = true;
-    agents_say(agent->all, GUEST_REFUSED, agent->origin, (const int64_t[]){true}, what);
+    agents_say(agent->all, GUEST_REFUSED, agent->origin,
+               RECORD_VALUES(guest_refused, .flooded = true), what);
     if (agent->collector != SIM_NONE) {
-        agents_say(agent->all, GUEST_REFUSED, agent->collector, (const int64_t[]){false}, what);
+        agents_say(agent->all, GUEST_REFUSED, agent->collector,
+                   RECORD_VALUES(guest_refused, .flooded = false), what);
     }
 }
 
@@ -76,8 +79,8 @@ void agent_observe(struct agent *agent, enum guest_observation what, const char 
     char clean[RECORD_TEXT_MAX + 1];
     known[i] = hash;
     recorder_want(agent->all->recorder, agent->all->record_base + GUEST_OBSERVED);
-    agents_say(agent->all, GUEST_OBSERVED, agent->origin, (const int64_t[]){what},
-               agent_clean(name, strlen(name), clean));
+    agents_say(agent->all, GUEST_OBSERVED, agent->origin,
+               RECORD_VALUES(guest_observed, .what = what), agent_clean(name, strlen(name), clean));
     prepared_notes_add(agent, what, clean);
 }
 
@@ -465,10 +468,12 @@ static void hear_service(struct agent *agent, uint32_t number, const struct agen
 
     if (news->state != AGENT_NOT_READY) {
         agents_say(agent->all, GUEST_SERVICE, agent->origin,
-                   (const int64_t[]){number, news->state, news->status},
+                   RECORD_VALUES(guest_service, .service = number, .state = news->state,
+                                 .status = news->status),
                    agent->vm->guest.programs[number].name);
     } else if (turns_unhealthy(agent, number) || digest != service->probed_before) {
-        agents_say(agent->all, GUEST_PROBE, agent->origin, (const int64_t[]){number, news->status},
+        agents_say(agent->all, GUEST_PROBE, agent->origin,
+                   RECORD_VALUES(guest_probe, .service = number, .status = news->status),
                    service->probed);
     }
 

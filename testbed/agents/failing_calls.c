@@ -238,7 +238,8 @@ static void record_failure(struct agent *agent, const struct call_fault *fault,
     snprintf(what, sizeof what, "%s of %s", call_word(call->is.name), call->is.object);
     recorder_record(agent->all->recorder, agent->all->record_base + GUEST_CALL_FAILS, agent->origin,
                     fault->cause,
-                    (const int64_t[]){call->is.name - CALL_NAMES, result.error, result.written},
+                    RECORD_VALUES(guest_call_fails, .call = call->is.name - CALL_NAMES,
+                                  .error = result.error, .written = result.written),
                     agent_clean(what, strlen(what), clean));
     agent_call_failed(agent, call->service);
 }

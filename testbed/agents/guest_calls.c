@@ -272,7 +272,8 @@ static void preempt(const struct agent *agent, const struct x86_thread *on)
     linux_thread_suspend(&thread, for_ns);
     snprintf(place, sizeof place, "%s at 0x%" PRIx64, linux_thread_name(&thread, name), on->eip);
     recorder_record(agent->all->recorder, agent->all->record_base + GUEST_PREEMPTED, agent->origin,
-                    tap->preemption.cause, (const int64_t[]){thread.id, for_ns},
+                    tap->preemption.cause,
+                    RECORD_VALUES(guest_preempted, .thread = thread.id, .duration = for_ns),
                     agent_clean(place, strlen(place), clean));
 }
 

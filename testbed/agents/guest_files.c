@@ -142,7 +142,8 @@ static void say_look(struct guest_files *files, struct watched_file *file,
     if (seen.look > file->look || (seen.found == GUEST_FOUND_PRESENT && seen.size >= 0)) {
         say_program(files, files->looker);
         agents_say(files->agent->all, GUEST_LOOKS, files->agent->origin,
-                   (const int64_t[]){seen.look, seen.found, seen.size, seen.service},
+                   RECORD_VALUES(guest_looks, .look = seen.look, .found = seen.found,
+                                 .size = seen.size, .service = seen.service),
                    agent_clean(file->path, strlen(file->path), path));
     }
     if (seen.look > file->look) {
@@ -618,14 +619,18 @@ static void say_losses(struct guest_files *files)
         recorder_want(agent->all->recorder, agent->all->record_base + kind);
     }
     agents_say(agent->all, GUEST_CUT, agent->origin,
-               (const int64_t[]){files->cut.at, files->cut.by_itself, files->cut.omitted}, "");
+               RECORD_VALUES(guest_cut, .at = files->cut.at, .by_itself = files->cut.by_itself,
+                             .omitted = files->cut.omitted),
+               "");
     for (uint32_t i = 0; i < files->loss_count; i++) {
         const struct unsynced_change *loss = &files->losses[i];
         const struct guest_unsynced_fields *is = &loss->is;
         say_program(files, loss->program);
         agents_say(agent->all, GUEST_UNSYNCED, agent->origin,
-                   (const int64_t[]){is->change, is->is_discarded, is->call, is->service, is->first,
-                                     is->last, is->size},
+                   RECORD_VALUES(guest_unsynced, .change = is->change,
+                                 .is_discarded = is->is_discarded, .call = is->call,
+                                 .service = is->service, .first = is->first, .last = is->last,
+                                 .size = is->size),
                    agent_clean(loss->path, strlen(loss->path), path));
         watch(files, loss->path);
     }

@@ -60,7 +60,9 @@ static void see_fault(void *context, uint64_t page)
     if (map != NULL && page < map->count && (map->states[page] & IS_DIRTY) == 0) {
         map->states[page] |= IS_DIRTY;
         map->faults++;
-        say(host, VM_PAGE_DIRTIED, (const int64_t[]){map->source, (int64_t)page, 0});
+        say(host, VM_PAGE_DIRTIED,
+            RECORD_VALUES(page_dirtied, .instance = map->source, .page = (int64_t)page,
+                          .writer = 0));
     }
 }
 
@@ -81,8 +83,11 @@ static void send_due_pages(const struct agent *host)
         if ((map->states[page] & IS_DUE) != 0) {
             map->states[page] &= IS_DIRTY;
             say(host, VM_PAGE_SENT,
-                (const int64_t[]){map->source, (int64_t)page, map->round, false});
-            say(host, VM_PAGE_ARRIVED, (const int64_t[]){map->source + 1, (int64_t)page, false});
+                RECORD_VALUES(page_sent, .instance = map->source, .page = (int64_t)page,
+                              .round = map->round, .zero = false));
+            say(host, VM_PAGE_ARRIVED,
+                RECORD_VALUES(page_arrived, .instance = map->source + 1, .page = (int64_t)page,
+                              .zero = false));
         }
     }
 }

@@ -53,6 +53,10 @@ void numbers_say_exit(struct agents *agents, const struct agent_job *jobs, uint3
         }
         free(numbers.values);
     }
-    const int64_t values[] = {status, has_value, value};
-    agents_say(agents, GUEST_EXIT, jobs->origin, values, "");
+    const struct guest_exit_fields fields = {
+        .status = status,
+        .has_value = has_value,
+        .value = value,
+    };
+    agents_say(agents, GUEST_EXIT, jobs->origin, record_values(&fields), "");
 }

@@ -42,7 +42,7 @@ static void say(const struct pinger *pinger, enum vm_record kind, uint64_t numbe
     const struct world *world = pinger->process->world;
     recorder_record(world->recorder, world->vms.record_base + kind,
                     world->action_origins[pinger->item->number], 0,
-                    (const int64_t[]){(int64_t)number, rtt}, "");
+                    RECORD_VALUES(ping_reply, .sequence = (int64_t)number, .rtt = rtt), "");
 }
 
 /* Records the requests that have timed out by `now` as lost. */

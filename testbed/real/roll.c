@@ -19,8 +19,14 @@ struct entry {
 static void say(const struct entry *entry, enum vm_record kind, uint64_t cause)
 {
     const struct world *world = entry->world;
-    const int64_t values[] = {entry->number, entry->host, entry->runs, 0};
-    recorder_record(world->recorder, world->vms.record_base + kind, entry->vm, cause, values, "");
+    const struct vm_gone_fields fields = {
+        .instance = entry->number,
+        .host = entry->host,
+        .was_running = entry->runs,
+        .stores_after_pause = 0,
+    };
+    recorder_record(world->recorder, world->vms.record_base + kind, entry->vm, cause,
+                    record_values(&fields), "");
 }
 
 /* Records a running instance as paused when its lease expires (L1). If its node is frozen, the

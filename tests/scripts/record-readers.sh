@@ -21,6 +21,9 @@ const struct vm_created_fields *said = record_fields(record); use(said->pages);|
 use(record->values[2]);|reader.c:3: a field is read by its position
 use(strcmp(record->text, "off"));|a text is compared
 use(record_says(record, "off"));|a word is spelt here
+say(VM_GONE, RECORD_VALUES(vm_gone, .host = 1));|
+say(VM_GONE, RECORD_VALUES(vm_runs, .host = 1));|vm.gone has other fields than vm_runs
+say(VM_RUNS, (const int64_t[]){1, 2});|a record is written by position
 CASES
 
 # The check covers every layer.

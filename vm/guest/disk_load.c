@@ -17,11 +17,14 @@
 static void say_done(const struct slot *slot, sim_time latency)
 {
     const struct guest_disk_place *place = &slot->load->disks->place;
-    const int64_t values[] = {slot->load->index,
-                              (int64_t)(slot->request.sectors * DISK_SECTOR_BYTES), latency,
-                              slot->request.op == DISK_WRITE};
+    const struct io_done_fields fields = {
+        .load = slot->load->index,
+        .bytes = (int64_t)(slot->request.sectors * DISK_SECTOR_BYTES),
+        .latency = latency,
+        .writes = slot->request.op == DISK_WRITE,
+    };
     recorder_record(place->recorder, place->record_base + IO_DONE, machine_origin(place->machine),
-                    0, values, "");
+                    0, record_values(&fields), "");
 }
 
 /* Writes an IO_FAILED record with the sector, latency and error of the slot's request. */
@@ -35,9 +38,13 @@ static void say_failed(const struct slot *slot, sim_time latency)
         [DISK_INVALID] = "refused",
     };
     const struct guest_disk_place *place = &slot->load->disks->place;
-    const int64_t values[] = {slot->load->index, (int64_t)slot->request.sector, latency};
+    const struct io_failed_fields fields = {
+        .load = slot->load->index,
+        .sector = (int64_t)slot->request.sector,
+        .latency = latency,
+    };
     recorder_record(place->recorder, place->record_base + IO_FAILED, machine_origin(place->machine),
-                    0, values, why[slot->request.error]);
+                    0, record_values(&fields), why[slot->request.error]);
 }
 
 /* Returns the interval between two requests at full size, or 0 if the load is not paced. */

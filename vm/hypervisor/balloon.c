@@ -50,10 +50,8 @@ void balloon_record(struct balloon *balloon)
     if (memcmp(&now, &balloon->recorded, sizeof now) == 0) {
         return;
     }
-    int64_t values[sizeof now / sizeof(int64_t)];
-    memcpy(values, &now, sizeof now);
     recorder_record(world->net->recorder, world->memory_record_base + MEMORY_VM,
-                    balloon->spec->origin, 0, values, "");
+                    balloon->spec->origin, 0, record_values(&now), "");
     if (now.assigned != balloon->recorded.assigned) {
         memory_record_host(balloon->host);
     }

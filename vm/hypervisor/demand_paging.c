@@ -41,16 +41,18 @@ static struct sim *sim_of(const struct vm_instance *instance)
 static void record_progress(const struct vm_instance *instance, bool is_lost)
 {
     struct demand_paging *paging = instance->paging;
-    const int64_t values[] = {instance->number,
-                              (int64_t)paging->missing_pages,
-                              (int64_t)paging->waits,
-                              paging->waited_ns,
-                              paging->longest_ns,
-                              (int64_t)paging->stale_pages,
-                              (int64_t)paging->first_stale,
-                              is_lost};
+    const struct vm_missing_pages_fields fields = {
+        .instance = instance->number,
+        .missing = (int64_t)paging->missing_pages,
+        .waits = (int64_t)paging->waits,
+        .waited = paging->waited_ns,
+        .longest = paging->longest_ns,
+        .stale = (int64_t)paging->stale_pages,
+        .first_stale = (int64_t)paging->first_stale,
+        .lost = is_lost,
+    };
     paging->recorded_at = sim_now(sim_of(instance));
-    vm_instance_say(instance, VM_MISSING_PAGES, values);
+    vm_instance_say(instance, VM_MISSING_PAGES, record_values(&fields));
 }
 
 /* Records the state of a page, if the run records this VM's pages. */
@@ -71,10 +73,14 @@ static sim_time wait_so_far(const struct vm_instance *instance)
 
 static void set_long_wait(const struct vm_instance *instance, bool is_long)
 {
-    const int64_t values[] = {instance->number, is_long, wait_so_far(instance),
-                              (int64_t)instance->paging->awaited};
+    const struct vm_stalled_fields fields = {
+        .instance = instance->number,
+        .stalled = is_long,
+        .waited = wait_so_far(instance),
+        .page = (int64_t)instance->paging->awaited,
+    };
     instance->paging->is_long_wait = is_long;
-    vm_instance_say(instance, VM_STALLED, values);
+    vm_instance_say(instance, VM_STALLED, record_values(&fields));
     record_progress(instance, false);
 }
 

@@ -208,9 +208,14 @@ static void say_resumed(const struct vm_instance *instance, uint64_t state, bool
 {
     const struct watched_disks *disks = disks_of(instance->host->world, instance->spec);
     bool is_overtaken = state != disks->state && disks->user != NULL;
-    const int64_t values[] = {instance->number, differs, state != disks->state, is_overtaken,
-                              (is_overtaken ? disks->user : instance->host)->origin};
-    vm_instance_say(instance, VM_MEMORY_RESUMED, values);
+    const struct vm_memory_resumed_fields fields = {
+        .instance = instance->number,
+        .differs = differs,
+        .disks_differ = state != disks->state,
+        .overtaken = is_overtaken,
+        .host = (is_overtaken ? disks->user : instance->host)->origin,
+    };
+    vm_instance_say(instance, VM_MEMORY_RESUMED, record_values(&fields));
 }
 
 /* Records that the instance resumes from a memory image, and whether its memory or disks differ

@@ -203,9 +203,12 @@ static void attach_page_states(struct vm_instance *instance)
 
 void vm_host_refuse(struct vm_host *host, const struct vm_spec *spec, enum vm_error error)
 {
-    const int64_t values[] = {(int64_t)host->origin, (int64_t)spec->guest.page_count};
+    const struct vm_refused_fields fields = {
+        .host = (int64_t)host->origin,
+        .pages = (int64_t)spec->guest.page_count,
+    };
     recorder_record(host->world->net->recorder, host->world->record_base + VM_REFUSED, spec->origin,
-                    0, values, vm_error_text(error));
+                    0, record_values(&fields), vm_error_text(error));
 }
 
 /* Returns whether the host has access to the disk. All hosts have access to a disk without a list
@@ -296,9 +299,12 @@ enum vm_error vm_instance_create_with(struct vm_host *host, const struct vm_spec
     attach_page_states(instance);
 
     vm_world_enlist(instance);
-    const int64_t values[] = {instance->number, (int64_t)host->origin,
-                              (int64_t)spec->guest.page_count};
-    (void)vm_instance_say_step(instance, VM_CREATED, values);
+    const struct vm_created_fields fields = {
+        .instance = instance->number,
+        .host = (int64_t)host->origin,
+        .pages = (int64_t)spec->guest.page_count,
+    };
+    (void)vm_instance_say_step(instance, VM_CREATED, record_values(&fields));
     balloon_record(instance->balloon);
     *out = instance;
     return VM_OK;
@@ -328,9 +334,13 @@ void vm_instance_destroy(struct vm_instance *instance)
 
     uint64_t stores = vm_memory_stores(instance->memory);
     bool ran = instance->state == VM_RUNNING;
-    const int64_t values[] = {
-        instance->number, (int64_t)instance->host->origin, ran,
-        instance->state == VM_PAUSED_STATE ? (int64_t)(stores - instance->stores_at_pause) : 0};
+    const struct vm_gone_fields fields = {
+        .instance = instance->number,
+        .host = (int64_t)instance->host->origin,
+        .was_running = ran,
+        .stores_after_pause =
+            instance->state == VM_PAUSED_STATE ? (int64_t)(stores - instance->stores_at_pause) : 0,
+    };
     if (instance->pc != NULL) {
         if (SIM_PLANTED(works_when_given) && instance->state == VM_PAUSED_STATE) {
             struct board *board = pc_board(instance->pc);
@@ -338,7 +348,7 @@ void vm_instance_destroy(struct vm_instance *instance)
         }
         pc_record_totals(instance->pc);
     }
-    uint64_t before = vm_instance_say_step(instance, VM_GONE, values);
+    uint64_t before = vm_instance_say_step(instance, VM_GONE, record_values(&fields));
 
     if (machine_is_on(instance->machine)) {
         machine_crash(instance->machine);

@@ -34,9 +34,13 @@ static void record_disk(struct vm_instance *instance, uint32_t disk)
 {
     const struct vm_world *world = vm_instance_host(instance)->world;
     uint32_t slot = virtual_disks_slot(vm_instance_disks(instance), disk);
-    const int64_t values[] = {disk, slot != RT_SCSI_DETACHED, slot != RT_SCSI_DETACHED ? slot : 0};
+    const struct scsi_disk_fields fields = {
+        .disk = disk,
+        .attached = slot != RT_SCSI_DETACHED,
+        .slot = slot != RT_SCSI_DETACHED ? slot : 0,
+    };
     recorder_record(world->net->recorder, world->io_record_base + IO_SCSI_DISK,
-                    vm_instance_spec(instance)->origin, 0, values,
+                    vm_instance_spec(instance)->origin, 0, record_values(&fields),
                     vm_instance_spec(instance)->disks[disk].source);
 }
 

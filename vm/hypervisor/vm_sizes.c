@@ -11,9 +11,13 @@ static void record_size(struct vm_instance *instance, uint32_t disk)
     const struct vm_world *world = vm_instance_host(instance)->world;
     const struct vm_spec *spec = vm_instance_spec(instance);
     uint64_t bytes = virtual_disks_sectors(vm_instance_disks(instance), disk) * DISK_SECTOR_BYTES;
-    const int64_t values[] = {disk, (int64_t)bytes, spec->site};
+    const struct storage_size_fields fields = {
+        .disk = disk,
+        .bytes = (int64_t)bytes,
+        .site = spec->site,
+    };
     recorder_record(world->net->recorder, world->io_record_base + IO_DISK_SIZE, spec->origin, 0,
-                    values, spec->disks[disk].source);
+                    record_values(&fields), spec->disks[disk].source);
 }
 
 enum vm_error vm_sizes_grow(struct vm_instance *instance, uint32_t disk, uint64_t sectors)

@@ -29,9 +29,14 @@ const char *pc_fault_text(enum vmbus_fault fault)
 void pc_vmbus_news(void *context, const struct vmbus_news *news)
 {
     const struct pc *pc = context;
-    const int64_t values[] = {pc->with.instance, news->channel, news->device, news->event,
-                              news->fault};
-    (void)pc_say(pc, PC_VMBUS, values, vmbus_device_name(news->device));
+    const struct pc_vmbus_fields fields = {
+        .instance = pc->with.instance,
+        .channel = news->channel,
+        .device = news->device,
+        .event = news->event,
+        .fault = news->fault,
+    };
+    (void)pc_say(pc, PC_VMBUS, record_values(&fields), vmbus_device_name(news->device));
     if (news->device == VMBUS_BACKUP && pc->with.heard != NULL) {
         pc->with.heard(pc->with.context, PC_BACKUP_ANSWERED);
     }
@@ -51,12 +56,16 @@ static void watch_heartbeat(struct pc *pc, sim_time silent_ns)
 {
     sim_time limit_ns = pc->with.spec->heartbeat_timeout_ns;
     bool hangs = limit_ns > 0 && silent_ns >= limit_ns;
-    const int64_t values[] = {pc->with.instance, hangs, silent_ns};
+    const struct pc_heartbeat_fields fields = {
+        .instance = pc->with.instance,
+        .lost = hangs,
+        .silent = silent_ns,
+    };
     if (hangs == pc->hangs) {
         return;
     }
     pc->hangs = hangs;
-    (void)sim_because(pc->with.net->sim, pc_say(pc, PC_HEARTBEAT, values, ""));
+    (void)sim_because(pc->with.net->sim, pc_say(pc, PC_HEARTBEAT, record_values(&fields), ""));
     if (hangs && pc->with.heard != NULL) {
         pc->with.heard(pc->with.context, PC_HANGS);
     }

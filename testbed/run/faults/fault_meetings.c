@@ -198,7 +198,7 @@ void fault_meetings_note(const struct fault_driver *driver, enum fault_kind kind
 void fault_meetings_say(struct world *world, uint32_t item, uint64_t count)
 {
     if (count > 0) {
-        const int64_t values[] = {(int64_t)count};
-        world_say(world, RUN_FAULT_MET, world->action_origins[item], 0, values, "");
+        const struct fault_met_fields fields = {.count = (int64_t)count};
+        world_say(world, RUN_FAULT_MET, world->action_origins[item], 0, record_values(&fields), "");
     }
 }

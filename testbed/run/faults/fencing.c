@@ -160,10 +160,15 @@ static void carry_out(void *context)
     }
     request->event = SIM_NONE;
     if (fence_action_switches(request->action)) {
-        const int64_t values[] = {request->action, result, sim_now(world->sim) - request->sent_at};
+        const struct guest_fences_fields fields = {
+            .action = request->action,
+            .result = result,
+            .took = sim_now(world->sim) - request->sent_at,
+        };
         (void)sim_because(world->sim, request->cause);
         uint64_t cause = agents_say(
-            world->agents, GUEST_FENCES, world->vm_specs[request->sender].origin, values,
+            world->agents, GUEST_FENCES, world->vm_specs[request->sender].origin,
+            record_values(&fields),
             request->target != SIM_NONE ? world->scenario->vms[request->target].name : "");
         struct outlet *outlets = request->fencing->outlets;
         if (result == FENCE_DONE &&

@@ -54,8 +54,9 @@ static void on_step(void *context, const struct record *record)
 {
     struct move_samples *samples = context;
     const struct scenario *scenario = samples->world->scenario;
-    uint64_t item = (uint64_t)record->values[0] - 1;
-    if (record->values[1] != LIVE_MIGRATION_PRE_COPY || item >= scenario->item_count ||
+    const struct migration_step_fields *step = record_fields(record);
+    uint64_t item = (uint64_t)step->request - 1;
+    if (step->number != LIVE_MIGRATION_PRE_COPY || item >= scenario->item_count ||
         scenario->timeline[item].kind != SCENARIO_MIGRATE ||
         judge_migration(samples->judge, (uint32_t)item)->network == SIM_NONE) {
         return;
@@ -148,15 +149,17 @@ static void take_end(struct move_samples *samples, struct watch *watch, bool tar
     }
 
     if (watch->read_at != SIM_NEVER) {
-        const int64_t values[] = {watch->item + 1,
-                                  sim_now(world->sim) - watch->read_at,
-                                  (int64_t)most.bytes_of[FRAME_OF_MIGRATION],
-                                  (int64_t)most.bytes_of[FRAME_OF_STORAGE],
-                                  (int64_t)(most.bytes_of[FRAME_OF_CLIENTS] +
-                                            most.bytes_of[FRAME_OF_HTTP] +
-                                            most.bytes_of[FRAME_OF_CLUSTER]),
-                                  most.guests_ns};
-        world_say(world, RUN_SAMPLE_MOVE, world->nodes[node.index].origin, 0, values, "");
+        const struct sample_migration_fields fields = {
+            .request = watch->item + 1,
+            .interval = sim_now(world->sim) - watch->read_at,
+            .migration = (int64_t)most.bytes_of[FRAME_OF_MIGRATION],
+            .storage = (int64_t)most.bytes_of[FRAME_OF_STORAGE],
+            .other = (int64_t)(most.bytes_of[FRAME_OF_CLIENTS] + most.bytes_of[FRAME_OF_HTTP] +
+                               most.bytes_of[FRAME_OF_CLUSTER]),
+            .guests = most.guests_ns,
+        };
+        world_say(world, RUN_SAMPLE_MOVE, world->nodes[node.index].origin, 0,
+                  record_values(&fields), "");
     }
 }
 

@@ -45,7 +45,8 @@ static void say_cause(void *context, enum server_cause_topic topic, const char *
         return; /* The story has the faults. */
     }
     for (; *sentence != '\0'; sentence += record_piece_length(sentence)) {
-        say(said->world, &guest_record_kinds[GUEST_CAUSE], &said->sentences, sentence);
+        say(said->world, &guest_record_kinds[GUEST_CAUSE],
+            RECORD_VALUES(guest_cause, .sentence = said->sentences), sentence);
     }
     said->sentences++;
 }
@@ -55,10 +56,11 @@ static void say_account(struct world *world, const char *headline,
 {
     const struct record_kind *kind = &guest_record_kinds[GUEST_ACCOUNT];
     if (account->count > 0) {
-        say(world, kind, (const int64_t[]){0}, headline);
+        say(world, kind, RECORD_VALUES(guest_account, .at = 0), headline);
     }
     for (uint32_t i = 0; i < account->count; i++) {
-        say(world, kind, &account->spans[i].from, account->spans[i].text);
+        say(world, kind, RECORD_VALUES(guest_account, .at = account->spans[i].from),
+            account->spans[i].text);
     }
 }
 
@@ -94,7 +96,8 @@ static void say_expectation(struct world *world, const struct run_result *result
     judge_expectation(result->judge, index, &judged);
     const sim_time at = judged.decided_at != SIM_NEVER ? judged.decided_at : result->simulated_ns;
     say(world, &run_record_kinds[RUN_JUDGED_EXPECTATION],
-        (const int64_t[]){code_of(judged.held), at, judge_onset(result->judge, index)},
+        RECORD_VALUES(judged_expectation, .verdict = code_of(judged.held), .at = at,
+                      .since = judge_onset(result->judge, index)),
         expect->text);
     say(world, &run_record_kinds[RUN_JUDGED_ACTUAL], NULL, judged.actual);
     if (!with_servers || judged.held != TRUTH_FALSE) {
@@ -121,7 +124,9 @@ static void say_oracle(struct world *world, const struct run_result *result, enu
         return;
     }
     if (judged.held != TRUTH_FALSE) {
-        say(world, kind, (const int64_t[]){code_of(judged.held), result->simulated_ns},
+        say(world, kind,
+            RECORD_VALUES(judged_oracle, .verdict = code_of(judged.held),
+                          .at = result->simulated_ns),
             judged.name);
         return;
     }
@@ -132,7 +137,9 @@ static void say_oracle(struct world *world, const struct run_result *result, enu
          each = each->next) {
         struct report_text text = {0};
         report_add(&text, "%s: %s", judged.name, each->what);
-        say(world, kind, (const int64_t[]){code_of(TRUTH_FALSE), each->at}, text.bytes);
+        say(world, kind,
+            RECORD_VALUES(judged_oracle, .verdict = code_of(TRUTH_FALSE), .at = each->at),
+            text.bytes);
         if (with_servers && told++ < VIOLATIONS_TOLD) {
             struct contradiction account;
             contradiction_around(result, each->at, &account);

@@ -213,7 +213,10 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
         return;
     }
     uint64_t bytes = size_of(world, vm);
-    const int64_t values[] = {(int64_t)item->number + 1, (int64_t)bytes};
+    const struct drain_stays_fields fields = {
+        .drain = (int64_t)item->number + 1,
+        .memory = (int64_t)bytes,
+    };
     const struct scenario_vm *own = &world->scenario->vms[vm];
     if (own->migration == SCENARIO_MIGRATES_NEVER) {
         report_add(&text, "%s cannot move while it is on (`migration: none`)", own->name);
@@ -228,7 +231,8 @@ void drain_plan_say_stays(struct timeline_item *item, struct drain_plan *plan, u
         plan->cause = reason_cause(why) != CAUSE_NONE ? reason_cause(why) : CAUSE_NO_TARGET;
     }
     plan->stays[vm] = true;
-    world_say(world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0, values, text.bytes);
+    world_say(world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0,
+              record_values(&fields), text.bytes);
 }
 
 /* Returns whether two VMs are in the same LUN group (D4). */

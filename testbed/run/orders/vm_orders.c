@@ -34,11 +34,12 @@ struct held_order {
  * previous cause. */
 static uint64_t say_off(struct world *world, const struct request *request)
 {
-    const int64_t values[] = {0};
+    const struct machine_state_fields fields = {.incarnation = 0};
     fault_machines_forget(world->timeline->faults->machines, request->vm);
     return sim_because(world->sim,
                        world_say(world, RUN_MACHINE, world->vm_specs[request->vm].origin,
-                                 request->cause, values, power_state_word(POWER_STATE_OFF)));
+                                 request->cause, record_values(&fields),
+                                 power_state_word(POWER_STATE_OFF)));
 }
 
 static struct vm_instance *instance_on(struct world_machine *node, uint32_t vm)

@@ -42,7 +42,8 @@ static void record_event(const struct health_check *check, const struct command 
 {
     char line[RECORD_TEXT_MAX + 1];
     agents_say(check->world->agents, GUEST_HEALTH, check->world->vm_specs[command->vm].origin,
-               (const int64_t[]){event, status}, agent_clean(text, strlen(text), line));
+               RECORD_VALUES(guest_health, .event = event, .status = status),
+               agent_clean(text, strlen(text), line));
 }
 
 static void record_for_all(const struct health_check *check, enum guest_health event,

@@ -205,8 +205,12 @@ static void observe_vote(void *observer, uint64_t term, uint32_t vote)
     struct ballot *last = observer;
     if (term < last->term ||
         (term == last->term && last->vote != RAFT_NOBODY && vote != last->vote)) {
-        const int64_t values[] = {(int64_t)last->term, (int64_t)term};
-        world_say(last->node->world, RUN_VOTE_BROKEN, last->node->origin, 0, values, "");
+        const struct cluster_vote_broken_fields fields = {
+            .term = (int64_t)last->term,
+            .new_term = (int64_t)term,
+        };
+        world_say(last->node->world, RUN_VOTE_BROKEN, last->node->origin, 0, record_values(&fields),
+                  "");
     }
     last->term = term;
     last->vote = vote;

@@ -108,9 +108,12 @@ void world_record_guest_reservation(struct world *world, uint32_t lun,
     uint16_t target_port = 0;
     const struct world_initiator *guest = sender_of(world, lun, command, &target_port);
     if (guest != NULL) {
-        const int64_t values[] = {command->cdb[1] & 0x1f, (int64_t)get_be64(list),
-                                  (int64_t)get_be64(list + 8)};
-        say(world, RUN_LUN_GUEST_RESERVES, lun, guest, values);
+        const struct lun_guest_reserves_fields fields = {
+            .action = command->cdb[1] & 0x1f,
+            .key = (int64_t)get_be64(list),
+            .action_key = (int64_t)get_be64(list + 8),
+        };
+        say(world, RUN_LUN_GUEST_RESERVES, lun, guest, record_values(&fields));
     }
 }
 
@@ -118,12 +121,14 @@ void world_record_initiators(struct world *world, uint32_t lun)
 {
     for (uint32_t i = 0; i < world->scenario->luns[lun]->vms.count; i++) {
         const struct world_initiator *guest = &world->luns[lun].initiators[i];
-        const int64_t values[] = {__builtin_popcountll(guest->target_ports),
-                                  guest->reads,
-                                  guest->writes,
-                                  guest->conflicts,
-                                  longest_gap(&guest->any, sim_now(world->sim)),
-                                  longest_gap(&guest->writing, sim_now(world->sim))};
-        say(world, RUN_LUN_GUEST_TOTALS, lun, guest, values);
+        const struct lun_guest_totals_fields fields = {
+            .paths = __builtin_popcountll(guest->target_ports),
+            .reads = guest->reads,
+            .writes = guest->writes,
+            .conflicts = guest->conflicts,
+            .longest_gap = longest_gap(&guest->any, sim_now(world->sim)),
+            .write_gap = longest_gap(&guest->writing, sim_now(world->sim)),
+        };
+        say(world, RUN_LUN_GUEST_TOTALS, lun, guest, record_values(&fields));
     }
 }

@@ -252,8 +252,9 @@ static void say_for_service(const struct world_replica *replica, enum replica_re
                             const int64_t *values)
 {
     struct world *world = replica->world;
+    const struct replica_step_fields *common = (const void *)values;
     const uint32_t origin = kind == REPLICA_LIFE
-                                ? world->nodes[replica->sites[values[1]].node].origin
+                                ? world->nodes[replica->sites[common->site].node].origin
                                 : world->vm_specs[replica->vm].origin;
     say(world, origin, replica_record_kinds, kind, values, "");
     replica_witness_hear(replica->witness, kind, values, "");
@@ -263,8 +264,14 @@ static void say_for_service(const struct world_replica *replica, enum replica_re
  * the content of the disks before anything runs. */
 static void say_first_cut(const struct world_replica *replica)
 {
-    const int64_t values[] = {replica->vm, 0, REPLICA_FIRST_CUT, false, 0};
-    say_for_service(replica, REPLICA_CUT, values);
+    const struct replica_cut_fields fields = {
+        .vm = replica->vm,
+        .site = 0,
+        .cut = REPLICA_FIRST_CUT,
+        .consistent = false,
+        .same_as = 0,
+    };
+    say_for_service(replica, REPLICA_CUT, record_values(&fields));
 }
 
 void world_say_replicas(struct world *world)
@@ -272,13 +279,15 @@ void world_say_replicas(struct world *world)
     for (uint32_t vm = 0; vm < world->scenario->vm_count; vm++) {
         const struct scenario_replica *settings = &world->scenario->vms[vm].replica;
         for (uint32_t site = 0; site < settings->site_count; site++) {
-            const int64_t values[] = {vm,
-                                      site,
-                                      world->nodes[world->replicas[vm].sites[site].node].origin,
-                                      scenario_site(settings, site)->every_ns,
-                                      scenario_site(settings, site)->points,
-                                      world->vm_specs[world->replicas[vm].first_test].origin};
-            world_say_truth(&world->replicas[vm], REPLICA_PART, values,
+            const struct replica_site_fields fields = {
+                .vm = vm,
+                .site = site,
+                .node = world->nodes[world->replicas[vm].sites[site].node].origin,
+                .every = scenario_site(settings, site)->every_ns,
+                .points = scenario_site(settings, site)->points,
+                .test = world->vm_specs[world->replicas[vm].first_test].origin,
+            };
+            world_say_truth(&world->replicas[vm], REPLICA_PART, record_values(&fields),
                             scenario_site_name(world->scenario, vm, site));
         }
         if (settings->site_count > 0 && settings->first_copy.by == REPLICA_SEED_DONE) {
@@ -345,12 +354,16 @@ static void change_site(struct world_replica *replica, uint32_t site, bool has_m
         has_memory || cut == replica->parting_cut ? REPLICA_HOW_PLANNED : REPLICA_HOW_UNPLANNED;
 
     if (cut == request) {
-        replica_witness_hear(replica->witness, REPLICA_STEP, (int64_t[]){replica->vm, site},
+        replica_witness_hear(replica->witness, REPLICA_STEP,
+                             RECORD_VALUES(replica_step, .vm = replica->vm, .site = site),
                              REPLICA_STEP_KEEP_DISKS);
-        say_for_service(replica, REPLICA_CUT, (int64_t[]){replica->vm, site, cut, false, 0});
+        say_for_service(replica, REPLICA_CUT,
+                        RECORD_VALUES(replica_cut, .vm = replica->vm, .site = site, .cut = cut,
+                                      .consistent = false, .same_as = 0));
     }
     say_for_service(replica, REPLICA_LIFE,
-                    (int64_t[]){replica->vm, site, request, cut, how, 1 + replica->changes});
+                    RECORD_VALUES(replica_life, .vm = replica->vm, .site = site, .request = request,
+                                  .cut = cut, .how = how, .life = 1 + replica->changes));
     if (has_memory) {
         memory_witness_copy(&world->vms, &world->vm_specs[specs[replica->primary]],
                             &world->vm_specs[specs[site]]);
@@ -373,13 +386,18 @@ static bool has_instance(const struct world_replica *replica, uint32_t site)
 static void follow_job(struct world_replica *replica, enum replica_record kind,
                        const int64_t *values, const char *text)
 {
-    const uint32_t number = (uint32_t)values[1];
+    const struct replica_step_fields *common = (const void *)values;
+    const struct replica_received_fields *received = (const void *)values;
+    const struct replica_opened_fields *opened = (const void *)values;
+    const uint32_t number = (uint32_t)common->site;
     struct world_site *site = &replica->sites[number];
     const char *step = kind == REPLICA_STEP ? text : "";
     const bool arrives = strcmp(step, REPLICA_STEP_ARRIVE) == 0;
 
-    if (kind == REPLICA_RECEIVED || (kind == REPLICA_OPENED && values[3] != 0)) {
-        site->cut = values[2];
+    if (kind == REPLICA_RECEIVED) {
+        site->cut = received->cut;
+    } else if (kind == REPLICA_OPENED && opened->replica) {
+        site->cut = opened->cut;
     } else if (strcmp(step, REPLICA_STEP_LOCK) == 0 && !has_instance(replica, number)) {
         replica->parting_cut = replica->sites[1 - number].cut;
     } else if (arrives || strcmp(step, REPLICA_STEP_OWN) == 0) {
@@ -403,9 +421,15 @@ static void take_sighting(struct world *world, const void *data)
 {
     const struct sighting *sighting = data;
     const int64_t *values = sighting->values;
+    /* The kind says which of these views is valid. Every kind begins with `vm` and `site`. */
+    const struct replica_step_fields *common = (const void *)values;
+    const struct replica_status_fields *status = (const void *)values;
+    const struct replica_life_fields *life = (const void *)values;
+    const struct replica_locked_fields *locked = (const void *)values;
+
     enum replica_record kind = sighting->kind;
-    struct world_replica *replica = &world->replicas[values[0]];
-    struct world_site *site = &replica->sites[values[1]];
+    struct world_replica *replica = &world->replicas[common->vm];
+    struct world_site *site = &replica->sites[common->site];
     replica_witness_hear(replica->witness, kind, values, sighting->text);
     if (scenario_has_job(world->scenario, replica->vm)) {
         follow_job(replica, kind, values, sighting->text);
@@ -415,19 +439,19 @@ static void take_sighting(struct world *world, const void *data)
     if (kind == REPLICA_OPENED) {
         site->node = (uint32_t)(sighting->node - world->nodes);
     } else if (kind == REPLICA_STATUS) {
-        site->to = (uint32_t)values[2];
-        site->pending = values[4] == REPLICA_STATE_FAILOVER_PENDING;
-    } else if (kind == REPLICA_LIFE && values[4] != REPLICA_HOW_TEST) {
-        site->life = max_u32(site->life, (uint32_t)values[5]);
+        site->to = (uint32_t)status->to;
+        site->pending = status->state == REPLICA_STATE_FAILOVER_PENDING;
+    } else if (kind == REPLICA_LIFE && life->how != REPLICA_HOW_TEST) {
+        site->life = max_u32(site->life, (uint32_t)life->life);
         uint32_t primary = replica->primary;
-        take_life(replica, (uint32_t)values[1], values[4] == REPLICA_HOW_CANCELLED);
-        if (values[4] == REPLICA_HOW_PLANNED &&
-            replica_losses_is_overtaken(replica->losses, values[2])) {
+        take_life(replica, (uint32_t)common->site, life->how == REPLICA_HOW_CANCELLED);
+        if (life->how == REPLICA_HOW_PLANNED &&
+            replica_losses_is_overtaken(replica->losses, life->request)) {
             take_life(replica, primary, false);
         }
         replica->sites[replica->primary].has_yielded = false;
-    } else if (kind == REPLICA_LOCKED && values[2] == 0) {
-        take_yield(replica, (uint32_t)values[1], (uint32_t)values[4]);
+    } else if (kind == REPLICA_LOCKED && locked->request == 0) {
+        take_yield(replica, (uint32_t)common->site, (uint32_t)locked->at);
     } else if (kind == REPLICA_EXPORTED) {
         machine_timer_arm(&replica->media_arrives, machine_now(replica->media_power) +
                                                        vm_of(replica)->replica.first_copy.takes_ns);

@@ -177,15 +177,17 @@ void world_record_volumes(struct world *world)
         if (mirror != NULL) {
             mirror_witness_finish(mirror);
         }
-        const int64_t values[] = {
-            volume_image_open_medium(&image, world->pages, stored_disks_place(&disks, part)) &&
-            check_files(world, i, &image)};
+        const struct volume_checked_fields fields = {
+            .sound =
+                volume_image_open_medium(&image, world->pages, stored_disks_place(&disks, part)) &&
+                check_files(world, i, &image),
+        };
         volume_image_close(&image);
         stored_disks_close(&disks);
         image.why[RECORD_TEXT_MAX] = '\0';
         if (!image.is_blank || !place.is_blank) {
-            world_say(world, RUN_VOLUME_CHECKED, world_origin_of(world, place.name), 0, values,
-                      image.why);
+            world_say(world, RUN_VOLUME_CHECKED, world_origin_of(world, place.name), 0,
+                      record_values(&fields), image.why);
         }
     }
 }

@@ -123,9 +123,13 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
     }
 
     if (health != mirror->said_health || copies != mirror->said_copies) {
-        const int64_t values[] = {health, copies, mirror->shape->copies};
+        const struct mirror_state_fields fields = {
+            .health = health,
+            .copies = copies,
+            .of = mirror->shape->copies,
+        };
         world_say(mirror->world, RUN_MIRROR_STATE,
-                  world_origin_of(mirror->world, mirror->shape->name), 0, values,
+                  world_origin_of(mirror->world, mirror->shape->name), 0, record_values(&fields),
                   mirror->shape->name);
         mirror->said_health = health;
         mirror->said_copies = copies;
@@ -147,10 +151,13 @@ static void say_drive(struct world_pool *pool, uint32_t drive)
         }
     }
     if (!said->is_said || now.state != said->state || now.slots != said->slots) {
-        const int64_t values[] = {now.state, (int64_t)(layout->drives[drive].slots * slab_bytes),
-                                  (int64_t)(now.slots * slab_bytes)};
-        world_say(pool->world, RUN_POOL_DRIVE, node_with(pool, drive)->origin, 0, values,
-                  layout->drives[drive].name);
+        const struct pool_drive_fields fields = {
+            .state = now.state,
+            .bytes = (int64_t)(layout->drives[drive].slots * slab_bytes),
+            .allocated = (int64_t)(now.slots * slab_bytes),
+        };
+        world_say(pool->world, RUN_POOL_DRIVE, node_with(pool, drive)->origin, 0,
+                  record_values(&fields), layout->drives[drive].name);
         *said = now;
     }
 }
@@ -220,19 +227,32 @@ void world_tell_stripe(struct world_mirror *stripe, const struct pool_sight *sig
 
     const struct stripe_sums sums = sum_stripes(first);
     if (sight->what == POOL_FINDS) {
-        const int64_t values[] = {shape->volume, sums.epoch, sums.health, sight->present,
-                                  sight->expected};
-        rt_record(rt, &pool_record_kinds[POOL_RECORD_HEALTH], values, shape->name);
+        const struct mirror_health_fields fields = {
+            .number = shape->volume,
+            .epoch = sums.epoch,
+            .health = sums.health,
+            .drives = sight->present,
+            .of = sight->expected,
+        };
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_HEALTH], record_values(&fields), shape->name);
     }
     if (sight->totals.copied > 0 || sums.totals.left > 0 || first->said_totals.left > 0) {
-        const int64_t values[] = {shape->volume, sums.epoch, (int64_t)sight->totals.copied,
-                                  (int64_t)sums.totals.left};
-        rt_record(rt, &pool_record_kinds[POOL_RECORD_REPAIR], values, shape->name);
+        const struct mirror_repair_fields fields = {
+            .number = shape->volume,
+            .epoch = sums.epoch,
+            .copied = (int64_t)sight->totals.copied,
+            .left = (int64_t)sums.totals.left,
+        };
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_REPAIR], record_values(&fields), shape->name);
         first->said_totals.waiting = 0; /* That record ends the backlog, unless another follows. */
     }
     if (sums.totals.waiting != first->said_totals.waiting) {
-        const int64_t values[] = {shape->volume, sums.epoch, (int64_t)sums.totals.waiting};
-        rt_record(rt, &pool_record_kinds[POOL_RECORD_BACKLOG], values, shape->name);
+        const struct mirror_backlog_fields fields = {
+            .number = shape->volume,
+            .epoch = sums.epoch,
+            .waiting = (int64_t)sums.totals.waiting,
+        };
+        rt_record(rt, &pool_record_kinds[POOL_RECORD_BACKLOG], record_values(&fields), shape->name);
     }
     first->said_totals = sums.totals;
 }

@@ -19,7 +19,7 @@ __attribute__((format(printf, 2, 3))) static void say_wrong(struct world_mirror 
                                                             const char *format, ...)
 {
     char text[RECORD_TEXT_MAX + 1];
-    const int64_t values[] = {1};
+    const struct mirror_checked_fields fields = {.wrong = 1};
     va_list arguments;
     if (mirror->is_wrong) {
         return;
@@ -29,7 +29,7 @@ __attribute__((format(printf, 2, 3))) static void say_wrong(struct world_mirror 
     va_end(arguments);
     mirror->is_wrong = true;
     world_say(mirror->world, RUN_MIRROR_CHECKED,
-              world_origin_of(mirror->world, mirror->shape->name), 0, values, text);
+              world_origin_of(mirror->world, mirror->shape->name), 0, record_values(&fields), text);
 }
 
 static const char *name_of(const struct world_mirror *mirror, uint32_t drive)
@@ -580,7 +580,7 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
 
 void mirror_witness_finish(struct world_mirror *first)
 {
-    const int64_t values[] = {0};
+    const struct mirror_checked_fields fields = {.wrong = 0};
     bool is_wrong = false;
     for (uint32_t i = 0; i <= first->shape->last_stripe; i++) {
         struct world_mirror *stripe = world_stripe(first, i);
@@ -589,6 +589,6 @@ void mirror_witness_finish(struct world_mirror *first)
     }
     if (!is_wrong) {
         world_say(first->world, RUN_MIRROR_CHECKED,
-                  world_origin_of(first->world, first->shape->name), 0, values, "");
+                  world_origin_of(first->world, first->shape->name), 0, record_values(&fields), "");
     }
 }

@@ -13,8 +13,8 @@ enum content { CONTENT_READ, CONTENT_UNREADABLE, CONTENT_UNKNOWN };
 struct comparison {
     struct world *world;
     uint32_t vm;
-    int64_t values[4]; /* The fields of the IO_MOVE_COMPARED record. */
-    uint32_t event;    /* The event that writes the record; SIM_NONE once it has run. */
+    struct storage_compared_fields result;
+    uint32_t event; /* The event that writes the record; SIM_NONE once it has run. */
     struct comparison *earlier;
 };
 
@@ -95,7 +95,8 @@ static void say(void *context)
     struct world *world = comparison->world;
     comparison->event = SIM_NONE;
     recorder_record(world->recorder, world->vms.io_record_base + IO_MOVE_COMPARED,
-                    world->vm_specs[comparison->vm].origin, 0, comparison->values, "");
+                    world->vm_specs[comparison->vm].origin, 0, record_values(&comparison->result),
+                    "");
 }
 
 /* Compares the two locations of a DISKS_EQUAL record. The result is recorded in an event,
@@ -103,7 +104,8 @@ static void say(void *context)
 static void compare(struct world *world, const void *data)
 {
     const struct record *record = data;
-    uint32_t vm = (uint32_t)record->values[0];
+    const struct storage_equal_fields *said = record_fields(record);
+    uint32_t vm = (uint32_t)said->vm;
     const struct scenario_location *locations = world->scenario->vms[vm].layout->locations;
     struct memory_disk from, to;
     uint32_t node = 0;
@@ -116,18 +118,19 @@ static void compare(struct world *world, const void *data)
         return; /* The node's process has been killed meanwhile. */
     }
 
-    uint64_t bytes = view.parts[locations[record->values[1]].part].bytes;
-    enum content old = read_disk(world, locations[record->values[1]].disk, bytes, &from);
-    enum content copy = read_disk(world, locations[record->values[2]].disk, bytes, &to);
+    uint64_t bytes = view.parts[locations[said->from].part].bytes;
+    enum content old = read_disk(world, locations[said->from].disk, bytes, &from);
+    enum content copy = read_disk(world, locations[said->to].disk, bytes, &to);
     if (old != CONTENT_UNKNOWN) {
         uint64_t pages = from.bytes / PAGE_BYTES + 1;
         uint64_t first = extent_map_difference(&from.pages, &to.pages, pages);
         struct comparison *comparison = arena_alloc(&world->arena, sizeof *comparison);
         *comparison = (struct comparison){world,
                                           vm,
-                                          {locations[record->values[1]].part,
-                                           old == CONTENT_READ && copy == CONTENT_READ,
-                                           first == pages, (int64_t)first},
+                                          {.disk = locations[said->from].part,
+                                           .readable = old == CONTENT_READ && copy == CONTENT_READ,
+                                           .equal = first == pages,
+                                           .page = (int64_t)first},
                                           SIM_NONE,
                                           world->comparisons};
         world->comparisons = comparison;

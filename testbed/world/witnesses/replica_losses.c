@@ -272,15 +272,17 @@ static void say_left_behind(const struct replica_losses *losses, struct failover
         }
     }
     if (bytes + records != failover->said_left) {
-        const int64_t values[] = {losses->replica->vm,
-                                  failover->site,
-                                  failover->request,
-                                  first,
-                                  disks,
-                                  bytes,
-                                  records,
-                                  loser_of(failover)->site};
-        world_say_truth(losses->replica, REPLICA_STAYS, values, "");
+        const struct replica_left_behind_fields fields = {
+            .vm = losses->replica->vm,
+            .site = failover->site,
+            .request = failover->request,
+            .disk = first,
+            .disks = disks,
+            .bytes = bytes,
+            .records = records,
+            .from = loser_of(failover)->site,
+        };
+        world_say_truth(losses->replica, REPLICA_STAYS, record_values(&fields), "");
         failover->said_left = bytes + records;
     }
 }
@@ -301,10 +303,17 @@ static void say_loss(const struct replica_losses *losses, struct failover *failo
     }
     if (bytes != failover->said_bytes || records != failover->said_records) {
         const struct branch *loser = loser_of(failover);
-        const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
-                                  failover->how,       bytes,          records,
-                                  loser->site,         since};
-        world_say_truth(losses->replica, REPLICA_LOSS, values, "");
+        const struct replica_loss_fields fields = {
+            .vm = losses->replica->vm,
+            .site = failover->site,
+            .request = failover->request,
+            .how = failover->how,
+            .bytes = bytes,
+            .records = records,
+            .from = loser->site,
+            .since = since,
+        };
+        world_say_truth(losses->replica, REPLICA_LOSS, record_values(&fields), "");
         failover->said_bytes = bytes;
         failover->said_records = records;
     }
@@ -325,12 +334,17 @@ static void say_lacking(const struct replica_losses *losses, const struct failov
                         const bool *lacking)
 {
     for (uint32_t i = 0; i < losses->vm->disk_count; i++) {
-        const int64_t values[] = {losses->replica->vm, failover->site, failover->request,
-                                  (int64_t)i + 1, (int64_t)loss_of(losses, failover, i).value};
+        const struct replica_lacks_disk_fields fields = {
+            .vm = losses->replica->vm,
+            .site = failover->site,
+            .request = failover->request,
+            .disk = (int64_t)i + 1,
+            .bytes = (int64_t)loss_of(losses, failover, i).value,
+        };
         bool lacks = is_replicated(losses->vm, i) ? lacking != NULL && lacking[i]
                                                   : counts_as_lost(losses->vm, failover, i);
-        if (lacks && values[4] > 0) {
-            world_say_truth(losses->replica, REPLICA_LACKS, values, "");
+        if (lacks && fields.bytes > 0) {
+            world_say_truth(losses->replica, REPLICA_LACKS, record_values(&fields), "");
         }
     }
 }

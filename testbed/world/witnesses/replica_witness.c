@@ -254,7 +254,12 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
     uint32_t site_vm = witness->vm->replica.site_vms[site];
     const struct scenario_vm *there = scenario_site_vm(world->scenario, site_vm);
     uint32_t since = checked_up_to(&witness->sites[site], cut, occasion);
-    int64_t values[RECORD_VALUES_MAX] = {witness->replica->vm, site, cut->id, occasion};
+    struct replica_checked_fields checked = {
+        .vm = witness->replica->vm,
+        .site = site,
+        .cut = cut->id,
+        .occasion = occasion,
+    };
     struct tree *tree =
         there->folder.name != NULL ? stored_vm_open(world, site_vm, STORED_SEEN) : NULL;
     const struct open_layer *active = open_active(tree);
@@ -279,11 +284,11 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
         uint32_t test = witness->replica->first_test + site;
         compare_disk(&c, since,
                      occasion == REPLICA_AFTER_TEST ? disk_witness(witness, test, i) : NULL);
-        values[4] += (int64_t)c.found.pages;
-        values[5] += (int64_t)c.found.wrong;
+        checked.pages += (int64_t)c.found.pages;
+        checked.wrong += (int64_t)c.found.wrong;
         if (c.found.wrong > 0) {
-            values[6] = i;
-            values[7] = (int64_t)c.found.first_wrong;
+            checked.disk = i;
+            checked.page = (int64_t)c.found.first_wrong;
         }
     }
 
@@ -294,8 +299,8 @@ static void check(struct replica_witness *witness, uint32_t site, const struct c
 
     witness->sites[site].checked = cut;
     witness->sites[site].intact = occasion != REPLICA_BEFORE_BOOT;
-    if (values[4] > 0) {
-        world_say_truth(witness->replica, REPLICA_CHECKED, values, "");
+    if (checked.pages > 0) {
+        world_say_truth(witness->replica, REPLICA_CHECKED, record_values(&checked), "");
     }
 }
 
@@ -350,16 +355,17 @@ static const bool *missed_at(const struct replica_witness *witness, uint32_t sit
 static void take_life(struct replica_witness *witness, uint32_t site, const int64_t *values)
 {
     struct replica_losses *losses = witness->replica->losses;
-    const struct cut *cut = find_cut(witness, values[3]);
-    if (values[4] == REPLICA_HOW_CANCELLED) {
+    const struct replica_life_fields *life = (const void *)values;
+    const struct cut *cut = find_cut(witness, life->cut);
+    if (life->how == REPLICA_HOW_CANCELLED) {
         forget_content(witness, site);
         witness->sites[site].checked = NULL;
         replica_losses_cancel(losses, site);
-    } else if (values[4] == REPLICA_HOW_TEST) {
+    } else if (life->how == REPLICA_HOW_TEST) {
         replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
         seed(witness, site, cut, true);
-        witness->sites[site].test = values[2];
-    } else if (!replica_losses_knows(losses, values[2])) {
+        witness->sites[site].test = life->request;
+    } else if (!replica_losses_knows(losses, life->request)) {
         /* A node repeats the record after a restart. */
         check(witness, site, cut, REPLICA_BEFORE_BOOT);
         replica_losses_fail_over(losses, values, cut->place, missed_at(witness, site));
@@ -372,15 +378,22 @@ static void take_life(struct replica_witness *witness, uint32_t site, const int6
 void replica_witness_hear(struct replica_witness *witness, enum replica_record kind,
                           const int64_t *values, const char *text)
 {
-    uint32_t number = (uint32_t)values[1];
+    /* The kind says which of these views is valid. Every kind begins with `vm` and `site`. */
+    const struct replica_step_fields *common = (const void *)values;
+    const struct replica_cut_fields *taken = (const void *)values;
+    const struct replica_merged_fields *merged = (const void *)values;
+    const struct replica_opened_fields *opened = (const void *)values;
+    const struct replica_ended_fields *ended = (const void *)values;
+
+    uint32_t number = (uint32_t)common->site;
     struct site *site = &witness->sites[number];
-    if (kind == REPLICA_CUT && values[4] != 0) {
-        repeat_cut(witness, find_cut(witness, values[4]), values[2]);
+    if (kind == REPLICA_CUT && taken->same_as != 0) {
+        repeat_cut(witness, find_cut(witness, taken->same_as), taken->cut);
     } else if (kind == REPLICA_CUT && witness->replica->sites[number].cut != 0) {
         /* The node of a job has prepared for a VM that did not come. */
-        repeat_cut(witness, find_cut(witness, witness->replica->sites[number].cut), values[2]);
+        repeat_cut(witness, find_cut(witness, witness->replica->sites[number].cut), taken->cut);
     } else if (kind == REPLICA_CUT) {
-        take_cut(witness, number, values[2]);
+        take_cut(witness, number, taken->cut);
     } else if (kind == REPLICA_RECEIVED) {
         forget_content(witness, number);
         site->intact = false;
@@ -389,14 +402,14 @@ void replica_witness_hear(struct replica_witness *witness, enum replica_record k
     } else if (kind == REPLICA_STEP && strcmp(text, REPLICA_STEP_ROLL_BACK) == 0) {
         site->intact = false;
     } else if (kind == REPLICA_MERGED) {
-        check(witness, number, find_cut(witness, values[2]), REPLICA_AFTER_MERGE);
-    } else if (kind == REPLICA_OPENED && values[4] != 0) {
-        check(witness, number, find_cut(witness, values[2]), REPLICA_AFTER_RESTART);
+        check(witness, number, find_cut(witness, merged->cut), REPLICA_AFTER_MERGE);
+    } else if (kind == REPLICA_OPENED && opened->intact != 0) {
+        check(witness, number, find_cut(witness, opened->cut), REPLICA_AFTER_RESTART);
     } else if (kind == REPLICA_STEP && (strcmp(text, REPLICA_STEP_COPY) == 0 ||
                                         strcmp(text, REPLICA_STEP_KEEP_DISKS) == 0)) {
         lose_host_cache(witness, witness->vm->replica.site_vms[number]);
         site->left_out = lacking_at(witness, number);
-    } else if (kind == REPLICA_ENDED && values[2] == site->test && site->intact) {
+    } else if (kind == REPLICA_ENDED && ended->request == site->test && site->intact) {
         check(witness, number, site->checked, REPLICA_AFTER_TEST);
     } else if (kind == REPLICA_LIFE) {
         take_life(witness, number, values);

@@ -299,7 +299,9 @@ static void say_checked(const struct check *check, const struct layer *layer)
         return;
     }
     uint32_t vm = check->world->snapshots->vms[check->vm].settings->number;
-    say(check->world, SNAPSHOT_CHECKED, (const int64_t[]){vm, check->of_merge, check->found.pages},
+    say(check->world, SNAPSHOT_CHECKED,
+        RECORD_VALUES(snapshot_checked, .vm = vm, .merge = check->of_merge,
+                      .pages = check->found.pages),
         text);
 }
 
@@ -416,7 +418,8 @@ void snapshot_witness_observe(void *context, uint32_t vm, enum snapshot_sight si
 
 static void say_identity(struct world *world, uint32_t vm, const char *kind, uint64_t value)
 {
-    say(world, SNAPSHOT_IDENTITY, (const int64_t[]){vm, (int64_t)(value & INT64_MAX)}, kind);
+    say(world, SNAPSHOT_IDENTITY,
+        RECORD_VALUES(snapshot_identity, .vm = vm, .value = (int64_t)(value & INT64_MAX)), kind);
 }
 
 /* Records the VM's ID, its MAC addresses, and the VHD identifiers of the layers that precede layer
