@@ -18,6 +18,11 @@ expect_exit 5 "$orrery" run "$both" --cell disk=shareable
 expect_said one-holder
 expect_exit 0 "$orrery" run "$both" --cell disk=exclusive --set 'expect=[move.status == 1, guest.holder == host2]'
 
+# No page is judged if a host stays off, and the verdict says so.
+printf '%s\n' 'extends: libvirt.yaml' 'timeline: [{when: move.end, power: {machine: host1, do: crash}}]' 'end: {then: 1s}' >off.yaml
+expect_exit 0 "$orrery" run off.yaml --cell disk=exclusive --json off.json
+grep -q skipped-checkup off.json || fail "the verdict has no caveat: $(<out)"
+
 # The guest names a page if KVM's log of dirty pages is empty.
 expect_exit 0 gcc -shared -fPIC -O1 -o loses-writes.so "$root/tests/data/software/loses-writes.c"
 cat >planted.yaml <<'END'
