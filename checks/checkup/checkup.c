@@ -194,6 +194,19 @@ static bool has_migration_network(const struct situation *s, const struct scenar
     return false;
 }
 
+/* Returns whether the cluster has given the node a VM that has yet to start. That VM has a claim
+ * to memory, and keeps the VMs in anti-affinity with it away. */
+static bool has_waiting_vm(const struct situation *s, uint32_t node)
+{
+    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
+        if (judge_group_owner(s->judge, vm) == node && judge_vm(s->judge, vm)->instances == 0 &&
+            !s->health->vms[vm].is_left_off) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the migration can be expected to succeed in the current situation. */
 static bool is_migration_possible(const struct situation *s, const struct scenario_migrate *move)
 {
@@ -214,7 +227,8 @@ static bool is_migration_possible(const struct situation *s, const struct scenar
             return false;
         }
     }
-    return has_migration_network(s, move) && situation_admits(s, move->vm, move->to);
+    return has_migration_network(s, move) && !has_waiting_vm(s, move->to) &&
+           situation_admits(s, move->vm, move->to);
 }
 
 /* Returns the timeline index of the group's next test order: an unused migration that is
