@@ -124,7 +124,7 @@ static const struct {
     {"count(web?.state == running) != 6", TRUTH_TRUE, "7 to 8 of 9"},
     {"count(web1*.pages-written > 500) == 2", TRUTH_TRUE, "2 of 3"},
     {"3 > count(web1*.pages-written > 500)", TRUTH_TRUE, "2 of 3"},
-    {"count(web1*.pages-written > 500) / 3 > 66%", TRUTH_TRUE, "0.67"},
+    {"count(web1*.pages-written > 500) / 3 > 66%", TRUTH_TRUE, "66.7 %"},
     {"count(web?.state == running) + 1 == 8", TRUTH_UNKNOWN, "unknown"},
     {"count(move-*.end) >= 1", TRUTH_TRUE, "1 to 2 of 2"},
     {"count(not move-*.end) == 0", TRUTH_UNKNOWN, "0 to 1 of 2"},
