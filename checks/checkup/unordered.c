@@ -232,6 +232,12 @@ static bool may_cluster_leave_off(const struct situation *s, uint32_t vm)
     const struct scenario_failover *rules = &s->vms[vm].at_site->failover;
     const struct judge_vm_health *health = &s->health->vms[vm];
     bool is_retried = rules->retry_ns > 0 && rules->retry_ns < REQUIREMENTS_BASE_LIMIT_NS / 2;
+
+    /* The owner retries, and the HA manager gives a VM in the state `error` no other owner. */
+    const uint32_t owner = judge_group_owner(s->judge, vm);
+    if (s->vms[vm].at_site->ha.rank > 0 && owner != SIM_NONE && !situation_is_member(s, owner)) {
+        is_retried = false;
+    }
     return rules->priority == PRIORITY_NO_AUTO_START || (health->has_failed && !is_retried) ||
            (health->is_left_off && may_be_left_off_by_volume(s, vm));
 }
