@@ -56,7 +56,12 @@ static void tell_offline(const struct teller *teller, uint32_t volume)
     report_add(&text, " was offline for %s%s", report_time(judge_mirror_offline(mirror), figure),
                is_still ? ", and still was when the run ended" : "");
     report_end_gist(&text);
-    report_add(&text, ": %s", reasons[is_still ? mirror->health : longest]);
+
+    const uint32_t reason = is_still ? mirror->health : longest;
+    report_add(&text, ": %s", reasons[reason]);
+    if (judge_mirror_offline(mirror) - mirror->spent_ns[reason] >= SIM_S) {
+        report_add(&text, " for %s of that time", report_time(mirror->spent_ns[reason], figure));
+    }
     teller_say_as(teller, &text,
                   (struct sentence_traits){is_still ? HARM_STILL_DOWN : HARM_INTERRUPTION,
                                            is_still ? 0 : judge_mirror_offline(mirror),

@@ -121,6 +121,10 @@ expect_said 'its boot on pve2'
 holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline and pve1/disk1.pool-state == missing' \
     --set $rbd.min-size=1 --set $pool.retire-after=10s
 expect_said 'monitors had no quorum'
+# The reason for a part of an outage is not given for all of it.
+holds 'fault: {machine: [pve1, pve2, pve3, pve5], crash: true, for: 40s}}, {at: 10s, fault: {machine: pve4, crash: true}' \
+    'pve1.state == running' --set end.at=2min
+expect_said 'monitors had no quorum for 40.0 s'
 stalls 'fault: {switch: storage, crash: true, for: 40s}' 39s 45s
 
 # A patch sets noout, and its page names the risk.
