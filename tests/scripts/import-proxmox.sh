@@ -186,6 +186,10 @@ birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=0,size=1G|disk 
 birch/lxc/200.conf|ct:200|mp0: local-lvm:vm-200-disk-1,replicate=1,size=1G|
 CASES
 rm "$pve/replication.cfg"
+sed -i '/^nfs: tank/a\\tnodes ash' "$pve/storage.cfg"
+import 0 "$pve"
+has 'devices-on: [ash]'
+sed -i '/nodes ash/d' "$pve/storage.cfg"
 sed -i '1i hostpci0: 01:00' "$pve/nodes/birch/qemu-server/101.conf"
 import 0 "$pve"
 has 'devices-on: [birch]'

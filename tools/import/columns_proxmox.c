@@ -84,7 +84,7 @@ static const struct column_rule hardware[] = {
 static const struct column_rule storage[] = {
     READ("content;shared", "Whether it becomes a share"),
     READ("pool;monhost", "Whether it is on the cluster's own Ceph, and in which pool"),
-    MARKED(TOPIC_PLACEMENT, "nodes", "", "all nodes have the storage here"),
+    MARKED(TOPIC_PLACEMENT, "nodes", "", "here it only limits where HA resources on shared storage run"),
     MARKED(TOPIC_PLACEMENT, "disable", "False", "its guests cannot migrate, but they start here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "bwlimit;options;smbversion", "", "the share has the default settings here"),
     NO_BEARING("server;portal;base", "An address changes no part, but that of a node or a guest gives a note"),

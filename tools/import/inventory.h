@@ -238,7 +238,8 @@ struct inventory_vm {
     /* For an HA resource of the real cluster, why it cannot fail over; otherwise NULL. */
     const char *ha_obstacle;
     bool is_container;
-    bool needs_its_host; /* The VM starts only with a device or file of its host. */
+    bool needs_its_host;                 /* The VM starts only with a device or file of its host. */
+    struct inventory_list storage_hosts; /* The hosts with its storages; empty if all have them. */
     struct inventory_list cd_servers;
     int64_t used_memory_bytes; /* What it takes from a host of Proxmox VE; 0 if unknown. */
     int64_t memory_bytes, minimum_bytes, maximum_bytes, demand_bytes, assigned_bytes;

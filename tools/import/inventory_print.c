@@ -522,6 +522,8 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
         print_setting_map(out, &vm->part, "ha");
         if (vm->needs_its_host) {
             fprintf(out, "    devices-on: [%s]\n", vm->host->part.key);
+        } else {
+            print_keys(out, "    devices-on", vm->storage_hosts);
         }
     } else if (vm->host->cluster != NULL) { /* A patch restarts it with its host. */
         print_boot_time(out, vm);

@@ -82,6 +82,24 @@ static int64_t disk_bytes(struct inventory *inventory, const struct inventory_se
     return (int64_t)bytes;
 }
 
+/* Notes the nodes that the key `nodes` of a guest's storage leaves out. The guest cannot start
+ * there. Source: storage_check_node in Storage.pm of pve-storage. */
+static void bar_hosts(struct proxmox *pve, struct inventory_guest *guest,
+                      const struct inventory_section *storage)
+{
+    const struct inventory_list names =
+        proxmox_text_list(pve->inventory, proxmox_text_get(storage, "nodes"));
+    INVENTORY_EACH(host, host, pve->hosts) {
+        bool has_storage = names.count == 0 || host == guest->vm->host;
+        for (uint32_t i = 0; i < names.count; i++) {
+            has_storage |= proxmox_host(pve, names.items[i]) == host;
+        }
+        if (!has_storage) {
+            inventory_append_once(pve->inventory, &guest->barred_hosts, host);
+        }
+    }
+}
+
 /* Reads a CD drive. `volume` and `storage` may be NULL. */
 static void read_cd(struct proxmox *pve, struct inventory_guest *guest, const char *volume,
                     struct inventory_storage *storage)
@@ -122,6 +140,9 @@ static void read_disk(struct proxmox *pve, struct inventory_guest *guest,
             ? proxmox_storage(pve, arena_copy(&inventory->arena, volume, strcspn(volume, ":")))
             : NULL;
     const bool is_local = storage != NULL && !storage->is_shared;
+    if (storage != NULL && storage->is_shared && storage->section != NULL) {
+        bar_hosts(pve, guest, storage->section);
+    }
 
     if (media != NULL && strcmp(media, "cdrom") == 0) {
         read_cd(pve, guest, volume, storage);

@@ -286,6 +286,23 @@ static void set_resource(struct inventory *inventory, const struct inventory_gue
     }
 }
 
+/* Lists the nodes that have all shared storages of the guest, if some node lacks one. */
+static void list_storage_hosts(struct proxmox *pve, const struct inventory_guest *guest)
+{
+    if (guest->barred_hosts.count == 0) {
+        return;
+    }
+    INVENTORY_EACH(host, host, pve->hosts) {
+        bool is_barred = false;
+        INVENTORY_EACH(host, barred, guest->barred_hosts) {
+            is_barred |= barred == host;
+        }
+        if (!is_barred) {
+            inventory_append(pve->inventory, &guest->vm->storage_hosts, host);
+        }
+    }
+}
+
 void proxmox_read_ha(struct proxmox *pve)
 {
     struct inventory_list sections = proxmox_sections(pve, "ha/resources.cfg", PROXMOX_SECTIONS);
@@ -313,6 +330,7 @@ void proxmox_read_ha(struct proxmox *pve)
     INVENTORY_EACH(guest, guest, pve->guests) {
         if (guest->ha_state != NULL) {
             set_resource(pve->inventory, guest);
+            list_storage_hosts(pve, guest);
             has_resources = true;
         }
     }

@@ -30,7 +30,8 @@ struct inventory_guest {
     const char *group;
     bool has_local_disk, has_node_rule, stays_away;
     bool has_onboot;
-    struct inventory_list cd_storages; /* The shared storages that hold its CDs. */
+    struct inventory_list cd_storages;  /* The shared storages that hold its CDs. */
+    struct inventory_list barred_hosts; /* The nodes that lack one of its shared storages. */
 };
 
 struct proxmox {
