@@ -252,8 +252,11 @@ static void check_processor(const struct scenario *scenario, const struct scenar
         if (!cpu_table_has_type(to->cpu, vm->guest.cpu_type)) {
             complaint_about(to)(
                 diagnostics, loader_place(migrate->source, "to"),
-                "'%s' cannot run on '%s', whose processor (%s) lacks its `cpu-type`", vm->name,
-                to->name, scenario_cpu_word(to->cpu));
+                "'%s' cannot run on '%s', whose processor (%s) lacks its `cpu-type`%s", vm->name,
+                to->name, scenario_cpu_word(to->cpu),
+                to->migration.unfit_target == SCENARIO_UNFIT_REFUSES
+                    ? ""
+                    : "; to try it in the run, give the node `migration: {unfit-target: refuse}`");
         }
         return;
     }
