@@ -12,6 +12,7 @@
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/pc_rules.h"
 #include "language/rules/start_rules.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
@@ -237,8 +238,27 @@ static bool is_outranked(const struct situation *s, uint32_t vm, uint32_t node)
     return false;
 }
 
+/* Returns whether a VM that is off can leave without stopping another VM on its LUN, and some
+ * member admits it. */
+static bool has_other_host(const struct situation *s, uint32_t vm)
+{
+    for (uint32_t i = 0; i < s->scenario->vm_count; i++) {
+        if (s->lun_groups[i] == s->lun_groups[vm] && s->vms[i].runs) {
+            return false;
+        }
+    }
+    const struct scenario_parts *nodes = &s->scenario->clusters[s->vms[vm].at_site->cluster].nodes;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        if (situation_admits(s, vm, nodes->items[i].index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether a VM that is off stays with an owner that cannot start it. A failover cluster
- * moves no VM for its CD, and the HA manager moves none that is in the state `error`. */
+ * moves a VM for its CD only if that stops no other VM, and the HA manager moves none that is in
+ * the state `error`. */
 static bool is_kept_on_unfit_owner(const struct situation *s, uint32_t vm)
 {
     const struct judge_vm_health *health = &s->health->vms[vm];
@@ -251,11 +271,12 @@ static bool is_kept_on_unfit_owner(const struct situation *s, uint32_t vm)
     }
 
     if (own->ha.rank == 0) {
-        return !reaches_cds(s, vm, owner);
+        return !reaches_cds(s, vm, owner) && !has_other_host(s, vm);
     }
     return health->has_failed &&
            (situation_obstacle_on(s, vm, owner) != SKIP_NONE || !reaches_cds(s, vm, owner) ||
-            !start_rules_has_devices(own, owner));
+            !start_rules_has_devices(own, owner) ||
+            pc_rules_lacks(&own->guest, &s->scenario->nodes[owner]) != NULL);
 }
 
 enum skip_reason situation_obstacle(const struct situation *s, uint32_t vm)

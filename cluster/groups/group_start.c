@@ -177,6 +177,30 @@ static void leave_if_cut_off(struct group *group)
     }
 }
 
+/* Gives the VM to the next member in turn. Members do not publish which CDs they reach, so each
+ * has to try. */
+static void leave_for_cd(struct group *group)
+{
+    struct groups *groups = group->groups;
+    struct placement *placement = groups_placement(groups);
+    if (placement == NULL) {
+        return;
+    }
+    const uint32_t index = group_index(group);
+    const struct placement_request request = {.group = index,
+                                              .from = groups->status.self,
+                                              .favourite = MEMBER_NONE,
+                                              .excluded = placement->groups[index].cut_off |
+                                                          1U << groups->status.self,
+                                              .walks = true};
+    const uint32_t member = placement_choose(placement, &request);
+    rt_free(groups->rt, placement);
+
+    if (member != MEMBER_NONE && bundle_is_down(group)) {
+        bundle_leave(group, member, REASON_START_FAILED);
+    }
+}
+
 /* ---- the test ---- */
 
 bool group_needs_check_is_due(const struct group *group)
@@ -209,6 +233,10 @@ void group_check_needs(struct group *group)
     if (group_counts_failed_starts(group)) {
         group_count_failed_start(group);
     } else if (pause_start(group, RT_S)) {
-        leave_if_cut_off(group);
+        if (lack.is_cd) {
+            leave_for_cd(group);
+        } else {
+            leave_if_cut_off(group);
+        }
     }
 }

@@ -129,13 +129,14 @@ static bool bundle_waits_for_owner(struct group *first)
 }
 
 /* Returns whether the bundle uses a LUN on which its old owner could not be fenced, and records
- * that. No node reaches such a LUN, so the VM would boot without disks. */
+ * that. No node reaches such a LUN, so the VM would boot without disks. The HA manager does not
+ * wait here: its start waits for the fence, and may fail (vms_needs.h N5). */
 static bool waits_for_fence(struct group *first)
 {
     struct groups *groups = first->groups;
     uint32_t owner = first->entry.owner;
     char why[PLACEMENT_WHY_BYTES];
-    if (owner == MEMBER_NONE || groups->with.storage == NULL) {
+    if (owner == MEMBER_NONE || groups->with.storage == NULL || groups->settings->ha.is_on) {
         return false;
     }
     for (const struct group *group = first; group != NULL; group = bundle_next(first, group)) {

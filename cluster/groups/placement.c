@@ -162,7 +162,10 @@ enum obstacle placement_obstacle(const struct placement *placement,
         uint32_t booted_on = placement->groups[group].booted_on;
         uint32_t compatible = own->any_generation ? placement->settings->same_maker[booted_on]
                                                   : placement->settings->compatible[booted_on];
-        if (own->obstacles[member] != OBSTACLE_NONE) {
+        /* The HA manager learns of an unfit processor only by a failed start. */
+        const bool is_unnoticed = own->obstacles[member] == OBSTACLE_PROCESSOR &&
+                                  placement->settings->ha.is_on && !request->migrates;
+        if (own->obstacles[member] != OBSTACLE_NONE && !is_unnoticed) {
             return own->obstacles[member];
         }
         if (request->migrates && placement->groups[group].online && !own->any_processor &&

@@ -1,6 +1,7 @@
 /* cluster/vms/vms_needs.c - tests the disks, CDs and devices of a VM on this node. */
 #include "cluster/vms/vms_needs.h"
 
+#include "cluster/storage/lun_fence.h"
 #include "cluster/storage/storage_starts.h"
 #include "cluster/vms/vms_parts.h"
 
@@ -14,6 +15,19 @@ static bool has_devices(const struct vms_vm *vm)
     return by_host == NULL || by_host[vm->service->settings->host];
 }
 
+/* Returns whether a member that the cluster has removed may still have keys on a LUN of the VM. */
+static bool lacks_fence(const struct vms_vm *vm)
+{
+    struct storage_service *storage = vm->service->storage;
+    const uint32_t member_count = vm->settings->needs->member_count;
+    for (uint32_t member = 0; storage != NULL && member < member_count; member++) {
+        if (fence_missing_under(storage, vm->settings->name, member) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 RT_BLOCKS static enum storage_answer check_disks(const struct vms_vm *vm)
 {
     const struct vms_needs *needs = vm->settings->needs;
@@ -21,6 +35,9 @@ RT_BLOCKS static enum storage_answer check_disks(const struct vms_vm *vm)
     for (uint32_t i = 0; i < needs->disk_count && answer == STORAGE_ANSWERS; i++) {
         answer =
             storage_check_disk(vm->service->storage, needs->disks[i], needs->checks_local_disks);
+    }
+    if (answer == STORAGE_ANSWERS && lacks_fence(vm)) {
+        return STORAGE_BLOCKS;
     }
     return answer;
 }
@@ -76,10 +93,15 @@ struct vms_lack vms_check_needs(struct vms_vm *vm, rt_time began)
         return (struct vms_lack){REASON(NOT_FOUND, "its node lacks one of its devices"),
                                  .fails_start = true};
     }
+    if (needs->has_processor != NULL && !needs->has_processor[vm->service->settings->host]) {
+        return (struct vms_lack){REASON(INCOMPATIBLE, "its node has an incompatible processor"),
+                                 .fails_start = true};
+    }
 
     const char *why = REASON(STORAGE_OFFLINE, "its node cannot open its disks");
     enum storage_answer answer = check_disks(vm);
-    if (answer == STORAGE_ANSWERS) {
+    const bool has_disks = answer == STORAGE_ANSWERS;
+    if (has_disks) {
         why = REASON(STORAGE_OFFLINE, "its node cannot open its CD");
         answer = check_cds(vm, rt_now(rt) + STORAGE_ANSWER_NS);
     }
@@ -93,7 +115,8 @@ struct vms_lack vms_check_needs(struct vms_vm *vm, rt_time began)
     const bool is_cancelled = rt_sleep_until(rt, rt_now(rt) + PAUSE_NS) != RT_OK;
     const bool is_late = rt_now(rt) - began >= timeout_ns;
     return (struct vms_lack){why,
-                             .fails_start = answer == STORAGE_MISSING || is_late || is_cancelled};
+                             .fails_start = answer == STORAGE_MISSING || is_late || is_cancelled,
+                             .is_cd = has_disks};
 }
 
 const char *vms_await_needs(struct vms_vm *vm)

@@ -9,6 +9,8 @@
  *      fails it after a time-out.
  *  N3. A node leaves its own VM off after a failed start. For a cluster, see group_start.c.
  *  N4. The target of a migration refuses a VM whose disks, CDs or devices it lacks.
+ *  N5. The HA manager of Proxmox VE places a VM without regard to processors or to the fences on
+ *      its LUNs. So the start of an HA resource tests those too.
  *
  * Source: vm_start in QemuServer.pm of qemu-server, which also runs on the target of a migration. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_NEEDS_H
@@ -31,7 +33,9 @@ struct vms_needs {
     uint32_t disk_count;
     const struct vms_cd *cds;
     uint32_t cd_count;
-    const bool *has_devices; /* By the number of the host. NULL if the VM needs no device. */
+    const bool *has_devices;   /* By the number of the host. NULL if the VM needs no device. */
+    const bool *has_processor; /* Likewise. NULL if no start has to test the processor. */
+    uint32_t member_count;     /* A start waits for the fences of so many members (N5). */
     bool checks_local_disks;
     rt_time timeout_ns;        /* How long a start waits for storage that blocks. */
     rt_time server_timeout_ns; /* How long a start waits for a file server. */
@@ -40,6 +44,7 @@ struct vms_needs {
 struct vms_lack {
     const char *why; /* A constant reason, or NULL if the node has all that the VM needs. */
     bool fails_start;
+    bool is_cd; /* The node has all but a CD. */
 };
 
 /* Makes one attempt for a start that began at the time `began`. */

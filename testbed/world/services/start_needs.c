@@ -3,9 +3,11 @@
 
 #include "cluster/storage/storage_starts.h"
 #include "cluster/vms/vms_needs.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/pc_rules.h"
 #include "language/rules/start_rules.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
@@ -51,6 +53,19 @@ static const bool *list_device_hosts(struct world *world, const struct scenario_
     return has_devices;
 }
 
+/* Returns for each node whether its processor can run the VM, or NULL if all of them can. */
+static const bool *list_processor_hosts(struct world *world, const struct scenario_vm *vm)
+{
+    const struct scenario *scenario = world->scenario;
+    bool *is_fit = arena_alloc(&world->arena, scenario->node_count * sizeof(bool));
+    bool are_all_fit = true;
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        is_fit[node] = pc_rules_lacks(&vm->guest, &scenario->nodes[node]) == NULL;
+        are_all_fit &= is_fit[node];
+    }
+    return are_all_fit ? NULL : is_fit;
+}
+
 /* Returns whether a disk of the VM ever lies on a place that a start tests. */
 static bool has_disk_to_check(const struct scenario *scenario, const struct scenario_vm *vm,
                               bool checks_local_disks)
@@ -69,7 +84,9 @@ const struct vms_needs *start_needs_of(struct world *world, const struct scenari
     const struct scenario *scenario = world->scenario;
     const bool is_proxmox = ha_rules_govern(scenario, vm->node);
     const bool checks_local_disks = is_proxmox || !vm->starts_without_disk;
-    if (vm->cds.count == 0 && vm->devices_on.count == 0 &&
+    const bool is_ha_resource = is_proxmox && vm->cluster != SIM_NONE;
+    const bool *has_processor = is_ha_resource ? list_processor_hosts(world, vm) : NULL;
+    if (has_processor == NULL && vm->cds.count == 0 && vm->devices_on.count == 0 &&
         !has_disk_to_check(scenario, vm, checks_local_disks)) {
         return NULL;
     }
@@ -90,6 +107,8 @@ const struct vms_needs *start_needs_of(struct world *world, const struct scenari
         .cds = cds,
         .cd_count = vm->cds.count,
         .has_devices = list_device_hosts(world, vm),
+        .has_processor = has_processor,
+        .member_count = is_ha_resource ? scenario->clusters[vm->cluster].nodes.count : 0,
         .checks_local_disks = checks_local_disks,
         .timeout_ns = is_proxmox ? proxmox_timeout(scenario, vm) : START_TIMEOUT_NS,
         .server_timeout_ns = is_proxmox ? STORAGE_ANSWER_NS : START_TIMEOUT_NS,
