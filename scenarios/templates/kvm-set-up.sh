@@ -55,6 +55,9 @@ ip address flush eth0
 ip link set eth0 master br0
 ip address add "$address" dev br0
 ip link set br0 up
+# Under load, poll the NIC every 200 us, as a real NIC moderates its interrupts. One for each frame is costly.
+echo 2 >/sys/class/net/eth0/napi_defer_hard_irqs
+echo 200000 >/sys/class/net/eth0/gro_flush_timeout
 END
 
 cat >/tmp/guest/bridge.service <<END
