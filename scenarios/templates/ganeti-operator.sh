@@ -7,9 +7,10 @@ instance_answers() {
     [ "$(echo echo ok | nc -w 2 10.0.1.200 7000 2>/dev/null)" = ok ]
 }
 
+# The default key exchange of SSH takes many times as many instructions as this one.
 mirror_is_whole() {
     ssh -o HostKeyAlias=cluster -o UserKnownHostsFile=/var/lib/ganeti/known_hosts -o ConnectTimeout=5 -o ServerAliveInterval=5 \
-        host1 grep -qE "'Connected ro:(Primary/Secondary|Secondary/Primary) ds:UpToDate/UpToDate'" /proc/drbd
+        -o KexAlgorithms=curve25519-sha256 host1 grep -qE "'Connected ro:(Primary/Secondary|Secondary/Primary) ds:UpToDate/UpToDate'" /proc/drbd
 }
 
 # Takes failed hosts back, and has Ganeti find out where the instance runs, in case a migration was interrupted.
