@@ -59,12 +59,14 @@ static bool read_block(const struct jit_cache *cache, struct jit_key key, struct
     struct x86_instruction parsed;
     block->key = key;
     block->count = block->cost = 0;
-    for (uint32_t at = key.offset;
-         block->count < JIT_BLOCK_INSTRUCTIONS &&
-         jit_parse(cache->bytes[page->content] + at, MMU_PAGE_BYTES - at, page->features, &parsed);
-         at += parsed.bytes) {
+    const uint8_t *code = cache->bytes[page->content];
+    uint32_t at = key.offset;
+    while (block->count < JIT_BLOCK_INSTRUCTIONS &&
+           jit_parse(code + at, MMU_PAGE_BYTES - at, page->features, &parsed)) {
         struct jit_instruction *i = &block->instructions[block->count++];
         jit_describe(&parsed, page->linear + at, i);
+        jit_join_x87_clearing(i, code + at, MMU_PAGE_BYTES - at);
+        at += (uint32_t)(i->next_eip - i->eip);
         block->cost += i->cost;
         if (ends_block(i)) {
             break;
@@ -283,7 +285,7 @@ static void emit_instruction(struct jit_builder *b, const struct block *block,
             previous->has_next = true;
         }
     }
-    if (b->exit != 0 && !ends_block(i)) {
+    if (b->exit != 0 && !ends_block(i) && !i->is_sequence) {
         struct jit_exit *exit = &b->cache->exits[b->exit];
         exit->code = jit_cache_position(b->cache);
         exit->need = (uint16_t)(need / JIT_CYCLE);

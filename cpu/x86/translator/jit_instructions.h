@@ -41,6 +41,8 @@ struct jit_instruction {
     uint8_t bytes, rm_bytes, immediate_bytes;
     bool is_aligned; /* the memory operand must be aligned */
     uint32_t effects;
+    /* The entry stands for several instructions. Its exit runs only the first, and leaves the block. */
+    bool is_sequence;
 
     /* From its place in the block: */
     bool flags_matter;   /* the flags are live after the instruction */
@@ -80,6 +82,9 @@ jit_emit jit_push, jit_push_flags, jit_pop, jit_leave, jit_branch, jit_jump, jit
 /* jit_vector.c: the rows of SSE and AVX are those of vector/x86_vector_table.c. */
 void jit_describe_vector(struct jit_instruction *i);
 jit_emit jit_zero_upper, jit_store_mxcsr;
+/* jit_x87.c: extends a described instruction to the sequence that clears the x87, if that begins at
+ * `code`. */
+void jit_join_x87_clearing(struct jit_instruction *i, const uint8_t *code, uint32_t available);
 /* jit_bmi.c */
 void jit_describe_bmi(struct jit_instruction *i);
 

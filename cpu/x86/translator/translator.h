@@ -6,6 +6,7 @@
  *     jit_operands.c      the guest's flags, registers and memory             jit_hints.c   code that forks keep running
  *     jit_integer.c, jit_control.c, jit_vector.c, jit_bmi.c    what the rows of the table emit
  *     jit_float.c, jit_float_probe.c                           when the host computes floating point
+ *     jit_x87.c                                                the sequence that clears the x87
  *
  *  J1. Translation changes no bit. Registers, memory, cycles and TLB equal the interpreter's
  *      wherever a run ends, whatever is cached. The exception is a guest that remaps the page it

@@ -135,6 +135,10 @@ static void set_registers(struct x86 *cpu, const uint8_t *header)
 static uint32_t digest_of(const struct x86 *cpu, uint32_t digest)
 {
     const uint64_t rest[] = {cpu->eip, x86_flags(cpu), x86_cycles(cpu), cpu->cr2, cpu->mxcsr};
+    uint8_t x87[512] = {0};
+    x87_fxsave(&cpu->x87, x87);
+    digest = crc32c(digest, x87, 160); /* The rest of the area belongs to SSE. */
+    digest = crc32c(digest, &cpu->x87.code_offset, sizeof cpu->x87.code_offset);
     digest = crc32c(digest, cpu->r, X86_REGISTERS * sizeof *cpu->r);
     digest = crc32c(digest, cpu->ymm_upper, sizeof cpu->ymm_upper);
     return crc32c(crc32c(digest, cpu->xmm, sizeof cpu->xmm), rest, sizeof rest);

@@ -2,6 +2,7 @@
  * succeed (tests/cpu/x86/any_code.h). */
 #include "cpu/x86/translator/jit_instructions.h"
 #include "cpu/x86/translator/translator.h"
+#include "sim/basics.h"
 #include "tests/cpu/x86/any_code.h"
 #include "tests/cpu/x86/long_machine.h"
 
@@ -179,6 +180,26 @@ static void put_idiom(struct program *p)
     }
 }
 
+/* Appends the sequence that clears the x87, after code that leaves the unit in one of several states. */
+static void put_x87_clearing(struct program *p)
+{
+    static const char *const preludes[] = {
+        "\xdb\xe3",                         /* fninit */
+        "\xd9\xe8",                         /* fld1, so that the stack overflows */
+        "\xd9\xeb\xdd\xc0",                 /* fldpi; ffree: an empty register that is not zero */
+        "\xd9\xe8\xd9\xe0\xdd\xc0\xd9\xe5", /* fld1; fchs; ffree; fxam, which sets C1 */
+        /* fchs of an empty register; ffree; push $64; fldcw (%rsp): an exception is pending */
+        "\xd9\xe0\xdd\xc0\x6a\x40\xd9\x2c\x24",
+    };
+    for (const char *code = preludes[draw(p, ARRAY_LENGTH(preludes))]; *code != 0; code++) {
+        put(p, (uint8_t)*code, 1);
+    }
+    for (uint32_t n = 0; n < 16; n++) {
+        put(p, n < 8 ? 0xeed9 : 0xd8dd, 2);
+    }
+    put(p, 0xe3dbe9e6, 4); /* OUT makes the rig compare the unit, and FNINIT resets it. */
+}
+
 static void write_program(struct program *p)
 {
     put(p, bits(p) & ~UINT64_C(0xfc), 4); /* Any ring and vendor, in plain 64-bit mode. */
@@ -190,6 +211,8 @@ static void write_program(struct program *p)
                      number == X86_ESP ? ANY_CODE_DATA + 0xf00 + draw(p, 0x200) : draw_integer(p));
         } else if (kind < 5) {
             put(p, 0xe9e6, 2); /* OUT makes the rig compare registers and flags. */
+        } else if (kind == 5 && draw(p, 8) == 0) {
+            put_x87_clearing(p);
         } else if (kind == 5) {
             put_idiom(p);
         } else if (kind == 6) { /* Jcc */
