@@ -24,6 +24,7 @@ struct guest_call {
     uint32_t process;                /* The id of the calling process; 0 for a disk request. */
     const char *service;             /* The name of the calling service, or "". */
     char object[GUEST_OBJECT_BYTES]; /* What the call acts on: a path, "socket", "pipe" or "". */
+    bool is_in_memory; /* The call changes or syncs a file that is on no disk, so it cannot fail. */
 };
 
 /* A subscription to a guest's calls. The caller owns it and keeps it alive for the whole run,

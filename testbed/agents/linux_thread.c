@@ -329,6 +329,16 @@ uint64_t linux_thread_volume(const struct running_thread *thread, const char *pa
     return field_of(thread, volume, VOLUME_DEVICE) != 0 ? volume : 0;
 }
 
+/* Returns whether an absolute path lies in a file system without a disk, such as /tmp. An overlay may
+ * store its changes on a disk. */
+static bool is_in_memory(const struct running_thread *t, const char *path)
+{
+    const uint64_t root = root_of(t);
+    const uint64_t mount = mount_around(t, root, path);
+    return mount != root && !is_overlay(t, mount) &&
+           field_of(t, field_of(t, mount, MOUNT_VOLUME), VOLUME_DEVICE) == 0;
+}
+
 void linux_thread_describe(const struct running_thread *thread, const struct guest_call_row *row,
                            struct guest_call *call)
 {
@@ -347,6 +357,8 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
         linux_thread_path_at(thread, path > 0 ? (int32_t)arguments[0] : LINUX_AT_FDCWD,
                              arguments[path], call->object);
     }
+    call->is_in_memory = (call->effect == EFFECT_CHANGE || call->effect == EFFECT_SYNC) &&
+                         call->object[0] == '/' && is_in_memory(thread, call->object);
 }
 
 /* ---- mappings ---- */

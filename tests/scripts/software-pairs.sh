@@ -61,12 +61,17 @@ expect_exit 0 "$orrery" run it.yaml --set 'expect=[w.lost == 0]'
 expect_said 'never came'
 
 # ---- a second kill, at a call of the recovery, leaves a file that blocks each later start ----
-write '[ ! -e new ] || kill -SEGV $$$$; mkdir new; rmdir new' "$adds"
+write '[ ! -e new ] || kill -SEGV $$$$; mkdir new; rmdir new; echo >/tmp/note' "$adds"
 rm -rf findings
 pairs=(--faults 'machine,calls' --runs 12)
 expect_exit 5 "${search[@]}" "${pairs[@]}" --json all.json
 expect_said 'pairs of an event and a fault'
 grep -q 'outcome: any' findings/*/plan.yaml || fail "no pair has found it: $(<out)"
+
+# A call on a file in memory never fails, so it gets no error.
+expect_exit 0 grep -q 'kill, at .*/tmp/note' all.json
+expect_exit 0 grep -q 'error, at .*/data/new' all.json
+expect_exit 1 grep -q 'error, at .*/tmp/note' all.json
 
 # The plan is the same without the plans before it, as in another shard.
 plan=$(jq '.scenarios[0].findings[0].plan' all.json)

@@ -47,6 +47,7 @@ struct injection_point {
      * is a hash of the preceding calls, and `nth` counts from the time `at`. */
     int guest_call;
     enum guest_effect effect;
+    bool is_in_memory; /* The call is about a file that is on no disk. */
     /* A segment has only this, `at`, `nth`, and a `kind` that is a name for people. */
     struct segment_point segment;
 };

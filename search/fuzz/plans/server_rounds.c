@@ -76,6 +76,15 @@ static const uint32_t priorities[EFFECTS][GUEST_FAULT_KINDS] = {
     [EFFECT_DISK_FLUSH] = {0, 0, 1, 4},
 };
 
+/* Returns the priority of a fault kind at a call. A call on a file in memory never fails. */
+static uint32_t priority_at(const struct injection_point *point, enum guest_fault_kind fault)
+{
+    if (fault == GUEST_FAULT_ERROR && point->is_in_memory) {
+        return 0;
+    }
+    return priorities[point->effect][fault];
+}
+
 /* Returns the round's next random number below `bound`, or 0 if `bound` is 0. */
 static uint64_t draw(struct server_rounds *r, uint64_t bound)
 {
@@ -139,7 +148,7 @@ void server_rounds_add_point(struct server_rounds *rounds, const struct draft *t
     if (tracing_run->studies_event) {
         for (enum guest_fault_kind fault = 0; fault < GUEST_FAULT_KINDS; fault++) {
             server_pairs_add_call(rounds->pairs, tracing_run, point, fault,
-                                  priorities[point->effect][fault]);
+                                  priority_at(point, fault));
         }
         return;
     }
@@ -188,7 +197,7 @@ static uint64_t draw_rank(struct server_rounds *r, const struct point_kind *kind
                           enum guest_fault_kind fault_kind)
 {
     uint64_t jitter = JITTER_MIN + draw(r, JITTER_SPAN);
-    uint32_t priority = priorities[kind->samples[0].point.effect][fault_kind];
+    uint32_t priority = priority_at(&kind->samples[0].point, fault_kind);
     uint32_t tries =
         (RANK_TRIES_WEIGHT * kind->tries[fault_kind]) + kind->family->family_tries[fault_kind];
 

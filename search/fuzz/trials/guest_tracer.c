@@ -106,6 +106,7 @@ static bool on_call(void *context, const struct guest_call *call)
     char object[PATH_PATTERN_BYTES];
     struct injection_point point = {.guest_call = call->name,
                                     .effect = call->effect,
+                                    .is_in_memory = call->is_in_memory,
                                     .machine = guest->vm,
                                     .at = sim_now(guest->tracer->sim) / SIM_MS * SIM_MS};
 
