@@ -5,6 +5,7 @@
 #include "language/scenario_load.h"
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/edits.h"
+#include "search/fuzz/trials/machine_memory.h"
 #include "search/fuzz/trials/memory_budget.h"
 #include "sim/basics.h"
 #include "sim/kernel/large_pages.h"
@@ -19,14 +20,15 @@
 #include <time.h>
 #include <unistd.h>
 
-#define MIB        (INT64_C(1) << 20)
-#define JOB_BYTES  (4096 * MIB)
-#define BUDGET_MAX (2048 * MIB)
-#define BUDGET_MIN (512 * MIB)
-#define FORK_BYTES_MIN                                                                             \
-    (32 * MIB) /* Each counts as this much at least, which limits their number. */
+#define MIB (INT64_C(1) << 20)
+/* Each fork counts as at least this much memory, which limits their number. */
+#define FORK_BYTES_MIN (32 * MIB)
 /* A fork stays parked if its advance has taken this share of the window's CPU time. */
-#define WINDOW_PARTS       12
+#define WINDOW_PARTS 12
+/* Forks that stay on the way to a goal are also apart by this much CPU time, and by this share of the
+ * window's simulated time. Each of them makes the run copy its pages again. */
+#define LEG_MIN_SECONDS    0.5
+#define WINDOW_LEGS_MAX    32
 #define WINDOW_MIN_SECONDS 1.0
 #define IDLE_PLANS         32U /* F2 */
 #define CHILDREN_MAX       256U
@@ -38,7 +40,9 @@
 struct parked {
     pid_t root;
     int socket; /* To the root. */
-    double advance_min_seconds;
+    double advance_min_seconds, leg_min_seconds;
+    sim_time leg_min_ns;
+    int64_t reserved_bytes; /* The memory that is left free for the plans that run. */
     _Atomic uint64_t plans;
     _Atomic bool lacks_room; /* A fork could not stay since one has last ended. */
 };
@@ -78,14 +82,15 @@ struct fork {
     int stream; /* To the job whose plan it runs. */
     struct memory_budget budget;
     int64_t resident_bytes;
-    uint64_t used_at;       /* The value of `plans` at its last plan. */
-    double counted_seconds; /* Its CPU time that has been added to a plan's (F3). */
+    uint64_t used_at;         /* The value of `plans` at its last plan. */
+    double counted_seconds;   /* Its CPU time that has been added to a plan's (F3). */
+    struct position position; /* Where its run stands. */
     bool may_stay, stays;
     uint32_t child_count;
     struct fork_child {
         pid_t pid;
         int socket;
-        struct position position;
+        struct position position; /* The child sends this when it parks. */
         bool is_parked;
     } children[CHILDREN_MAX];
 };
@@ -139,29 +144,6 @@ static void send_pid(int stream, pid_t pid)
     (void)send_all(stream, &pid, sizeof pid);
 }
 
-/* Returns a size from a file of /proc. One that cannot be read counts as too large. */
-static int64_t bytes_in(const char *path, const char *key)
-{
-    int64_t bytes = JOB_BYTES;
-    char line[256];
-    FILE *file = fopen(path, "r");
-    if (file == NULL) {
-        return bytes;
-    }
-    while (fgets(line, sizeof line, file) != NULL) {
-        if (strncmp(line, key, strlen(key)) == 0) {
-            bytes = 1024 * strtoll(line + strlen(key), NULL, 10);
-        }
-    }
-    fclose(file);
-    return bytes;
-}
-
-static int64_t resident_bytes(void)
-{
-    return bytes_in("/proc/self/status", "RssAnon:");
-}
-
 static double own_seconds(void)
 {
     return (double)clock() / CLOCKS_PER_SEC;
@@ -174,6 +156,79 @@ static double take_uncounted_seconds(struct fork *self)
     return self->counted_seconds - before;
 }
 
+/* ---- growing the tree ---- */
+
+/* Forks, and returns what `fork` does. Parent and child each get their end of a new socket. */
+static pid_t fork_with_socket(int *socket)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
+        return -1;
+    }
+    x86_translator_before_fork();
+    const pid_t pid = child_process_start(SIGKILL);
+    close(ends[pid != 0]);
+    *socket = ends[pid == 0];
+    if (pid < 0) {
+        close(*socket);
+    } else if (pid == 0) {
+        (void)setpgid(0, 0);
+        signal(SIGINT, SIG_DFL);
+        signal(SIGTERM, SIG_DFL);
+        x86_translator_after_fork();
+    }
+    return pid;
+}
+
+/* Adds a child to the tree, and returns true in that child. It returns false in the parent, whether
+ * or not the child could be made. */
+static bool continue_in_child(struct fork *self)
+{
+    struct fork_child child = {0};
+    if (self->child_count == CHILDREN_MAX) {
+        return false;
+    }
+
+    x86_translator_before_fork();
+    const int64_t growth = machine_memory_resident() - self->resident_bytes;
+    const double uncounted = take_uncounted_seconds(self);
+    self->resident_bytes += growth;
+    (void)memory_budget_take(&self->budget, growth);
+
+    child.pid = fork_with_socket(&child.socket);
+    if (child.pid > 0) {
+        self->children[self->child_count++] = child;
+    }
+    if (child.pid != 0) {
+        return false;
+    }
+
+    for (; self->child_count > 0; self->child_count--) {
+        close(self->children[self->child_count - 1].socket);
+    }
+    close(self->socket);
+    self->socket = child.socket;
+    self->counted_seconds = -uncounted;
+    self->stays = false;
+    send_pid(self->stream, getpid());
+    return true;
+}
+
+/* Takes the fork's memory from the budget (F2), and tells its parent where it is parked. Returns false
+ * if there is no room. */
+static bool try_to_stay(struct fork *self)
+{
+    self->resident_bytes = machine_memory_resident();
+    if (!memory_budget_take(&self->budget, max_i64(machine_memory_private(), FORK_BYTES_MIN)) ||
+        memory_budget_is_exceeded(&self->budget) ||
+        machine_memory_available("") < self->all->reserved_bytes) {
+        memory_budget_give_back(&self->budget);
+        self->all->lacks_room = true;
+        return false;
+    }
+    return send_all(self->socket, &self->position, sizeof self->position);
+}
+
 /* ---- a fork that runs a plan ---- */
 
 /* Returns the seconds until the next look, or 0 if the job no longer waits for the plan. */
@@ -183,8 +238,8 @@ static double time_left(void *context)
     return poll(&job, 1, 0) > 0 ? 0 : LOOK_MS / 1000.0;
 }
 
-/* Brings the run to the route's goal, and returns whether it is there. */
-static bool advance(struct fork *self, const struct route *route, const char *text)
+/* Gives the run those items of the plan's text that precede the route's goal. Returns whether it could. */
+static bool add_past_items(struct fork *self, const struct route *route, const char *text)
 {
     struct checkpoint *checkpoint = &self->child.checkpoint;
     struct sketch past;
@@ -198,12 +253,35 @@ static bool advance(struct fork *self, const struct route *route, const char *te
         scenario_free(longer);
         return false;
     }
-    sim_time to = run_now(checkpoint->run);
-    while (to < route->goal.at && !checkpoint->is_over && time_left(self) > 0) {
-        to = min_i64(to + STEP_NS, route->goal.at);
-        checkpoint_advance(checkpoint, to);
+    return true;
+}
+
+/* Brings the run to the goal, and returns whether this process is there. On a costly way the process
+ * stays parked, and a child of it goes on. The call then returns in both. */
+static bool advance(struct fork *self, struct position goal)
+{
+    struct checkpoint *checkpoint = &self->child.checkpoint;
+    struct position *own = &self->position;
+    sim_time leg_from = run_now(checkpoint->run);
+    *own = (struct position){.items = goal.items, .hash = goal.hash, .at = leg_from};
+
+    while (own->at < goal.at) {
+        if (own->at > leg_from + self->all->leg_min_ns &&
+            own_seconds() >= self->all->leg_min_seconds) {
+            leg_from = own->at;
+            self->stays = try_to_stay(self);
+            if (self->stays && !continue_in_child(self)) {
+                return false;
+            }
+        }
+
+        own->at = min_i64(own->at + STEP_NS, goal.at);
+        checkpoint_advance(checkpoint, own->at);
+        if (checkpoint->is_over || !run_can_branch(checkpoint->run) || time_left(self) == 0) {
+            return false;
+        }
     }
-    return to == route->goal.at && !checkpoint->is_over && run_can_branch(checkpoint->run);
+    return true;
 }
 
 static int work(void *context, uint32_t index, FILE *out)
@@ -214,20 +292,6 @@ static int work(void *context, uint32_t index, FILE *out)
     large_pages_begin_heap();
     x86_translator_after_fork();
     return trial_child_run(&self->child, out);
-}
-
-/* Takes the fork's memory from the budget (F2), and tells its parent. Returns false if there is no room. */
-static bool try_to_stay(struct fork *self)
-{
-    const int64_t own = bytes_in("/proc/self/smaps_rollup", "Private_Dirty:") +
-                        bytes_in("/proc/self/status", "VmPTE:");
-    self->resident_bytes = resident_bytes();
-    if (!memory_budget_take(&self->budget, max_i64(own, FORK_BYTES_MIN)) ||
-        memory_budget_is_exceeded(&self->budget)) {
-        self->all->lacks_room = true;
-        return false;
-    }
-    return send_all(self->socket, "", 1);
 }
 
 static bool send_result(void *context, uint32_t index, const struct job_end *end)
@@ -284,10 +348,9 @@ static void run_plan(struct fork *self, const struct route *route)
 {
     struct order order;
     char *text = receive_all(self->stream, &order, sizeof order) ? malloc(order.text_bytes) : NULL;
-    send_pid(self->stream, getpid());
     const bool is_there = run_now(self->child.checkpoint.run) + 1 >= route->goal.at;
     if (text != NULL && receive_all(self->stream, text, order.text_bytes) &&
-        (is_there || advance(self, route, text))) {
+        (is_there || (add_past_items(self, route, text) && advance(self, route->goal)))) {
         self->may_stay = !is_there && own_seconds() >= self->all->advance_min_seconds;
         run_order(self, &order, text);
     }
@@ -295,28 +358,6 @@ static void run_plan(struct fork *self, const struct route *route)
 }
 
 /* ---- a parked fork ---- */
-
-/* Forks, and returns what `fork` does. Parent and child each get their end of a new socket. */
-static pid_t fork_with_socket(int *socket)
-{
-    int ends[2];
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
-        return -1;
-    }
-    x86_translator_before_fork();
-    const pid_t pid = child_process_start(SIGKILL);
-    close(ends[pid != 0]);
-    *socket = ends[pid == 0];
-    if (pid < 0) {
-        close(*socket);
-    } else if (pid == 0) {
-        (void)setpgid(0, 0);
-        signal(SIGINT, SIG_DFL);
-        signal(SIGTERM, SIG_DFL);
-        x86_translator_after_fork();
-    }
-    return pid;
-}
 
 static void end_process(pid_t pid, int socket)
 {
@@ -340,30 +381,6 @@ static bool pass_on(const struct fork *self, struct route *route)
     return best != NULL && send_route(best->socket, route, self->stream);
 }
 
-/* Adds a child for the plan. The call returns in the child too, once that has run the plan. */
-static void add_child(struct fork *self, const struct route *route)
-{
-    struct fork_child child = {.position = route->goal};
-    x86_translator_before_fork();
-    const int64_t growth = resident_bytes() - self->resident_bytes;
-    const double uncounted = take_uncounted_seconds(self);
-    self->resident_bytes += growth;
-    (void)memory_budget_take(&self->budget, growth);
-    child.pid = self->child_count < CHILDREN_MAX ? fork_with_socket(&child.socket) : -1;
-    if (child.pid > 0) {
-        self->children[self->child_count++] = child;
-    } else if (child.pid == 0) {
-        for (; self->child_count > 0; self->child_count--) {
-            close(self->children[self->child_count - 1].socket);
-        }
-        close(self->socket);
-        self->socket = child.socket;
-        self->counted_seconds = -uncounted;
-        self->stays = false;
-        run_plan(self, route);
-    }
-}
-
 /* Waits a while for news, and notes which children have parked or ended. Returns whether the parent
  * has news. */
 static bool await_news(struct fork *self)
@@ -375,11 +392,10 @@ static bool await_news(struct fork *self)
     (void)poll(waits, self->child_count + 1, LOOK_MS);
     for (uint32_t i = self->child_count; i-- > 0;) {
         struct fork_child *child = &self->children[i];
-        char news = 0;
         if (waits[i + 1].revents == 0) {
             continue;
         }
-        child->is_parked = receive_all(child->socket, &news, 1);
+        child->is_parked = receive_all(child->socket, &child->position, sizeof child->position);
         if (!child->is_parked) {
             end_process(child->pid, child->socket);
             *child = self->children[--self->child_count];
@@ -407,8 +423,8 @@ static _Noreturn void serve(struct fork *self)
                 break;
             }
             self->used_at = self->all->plans;
-            if (!pass_on(self, &route)) {
-                add_child(self, &route);
+            if (!pass_on(self, &route) && continue_in_child(self)) {
+                run_plan(self, &route);
             }
             close(self->stream);
         } else if (must_make_room(self)) {
@@ -438,15 +454,22 @@ void parked_open(struct trial_runner *runner, const struct trial_plans *plans,
 
     /* A plan in which all guests boot again needs as much memory as the booted run, and half as much
      * is left for growth. */
-    const int64_t budget = min_i64(JOB_BYTES - (resident_bytes() * 5 / 2), BUDGET_MAX);
-    if (budget < BUDGET_MIN) {
+    const uint32_t jobs = runner->parallel > 0 ? runner->parallel : jobs_processors();
+    const int64_t reserved = jobs * machine_memory_resident() * 3 / 2;
+    const int64_t budget = (machine_memory_available("") - reserved) / 2;
+    if (budget < FORK_BYTES_MIN) {
         return;
     }
 
     struct parked *all =
         mmap(NULL, sizeof *all, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     SIM_ASSERT(all != MAP_FAILED);
-    all->advance_min_seconds = always ? 0 : window_seconds / WINDOW_PARTS;
+    all->reserved_bytes = reserved;
+    all->leg_min_ns = (plans->rules->servers.end - plans->rules->servers.begin) / WINDOW_LEGS_MAX;
+    if (!always) {
+        all->advance_min_seconds = window_seconds / WINDOW_PARTS;
+        all->leg_min_seconds = max_double(all->advance_min_seconds, LEG_MIN_SECONDS);
+    }
     struct fork root = {.all = all,
                         .worlds = plans->worlds,
                         .child = {.runner = runner, .checkpoint = runner->booted}};
@@ -454,7 +477,7 @@ void parked_open(struct trial_runner *runner, const struct trial_plans *plans,
     const pid_t pid = fork_with_socket(&root.socket);
     if (pid == 0) {
         root.stays = memory_budget_open(&root.budget, budget);
-        root.resident_bytes = resident_bytes();
+        root.resident_bytes = machine_memory_resident();
         trial_child_observe(&root.child, plans->rules);
         serve(&root);
     } else if (pid > 0) {

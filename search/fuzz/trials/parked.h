@@ -6,12 +6,13 @@
  *
  * A job sends a plan's text to the root of this tree of processes. Each passes it on to its latest
  * child whose past is also the plan's. The last one forks; that fork advances to where the plan's own
- * step begins, runs the plan in a further fork, and stays parked if the advance was costly.
+ * step begins, runs the plan in a further fork, and stays parked if the advance was costly. A long
+ * advance also leaves forks on its way, so a later plan with an earlier fault finds one nearby.
  *
  *  F1. No result depends on which forks are parked (checkpoint.h, K1). If one dies, the job runs the
  *      plan by itself.
- *  F2. All parked forks together hold at most 2 GiB of their own, and less if one job would then need
- *      more than 4 GiB. When that is used up, those that have been idle for long end.
+ *  F2. All parked forks together hold at most half of the memory that the machine has available beside
+ *      the running plans. When that is used up, the forks that have been idle for long end.
  *  F3. Their CPU time counts as that of the plans. None outlives the command. */
 #ifndef ORRERY_SEARCH_PARKED_H
 #define ORRERY_SEARCH_PARKED_H
