@@ -26,7 +26,7 @@
 #include <sys/param.h>
 
 /* Marks the options of a series among servers. Earlier releases gave its numbers to other plans. */
-#define SERVER_PLANS_EDITION " plans=2"
+#define SERVER_PLANS_EDITION " plans=3"
 
 static const char *copy_text(struct fuzz *fuzz, const char *text)
 {
@@ -259,7 +259,7 @@ static void resume_subject(struct fuzz_subject *subject, struct fuzz_subject *ea
     }
     if (has_other_edition && plan_kind(&subject->rules)->tests_guests) {
         terminal_complain(
-            "%s: an earlier release ran the first plans, which covered no pairs of faults; "
+            "%s: an earlier release ran the first plans, and chose other faults for them; "
             "this search goes on after plan %" PRIu64 ", and another --seed begins anew",
             subject->name, subject->tried->after);
     }

@@ -320,11 +320,12 @@ static void record_coverage(struct search *search, const struct draft *draft,
 {
     struct fuzz_subject *subject = search->subject;
     /* A plan with a targeted fault cannot be a parent, because a stored parent cannot hold a
-     * call trigger. Nor can it hold a settled start, or a fault before the window. */
+     * call trigger. Nor can it hold a connection, a settled start, or a fault before the window. */
     bool can_be_parent = search->fuzz->options.mutates && !subject->rules.keeps_archive &&
                          trial->plan.count > 0 && draft->step != DRAFT_TARGETED_FAULT &&
-                         !trial->plan.starts_settled && !draft->cuts_early &&
-                         draft->pairs == NULL && failures_by_faults(subject, trial).length == 0;
+                         draft->shape != SHAPE_RESET && !trial->plan.starts_settled &&
+                         !draft->cuts_early && draft->pairs == NULL &&
+                         failures_by_faults(subject, trial).length == 0;
     if (trial->plan.has_targeted_fault && !trial->verdict.missed_call) {
         point_feature(subject, &draft->point)->plans++;
     }

@@ -86,6 +86,25 @@ void profile_log_connection(struct agents *agents, uint32_t vm)
     }
 }
 
+sim_time profile_log_work(const struct agents *agents, sim_time from, sim_time until)
+{
+    if (agents == NULL || agents->profile_log == NULL) {
+        return 0;
+    }
+
+    sim_time work_ns = 0;
+    for (const struct chunk *chunk = agents->profile_log->latest; chunk != NULL;
+         chunk = chunk->earlier) {
+        for (uint32_t i = 0; i < chunk->count; i++) {
+            const struct event *event = &chunk->events[i];
+            if (event->kind == SAMPLE && event->at >= from && event->at < until) {
+                work_ns += PROFILE_SAMPLE_NS;
+            }
+        }
+    }
+    return work_ns;
+}
+
 /* Counts a sample in the table's row that has the names of `named`, and returns that row. */
 static struct profile_row *count_sample(struct profile_table *table,
                                         const struct profile_row *named)

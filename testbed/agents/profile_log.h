@@ -28,6 +28,9 @@ void profile_log_operation(struct agents *agents);
 /* Notes that a VM has begun a TCP connection, if it runs a workload. `agents` may be NULL. */
 void profile_log_connection(struct agents *agents, uint32_t vm);
 
+/* Returns for how long the guests' processors were busy from `from` until before `until`. `agents` may
+ * be NULL. */
+sim_time profile_log_work(const struct agents *agents, sim_time from, sim_time until);
 /* Prints the profile (guest_profile.h) of the run since `from` as JSON. Prints nothing if `agents` is
  * NULL, or if no guest's kernel could be read. */
 void profile_log_print(const struct agents *agents, sim_time from, FILE *out);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Under Debian's Linux, the first plans find the leader, learn its lease, and follow its successor.
+# Under Debian's Linux, the first plans find the leader, learn its lease, and follow its successor. The walk finds bugs of one fault.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -68,6 +68,49 @@ sed -i 's|/member|/hand-over|' it.yaml
 build_images it.yaml
 expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 1
 expect_said 'tcp-reset'
+
+# The walk also resets the connection in the middle of an event. This copy takes any end of its input for success.
+cat >it.yaml <<'END'
+extends: world.yaml
+vms:
+  db1..db2: {node: node1..node2, memory: 96MiB, nics: [lan], guest: {image: plain, services: {receiver: nc -ll -p 9 -e tee /tmp/copy}}}
+timeline:
+  - {when: each(db*.ready), delay: 5s, as: copy, exec: {vm: db1, run: '{ echo a; sleep 0.2; echo b; } | nc db2 9; true'}}
+  - {when: copy.end, delay: 1s, as: check, exec: {vm: db2, run: grep b /tmp/copy}}
+end: {when: check.end}
+expect: [check.status == 0]
+END
+expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 2 --faults message --no-shrink --artifacts copy
+expect_exit 0 grep -q 'at: 5.*tcp-reset' copy/*/plan.yaml
+
+# Only the source syncs, and it sends all values again when it starts. So the replica has to lose power alone.
+cat >root/mirror <<'END'
+case $1 in
+db1) until ls | grep '^[0-9]' | sed 's/^/touch /' | { cat; echo exit; } | nc db2 9; do sleep 0.1; done ;;
+add) touch "$2" && sync && echo "touch $2; exit" | nc db2 9 && echo OK || echo error; exit ;;
+esac
+exec nc -ll -p 9 -e sh
+END
+cat >it.yaml <<'END'
+extends: world.yaml
+vms:
+  db1..db2:
+    node: node1..node2
+    memory: 96MiB
+    nics: [lan]
+    disks: [64MiB]
+    guest: {image: plain, services: {store: {run: 'sh /mirror {name}', ready: 'netstat -ltn | grep -q :9'}}}
+  client: {node: node3, memory: 96MiB, nics: [lan], guest: {image: plain}}
+timeline:
+  - when: each(db*.ready)
+    as: w
+    workload: {vm: client, servers: db1, list-from: db*, for: 1s, every: 200ms, checkup-timeout: 8s, open: 'nc {server} 9', add: 'sh /mirror add {value}', list: 'ls | grep ^[0-9]'}
+end: {when: w.end, at-most: 2min}
+expect: [w.lost == 0]
+END
+build_images it.yaml
+expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 8 --faults machine --fail-fast --no-shrink --artifacts mirror
+expect_exit 0 grep -q 'machine: node2, crash' mirror/*/plan.yaml
 
 # After a failed write this store acknowledges values that its next start drops.
 cat >it.yaml <<'END'

@@ -134,7 +134,7 @@ for peers in nobody server shared ''; do
 done
 
 # A search strikes single containers, and neither the spared one nor its VM.
-expect_exit 0 "$orrery" fuzz it.yaml --runs 12 --jobs 1 --no-shrink --json search.json
+expect_exit 0 "$orrery" fuzz it.yaml --runs 18 --jobs 1 --no-shrink --json search.json
 jq -e '[.. | .injected? // empty | .["service-cut-off"] + .["service-kill"] + .["service-pause"]] | add > 0' search.json >/dev/null ||
     fail 'the search strikes no container'
 jq -e '[.. | .injected? // empty | .["container-partition"]] | add > 0' search.json >/dev/null || fail 'the search parts no containers'

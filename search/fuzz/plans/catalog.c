@@ -511,6 +511,15 @@ const struct catalog_row catalog[] = {
     {"write-back-at-sync", FAMILY_CALLS, SCENARIO_VM, CATALOG_NEEDS_IMAGE | CATALOG_TAKES_DOWN, 0,
      "fault: {machine: $T, write-back: <journal|journal|some-files|some-pages>, for: 30ms};"
      "! fault: {machine: $H, crash: true, for: $D}"},
+    /* Only the walk (server_walk.h) has the next three rows. */
+    {"guest-create-fails", FAMILY_DISK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {machine: $T$F, call-fails: true, calls: create, error: ENOSPC, for: $D};~ fault: "
+     "{machine: $T$F, $B: true, for: 1ms}"},
+    {"clock-back-restart", FAMILY_CLOCK, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {machine: $T, clock-offset: -20s, for: $D};& fault: {machine: $T, kill: true, for: "
+     "1ms}"},
+    {"server-reset", FAMILY_MESSAGE, SCENARIO_VM, CATALOG_NEEDS_IMAGE, 0,
+     "fault: {connection: $J, tcp-reset: true, for: 1ms}"},
 };
 
 const uint32_t catalog_count = ARRAY_LENGTH(catalog);

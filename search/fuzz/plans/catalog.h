@@ -74,7 +74,7 @@ struct catalog_row {
      *     $W  all VMs with an image                     $E  as $O, without the nodes of clients
      *     $H  the node of the target, a VM              $B  what restarts its software: kill or reboot
      *     $Q  all servers or most of them, or their nodes   $X  all servers
-     *     $J  the connection of the segment at which the item starts
+     *     $J  the connection that the start of the injection names
      *     $Y  the keys of the command that the target offers as number `details`   $Z  those of its undo
      *     $F  nothing, or for a target with isolated containers the key that names one of them
      *     $c  the keys that name an isolated container and its peers (server_containers.h)

@@ -95,12 +95,25 @@ enum server_shape {
     SHAPE_LEADER_CUT_OFF,
     SHAPE_ALL_LOSE_POWER,
     SHAPE_LEADER_KILLED,
-    SHAPE_LEADER_PAUSED,
-    SHAPE_DISK_FULL,
     SHAPE_STALE_FOLLOWER, /* The leader fails just before a follower returns from a partition. */
     SHAPE_SUCCESSOR_FAILS,
-    SHAPE_SLOW_DISK, /* All lose power while the leader's disk is slow. */
-    SHAPE_COMMAND,   /* The leader runs an offered command. */
+    SHAPE_SLOW_DISK,    /* All lose power while the leader's disk is slow. */
+    SHAPE_COMMAND,      /* The leader runs an offered command. */
+    SHAPE_SINGLE_FAULT, /* The walk (server_walk.h) gives one server one kind of fault. */
+    SHAPE_RESET,        /* The walk resets a connection. */
+};
+
+struct single_fault {
+    uint32_t kind; /* An index into server_fault_kinds. */
+    uint32_t vm;
+    uint32_t
+        container; /* The index for servers_container, if the kind strikes a container alone. */
+};
+
+/* The TCP connections from one VM to a port of another. */
+struct server_connection {
+    uint32_t from_vm, to_vm;
+    uint16_t port;
 };
 
 enum draft_step {
@@ -132,7 +145,10 @@ struct draft {
     uint32_t successor; /* The VM that has taken over in the run of the parent. */
     sim_time outage_ns; /* So long an outage outlasts the leader's lease; 0 if that is unknown. */
     uint32_t command;   /* That of SHAPE_COMMAND, as servers_command counts. */
-    bool studies_event; /* The run measures its fault or command (server_pairs.h, Q2). */
+    struct single_fault single;          /* The fault of SHAPE_SINGLE_FAULT. */
+    struct server_connection connection; /* The connection of SHAPE_RESET. */
+    bool is_of_walk;                     /* Further plans will fork at the same instant. */
+    bool studies_event;            /* The run measures its fault or command (server_pairs.h, Q2). */
     const struct pair_plan *pairs; /* The step adds these instead of random faults; or NULL. */
     bool watches_takeover;         /* The run shows what the others do while the leader is away. */
     bool only_preempts;            /* The step preempts threads instead of adding random faults. */

@@ -8,17 +8,23 @@
 const struct server_fault_kind server_fault_kinds[] = {
     [SERVER_FAULT_KILL] = {"kill", "service-kill", "servers-kill",
                            KIND_STOPS_SERVICES | KIND_NEEDS_SERVICES, 3, 4},
-    {"power cut", "node-crash", "servers-power-cut",
-     KIND_STOPS_SERVICES | KIND_STOPS_GUEST | KIND_HARMS_DATA, 3, 4},
+    [SERVER_FAULT_POWER_CUT] = {"power cut", "node-crash", "servers-power-cut",
+                                KIND_STOPS_SERVICES | KIND_STOPS_GUEST | KIND_HARMS_DATA, 3, 4},
+    [SERVER_FAULT_PAUSE] = {"pause", "service-pause", NULL, KIND_IS_SILENCE | KIND_NEEDS_SERVICES,
+                            2, 2},
     {"partition", "server-isolated", NULL, KIND_IS_SILENCE | KIND_NEEDS_PEERS, 4, 3},
     {"cut-off container", "service-cut-off", NULL, KIND_IS_SILENCE, 3, 2},
-    {"pause", "service-pause", NULL, KIND_IS_SILENCE | KIND_NEEDS_SERVICES, 2, 2},
     {"full disk", "guest-disk-full", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 3, 2},
-    {"disk errors", "guest-disk-errors", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
+    {"disk errors", "guest-disk-errors", NULL,
+     KIND_HEALS_BY_REBOOT | KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
     {"failing write", "guest-write-fails", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 3, 2},
-    {"failing sync", "guest-sync-fails", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
+    {"failing sync", "guest-sync-fails", NULL,
+     KIND_HEALS_BY_REBOOT | KIND_HARMS_DATA | KIND_NEEDS_DISK, 2, 1},
     {"power cut after a write-back", "write-back-power-cut", NULL,
      KIND_STOPS_SERVICES | KIND_STOPS_GUEST | KIND_HARMS_DATA | KIND_NEEDS_DISK, 0, 3},
+    {"failing creation", "guest-create-fails", NULL, KIND_HARMS_DATA | KIND_NEEDS_DISK, 0, 0},
+    {"restart in the past", "clock-back-restart", NULL, KIND_NEEDS_SERVICES | KIND_ALSO_KILLS, 0,
+     0},
     {"slow disk", "disk-latency", NULL, KIND_NEEDS_DISK, 2, 1},
     {"wrong clock", "guest-clock", NULL, 0, 2, 1},
 };
@@ -36,6 +42,10 @@ bool server_fault_kind_fits(const struct server_fault_kind *kind, const struct s
         return false;
     }
 
+    if (catalog_has(row, CATALOG_NEEDS_ISOLATED) && servers_container_count(scenario, vm) == 0) {
+        return false;
+    }
+
     const bool strikes_whole_vm = !catalog_uses(row, 'F') && (kind->traits & KIND_NEEDS_PEERS) == 0;
     if (strikes_whole_vm &&
         servers_holds_spared(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
@@ -49,13 +59,51 @@ bool server_fault_kind_fits(const struct server_fault_kind *kind, const struct s
     return (kind->traits & unmet) == 0;
 }
 
-uint32_t server_fault_kinds_of(const struct scenario *scenario)
+bool server_fault_kind_takes_node_down(const struct server_fault_kind *kind)
+{
+    return kind != NULL && catalog_has(&catalog[catalog_named(kind->row)], CATALOG_TAKES_DOWN);
+}
+
+bool server_fault_kind_is_allowed(const struct plan_rules *rules, uint32_t index)
+{
+    const struct server_fault_kind *kind = &server_fault_kinds[index];
+    if (server_fault_kind_has(kind, KIND_ALSO_KILLS) && !plan_rules_allow(rules, FAMILY_MACHINE)) {
+        return false;
+    }
+    return (rules->servers.fault_kinds >> index & 1U) != 0 &&
+           plan_rules_allow(rules, catalog[catalog_named(kind->row)].family) &&
+           (rules->servers.is_replicated || !server_fault_kind_has(kind, KIND_NEEDS_PEERS)) &&
+           (rules->down_max != 0 || !server_fault_kind_takes_node_down(kind));
+}
+
+uint32_t server_fault_kinds_of_vm(const struct scenario *scenario, uint32_t vm)
 {
     uint32_t kinds = 0;
     for (uint32_t i = 0; i < server_fault_kind_count; i++) {
-        for (uint32_t vm = 0; vm < scenario->vm_count && (kinds >> i & 1U) == 0; vm++) {
-            kinds |= (uint32_t)server_fault_kind_fits(&server_fault_kinds[i], scenario, vm) << i;
+        if (server_fault_kind_fits(&server_fault_kinds[i], scenario, vm)) {
+            kinds |= 1U << i;
         }
     }
     return kinds;
+}
+
+uint32_t server_fault_kinds_of(const struct scenario *scenario)
+{
+    uint32_t kinds = 0;
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        kinds |= server_fault_kinds_of_vm(scenario, vm);
+    }
+    return kinds;
+}
+
+uint32_t server_fault_target(const struct scenario *scenario, uint32_t row, uint32_t vm)
+{
+    switch (catalog[row].target) {
+    case SCENARIO_NODE:
+        return scenario->vms[vm].node;
+    case SCENARIO_DISK:
+        return scenario->vms[vm].disks[0].on.index;
+    default:
+        return vm;
+    }
 }

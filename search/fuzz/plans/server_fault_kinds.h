@@ -1,10 +1,11 @@
-/* search/fuzz/plans/server_fault_kinds.h - the kinds of faults from which pairs are made (server_pairs.h).
+/* search/fuzz/plans/server_fault_kinds.h - the kinds of faults that strike one server, such as a kill.
  *
- * A new row is both an event and a fault of pairs. Nothing else has to know it. */
+ * The walk (server_walk.h) tries each kind alone, in the order of the table, and server_pairs.h combines
+ * them. A new kind needs only a row in the table. */
 #ifndef ORRERY_SEARCH_SERVER_FAULT_KINDS_H
 #define ORRERY_SEARCH_SERVER_FAULT_KINDS_H
 
-#include "search/fuzz/plans/catalog.h"
+#include "search/fuzz/plans/plan.h"
 
 enum server_fault_trait {
     KIND_STOPS_SERVICES = 1 << 0, /* They start again when it ends, and recover. */
@@ -14,6 +15,8 @@ enum server_fault_trait {
     KIND_NEEDS_SERVICES = 1 << 4,
     KIND_NEEDS_DISK = 1 << 5,
     KIND_NEEDS_PEERS = 1 << 6, /* It needs replicated servers, which only a run shows. */
+    KIND_HEALS_BY_REBOOT = 1 << 7,
+    KIND_ALSO_KILLS = 1 << 8, /* It needs the family `machine` besides the family of its row. */
 };
 
 struct server_fault_kind {
@@ -26,13 +29,27 @@ struct server_fault_kind {
     uint32_t event_weight, fault_weight;
 };
 
-#define SERVER_FAULT_KILL 0U /* The index of that kind. */
+/* The indices of the kinds that other code names. */
+enum { SERVER_FAULT_KILL, SERVER_FAULT_POWER_CUT, SERVER_FAULT_PAUSE };
 
 extern const struct server_fault_kind server_fault_kinds[];
 extern const uint32_t server_fault_kind_count;
 
-/* Returns a bit for each kind that some server of the scenario can suffer. */
+/* Returns whether the kind has one of the traits. NULL has none. */
+static inline bool server_fault_kind_has(const struct server_fault_kind *kind, uint32_t traits)
+{
+    return kind != NULL && (kind->traits & traits) != 0;
+}
+
+/* Returns whether the kind counts against the budget of nodes that are down. NULL does not. */
+bool server_fault_kind_takes_node_down(const struct server_fault_kind *kind);
+/* Returns whether the options of the search and its world allow the kind with this index. */
+bool server_fault_kind_is_allowed(const struct plan_rules *rules, uint32_t index);
+/* These return a bit for each kind that some server of the scenario, or this VM, can suffer. */
 uint32_t server_fault_kinds_of(const struct scenario *scenario);
+uint32_t server_fault_kinds_of_vm(const struct scenario *scenario, uint32_t vm);
+/* Returns the target with which a row of the catalog strikes the VM: the VM, its node or its disk. */
+uint32_t server_fault_target(const struct scenario *scenario, uint32_t row, uint32_t vm);
 /* Returns whether the VM can suffer this kind. */
 bool server_fault_kind_fits(const struct server_fault_kind *kind, const struct scenario *scenario,
                             uint32_t vm);

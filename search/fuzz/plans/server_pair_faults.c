@@ -23,11 +23,6 @@ struct episode {
     sim_time over_at;     /* When all faults so far are over, with the restarts that they need. */
 };
 
-static bool has_trait(const struct server_fault_kind *kind, uint32_t traits)
-{
-    return kind != NULL && (kind->traits & traits) != 0;
-}
-
 /* Draws for how long a member has a fault. Its absence outlasts the lease if only that makes it
  * noticed, or if another member's fault in the pair `next` is to meet the takeover. */
 static sim_time draw_length(struct episode *e, const struct server_fault_kind *kind,
@@ -37,11 +32,12 @@ static sim_time draw_length(struct episode *e, const struct server_fault_kind *k
     if (next != NULL && next->timing == PAIR_WITHIN) {
         return 2 * e->plan->outage_ns;
     }
-    if (has_trait(kind, KIND_IS_SILENCE) ||
-        (has_trait(kind, KIND_STOPS_SERVICES) && concerns_others)) {
+    if (server_fault_kind_has(kind, KIND_IS_SILENCE) ||
+        (server_fault_kind_has(kind, KIND_STOPS_SERVICES) && concerns_others)) {
         return e->plan->outage_ns;
     }
-    return BRIEF_NS + draw_time(e->p, has_trait(kind, KIND_STOPS_SERVICES) ? BRIEF_NS : 2 * SIM_S);
+    return BRIEF_NS +
+           draw_time(e->p, server_fault_kind_has(kind, KIND_STOPS_SERVICES) ? BRIEF_NS : 2 * SIM_S);
 }
 
 /* Extends the episode to the plan's last fault, which is expected to begin at `at`. */
@@ -78,12 +74,8 @@ static bool strike(struct episode *e, const struct server_fault_kind *kind, enum
         return false;
     }
 
-    const struct scenario_vm *own = &e->p->scenario->vms[vm];
     fault.row = catalog_named(member == PAIR_ALL ? kind->row_for_all : kind->row);
-    fault.target = catalog[fault.row].target == SCENARIO_NODE ? own->node : vm;
-    if (catalog[fault.row].target == SCENARIO_DISK) {
-        fault.target = own->disks[0].on.index;
-    }
+    fault.target = server_fault_target(e->p->scenario, fault.row, vm);
     fault.details = e->details;
     fault.takes_all = true;
     fault.step_delay = catalog_restarts_later(&catalog[fault.row]) ? WORK_NS : 0;
@@ -148,7 +140,7 @@ static bool add_fault(struct episode *e, const struct server_pair *pair,
 
     const sim_time half = (e->until - e->from) / (2 * SIM_MS) * SIM_MS;
     const sim_time recovery_ns =
-        has_trait(pair->event, KIND_STOPS_SERVICES) ? e->plan->recovery.over_ns : 0;
+        server_fault_kind_has(pair->event, KIND_STOPS_SERVICES) ? e->plan->recovery.over_ns : 0;
     struct injection fault = {.duration = draw_length(e, pair->fault, next)};
     if (pair->timing == PAIR_AFTER) {
         fault.start.at = e->until + SIM_MS + draw_time(e->p, recovery_ns + JUST_AFTER_NS);

@@ -28,16 +28,6 @@ struct server_pairs {
     uint64_t draws;
 };
 
-static bool has_trait(const struct server_fault_kind *kind, uint32_t traits)
-{
-    return kind != NULL && (kind->traits & traits) != 0;
-}
-
-static bool takes_node_down(const struct server_fault_kind *kind)
-{
-    return kind != NULL && catalog_has(&catalog[catalog_named(kind->row)], CATALOG_TAKES_DOWN);
-}
-
 /* ---- which pairs there are ---- */
 
 static const char *member_words(const struct server_pairs *pairs, enum pair_member member)
@@ -61,23 +51,16 @@ static void append(struct server_pairs *pairs, struct server_pair pair, const ch
     pairs->last = &(*pairs->last)->next;
 }
 
-static bool is_allowed(const struct plan_rules *rules, uint32_t index)
-{
-    const struct server_fault_kind *kind = &server_fault_kinds[index];
-    return (rules->servers.fault_kinds >> index & 1U) != 0 &&
-           plan_rules_allow(rules, catalog[catalog_named(kind->row)].family) &&
-           (rules->servers.is_replicated || !has_trait(kind, KIND_NEEDS_PEERS)) &&
-           (rules->down_max != 0 || !takes_node_down(kind));
-}
-
 /* Returns whether the fault has an effect if it begins during the event, on the same member. */
 static bool can_overlap(const struct server_pair *pair)
 {
-    if (has_trait(pair->event, KIND_STOPS_GUEST)) {
-        return takes_node_down(pair->fault) && !has_trait(pair->fault, KIND_STOPS_GUEST);
+    if (server_fault_kind_has(pair->event, KIND_STOPS_GUEST)) {
+        return server_fault_kind_takes_node_down(pair->fault) &&
+               !server_fault_kind_has(pair->fault, KIND_STOPS_GUEST);
     }
-    return pair->fault != pair->event && !(has_trait(pair->event, KIND_STOPS_SERVICES) &&
-                                           has_trait(pair->fault, KIND_NEEDS_SERVICES));
+    return pair->fault != pair->event &&
+           !(server_fault_kind_has(pair->event, KIND_STOPS_SERVICES) &&
+             server_fault_kind_has(pair->fault, KIND_NEEDS_SERVICES));
 }
 
 static bool is_possible(const struct plan_rules *rules, const struct server_pair *pair)
@@ -86,8 +69,8 @@ static bool is_possible(const struct plan_rules *rules, const struct server_pair
     if (pair->fault_member == pair->event_member) {
         return pair->timing == PAIR_AFTER || (pair->timing == PAIR_ACROSS && can_overlap(pair));
     }
-    if (pair->timing == PAIR_WITHIN &&
-        !(has_trait(pair->event, absence) && has_trait(pair->fault, absence))) {
+    if (pair->timing == PAIR_WITHIN && !(server_fault_kind_has(pair->event, absence) &&
+                                         server_fault_kind_has(pair->fault, absence))) {
         return false;
     }
     if (pair->fault_member == PAIR_ALL) {
@@ -95,7 +78,8 @@ static bool is_possible(const struct plan_rules *rules, const struct server_pair
     }
 
     const bool allows_two_down = rules->down_max != BUDGET_QUORUM && rules->down_max > 1;
-    return allows_two_down || !takes_node_down(pair->event) || !takes_node_down(pair->fault);
+    return allows_two_down || !server_fault_kind_takes_node_down(pair->event) ||
+           !server_fault_kind_takes_node_down(pair->fault);
 }
 
 /* Adds the pairs that have the event, its member and the fault of `model`. */
@@ -125,7 +109,7 @@ static void add_event(struct server_pairs *pairs, struct server_pair model, uint
     const enum pair_member last = pairs->rules->servers.has_followers ? PAIR_FOLLOWER : PAIR_LEADER;
     for (model.event_member = PAIR_LEADER; model.event_member <= last; model.event_member++) {
         for (uint32_t i = 0; i < server_fault_kind_count; i++) {
-            if (is_allowed(pairs->rules, i)) {
+            if (server_fault_kind_is_allowed(pairs->rules, i)) {
                 model.fault = &server_fault_kinds[i];
                 add_timings(pairs, model, weight * model.fault->fault_weight);
             }
@@ -143,7 +127,7 @@ struct server_pairs *server_pairs_new(struct arena *arena, const struct plan_rul
 
     for (uint32_t i = 0; i < server_fault_kind_count; i++) {
         const struct server_fault_kind *kind = &server_fault_kinds[i];
-        if (is_allowed(rules, i)) {
+        if (server_fault_kind_is_allowed(rules, i)) {
             add_event(pairs, (struct server_pair){.event = kind}, kind->event_weight);
         }
     }
@@ -253,8 +237,9 @@ static bool may_share_plan(const struct server_pairs *pairs, const struct server
         return first->timing == pair->timing && first->call_fault == pair->call_fault &&
                first->point->machine == pair->point->machine && has_same_event(first, pair);
     }
-    return (!has_trait(pair->event, KIND_HARMS_DATA) || is_in_pair(first, pair->event)) &&
-           (!has_trait(pair->fault, KIND_HARMS_DATA) || is_in_pair(first, pair->fault));
+    return (!server_fault_kind_has(pair->event, KIND_HARMS_DATA) ||
+            is_in_pair(first, pair->event)) &&
+           (!server_fault_kind_has(pair->fault, KIND_HARMS_DATA) || is_in_pair(first, pair->fault));
 }
 
 /* Returns whether the fault of `previous` can be the event of `pair`. The budget may still count the
@@ -263,8 +248,9 @@ static bool may_follow(const struct server_pair *previous, const struct server_p
 {
     return pair->event != NULL && pair->event == previous->fault &&
            pair->event_member == previous->fault_member && previous->timing != PAIR_WITHIN &&
-           (pair->fault_member == previous->event_member || !takes_node_down(previous->event) ||
-            !takes_node_down(pair->fault));
+           (pair->fault_member == previous->event_member ||
+            !server_fault_kind_takes_node_down(previous->event) ||
+            !server_fault_kind_takes_node_down(pair->fault));
 }
 
 /* What the next pair of a plan has to be like. */

@@ -1,7 +1,7 @@
 #include "search/fuzz/plans/server_rounds.h"
 
 #include "search/fuzz/plans/segment_targets.h"
-#include "search/fuzz/plans/server_shapes.h"
+#include "search/fuzz/plans/server_walk.h"
 #include "sim/chance.h"
 
 #include <string.h>
@@ -24,6 +24,9 @@
 /* The most plans in a round: random plans, as many targeted faults and storage outages, two runs
  * without faults, an early power cut, three shapes, and half as many partitions as all those. */
 #define ROUND_MAX ((((3 * RANDOM_PLANS_MAX) + 6) * 3 / 2) + 1)
+/* Before a round, the walk gets this many plans for each of the round's random plans (R10). */
+#define WALK_PLANS_PER_RANDOM 3U
+_Static_assert(ROUND_MAX >= WALK_PLANS_PER_RANDOM * RANDOM_PLANS_MAX, "the walk's plans fit");
 
 /* In a rank, a try at the same kind of point has this weight, on top of 1 for its family (R2). */
 #define RANK_TRIES_WEIGHT 2U
@@ -55,10 +58,11 @@ struct server_rounds {
     struct point_kind *kinds;
     struct segment_targets *segments;
     struct server_shapes shapes;
+    struct server_walk *walk;
     struct server_pairs *pairs;
     uint32_t pair_turn;     /* The number of plans so far whose places pairs could have taken. */
-    uint32_t opening_count; /* The plans of R7, which do not make rounds grow. */
-    bool has_traced;
+    uint32_t opening_count; /* The plans of R7 and R10, which do not make rounds grow. */
+    bool has_walked;        /* The walk has had its turn before the next round. */
     /* The windows and this round's worlds, by `starts_settled`. A window is NULL until it is known. */
     const struct servers_window *windows[2];
     const struct draft *worlds[2];
@@ -364,20 +368,32 @@ static void add_targeted_faults(struct server_rounds *r, uint64_t count, uint32_
     }
 }
 
-/* Gives pairs to some of the round's random plans and partitions (R9). */
+/* Returns whether the draft is an ordinary random plan or partition, whose place pairs may take. */
+static bool is_plain(const struct draft *draft)
+{
+    return draft->step == DRAFT_FAULTS && draft->shape == SHAPE_NONE && !draft->traces_calls &&
+           !draft->only_preempts && !draft->cuts_early && !draft->fails_storage;
+}
+
+/* Gives pairs to some of the round's plain drafts (R9), or removes these while pairs wait (R10). */
 static void add_pairs(struct server_rounds *r)
 {
     const uint32_t successor = r->shapes.parent != NULL ? r->shapes.successor : SIM_NONE;
-    for (struct draft *each = r->drafts; each < r->drafts + r->count; each++) {
-        const bool is_plain = each->step == DRAFT_FAULTS && each->shape == SHAPE_NONE &&
-                              !each->traces_calls && !each->only_preempts && !each->cuts_early &&
-                              !each->fails_storage;
-        if (is_plain && r->pair_turn++ % 3 < (server_pairs_has_untried(r->pairs) ? 2 : 1)) {
-            each->pairs =
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < r->count; i++) {
+        struct draft draft = r->drafts[i];
+        const uint32_t turns_of_pairs = server_pairs_has_untried(r->pairs) ? 2 : 1;
+        if (is_plain(&draft) && r->pair_turn++ % 3 < turns_of_pairs) {
+            if (server_walk_has_untried(r->walk)) {
+                continue;
+            }
+            draft.pairs =
                 server_pairs_choose(r->pairs, server_shapes_outage(&r->shapes), successor);
-            each->rival = r->shapes.rival;
+            draft.rival = r->shapes.rival;
         }
+        r->drafts[kept++] = draft;
     }
+    r->count = kept;
 }
 
 /* Returns whether the rules allow a fault that discards what a server has not synced. */
@@ -393,16 +409,31 @@ static struct draft run_without_faults(const struct server_rounds *r, bool is_tr
         .step = DRAFT_WORLD, .from = r->rules->servers.begin, .traces_calls = is_traced};
 }
 
-/* Writes the next plans that come before the first round (R7), and returns their number. */
-static uint32_t list_opening_plans(struct server_rounds *r, bool may_trace)
+/* Writes the next plans that come before a round with `size` random plans (R7, R10). Returns their
+ * number, which is 0 once the round itself is due. */
+static uint32_t list_plans_before_round(struct server_rounds *r, uint64_t size, bool may_trace)
 {
-    const uint32_t count = server_shapes_next(&r->shapes, r->worlds[false], r->drafts);
-    if (count > 0 || !may_trace || r->has_traced) {
+    const struct draft *world = r->worlds[false];
+    uint32_t count = 0;
+    while (server_walk_next_opening(r->walk, world, &r->drafts[count])) {
+        count++;
+    }
+    if (count == 0) {
+        count = server_shapes_next(&r->shapes, world, r->drafts);
+    }
+    if (count > 0 || r->has_walked) {
         return count;
     }
-    r->has_traced = true;
-    r->drafts[0] = run_without_faults(r, true);
-    return 1;
+
+    r->has_walked = true;
+    while (count < WALK_PLANS_PER_RANDOM * size &&
+           server_walk_next(r->walk, world, &r->drafts[count])) {
+        count++;
+    }
+    if (may_trace && r->round == 0) {
+        r->drafts[count++] = run_without_faults(r, true);
+    }
+    return count;
 }
 
 /* Writes the round's runs without faults to `out`, and returns their number (R3, R5). */
@@ -447,7 +478,7 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
     const uint32_t last_count = list_runs_without_faults(r, may_trace, last);
 
     begin_round(r, first);
-    *count = list_opening_plans(r, may_trace);
+    *count = list_plans_before_round(r, size, may_trace);
     r->opening_count += *count;
     if (*count > 0) {
         return r->drafts;
@@ -470,6 +501,7 @@ const struct draft *server_rounds_next(struct server_rounds *rounds, uint64_t fi
         r->drafts[r->count++] = last[i];
     }
     r->round++;
+    r->has_walked = false;
     *count = r->count;
     return r->drafts;
 }
@@ -485,5 +517,6 @@ struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_r
     rounds->pairs = server_pairs_new(arena, rules);
     rounds->has_ranges = worlds->range_count > 0;
     rounds->shapes = (struct server_shapes){.rules = rules, .has_ranges = rounds->has_ranges};
+    rounds->walk = server_walk_new(arena, &rounds->shapes);
     return rounds;
 }

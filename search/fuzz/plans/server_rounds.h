@@ -20,7 +20,9 @@
  *      settled start, since a bug of the first start may have hidden another.
  *  R8. In one plan of each round, all servers lose power while the leader's disk is slow.
  *  R9. Plans of pairs (server_pairs.h) take the places of two in three random plans and partitions, and
- *      of one in three once each pair has been chosen. */
+ *      of one in three once each pair has been chosen.
+ * R10. The walk (server_walk.h) has a turn before each round, and its opening precedes the shapes. Pairs
+ *      wait until each role has had each kind of fault alone. */
 #ifndef ORRERY_SEARCH_SERVER_ROUNDS_H
 #define ORRERY_SEARCH_SERVER_ROUNDS_H
 

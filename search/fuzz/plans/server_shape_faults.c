@@ -1,8 +1,10 @@
-/* search/fuzz/plans/server_shape_faults.c - adds the faults of a shape (server_shapes.h) to a plan. */
+/* search/fuzz/plans/server_shape_faults.c - adds the faults of a shape (server_shapes.h) or of the
+ * walk (server_walk.h) to a plan. */
 #include "search/fuzz/plans/planner.h"
 
 #include "checks/judge/servers/judge_recovery.h"
 #include "language/vms/scenario_vms.h"
+#include "search/fuzz/plans/server_fault_kinds.h"
 #include "sim/basics.h"
 
 #include <sys/param.h>
@@ -57,7 +59,7 @@ static bool strike(struct planner *p, const char *name, uint32_t vm, struct inje
         return false;
     }
     fault.row = catalog_named(name);
-    fault.target = catalog[fault.row].target == SCENARIO_VM ? vm : p->scenario->vms[vm].node;
+    fault.target = server_fault_target(p->scenario, fault.row, vm);
     fault.details = draw_details(p);
     planner_try_injection(p, fault);
     return p->plan.count > before;
@@ -113,12 +115,46 @@ static bool cut_power_of_slow_disk(struct planner *p, uint32_t vm)
     return cut_all_power(p, vm, p->from + slow.duration);
 }
 
-static bool fill_disk(struct planner *p, uint32_t vm)
+/* Returns how long a fault of the walk lasts. `outage_ns` outlasts the lease. */
+static sim_time length_of_single_fault(const struct planner *p,
+                                       const struct server_fault_kind *kind, sim_time outage_ns)
 {
-    const sim_time time = third_of_rest(p);
-    const sim_time delay = max_i64(time, servers_restart_delay(p->scenario, RECOVERY_GRACE_NS));
-    return strike(p, "guest-disk-full", vm,
-                  (struct injection){.start.at = p->from, .duration = time, .step_delay = delay});
+    if (server_fault_kind_has(kind, KIND_STOPS_SERVICES)) {
+        return POWER_CUT_NS;
+    }
+    return server_fault_kind_has(kind, KIND_NEEDS_DISK) ? third_of_rest(p) : outage_ns;
+}
+
+static bool add_single_fault(struct planner *p, struct single_fault single, sim_time outage_ns)
+{
+    const struct server_fault_kind *kind = &server_fault_kinds[single.kind];
+    if (!is_server(p, single.vm) || !server_fault_kind_fits(kind, p->scenario, single.vm)) {
+        return false;
+    }
+
+    struct injection fault = {.row = catalog_named(kind->row),
+                              .start.at = p->from,
+                              .duration = length_of_single_fault(p, kind, outage_ns)};
+    fault.target = server_fault_target(p->scenario, fault.row, single.vm);
+    /* The remainder of the details selects the container. */
+    const uint32_t containers = max_u32(servers_container_count(p->scenario, single.vm), 1);
+    fault.details = (draw_details(p) / containers * containers) + single.container;
+    if (catalog_restarts_later(&catalog[fault.row])) {
+        fault.step_delay =
+            max_i64(fault.duration, servers_restart_delay(p->scenario, RECOVERY_GRACE_NS));
+    }
+
+    planner_try_injection(p, fault);
+    return p->plan.count > 0;
+}
+
+static bool reset_connection(struct planner *p, struct server_connection connection)
+{
+    const char *keys = arena_print(&p->sketch->arena, "{from: \"%s\", to: \"%s\", port: %u}",
+                                   p->scenario->vms[connection.from_vm].name,
+                                   p->scenario->vms[connection.to_vm].name, connection.port);
+    return strike(p, "server-reset", connection.to_vm,
+                  (struct injection){.start = {.at = p->from, .connection = keys}});
 }
 
 /* Cuts a follower off, and stops the leader just before that follower is back. On two nodes, the
@@ -169,10 +205,10 @@ static bool add_faults(struct planner *p, const struct draft *draft, uint32_t le
         return cut_power_of_slow_disk(p, server_with_data(p, leader));
     case SHAPE_LEADER_KILLED:
         return take_away(p, "service-kill", leader, outage);
-    case SHAPE_LEADER_PAUSED:
-        return take_away(p, "service-pause", leader, outage);
-    case SHAPE_DISK_FULL:
-        return fill_disk(p, server_with_data(p, leader));
+    case SHAPE_SINGLE_FAULT:
+        return add_single_fault(p, draft->single, outage.duration);
+    case SHAPE_RESET:
+        return reset_connection(p, draft->connection);
     case SHAPE_STALE_FOLLOWER:
         return leave_stale_follower(p, leader, outage);
     case SHAPE_COMMAND:

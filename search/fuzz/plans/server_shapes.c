@@ -87,35 +87,11 @@ static void add_shape(struct stage *stage, enum catalog_family family, enum serv
                            takes_leader && stage->shapes->rules->servers.is_replicated});
 }
 
-/* Adds faults at the segments of a hand-over. These are known only for the first world. */
-static void add_hand_over_faults(struct stage *stage)
-{
-    static const struct {
-        enum hand_over_segment segment;
-        enum segment_fault_kind kind;
-    } faults[] = {{HAND_OVER_NEXT_ANSWER, SEGMENT_FAULT_RESET},
-                  {HAND_OVER_LAST_ANSWER, SEGMENT_FAULT_RESET},
-                  {HAND_OVER_LAST_REQUEST, SEGMENT_FAULT_RESET},
-                  {HAND_OVER_LAST_REQUEST, SEGMENT_FAULT_RECEIVER_POWER_CUT}};
-    const struct servers_window *window = &stage->shapes->rules->servers;
-    for (size_t i = 0; i < ARRAY_LENGTH(faults) && !stage->shapes->has_ranges; i++) {
-        const struct injection_point *point = &window->leaders.hand_over[faults[i].segment];
-        if (point_is_segment(point) && point->at < window->end) {
-            add(stage, FAMILY_CALLS,
-                (struct draft){.step = DRAFT_TARGETED_FAULT,
-                               .from = point->at,
-                               .point = *point,
-                               .segment_fault_kind = faults[i].kind});
-        }
-    }
-}
-
 /* Adds the shapes that need no lease. The partition comes before the power cut if the leader is sure. */
 static void add_first_shapes(struct stage *stage)
 {
     const struct servers_window *window = &stage->shapes->rules->servers;
     const bool is_sure = window->leaders.evidence >= LEADER_ACKNOWLEDGES;
-    add_hand_over_faults(stage);
     if (window->is_replicated && is_sure) {
         add_shape(stage, FAMILY_NETWORK, SHAPE_LEADER_CUT_OFF, FIRST_PARTITION_NS);
     }
@@ -147,6 +123,11 @@ static bool has_missed_lease(const struct server_shapes *shapes)
            shapes->rules->servers.leaders.term_count == 1;
 }
 
+sim_time server_shapes_pause(const struct server_shapes *shapes)
+{
+    return has_missed_lease(shapes) ? LONG_PARTITION_NS : server_shapes_outage(shapes);
+}
+
 /* Adds the longer partition of H2. */
 static void add_long_partition(struct stage *stage)
 {
@@ -160,19 +141,9 @@ static void add_outages(struct stage *stage)
     const struct servers_window *window = &stage->shapes->rules->servers;
     const sim_time outage = server_shapes_outage(stage->shapes);
     add_shape(stage, FAMILY_MACHINE, SHAPE_LEADER_KILLED, outage);
-    /* The others notice a kill at once, but a pause only by a timeout. */
-    add_shape(stage, FAMILY_MACHINE, SHAPE_LEADER_PAUSED,
-              has_missed_lease(stage->shapes) ? LONG_PARTITION_NS : outage);
-    if (window->may_settle) {
-        add_shape(stage, FAMILY_DISK, SHAPE_DISK_FULL, 0);
+    if (window->is_replicated) {
+        add_shape(stage, FAMILY_NETWORK, SHAPE_STALE_FOLLOWER, outage);
     }
-    if (!window->is_replicated) {
-        return;
-    }
-    if (outage > 0 && stage->from + outage < window->end) { /* The leader returns under load. */
-        add_shape(stage, FAMILY_NETWORK, SHAPE_LEADER_CUT_OFF, outage);
-    }
-    add_shape(stage, FAMILY_NETWORK, SHAPE_STALE_FOLLOWER, outage);
 }
 
 static void add_successor_fault(struct stage *stage)
@@ -192,20 +163,24 @@ static void add_commands(struct stage *stage)
     }
 }
 
+sim_time server_shapes_draw_start(const struct server_shapes *shapes, const struct draft *world)
+{
+    const struct servers_window *window = &shapes->rules->servers;
+    const struct chance chance = chance_key(shapes->rules->seed, "fuzz.shape", "");
+    const uint64_t slots = servers_fork_slots(window);
+    const uint64_t slot = (slots / 8) + chance_below(chance, world->number, max_u64(slots / 4, 1));
+    return servers_fork_time(window, slot);
+}
+
 uint32_t server_shapes_next(struct server_shapes *shapes, const struct draft *world,
                             struct draft out[SHAPES_STAGE_MAX])
 {
     static void (*const stages[])(struct stage *) = {add_first_shapes,    add_rival_partitions,
                                                      add_long_partition,  add_outages,
                                                      add_successor_fault, add_commands};
-    const struct servers_window *window = &shapes->rules->servers;
-    const uint64_t slots = servers_fork_slots(window);
-    const uint64_t slot =
-        (slots / 8) + chance_below(chance_key(shapes->rules->seed, "fuzz.shape", ""), world->number,
-                                   MAX(slots / 4, 1));
     struct stage stage = {.shapes = shapes,
                           .world = world,
-                          .from = servers_fork_time(window, slot),
+                          .from = server_shapes_draw_start(shapes, world),
                           .drafts = out,
                           .rival = shapes->rival};
     while (stage.count == 0 && shapes->stage < ARRAY_LENGTH(stages)) {

@@ -1,5 +1,6 @@
-/* search/fuzz/plans/server_shapes.h - the first plans among servers: the shapes of faults that most
- * published bugs need.
+/* search/fuzz/plans/server_shapes.h - the first plans among servers. They learn how the servers replace
+ * their leader, and try a few *shapes* of faults that many published bugs need, such as a power cut of all
+ * servers. The walk (server_walk.h) has the other faults of one server.
  *
  *  H1. Each shape that fits the world and the rules has one plan, before any random plan. It begins
  *      early in the window, so that the workload goes on meanwhile.
@@ -43,5 +44,9 @@ void server_shapes_learn(struct server_shapes *shapes, const struct draft *draft
 bool server_shapes_follow(const struct server_shapes *shapes, struct draft *out);
 /* Returns the length of an outage that outlasts the lease, or 0 if that is unknown. */
 sim_time server_shapes_outage(const struct server_shapes *shapes);
+/* Returns the same for a pause of the leader (H2). */
+sim_time server_shapes_pause(const struct server_shapes *shapes);
+/* Draws an instant early in the window, if possible just after an acknowledged change (H1). */
+sim_time server_shapes_draw_start(const struct server_shapes *shapes, const struct draft *world);
 
 #endif

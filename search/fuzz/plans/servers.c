@@ -394,13 +394,20 @@ bool servers_may_strike_alone(const struct scenario *scenario, uint32_t vm,
            !is_setup_job(scenario, vm, program->name);
 }
 
-const char *servers_container(const struct scenario *scenario, uint32_t vm, uint32_t index)
+uint32_t servers_container_count(const struct scenario *scenario, uint32_t vm)
 {
     const struct scenario_guest *guest = &scenario->vms[vm].guest;
     uint32_t count = 0;
     for (uint32_t i = 0; i < guest->program_count; i++) {
         count += servers_may_strike_alone(scenario, vm, &guest->programs[i]);
     }
+    return count;
+}
+
+const char *servers_container(const struct scenario *scenario, uint32_t vm, uint32_t index)
+{
+    const struct scenario_guest *guest = &scenario->vms[vm].guest;
+    const uint32_t count = servers_container_count(scenario, vm);
     for (uint32_t i = 0, seen = 0; i < guest->program_count && count > 0; i++) {
         if (servers_may_strike_alone(scenario, vm, &guest->programs[i]) &&
             seen++ == index % count) {
@@ -436,6 +443,18 @@ static bool is_client(const struct scenario *scenario, uint32_t vm)
 bool servers_is_server(const struct scenario *scenario, uint32_t vm)
 {
     return scenario->vms[vm].guest.image != NULL && !is_client(scenario, vm);
+}
+
+bool servers_are_peers(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    const struct scenario_guest *one = &scenario->vms[a].guest;
+    const struct scenario_guest *other = &scenario->vms[b].guest;
+    bool are = servers_is_server(scenario, a) && servers_is_server(scenario, b) &&
+               one->image == other->image && one->program_count == other->program_count;
+    for (uint32_t i = 0; are && i < one->program_count; i++) {
+        are = strcmp(one->programs[i].name, other->programs[i].name) == 0;
+    }
+    return are;
 }
 
 bool servers_run_on(const struct scenario *scenario, uint32_t node)

@@ -30,6 +30,7 @@
 #include "search/fuzz/plans/catalog.h"
 #include "search/fuzz/plans/server_leaders.h"
 #include "search/fuzz/plans/sketch.h"
+#include "search/fuzz/plans/walk_map.h"
 
 #define SERVERS_ACKS_MAX        64U  /* The size of the sample of acknowledged changes. */
 #define SERVERS_MEMBERS_MAX     256U /* of all workloads together */
@@ -73,6 +74,7 @@ struct servers_window {
     uint32_t member_count;
     uint32_t client_containers; /* A set of stations (server_containers.h). */
     struct server_leaders leaders;
+    struct walk_map walk;
     uint32_t fault_kinds;           /* The result of server_fault_kinds_of. */
     bool has_followers, has_copies; /* Servers run on several nodes, and several have disks. */
     uint32_t command_count,
@@ -118,9 +120,12 @@ bool servers_holds_spared(const struct scenario *scenario, struct scenario_part 
 /* Returns the VM's isolated container number `index`, modulo their count, or NULL if it has none.
  * Spared containers and set-up jobs do not count. */
 const char *servers_container(const struct scenario *scenario, uint32_t vm, uint32_t index);
+uint32_t servers_container_count(const struct scenario *scenario, uint32_t vm);
 
 /* Returns whether the VM is a server: it boots an image and is not a mere client. */
 bool servers_is_server(const struct scenario *scenario, uint32_t vm);
+/* Returns whether both VMs are servers, with the same image and services of the same names. */
+bool servers_are_peers(const struct scenario *scenario, uint32_t a, uint32_t b);
 /* Returns whether a server starts on the node. */
 bool servers_run_on(const struct scenario *scenario, uint32_t node);
 uint32_t servers_count_nodes(const struct scenario *scenario);

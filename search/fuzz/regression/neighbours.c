@@ -169,25 +169,13 @@ static bool reseed(struct neighbour *n)
 
 /* ---- roles (N5) ---- */
 
-static bool are_peers(const struct scenario *scenario, uint32_t a, uint32_t b)
-{
-    const struct scenario_guest *one = &scenario->vms[a].guest;
-    const struct scenario_guest *other = &scenario->vms[b].guest;
-    bool are = servers_is_server(scenario, a) && servers_is_server(scenario, b) &&
-               one->image == other->image && one->program_count == other->program_count;
-    for (uint32_t i = 0; are && i < one->program_count; i++) {
-        are = strcmp(one->programs[i].name, other->programs[i].name) == 0;
-    }
-    return are;
-}
-
 /* Returns the VM that is `turns` places further in the circle of its peers. */
 static uint32_t peer_of(const struct scenario *scenario, uint32_t vm, uint32_t turns)
 {
     uint32_t peer = vm;
     while (turns > 0 && servers_is_server(scenario, vm)) {
         peer = (peer + 1) % scenario->vm_count;
-        turns -= are_peers(scenario, vm, peer);
+        turns -= servers_are_peers(scenario, vm, peer);
     }
     return peer;
 }

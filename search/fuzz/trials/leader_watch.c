@@ -200,6 +200,31 @@ static bool find_hand_over(const struct leader_watch *watch, sim_time from, uint
     return has_any;
 }
 
+static bool has_port(const struct walk_stop *stop, uint16_t port)
+{
+    for (uint32_t i = 0; i < stop->connection_count; i++) {
+        if (stop->connections[i].port == port) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void leader_watch_list_connections(const struct leader_watch *watch, struct walk_stop *stop)
+{
+    if (watch == NULL) {
+        return;
+    }
+    for (const struct message *each = first_since(watch, stop->at);
+         each != NULL && stop->connection_count < WALK_CONNECTIONS_MAX; each = each->next) {
+        const struct guest_connections *used = &each->segment.connection;
+        if (each->segment.opened_at < stop->at && !has_port(stop, used->port)) {
+            stop->connections[stop->connection_count++] = (struct server_connection){
+                .from_vm = used->client.index, .to_vm = used->server.index, .port = used->port};
+        }
+    }
+}
+
 /* ---- acknowledgements ---- */
 
 /* Returns the history of the workload with the most acknowledged changes, or an empty one. */

@@ -28,5 +28,8 @@ struct server_takeover leader_watch_takeover(const struct leader_watch *watch,
                                              const struct run_result *result,
                                              const struct server_leaders *leaders,
                                              struct server_absence absence);
+/* Gives the stop the connections between servers that are open at its instant and still carry data
+ * afterwards. Of several to the same port, it takes the one that is used next. */
+void leader_watch_list_connections(const struct leader_watch *watch, struct walk_stop *stop);
 
 #endif

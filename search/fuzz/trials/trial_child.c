@@ -26,6 +26,7 @@
 #include "search/fuzz/trials/settle.h"
 #include "search/fuzz/trials/signal_watch.h"
 #include "search/fuzz/trials/tracer.h"
+#include "search/fuzz/trials/walk_survey.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "testbed/agents/profile_log.h"
@@ -49,7 +50,7 @@ struct variant {
     struct trial_child *child;
     const struct draft *draft; /* NULL unless the variant is a plan. */
     struct plan plan;
-    const struct agents *agents; /* Those of a plan's run, or NULL. */
+    const struct agents *agents; /* Those of a run that this file drives, or NULL. */
     struct tracer *tracer;
     struct guest_tracer *guest_tracer;
     struct leader_watch *leader_watch;
@@ -309,6 +310,7 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         verdict.window = booted_window(result);
         verdict.window.leaders =
             leader_watch_leaders(variant->leader_watch, result, verdict.window.begin);
+        walk_survey(&verdict.window, result, variant->leader_watch, variant->agents);
     } else if (variant->draft != NULL) {
         verdict.takeover = leader_watch_takeover(variant->leader_watch, result,
                                                  &child->batch->plans->rules->servers.leaders,
@@ -420,6 +422,7 @@ static void drive_run(struct run *run, void *context)
 static void drive_watching_leader(struct run *run, void *context)
 {
     struct variant *variant = context;
+    variant->agents = run_world(run)->agents;
     variant->leader_watch = leader_watch_new(run);
     (void)run_progress_go(run, variant->scenario, post_progress, variant);
 }

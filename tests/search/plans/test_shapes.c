@@ -93,18 +93,16 @@ Test(shapes, come_first_outlast_the_lease_and_follow_the_leader)
         const char *plans;
     } cases[] = {
         {FAMILIES_DEFAULT, 2, true,
-         "server-isolated 2 40s; servers-power-cut 2 1s; service-kill 2 4s; service-pause 2 4s; "
-         "guest-disk-full 2 5s; server-isolated 2 4s; server-isolated 1 4s, service-kill 2 4s; "
-         "server-isolated 2 4s, then 3 4s; "},
+         "server-isolated 2 40s; servers-power-cut 2 1s; service-kill 2 4s; "
+         "server-isolated 1 4s, service-kill 2 4s; service-kill 2 4s, then 3 4s; "},
         {1U << FAMILY_NETWORK, 50, true,
          "server-isolated 2 40s; server-isolated 2 90s; server-isolated 1 76s; "
          "server-isolated 2 90s, then 3 76s; "},
         {1U << FAMILY_NETWORK, 20, false, "server-isolated 2 40s; server-isolated 1 31s; "},
-        {1U << FAMILY_MACHINE, 999, true,
-         "servers-power-cut 2 1s; service-kill 2 5s; service-pause 2 5s; "},
+        {1U << FAMILY_MACHINE, 999, true, "servers-power-cut 2 1s; service-kill 2 5s; "},
         {1U << FAMILY_NETWORK | 1U << FAMILY_MACHINE, 999, true,
          "server-isolated 2 40s; servers-power-cut 2 1s; server-isolated 2 90s; service-kill 2 5s; "
-         "service-pause 2 90s; server-isolated 1 5s, service-kill 2 5s; "},
+         "server-isolated 1 5s, service-kill 2 5s; "},
         {1U << FAMILY_CLOCK, 2, true, ""},
     };
 
@@ -122,22 +120,21 @@ Test(shapes, come_first_outlast_the_lease_and_follow_the_leader)
 Test(shapes, strike_the_server_that_leads_at_their_time)
 {
     struct plan_rules rules = base_rules;
-    rules.families = 1U << FAMILY_DISK;
+    rules.families = 1U << FAMILY_MACHINE;
     rules.servers.leaders.terms[1] = (struct leader_term){.vm = 2, .since = 2 * SIM_S};
     rules.servers.leaders.terms[2] = (struct leader_term){.vm = 0, .since = 20 * SIM_S};
     rules.servers.leaders.term_count = 3;
     const struct report_text plans = first_plans(&rules, 0, true);
-    cr_expect_str_eq(plans.bytes, "guest-disk-full 3 5s; ");
+    cr_expect_str_eq(plans.bytes, "servers-power-cut 3 1s; service-kill 3 5s; ");
 }
 
 Test(shapes, correct_a_wrong_guess_of_the_leader)
 {
     struct plan_rules rules = base_rules;
-    rules.families = 1U << FAMILY_NETWORK | 1U << FAMILY_DISK;
+    rules.families = 1U << FAMILY_NETWORK;
     rules.servers.leaders = (struct server_leaders){
         .terms = {{.vm = 2}}, .term_count = 1, .rivals = {0, 1}, .rival_count = 2};
     const struct report_text plans = first_plans(&rules, 20 * SIM_S, false);
-    cr_expect_str_eq(plans.bytes,
-                     "server-isolated 3 40s; server-isolated 1 40s; "
-                     "server-isolated 2 40s; guest-disk-full 2 5s; server-isolated 1 31s; ");
+    cr_expect_str_eq(plans.bytes, "server-isolated 3 40s; server-isolated 1 40s; "
+                                  "server-isolated 2 40s; server-isolated 1 31s; ");
 }
