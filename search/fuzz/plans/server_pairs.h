@@ -1,92 +1,100 @@
-/* search/fuzz/plans/server_pairs.h - chooses plans that cover pairs of an event and a fault.
+/* search/fuzz/plans/server_pairs.h - chooses the plans in which a fault strikes while the servers deal
+ * with something else.
  *
- * An *event* is a kind of fault (server_fault_kinds.h) or an offered command. A *pair* adds a fault, the
- * members that both strike, and their timing. The loss of the leader stands for a change of the leader,
- * and the time just after a kill or a power cut for a recovery.
+ * That other thing is the *event*: an earlier fault (server_fault_kinds.h), or a command that a service
+ * offers. A *pair* names an event, a fault, the member that each strikes, and their timing. For example,
+ * the pair "kill on the leader: partition on a follower, across its end" becomes:
  *
- *     ── event ─ fault ─ fault ──── the servers work again ──── event ─ fault ──── ...
- *        └──── an episode ────┘
+ *     leader     ──── killed ──────────── recovers ───────────►
+ *     follower   ──────────── cut off ──────────────── back ──►
  *
- *  Q1. Each plan takes the pairs that have been chosen least, and among those the heaviest, with a random
- *      factor. The fault of an episode's first pair may be the event of a second.
- *  Q2. The first plans *study* a kill and each command: they measure how long the event takes, and trace
- *      it. Each kind of call by which it changes or syncs a file gives pairs with a fault at that call.
- *      Such pairs have plans of their own, which take turns with the others.
- *  Q3. A command, or a fault that harms data, appears in a plan only if the plan's first pair has it. A
- *      bug that it shows alone therefore hides few other pairs.
- *  Q4. The choice depends only on the seed, and on runs that every shard repeats.
+ * The module lists all pairs that the world and the options allow, and hands out a few for each plan.
+ * server_pair_faults.c turns them into faults.
  *
- * server_pair_faults.c turns pairs into faults. */
+ *  Q1. A plan takes the pairs that have been chosen least often. Among these it prefers high weights,
+ *      with a random factor. Two pairs can be *chained*: the fault of the first is the event of the
+ *      second. One pair or one chain is an *episode*, and the servers get time to work between episodes.
+ *  Q2. A *study* is one of the first plans, which only kills the leader or runs a command. It measures how
+ *      long the event takes, and traces the calls that change or sync files. Each kind of such a call
+ *      gives further pairs, whose fault strikes at that call. Every second plan has pairs of this sort.
+ *  Q3. A command, or a fault that harms data, appears in a plan only if the plan's first pair has it.
+ *      Such an event may show a bug by itself, and would then spoil every plan that contains it.
+ *  Q4. The choice depends only on the seed, and on runs that every shard repeats. */
 #ifndef ORRERY_SEARCH_SERVER_PAIRS_H
 #define ORRERY_SEARCH_SERVER_PAIRS_H
 
 #include "search/fuzz/plans/plan.h"
 #include "search/fuzz/plans/server_fault_kinds.h"
 
-/* A single server is its own leader. */
+/* Whom an event or a fault strikes. A single server is its own leader. */
 enum pair_member { PAIR_LEADER, PAIR_FOLLOWER, PAIR_ALL, PAIR_MEMBERS };
 
 enum pair_timing {
-    PAIR_AFTER,  /* The fault begins just after the event. */
-    PAIR_ACROSS, /* It begins during the event, and ends after it. */
-    PAIR_WITHIN, /* It also ends during the event, so the members return in the other order. */
-    PAIR_AT_CALL,
+    PAIR_AFTER,   /* The fault begins just after the event, and so meets the recovery. */
+    PAIR_ACROSS,  /* The fault begins during the event, and ends after the event. */
+    PAIR_WITHIN,  /* The fault begins and ends during the event. */
+    PAIR_AT_CALL, /* The fault begins at a call that the event causes (Q2). */
 };
 
-/* What a run shows of its first injected item, counted from the item's start for a command, and from
- * its end for a fault. The struct has no pointers, so it can be sent through a pipe. */
+/* What a study has measured (Q2). The struct has no pointers, so it can be sent through a pipe. */
 struct event_study {
-    uint32_t vm, details; /* Those of its injection. */
+    uint32_t vm, details; /* The target and the details of the event's injection. */
+    /* The start of the command, or the end of the kill. The next two times count from here. */
     sim_time counted_from;
-    sim_time over_ns;    /* The command has ended, or a service is ready again. */
-    sim_time working_ns; /* A change has succeeded since then, if one ever did. */
+    sim_time over_ns;    /* Until the command had ended, or a service was ready again. */
+    sim_time working_ns; /* Until the next change succeeded; `over_ns` if none did. */
 };
 
 struct server_pair {
     struct server_pair *next;
-    const char *name;
-    const struct server_fault_kind *event; /* NULL for a command. */
-    uint32_t command;                      /* Its number for servers_command. */
-    const struct server_fault_kind *fault; /* NULL at a call. */
+    const char *name;                      /* The name that the results show. */
+    const struct server_fault_kind *event; /* NULL if the event is a command. */
+    uint32_t command;                      /* The command's number for servers_command. */
+    const struct server_fault_kind *fault; /* NULL with PAIR_AT_CALL. */
     enum pair_member event_member, fault_member;
     enum pair_timing timing;
-    /* Only with PAIR_AT_CALL. The point's time is counted as in struct event_study. */
+    /* The call and the fault of PAIR_AT_CALL. The call's time counts from the study's `counted_from`. */
     const struct injection_point *point;
     enum guest_fault_kind call_fault;
-    uint32_t weight, times_chosen;
+    uint32_t weight, times_chosen; /* See Q1. */
 };
 
-/* The pairs of one plan, and the times that it needs. */
+/* The pairs of one plan, and the measurements from which their times are drawn. */
 struct pair_plan {
     uint32_t count;
     struct pair_step {
         const struct server_pair *pair;
-        bool is_chained; /* Its event is the fault of the previous step. */
+        bool is_chained; /* The pair's event is the fault of the previous step. */
     } steps[PLAN_PAIRS_MAX];
-    sim_time outage_ns; /* So long a fault outlasts the lease. */
-    uint32_t successor; /* The VM that was seen to replace the leader, or SIM_NONE. */
-    struct event_study recovery, commands[SERVERS_COMMANDS_MAX];
+    sim_time outage_ns;          /* A fault of this length outlasts the leader's lease. */
+    uint32_t successor;          /* The VM that was seen to replace the leader, or SIM_NONE. */
+    struct event_study recovery; /* The study of the kill. */
+    struct event_study commands[SERVERS_COMMANDS_MAX];
 };
 
 struct server_pairs;
 
 /* Lists the pairs that the world and the rules allow, in `arena`. `rules` is borrowed. */
 struct server_pairs *server_pairs_new(struct arena *arena, const struct plan_rules *rules);
-/* Notes the result of a draft with `studies_event`. Call it before adding the points of that run. */
+
+/* Stores the result of a study, which is a draft with `studies_event`. */
 void server_pairs_add_study(struct server_pairs *pairs, const struct draft *draft,
                             struct event_study study);
-/* Adds the pair of that draft's event and a fault at one of its points. A lower `priority` is tried
- * sooner, and 0 never. */
+/* Adds the pair of a study's event and a fault at a call that the study has traced. The study must have
+ * been stored. A lower `priority` is tried sooner, but 0 adds no pair. */
 void server_pairs_add_call(struct server_pairs *pairs, const struct draft *draft,
                            const struct injection_point *point, enum guest_fault_kind fault,
                            uint32_t priority);
-/* Notes a point of a run without faults. Pairs at its kind of call then come last. */
+/* Notes a call that the servers make without any event too. Targeted faults cover such calls, so their
+ * pairs get the lowest weight. */
 void server_pairs_add_routine(struct server_pairs *pairs, const struct injection_point *point);
-/* Returns the first of all pairs, or NULL. */
+
+/* Returns the head of the list of all pairs, or NULL. */
 const struct server_pair *server_pairs_first(const struct server_pairs *pairs);
 /* Returns whether some pair has not been chosen yet. */
 bool server_pairs_has_untried(const struct server_pairs *pairs);
-/* Chooses the pairs of the next plan, in the arena. Returns NULL if the world has none. */
+/* Chooses the pairs of the next plan, and allocates the result in the arena. Returns NULL if the world
+ * has no pairs. The last two arguments become the fields of that name; `outage_ns` is 0 if unknown. */
 const struct pair_plan *server_pairs_choose(struct server_pairs *pairs, sim_time outage_ns,
                                             uint32_t successor);
 
