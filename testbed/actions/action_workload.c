@@ -192,7 +192,8 @@ static const struct schema_key workload_keys[] = {
      .unit = QUANTITY_TIME,
      .min = SIM_S,
      .max = YEAR,
-     .derived = "20 times `timeout`, and at least 1min; 3min for a `template`",
+     .derived =
+         "20 times `timeout`, at least 1min, and more after a long outage; 3min for a `template`",
      .meaning = "How long they have for that."},
     {.name = "list-from",
      AT(scenario_workload, list_from),

@@ -482,6 +482,15 @@ bool workload_others_go_on(const struct timeline_item *item)
     return go_on;
 }
 
+/* Returns how long the checkup may take (U13). */
+static sim_time time_allowed(const struct workload_checkup *c)
+{
+    if (yaml_tree_get(c->as->source, "checkup-timeout") != NULL) {
+        return c->as->checkup_ns;
+    }
+    return judge_servers_checkup_time(c->as->checkup_ns, judge_servers_longest_outage(c->judge));
+}
+
 /* Starts the checkup and sets its deadline. The checkup starts again after each new fault. */
 static void set_limit(struct workload_checkup *c)
 {
@@ -493,7 +502,7 @@ static void set_limit(struct workload_checkup *c)
         forget_answers(c);
         c->round = c->turn = 0;
         c->began_at = now;
-        c->limit = min_i64(now + c->as->checkup_ns, last >= now ? last : SIM_NEVER);
+        c->limit = min_i64(now + time_allowed(c), last >= now ? last : SIM_NEVER);
     }
 }
 

@@ -29,7 +29,8 @@
  * U10. A server that accepts a write is no standby, so a full checkup waits all its time for a read of it.
  * U11. A read that succeeds after its timeout shows that the member answers, so its list is judged too.
  * U12. With `recovers-within`, it fails after a missed recovery (judge_recovery.h), even if a restart has
- *      cured the servers since. */
+ *      cured the servers since.
+ * U13. After a long outage it waits for the back-off of TCP, unless the scenario states its timeout. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 

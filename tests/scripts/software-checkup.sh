@@ -58,6 +58,17 @@ expect_run 5 "$(work "$writes, read: \"after 90 exit 1|read\"")" w.linearizable
 expect_run 0 "$(work "$writes, read: \"if {server} db read|after 400 read|after 90 exit 1|read\""),
     {at: 0s, as: v, workload: {vm: other, for: 3s, $adds, list: list}}, ${fault/at: 900ms/when: v.end}" w.linearizable
 
+# A replica catches up 69 s after the faults. That is in time only after a long outage, and without a stated timeout.
+while read -r status first_for timeout; do
+    expect_run "$status" "$(work "$adds"', list: "if {server} db list|after 12000 list|exit 0"' | sed "s/checkup-timeout: 8s,/$timeout/"),
+        {at: 1s, fault: {machine: other, clock-drift: 1ppm, for: $first_for}}, {at: 26s, fault: {machine: db, clock-drift: 1ppm, for: 25s}}" \
+        'w.lost == 0' --set end.at-most=5min
+done <<END
+0 26s
+1 24s
+1 26s checkup-timeout: 1min,
+END
+
 # ---- who has to answer ----
 # The first fault comes before the first answer. `other` answers until 0.9 s, and has had a fault by then.
 late() { # KEYS

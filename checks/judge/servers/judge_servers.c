@@ -1,6 +1,7 @@
 #include "checks/judge/servers/judge_servers.h"
 
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_fencing.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_templates.h"
@@ -8,6 +9,10 @@
 #include "language/timeline/action.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
+
+/* The longest pause between two retransmissions of Linux's TCP. */
+#define BACK_OFF_NS_MAX (2 * SIM_MINUTE)
 
 struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
 {
@@ -44,6 +49,40 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
         all.last = fenced_at > all.last ? fenced_at : all.last;
     }
     return all;
+}
+
+/* Returns the latest end of the faults that acted at this instant, or the instant if none did. */
+static sim_time end_of_faults_at(const struct judge *judge, sim_time at)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    sim_time end = at;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_item *item = judge_item(judge, i);
+        if (scenario->timeline[i].kind == SCENARIO_FAULT && item->started_at <= at &&
+            item->ended_at != SIM_NEVER) {
+            end = max_i64(end, item->ended_at);
+        }
+    }
+    return end;
+}
+
+sim_time judge_servers_longest_outage(const struct judge *judge)
+{
+    sim_time longest = 0;
+    for (uint32_t i = 0; i < judge_scenario(judge)->item_count; i++) {
+        const sim_time start = judge_action_start(judge, i);
+        sim_time end = start;
+        while (end_of_faults_at(judge, end) > end) {
+            end = end_of_faults_at(judge, end);
+        }
+        longest = max_i64(longest, end - start);
+    }
+    return longest;
+}
+
+sim_time judge_servers_checkup_time(sim_time usual_ns, sim_time outage_ns)
+{
+    return max_i64(usual_ns, min_i64(outage_ns, BACK_OFF_NS_MAX) + (usual_ns / 2));
 }
 
 static bool has_stopped(const struct judge *judge, uint32_t vm)

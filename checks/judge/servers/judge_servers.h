@@ -11,6 +11,13 @@ struct judge_disturbances {
     sim_time first, last; /* SIM_NEVER and 0 if there was none */
 };
 struct judge_disturbances judge_servers_disturbances(const struct judge *judge);
+/* Returns the longest time for which faults have acted without a break. Faults that have not ended do
+ * not count. */
+sim_time judge_servers_longest_outage(const struct judge *judge);
+/* Returns how long a checkup of `usual_ns` lasts after an outage. TCP doubles its pauses up to two
+ * minutes, so its next attempt can come as long after the outage as that has lasted. The servers then
+ * still get half of the usual time. */
+sim_time judge_servers_checkup_time(sim_time usual_ns, sim_time outage_ns);
 
 /* Returns when an item stopped acting, or SIM_NEVER. A fault that strikes once, such as a kill without
  * `for`, has no end in the timeline, and stops acting at its start. */

@@ -2,6 +2,7 @@
  * moves the end of the run. */
 #include "search/fuzz/plans/planner.h"
 
+#include "checks/judge/servers/judge_servers.h"
 #include "language/expression/expectation_reads.h"
 #include "language/scenario_load.h"
 #include "language/timeline/scenario_timeline.h"
@@ -60,9 +61,14 @@ void planner_set_end(struct planner *p)
 
 void planner_set_server_end(struct planner *p)
 {
+    sim_time checkup_ns = 0;
+    if (p->plan.count > 0) {
+        checkup_ns = judge_servers_checkup_time(p->rules->servers.checkup_ns,
+                                                roundup(planner_faults_end(p) - p->from, SIM_S));
+    }
     servers_set_end(p->sketch, &p->original_end, p->plan.window_ns,
                     planner_healed_at(p) + planner_offers_ns(p) - p->plan.window_ns,
-                    p->rules->recovery_ns, p->plan.count > 0 ? p->rules->servers.checkup_ns : 0);
+                    p->rules->recovery_ns, checkup_ns);
 }
 
 void planner_set_cluster_end(struct planner *p)
