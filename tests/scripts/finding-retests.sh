@@ -50,6 +50,14 @@ if is_long 'a bug that an edit has moved to later operations'; then
     retest 1 '.failing_neighbour > .passes_needed' later.yaml
 fi
 
+# This half of a fix keeps the store aside during a restart, and loses it if that is interrupted.
+echo '[ -e /tmp/old ] && { cat /tmp/set >/tmp/old; rm /tmp/set; sleep 1; }; touch /tmp/old; cat /tmp/old >>/tmp/set; exec sleep 1000' >root/server
+build_images it.yaml
+sed 's/add: "/&test -e \/tmp\/set \&\& /' $finding >half.yaml
+retest 1 '.passed == .passes_needed' half.yaml --artifacts failed
+expect_said 'one more fault'
+expect_exit 1 "$orrery" run failed/half.yaml/neighbour.yaml
+
 # ---- The second checkout has the fix. ----
 
 cd ../second && sed -i 's/>/>>/' root/server && build_images it.yaml

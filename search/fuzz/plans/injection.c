@@ -506,12 +506,11 @@ static const char *draw_alternative(struct writer *w, const char *at)
     return arena_copy(&w->sketch->arena, chosen, strcspn(chosen, "|>"));
 }
 
-/* Returns a name of the form "fuzzN" that no part of the scenario has. */
-static const char *unused_name(struct writer *w)
+const char *injection_unused_name(const struct scenario *scenario, struct sketch *sketch)
 {
-    for (uint32_t number = w->sketch->injected + 1;; number++) {
-        const char *name = arena_print(&w->sketch->arena, "fuzz%u", number);
-        if (scenario_find(w->scenario, name).kind == SCENARIO_NO_PART) {
+    for (uint32_t number = sketch->injected + 1;; number++) {
+        const char *name = arena_print(&sketch->arena, "fuzz%u", number);
+        if (scenario_find(scenario, name).kind == SCENARIO_NO_PART) {
             return name;
         }
     }
@@ -672,7 +671,7 @@ const char *injection_text(const struct injection *injection, const struct scena
         needs_missing_disk(injection, scenario)) {
         return NULL;
     }
-    w.name = unused_name(&w);
+    w.name = injection_unused_name(scenario, sketch);
     const char *items = steps_to_items(&sketch->arena, action, injection->step_delay);
     const char *text = arena_print(&sketch->arena, "{%s, %s", trigger_keys(&w, &injection->start),
                                    expand_pattern(&w, "{", items) + 1);

@@ -59,6 +59,8 @@ sim_time injection_duration(const struct injection *injection);
 /* Appends to `down` the parts that the injection takes down, which are at most two. */
 void injection_add_down(const struct injection *injection, const struct scenario *scenario,
                         struct scenario_parts *down);
+/* Returns a name of the form "fuzzN" that no part of the scenario has, in the sketch's arena. */
+const char *injection_unused_name(const struct scenario *scenario, struct sketch *sketch);
 /* Returns the injection's timeline items as YAML for sketch_inject, in the sketch's arena.
  * Returns NULL if the scenario lacks an item or a disk that the injection needs. */
 const char *injection_text(const struct injection *injection, const struct scenario *scenario,

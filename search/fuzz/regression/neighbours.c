@@ -5,8 +5,11 @@
 #include "language/scenario_load.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
+#include "language/yaml/yaml_flow.h"
+#include "search/fuzz/plans/injection.h"
 #include "search/fuzz/plans/servers.h"
 #include "search/fuzz/regression/plan_items.h"
+#include "sim/basics.h"
 #include "sim/chance.h"
 
 #include <inttypes.h>
@@ -18,6 +21,8 @@
 #define JITTER_US         50         /* It gives even the shortest delay another value. */
 #define NTH_SPREAD        2
 #define PREEMPTION_FACTOR 3
+/* The added fault of a harder neighbour takes a recovery to last this long. */
+#define RECOVERY_MS 1000
 
 struct neighbour {
     struct sketch *sketch;
@@ -256,7 +261,9 @@ bool neighbour_make(struct sketch *sketch, uint32_t number)
     return is_reseeded;
 }
 
-bool neighbour_make_later(struct sketch *sketch, uint32_t number)
+/* ---- distant neighbours (N7, N8) ---- */
+
+static bool make_later(struct sketch *sketch, uint32_t number)
 {
     struct neighbour n = {.sketch = sketch};
     int64_t step = STEP_MAX + 1;
@@ -274,4 +281,95 @@ bool neighbour_make_later(struct sketch *sketch, uint32_t number)
         }
     }
     return has_count;
+}
+
+/* Returns whether the item takes a server away for a limited time. */
+static bool is_outage(const struct yaml_node *item)
+{
+    static const char *const keys[] = {"kill", "pause", "crash", "reboot", "partition", "cut-off"};
+    const struct yaml_node *fault = yaml_tree_get(item, "fault");
+    for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
+        if (yaml_tree_get(fault, keys[i]) != NULL) {
+            return yaml_tree_get(fault, "for") != NULL;
+        }
+    }
+    return false;
+}
+
+static bool is_fault_of_its_own(const struct yaml_node *item)
+{
+    return yaml_tree_get(item, "fault") != NULL && !sketch_is_undo(item);
+}
+
+/* Returns one of the added items that pass the test, or NULL. */
+static const struct yaml_node *draw_item(struct neighbour *n,
+                                         bool (*test)(const struct yaml_node *))
+{
+    const struct yaml_node *chosen = NULL;
+    int64_t seen = 0;
+    for (struct yaml_node *item = NULL; (item = plan_items_next(n->sketch->root, item)) != NULL;) {
+        if (test(item)) {
+            seen++;
+            if (draw(n, 1, seen) == 1) {
+                chosen = item;
+            }
+        }
+    }
+    return chosen;
+}
+
+/* Adds an item with the fault `outage`. It begins during the fault `first`, and lasts beyond the recovery from it.
+ * On the same server, it begins during that recovery. Returns the new item. */
+static struct yaml_node *add_outage(struct neighbour *n, const struct yaml_node *outage,
+                                    const struct yaml_node *first, bool is_same_server)
+{
+    struct sketch *sketch = n->sketch;
+    const struct yaml_node *length = yaml_tree_get(yaml_tree_get(first, "fault"), "for");
+    const int64_t length_ms = plan_items_quantity(length, QUANTITY_TIME) / SIM_MS;
+    int64_t delay_ms = draw(n, 0, length_ms);
+    if (is_same_server) {
+        delay_ms = length_ms + draw(n, 1, RECOVERY_MS);
+    }
+
+    struct yaml_node *item =
+        sketch_inject(sketch, arena_print(&sketch->arena, "{when: x, delay: %s, fault: %s}",
+                                          sketch_time(sketch, delay_ms * SIM_MS),
+                                          yaml_flow_text(&sketch->arena, outage)));
+    set_text(yaml_tree_get(item, "when"),
+             arena_print(&sketch->arena, "%s.start", plan_item_name(first)));
+    set_text(yaml_tree_get(yaml_tree_get(item, "fault"), "for"),
+             sketch_time(sketch, (max_i64(length_ms - delay_ms, 0) + RECOVERY_MS) * SIM_MS));
+    return item;
+}
+
+static bool make_harder(struct sketch *sketch, uint32_t number)
+{
+    struct neighbour n = {.sketch = sketch, .chance = chance_key(number, "finding.harder", "")};
+    const struct yaml_node *outage = draw_item(&n, is_outage);
+    const struct yaml_node *first = draw_item(&n, is_fault_of_its_own);
+    struct scenario *scenario = sketch_load(sketch, NULL);
+    if (outage == NULL || first == NULL || scenario == NULL) {
+        scenario_free(scenario);
+        return false;
+    }
+
+    /* The peers take turns, and among them is the server itself. */
+    const char *own = yaml_flow_text(&sketch->arena, yaml_tree_get(outage, "fault"));
+    struct yaml_node *fault = sketch_parse(sketch, own);
+    rotate(sketch, scenario, fault, number);
+    const bool is_same_server = strcmp(own, yaml_flow_text(&sketch->arena, fault)) == 0;
+
+    struct yaml_node *item = add_outage(&n, fault, first, is_same_server);
+    yaml_tree_put(item, "as", (struct source_place){0},
+                  sketch_parse(sketch, injection_unused_name(scenario, sketch)));
+    scenario_free(scenario);
+    return true;
+}
+
+bool neighbour_make_distant(struct sketch *sketch, enum distant_kind kind, uint32_t number)
+{
+    if (kind == DISTANT_LATER) {
+        return make_later(sketch, number);
+    }
+    return make_harder(sketch, number);
 }

@@ -11,7 +11,11 @@
  *      because another of them may have the role that the failure needs.
  *  N6. The sync of a settled start and the schedule of a test template stay as they are. A finding
  *      without a `reseed` or an anchored fault gets another `seed`.
- *  N7. A *later* neighbour awaits more operations, for an edit that has moved the bug. It is in no rate. */
+ *  N7. *Distant* neighbours test a fix, and are in no rate. A *later* one awaits more operations, for an
+ *      edit that has moved the bug. A *harder* one has one more fault, for a fix that works only if the
+ *      recovery is undisturbed.
+ *  N8. That fault repeats a kill, a pause, a power cut or a partition of the finding, mostly on a peer. A
+ *      kind that the finding lacks might be one that the software does not promise to survive. */
 #ifndef ORRERY_SEARCH_NEIGHBOURS_H
 #define ORRERY_SEARCH_NEIGHBOURS_H
 
@@ -21,9 +25,11 @@
  * false if it has another `seed`, and so not the finding's start. That is the same for all numbers. */
 bool neighbour_make(struct sketch *sketch, uint32_t number);
 
-/* Turns it into its later neighbour with a number from 1 to NEIGHBOURS_LATER. Returns false if the
- * finding awaits no count of operations, and so has none. */
-#define NEIGHBOURS_LATER 8U
-bool neighbour_make_later(struct sketch *sketch, uint32_t number);
+enum distant_kind { DISTANT_LATER, DISTANT_HARDER, DISTANT_KINDS };
+#define NEIGHBOURS_DISTANT 8U /* The number of distant neighbours of each kind. */
+
+/* Turns the sketch of a finding into a distant neighbour, with a number from 1 to NEIGHBOURS_DISTANT.
+ * Returns false if the finding has none of this kind. */
+bool neighbour_make_distant(struct sketch *sketch, enum distant_kind kind, uint32_t number);
 
 #endif

@@ -59,8 +59,8 @@ static bool show_neighbour(struct retest *t)
 {
     struct arena *arena = &t->sketch.arena;
     struct yaml_node *finding = sketch_save(&t->sketch);
-    if (t->survey.failing_later > 0) {
-        (void)neighbour_make_later(&t->sketch, t->survey.failing_later);
+    if (t->survey.failing_distant > 0) {
+        (void)neighbour_make_distant(&t->sketch, t->survey.distant_kind, t->survey.failing_distant);
     } else {
         (void)neighbour_make(&t->sketch, t->evidence.failing_neighbour);
     }
@@ -100,12 +100,12 @@ static void search_nearby(struct retest *t)
         .runs_max =
             runs_allowed(t, may_decide && !trusts_fix ? SURVEY_TEST_RUNS : SURVEY_RATING_RUNS),
         .passes = may_decide ? needed : UINT32_MAX,
-        .tries_later = !trusts_fix};
+        .tries_distant = !trusts_fix};
     t->survey = survey_run(&t->runner, sketch_text(&t->sketch), goal);
 
-    evidence->runs = t->survey.runs + t->survey.failing_later;
+    evidence->runs = t->survey.runs + t->survey.failing_distant;
     evidence->passed = t->survey.passed;
-    if (t->survey.failed > 0 || t->survey.failing_later > 0) {
+    if (t->survey.failed > 0 || t->survey.failing_distant > 0) {
         evidence->failing_neighbour = evidence->runs;
     } else if (t->survey.passed < goal.passes) {
         evidence->state = FINDING_UNDECIDED;

@@ -96,29 +96,46 @@ static bool count_neighbour(void *context, uint32_t index, const struct trial *t
     return needed == 0 || needed > s->goal.cost_factor * counts->runs;
 }
 
-static void make_later(void *context, uint32_t index, struct plan *plan)
+static void make_distant(void *context, uint32_t index, struct plan *plan)
 {
+    struct surveyor *s = context;
     (void)plan;
-    (void)neighbour_make_later(&((struct surveyor *)context)->sketch, index + 1);
+    (void)neighbour_make_distant(&s->sketch, s->counts.distant_kind, index + 1);
 }
 
-static bool judge_later(void *context, uint32_t index, const struct trial *trial)
+static bool judge_distant(void *context, uint32_t index, const struct trial *trial)
 {
     struct surveyor *s = context;
     if (has_symptom(trial, s->goal.symptom)) {
-        s->counts.failing_later = index + 1;
+        s->counts.failing_distant = index + 1;
         return false;
     }
-    return trouble_of(&s->sketch, trial) == NULL;
+    /* Once the faults come too late to start, those of the next later neighbour do so too. */
+    return s->counts.distant_kind != DISTANT_LATER || trouble_of(&s->sketch, trial) == NULL;
 }
 
-static bool has_later_neighbours(const char *text)
+static bool has_distant_neighbours(const char *text, enum distant_kind kind)
 {
     struct sketch copy;
     sketch_from_text(&copy, text, 0);
-    const bool has = neighbour_make_later(&copy, 1);
+    const bool has = neighbour_make_distant(&copy, kind, 1);
     sketch_close(&copy);
     return has;
+}
+
+/* Runs the distant neighbours of the finding `text`, until one fails. */
+static void run_distant(struct surveyor *s, struct trial_runner *runner, const char *text)
+{
+    for (enum distant_kind kind = 0; kind < DISTANT_KINDS; kind++) {
+        if (s->counts.failing_distant == 0 && has_distant_neighbours(text, kind)) {
+            s->counts.distant_kind = kind;
+            (void)trial_run(runner, &(struct trial_batch){.sketch = &s->sketch,
+                                                          .count = NEIGHBOURS_DISTANT,
+                                                          .edit = make_distant,
+                                                          .done = judge_distant,
+                                                          .context = s});
+        }
+    }
 }
 
 /* Returns whether the neighbours differ from the sketch only in their injected items (booted.h, B1). */
@@ -153,12 +170,8 @@ struct survey survey_run(struct trial_runner *runner, const char *text, struct s
                                                   .edit = make_neighbour,
                                                   .done = count_neighbour,
                                                   .context = &s});
-    if (goal.tries_later && s.counts.passed == goal.passes && has_later_neighbours(text)) {
-        (void)trial_run(runner, &(struct trial_batch){.sketch = &s.sketch,
-                                                      .count = NEIGHBOURS_LATER,
-                                                      .edit = make_later,
-                                                      .done = judge_later,
-                                                      .context = &s});
+    if (goal.tries_distant && s.counts.passed == goal.passes) {
+        run_distant(&s, runner, text);
     }
     runner->recovery_ns = recovery_ns;
     s.counts.cpu_seconds = runner->cpu_seconds - cpu_before;

@@ -7,6 +7,7 @@
 #ifndef ORRERY_SEARCH_SURVEY_H
 #define ORRERY_SEARCH_SURVEY_H
 
+#include "search/fuzz/regression/neighbours.h"
 #include "search/fuzz/trials/trial.h"
 
 /* The usual limits on the neighbours of one finding, in a search and in a test. */
@@ -16,7 +17,8 @@
 struct survey {
     uint32_t runs, failed, passed;
     uint32_t other_failures;
-    uint32_t failing_later;           /* The number of a later neighbour that has failed, or 0. */
+    uint32_t failing_distant;         /* The number of a distant neighbour that has failed, or 0. */
+    enum distant_kind distant_kind;   /* The kind of the distant neighbours that ran last. */
     char trouble[FAILURE_TEXT_BYTES]; /* Why a neighbour did not count, or "". */
     double cpu_seconds;
 };
@@ -28,7 +30,7 @@ struct survey_goal {
     uint32_t passes;
     /* Otherwise it ends once a fix would need at most this many times the neighbours so far. */
     uint32_t cost_factor;
-    bool tries_later; /* After those passes, later neighbours run for as long as they pass. */
+    bool tries_distant; /* After those passes, the distant neighbours run too. */
 };
 
 /* Surveys the finding `text`. The runner has no booted run before or after. The call blocks. */

@@ -61,6 +61,9 @@ void words_add_evidence(struct report_text *text, const struct finding_evidence 
             report_add(text,
                        "not fixed: the plan itself no longer fails, but its neighbour %u does",
                        evidence->failing_neighbour);
+            if (survey->failing_distant > 0 && survey->distant_kind == DISTANT_HARDER) {
+                report_add(text, ", which has one more fault");
+            }
         } else {
             report_add(text, "the finding's plan fails%s",
                        evidence->has_changed ? ", also after the change of the software or the file"
