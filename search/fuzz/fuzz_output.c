@@ -261,7 +261,7 @@ static void print_finding(FILE *out, const struct fuzz_subject *subject,
                 finding->minimal ? "shrinks to" : "is kept with", finding->faults,
                 plural_suffix(finding->faults));
     } else if (subject->plans > 0) {
-        fputs("        it fails even without faults\n", out);
+        fputs("        it fails even without added faults\n", out);
     }
 
     if (finding->rate.runs > 0) {
@@ -370,7 +370,7 @@ static const struct verdict_result *print_headline(const struct fuzz_subject *su
                                           : test_outcome_of(command_results_status(results));
     terminal_print(stdout, "%-5s %s: ", test_outcome_word(outcome), subject->name);
     if (subject->plans == 0 && subject->findings != NULL && !subject->is_searched) {
-        printf("not fuzzed, because it does not pass even without faults%s\n",
+        printf("not fuzzed, because it does not pass even without added faults%s\n",
                subject->findings->text != NULL && !plan_kind(&subject->rules)->tests_guests
                    ? " when it runs on for the recovery time"
                    : "");

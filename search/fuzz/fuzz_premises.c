@@ -3,12 +3,9 @@
 
 #include "base/json_output.h"
 #include "checks/verdict/assumption_caveats.h"
-#include "checks/verdict/caveat.h"
 #include "language/accepted_caveats.h"
 #include "language/caveat_kinds.h"
 #include "language/load/portable.h"
-#include "language/timeline/scenario_timeline.h"
-#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/basics.h"
@@ -90,30 +87,6 @@ static uint64_t version_of(struct arena *arena, struct yaml_node *root, const st
     return digest;
 }
 
-/* Adds a caveat if each workload has a `checkup` other than `full`, which plans then keep. */
-static void add_lesser_checkup(struct verdict_list *list, const struct scenario *scenario)
-{
-    const char *name = NULL;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_workload *workload = scenario_workload_of(&scenario->timeline[i]);
-        if (workload == NULL) {
-            continue;
-        }
-        if (workload->checkup == SCENARIO_CHECKS_WRITES ||
-            yaml_tree_get(workload->source, "checkup") == NULL) {
-            return;
-        }
-        name = scenario->timeline[i].name;
-    }
-
-    if (name != NULL) {
-        struct report_text clause = {0};
-        report_add(&clause, "no plan had a full checkup, because the `checkup` of %s is not `full`",
-                   name);
-        caveat_add(list, CAVEAT_PARTIAL_CHECKUP, name, clause.bytes);
-    }
-}
-
 struct fuzz_premises fuzz_premises_of(const struct scenario *scenario, const struct worlds *worlds,
                                       const struct plan_rules *rules)
 {
@@ -128,7 +101,6 @@ struct fuzz_premises fuzz_premises_of(const struct scenario *scenario, const str
                               json_output_text(accepted_caveats_entry(scenario, i)));
     }
     assumption_caveats_add(&premises.caveats, scenario, NULL);
-    add_lesser_checkup(&premises.caveats, scenario);
 
     struct arena arena = {0};
     struct yaml_node *root = portable_tree(&arena, scenario, scenario->directory);

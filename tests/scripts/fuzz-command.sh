@@ -133,7 +133,7 @@ while IFS='|' read -r status arguments said; do
     expect_exit "$status" "$orrery" fuzz $arguments
     expect_said "$said"
 done <<'CASES'
-1|fails.yaml --for 1h|does not pass even without faults
+1|fails.yaml --for 1h|does not pass even without added faults
 2|move.yaml typo.yaml --for 1h|typo.yaml:2:1
 2|missing.yaml|missing.yaml
 2|move.yaml --faults netwrok|did you mean

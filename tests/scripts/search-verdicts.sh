@@ -130,7 +130,7 @@ expect_exit 1 "$orrery" merge two.json --baseline known.json
 expects always.yaml 'web.memory == 0B, move.outcome == succeeded'
 baseline 'web.memory == 0B'
 expect_exit 1 "${fuzz[@]}" always.yaml --runs 12 --faults network --no-shrink --baseline known.json
-expect_said 'it fails even without faults'
+expect_said 'it fails even without added faults'
 expect_exit 0 "${fuzz[@]}" always.yaml --runs 3 --faults clock --baseline known.json
 expect_exit 1 "${fuzz[@]}" always.yaml --json always.json
 expect_exit 4 "$orrery" merge always.json --baseline known.json "${outputs[@]}"
