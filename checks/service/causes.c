@@ -9,7 +9,9 @@
  *      lack has ended with the fault and the boots, to within a second. One that ended sooner was
  *      shortened by something.
  *  C4. It is not if the VM has lost data, or has a replica. Nor is it if the VM has a cluster, unless
- *      the fault is of the VM itself, or of a part that all nodes share. */
+ *      the fault is of the VM itself, or of a part that all nodes share.
+ *  C5. Failed requests are just their fault if faults that have ended injected at least as many errors
+ *      into the VM's disks, and the VM never lost its storage. C4 applies here too. */
 #include "base/quantity.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_layouts.h"
@@ -339,6 +341,36 @@ static void find_disk_fault(const struct changes *all, const struct lack_record 
     }
 }
 
+/* Returns whether the failed requests of a VM are only the errors that faults have injected (C5). */
+static bool are_injected_errors(const struct changes *all, const struct lack_record *own,
+                                const struct lack_interval *failures)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        if (lack_is_lost_storage(&own->items[i])) {
+            return false;
+        }
+    }
+
+    uint64_t injected = 0;
+    for (const struct change *each = all->items; each < all->items + all->count; each++) {
+        if (each->item->kind != SCENARIO_FAULT ||
+            !names_disk_of(all, each, failures->subject.index)) {
+            continue;
+        }
+        if (each->until == SIM_NEVER ||
+            !is_unavoidable(all, own, reach_of_storage(all->scenario, each))) {
+            return false;
+        }
+        const int64_t *value = each->item->action.fault.value;
+        if (value[FAULT_READ_ERRORS] != QUANTITY_ABSENT ||
+            value[FAULT_WRITE_ERRORS] != QUANTITY_ABSENT ||
+            value[FAULT_FLUSH_ERRORS] != QUANTITY_ABSENT) {
+            injected += judge_item(all->judge, each->index)->hits;
+        }
+    }
+    return (uint64_t)failures->amount <= injected;
+}
+
 static void inherit_cause(const struct lack_record *own, struct lack_interval *stall)
 {
     for (uint32_t i = 0; i < own->count; i++) {
@@ -387,6 +419,9 @@ void causes_find(struct lack_record *record, const struct judge *judge)
             if (own.items[i].cause.reason == BY_STALL) {
                 find_disk_fault(&all, &own, &own.items[i]);
                 inherit_cause(&own, &own.items[i]);
+            } else if (own.items[i].cause.reason == BY_FAILED_REQUESTS) {
+                own.items[i].cause.is_just_the_fault =
+                    are_injected_errors(&all, &own, &own.items[i]);
             }
         }
         first += own.count;

@@ -215,7 +215,15 @@ static const char *why_missed(const struct uncovered *uncovered, const struct co
         (own.restarts_vm || own.restarts_service || own.alters_state)) {
         return why_no_data(history, &own);
     }
-    return why_no_operation(history, &own, workload_limits_data(limit));
+
+    /* A cut can make a server unreachable for others, while its client runs on the same node. */
+    const struct run_evidence *run = uncovered->run;
+    const char *reason = why_no_operation(history, &own, workload_limits_data(limit));
+    if (reason == NULL && run->scenario->timeline[item].kind == SCENARIO_FAULT &&
+        judge_item(run->judge, item)->met == 0 && fault_has_met(run, item)) {
+        return "it affected no frame";
+    }
+    return reason;
 }
 
 /* Returns the same for an item that is to test the limit alone. A late power cut shows what other
