@@ -1,13 +1,18 @@
 /* checks/verdict/fault_caveats.c - decides whether a fault has met anything. */
 #include "checks/verdict/fault_caveats.h"
 
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_observations.h"
 #include "checks/judge/network/judge_gaps.h"
 #include "checks/judge/network/judge_wires.h"
 #include "checks/verdict/caveat.h"
+#include "language/rules/fault_rules.h"
 #include "language/schema.h"
 #include "language/timeline/fault_meeting.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
+#include "language/vms/scenario_vms.h"
 
 #include <string.h>
 
@@ -81,6 +86,71 @@ bool fault_has_met(const struct run_evidence *run, uint32_t item)
 
     return seen->met > 0 || (own->action.fault.target != SCENARIO_FAULT_MACHINE &&
                              reachability_depends_on(first_kind(own)) && has_cut_way(run, seen));
+}
+
+static bool is_empty_unit(const struct judge *judge, uint32_t vm,
+                          const struct scenario_program *service)
+{
+    if (service->unit == NULL) {
+        return false;
+    }
+
+    const size_t length = (size_t)scenario_unit_length(service);
+    for (const struct judge_observation *seen = judge_observations(judge); seen != NULL;
+         seen = seen->next) {
+        if (seen->what == GUEST_STRUCK_EMPTY_UNIT && seen->vm == vm &&
+            strlen(seen->name) == length && strncmp(seen->name, service->unit, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool names_only_empty_units(const struct judge *judge, const struct scenario_fault *fault)
+{
+    for (uint32_t i = 0; i < fault->machines.count; i++) {
+        const uint32_t vm = fault->machines.items[i].index;
+        const struct scenario_guest *guest = &judge_scenario(judge)->vms[vm].guest;
+        for (uint32_t k = 0; k < guest->program_count; k++) {
+            const bool is_named =
+                fault->service == NULL || scenario_program_find(guest, fault->service) == k;
+            if (is_named && !is_empty_unit(judge, vm, &guest->programs[k])) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* Returns whether one effect of a fault needs an object, and has found none. */
+static bool lacks_object(const struct judge *judge, uint32_t item, enum fault_kind kind)
+{
+    const struct scenario_item *own = &judge_scenario(judge)->timeline[item];
+    const struct scenario_fault *fault = &own->action.fault;
+    const bool has_met_nothing = judge_item(judge, item)->met == 0;
+    if (kind == FAULT_KILL || kind == FAULT_PAUSE) {
+        /* A fault that lasts also holds back a service that is about to start. */
+        return (has_met_nothing && fault_is_instant(fault)) || names_only_empty_units(judge, fault);
+    }
+    if (kind == FAULT_DAMAGE || kind == FAULT_TRUNCATE) {
+        return has_met_nothing;
+    }
+
+    /* A stall counts segments, so it may have held a connection that was idle. */
+    return has_met_nothing && fault->target == SCENARIO_FAULT_CONNECTION &&
+           kind != FAULT_TCP_STALL && !scenario_targets_own_connection(own) &&
+           judge_sees_wires(judge);
+}
+
+const char *fault_missing_object(const struct judge *judge, uint32_t item)
+{
+    const struct scenario_item *own = &judge_scenario(judge)->timeline[item];
+    for (enum fault_kind kind = 0; kind < FAULT_KINDS; kind++) {
+        if (own->action.fault.value[kind] != QUANTITY_ABSENT && !lacks_object(judge, item, kind)) {
+            return NULL;
+        }
+    }
+    return fault_meeting_of(first_kind(own)).noun;
 }
 
 void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence *run,

@@ -8,6 +8,7 @@
 #include "report/report_private.h"
 #include "report/summary/item_words.h"
 #include "report/summary/leading_failure.h"
+#include "report/summary/report_faults.h"
 #include "sim/basics.h"
 #include "viz/paint/display.h"
 
@@ -184,7 +185,7 @@ bool contradiction_span_of_action(const struct run_result *result, uint32_t item
         return false;
     }
     if (action->kind == SCENARIO_FAULT) {
-        report_add_fault(&text, result->scenario, item);
+        (void)report_add_fault_outcome(&text, result, item);
     } else {
         item_words_add(&text, result->scenario, action);
     }

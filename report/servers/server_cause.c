@@ -11,6 +11,7 @@
 #include "report/servers/report_services.h"
 #include "report/summary/item_words.h"
 #include "report/summary/leading_failure.h"
+#include "report/summary/report_faults.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -373,7 +374,7 @@ static void add_fault(struct report_text *text, const struct run_result *result,
         item_words_add(text, result->scenario, item);
         return;
     }
-    report_add_fault(text, result->scenario, index);
+    (void)report_add_fault_outcome(text, result, index);
     report_add(text, " at %s", report_moment(from, at));
     fault_words_add_duration(text, from, judge_action_end(result->judge, index, &how),
                              report_fault_lasts(result->scenario, &item->action.fault));

@@ -203,7 +203,7 @@ static const char *effect_of(const struct writer *writer, const struct sentence 
         return fault->gist.text;
     }
     struct report_text text = {0};
-    report_add_fault_in(&text, scenario, fault->item_index, FAULT_PAST);
+    (void)report_add_fault_outcome(&text, writer->result, fault->item_index);
     return arena_print(writer->arena, "%s", text.bytes);
 }
 

@@ -1,8 +1,12 @@
 #include "report/summary/remedy.h"
 
+#include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "checks/judge/values.h"
 #include "checks/service/run_service.h"
+#include "checks/verdict/caveats/workload_limits.h"
+#include "checks/verdict/fault_caveats.h"
 #include "checks/verdict/missing_value.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/timeline/scenario_expect.h"
@@ -122,6 +126,54 @@ static void advise_on_items(struct remedy *remedy, const struct run_result *resu
     }
 }
 
+/* ---- a fault that never ends ---- */
+
+/* Returns whether a workload had a success before `at`, and none of its later reads succeeded
+ * although it tried some. */
+static bool has_lost_its_servers(const struct op_history *history, sim_time at)
+{
+    bool has_worked = false;
+    bool has_tried = false;
+    for (uint32_t i = 0; i < history->count; i++) {
+        const struct operation *each = &history->operations[i];
+        has_worked |= each->is.at < at && each->is.type == OPERATION_OK;
+        has_tried |= each->is.at >= at && each->reads;
+    }
+    return has_worked && has_tried && workload_last_read_at(history) <= at;
+}
+
+/* Returns the last fault that has affected something and still acts, or SIM_NONE. */
+static uint32_t find_endless_fault(const struct run_result *result)
+{
+    const struct run_evidence run = {.scenario = result->scenario, .judge = result->judge};
+    for (uint32_t i = result->scenario->item_count; i-- > 0;) {
+        const struct scenario_item *item = &result->scenario->timeline[i];
+        if (item->kind == SCENARIO_FAULT && item->action.fault.for_ns == QUANTITY_ABSENT &&
+            judge_action_start(result->judge, i) != SIM_NEVER &&
+            judge_servers_acted_until(result->judge, i) == SIM_NEVER && fault_has_met(&run, i)) {
+            return i;
+        }
+    }
+    return SIM_NONE;
+}
+
+static void advise_on_endless_fault(struct remedy *remedy, const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    const uint32_t fault = find_endless_fault(result);
+    for (uint32_t i = 0; fault != SIM_NONE && i < scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(result->judge, i);
+        if (workload != NULL &&
+            has_lost_its_servers(&workload->history, judge_action_start(result->judge, fault))) {
+            report_add(&remedy->text,
+                       "no read of %s succeeded during the fault %s, which never ended; give that "
+                       "fault a `for`",
+                       scenario->timeline[i].name, scenario->timeline[fault].name);
+            return;
+        }
+    }
+}
+
 /* ---- other results ---- */
 
 static void advise_by_kind(struct remedy *remedy, const struct run_result *result)
@@ -163,7 +215,8 @@ static void advise_on_expectations(struct remedy *remedy, const struct run_resul
 struct remedy remedy_of(const struct run_result *result)
 {
     static void (*const advisers[])(struct remedy *, const struct run_result *) = {
-        advise_on_servers, advise_on_items, advise_by_kind, advise_on_expectations};
+        advise_on_servers, advise_on_items, advise_on_endless_fault, advise_by_kind,
+        advise_on_expectations};
     struct remedy remedy = {0};
     if (result->verdict != RUN_UNKNOWN || result->interrupted) {
         return remedy;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "checks/verdict/fault_caveats.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
@@ -173,6 +174,36 @@ void report_add_fault_in(struct report_text *text, const struct scenario *scenar
 void report_add_fault(struct report_text *text, const struct scenario *scenario, uint32_t item)
 {
     report_add_fault_in(text, scenario, item, FAULT_PAST);
+}
+
+bool report_add_fault_outcome(struct report_text *text, const struct run_result *result,
+                              uint32_t item)
+{
+    const struct scenario *scenario = result->scenario;
+    const char *missing = fault_missing_object(result->judge, item);
+    if (missing == NULL) {
+        report_add_fault(text, scenario, item);
+        return true;
+    }
+
+    const struct scenario_fault *fault = &scenario->timeline[item].action.fault;
+    report_add(text, "%s hit no ", scenario->timeline[item].given);
+    if (fault->target == SCENARIO_FAULT_CONNECTION) {
+        struct fault_facts unused = fault_facts_empty();
+        add_connections(text, scenario, &scenario->timeline[item], &unused);
+        return false;
+    }
+
+    const char *pattern = fault->damage != NULL ? fault->damage : fault->truncate;
+    report_add(text, "%s", missing);
+    if (pattern != NULL) {
+        report_add(text, " matching '%s'", pattern);
+    } else if (fault->service != NULL) {
+        report_add(text, " of the service %s", fault->service);
+    }
+    report_add(text, " on ");
+    add_names(text, scenario, &fault->machines);
+    return false;
 }
 
 /* Adds from when on calls or segments count. `once` may be NULL. */

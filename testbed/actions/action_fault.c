@@ -12,6 +12,7 @@
 #include "records/fault_words.h"
 #include "report/report_private.h"
 #include "report/servers/report_services.h"
+#include "report/summary/report_faults.h"
 #include "report/summary/teller.h"
 #include "sim/assert.h"
 #include "testbed/run/timeline/timeline_item.h"
@@ -99,9 +100,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         return; /* No injection point was chosen, so no fault was injected. */
     }
 
-    report_add_fault(&text, teller->scenario, item);
     if (began == SIM_NEVER) {
-        text = (struct report_text){0};
         report_add_subject(&text, i->name);
         const char *why = "";
         if (swept) {
@@ -118,7 +117,6 @@ static void tell_fault(const struct teller *teller, uint32_t item)
     const uint32_t found_off = seen->found_off;
     const bool has_one_kind = seen->fault_first == seen->fault_last;
     if (found_off > 0 && has_one_kind && i->action.fault.machines.count == 1) {
-        text = (struct report_text){0};
         report_add(&text, "%s could not freeze %s at %s, because it was off", i->name,
                    part_shown(teller->scenario, i->action.fault.machines.items[0]),
                    report_when(teller->result, began, figure));
@@ -126,6 +124,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         return;
     }
 
+    const bool has_acted = report_add_fault_outcome(&text, teller->result, item);
     if (swept) {
         report_add(&text, " at point %lld, %s", (long long)teller->scenario->sweep.point,
                    teller->scenario->sweep.at);
@@ -144,7 +143,7 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         report_add(&text, i->delay_ns > 0 ? ", after " : ", at ");
         report_add_call(&text, teller->scenario, item);
     }
-    if (i->named && !swept) {
+    if (i->named && !swept && has_acted) {
         report_add(&text, " (%s)", i->name);
     }
     if (found_off > 0) {
@@ -158,7 +157,9 @@ static void tell_fault(const struct teller *teller, uint32_t item)
                    report_when(teller->result, seen->released_at, figure));
     }
 
-    report_add_hits(&text, teller->result, item, hits);
+    if (has_acted) {
+        report_add_hits(&text, teller->result, item, hits);
+    }
     if (judge_command(teller->judge, item) != NULL) {
         report_add_last_lines(&text, &judge_command(teller->judge, item)->output);
     }

@@ -97,7 +97,7 @@ expect:
 END
 build_images it.yaml
 expect_exit 0 "$orrery" run it.yaml --verbose
-tr -s ' \n' ' ' <out | grep -q '(vain), but the fault hit no connection' || fail "a fault without a hit is not named: $(<out)"
+tr -s ' \n' ' ' <out | grep -q 'vain hit no conn' || fail "a fault without a hit is not named: $(<out)"
 
 # Only a second reset, on the connection that follows the first, makes the client print 3.
 # Standard error would say if the run from time 0 had another hash than the fork.

@@ -77,6 +77,9 @@ unexposed/f|{@4s, as: f, $kill}|$lost, $gap
 unexposed/f|{when: db.ready, as: f, $kill}|$gap|timeline.w.delay=2s
 unexposed/f|{@4s, as: f, live-migrate: {vm: client, to: node3}}|$gap
 unexposed/f|{@500ms, as: f, fault: {machine: db, pause: true, for: 1s}}|$gap|timeline.w.workload.every=2s
+unexposed/f|{@500ms, as: f, fault: {link: node1/lan, down: true, for: 1s}}|$lost|vms.client.node=node1
+|{@500ms, fault: {disk: node1/disk1, write-errors: 100%, for: 500ms}}, {@4s, $cut}|$lost
+disk-errors/db disk-stall/db skipped-checkup/w unread-damage/db|{@500ms, fault: {disk: node1/disk1, write-errors: 100%}}|$lost
 untested-limit/w|{@2500ms, fault: {machine: db, kill: true, for: 9s}}|$gap
 optimistic-limit/db|{@1s, as: f, $kill}|{within: 2s, after: f.start, holds: db.ready}
 unread-damage/db|{$fails: write}}|$lost
@@ -88,6 +91,19 @@ unread-damage/db|{@1s, fault: {machine: db, truncate: "*/values"}}|$lost
 outage/db|{@0s, exec: {vm: db, run: touch /run/slow}}, {@2s, $kill}|$lost
 still-down/db|{when: w.end, fault: {machine: db, pause: true}}|db.ready
 END
+
+# A fault that found nothing to act on is not told as if it had acted.
+write_case "{at: 0s, as: early, $kill}, {@1s, as: flip, fault: {machine: db, damage: '*.wal'}}" "$lost"
+expect_exit 0 "$orrery" run it.yaml
+expect_said 'early hit no process on db'
+expect_said "flip hit no file matching '*.wal'"
+
+# The advice names a fault without an end, and does not blame the workload's commands.
+for effect in 'machine: db, pause' 'link: node1/lan, down'; do
+    write_case "{@1s, as: f, fault: {$effect: true}}" "$lost"
+    expect_exit 4 "$orrery" run it.yaml --set end.at-most=15s
+    expect_said 'no read of w succeeded during the fault f'
+done
 
 # A workload cannot end while its client is off, which is no failure of an order.
 write_case "{@1s, ${cut/node1/node2}}" "$lost"
@@ -105,6 +121,6 @@ echo "sweep: {$kill, at: each record of guest.exit}" >>it.yaml
 expect_exit 4 "$orrery" run it.yaml --jobs 1 --strict
 expect_said 'missed the workload'
 
+# A search that gets the checkup which the scenario asks for has no caveat about it.
 write_case '' "$lost"
-expect_exit 4 "$orrery" fuzz it.yaml --jobs 1 --runs 1 --strict --set timeline.w.workload.checkup=none
-expect_said 'no plan had a full checkup'
+expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 1 --strict --set 'accept=[untried-faults]' --set timeline.w.workload.checkup=none

@@ -94,6 +94,9 @@ END
 build_images network.yaml
 expect_exit 0 "$orrery" run network.yaml --json run.json
 expect_all_caveats 'early-network/hasty empty-unit/hollow' network.yaml
+expect_said 'had its software paused'
+expect_exit 0 "$orrery" run network.yaml --set timeline.pause.fault.service=hollow
+expect_said 'pause hit no process of the service hollow on db'
 
 is_long 'units that fail, and searches of the example with systemd' || exit 0
 
