@@ -11,6 +11,7 @@
 #include "cluster/migration/migration_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/vms/vms_records.h"
+#include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/storage/scenario_replica.h"
@@ -52,6 +53,7 @@ struct vm_facts {
 };
 
 struct state {
+    bool is_asked; /* An expectation reads the downtimes, restarts or moves of a VM. */
     struct judge *judge;
     const struct scenario *scenario;
     struct arena *arena;
@@ -757,8 +759,9 @@ static const struct property_row rows[] = {
     {VM, "away", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), MEASURES(LACK_RUNNING, GAUGE_TIME),
      SCALED(FIGURE_DOWNTIME, SAMPLING_NONE, ESTIMATE_PAUSE), .peak = "away", .grows = true,
      .id = AWAY,
-     .meaning = "Its longest downtime from any cause, including one that still lasts. Like the "
-                "next four, it is known in scenarios with a cluster or a replica."},
+     .meaning = "Its longest downtime from any cause, including one that still lasts. Without a "
+                "cluster or a replica, `away`, `away-total`, `restarts`, `failovers` and `moves` "
+                "may be left out unless an expectation reads one of them."},
     {VM, "away-total", IN_UNIT(QUANTITY_TIME, OPEN_DOWN), MEASURES(LACK_RUNNING, GAUGE_TIME),
      UNTRUSTED(FIGURE_DOWNTIME), .grows = true, .id = AWAY_TOTAL,
      .meaning = "The sum of its downtimes."},
@@ -803,7 +806,8 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     bool has_version =
         part.kind == SCENARIO_VM &&
         scenario->nodes[scenario->vms[part.index].node].version != SCENARIO_VERSION_NONE;
-    if (scenario->cluster_count + scenario->standby_count == 0 && !has_version) {
+    bool is_asked = part.kind == SCENARIO_VM && state->is_asked;
+    if (scenario->cluster_count + scenario->standby_count == 0 && !has_version && !is_asked) {
         return value_unknown();
     }
     if (property->id == PAUSED) {
@@ -903,6 +907,9 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->pauses = arena_alloc(arena, scenario->node_count * sizeof *state->pauses);
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i] = (struct vm_facts){.state = state, .index = i, .owner = SIM_NONE};
+    }
+    for (const struct property_row *row = rows; row->id <= MOVES; row++) {
+        state->is_asked |= any_expectation_reads(scenario, ANY_PART, row->name);
     }
     return state;
 }
