@@ -1,5 +1,6 @@
 #include "report/summary/remedy.h"
 
+#include "checks/judge/expectations/open_values.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"
@@ -187,6 +188,13 @@ static void advise_by_kind(struct remedy *remedy, const struct run_result *resul
     }
 }
 
+/* Returns whether the expectation is undecided because a VM has not recovered. It may never do so. */
+static bool is_open_for_vm(const struct run_result *result, const struct scenario_expect *expect)
+{
+    const struct open_value open = open_value_of(result->judge, expect->holds);
+    return open.why != NULL && open.part.kind == SCENARIO_VM;
+}
+
 static void advise_on_expectations(struct remedy *remedy, const struct run_result *result)
 {
     struct report_text *text = &remedy->text;
@@ -204,6 +212,8 @@ static void advise_on_expectations(struct remedy *remedy, const struct run_resul
             report_add(text, "; run it with `--scale 1`");
         } else if (expect->kind == SCENARIO_EXPECT_WITHIN && !expectation.is_open) {
             report_add(text, "; check its `after`, or give the run a later `end`");
+        } else if (expectation.is_open && expect->holds != NULL && is_open_for_vm(result, expect)) {
+            report_add(text, "; give the run a later `end` if the VM can recover");
         } else if (expectation.is_open || expect->holds == NULL) {
             report_add(text, "; give the run a later `end`");
         } else {
