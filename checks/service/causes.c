@@ -4,7 +4,7 @@
  *  C1. The cause is a fault that began in the same instant as the lack, or else the order under way
  *      for the VM. Before the first fault, it can also be any maintenance that is under way.
  *  C2. A stall has the cause of the loss of storage in which it lies, or else that of a fault
- *      of its disk.
+ *      of its disk. A shortage of CPU time has that of a fault of the processors in which it lies.
  *  C3. A lack is just its fault if the fault names the VM, its node, or its only disk or path, and the
  *      lack has ended with the fault and the boots, to within a second. One that ended sooner was
  *      shortened by something.
@@ -371,6 +371,27 @@ static bool are_injected_errors(const struct changes *all, const struct lack_rec
     return (uint64_t)failures->amount <= injected;
 }
 
+/* Blames a shortage of CPU time on a fault that took most of the VM's time throughout. */
+static void find_processor_fault(const struct changes *all, const struct lack_record *own,
+                                 struct lack_interval *shortage)
+{
+    for (const struct change *each = all->items; each < all->items + all->count; each++) {
+        if (each->item->kind != SCENARIO_FAULT) {
+            continue;
+        }
+        const int64_t *values = each->item->action.fault.value;
+        const bool takes_most =
+            max_i64(values[FAULT_STEAL], values[FAULT_SLOW]) >= QUANTITY_WHOLE_PPB / 2;
+        const enum reach reach = reach_of_machine(each, shortage);
+        if (takes_most && reach != NAMES_NOTHING && shortage->from + LACK_NOTABLE_NS > each->from &&
+            shortage->until - LACK_NOTABLE_NS < each->until) {
+            shortage->cause.item = each->index;
+            shortage->cause.is_just_the_fault =
+                each->until != SIM_NEVER && is_unavoidable(all, own, reach);
+        }
+    }
+}
+
 static void inherit_cause(const struct lack_record *own, struct lack_interval *stall)
 {
     for (uint32_t i = 0; i < own->count; i++) {
@@ -392,7 +413,7 @@ static void find_cause(const struct changes *all, const struct lack_record *own,
         lack->node = node_at(all->judge, own, lack->from);
     }
 
-    /* A total has no start of its own, by which a cause could be found. */
+    /* A total and a shortage of CPU time have no exact start, by which a cause could be found. */
     const bool is_total = lack->cause.reason == BY_BUSY_HOST || lack->from == judge_now(all->judge);
     if (lack->cause.item != SIM_NONE || is_total) {
         return;
@@ -422,6 +443,8 @@ void causes_find(struct lack_record *record, const struct judge *judge)
             } else if (own.items[i].cause.reason == BY_FAILED_REQUESTS) {
                 own.items[i].cause.is_just_the_fault =
                     are_injected_errors(&all, &own, &own.items[i]);
+            } else if (own.items[i].cause.reason == BY_BUSY_HOST) {
+                find_processor_fault(&all, &own, &own.items[i]);
             }
         }
         first += own.count;

@@ -3,12 +3,14 @@
 #include "checks/service/run_service.h"
 
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_private.h"
 #include "checks/judge/servers/holders.h"
 #include "checks/service/service_private.h"
 #include "cluster/disks/disks_records.h"
 #include "cluster/storage/storage_records.h"
 #include "language/timeline/scenario_timeline.h"
 #include "records/run_records.h"
+#include "vm/guest/cpu_waits.h"
 #include "vm/hypervisor/memory_records.h"
 
 #include <stdlib.h>
@@ -31,6 +33,7 @@ struct state {
     uint32_t *lasting[WATCHES];
     uint32_t lasting_count[WATCHES];
     struct storage_losses losses;
+    struct cpu_shortages shortages;
 };
 
 struct scenario_part run_service_part(struct lack_subject subject)
@@ -164,6 +167,12 @@ static void take_vm(void *context, const struct record *record)
     look_at_all(state, WATCH_HOLDER);
 }
 
+static void take_cpu_wait(void *context, const struct record *record)
+{
+    struct state *state = context;
+    work_take_wait(&state->shortages, state->judge, record);
+}
+
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_item),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_item),
@@ -184,10 +193,17 @@ static const struct reading readings[] = {
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct state *state = arena_alloc(arena, sizeof *state);
-    (void)scenario;
     state->judge = judge;
     for (enum watch watch = 0; watch < WATCHES; watch++) {
         state->lasting[watch] = arena_alloc(arena, subject_count(judge, watch) * sizeof(uint32_t));
+    }
+    state->shortages.latest = arena_alloc(arena, scenario->vm_count * sizeof(struct cpu_shortage));
+
+    /* Readings get no records of detail. */
+    const uint32_t kind =
+        recorder_kind_find(judge->recorder, cpu_wait_record_kinds[CPU_WAITED].name);
+    if (kind != SIM_NONE) {
+        recorder_listen(judge->recorder, kind, take_cpu_wait, state);
     }
     return state;
 }
@@ -196,6 +212,7 @@ static void close_state(void *context)
 {
     struct state *state = context;
     lack_record_close(&state->intervals);
+    lack_record_close(&state->shortages.earlier);
     free(state->losses.items);
 }
 
@@ -231,7 +248,8 @@ struct lack_record run_service_record(const struct judge *judge)
     data_add(&record, judge);
     lack_record_sort(&record);
 
-    work_add(&record, judge);
+    const struct state *state = judge_facts(judge, &facts_service);
+    work_add(&record, judge, &state->shortages);
     causes_find(&record, judge);
     services_find_causes(&record, judge);
     return record;

@@ -41,8 +41,22 @@ struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volu
 
 void reachability_add(struct lack_record *record, const struct judge *judge);
 
+/* An unbroken series of long waits of one guest for CPU time (vm/guest/cpu_waits.h). */
+struct cpu_shortage {
+    sim_time from, until, waited_ns;
+    sim_time next_wait_by; /* The shortage is over if no further wait has ended by then. */
+};
+
+struct cpu_shortages {
+    struct lack_record earlier;  /* Those that starved their VM. */
+    struct cpu_shortage *latest; /* One for each VM. */
+};
+
+void work_take_wait(struct cpu_shortages *shortages, struct judge *judge,
+                    const struct record *record);
 /* Needs a sorted record, gives its intervals of paging their amounts, and sorts it again. */
-void work_add(struct lack_record *record, const struct judge *judge);
+void work_add(struct lack_record *record, const struct judge *judge,
+              const struct cpu_shortages *shortages);
 struct lack_state work_state(const struct judge *judge, uint32_t vm);
 
 void services_add(struct lack_record *record, const struct judge *judge);

@@ -227,6 +227,7 @@ static struct report_text why_interrupted(const struct scenario *scenario,
                                           const struct lack_record *own,
                                           const struct lack_interval *lack)
 {
+    const bool was_always_busy = lack->cause.reason == BY_BUSY_HOST && lack->from == 0;
     struct report_text why = {0};
     if (lack->cause.reason == BY_CUT_WAY && lack->amount >= LACK_NOTABLE_NS) {
         report_add(&why, "%s cannot reach the VM on %s",
@@ -236,7 +237,7 @@ static struct report_text why_interrupted(const struct scenario *scenario,
         report_add(&why, "the VM is without its disk on %s, because of %s",
                    part_shown(scenario, scenario_find(scenario, lack->part)),
                    lack_reasons[lack->cause.reason].name);
-    } else if (lack_is_starvation(lack) && lack->cause.reason != BY_BUSY_HOST &&
+    } else if (lack_is_starvation(lack) && !was_always_busy &&
                lack_time_while_up(own, lack) > (lack->until - lack->from) / 2) {
         report_add(&why, "the VM loses most of its time to %s",
                    lack_reasons[lack->cause.reason].name);

@@ -634,8 +634,12 @@ static void tell_work(const struct teller *teller, uint32_t vm)
         report_add(&text, ": it did %s of work in %s", report_time(work->work, figure),
                    report_time(work->work + work->stolen, of));
         teller_say(teller, &text);
-        teller_state_lack(teller, teller->scenario->vms[vm].label.shown,
-                          was_throttled(teller, vm) ? BY_THROTTLE : BY_BUSY_HOST);
+
+        /* These totals would hide a short starvation, which therefore gets its own sentence. */
+        if (was_throttled(teller, vm) || work->stolen > work->work) {
+            teller_state_lack(teller, teller->scenario->vms[vm].label.shown,
+                              was_throttled(teller, vm) ? BY_THROTTLE : BY_BUSY_HOST);
+        }
     }
 }
 

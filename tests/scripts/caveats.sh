@@ -225,6 +225,36 @@ short='vms.app={node: lone, memory: 16MiB, guest: {demand: DEMAND}}'
 gives starved/app '' 'app.state == running' --set "${short/DEMAND/64MiB}"
 gives '' '' 'app.memory.short-for > 1s' --set "${short/DEMAND/64MiB}"
 gives '' '' 'app.state == running' --set "${short/DEMAND/8MiB}"
+
+# A short lack of CPU time is not averaged over the run, and a restart does not erase it.
+busy=(--set 'vms.db.guest={load: 90%}' --set 'vms.app={node: lone, memory: 1MiB, guest: {load: 90%}}')
+slow='{at: 1s, fault: {machine: hv1, slow: 90%, for: 3s}}'
+gives starved/db "$slow" 'db.state == running' "${busy[@]}"
+has out 'db lost 2\.[0-9]+ s of [23]\.[0-9]+ s to a shortage'
+gives starved/db "$slow, $crash" 'db.away < 1min' "${busy[@]}"
+gives untested-limit/db "$slow, $crash" 'db.away < 1min, db.stolen-time < 1s' "${busy[@]}"
+gives '' "$slow" 'db.stolen-time < 5s' "${busy[@]}"
+gives '' "${slow/90/30}" 'db.state == running' "${busy[@]}"
+gives '' "${slow/hv1/lone}" 'app.state == running' "${busy[@]}"
+gives '' "${slow/hv1, slow/db, steal}" 'db.state == running' "${busy[@]}"
+gives starved/db '{at: 35s, fault: {machine: db, steal: 90%}}' 'db.state == running' "${busy[@]}"
+gives starved '{at: 3s, power: {machine: big, do: power-off}}' 'big.state == powered-down' "${busy[@]}" \
+    --set nodes.lone.cores=1 --set 'vms.big={node: lone, memory: 1MiB, vcpus: 4, guest: {load: 100%}}'
+# A wait for CPU time that a frozen host prolongs is only an outage.
+gives outage/db "${slow/90/45}, {at: 2.005s, every: 1504ms, times: 2, fault: {machine: hv1, freeze: true, for: 1.5s}}" 'db.state == running' "${busy[@]}"
+
+# A limit on `away` is judged without a cluster too.
+cat >alone.yaml <<'END'
+nodes: {hv1: {memory: 1GiB}}
+vms: {db: {node: hv1, memory: 1MiB}}
+timeline: [{at: 1s, fault: {machine: hv1, freeze: true, for: 2s}}]
+end: {at: 5s}
+END
+expect_exit 0 "$orrery" run alone.yaml --strict --set 'expect=[db.away < 3s, db.restarts == 0]'
+expect_exit 1 "$orrery" run alone.yaml --set 'expect=[db.away < 1s]'
+expect_exit 4 "$orrery" run alone.yaml --set 'expect=[db.away < 1min]' --set "timeline=[${crash/5s/1s}]"
+has out 'recover'
+
 post_copy=(--set 'policy={rounds: 1, when-not-converging: post-copy, recovery-limit: 30s}' --set networks.lan=100Mbit/s
     --set 'vms.app={node: lone, memory: 4MiB, guest: {writers: [{pages: 4MiB, touch: 3000/s}]}}' --set 'nodes.lone.tcp={send-buffer: 128KiB}')
 broken='{at: 1s, live-migrate: {vm: app, to: lone2}, as: move}, {when: move.step == post-copy, delay: 50ms, fault: {link: lone2/lan, down: true, for: 5s}}'

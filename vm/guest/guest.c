@@ -3,6 +3,7 @@
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
 #include "sim/planted.h"
+#include "vm/guest/cpu_waits.h"
 #include "vm/guest/guest_debt.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/guest_paging.h"
@@ -60,6 +61,7 @@ struct guest {
     struct guest_replays replay;
     struct guest_services services;
     struct guest_cpu cpu;
+    struct cpu_waits cpu_waits;
     struct guest_disks *disks; /* NULL: it has none */
     vm_memory_pager *stall;    /* NULL unless pages are missing */
     void *stall_context;
@@ -370,6 +372,13 @@ void guest_on_missing_page(struct guest *guest, vm_memory_pager *stall, void *co
     guest->stall_context = context;
 }
 
+void guest_report_cpu_waits(struct guest *guest, struct recorder *recorder, uint32_t origin)
+{
+    const uint32_t kind = recorder_kind_find(recorder, cpu_wait_record_kinds[CPU_WAITED].name);
+    SIM_ASSERT(kind != SIM_NONE);
+    guest->cpu_waits = (struct cpu_waits){.recorder = recorder, .kind = kind, .origin = origin};
+}
+
 void guest_note_stall(struct guest *guest, sim_time stalled_ns)
 {
     guest->cpu.stolen_ns += stalled_ns;
@@ -454,6 +463,7 @@ static void on_due(void *context)
     sim_event_is("periods and stores of model guests");
     struct guest *guest = context;
     if (guest_cpu_stands(&guest->cpu)) {
+        cpu_waits_report(&guest->cpu_waits, &guest->cpu);
         guest_cpu_open(&guest->cpu);
         arm(guest);
         return;
@@ -570,6 +580,7 @@ static void on_machine(void *context, enum machine_news news)
         reset(guest);
     } else if (news == MACHINE_STOPPED) {
         guest_cpu_hold(&guest->cpu);
+        guest->cpu_waits.was_stopped = true;
     } else if (news == MACHINE_STARTED) {
         guest_cpu_resume(&guest->cpu);
         resume_phases(guest);

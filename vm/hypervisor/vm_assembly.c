@@ -1,4 +1,5 @@
 /* vm/hypervisor/vm_assembly.c - assembles an instance from its parts, and destroys it. */
+#include "vm/guest/cpu_waits.h"
 #include "vm/hypervisor/vm_instance_private.h"
 
 #include "sim/assert.h"
@@ -94,6 +95,7 @@ static void attach_guest(struct vm_instance *instance)
     fill_ports(instance, ports);
     instance->guest = guest_new(&spec->guest, instance->machine, instance->memory, instance->stack,
                                 instance->tcp, &instance->host->cores);
+    guest_report_cpu_waits(instance->guest, world->net->recorder, spec->origin);
     if (spec->guest.disks != NULL) {
         guest_connect_disks(instance->guest,
                             &(struct guest_disk_place){

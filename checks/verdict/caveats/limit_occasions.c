@@ -86,6 +86,21 @@ static bool has_missed_phase(const struct limit *limit)
     return has_phase;
 }
 
+/* Returns whether the VM was denied work before a restart, which set the guest's counters to 0. */
+static bool has_forgotten_lost_work(const struct limit *limit)
+{
+    const struct lack_record own = limit_lacks(limit);
+    sim_time first_end = SIM_NEVER;
+    for (uint32_t i = 0; i < own.count; i++) {
+        if (own.items[i].lack == LACK_WORK) {
+            first_end = min_i64(first_end, own.items[i].until);
+        } else if (own.items[i].has_restarted && first_end <= own.items[i].until) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The figures of work, which the record of service does not have. The work was not done if the
  * part's `counter` is 0, or the row has none, and `applies` holds. */
 static const struct work {
@@ -106,6 +121,8 @@ static const struct work {
     {"snapshots.@(merged|merge-time)", "snapshots.merge-time", is_undone, "nothing was merged"},
     {"@(exported|imported)", NULL, is_undone, "nothing was copied"},
     {"stolen-time", "processor-time", is_zero, "the guest used no processor"},
+    {"stolen-time", NULL, has_forgotten_lost_work,
+     "the VM lost time before a restart, which reset the figure"},
     {"longest-takeover", "takeovers", is_undone, "there was no takeover"},
     {"@(repair.time|repaired)", "repair.time", is_undone, "there was no repair"},
     {"@(drops|queue-max|busiest-second)", "frames", is_zero, "it carried no frame"},
