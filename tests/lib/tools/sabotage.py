@@ -159,7 +159,7 @@ def stand_in(root: yaml.Node, folder: pathlib.Path, has_idle_servers: bool) -> N
     drop(root, "prepare")  # An empty image has neither SSH nor systemd.
     for vm in members(get(root, "vms")):
         if isinstance(guest := get(vm, "guest"), yaml.MappingNode):
-            drop(guest, "kvm")
+            drop(guest, "kvm", "cpu", "cpu-without")
     for service in services(root):
         if get(service, "unit") is not None:
             drop(service, "unit")
