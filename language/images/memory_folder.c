@@ -21,7 +21,10 @@ static enum rt_error grow_file(struct folder_file *base, uint64_t bytes, uint64_
 {
     struct memory_disk *content = &((struct memory_file *)base)->content;
     (void)wanted_bytes, (void)deadline;
-    base->bytes = content->bytes = bytes > base->bytes ? bytes : base->bytes;
+    if (bytes > base->bytes) {
+        base->bytes = bytes;
+    }
+    content->bytes = base->bytes;
     return RT_OK;
 }
 

@@ -154,10 +154,13 @@ static void check_image(const struct scenario_image *image, struct diagnostics *
         entry_bytes += check_entries(&image->files[i], diagnostics);
         const bool is_added =
             image->files[i].to != NULL && fnmatch(PREPARATION_FILES, image->files[i].to, 0) == 0;
-        *(is_added ? &preparation_bytes : &text_bytes) +=
-            image->files[i].text != NULL ? strlen(image->files[i].text) : 0;
+        if (image->files[i].text != NULL) {
+            *(is_added ? &preparation_bytes : &text_bytes) += strlen(image->files[i].text);
+        }
         const char *program = scenario_file_program(&image->files[i]);
-        text_bytes += program != NULL ? boot_program(program).length : 0;
+        if (program != NULL) {
+            text_bytes += boot_program(program).length;
+        }
     }
     if (entry_bytes > SCENARIO_ENTRIES_BYTES_MAX) {
         diagnostics_error(diagnostics, loader_place(image->source, "files"),
@@ -363,9 +366,12 @@ static const char *read_ahead_argument(struct arena *arena, const struct scenari
     const char *list = "";
     for (uint32_t i = 0; i < vm->guest.program_count; i++) {
         const struct scenario_program *service = &vm->guest.programs[i];
-        const char *program = service->run != NULL    ? last_program(service->run)
-                              : service->unit != NULL ? "/lib/systemd/systemd"
-                                                      : "entrypoint";
+        const char *program = "entrypoint";
+        if (service->run != NULL) {
+            program = last_program(service->run);
+        } else if (service->unit != NULL) {
+            program = "/lib/systemd/systemd";
+        }
         size_t length = service->image_name == NULL ? strspn(program, plain) : 0;
         if (length > 0 && strlen(list) + length < READ_AHEAD_BYTES) {
             list = arena_print(arena, "%s%s%.*s", list,
@@ -411,9 +417,13 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
     bool is_amd = vm->node != SIM_NONE && !scenario_cpu_is_intel(scenario->nodes[vm->node].cpu);
     guest->machine = SCENARIO_PC;
     if (yaml_tree_get(guest->source, "cpu") == NULL) {
-        guest->cpu = choice_of(schema_pc_cpus, guest->has_kvm ? CPU_TABLE_SVM_MODEL
-                                               : is_amd       ? "amd/zen-64"
-                                                              : "intel/nehalem-64");
+        const char *model = "intel/nehalem-64";
+        if (guest->has_kvm) {
+            model = CPU_TABLE_SVM_MODEL;
+        } else if (is_amd) {
+            model = "amd/zen-64";
+        }
+        guest->cpu = choice_of(schema_pc_cpus, model);
     }
     if (yaml_tree_get(guest->source, "board") == NULL) {
         guest->board = SCENARIO_ACPI_BOARD;
@@ -466,17 +476,23 @@ static void apply_to_container(struct scenario *scenario, struct scenario_vm *vm
     while (first < program && first->image != image) {
         first++;
     }
-    program->root = first < program ? first->root : vm->guest.root_count++;
+    if (first < program) {
+        program->root = first->root;
+    } else {
+        program->root = vm->guest.root_count++;
+    }
     if (image != NULL) {
         image->has_containers = image->needs_veth = true;
     }
 
-    const char *mistake =
-        program->run != NULL  ? "has a `command`, and no `run`"
-        : vm->nics.count == 0 ? "needs a VM with a NIC"
-        : image != NULL && image != vm->guest.image && image->file_count > 0
-            ? "sees no `files` of that image; give them to the guest's, and use `mounts`"
-            : NULL;
+    const char *mistake = NULL;
+    if (program->run != NULL) {
+        mistake = "has a `command`, and no `run`";
+    } else if (vm->nics.count == 0) {
+        mistake = "needs a VM with a NIC";
+    } else if (image != NULL && image != vm->guest.image && image->file_count > 0) {
+        mistake = "sees no `files` of that image; give them to the guest's, and use `mounts`";
+    }
     if (mistake != NULL) {
         diagnostics_error(diagnostics, loader_place(program->source, "image"),
                           "image: a service with an image of its own %s", mistake);
@@ -720,11 +736,14 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
             part.kind == SCENARIO_VM ? &scenario->vms[part.index].guest : NULL;
         if (guest == NULL || (of_threads && guest->image_name == NULL) ||
             (of_services ? guest->program_count == 0 : guest->machine != SCENARIO_PC)) {
+            const char *needed = "PC guest";
+            if (of_services) {
+                needed = "VM with an image and services";
+            } else if (of_threads) {
+                needed = "VM with an image";
+            }
             diagnostics_error(diagnostics, loader_place(fault->source, "machine"), "'%s' is no %s",
-                              name,
-                              of_services  ? "VM with an image and services"
-                              : of_threads ? "VM with an image"
-                                           : "PC guest");
+                              name, needed);
         } else if (fault->service != NULL &&
                    scenario_program_find(guest, fault->service) == SIM_NONE) {
             diagnostics_error(diagnostics, loader_place(fault->source, "service"),

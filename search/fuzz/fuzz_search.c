@@ -914,7 +914,9 @@ static void search_in_turns(struct fuzz *fuzz, uint32_t count, double end, fuzz_
         for (struct search *each = searches; each < searches + count; each++) {
             if (!each->is_over) {
                 seconds += each->spent_seconds;
-                search = search == NULL || is_behind(each, search) ? each : search;
+                if (search == NULL || is_behind(each, search)) {
+                    search = each;
+                }
             }
         }
         SIM_ASSERT(search != NULL);

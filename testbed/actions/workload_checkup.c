@@ -308,7 +308,9 @@ static bool begin_reading_back(struct workload_checkup *c)
 static void forget_answers(struct workload_checkup *c)
 {
     c->new_add = HISTORY_NEVER;
-    c->first_answer = c->drains ? c->first_answer : HISTORY_NEVER;
+    if (!c->drains) {
+        c->first_answer = HISTORY_NEVER;
+    }
     c->repeats = false;
     for (uint32_t i = 0; i < c->count; i++) {
         c->answers[i] = HISTORY_NEVER;
@@ -327,7 +329,9 @@ static void take_answer(struct workload_checkup *c)
         if (c->history->operations[i].reads && c->history->operations[i].is.type == OPERATION_OK) {
             c->answers[c->asked] = i;
             c->drains |= is_second && c->history->operations[i].listed_count == 0;
-            c->first_answer = c->first_answer == HISTORY_NEVER ? i : c->first_answer;
+            if (c->first_answer == HISTORY_NEVER) {
+                c->first_answer = i;
+            }
         }
     }
     c->repeats = was_unanswered && c->first_answer != HISTORY_NEVER && !c->is_plain &&
@@ -534,7 +538,10 @@ static struct workload_order next_plain(struct workload_checkup *c)
     if (c->first_answer != HISTORY_NEVER || (c->as->list == NULL && !has_turns)) {
         return (struct workload_order){.what = WORKLOAD_ENDS};
     }
-    return sim_now(c->world->sim) < c->next_at ? wait_until(c->next_at) : ask(c, false, c->turn++);
+    if (sim_now(c->world->sim) < c->next_at) {
+        return wait_until(c->next_at);
+    }
+    return ask(c, false, c->turn++);
 }
 
 /* Returns whether server `i` is read even if the lists agree. */

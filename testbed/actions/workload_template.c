@@ -323,7 +323,9 @@ static sim_time begin_steps(struct template_run *t)
             continue;
         }
         driver_waits |= test_is_driver(kind);
-        next = due > now_of(t) ? min_i64(next, due) : next;
+        if (due > now_of(t)) {
+            next = min_i64(next, due);
+        }
         schedule->steps[kept++] = step;
     }
     schedule->count = kept;

@@ -237,7 +237,9 @@ static void hear_destination_figures(struct agent_domain *domain, const json_t *
 {
     const json_t *address = json_array_get(json_object_get(answer, "socket-address"), 0);
     const long port = strtol(agent_text_of(address, "port"), NULL, 10);
-    domain->port = port > 0 && port <= UINT16_MAX ? port : domain->port;
+    if (port > 0 && port <= UINT16_MAX) {
+        domain->port = port;
+    }
 }
 
 /* ---- processes ---- */

@@ -114,7 +114,9 @@ void agents_hold(struct agents *agents, uint32_t vm, uint32_t service, uint32_t 
     if ((holds & (AGENT_KILLED | AGENT_PAUSED)) != 0) {
         guest_units_hear_fault(agents->of_vm[vm]->units, service);
     }
-    holds |= agents->of_vm[vm]->is_paused ? AGENT_PAUSED | AGENT_DOWN : 0;
+    if (agents->of_vm[vm]->is_paused) {
+        holds |= AGENT_PAUSED | AGENT_DOWN;
+    }
     if (holds != own->holds) {
         /* A kill stays pending until the guest has received it. */
         own->holds = holds | (own->holds & AGENT_KILLED);
@@ -203,7 +205,9 @@ bool agents_collect(struct agents *agents, uint32_t vm, uint32_t origin)
 {
     struct agent *agent = agents->of_vm[vm];
     bool may = origin == SIM_NONE || agent->collector == SIM_NONE;
-    agent->collector = may ? origin : agent->collector;
+    if (may) {
+        agent->collector = origin;
+    }
     return may;
 }
 
@@ -661,9 +665,13 @@ static int64_t on_call(void *context, const struct pc_call *call)
         agent_refuse(agent, "a call that the channel does not have");
         return CHANNEL_REFUSED;
     }
-    return what == CHANNEL_SETTINGS ? give_settings(end, call)
-           : what == CHANNEL_ORDER  ? give_order(end, call)
-                                    : take(agent, call, what);
+    if (what == CHANNEL_SETTINGS) {
+        return give_settings(end, call);
+    }
+    if (what == CHANNEL_ORDER) {
+        return give_order(end, call);
+    }
+    return take(agent, call, what);
 }
 
 /* Resets the agent when its guest boots. Services and faults are sent again, and the jobs that
@@ -802,7 +810,9 @@ const struct pc_channel *agents_connect(struct agents *agents, uint32_t vm,
     if (agent == NULL || agent->origin != spec->origin) {
         agent = add_agent(agents, &agents->scenario->vms[vm], spec->origin);
     }
-    agents->of_vm[vm] = agents->of_vm[vm] != NULL ? agents->of_vm[vm] : agent;
+    if (agents->of_vm[vm] == NULL) {
+        agents->of_vm[vm] = agent;
+    }
     *end = (struct link_end){{on_boot, on_call, &agent->rings, .context = end}, agent, spec, NULL};
     if (agent->vm->guest.image != NULL) {
         end->channel.disk_refuses = on_disk_request;

@@ -169,7 +169,9 @@ static void prepend_entry(const struct running_thread *t, uint64_t mount, uint64
             break;
         }
         entry = is_root ? field_of(t, mount, MOUNT_POINT) : parent;
-        mount = is_root ? parent : mount;
+        if (is_root) {
+            mount = parent;
+        }
     }
     if (path[0] == '\0') {
         (void)prepend(path, "");
@@ -207,10 +209,13 @@ static void describe_file(const struct running_thread *t, uint64_t file, struct 
         prepend_place(t, file + t->kernel->fields[FILE_PLACE], call->object);
         return;
     }
-    snprintf(call->object, sizeof call->object, "%s",
-             type == MODE_SOCKET ? "socket"
-             : type == MODE_PIPE ? "pipe"
-                                 : "");
+    const char *kind = "";
+    if (type == MODE_SOCKET) {
+        kind = "socket";
+    } else if (type == MODE_PIPE) {
+        kind = "pipe";
+    }
+    snprintf(call->object, sizeof call->object, "%s", kind);
     call->effect = type == MODE_SOCKET && call->effect != EFFECT_NONE ? EFFECT_SEND : EFFECT_NONE;
 }
 
@@ -222,7 +227,13 @@ bool linux_thread_path_at(const struct running_thread *thread, int32_t folder, u
     name[readable] = '\0';
     const uint32_t *fields = thread->kernel->fields;
     out[0] = '\0';
-    (void)prepend(out, name + (name[0] == '/' ? 1 : strncmp(name, "./", 2) == 0 ? 2 : 0));
+    size_t skipped = 0;
+    if (name[0] == '/') {
+        skipped = 1;
+    } else if (strncmp(name, "./", 2) == 0) {
+        skipped = 2;
+    }
+    (void)prepend(out, name + (skipped));
     if (name[0] != '/') {
         prepend_place(thread,
                       folder == LINUX_AT_FDCWD
@@ -347,9 +358,13 @@ void linux_thread_describe(const struct running_thread *thread, const struct gue
     uint32_t path = row->object == NAMES_FOLDER_AND_PATH;
     call->process =
         (uint32_t)field_of(thread, field_of(thread, thread->task, TASK_LEADER), TASK_ID);
-    call->effect = row->effect != EFFECT_BY_FLAGS                      ? row->effect
-                   : (arguments[path + 1] & LINUX_CREAT_OR_TRUNC) != 0 ? EFFECT_CHANGE
-                                                                       : EFFECT_NONE;
+    if (row->effect != EFFECT_BY_FLAGS) {
+        call->effect = row->effect;
+    } else if ((arguments[path + 1] & LINUX_CREAT_OR_TRUNC) != 0) {
+        call->effect = EFFECT_CHANGE;
+    } else {
+        call->effect = EFFECT_NONE;
+    }
     call->object[0] = '\0';
     if (row->object == NAMES_DESCRIPTOR) {
         describe_file(thread, file_of(thread, (uint32_t)arguments[0]), call);

@@ -1,6 +1,7 @@
 /* viz/history/failovers.c - derives failovers from the stays of VMs and the states of members. */
 #include "viz/history/failovers.h"
 
+#include "sim/basics.h"
 #include "viz/history/history_clusters.h"
 #include "viz/history/history_replicas.h"
 #include "viz/history/move_rounds.h"
@@ -264,7 +265,7 @@ static void offer(sim_time *next, const void *items, uint32_t count, size_t byte
     uint32_t first = facts_first(items, count, bytes, at + 1);
     if (first < count) {
         const sim_time *instant = (const void *)((const char *)items + first * bytes);
-        *next = *instant < *next ? *instant : *next;
+        *next = min_i64(*next, *instant);
     }
 }
 
@@ -332,8 +333,8 @@ static bool widen(const struct history *history, struct failover_episode *episod
         if (one.from > episode->until || one.until < episode->from) {
             continue;
         }
-        episode->from = one.from < episode->from ? one.from : episode->from;
-        episode->until = one.until > episode->until ? one.until : episode->until;
+        episode->from = min_i64(episode->from, one.from);
+        episode->until = max_i64(episode->until, one.until);
         episode->planned = episode->planned && one.planned;
         if (one.vm != SIM_NONE && one.until - one.from > longest) {
             longest = one.until - one.from;
@@ -347,8 +348,10 @@ struct failover_episode failover_episode_at(const struct history *history, sim_t
 {
     sim_time last = -1, first = SIM_NEVER;
     for (struct failover one = {0}; failover_next(history, &one);) {
-        last = one.from <= at && one.from > last ? one.from : last;
-        first = one.from < first ? one.from : first;
+        if (one.from <= at && one.from > last) {
+            last = one.from;
+        }
+        first = min_i64(first, one.from);
     }
     if (first == SIM_NEVER) {
         return (struct failover_episode){.vm = SIM_NONE};

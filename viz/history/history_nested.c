@@ -125,7 +125,9 @@ static void take_hold(struct history_book *book, const struct record *record)
     struct history_hold *hold = &book->holds[index];
     struct history_move *move = last_move(book, hold);
     hold->since = said->holds ? record->time : SIM_NEVER;
-    hold->service = said->holds ? said->service : hold->service;
+    if (said->holds) {
+        hold->service = said->service;
+    }
     if (!said->holds && is_source(move, hold) && move->paused == SIM_NEVER) {
         downtime_move_stops(&move->downtime, record->time); /* M4 */
     }

@@ -37,7 +37,7 @@ struct history_round move_round(const struct history_move *move, uint32_t index)
         round.pages = before->dirtied_pages + move_round_carried(move, before);
     }
     const uint64_t sent = move_round_sent(move, &round);
-    round.pages = sent > round.pages ? sent : round.pages;
+    round.pages = max_u64(round.pages, sent);
     return round;
 }
 
@@ -83,7 +83,9 @@ struct history_missing move_missing_at(const struct history_move *move, sim_time
     if (last + 1 < move->missing_count) { /* A stall is recorded only once it has become long. */
         state.stalled_since = min_i64(state.stalled_since, move->missing[last + 1].stalled_since);
     }
-    state.at = state.pages > 0 && !state.is_lost ? at : state.at;
+    if (state.pages > 0 && !state.is_lost) {
+        state.at = at;
+    }
     const sim_time stall_ns = state.at - min_i64(state.stalled_since, state.at);
     state.waited_ns += stall_ns;
     state.longest_ns = max_i64(state.longest_ns, stall_ns);

@@ -69,7 +69,7 @@ void view_postcopy(struct display *display, const struct view *view, struct box 
                           .view = view,
                           .history = view->history,
                           .axis = parts_axis_place(view, &inner, &labels)};
-    strip.axis.width = strip.axis.width < STRIP_WIDTH_MAX ? strip.axis.width : STRIP_WIDTH_MAX;
+    strip.axis.width = min_i32(strip.axis.width, STRIP_WIDTH_MAX);
     const int32_t height = inner.height / 2;
     if (height < 2 || strip.axis.width <= 0) {
         return;

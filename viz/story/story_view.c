@@ -2,6 +2,7 @@
 #include "viz/story/story_view.h"
 
 #include "base/report_text.h"
+#include "sim/basics.h"
 #include "viz/captions/caption.h"
 #include "viz/panels/view_parts.h"
 
@@ -126,7 +127,7 @@ void story_view_draw(struct display *display, const struct view *view, const str
 static struct box half_of(const struct view *view, struct box box, uint32_t side)
 {
     int32_t width = (box.width - parts_em(view, GAP)) / 2;
-    width = width > 0 ? width : 0;
+    width = max_i32(width, 0);
     return side == 0 ? parts_cut_left(&box, width) : parts_cut_right(&box, width);
 }
 
@@ -255,8 +256,8 @@ static void draw_run(struct display *display, const struct view views[COMPARISON
     for (uint32_t i = 0; i < COMPARISON_SIDES && box.width > 0; i++) {
         const int32_t own_lanes = view_timeline_height(&views[i]),
                       own_world = view_world_height(&views[i], box.width, true);
-        lanes = own_lanes > lanes ? own_lanes : lanes;
-        world = own_world > world ? own_world : world;
+        lanes = max_i32(lanes, own_lanes);
+        world = max_i32(world, own_world);
     }
     const struct box timeline = parts_cut_bottom(&box, lanes);
     parts_cut_bottom(&box, parts_em(view, GAP));
@@ -276,11 +277,13 @@ static struct selection selection_in(const struct history *other, const struct v
 {
     struct selection selection = *view->selection;
     const char *name = selection.vm != SIM_NONE ? view->history->vms[selection.vm].name : "";
-    selection.at = selection.at < other->end ? selection.at : other->end;
+    selection.at = min_i64(selection.at, other->end);
     selection.vm = selection.move = SIM_NONE;
     selection.event = 0;
     for (uint32_t i = 0; i < other->vm_count; i++) {
-        selection.vm = strcmp(other->vms[i].name, name) == 0 ? i : selection.vm;
+        if (strcmp(other->vms[i].name, name) == 0) {
+            selection.vm = i;
+        }
     }
     return selection;
 }
@@ -338,9 +341,12 @@ void story_view_draw_both(struct display *display, const struct view *view,
         parts_inset(arrange_cut_top(view, &rest, parts_em(view, 17)), parts_em(view, 8), 0);
     const int32_t wanted =
         parts_em(view, FRAME + 2) + (int32_t)comparison->row_count * parts_em(view, ROW);
-    const int32_t most = !shows_rounds(&views[own])
-                             ? wanted
-                             : rest.height / (comparison->stories[0]->failure != NULL ? 3 : 6);
+    int32_t most;
+    if (!shows_rounds(&views[own])) {
+        most = wanted;
+    } else {
+        most = rest.height / (comparison->stories[0]->failure != NULL ? 3 : 6);
+    }
     const struct box rows = parts_cut_bottom(&rest, wanted < most ? wanted : most);
     parts_cut_bottom(&rest, gap);
 
@@ -348,9 +354,13 @@ void story_view_draw_both(struct display *display, const struct view *view,
     /* Clicks act on the view's run, in which the other run's numbers of VMs and events mean nothing. */
     for (uint32_t i = 0; i < display->zone_count; i++) {
         struct display_zone *zone = &display->zones[i];
-        zone->kind = zone->kind == ZONE_TIME    ? ZONE_TIME
-                     : zone->kind == ZONE_ROUND ? ZONE_INSTANT
-                                                : ZONE_HINT;
+        if (zone->kind == ZONE_TIME) {
+            zone->kind = ZONE_TIME;
+        } else if (zone->kind == ZONE_ROUND) {
+            zone->kind = ZONE_INSTANT;
+        } else {
+            zone->kind = ZONE_HINT;
+        }
         zone->part.kind = PART_NONE;
     }
 

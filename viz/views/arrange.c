@@ -42,7 +42,11 @@ void arrange_world(struct display *display, const struct view *view, struct box 
     int32_t least = view_world_height(view, rest->width, true);
     int32_t most = view_world_height(view, rest->width, false);
     int32_t high = rest->height - wanted - parts_em(view, GAP);
-    high = high < least ? least : high > most ? most : high;
+    if (high < least) {
+        high = least;
+    } else if (high > most) {
+        high = most;
+    }
     bool alone = wanted == 0 || view->selection->layers == 1u << LAYER_WORLD;
     view_world(display, view, arrange_cut_top(view, rest, alone ? rest->height : high));
 }
@@ -84,9 +88,11 @@ void arrange_events(struct display *display, const struct view *view, struct roo
         const bool is_searching =
             view->selection->filter_typed || view->selection->filter[0] != '\0';
         int32_t high = view->aside->height(view, wide);
-        high = is_searching && high > side.height / 2 ? side.height / 2
-               : high + 2 * least > side.height       ? side.height
-                                                      : high;
+        if (is_searching && high > side.height / 2) {
+            high = side.height / 2;
+        } else if (high + 2 * least > side.height) {
+            high = side.height;
+        }
         view->aside->draw(display, view, arrange_cut_top(view, &side, high));
     }
     if (side.height >= least) {
@@ -100,7 +106,11 @@ int32_t arrange_world_width(const struct view *view)
     for (uint32_t i = 0; i < view->history->machine_count; i++) {
         nodes += !view->history->machines[i].is_client;
     }
-    nodes = nodes > 8 ? (nodes + 1) / 2 : nodes < 3 ? 3 : nodes;
+    if (nodes > 8) {
+        nodes = (nodes + 1) / 2;
+    } else if (nodes < 3) {
+        nodes = 3;
+    }
     const int32_t wanted = (nodes + 1) * parts_em(view, NODE_WIDTH), least = view_world_width(view);
     return wanted > least ? wanted : least;
 }

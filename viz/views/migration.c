@@ -59,8 +59,9 @@ static struct view_claim claim(const struct history *history, const struct selec
         history, selection->at, (struct view_claim){WEIGHT_BUSY, move->vm, from, move->until});
     for (uint32_t i = 0; own == SIM_NONE && i < history->move_count; i++) {
         const struct history_move *other = &history->moves[i];
-        made.weight = other->ordered <= selection->at && selection->at < other->until ? WEIGHT_BUSY
-                                                                                      : made.weight;
+        if (other->ordered <= selection->at && selection->at < other->until) {
+            made.weight = WEIGHT_BUSY;
+        }
     }
     if (made.weight == WEIGHT_IDLE && history->vm_count == 1 && history->cluster_count == 0) {
         made.weight = WEIGHT_SUBJECT;
@@ -90,8 +91,8 @@ static int32_t rounds_height(const struct view *view, int32_t height)
     const int32_t streams = view_streams_height(view) + view_postcopy_height(view),
                   least = parts_em(view, streams > 0 ? ROUNDS_LEAST : ROUNDS_USUAL);
     int32_t high = height * (streams > 0 ? 48 : 58) / 100;
-    high = high < height - streams ? high : height - streams;
-    high = high > least ? high : least;
+    high = min_i32(high, height - streams);
+    high = max_i32(high, least);
     return arrange_strips_height(view, topics) > 0 &&
                    height - high >= parts_em(view, ACTIVITY_LEAST + 5)
                ? high

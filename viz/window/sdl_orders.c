@@ -73,7 +73,9 @@ void sdl_orders_send(struct sdl_orders *orders, const struct history *history,
     } else {
         snprintf(line, sizeof line, "%s", wish == WISH_UNDO ? ORDER_LINES_UNDO : ORDER_LINES_SAVE);
     }
-    orders->plays = wish == WISH_SAVE ? orders->plays : wish == WISH_ORDER;
+    if (wish != WISH_SAVE) {
+        orders->plays = wish == WISH_ORDER;
+    }
     orders->awaits_answer = send(orders->socket, line, strlen(line), MSG_NOSIGNAL) > 0;
     say(selection, orders->awaits_answer ? "" : "orrery viz has ended, and takes no more orders");
 }

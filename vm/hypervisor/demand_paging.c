@@ -269,7 +269,10 @@ static void compare_with_origin(struct demand_paging *paging, struct page_pool *
 {
     if (!page_same_handle(page, paging->expected[index]) &&
         !page_equal(pool, page, paging->expected[index])) {
-        paging->first_stale = paging->stale_pages++ == 0 ? index : paging->first_stale;
+        if (paging->stale_pages == 0) {
+            paging->first_stale = index;
+        }
+        paging->stale_pages++;
     }
     page_unref(pool, paging->expected[index]);
     paging->expected[index] = page_zero();

@@ -61,7 +61,9 @@ static void take_runs(void *context, const struct record *record)
 static void take_created(void *context, const struct record *record)
 {
     struct judge_vm_health *vm = context;
-    vm->placed_at = vm->is_left_off ? record->time : vm->placed_at;
+    if (vm->is_left_off) {
+        vm->placed_at = record->time;
+    }
     vm->is_left_off = vm->has_failed = vm->is_handled = vm->lacked_file = false;
 }
 
@@ -73,7 +75,9 @@ static void take_gone(void *context, const struct record *record)
     const struct scenario_part host = judge_part_of(state->judge, (uint32_t)said->host);
     if (vm != NULL && host.kind == SCENARIO_NODE) {
         vm->gone_at = record->time;
-        vm->lost_host_at = state->health.is_off[host.index] ? record->time : vm->lost_host_at;
+        if (state->health.is_off[host.index]) {
+            vm->lost_host_at = record->time;
+        }
     }
 }
 
@@ -143,7 +147,7 @@ static void take_stall(void *context, const struct record *record)
     sim_time after_fault = record->time - said->ended_ago - health->fault_at;
     if (vm != NULL && after_fault > 0) {
         sim_time lasted = said->lasted < after_fault ? said->lasted : after_fault;
-        vm->longest_stall = lasted > vm->longest_stall ? lasted : vm->longest_stall;
+        vm->longest_stall = max_i64(vm->longest_stall, lasted);
         vm->saw_error |= said->failed > 0 && lasted == said->lasted;
     }
 }
@@ -225,7 +229,9 @@ static void take_machine(void *context, const struct record *record)
     sim_time *since = &state->health.down_since[machine.kind][machine.index];
     if (power_state_of(record) == POWER_STATE_OFF || power_state_of(record) == POWER_STATE_FROZEN) {
         state->machines_down += *since == SIM_NEVER;
-        *since = *since == SIM_NEVER ? record->time : *since;
+        if (*since == SIM_NEVER) {
+            *since = record->time;
+        }
     } else {
         state->machines_down -= *since != SIM_NEVER;
         *since = SIM_NEVER;
@@ -279,9 +285,12 @@ static void take_checkup(void *context, const struct record *record)
     }
     health->skip_reasons |= (uint32_t)said->excuses;
     if (said->failed == 0 && (said->excuses & ~(1 << SKIP_IDLE_DISK)) == 0) {
-        health->whole_at = health->whole_at > health->returned_at ? health->whole_at : record->time;
-        health->all_up_at =
-            ((struct state *)context)->machines_down == 0 ? record->time : health->all_up_at;
+        if (health->whole_at <= health->returned_at) {
+            health->whole_at = record->time;
+        }
+        if (((struct state *)context)->machines_down == 0) {
+            health->all_up_at = record->time;
+        }
     }
 }
 

@@ -36,9 +36,11 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
         if (start != SIM_NEVER && !action_of(item)->is_traffic &&
             scenario_workload_of(item) == NULL &&
             (exec == NULL || (start >= work_at && !scenario_exec_only_syncs(exec)))) {
-            end = end != SIM_NEVER ? end : start;
-            all.first = start < all.first ? start : all.first;
-            all.last = end > all.last ? end : all.last;
+            if (end == SIM_NEVER) {
+                end = start;
+            }
+            all.first = min_i64(all.first, start);
+            all.last = max_i64(all.last, end);
         }
     }
 
@@ -46,7 +48,7 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge)
      * count, so that a cluster which never stops fencing gains no time by it. */
     if (all.first != SIM_NEVER) {
         sim_time fenced_at = judge_last_fencing(judge, all.last + SCENARIO_CHECKUP_NS);
-        all.last = fenced_at > all.last ? fenced_at : all.last;
+        all.last = max_i64(all.last, fenced_at);
     }
     return all;
 }

@@ -130,7 +130,9 @@ static void take_clock(void *context, const struct record *record)
     if (inside == NULL) {
         return;
     }
-    inside->first_clock = inside->has_clock ? inside->first_clock : said->offset;
+    if (!inside->has_clock) {
+        inside->first_clock = said->offset;
+    }
     inside->has_clock = true;
     sim_time change = said->offset - inside->first_clock;
     report_add(&text, "has booted");
@@ -155,7 +157,9 @@ static void take_storage_failure(void *context, const struct record *record)
 
 static void set_state(struct judge_service *service, enum agent_state state, sim_time now)
 {
-    service->ready_until = service->state == AGENT_READY ? now : service->ready_until;
+    if (service->state == AGENT_READY) {
+        service->ready_until = now;
+    }
     service->state = state;
 }
 
@@ -181,7 +185,9 @@ static void take_booted(void *context, const struct record *record)
 {
     struct judge_inside *inside = context;
     inside->is_booted = true;
-    inside->first_ready_at = inside->first_ready_at == 0 ? record->time : inside->first_ready_at;
+    if (inside->first_ready_at == 0) {
+        inside->first_ready_at = record->time;
+    }
 }
 
 /* Updates the longest recovery time of a service that is ready again. A service's state is reset
@@ -192,7 +198,9 @@ static void note_return(struct judge *judge, const struct record *record,
     uint32_t vm = judge_part_of(judge, record->origin).index;
     sim_time from = service->ready_until;
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
-        from = o->vm == vm && o->began < from && from <= o->ended ? o->began : from;
+        if (o->vm == vm && o->began < from && from <= o->ended) {
+            from = o->began;
+        }
     }
     if (record->time - from > service->longest_return_ns) {
         service->longest_return_ns = record->time - from;
@@ -407,7 +415,9 @@ static void take_assertion(void *context, const struct record *record)
         assertion->met_in =
             part.kind == SCENARIO_VM ? judge_scenario(state->judge)->vms[part.index].name : "";
     }
-    assertion->reporters |= part.kind == SCENARIO_VM ? UINT64_C(1) << (part.index % 64) : 0;
+    if (part.kind == SCENARIO_VM) {
+        assertion->reporters |= UINT64_C(1) << (part.index % 64);
+    }
     assertion->is_hit |= said->hit != 0;
     assertion->is_optional |= said->kind == GUEST_UNREACHABLE || (!said->hit && said->condition);
     assertion->is_met |= guest_assertion_is_met(said);

@@ -234,8 +234,12 @@ static void take_patch_step(void *context, const struct record *record)
     const struct patch_step_fields *fields = record_fields(record);
     for (struct order *order = newest_order(context); order != NULL; order = order->next) {
         if (order->item + 1 == fields->request) {
-            order->evidence |= fields->step == PATCH_SKIPPED ? SKIPPED_NODE : 0;
-            order->evidence |= fields->step == PATCH_DONE ? PATCHED_NODE : 0;
+            if (fields->step == PATCH_SKIPPED) {
+                order->evidence |= SKIPPED_NODE;
+            }
+            if (fields->step == PATCH_DONE) {
+                order->evidence |= PATCHED_NODE;
+            }
         }
     }
 }

@@ -139,7 +139,9 @@ static void survey_migration(struct survey *s, uint32_t item)
     }
     struct scenario_migration_rules rules = rules_at(s, move->from_node, move->started);
     /* The order's own compression overrides the node's. */
-    rules.compress_workers = precopy->had_workers ? 0 : rules.compress_workers;
+    if (precopy->had_workers) {
+        rules.compress_workers = 0;
+    }
     look_from(s, move->from_node);
     for (uint32_t i = 0; i < precopy->stream_count; i++) {
         note(s, MET_BROKEN_CHANNEL,

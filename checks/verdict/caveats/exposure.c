@@ -144,7 +144,9 @@ static bool is_in_group(const struct subjects *s, const struct cover *cover)
 
 static void add_cover(struct subjects *s, const struct cover *cover)
 {
-    s->first = s->first != NULL ? s->first : cover;
+    if (s->first == NULL) {
+        s->first = cover;
+    }
     const bool allows_downtime =
         !cover->is_at_limit && cover->part.kind == SCENARIO_VM &&
         property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_TIME));
@@ -417,9 +419,12 @@ static void describe_item(struct report_text *clause, const struct subjects *s, 
     }
 
     const char *subject = scenario_part_name(s->scenario, s->first->part);
-    const struct scenario_part unused =
-        s->uses_all ? ANY_PART
-                    : find_unused_part(s, item, is_swept(s, index) ? SIM_NEVER : facts->started_at);
+    struct scenario_part unused;
+    if (s->uses_all) {
+        unused = ANY_PART;
+    } else {
+        unused = find_unused_part(s, item, is_swept(s, index) ? SIM_NEVER : facts->started_at);
+    }
     if (s->uses_arrays && (unused.kind == SCENARIO_SAN || unused.kind == SCENARIO_CONTROLLER)) {
         report_add(
             clause,

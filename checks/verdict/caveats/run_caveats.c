@@ -197,7 +197,9 @@ static sim_time time_without_nodes(const struct survey *s, const struct scenario
         for (uint32_t node = 0; node < cluster->nodes.count; node++) {
             stops_all &= fault_has_part(&targets, cluster->nodes.items[node]);
         }
-        total_ns += stops_all ? facts->ended_at - facts->started_at : 0;
+        if (stops_all) {
+            total_ns += facts->ended_at - facts->started_at;
+        }
     }
     return total_ns;
 }

@@ -396,7 +396,13 @@ static const char *quoted(struct arena *arena, const char *text)
         } else if ((unsigned char)*text < ' ') {
             end += sprintf(end, "\\x%02x", (unsigned)*text);
         } else {
-            end = stpcpy(end, *text == '$' ? "$" : *text == '"' || *text == '\\' ? "\\" : "");
+            const char *escape = "";
+            if (*text == '$') {
+                escape = "$";
+            } else if (*text == '"' || *text == '\\') {
+                escape = "\\";
+            }
+            end = stpcpy(end, escape);
             *end++ = *text;
         }
     }
@@ -550,8 +556,12 @@ static const struct schema_key *key_before(struct arena *arena, const char *text
     }
     const char *brace = name - 1;
     for (uint32_t depth = 0; *brace != '{' || depth > 0; brace--) {
-        depth += *brace == '}' ? 1U : 0U;
-        depth -= *brace == '{' ? 1U : 0U;
+        if (*brace == '}') {
+            depth++;
+        }
+        if (*brace == '{') {
+            depth--;
+        }
     }
     bool is_item = brace == text || brace[-2] != ':';
     const struct schema_map *map = is_item ? schema_key_find(&schema_scenario, "timeline")->map
@@ -568,7 +578,9 @@ static const char *draw_safe_value(struct writer *w, const char *text)
     const struct schema_key *key = key_before(&w->sketch->arena, text, text + strlen(text));
     uint32_t chosen = 0;
     for (uint32_t i = 1, count = safe_value_count(key, w->scenario); i < count; i++) {
-        chosen = draw(w, i + 1) == 0 ? i : chosen;
+        if (draw(w, i + 1) == 0) {
+            chosen = i;
+        }
     }
     return safe_value(&w->sketch->arena, key, w->scenario, chosen);
 }

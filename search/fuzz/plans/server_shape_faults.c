@@ -45,7 +45,9 @@ uint32_t planner_draw_replica(struct planner *p, uint32_t except)
         if (is_server(p, vm) && p->scenario->vms[vm].node != except && rank >= best) {
             seen = rank > best ? 1 : seen + 1;
             best = rank;
-            chosen = one_in(p, seen) ? vm : chosen;
+            if (one_in(p, seen)) {
+                chosen = vm;
+            }
         }
     }
     return chosen;

@@ -517,9 +517,13 @@ static bool hosts_only_clients(const struct scenario *scenario, uint32_t node)
 /* Returns the machine of a link or a disk, and any other part itself. */
 static struct scenario_part machine_of(const struct scenario *scenario, struct scenario_part part)
 {
-    return part.kind == SCENARIO_LINK   ? scenario->links[part.index].machine
-           : part.kind == SCENARIO_DISK ? scenario->disks[part.index]->machine
-                                        : part;
+    if (part.kind == SCENARIO_LINK) {
+        return scenario->links[part.index].machine;
+    }
+    if (part.kind == SCENARIO_DISK) {
+        return scenario->disks[part.index]->machine;
+    }
+    return part;
 }
 
 bool servers_is_exempt(const struct scenario *scenario, struct scenario_part part)

@@ -233,7 +233,9 @@ static void exchange_roles(struct sketch *sketch, uint32_t turns)
     scenario_free(scenario);
 
     scenario = sketch_load(sketch, NULL);
-    sketch->root = scenario != NULL ? sketch->root : before;
+    if (scenario == NULL) {
+        sketch->root = before;
+    }
     scenario_free(scenario);
 }
 

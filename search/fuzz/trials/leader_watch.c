@@ -96,7 +96,9 @@ static uint32_t index_of_most(const uint64_t *values, uint32_t count)
 {
     uint32_t best = 0;
     for (uint32_t i = 1; i < count; i++) {
-        best = values[i] > values[best] ? i : best;
+        if (values[i] > values[best]) {
+            best = i;
+        }
     }
     return best;
 }

@@ -524,7 +524,10 @@ static bool find_route(const struct sketch *base, struct sketch *plan, sim_time 
         for (struct position *each = route->latest; each <= before && start > 0; each++) {
             each->at = min_i64(each->at, start);
         }
-        before->at = sketch_is_undo(item) ? 0 : before->at; /* It is added with its action. */
+        /* It is added with its action. */
+        if (sketch_is_undo(item)) {
+            before->at = 0;
+        }
     }
     for (uint32_t i = 0; route->goal.at < until; i++) {
         route->goal = route->latest[i];

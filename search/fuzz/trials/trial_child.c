@@ -216,7 +216,9 @@ static void judge_injected(const struct run_result *result, const struct sketch 
             last = max_i64(last, at);
         }
         if (!sketch_is_undo(node)) {
-            verdict->started_items |= at != SIM_NEVER ? bit : 0;
+            if (at != SIM_NEVER) {
+                verdict->started_items |= bit;
+            }
             bit <<= 1;
         }
         if (yaml_tree_get(node, "fault") != NULL && ends_late(result, index, recovery_ns)) {

@@ -29,7 +29,13 @@ static void say(struct world *world, const struct record_kind *kind, const int64
 /* Returns the number by which a recording stores a judgement. */
 static int64_t code_of(enum truth held)
 {
-    return held == TRUTH_TRUE ? 0 : held == TRUTH_FALSE ? 1 : 2;
+    if (held == TRUTH_TRUE) {
+        return 0;
+    }
+    if (held == TRUTH_FALSE) {
+        return 1;
+    }
+    return 2;
 }
 
 struct cause_records {
