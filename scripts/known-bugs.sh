@@ -48,7 +48,7 @@ bug     600 sqlite-wal.yaml            release=sqlite-3.51.2
 control 600 sqlite-wal.yaml            release=sqlite-3.53.0 --faults=network,message,machine,clock,admin
 bug     600 qemu-order.yaml            qemu=bookworm --runs=200
 control 600 qemu-order.yaml            qemu=backports
-bug     600 qemu-postcopy.yaml         qemu=bookworm --runs=200
+bug     600 qemu-postcopy.yaml         qemu=bookworm --runs=400
 control 600 qemu-postcopy.yaml         qemu=backports
 bug     600 qemu-paused.yaml           qemu=bookworm
 control 600 qemu-paused.yaml           qemu=backports
