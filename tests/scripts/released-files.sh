@@ -106,3 +106,20 @@ end: {at: 600ms}
 expect: [counter.exit-value == 0]
 END
 expect_exit 0 "$orrery" run pc-64.yaml
+
+# The same program runs on a processor with features switched off. Its folder keeps them off, so its saved memory resumes.
+cat >reduced.yaml <<END
+nodes: {node1: {memory: 64MiB, cpu: amd/zen, disks: [1GiB]}}
+vms:
+  counter:
+    node: node1
+    memory: 4MiB
+    guest: {machine: pc, cpu: amd/epyc, cpu-without: [adx, smap], clock: 1MHz, boot: {kernel: counter/kernel}}
+timeline: [{at: 600ms, snapshot: {vm: counter, name: saved}}, {at: 610ms, export: counter}]
+END
+expect_exit 0 "$orrery" run reduced.yaml --export counter=reduced
+expect_exit 0 grep -qF 'cpu-without: [adx, smap]' reduced/vm.yaml
+resume=("$orrery" run pc-64.yaml --set nodes.node1.cpu=amd/zen --set vms.counter.from=reduced)
+expect_exit 0 "${resume[@]}"
+expect_exit 4 "${resume[@]}" --set 'vms.counter.guest.cpu-without=[adx, smap, aes]'
+expect_said 'resumed:'

@@ -43,6 +43,15 @@ for edit in '.fully_checked = 0' '.premises.partly_checked = .plans'; do
     expect_open merged.json 'partial-checkup untried-faults'
 done
 
+# An earlier release wrote this result of world.yaml, whose premises lack that count.
+cp "$root/tests/data/released/premises-0.7.0.json" resumed.json
+expect_exit 0 "${fuzz[@]}" world.yaml --runs 4 --faults clock --resume resumed.json --json resumed.json
+expect_exit 0 jq -e '.scenarios[0] | .plans == 7 and .premises.partly_checked == 0' resumed.json
+expect_open resumed.json untried-faults
+jq '.scenarios[0].premises.partly_checked = 8' resumed.json >bad.json
+expect_exit 2 "$orrery" merge bad.json
+expect_said premises
+
 # The keys reach a merge, which judges what the shards have left out.
 for shard in 1 2; do
     expect_exit 0 "${fuzz[@]}" strict.yaml --runs 4 --faults clock --shard $shard/2 --json $shard.json
