@@ -173,6 +173,12 @@ static void take_cpu_wait(void *context, const struct record *record)
     work_take_wait(&state->shortages, state->judge, record);
 }
 
+static void take_cpu_stolen(void *context, const struct record *record)
+{
+    struct state *state = context;
+    work_take_stolen(&state->shortages, state->judge, record);
+}
+
 static const struct reading readings[] = {
     READS(run_record_kinds[RUN_ACTION_STARTS], take_item),
     READS(run_record_kinds[RUN_ACTION_ENDS], take_item),
@@ -204,6 +210,9 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
         recorder_kind_find(judge->recorder, cpu_wait_record_kinds[CPU_WAITED].name);
     if (kind != SIM_NONE) {
         recorder_listen(judge->recorder, kind, take_cpu_wait, state);
+        recorder_listen(judge->recorder,
+                        recorder_kind_find(judge->recorder, cpu_wait_record_kinds[CPU_STOLEN].name),
+                        take_cpu_stolen, state);
     }
     return state;
 }
@@ -213,6 +222,7 @@ static void close_state(void *context)
     struct state *state = context;
     lack_record_close(&state->intervals);
     lack_record_close(&state->shortages.earlier);
+    lack_record_close(&state->shortages.stolen);
     free(state->losses.items);
 }
 

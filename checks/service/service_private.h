@@ -50,10 +50,13 @@ struct cpu_shortage {
 struct cpu_shortages {
     struct lack_record earlier;  /* Those that starved their VM. */
     struct cpu_shortage *latest; /* One for each VM. */
+    struct lack_record stolen;   /* What guests were denied between each start and the next stop. */
 };
 
 void work_take_wait(struct cpu_shortages *shortages, struct judge *judge,
                     const struct record *record);
+void work_take_stolen(struct cpu_shortages *shortages, struct judge *judge,
+                      const struct record *record);
 /* Needs a sorted record, gives its intervals of paging their amounts, and sorts it again. */
 void work_add(struct lack_record *record, const struct judge *judge,
               const struct cpu_shortages *shortages);

@@ -2,7 +2,8 @@
  *
  * A guest reports the sum of the time that it was denied. The waits of post-copy are known exactly,
  * and so are the shortages of CPU time that starve a model guest. The rest goes to the guest's paging
- * or else to its throttle, if their intervals can hold it, and otherwise to the whole run. */
+ * or else to its throttle, if their intervals can hold it, and otherwise to the whole time. The sum begins
+ * anew with each boot, so each boot is accounted for separately. */
 #include "checks/judge/cluster/judge_memory.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/judge_guests.h"
@@ -53,6 +54,19 @@ void work_take_wait(struct cpu_shortages *shortages, struct judge *judge,
     latest->next_wait_by = record->time + 2 * length_ns;
 }
 
+void work_take_stolen(struct cpu_shortages *shortages, struct judge *judge,
+                      const struct record *record)
+{
+    const struct cpu_stolen_fields *said = record_fields(record);
+    const struct scenario_part vm = judge_part_of(judge, record->origin);
+    if (vm.kind == SCENARIO_VM) {
+        struct lack_interval run = lack_interval_of(judge, lack_subject_vm(vm.index), BY_BUSY_HOST,
+                                                    record->time - said->ran, record->time);
+        run.amount = said->stolen;
+        lack_record_add(&shortages->stolen, run);
+    }
+}
+
 static void add_shortages(struct lack_record *record, const struct judge *judge,
                           const struct cpu_shortages *shortages)
 {
@@ -97,44 +111,122 @@ static void add_throttle(struct lack_record *record, const struct judge *judge, 
     }
 }
 
+/* The time from one loss of a VM's guest to the next, or to the present. */
+struct boot {
+    uint32_t vm;
+    sim_time from, until;
+};
+
+static bool begins_in(const struct lack_interval *lack, struct boot boot)
+{
+    return lack->subject.index == boot.vm && lack->from >= boot.from && lack->from < boot.until;
+}
+
+static sim_time time_in(const struct lack_interval *lack, struct boot boot)
+{
+    return max_i64(min_i64(lack->until, boot.until) - max_i64(lack->from, boot.from), 0);
+}
+
+/* Returns the sum of the amounts of the intervals of one reason that begin in the boot. */
+static sim_time sum_in(const struct lack_record *record, struct boot boot, enum lack_reason reason)
+{
+    sim_time sum_ns = 0;
+    for (uint32_t i = 0; i < record->count; i++) {
+        if (record->items[i].cause.reason == reason && begins_in(&record->items[i], boot)) {
+            sum_ns += record->items[i].amount;
+        }
+    }
+    return sum_ns;
+}
+
+/* Returns whether the interval gets its amount from `spread`. */
+static bool is_spread(const struct lack_interval *lack)
+{
+    return lack->cause.reason == BY_PAGING || lack->cause.reason == BY_THROTTLE;
+}
+
 /* Spreads the denied time evenly over the intervals of one reason, and returns what is left: nothing,
  * or all of it if it does not fit. The last wait of a guest may end a little after its interval. */
-static sim_time spread(struct lack_record own, enum lack_reason reason, sim_time denied_ns)
+static sim_time spread(struct lack_record own, struct boot boot, enum lack_reason reason,
+                       sim_time denied_ns)
 {
     sim_time room_ns = 0;
     for (uint32_t i = 0; i < own.count; i++) {
-        const struct lack_interval *each = &own.items[i];
-        if (each->cause.reason == reason) {
-            room_ns += each->until - each->from;
+        if (own.items[i].cause.reason == reason) {
+            room_ns += time_in(&own.items[i], boot);
         }
     }
+    if (room_ns == 0 || denied_ns > room_ns + SIM_S) {
+        return denied_ns;
+    }
 
-    const bool fits = room_ns > 0 && denied_ns <= room_ns + SIM_S;
-    const int64_t thousandths = fits ? min_i64(denied_ns / max_i64(room_ns / 1000, 1), 1000) : 0;
+    const int64_t thousandths = min_i64(denied_ns / max_i64(room_ns / 1000, 1), 1000);
     for (uint32_t i = 0; i < own.count; i++) {
         struct lack_interval *each = &own.items[i];
         if (each->cause.reason == reason) {
-            each->amount = (each->until - each->from) / 1000 * thousandths;
+            each->amount += time_in(each, boot) / 1000 * thousandths;
         }
     }
-    return fits ? 0 : denied_ns;
+    return 0;
 }
 
-/* Returns the time that the VM was denied, and that none of its intervals accounts for. */
-static sim_time account_for_denied_time(struct lack_record own, const struct judge *judge,
-                                        uint32_t vm)
+/* Gives the time that was denied in one boot to the VM's intervals, and adds the rest to `rests`. */
+static void account_for_boot(struct lack_record *rests, struct lack_record own,
+                             const struct judge *judge, struct boot boot, sim_time denied_ns)
 {
-    sim_time denied_ns = judge_work(judge, vm)->stolen;
+    denied_ns -= sum_in(&own, boot, BY_BUSY_HOST);
+    struct lack_interval rest =
+        lack_interval_of(judge, lack_subject_vm(boot.vm), BY_BUSY_HOST, boot.from, boot.until);
+    rest.amount =
+        spread(own, boot, BY_THROTTLE, spread(own, boot, BY_PAGING, max_i64(denied_ns, 0)));
+    if (rest.amount > 0) {
+        lack_record_add(rests, rest);
+    }
+}
+
+/* Ends paging and a throttle with their guest. A host that hangs or is off reports no end. */
+static void end_with_guest(struct lack_record own, const struct lack_interval *down)
+{
     for (uint32_t i = 0; i < own.count; i++) {
-        const struct lack_interval *each = &own.items[i];
-        if (each->cause.reason == BY_POST_COPY || each->cause.reason == BY_BUSY_HOST) {
-            denied_ns -= each->amount;
-        } else if (each->has_restarted) {
-            /* The guest's sum begins anew with each boot. */
-            denied_ns = judge_work(judge, vm)->stolen;
+        struct lack_interval *each = &own.items[i];
+        const bool affects_next_boot = each->cause.reason == BY_PAGING && each->until > down->until;
+        if (is_spread(each) && each->from < down->from && each->until > down->from &&
+            !affects_next_boot) {
+            each->until = down->from;
+            each->has_ended = true;
         }
     }
-    return spread(own, BY_THROTTLE, spread(own, BY_PAGING, max_i64(denied_ns, 0)));
+}
+
+static void account_for_vm(struct lack_record *rests, struct lack_record own,
+                           const struct judge *judge, const struct lack_record *stolen, uint32_t vm)
+{
+    for (uint32_t i = 0; i < own.count; i++) {
+        if (is_spread(&own.items[i])) {
+            own.items[i].amount = 0;
+        }
+    }
+
+    struct boot boot = {.vm = vm};
+    for (uint32_t i = 0; i < own.count; i++) {
+        const struct lack_interval *down = &own.items[i];
+        const bool is_last = down->lack == LACK_RUNNING && !down->has_ended;
+        if (down->has_restarted || is_last) {
+            end_with_guest(own, down);
+            boot.until = down->from;
+            account_for_boot(rests, own, judge, boot, sum_in(stolen, boot, BY_BUSY_HOST));
+            boot.from = down->from;
+        }
+        if (is_last) {
+            return;
+        }
+    }
+
+    /* The present sum is the smaller figure if a snapshot has set it back. */
+    boot.until = judge_now(judge);
+    const sim_time present_ns = judge_work(judge, vm)->stolen - sum_in(&own, boot, BY_POST_COPY);
+    account_for_boot(rests, own, judge, boot,
+                     max_i64(present_ns, sum_in(stolen, boot, BY_BUSY_HOST)));
 }
 
 void work_add(struct lack_record *record, const struct judge *judge,
@@ -152,13 +244,8 @@ void work_add(struct lack_record *record, const struct judge *judge,
 
     struct lack_record rests = {0};
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        const struct lack_subject subject = lack_subject_vm(vm);
-        struct lack_interval rest =
-            lack_interval_of(judge, subject, BY_BUSY_HOST, 0, judge_now(judge));
-        rest.amount = account_for_denied_time(lack_record_of(record, subject), judge, vm);
-        if (rest.amount > 0) {
-            lack_record_add(&rests, rest);
-        }
+        account_for_vm(&rests, lack_record_of(record, lack_subject_vm(vm)), judge,
+                       &shortages->stolen, vm);
     }
 
     for (uint32_t i = 0; i < rests.count; i++) {

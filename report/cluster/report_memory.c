@@ -1,6 +1,7 @@
 /* report/cluster/report_memory.c - assigned, demanded and free memory, and which VMs were short
  * of memory. */
 #include "checks/judge/cluster/judge_memory.h"
+#include "checks/service/run_service.h"
 #include "report/sections.h"
 
 #include "checks/judge/judge_guests.h"
@@ -46,6 +47,21 @@ static int64_t kept_bytes(const struct judge *judge, const struct judge_memory *
                                                                                 : 0;
 }
 
+/* Returns the time that a VM lost to paging. The guest's sum is exact, but covers only its last boot. */
+static sim_time lost_to_paging_ns(const struct judge *judge, uint32_t vm)
+{
+    struct lack_record record = run_service_record(judge);
+    const struct lack_record own = lack_record_of(&record, (struct lack_subject){SUBJECT_VM, vm});
+    sim_time lost_ns = 0;
+    for (uint32_t i = 0; i < own.count; i++) {
+        if (own.items[i].cause.reason == BY_PAGING) {
+            lost_ns += own.items[i].amount;
+        }
+    }
+    lack_record_close(&record);
+    return max_i64(lost_ns, judge_memory_slowed(judge, vm) ? judge_work(judge, vm)->stolen : 0);
+}
+
 static void add_shortage(struct report_text *text, const struct teller *teller, uint32_t vm)
 {
     const struct judge_memory *memory = of_vm(teller->judge, vm);
@@ -57,9 +73,9 @@ static void add_shortage(struct report_text *text, const struct teller *teller, 
     if (memory->at_maximum && memory->driver != RT_BALLOON_STATIC) {
         report_add(text, " (it reached its maximum)");
     }
-    if (judge_memory_slowed(teller->judge, vm)) {
-        report_add(text, ", and lost %s of work to paging",
-                   report_time(judge_work(teller->judge, vm)->stolen, time));
+    const sim_time lost_ns = lost_to_paging_ns(teller->judge, vm);
+    if (lost_ns > 0) {
+        report_add(text, ", and lost %s of work to paging", report_time(lost_ns, time));
     }
 }
 

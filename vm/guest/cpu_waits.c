@@ -21,3 +21,28 @@ void cpu_waits_report(struct cpu_waits *waits, const struct guest_cpu *cpu)
         RECORD(waits->recorder, waits->kind, waits->origin, 0, "", GUEST_CPU_PERIOD_NS, waited_ns);
     }
 }
+
+void cpu_run_follow(struct cpu_run *run, const struct guest_cpu *cpu, enum machine_news news,
+                    struct recorder *recorder)
+{
+    const sim_time now = sim_now(machine_sim(cpu->machine));
+    if (news == MACHINE_POWERED_ON || news == MACHINE_STARTED) {
+        *run = (struct cpu_run){
+            .is_open = true, .from = now, .stolen_before_ns = guest_cpu_stolen(cpu)};
+        return;
+    }
+    if (!run->is_open) {
+        return;
+    }
+
+    run->is_open = false;
+    /* A crash has reset the machine's clock, so a wait that it interrupts cannot be measured. */
+    const sim_time sum_ns = news == MACHINE_CRASHED ? cpu->stolen_ns : guest_cpu_stolen(cpu);
+    const sim_time stolen_ns = sum_ns - run->stolen_before_ns;
+    if (stolen_ns > 0 && recorder != NULL) {
+        const uint32_t kind = recorder_kind_find(recorder, cpu_wait_record_kinds[CPU_STOLEN].name);
+        if (kind != SIM_NONE && recorder_wants(recorder, kind)) {
+            RECORD(recorder, kind, machine_origin(cpu->machine), 0, "", now - run->from, stolen_ns);
+        }
+    }
+}

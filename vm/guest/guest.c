@@ -62,6 +62,7 @@ struct guest {
     struct guest_services services;
     struct guest_cpu cpu;
     struct cpu_waits cpu_waits;
+    struct cpu_run cpu_run;
     struct guest_disks *disks; /* NULL: it has none */
     vm_memory_pager *stall;    /* NULL unless pages are missing */
     void *stall_context;
@@ -576,6 +577,7 @@ static void on_machine(void *context, enum machine_news news)
 {
     struct guest *guest = context;
     wake(guest);
+    cpu_run_follow(&guest->cpu_run, &guest->cpu, news, guest->cpu_waits.recorder);
     if (news == MACHINE_CRASHED) {
         reset(guest);
     } else if (news == MACHINE_STOPPED) {

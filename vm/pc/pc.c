@@ -278,6 +278,7 @@ static void on_due(void *context)
 static void on_machine(void *context, enum machine_news news)
 {
     struct pc *pc = context;
+    cpu_run_follow(&pc->cpu_run, &pc->cpu, news, pc->with.net->recorder);
     if (news == MACHINE_CRASHED) {
         machine_timer_cancel(&pc->timer);
         machine_timer_cancel(&pc->second);

@@ -6,6 +6,7 @@
 #ifndef ORRERY_VM_PC_PRIVATE_H
 #define ORRERY_VM_PC_PRIVATE_H
 
+#include "vm/guest/cpu_waits.h"
 #include "vm/pc/board_front.h"
 #include "vm/pc/pc.h"
 #include "vm/pc/pc_paging.h"
@@ -50,6 +51,7 @@ struct pc {
     struct machine_timer second; /* of the integration services */
     bool hangs;                  /* by its heartbeat */
     struct guest_cpu cpu;
+    struct cpu_run cpu_run;
     bool started, stopped;
     bool stopped_by_itself; /* Not saved: it only words what the end of this instance discards. */
     bool told;              /* its totals are recorded */

@@ -92,7 +92,7 @@ static bool has_forgotten_lost_work(const struct limit *limit)
     const struct lack_record own = limit_lacks(limit);
     sim_time first_end = SIM_NEVER;
     for (uint32_t i = 0; i < own.count; i++) {
-        if (own.items[i].lack == LACK_WORK) {
+        if (own.items[i].lack == LACK_WORK && own.items[i].amount >= LACK_NOTABLE_NS) {
             first_end = min_i64(first_end, own.items[i].until);
         } else if (own.items[i].has_restarted && first_end <= own.items[i].until) {
             return true;
