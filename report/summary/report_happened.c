@@ -167,6 +167,37 @@ static const struct own_move *next_own_move(const struct teller *teller, uint32_
     return move != NULL && move->from == m->from_node ? move : NULL;
 }
 
+/* Returns the target of another migration of the VM that was under way when this one was refused, and
+ * that moved the VM later. Returns SIM_NONE if there is none. */
+static uint32_t target_of_move_under_way(const struct teller *teller, uint32_t item)
+{
+    const struct judge_migration *m = judge_migration(teller->judge, item);
+    const struct scenario_item *items = teller->scenario->timeline;
+    const uint32_t vm = items[item].action.migrate.vm;
+    if (!m->ended || report_last_step(m) != JUDGE_WAITING) {
+        return SIM_NONE;
+    }
+
+    const struct judge_items moves = judge_moves_around(teller->judge, m->ended_at, m->ended_at);
+    for (const uint32_t *i = moves.items; i < moves.items + moves.count; i++) {
+        if (*i != item && items[*i].action.migrate.vm == vm) {
+            const struct judge_migration *other = judge_migration(teller->judge, *i);
+            if (other->arrived && other->started < m->ended_at &&
+                other->last_resumed_at > m->ended_at) {
+                return other->to_node;
+            }
+        }
+    }
+    for (const struct own_move *own = judge_own_moves(teller->judge); own != NULL;
+         own = own->next) {
+        if (own->vm == vm && own->completed && own->began < m->ended_at &&
+            own->ended > m->ended_at) {
+            return own->to;
+        }
+    }
+    return SIM_NONE;
+}
+
 /* What became of the VM after a migration that came to nothing. */
 static void add_fate(const struct teller *teller, uint32_t item, struct report_text *text)
 {
@@ -174,6 +205,11 @@ static void add_fate(const struct teller *teller, uint32_t item, struct report_t
     const struct judge_migration *next = next_migration(teller, item);
     const struct judge_vm *vm =
         judge_vm(teller->judge, teller->scenario->timeline[item].action.migrate.vm);
+    const uint32_t target = target_of_move_under_way(teller, item);
+    if (target != SIM_NONE) {
+        report_add(text, "; its move to %s was still under way", teller_node(teller, target));
+        return;
+    }
     if (next != NULL) {
         report_add(text, "; it stayed on %s", teller_node(teller, next->from_node));
         add_absence(m, " and ", text);
