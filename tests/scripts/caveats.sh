@@ -243,6 +243,20 @@ gives starved '{at: 3s, power: {machine: big, do: power-off}}' 'big.state == pow
 # A wait for CPU time that a frozen host prolongs is only an outage.
 gives outage/db "${slow/90/45}, {at: 2.005s, every: 1504ms, times: 2, fault: {machine: hv1, freeze: true, for: 1.5s}}" 'db.state == running' "${busy[@]}"
 
+# What a VM lacked still counts after its guest is gone.
+paging=(--set 'vms.db.memory=16MiB' --set 'vms.db.guest={demand: 64MiB}')
+off='{at: 5s, power: {machine: db, do: power-off}}'
+gives starved/db "$off" 'db.state != running' "${paging[@]}"
+for how in crash freeze; do
+    gives starved/db "{at: 20s, fault: {machine: hv1, $how: true}}" 'db.away < 1min' "${paging[@]}" --set 'end={when: db.restarts > 0, at-most: 10min}'
+    expect_said 's of work to paging'
+done
+gives '' "$crash" 'db.away < 1min' "${paging[@]}" --set vms.db.guest.demand=16388KiB
+hot=(--set 'networks={lan: 10Mbit/s, front: 10Mbit/s}' --set vms.db.memory=4MiB --set 'vms.db.guest={writers: [{pages: 4MiB, touch: 9000/s}]}')
+leaves='{at: 1s, live-migrate: {vm: db, to: hv2}, outcome: any}'
+gives 'failed-order/live-migrate1, starved/db' "$leaves, ${crash/5s/20s}" 'db.away < 1min' "${hot[@]}" --set 'policy={like: qemu, throttle-first: 70%, throttle-step: 1%}'
+gives starved/db "$leaves, {at: 20s, fault: {machine: hv2, crash: true}}" 'db.away < 1min' "${hot[@]}" --set 'policy={rounds: 1, when-not-converging: post-copy}'
+
 # A limit on `away` is judged without a cluster too.
 cat >alone.yaml <<'END'
 nodes: {hv1: {memory: 1GiB}}
@@ -311,6 +325,35 @@ for limit in 'over.lost < 15s' 'over.lost-records < 50'; do
 done
 gives '' "$rescue" "over.lost < 30s, $rescued" "${replica[@]}" --set end.at=2min
 optimistic app '' 'app.replica.age < 15s' end.at=59s "${replica[@]}"
+
+# The other commands tell of a missing boot too.
+cat >hasty.yaml <<END
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+clusters: {prod: {nodes: hv*}}
+vms: {db: {cluster: prod, node: hv1, memory: 1MiB}}
+timeline: [$crash]
+expect: [db.away < 50s]
+end: {at: 1min}
+END
+{ sed "s/^timeline.*/timeline: [$move]/" hasty.yaml && echo 'sweep: {at: each move.step, fault: {machine: hv1, crash: true}}'; } >hasty-sweep.yaml
+for use in test:hasty run:hasty-sweep test:hasty-sweep; do
+    expect_exit 4 "$orrery" "${use%:*}" "${use#*:}.yaml" --strict --json hasty.json
+    expect_said boot-time
+    has hasty.json '"name": "optimistic-limit/db"'
+    sed 's/1MiB/&, failover: {boot-time: 1s}/' "${use#*:}.yaml" >stated.yaml
+    expect_exit 0 "$orrery" "${use%:*}" stated.yaml --strict
+done
+expect_exit 0 "$orrery" validate hasty.yaml --only failures
+expect_said 'plus the boot of a VM without a `boot-time`'
+expect_exit 0 "$orrery" validate hasty.yaml --only failures --set 'vms.db.failover={boot-time: 1s}'
+! grep -q boot-time out || fail 'validate misses a boot that the file states'
+
+# ---- a move back that comes too early ----
+for first in "$move" '{at: 9s, drain: hv1}'; do
+    expect_exit 0 "$orrery" run world.yaml --set networks.lan=10Mbit/s --set networks.front=10Mbit/s --set "timeline=[$first, {at: 9.5s, live-migrate: {vm: db, to: hv1}}]"
+    expect_said 'its move to hv2 was still under way'
+done
 
 # ---- a move that a rule undoes ----
 rule=(--set clusters.prod.version=proxmox --set 'clusters.prod.ha={rules: [{resources: db, nodes: {hv1: 2, hv2: 1}}]}')

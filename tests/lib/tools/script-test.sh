@@ -145,9 +145,10 @@ expect_exit() { # CODE COMMAND...
     [[ $code -eq $expected ]] || fail "exit $code instead of $expected: $* ($(tail -n 3 "$scratch/out" | tr '\n' '|'))"
 }
 
-# The last expect_exit printed this.
+# The last expect_exit printed this, perhaps wrapped over several lines.
 expect_said() { # FIXED TEXT
-    grep -qF -- "$1" "$scratch/out" || fail "does not say '$1' but: $(head -n 5 "$scratch/out" | tr '\n' '|')"
+    grep -qF -- "$1" "$scratch/out" || [[ $(tr -s ' \n\0' ' ' <"$scratch/out") == *"$1"* ]] ||
+        fail "does not say '$1' but: $(head -n 5 "$scratch/out" | tr '\n' '|')"
 }
 
 expect_silent() {
