@@ -390,8 +390,9 @@ static void print_caveats(FILE *out, const struct run_result *result)
 {
     const struct verdict_list *results = &result->results;
     uint32_t count = 0;
-    for (enum caveat_kind kind = CAVEAT_LEFT_OUT; kind < CAVEAT_KINDS; kind++) {
-        for (uint32_t i = 0; i < results->count; i++) {
+    for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
+        const bool is_premise = kind >= CAVEAT_LEFT_OUT || kind == CAVEAT_OPTIMISTIC_LIMIT;
+        for (uint32_t i = 0; is_premise && i < results->count; i++) {
             const struct verdict_result *each = &results->items[i];
             if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind) {
                 fputs(count == 0 ? "<section><h2>What it takes for granted</h2>\n<ul><li>" : "<li>",

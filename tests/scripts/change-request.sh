@@ -48,8 +48,8 @@ says 'no vote to spare'
 night "$stops, {at: 30s, fault: {machine: n3, crash: true, for: 1min}}"
 says '23:57:0. 23:57:[23]. [^:]* c no vote to spare' '23:57:[23]. 23:58:[23]. [^:]* c quorum is lost'
 # A limit that holds only without a boot is among the things that the page takes for granted.
-night "$stops" --set 'vms.gpu.failover={}' --set 'expect=[gpu.away < 150s]'
-says 'takes for granted.*gpu.away is optimistic.*boot-time'
+night "$stops" --set 'vms.gpu.failover={}' --set 'expect=[gpu.away < 150s]' --set 'accept=[optimistic-limit]'
+says 'takes for granted.*gpu.away is optimistic.*boot-time.*accepted'
 night "$stops" --since first.json
 says 'No figure .* differs'
 night "$stops" --since first.json --set 'vms.big={node: n3, memory: 48MiB, label: <b>&}' --set vms.web.memory=20MiB
