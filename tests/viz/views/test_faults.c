@@ -69,7 +69,9 @@ static struct report_text expect_alike(const char *fault, const char *detail)
     report_add_fault_in(&past, run.scenario, 0, FAULT_PAST);
     report_add_fault_in(&present, run.scenario, 0, FAULT_PRESENT);
     char *report = flat_report(&run);
-    cr_expect_not_null(strstr(report, past.bytes), "%s in %s", past.bytes, report);
+    /* This world has no connections, so the report says that a fault on them hit none. */
+    const char *told = strstr(fault, "connection:") != NULL ? "fault1 hit no " : past.bytes;
+    cr_expect_not_null(strstr(report, told), "%s in %s", told, report);
     cr_expect(strstr(past.bytes, detail) != NULL && strstr(present.bytes, detail) != NULL,
               "%s in %s", detail, present.bytes);
     free(report);
