@@ -5,7 +5,7 @@ const struct record_words traffic_rows[] = {
     {"bulk.begins", NULL, ROUTINE},
     {"bulk.done", "transfer complete", STEP(STEP_ROUTINE, "The transfer '{part}' is complete")},
     {"bulk.progress", NULL, ROUTINE},
-    {"ping.lost", "no answer", STEP(STEP_SYMPTOM, "A ping to {guest} gets no reply")},
+    {"ping.lost", "no answer", STEP(STEP_SYMPTOM, "A ping to {guest} times out")},
     {"ping.reply", NULL, ROUTINE},
     {"ping.sent", NULL, ROUTINE},
     {"request.done", NULL, ROUTINE},

@@ -15,7 +15,7 @@ const struct record_words volumes_rows[] = {
     {"mirror.health", "finds {text} {health}",
      STEPS({"health=0", STEP_MINOR, "{text} is healthy"},
            {"health=1", STEP_MAJOR, "{text} is being repaired"},
-           {"health=2", STEP_MAJOR, "{text} is degraded"},
+           {"health=2", STEP_MAJOR, "{text} is reported as degraded"},
            {"health=3", STEP_SYMPTOM, "{text} is offline, because no current copy is in reach"},
            {NULL, STEP_SYMPTOM, "{text} is offline, because its pool is without quorum"})},
     {"mirror.repair", "has repaired {copied} of {text}; {left} left", ROUTINE},
