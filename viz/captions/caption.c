@@ -149,7 +149,7 @@ static void add_trouble(struct report_text *text, const struct history *history,
     uint32_t stay = history_stay_at(vm, at);
     sim_time since = history_stalled_since(vm, at);
     if (since < at && at - since >= 10 * SIM_MS) { /* before that nobody would call it waiting */
-        report_add(text, ", and its disks have not answered for %s",
+        report_add(text, ", and its disks have not answered for %s so far",
                    report_time(at - since, figure));
     }
     uint32_t machine = stay != SIM_NONE ? vm->stays[stay].machine : SIM_NONE;
@@ -370,6 +370,23 @@ static bool add_vm_twice(struct report_text *text, const struct history *history
     return true;
 }
 
+/* Appends how a migration ended. A failure comes after the fault that hindered the migration at its
+ * end, for as long as that fault lasts. The outcome itself tells of a source without power. */
+static void add_ended_move(struct report_text *text, const struct history *history,
+                           const struct history_move *move, sim_time at)
+{
+    const uint32_t fault =
+        move->completed ? SIM_NONE : caption_hindrance(history, move, move->until);
+    const bool is_source_off =
+        move->source != SIM_NONE &&
+        history_power_at(&history->machines[move->source], move->until) == HISTORY_OFF;
+    if (fault != SIM_NONE && at < history->faults[fault].until && !is_source_off) {
+        caption_add_fault(text, history, fault);
+        report_add(text, "; ");
+    }
+    caption_add_outcome(text, history, move, at);
+}
+
 void caption_at(const struct history *history, uint32_t vm, uint32_t move, sim_time at,
                 char out[CAPTION_BYTES])
 {
@@ -382,7 +399,7 @@ void caption_at(const struct history *history, uint32_t vm, uint32_t move, sim_t
     } else if (m != NULL && goes_on(m, at)) {
         add_move(&text, history, m, at);
     } else if (m != NULL && m->until <= at && !is_outdated(history, m, at)) {
-        caption_add_outcome(&text, history, m, at);
+        add_ended_move(&text, history, m, at);
     } else if (vm != SIM_NONE || m != NULL) {
         uint32_t which = vm != SIM_NONE ? vm : m->vm;
         if (which != SIM_NONE) {
@@ -412,8 +429,10 @@ static void add_verdict(struct report_text *text, const struct history *history)
     }
     if (failed != SIM_NONE) {
         const struct history_mark *mark = &history->marks[failed];
-        report_add(text, "; failed: %s%s%s", mark->text, mark->actual[0] != 0 ? ", but " : "",
-                   mark->actual);
+        report_add(text, "; failed: %s", mark->text);
+        if (mark->actual[0] != '\0') {
+            report_add(text, " (found: %s)", mark->actual);
+        }
     } else if (all > 0 && held == all) {
         report_add(text, "; all expectations held");
     } else if (all > 0) {

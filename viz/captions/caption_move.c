@@ -43,6 +43,10 @@ static void add_round(struct report_text *text, const struct history *history,
                    caption_vm(history, move->vm));
         return;
     }
+    if (round < move->round_count && move->rounds[round].last) {
+        report_add(text, "%s is about to be paused", caption_vm(history, move->vm));
+        return;
+    }
     const struct history_round *before = &move->rounds[round - 1];
     report_add(text, "Round %u: sending the %s dirtied during round %u", before->number + 1,
                report_plural(before->dirtied_pages, "page", "pages", figure), before->number);

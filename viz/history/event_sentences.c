@@ -233,6 +233,8 @@ void event_describe(struct history_book *book, const struct record *record)
         add_round(&text, book, record);
     } else if (strcmp(kind, "fault.starts") == 0) {
         report_add(&text, "A fault begins: %s", event->words);
+    } else if (strcmp(kind, "volume.access") == 0 && history_names_ceph_pool(book, record->text)) {
+        report_add(&text, "On %s, %s", history_label(history, record->origin), event->words);
     }
 
     if (text.length == 0) {

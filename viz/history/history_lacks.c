@@ -35,6 +35,26 @@ static void add_stall(struct history_book *book, struct history_vm *vm, struct h
     vm->stalls[next] = stall;
 }
 
+/* Returns the reason of a lack. The judge knows a nested guest only as a resource without a holder,
+ * while the history knows whether a migration has paused the guest. */
+static const char *reason_of(struct history_book *book, const struct record *record,
+                             const struct history_place *subject)
+{
+    const struct judged_lack_fields *said = record_fields(record);
+    if (subject->sort != HISTORY_IS_VM ||
+        strcmp(record->text, lack_reasons[BY_NO_HOLDER].name) != 0) {
+        return history_text(book, record->text);
+    }
+    for (uint32_t i = 0; i < book->history.move_count; i++) {
+        const struct history_move *move = &book->history.moves[i];
+        if (move->vm == subject->index && move->completed && move->paused == said->from &&
+            move->resumed == said->until) {
+            return lack_reasons[BY_PAUSE].name;
+        }
+    }
+    return "no host runs it";
+}
+
 static void take_lack(struct history_book *book, const struct record *record)
 {
     const struct judged_lack_fields *said = record_fields(record);
@@ -55,7 +75,7 @@ static void take_lack(struct history_book *book, const struct record *record)
         .lack = (uint64_t)said->lack <= LACK_DATA ? (enum lack)said->lack : LACK_NONE,
         .subject = record->origin,
         .action = history_action_of(book, said->item),
-        .reason = history_text(book, record->text)};
+        .reason = reason_of(book, record, subject)};
     if (is_notable(&lack)) {
         HISTORY_ADD(book, history->lacks, history->lack_count) = lack;
     }

@@ -13,13 +13,19 @@
 
 static const char *reason_of(int64_t number)
 {
+    if (number == CSV_NO_OSDS) {
+        /* The node does not know whether OSDs or monitors are missing. Ceph's panel shows both. */
+        return "Ceph does not answer";
+    }
     return (uint64_t)number < CSV_REASONS ? volume_reason_words[number] : "";
 }
 
 void history_add_access(struct report_text *text, const struct history *history,
                         const struct history_access *access, bool brief)
 {
-    if (access->is_mirror && (access->coordinates || access->through == SIM_NONE)) {
+    if (access->is_ceph && access->way == HISTORY_DIRECT) {
+        report_add(text, "connected");
+    } else if (access->is_mirror && (access->coordinates || access->through == SIM_NONE)) {
         report_add(text, "%s", access->coordinates ? "coordinator" : "online");
     } else if ((access->is_mirror || access->way == HISTORY_REDIRECTED) &&
                access->through != SIM_NONE) {
@@ -191,6 +197,7 @@ static void take_access(struct history_book *book, const struct record *record)
     struct report_text text = {0};
     access->is_mirror = said->state == CSV_REDIRECTED && said->reason == CSV_MIRROR;
     access->way = access->is_mirror ? HISTORY_DIRECT : (enum history_way)said->state;
+    access->is_ceph = history_names_ceph_pool(book, record->text);
     access->reason = reason_of(said->reason);
     access->through = coordinator != SIM_NONE && coordinator != index
                           ? history->mounts[coordinator].machine

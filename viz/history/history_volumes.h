@@ -25,6 +25,7 @@ struct history_access {
     /* The access is a mirror's normal path through the coordinator, which counts as
      * HISTORY_DIRECT. */
     bool is_mirror;
+    bool is_ceph; /* Ceph never redirects I/O, so its normal access is not called direct. */
 };
 
 /* One volume or share on one node. */

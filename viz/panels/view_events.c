@@ -81,7 +81,7 @@ static bool alike(const struct history *history, uint32_t one, uint32_t other)
 {
     const struct history_event *a = &history->events[one], *b = &history->events[other];
     return a->kind == b->kind && a->origin == b->origin && a->sentence == b->sentence &&
-           strcmp(a->words, b->words) == 0 &&
+           (a->sentence != NULL || strcmp(a->words, b->words) == 0) &&
            strncmp(recording_kind(history->recording, a->kind)->name, "migration.", 10) != 0;
 }
 
@@ -127,13 +127,16 @@ static void add_event(struct report_text *text, const struct history *history,
                named && event->words[0] != '\0' ? ": " : "", event->words);
 }
 
-static void add_row(struct report_text *text, const struct history *history,
+/* Appends a row's words. A row of like events has the time of the one nearest to the present. */
+static void add_row(struct report_text *text, const struct view *view,
                     const struct view_event_row *row)
 {
     char count[REPORT_FIGURE_BYTES];
-    add_event(text, history, &history->events[row->event]);
+    const struct history_event *event = &view->history->events[row->event];
+    add_event(text, view->history, event);
     if (row->more > 0)
-        report_add(text, " (×%s)", report_count(row->more + 1, count));
+        report_add(text, " (%s of %s)", event->at <= view->selection->at ? "last" : "first",
+                   report_count(row->more + 1, count));
 }
 
 /* Returns the part of a row that its sentence may take. */
@@ -150,7 +153,7 @@ static int32_t row_height(const struct view *view, const struct view_event_row *
     struct text_style style = parts_style(view, PARTS_SMALL, INK_TEXT);
     struct report_text text = {0};
     parts_cut_bottom(&list, parts_em(view, PADDING));
-    add_row(&text, view->history, row);
+    add_row(&text, view, row);
     struct box most = words_box(view, parts_cut_top(&list, parts_em(view, LINES_MAX * ONE_LINE)));
     return parts_wrap(NULL, most, &style, text.bytes) + parts_em(view, PADDING);
 }
@@ -195,7 +198,7 @@ static void draw_row(struct display *display, const struct view *view, struct bo
     const struct box place = words_box(view, row);
     parts_wrap(display, (struct box){row.x, place.y, parts_moment_width(view), place.height}, &time,
                report_moment(event->at, at));
-    add_row(&text, history, shown);
+    add_row(&text, view, shown);
     parts_wrap(display, place, &words, text.bytes);
     display_zone(
         display,

@@ -571,7 +571,8 @@ static struct box cut_half(const struct view *view, struct box *rest, uint64_t p
     return half;
 }
 
-/* Writes "20,122 dirty pages (15.4%)" and, if there is room, how many pages are on the wire. */
+/* Writes "20,122 dirty pages (15.4%)" and, if there is room, how many pages are on the wire. A real
+ * hypervisor has its own count, which includes its own writes, so its map states only a share. */
 static void draw_dirty_count(struct display *display, const struct view *view, struct box row,
                              const struct look *look, uint64_t all, bool has_target)
 {
@@ -580,8 +581,13 @@ static void draw_dirty_count(struct display *display, const struct view *view, s
     struct text_style style = parts_style(view, PARTS_BOLD, dirty > 0 ? INK_ALARM : INK_TEXT);
     char brief[REPORT_FIGURE_BYTES], whole[2 * REPORT_FIGURE_BYTES];
     unsigned permille = (unsigned)((facts_scale(dirty, 2000, all) + 1) / 2);
-    report_plural(dirty * view->history->scale, "dirty page", "dirty pages", brief);
-    snprintf(whole, sizeof whole, "%s (%u.%u%%)", brief, permille / 10, permille % 10);
+    if (view->history->vms[view->selection->vm].is_nested) {
+        (void)snprintf(brief, sizeof brief, "about %u.%u%% dirty", permille / 10, permille % 10);
+        (void)snprintf(whole, sizeof whole, "%s pages", brief);
+    } else {
+        report_plural(dirty * view->history->scale, "dirty page", "dirty pages", brief);
+        (void)snprintf(whole, sizeof whole, "%s (%u.%u%%)", brief, permille / 10, permille % 10);
+    }
     parts_write(display, parts_cut_top(&row, parts_em(view, 14)), &style,
                 parts_fitting(view, PARTS_BOLD, row.width, PARTS_WORDINGS(whole, brief)));
     if (look->wire_pages > 0)

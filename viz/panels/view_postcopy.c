@@ -47,14 +47,20 @@ static void draw_curve(const struct strip *strip,
     strip_fill(strip, high, ink);
 }
 
+/* Returns the words that follow a total which is still growing. */
+static const char *so_far(struct history_missing now)
+{
+    return now.pages > 0 && !now.is_lost ? " so far" : "";
+}
+
 static void write_summary(struct display *display, const struct view *view, struct box box,
                           struct history_missing now)
 {
     const struct text_style style = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
     char risk[REPORT_FIGURE_BYTES], waits[REPORT_FIGURE_BYTES], longest[REPORT_FIGURE_BYTES];
     parts_print(display, parts_beside_title(view, box, TITLE), &style,
-                "needed both hosts for %s · %s, the longest %s",
-                report_time(now.at - view_move(view)->missing[0].at, risk),
+                "needed both hosts for %s%s · %s, the longest %s",
+                report_time(now.at - view_move(view)->missing[0].at, risk), so_far(now),
                 report_plural(now.waits, "wait", "waits", waits),
                 report_time(now.longest_ns, longest));
 }
@@ -87,6 +93,8 @@ void view_postcopy(struct display *display, const struct view *view, struct box 
     strip.labels = labels;
     strip.box.y += height;
     draw_curve(&strip, waiting_permille, INK_WARNING);
-    strip_label(&strip, "guest waits", report_time(now.waited_ns, figure));
+    struct report_text waited = {0};
+    report_add(&waited, "%s%s", report_time(now.waited_ns, figure), so_far(now));
+    strip_label(&strip, "guest waits", waited.bytes);
     parts_axis_now(display, view, &strip.axis, inner.y, inner.y + inner.height);
 }

@@ -135,6 +135,14 @@ static void draw_site(const struct row *row, uint32_t number, struct box box)
     }
     struct report_text title = {0};
     add_title(&title, row, number);
+    if (has_copy && row->replica->every_ns[number] > 0) {
+        /* The interval explains the clock, which is full sooner for a frequent replica. */
+        struct report_text longer = title;
+        report_add(&longer, " · due every %s", report_time(row->replica->every_ns[number], figure));
+        if (parts_width(view, PARTS_SMALL_BOLD, longer.bytes) <= box.width) {
+            title = longer;
+        }
+    }
     parts_write(row->display, parts_cut_top(&box, box.height / 2), &name, title.bytes);
     struct box words = parts_cut_left(&box, parts_em(view, 100));
     if (has_copy) {

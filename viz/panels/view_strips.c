@@ -79,6 +79,7 @@ struct choice {
 struct choices {
     struct choice items[STRIPS_MAX];
     uint32_t count;
+    uint32_t left_out; /* The number of further strips that a limit has kept out of `items`. */
 };
 
 static void add(struct choices *choices, void (*draw)(const struct strip *, uint32_t),
@@ -87,6 +88,8 @@ static void add(struct choices *choices, void (*draw)(const struct strip *, uint
     if (choices->count < STRIPS_MAX)
         choices->items[choices->count++] =
             (struct choice){draw, number, draw == strip_draw_away ? 24 : 26, 0};
+    else
+        choices->left_out++;
 }
 
 /* The samples that the axes show, and the step at which they are looked at. */
@@ -298,6 +301,7 @@ static void add_mirrors(struct choices *choices, const struct view *view)
         }
         worst[at].trouble = trouble;
         worst[at].number = i;
+        choices->left_out += worst[MIRRORS_MAX].trouble > 0;
     }
     for (uint32_t i = 0; i < MIRRORS_MAX && worst[i].trouble > 0; i++) {
         add(choices, strip_draw_mirror, worst[i].number);
@@ -310,11 +314,15 @@ static void add_mounts(struct choices *choices, const struct view *view, uint32_
     const struct history *history = view->history;
     uint32_t end = choices->count + MOUNTS_MAX;
     for (int others = 0; others < 2; others++) {
-        for (uint32_t i = 0; i < history->mount_count && choices->count < end; i++) {
-            if (is_disturbed(view, &history->mounts[i]) &&
-                (history->mounts[i].machine != machine) == others &&
-                history_mount_is_used(history, &history->mounts[i]))
+        for (uint32_t i = 0; i < history->mount_count; i++) {
+            const struct history_mount *mount = &history->mounts[i];
+            if ((mount->machine != machine) != others || !is_disturbed(view, mount) ||
+                !history_mount_is_used(history, mount))
+                continue;
+            if (choices->count < end)
                 add(choices, strip_draw_mount, i);
+            else
+                choices->left_out++;
         }
     }
 }
@@ -429,6 +437,23 @@ static void draw_legend(struct display *display, const struct view *view, uint32
         parts_legend(display, view, &row, &(struct parts_sample){.ink = INK_ALARM}, "lost frames");
 }
 
+/* Writes how many strips are not shown at the right end of `row`, which loses that room. */
+static void write_left_out(struct display *display, const struct view *view, struct box *row,
+                           uint32_t count)
+{
+    const struct text_style dim = parts_aligned(view, PARTS_SMALL, INK_TEXT_DIM, DISPLAY_END);
+    char figure[REPORT_FIGURE_BYTES];
+    struct report_text brief = {0};
+    struct report_text whole = {0};
+    report_add(&brief, "+%u", count);
+    report_add(&whole, "%s not shown",
+               report_plural(count, "more row is", "more rows are", figure));
+    const char *words =
+        parts_fitting(view, PARTS_SMALL, row->width / 3, PARTS_WORDINGS(whole.bytes, brief.bytes));
+    const int32_t width = parts_width(view, PARTS_SMALL, words) + parts_em(view, 6);
+    parts_write(display, parts_cut_right(row, width), &dim, words);
+}
+
 /* How many strips there is room for, and how much higher than its least height each may be. */
 static uint32_t fit(const struct view *view, const struct choices *choices, int32_t height,
                     int32_t gap, int32_t *extra)
@@ -508,7 +533,11 @@ void view_strips(struct display *display, const struct view *view, struct box bo
     uint32_t classes = 0;
     for (uint32_t i = 0; i < count; i++)
         classes |= choices.items[i].classes;
-    draw_legend(display, view, classes, parts_beside_title(view, box, title));
+    struct box head = parts_beside_title(view, box, title);
+    const uint32_t left_out = choices.left_out + choices.count - count;
+    if (left_out > 0)
+        write_left_out(display, view, &head, left_out);
+    draw_legend(display, view, classes, head);
     display_clip(display, box);
     for (uint32_t i = 0; i < count; i++) {
         strip.box = parts_cut_top(&inner, parts_em(view, choices.items[i].tenths) + extra);

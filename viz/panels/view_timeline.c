@@ -171,8 +171,9 @@ static void draw_move(const struct lane *lane, uint32_t number, bool with_words)
     if (with_words && !move->completed && move->until >= lane->axis.from &&
         move->until <= lane->axis.until) {
         const int32_t side = lane->box.height * 7 / 10;
-        const struct box sign = {parts_axis_x(&lane->axis, move->until) + 1,
-                                 lane->box.y + (lane->box.height - side) / 2, side, side};
+        const int32_t left = min_i32(parts_axis_x(&lane->axis, move->until) + 1,
+                                     lane->axis.x + lane->axis.width - side);
+        const struct box sign = {left, lane->box.y + (lane->box.height - side) / 2, side, side};
         parts_sign(lane->display, sign, PARTS_CROSS, INK_ALARM);
     }
 }
@@ -298,8 +299,8 @@ static void draw_marks(const struct lane *lane)
          place != INT32_MAX && !view->selection->hides_verdict;
          place = next_place(lane, place + 3 * cell)) {
         /* What was judged outside of the axis stands at its end, with a word. */
-        const char *when = place < lane->axis.x                      ? "before"
-                           : place > lane->axis.x + lane->axis.width ? "later"
+        const char *when = place < lane->axis.x                      ? "judged earlier"
+                           : place > lane->axis.x + lane->axis.width ? "judged later"
                                                                      : "";
         uint32_t counts[3] = {0};
         char hints[3][512] = {"", "", ""};

@@ -272,7 +272,8 @@ static void draw_run(struct display *display, const struct view views[COMPARISON
     view_timeline(display, view, timeline);
 }
 
-/* Returns a selection for another run, with the same instant and the VM of the same name. */
+/* Returns a selection for another run, with the same instant and the VM of the same name. A run
+ * without that VM shows the VM of its first migration, or else its first VM. */
 static struct selection selection_in(const struct history *other, const struct view *view)
 {
     struct selection selection = *view->selection;
@@ -284,6 +285,10 @@ static struct selection selection_in(const struct history *other, const struct v
         if (strcmp(other->vms[i].name, name) == 0) {
             selection.vm = i;
         }
+    }
+    if (selection.vm == SIM_NONE && other->vm_count > 0) {
+        const bool has_moved = other->move_count > 0 && other->moves[0].vm != SIM_NONE;
+        selection.vm = has_moved ? other->moves[0].vm : 0;
     }
     return selection;
 }

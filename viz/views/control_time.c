@@ -108,6 +108,9 @@ struct selection control_begin_with(const struct history *history,
         const struct history_move *move = &history->moves[longest];
         selection.vm = move->vm;
         selection.at = move->paused != SIM_NEVER ? move->paused : move->from;
+        if (move->paused == SIM_NEVER && !move->completed && move->until < history->end) {
+            selection.at = move->until;
+        }
         if (move->resumed < move->until && move_post_copy_start(move) != SIM_NEVER) {
             selection.at = move->resumed + (min_i64(move->until, history->end) - move->resumed) / 2;
         }

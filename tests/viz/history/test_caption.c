@@ -54,7 +54,7 @@ static const struct row {
     {"partition", NULL, 4200000,
      "The path between alice on one side and node1 and node2 on the other takes 3ms longer."},
     {"lying-disk", "db", 2700000,
-     "db runs on node1, and its disks have not answered for 200 ms; node1/disk1 is stuck."},
+     "db runs on node1, and its disks have not answered for 200 ms so far; node1/disk1 is stuck."},
     {"lying-disk", "db", 3200000, "db runs on node1."},
     {"source-crash", "web", 1100000, "Round 1: sending all 16,384 pages of web while it runs."},
     {"source-crash", "web", 1300000,

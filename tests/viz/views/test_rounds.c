@@ -182,3 +182,28 @@ Test(rounds, two_runs_are_named_by_what_differs)
     }
     seen_close(&a);
 }
+
+Test(rounds, a_run_without_the_selected_vm_shows_its_own)
+{
+    struct seen first;
+    struct seen second;
+    seen_open(&first, CONVERGES);
+    seen_open(&second,
+              "networks: {lan: 1Gbit/s}\n"
+              "nodes: {node1..node2: {memory: 4GiB, nics: [lan]}}\n"
+              "vms: {idle: {node: node1, memory: 1MiB}, shop: {node: node1, memory: 1MiB}}\n"
+              "timeline: [{at: 1s, live-migrate: {vm: shop, to: node2}}]\n");
+    first.selection = control_begin(first.history);
+    struct story *stories[] = {story_new(first.history), story_new(second.history)};
+    struct comparison *comparison = comparison_new(stories[0], stories[1]);
+    struct side_by_side both = {.comparison = comparison, .other_pages = second.pages};
+
+    story_view_draw_both(&first.display, &first.view, &both, 1600, 1000);
+    EXPECT_SAYS(first, "Rounds of shop");
+
+    free(comparison);
+    story_free(stories[0]);
+    story_free(stories[1]);
+    seen_close(&second);
+    seen_close(&first);
+}

@@ -4,6 +4,7 @@
 #include "viz/history/history_lacks.h"
 #include "viz/pagemap/page_census.h"
 #include "viz/panels/view_lacks.h"
+#include "viz/views/control.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -88,6 +89,7 @@ Test(service, a_vm_in_post_copy_lies_on_two_hosts)
     EXPECT_SAYS(seen, "gives the VM up");
     EXPECT_SAYS(seen, "takes the VM over");
     EXPECT_SAYS(seen, "1 held");
+    EXPECT_SAYS(seen, "so far");
     cr_expect_not(seen_says(&seen.display, "web lacks"));
 
     strcpy(seen.selection.filter, "*");
@@ -96,6 +98,7 @@ Test(service, a_vm_in_post_copy_lies_on_two_hosts)
 
     look(&seen, VIEW_MIGRATION, seen.history->end);
     EXPECT_SAYS(seen, "All pages have arrived");
+    cr_expect_not(seen_says(&seen.display, "so far"));
     cr_expect_not(seen_says(&seen.display, "its missing pages are here"));
     seen_close(&seen);
 }
@@ -111,6 +114,17 @@ Test(service, a_failed_migration_has_nothing_on_the_wire)
     EXPECT_SAYS(seen, "The migration did not complete");
     EXPECT_SAYS(seen, "4.75 s and not over: a host without power");
     cr_expect_not(seen_says(&seen.display, "on the wire"));
+    seen_close(&seen);
+}
+
+Test(service, the_window_opens_at_the_end_of_a_failed_pre_copy)
+{
+    struct seen seen;
+    seen_open(&seen, PAIR "  - {at: 250ms, fault: {machine: node2, crash: true}}\n"
+                          "end: {at: 8s}\n");
+    cr_expect_eq(control_begin(seen.history).at, seen.history->moves[0].until);
+    look(&seen, VIEW_MIGRATION, seen.history->moves[0].until);
+    EXPECT_SAYS(seen, "node2 has no power; web did not");
     seen_close(&seen);
 }
 
@@ -137,6 +151,8 @@ Test(service, ceph_has_its_stall_and_its_monitors_and_no_coordinator)
     EXPECT_SAYS(seen, "waits for its disks");
     EXPECT_SAYS(seen, "pve2 is down");
     cr_expect_not(seen_says(&seen.display, "coordinator"));
+    cr_expect_not(seen_says(&seen.display, "direct"));
+    cr_expect_not(seen_says(&seen.display, "or monitors"));
 
     /* However few lanes there are, each lack is in exactly one. */
     cr_assert_geq(seen.history->lack_count, 3);

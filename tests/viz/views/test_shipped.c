@@ -2,6 +2,8 @@
 #include "tests/viz/views/seen.h"
 
 #include "sim/basics.h"
+#include "viz/captions/caption.h"
+#include "viz/history/move_rounds.h"
 #include "viz/views/control.h"
 
 #include <criterion/criterion.h>
@@ -11,7 +13,7 @@ static const struct {
     const char *words[4]; /* The window shows these when it opens. */
 } shipped[] = {
     {"scenarios/recordings/kvm.orr",
-     {"PASS", "guest is paused", "dirty pages", "has received all"}},
+     {"PASS", "guest is paused", "% dirty pages", "has received all"}},
     {"scenarios/recordings/kvm-post-copy.orr",
      {"PASS", "Post-copy: ", "Pages are missing", "guest: down"}},
 };
@@ -39,9 +41,16 @@ Test(shipped, recordings_show_their_migration)
         cr_expect(history->complete && !recording_has_bad_chunks(recording));
         cr_expect_not(seen_illegible(&display, why, sizeof why), "%s", why);
         cr_expect_not(seen_says(&display, "prints"));
+        cr_expect(seen_says(&display, ": a pause"));
         for (size_t k = 0; k < ARRAY_LENGTH(shipped[i].words); k++) {
             cr_expect(seen_says(&display, shipped[i].words[k]), "%s", shipped[i].words[k]);
         }
+
+        char caption[CAPTION_BYTES];
+        caption_at(history, selection.vm, 0, history->moves[0].paused - 1, caption);
+        cr_expect(move_post_copy_start(&history->moves[0]) != SIM_NEVER ||
+                      strstr(caption, "about to be paused") != NULL,
+                  "%s", caption);
 
         display_free(&display);
         pages_close(view.pages);
