@@ -47,9 +47,9 @@ class Run:
         self.tiles = {plain(label): value for label, value in re.findall(r"<dt>(.*?)</dt><dd>(.*?)</dd>", self.page)}
         self.vms = list(self.each("paused-for_ns"))
         head = self.text.split("\n\n")[0]
-        self.offered = re.findall(r"^  - (.*)", head, re.M)
+        self.offered = re.findall(r"^  - (.*)", "".join(re.findall(r"^suggest .*\n(?: .*\n)*", self.text, re.M)), re.M)
         indent = len(head.split()[0]) + 2
-        lines = head.split("\n  - ")[0].replace("\n" + " " * (indent + 2), " ").splitlines()
+        lines = head.replace("\n" + " " * (indent + 2), " ").splitlines()
         self.sentences = [line[indent:] for line in lines]
 
     def run(self, scenario, *options):
@@ -83,10 +83,13 @@ def check_first_screen(run):
     for count in re.findall(r"^(\d+) VMs were still down", lead):
         run.check("lead", run.tiles.get("down at the end") == f"{count} VMs", lead)
     if run.offered:
+        # A suggested limit holds. It also measures the harm, so it fails if it allows none.
+        tightened = [re.sub(r"<= \d+", "== 0", re.sub(r"< \w+", "== 0s", line)) for line in run.offered]
+        wanted = dict.fromkeys(run.offered, "pass") | dict.fromkeys(tightened, "fail")
         pasted = run.scratch / "pasted.yaml"
-        pasted.write_text(f"extends: {run.scenario.resolve()}\nexpect:\n" + "".join(f"  - {line}\n" for line in run.offered))
-        failed = {each["text"] for each in run.run(pasted)[1]["expectations"] if each["verdict"] == "fail"}
-        run.check("offer", failed == set(run.offered), f"{run.offered} gives {failed}")
+        pasted.write_text(f"extends: {run.scenario.resolve()}\nexpect:\n" + "".join(f"  - {line}\n" for line in wanted))
+        verdicts = {each["text"]: each["verdict"] for each in run.run(pasted)[1]["expectations"]}
+        run.check("offer", wanted.items() <= verdicts.items(), f"{run.offered} gives {verdicts}")
 
 
 def names_in(text):
@@ -120,7 +123,7 @@ def check_harms(run):
     expect("lost protection", [part for part, value in run.each("health").items() if value != "healthy"], "lacked a copy|was offline")
     expect("downtime", [each["vm"] for each in run.document.get("outages", [])] + at_least("away_ns", 1e9), "[Dd]own|paused|runs nowhere|lost with|hung|switched off")
     expect("wait", at_least("io.longest-stall_ns", 1e9) + at_least("io.latency.max_ns", 1e9), "had no disk|request of .* waited|to be resumed")
-    expect("wait", at_least("io.failed", 1), r"requests? of \S+ failed")
+    expect("wait", at_least("io.failed", 1), r"had [\d,]+ failed disk request")
 
 
 def check_outages(run):
