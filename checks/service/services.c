@@ -72,7 +72,8 @@ static void add_vm(struct lack_record *record, const struct judge *judge, uint32
     }
 }
 
-/* Adds the time for which a fault has paused services. They still count as ready meanwhile. */
+/* Adds the time for which a fault has paused services. They still count as ready meanwhile.
+ * Whether a pause has met a process is known only when the pause or the run has ended. */
 static void add_pause(struct lack_record *record, const struct judge *judge, uint32_t item)
 {
     const struct scenario *scenario = judge_scenario(judge);
@@ -103,7 +104,7 @@ void services_add(struct lack_record *record, const struct judge *judge)
         const struct scenario_item *item = &judge_scenario(judge)->timeline[i];
         if (item->kind == SCENARIO_FAULT &&
             item->action.fault.value[FAULT_PAUSE] != QUANTITY_ABSENT &&
-            judge_action_start(judge, i) != SIM_NEVER) {
+            judge_item(judge, i)->met > 0) {
             add_pause(record, judge, i);
         }
     }

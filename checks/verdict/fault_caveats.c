@@ -7,7 +7,6 @@
 #include "checks/judge/network/judge_gaps.h"
 #include "checks/judge/network/judge_wires.h"
 #include "checks/verdict/caveat.h"
-#include "language/rules/fault_rules.h"
 #include "language/schema.h"
 #include "language/timeline/fault_meeting.h"
 #include "language/timeline/scenario_timeline.h"
@@ -129,8 +128,7 @@ static bool lacks_object(const struct judge *judge, uint32_t item, enum fault_ki
     const struct scenario_fault *fault = &own->action.fault;
     const bool has_met_nothing = judge_item(judge, item)->met == 0;
     if (kind == FAULT_KILL || kind == FAULT_PAUSE) {
-        /* A fault that lasts also holds back a service that is about to start. */
-        return (has_met_nothing && fault_is_instant(fault)) || names_only_empty_units(judge, fault);
+        return has_met_nothing || names_only_empty_units(judge, fault);
     }
     if (kind == FAULT_DAMAGE || kind == FAULT_TRUNCATE) {
         return has_met_nothing;

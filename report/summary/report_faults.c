@@ -203,6 +203,9 @@ bool report_add_fault_outcome(struct report_text *text, const struct run_result 
     }
     report_add(text, " on ");
     add_names(text, scenario, &fault->machines);
+    if (pattern == NULL && !fault_is_instant(fault)) {
+        report_add(text, " and only blocked new ones");
+    }
     return false;
 }
 
