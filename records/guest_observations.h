@@ -24,10 +24,16 @@ enum guest_observation {
     /* The guest's preparation has had GUEST_MISSED_MODULE or GUEST_MET_OVERLAY. */
     GUEST_PREPARED_WITHOUT_MODULE,
     GUEST_PREPARED_ON_OVERLAY,
-    GUEST_TALKS,             /* The guest has sent a frame to a single other machine. */
+    /* The guest has addressed the named VM. The name is empty for any other single receiver. */
+    GUEST_TALKS,
     GUEST_STRUCK_EMPTY_UNIT, /* A fault was to kill or pause the named unit, which has no process. */
     GUEST_USED_EARLY_NETWORK, /* The named unit needs the network, and has not waited for it. */
+    /* The guest has bridged a unicast frame while its QEMU ran the named resource. */
+    GUEST_BRIDGED_FRAME,
     GUEST_OBSERVATIONS
 };
+
+/* GUEST_BRIDGED_FRAME is recorded again for the first frame after this time. */
+#define GUEST_BRIDGED_PERIOD_MS 100
 
 #endif

@@ -3,6 +3,8 @@
 #include "checks/judge/facts.h"
 #include "records/guest_records.h"
 
+#include <string.h>
+
 extern const struct facts facts_observations;
 
 struct state {
@@ -26,9 +28,18 @@ static void take_observation(void *context, const struct record *record)
         return;
     }
 
+    for (struct judge_observation *seen = state->first; seen != NULL; seen = seen->next) {
+        if (seen->what == said->what && seen->vm == part.index &&
+            strcmp(seen->name, record->text) == 0) {
+            seen->last_at = record->time;
+            return;
+        }
+    }
+
     struct judge_observation *added = arena_alloc(state->arena, sizeof *added);
     *added = (struct judge_observation){.what = (enum guest_observation)said->what,
                                         .vm = part.index,
+                                        .last_at = record->time,
                                         .name = arena_print(state->arena, "%s", record->text)};
     *state->end = added;
     state->end = &added->next;

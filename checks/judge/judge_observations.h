@@ -10,9 +10,10 @@ struct judge_observation {
     enum guest_observation what;
     uint32_t vm;
     const char *name;
+    sim_time last_at; /* The time of its latest record. */
 };
 
-/* Returns the observations in the order of their records. */
+/* Returns the observations in the order of their first records. */
 const struct judge_observation *judge_observations(const struct judge *judge);
 
 #endif

@@ -73,6 +73,7 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
                    seen->name, vm);
         return CAVEAT_EARLY_NETWORK;
     case GUEST_TALKS:
+    case GUEST_BRIDGED_FRAME:
     case GUEST_ONLY_SERVES:
     case GUEST_HAS_CLIENT:
     case GUEST_OBSERVATIONS:

@@ -27,6 +27,7 @@ struct agent_qemu {
     /* Its service, or NULL, and the `kills` of that when the guest last began to run. */
     const struct agent_service *service;
     uint32_t kills;
+    sim_time next_frame_at; /* Bridged frames before this time are not recorded. */
 };
 
 /* A resource that has a `domain`, and its migration. */
@@ -82,6 +83,21 @@ static void log_event(const struct agent_qemu *qemu, const char *event, const ch
              event, detail[0] != '\0' ? " " : "", detail);
     agents_say(qemu->agent->all, GUEST_OUTPUT, qemu->agent->origin,
                RECORD_VALUES(guest_output, .service = -1), agent_clean(line, strlen(line), clean));
+}
+
+void agent_observe_bridged_frame(const struct agent *agent)
+{
+    const sim_time now = sim_now(recorder_sim(agent->all->recorder));
+    for (uint32_t i = 0; agent->qemus != NULL && i < OBSERVER_QEMUS_MAX; i++) {
+        struct agent_qemu *qemu = &agent->qemus[i];
+        if (qemu->runs && qemu->domain != NULL && now >= qemu->next_frame_at) {
+            qemu->next_frame_at = now + GUEST_BRIDGED_PERIOD_MS * SIM_MS;
+            recorder_want(agent->all->recorder, agent->all->record_base + GUEST_OBSERVED);
+            agents_say(agent->all, GUEST_OBSERVED, agent->origin,
+                       RECORD_VALUES(guest_observed, .what = GUEST_BRIDGED_FRAME),
+                       qemu->domain->resource->name);
+        }
+    }
 }
 
 /* ---- migrations ---- */

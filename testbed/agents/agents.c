@@ -9,6 +9,7 @@
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
 #include "testbed/agents/guest_modules.h"
+#include "testbed/agents/guest_peers.h"
 #include "testbed/agents/guest_units.h"
 #include "testbed/agents/nested_pages.h"
 #include "testbed/agents/prepared_notes.h"
@@ -756,6 +757,7 @@ static void on_send(void *context, uint32_t nic, const struct frame *frame, cons
                     uint32_t length)
 {
     const struct link_end *end = context;
+    guest_peers_observe(end->agent, end->spec->nics[nic].network, bytes, length);
     foreign_frame_observe(end->agent, end->spec->nics[nic].network, frame, bytes, length);
 }
 

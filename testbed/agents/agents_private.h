@@ -212,6 +212,8 @@ void agent_print_fence_agent(const struct agent *agent, FILE *out);
 void agent_print_observer(const struct agent *agent, FILE *out);
 /* Handles a message of that observer. */
 void agent_hear_qemu(struct agent *agent, const struct json_t *message);
+/* Records for each running QEMU that its host has sent a frame from an address that is not its own. */
+void agent_observe_bridged_frame(const struct agent *agent);
 /* Forgets the QEMUs of a guest that boots. */
 void agent_forget_qemus(struct agent *agent);
 

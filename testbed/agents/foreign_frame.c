@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define GROUP_BIT  1U /* In the first byte of a MAC address. */
 #define NAME_BYTES 24U
 #define HEAD_BYTES 128U /* All headers that are looked at lie within so many bytes. */
 
@@ -128,10 +127,6 @@ static bool has_guest_behind_router(const struct scenario *scenario, uint32_t ne
 void foreign_frame_observe(struct agent *agent, uint32_t network, const struct frame *frame,
                            const uint8_t *bytes, uint32_t length)
 {
-    if (length > 0 && (bytes[0] & GROUP_BIT) == 0) {
-        agent_observe(agent, GUEST_TALKS, "");
-    }
-
     const bool is_multicast = frame != NULL && is_routable_multicast(frame);
     const bool is_unrouted = frame != NULL && (is_multicast || frame->ether_type == ETHER_OPAQUE) &&
                              has_guest_behind_router(agent->all->scenario, network);

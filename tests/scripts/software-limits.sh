@@ -98,6 +98,37 @@ expect_exit 0 "$orrery" run it.yaml
 expect_said 'early hit no process on db'
 expect_said "flip hit no file matching '*.wal'"
 
+for effect in kill pause; do
+    write_case "{@1s, as: f, fault: {machine: db, service: other, $effect: true, for: 2s}},
+      {at: 0s, as: early, fault: {machine: db, service: other, kill: true, for: 9s}}" "$lost"
+    sed -i 's/db.ready and client.ready/client.ready, delay: 1s/' it.yaml
+    expect_exit 0 "$orrery" run it.yaml --verbose
+    expect_said 'f hit no process of the service other on db and only blocked new ones'
+    ! grep -E 'killed|paused' out || fail "a $effect without a process is told as a hit"
+done
+
+# db2 is a server only if frames connect it with the client, whatever `servers` says.
+while IFS='|' read -r caveats items; do
+    write_case "$items{@1s, as: f, ${kill/db/db2}}" "$lost"
+    sed -i 's/servers: db/servers: [db, db2]/' it.yaml
+    echo 'vms: {db2..db3: {node: node3, memory: 128MiB, nics: [lan], guest: {image: box, services: {idle: sleep 999}}}}' >>it.yaml
+    expect_exit 0 "$orrery" run it.yaml --json run.json
+    expect_all_caveats "$caveats" "a kill of db2 after '$items'"
+done <<END
+unexposed/f|
+unexposed/f|{@500ms, exec: {vm: db2, run: ping -c 1 db3}},
+|{@500ms, exec: {vm: db3, run: ping -c 1 db2 && ping -c 1 db}},
+END
+
+# A property for another kind of data is answered with the one that fits.
+write_case '' w.linearizable
+expect_exit 4 "$orrery" run it.yaml
+expect_said "expect \`w.lost == 0\` instead"
+write_case '' "$lost"
+sed -i 's|add: .*list"|write: "echo {value} >/run/r", read: "cat /run/r"|' it.yaml
+expect_exit 4 "$orrery" run it.yaml
+expect_said "expect \`w.linearizable\` instead"
+
 # The advice names a fault without an end, and does not blame the workload's commands.
 for effect in 'machine: db, pause' 'link: node1/lan, down'; do
     write_case "{@1s, as: f, fault: {$effect: true}}" "$lost"

@@ -157,6 +157,22 @@ expect_exit 4 "$orrery" run crashes.yaml --cell then=wakes --strict
 expect_said unchecked-guest/inner
 expect_exit 0 "$orrery" run crashes.yaml --cell then=wakes --strict --set 'vms.a1..a2.guest.healthy=exit 0'
 
+# A guest on a bridge has to answer the check. Here a1 plays that guest, with another MAC address.
+cat >bridged.yaml <<'END'
+extends: world.yaml
+resources: {inner: {domain: Web.example, survives: 500ms}}
+timeline:
+  - when: each(a*.ready)
+    exec: {vm: a1, run: ". /qmp; event RESUME; ip link set eth0 address 52:54:00:00:00:01 && ping -c 1 a2 && sleep 1"}
+    as: boot
+  - when: boot.end
+    workload: {vm: a2, every: 200ms, for: 500ms, add: "echo {value} >>/run/set", list: "ping -c 1 $asks >/dev/null && cat /run/set"}
+vary: {asks: [a1, localhost]}
+END
+expect_exit 0 "$orrery" run bridged.yaml --cell asks=a1 --strict
+expect_exit 4 "$orrery" run bridged.yaml --cell asks=localhost --strict --set 'vms.a1..a2.guest.healthy=exit 0'
+expect_said 'no answer of it'
+
 # A QEMU may end with a service that a fault kills.
 cat >killed.yaml <<'END'
 extends: world.yaml

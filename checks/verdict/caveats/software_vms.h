@@ -1,7 +1,8 @@
 /* checks/verdict/caveats/software_vms.h - says on which VMs the software that a scenario tests can depend.
  *
  * A scenario does not show which programs work together: a workload may name only a proxy, and its
- * values may lie in a database on another VM. So a guest counts unless it has talked to nobody. */
+ * values may lie in a database on another VM. So a guest counts if frames connect it with the client,
+ * directly or through other guests. */
 #ifndef ORRERY_CHECKS_SOFTWARE_VMS_H
 #define ORRERY_CHECKS_SOFTWARE_VMS_H
 

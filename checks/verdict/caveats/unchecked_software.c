@@ -1,6 +1,7 @@
 /* checks/verdict/caveats/unchecked_software.c - finds services and nested guests that count as working
  * although nothing has asked them. */
 #include "checks/judge/judge_item.h"
+#include "checks/judge/judge_observations.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_templates.h"
@@ -12,6 +13,9 @@
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
+
+#include <string.h>
 
 /* Adds a caveat if a `within` has timed the return of a command that has no `ready`. Such a service
  * counts as ready when it has started, however long it then needs to recover. */
@@ -41,12 +45,41 @@ static void add_unprobed_return(struct verdict_list *list, const struct run_evid
     }
 }
 
-/* Returns whether an operation or a test command has succeeded that began at `from` or later. */
-static bool has_work_since(const struct run_evidence *run, sim_time from)
+/* Returns the time from which a guest on a bridge has sent nothing, or SIM_NEVER if no frame of the guest
+ * was ever seen. */
+static sim_time silence_start(const struct judge *judge, const char *resource)
+{
+    bool is_bridged = false;
+    sim_time last = 0;
+    for (const struct judge_observation *seen = judge_observations(judge); seen != NULL;
+         seen = seen->next) {
+        if (seen->what == GUEST_BRIDGED_FRAME && strcmp(seen->name, resource) == 0) {
+            is_bridged = true;
+            last = max_i64(last, seen->last_at);
+        }
+    }
+    return is_bridged ? last + GUEST_BRIDGED_PERIOD_MS * SIM_MS : SIM_NEVER;
+}
+
+/* Returns when the checkup of a workload began, or the workload itself if it had no checkup. */
+static sim_time check_start(const struct judge *judge, uint32_t item)
+{
+    const struct op_history *history = &judge_workload(judge, item)->history;
+    for (uint32_t i = 0; i < history->count; i++) {
+        if (history->operations[i].is_checkup) {
+            return history->operations[i].is.at;
+        }
+    }
+    return judge_action_start(judge, item);
+}
+
+/* Returns whether an operation or a test command has succeeded that began at `from` or later. A workload
+ * whose check began after `silent_from` has not reached the guest, and does not count. */
+static bool has_work_since(const struct run_evidence *run, sim_time from, sim_time silent_from)
 {
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
         const struct judge_workload *workload = judge_workload(run->judge, i);
-        if (workload == NULL) {
+        if (workload == NULL || check_start(run->judge, i) > silent_from) {
             continue;
         }
         const struct op_tally tally = op_history_tally(&workload->history, from, SIM_NEVER, NULL);
@@ -60,12 +93,13 @@ static bool has_work_since(const struct run_evidence *run, sim_time from)
     return false;
 }
 
-/* Returns whether the `healthy` of any guest has succeeded at `from` or later. */
-static bool has_health_since(const struct run_evidence *run, sim_time from)
+/* Returns whether the `healthy` of any guest has succeeded at `from` or later, and began by `silent_from`. */
+static bool has_health_since(const struct run_evidence *run, sim_time from, sim_time silent_from)
 {
     for (uint32_t vm = 0; vm < run->scenario->vm_count; vm++) {
         const struct judge_healthy *healthy = &judge_inside(run->judge, vm)->healthy;
-        if (healthy->outcome == GUEST_HEALTH_HELD && healthy->ended_at >= from) {
+        if (healthy->outcome == GUEST_HEALTH_HELD && healthy->ended_at >= from &&
+            healthy->began_at <= silent_from) {
             return true;
         }
     }
@@ -92,14 +126,19 @@ static void add_unchecked_guest(struct verdict_list *list, const struct run_evid
         }
     }
 
-    if (!has_work_since(run, from) && !has_health_since(run, from)) {
-        struct report_text clause = {0};
-        report_add(&clause,
-                   "%s may hang inside its QEMU, because no workload and no `healthy` checked it "
-                   "at the end",
-                   resource->name);
-        caveat_add(list, CAVEAT_UNCHECKED_GUEST, resource->name, clause.bytes);
+    const sim_time silent_from = silence_start(run->judge, resource->name);
+    if (from <= silent_from &&
+        (has_work_since(run, from, silent_from) || has_health_since(run, from, silent_from))) {
+        return;
     }
+
+    const bool has_check =
+        has_work_since(run, from, SIM_NEVER) || has_health_since(run, from, SIM_NEVER);
+    struct report_text clause = {0};
+    report_add(&clause, "%s may hang inside its QEMU, because %s", resource->name,
+               has_check ? "no answer of it crossed the network during the last checks"
+                         : "no workload and no `healthy` checked it at the end");
+    caveat_add(list, CAVEAT_UNCHECKED_GUEST, resource->name, clause.bytes);
 }
 
 void unchecked_software_add(struct verdict_list *list, const struct run_evidence *run)
