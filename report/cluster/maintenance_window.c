@@ -504,52 +504,26 @@ static const char *missing_copy_words(const struct scenario *scenario, const cha
     return words;
 }
 
-/* Adds the parts of a span without a spare vote. Those without quorum get words of their own. */
-static void add_vote_risks(const struct risk_survey *survey, const struct history *history,
-                           const struct history_cluster *cluster, struct spare_span span,
-                           const char *text)
-{
-    sim_time told_until = span.from;
-    for (sim_time at = span.from; at < span.until; at = spare_next_change(history, cluster, at)) {
-        const sim_time lost_at = at;
-        while (at < span.until && !cluster_status_at(history, cluster, at).quorum) {
-            at = spare_next_change(history, cluster, at);
-        }
-        if (at - lost_at >= LACK_NOTABLE_NS) {
-            if (lost_at > told_until) {
-                (void)add_risk(survey, told_until, lost_at, text);
-            }
-            (void)add_risk(survey, lost_at, at, "quorum is lost");
-            told_until = at;
-        }
-    }
-    if (told_until < span.until) {
-        (void)add_risk(survey, told_until, span.until, text);
-    }
-}
-
 static void add_risks(struct maintenance_window *window, const struct history *history,
                       const struct history_cluster *cluster)
 {
     const char *const texts[SPARE_LACKS] = {
         [SPARE_NO_COPY] = missing_copy_words(window->result->scenario, cluster->name),
         [SPARE_NO_MEMORY] = "no memory to spare",
-        [SPARE_NO_VOTE] = "no vote to spare"};
+        [SPARE_NO_VOTE] = "no vote to spare",
+        [SPARE_NO_QUORUM] = "quorum is lost"};
     static const char *const consequences[SPARE_LACKS] = {
         [SPARE_NO_COPY] = "",
         [SPARE_NO_MEMORY] = ": after one more crash, not all VMs fit",
-        [SPARE_NO_VOTE] = ": one more crash stops the cluster"};
+        [SPARE_NO_VOTE] = ": one more crash stops the cluster",
+        [SPARE_NO_QUORUM] = ""};
     struct risk_survey survey = {.window = window, .cluster = cluster->name, .end = history->end};
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
         const char *text =
             arena_print(&window->arena, "%s%s", texts[lack],
                         window->words == WINDOW_PLAIN_WORDS ? consequences[lack] : "");
         for (struct spare_span span = {0}; spare_next_of(history, cluster, lack, &span);) {
-            if (lack == SPARE_NO_VOTE) {
-                add_vote_risks(&survey, history, cluster, span, text);
-            } else {
-                (void)add_risk(&survey, span.from, span.until, text);
-            }
+            (void)add_risk(&survey, span.from, span.until, text);
         }
     }
     placement_risks_each(window->result->scenario, history, cluster, add_placement_risk, &survey);

@@ -173,7 +173,8 @@ static uint32_t lacks_at(const struct history *history, const struct history_clu
         largest = max_u64(largest, bytes);
     }
     bool lacks_memory = status.quorum && memory_of_vms(history, cluster, at) > all - largest;
-    return (uint32_t)lacks_vote << SPARE_NO_VOTE | (uint32_t)lacks_memory << SPARE_NO_MEMORY |
+    return (uint32_t)!status.quorum << SPARE_NO_QUORUM | (uint32_t)lacks_vote << SPARE_NO_VOTE |
+           (uint32_t)lacks_memory << SPARE_NO_MEMORY |
            (uint32_t)lacks_copy(history, cluster, at) << SPARE_NO_COPY;
 }
 
@@ -242,13 +243,24 @@ static bool next_lack(const struct history *history, const struct history_cluste
 bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
                      struct spare_span *span)
 {
-    return next_lack(history, cluster, UINT32_MAX, span);
+    return next_lack(history, cluster, ~(1U << SPARE_NO_QUORUM), span);
 }
 
 bool spare_next_of(const struct history *history, const struct history_cluster *cluster,
                    enum spare_lack lack, struct spare_span *span)
 {
-    return next_lack(history, cluster, 1U << lack, span);
+    while (next_lack(history, cluster, 1U << lack, span)) {
+        struct spare_span lost = {.until = span->from};
+        if (lack != SPARE_NO_VOTE || !next_lack(history, cluster, 1U << SPARE_NO_QUORUM, &lost)) {
+            return true;
+        }
+        if (lost.from > span->from) {
+            span->until = min_i64(span->until, lost.from);
+            return true;
+        }
+        span->until = lost.until;
+    }
+    return false;
 }
 
 sim_time spare_time_lacking(const struct history *history, const struct history_cluster *cluster,

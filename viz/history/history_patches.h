@@ -29,9 +29,10 @@ enum spare_lack {
     /* The VMs need more memory than the hosts in service have without the largest host. */
     SPARE_NO_MEMORY,
     SPARE_NO_VOTE,
+    SPARE_NO_QUORUM, /* The cluster has already stopped. */
     SPARE_LACKS
 };
-/* Words that follow "One more crash could have". */
+/* Words that follow "One more crash could have", or NULL for SPARE_NO_QUORUM. */
 extern const char *const spare_costs[SPARE_LACKS];
 
 uint64_t spare_memory_of_vm(const struct history_vm *vm, sim_time at);
@@ -49,11 +50,11 @@ struct spare_span {
     enum spare_lack lack; /* The worst lack during the span. */
 };
 /* Advances to the next span in which the cluster lacks headroom. Zero `span` before the first
- * call. Returns false after the last span. */
+ * call. Returns false after the last span. A lost quorum counts as SPARE_NO_VOTE here. */
 bool spare_next_lack(const struct history *history, const struct history_cluster *cluster,
                      struct spare_span *span);
 /* Works like spare_next_lack for one kind of lack, including times when something worse is
- * lacking too. */
+ * lacking too. Only SPARE_NO_VOTE and SPARE_NO_QUORUM exclude each other. */
 bool spare_next_of(const struct history *history, const struct history_cluster *cluster,
                    enum spare_lack lack, struct spare_span *span);
 /* Returns the total length of the spans that spare_next_of finds. */

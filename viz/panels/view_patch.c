@@ -40,6 +40,7 @@ enum look {
     LOOK_NO_COPY,
     LOOK_NO_MEMORY,
     LOOK_NO_VOTE,
+    LOOK_NO_QUORUM,
     LOOKS
 };
 
@@ -59,6 +60,7 @@ static const struct {
     [LOOK_NO_MEMORY] = {"no memory to spare",
                         {.ink = INK_WARNING, .hatched = true, .over = INK_PANEL}},
     [LOOK_NO_VOTE] = {"no vote to spare", {.ink = INK_ALARM, .hatched = true, .over = INK_PANEL}},
+    [LOOK_NO_QUORUM] = {"quorum is lost", {.ink = INK_ALARM}},
 };
 
 struct chart {
@@ -232,7 +234,8 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
 {
     static const enum look look_of[SPARE_LACKS] = {[SPARE_NO_COPY] = LOOK_NO_COPY,
                                                    [SPARE_NO_MEMORY] = LOOK_NO_MEMORY,
-                                                   [SPARE_NO_VOTE] = LOOK_NO_VOTE};
+                                                   [SPARE_NO_VOTE] = LOOK_NO_VOTE,
+                                                   [SPARE_NO_QUORUM] = LOOK_NO_QUORUM};
 
     struct report_text name = {0};
     char figure[REPORT_FIGURE_BYTES];
@@ -255,7 +258,11 @@ static void draw_reserve(struct chart *chart, const struct history_cluster *clus
         struct report_text why = {0};
         lane.height /= count;
         lane.y += i * lane.height;
-        report_add(&why, "One more crash could have %s.", spare_costs[lacks[i]]);
+        if (lacks[i] == SPARE_NO_QUORUM) {
+            report_add(&why, "The cluster had stopped.");
+        } else {
+            report_add(&why, "One more crash could have %s.", spare_costs[lacks[i]]);
+        }
         for (struct spare_span span = {0}; spare_next_of(history, cluster, lacks[i], &span);) {
             draw_span(chart, lane, span.from, span.until, look_of[lacks[i]], why.bytes);
         }

@@ -348,7 +348,11 @@ static void print_risk(FILE *out, const struct history *history,
     char figure[REPORT_FIGURE_BYTES];
     for (enum spare_lack lack = SPARE_ENOUGH + 1; lack < SPARE_LACKS; lack++) {
         sim_time lasted = spare_time_lacking(history, cluster, lack);
-        if (lasted > 0) {
+        if (lasted > 0 && lack == SPARE_NO_QUORUM) {
+            fprintf(out, "<p class=\"caption\">For %s, ", report_time(lasted, figure));
+            xml_print(out, cluster->name);
+            fputs(" had no quorum.</p>\n", out);
+        } else if (lasted > 0) {
             fprintf(out, "<p class=\"caption\">For %s, one more crash in ",
                     report_time(lasted, figure));
             xml_print(out, cluster->name);

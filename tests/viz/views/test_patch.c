@@ -89,6 +89,25 @@ Test(patch, a_mirror_is_at_risk_from_the_crash_of_a_node)
     seen_close(&seen);
 }
 
+Test(patch, a_lost_quorum_is_not_a_missing_spare_vote)
+{
+    struct seen seen;
+    struct spare_span vote = {0};
+    struct spare_span lost = {0};
+    seen_open(&seen, "networks: {lan: 10Gbit/s}\n"
+                     "nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}\n"
+                     "clusters: {prod: {nodes: hv*}}\n"
+                     "timeline: [{at: 5s, fault: {machine: hv3, crash: true}},\n"
+                     "           {at: 20s, fault: {machine: hv1, crash: true}},\n"
+                     "           {at: 20s, fault: {machine: hv2, crash: true}}]\n"
+                     "end: {at: 40s}\n");
+    cr_assert(spare_next_of(seen.history, seen.history->clusters, SPARE_NO_VOTE, &vote));
+    cr_assert(spare_next_of(seen.history, seen.history->clusters, SPARE_NO_QUORUM, &lost));
+    cr_expect_eq(vote.until, lost.from);
+    cr_expect_not(spare_next_of(seen.history, seen.history->clusters, SPARE_NO_VOTE, &vote));
+    seen_close(&seen);
+}
+
 static void open_two_clusters(struct seen *seen)
 {
     seen_open(seen,
