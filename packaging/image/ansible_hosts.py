@@ -1,6 +1,10 @@
 """A vars plugin of Ansible, which connects the hosts of any inventory to the guests of a preparation.
 
 prepare.sh enables it last, so it overrides what the inventory, group_vars and host_vars say about the real hosts.
+
+The module also sets Ansible's `internal_poll_interval` by assigning its constant. The only documented way to set it is
+ansible.cfg, and Ansible reads just one such file, which is the user's. An amended copy elsewhere would change the file's
+relative paths and `ansible_config_file`, and an edit in place would change an input that the playbook may read.
 """
 
 import os
@@ -12,7 +16,7 @@ from ansible.inventory.host import Host
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.utils.display import Display
 
-# Ansible would otherwise poll its workers a thousand times a second. No environment variable sets this.
+# Ansible would otherwise poll its workers a thousand times a second, which is slow to simulate.
 constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.05
 
 

@@ -1,8 +1,19 @@
 """Applies `prepare.skip` and `prepare.packages` to the tasks of a playbook.
 
-ansible_hosts.py imports this module, which then wraps two methods of Ansible. No documented kind of plugin can skip a task by
-its name, or act on a host just before `ansible.builtin.apt` does. tests/scripts/software-downloads.sh tests both
-wrappers with Ansible 2.14 and 2.19.
+ansible_hosts.py imports this module, which then wraps two internal methods of Ansible. `TaskExecutor.run` skips the
+listed tasks, and `ActionBase._execute_module` offers packages to a host just before the module `apt` runs there.
+Both keys must work on a playbook that is not edited, and no documented plugin or setting can do that:
+
+- A strategy plugin sees every task, but a play's own `strategy` replaces it. Ansible 2.19 also deprecates all strategy
+  plugins but its own.
+- An action plugin cannot replace an action that a task names in full, such as `ansible.builtin.copy`, and so cannot
+  skip that task. Replacing the fallback action `normal` would catch `apt`, but not `ansible.builtin.package`, which
+  runs `apt` itself. A module that shadows `apt` would catch that, but has no documented way to call the real one.
+- A callback plugin only observes. Ansible ignores its result, and turns its exceptions into warnings.
+- A connection plugin gets commands and files, not a task's name and arguments. A task such as `assert` sends it nothing.
+- `--skip-tags` needs tags in the playbook, and `--start-at-task` skips only the playbook's beginning.
+
+tests/scripts/software-downloads.sh tests both wrappers with Ansible 2.14 and 2.19.
 """
 
 from __future__ import annotations
