@@ -1,8 +1,10 @@
-/* language/finality.h - when the value of a property is final.
+/* language/finality.h - says for each kind of property whether its value could still have grown when
+ * the run ended.
  *
- * A value is open if the run ended before what it measures did. An open value is a lower bound.
- * Each row of a quantity names one of these rules (property_table.h), and checks/judge/expectations/open_values.c
- * applies them. Words, flags and instants describe the present, and are always final. */
+ * For example, a run ends when a VM has been down for 5 s. The length of that outage is then *open*: 5
+ * s is only a lower bound. A value that is not open is *final*. Each property that is a quantity names
+ * one of the rules below (property_table.h), and checks/judge/expectations/open_values.c applies the
+ * rule. Words, flags and instants describe the present, and are always final. */
 #ifndef ORRERY_LANGUAGE_FINALITY_H
 #define ORRERY_LANGUAGE_FINALITY_H
 

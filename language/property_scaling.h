@@ -1,7 +1,10 @@
-/* language/property_scaling.h - what the row of a property says about its value in a scaled run.
+/* language/property_scaling.h - the three enums by which a property's row describes its error in a
+ * scaled run.
  *
- * Each row names one constant of each list (property_table.h). checks/judge/estimates applies them,
- * and may refine the group and the kind by what a time was spent on. */
+ * `scale_figure` chooses the error bound, such as that of downtimes. `scale_sampling` adds the error
+ * from simulating only some requests. `scale_kind` chooses the measurements that decide whether the
+ * estimate is trusted. Each row of property_table.h names one constant of each. checks/judge/estimates
+ * applies them, and may refine the choice, for example if a downtime was a restart. */
 #ifndef ORRERY_LANGUAGE_PROPERTY_SCALING_H
 #define ORRERY_LANGUAGE_PROPERTY_SCALING_H
 

@@ -96,7 +96,7 @@ static const char *with_underscores(struct arena *arena, const void *text, size_
 }
 
 /* Returns what follows the first occurrence of `word` in `file`, or a file without bytes. */
-static struct boot_file behind(struct boot_file file, const char *word, size_t length)
+static struct boot_file bytes_after(struct boot_file file, const char *word, size_t length)
 {
     const uint8_t *found = file.length > 0 ? memmem(file.bytes, file.length, word, length) : NULL;
     if (found == NULL) {
@@ -117,7 +117,7 @@ static const char *text_of(struct arena *arena, struct boot_file file)
  * empty text. */
 static char *index_of(struct arena *arena, const struct part_files *kernel, const char *name)
 {
-    struct boot_file file = behind(kernel->of[PART_INITRD], name, strlen(name) + 1);
+    struct boot_file file = bytes_after(kernel->of[PART_INITRD], name, strlen(name) + 1);
     while (file.length > 0 && file.bytes[0] == '\0') { /* The archive pads a name. */
         file = (struct boot_file){file.bytes + 1, file.length - 1};
     }
@@ -137,7 +137,7 @@ static bool has_module(struct arena *arena, const struct part_files *kernel, con
     }
     struct boot_file rest = kernel->of[PART_INITRD];
     bool has = strstr(index_of(arena, kernel, "/modules.builtin"), line_end) != NULL;
-    while (!has && (rest = behind(rest, "alias=", strlen("alias="))).length > 0) {
+    while (!has && (rest = bytes_after(rest, "alias=", strlen("alias="))).length > 0) {
         has = fnmatch(text_of(arena, rest), name, 0) == 0;
     }
     return has;
@@ -233,7 +233,7 @@ static const char *difference(struct arena *arena, const struct scenario *scenar
     /* The paths of the modules contain the kernel's release. */
     const struct boot_file paths = kernel->of[PART_MODULES];
     const bool is_cloud =
-        paths.length == 0 || behind(paths, "-cloud-", strlen("-cloud-")).bytes != NULL;
+        paths.length == 0 || bytes_after(paths, "-cloud-", strlen("-cloud-")).bytes != NULL;
     if ((kernel->of[PART_DISK].length > 0) != image->is_as_installed) {
         return image->is_as_installed ? "without `as-installed`" : "with `as-installed`";
     }
@@ -253,7 +253,7 @@ static const char *difference(struct arena *arena, const struct scenario *scenar
     }
     const bool lacks_xfs =
         image->needs_xfs &&
-        behind(kernel->of[PART_INITRD], "e2fs/mkfs.xfs", sizeof "e2fs/mkfs.xfs").bytes == NULL;
+        bytes_after(kernel->of[PART_INITRD], "e2fs/mkfs.xfs", sizeof "e2fs/mkfs.xfs").bytes == NULL;
     return lacks_xfs ? "with another `file-system`, and has no XFS" : NULL;
 }
 

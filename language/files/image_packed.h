@@ -1,7 +1,9 @@
-/* language/files/image_packed.h - the list of a `packed` image, and whether its kernel is the scenario's.
+/* language/files/image_packed.h - reads and writes the file that lists the parts of a `packed` image,
+ * and checks that the packed kernel still fits the scenario. It does not fit if, for example, the
+ * scenario now asks for a module that the kernel lacks.
  *
- * The list has a line with the name of each part, whose folder lies beside it. A last line
- * "# modules: NAME..." says which `modules` were packed; older lists lack it. */
+ * The file has a line with the name of each part, and the parts' folders lie beside the file. A last
+ * line "# modules: NAME..." says which `modules` were packed; older files lack that line. */
 #ifndef ORRERY_LANGUAGE_IMAGE_PACKED_H
 #define ORRERY_LANGUAGE_IMAGE_PACKED_H
 

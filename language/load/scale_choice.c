@@ -26,32 +26,33 @@
 #define FIXED_SHARE 8
 
 /* Returns whether every network and line keeps at least LINK_BPS_MIN at this scale. */
-static bool links_bear(const struct scenario *scenario, int64_t scale)
+static bool links_allow_scale(const struct scenario *scenario, int64_t scale)
 {
-    bool bear = true;
+    bool is_allowed = true;
     for (uint32_t i = 0; i < scenario->network_count; i++) {
-        bear &= scenario->networks[i].rate_bps / scale >= LINK_BPS_MIN;
+        is_allowed &= scenario->networks[i].rate_bps / scale >= LINK_BPS_MIN;
     }
     for (uint32_t i = 0; i < scenario->line_count; i++) {
-        bear &= scenario->lines[i].rate_bps / scale >= LINK_BPS_MIN;
+        is_allowed &= scenario->lines[i].rate_bps / scale >= LINK_BPS_MIN;
     }
-    return bear;
+    return is_allowed;
 }
 
 /* Returns whether, at this scale, contents of fixed size take at most 1/FIXED_SHARE of each
  * place that can fill. */
-static bool places_bear(const struct scenario *scenario, int64_t scale)
+static bool places_allow_scale(const struct scenario *scenario, int64_t scale)
 {
-    bool bear = true;
+    bool is_allowed = true;
     for (uint32_t kinds = scenario_place_kinds(); kinds != 0; kinds &= kinds - 1) {
         struct scenario_part part = {(enum scenario_part_kind)__builtin_ctz(kinds), 0};
         for (; part.index < scenario_part_count(scenario, part.kind); part.index++) {
             const struct scale_room room = scale_room(scenario, part);
-            bear &= !room.can_fill || room.fixed_bytes * scale <=
-                                          scenario_place(scenario, part).size_bytes / FIXED_SHARE;
+            is_allowed &=
+                !room.can_fill ||
+                room.fixed_bytes * scale <= scenario_place(scenario, part).size_bytes / FIXED_SHARE;
         }
     }
-    return bear;
+    return is_allowed;
 }
 
 static bool can_be_divided(const struct scenario *scenario, int64_t scale)
@@ -68,8 +69,8 @@ static bool can_be_divided(const struct scenario *scenario, int64_t scale)
 int64_t scale_at_most(const struct scenario *scenario, int64_t most)
 {
     for (int64_t scale = CHOSEN_MAX; scale >= CHOSEN_MIN; scale /= 2) {
-        if (scale <= most && links_bear(scenario, scale) && places_bear(scenario, scale) &&
-            can_be_divided(scenario, scale)) {
+        if (scale <= most && links_allow_scale(scenario, scale) &&
+            places_allow_scale(scenario, scale) && can_be_divided(scenario, scale)) {
             return scale;
         }
     }

@@ -1,4 +1,5 @@
-/* language/load/scenario_divided.h - makes the small scenario of language/scale/scale.h. */
+/* language/load/scenario_divided.h - makes the smaller scenario that a scaled run simulates
+ * (language/scale/scale.h). With `scale: 64`, for example, a VM of 64 GiB becomes a VM of 1 GiB. */
 #ifndef ORRERY_LANGUAGE_SCENARIO_DIVIDED_H
 #define ORRERY_LANGUAGE_SCENARIO_DIVIDED_H
 

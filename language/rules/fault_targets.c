@@ -43,12 +43,12 @@ static void refuse(const struct scenario_fault *fault, const char *key, const ch
  * have. */
 static void decide_line(struct scenario_fault *fault, struct diagnostics *diagnostics)
 {
-    static const enum fault_kind of_nics[] = {FAULT_HANG, FAULT_STALL, FAULT_RING, FAULT_RESET};
+    static const enum fault_kind nic_faults[] = {FAULT_HANG, FAULT_STALL, FAULT_RING, FAULT_RESET};
     fault->target = SCENARIO_FAULT_LINK;
     fault->links = fault->lines;
-    for (size_t i = 0; i < ARRAY_LENGTH(of_nics); i++) {
-        refuse(fault, fault_table[of_nics[i]].key->name, "is a fault of a NIC, and a line has none",
-               diagnostics);
+    for (size_t i = 0; i < ARRAY_LENGTH(nic_faults); i++) {
+        refuse(fault, fault_table[nic_faults[i]].key->name,
+               "is a fault of a NIC, and a line has none", diagnostics);
     }
 }
 
@@ -94,12 +94,12 @@ static void cut_lines(struct scenario *scenario, struct scenario_fault *fault)
     fault->cut = room_for(scenario, scenario->line_count);
     for (uint32_t i = 0; i < scenario->line_count; i++) {
         const struct scenario_indices *ends = &scenario->lines[i].between;
-        uint32_t here = 0;
+        uint32_t ends_at_site = 0;
         for (uint32_t end = 0; end < ends->count; end++) {
-            here += ends->items[end] != SIM_NONE &&
-                    scenario->networks[ends->items[end]].site == fault->site;
+            ends_at_site += ends->items[end] != SIM_NONE &&
+                            scenario->networks[ends->items[end]].site == fault->site;
         }
-        if ((here > 0 && stays_off(fault)) || (here == 1 && is_cut_off)) {
+        if ((ends_at_site > 0 && stays_off(fault)) || (ends_at_site == 1 && is_cut_off)) {
             append(&fault->cut, SCENARIO_LINE, i);
         }
     }
@@ -110,15 +110,15 @@ static void cut_lines(struct scenario *scenario, struct scenario_fault *fault)
 static void decide_site(struct scenario *scenario, struct scenario_fault *fault,
                         struct diagnostics *diagnostics)
 {
-    bool of_paths =
+    bool affects_traffic =
         has(fault, FAULT_PARTITION) || has(fault, FAULT_LOSS) || has(fault, FAULT_DELAY);
-    fault->target = of_paths ? SCENARIO_FAULT_PAIR : SCENARIO_FAULT_MACHINE;
+    fault->target = affects_traffic ? SCENARIO_FAULT_PAIR : SCENARIO_FAULT_MACHINE;
     refuse(fault, "and", "makes sense only beside 'between'", diagnostics);
     refuse(fault, "over", "makes sense only beside 'between'", diagnostics);
     if (fault->site == SIM_NONE) {
         return; /* The error has been reported. */
     }
-    if (of_paths) {
+    if (affects_traffic) {
         divide_machines(scenario, fault);
     } else {
         fault->machines = scenario->sites[fault->site].machines;

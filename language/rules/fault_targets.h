@@ -1,6 +1,8 @@
-/* language/rules/fault_targets.h - resolves a fault of a site, a line or one of several
- * switches into a fault of machines, of links, or between two groups. The run handles only the
- * resolved forms. */
+/* language/rules/fault_targets.h - translates faults of sites, lines and single switches into the
+ * simpler faults that a run handles.
+ *
+ * For example, the crash of a site becomes a crash of the site's machines and a cut of its lines. The
+ * partition of a site becomes a partition between its machines and all others. */
 #ifndef ORRERY_LANGUAGE_FAULT_TARGETS_H
 #define ORRERY_LANGUAGE_FAULT_TARGETS_H
 

@@ -10,11 +10,12 @@
 #include "san/disk/disk.h"
 #include "sim/basics.h"
 
-/* A piece is a write of one MiB. */
+/* A hand-over may have to wait for this many pieces. A *piece* is a write of one MiB. */
 #define HAND_OVER_PIECES 8
 /* A flush of a spinning drive of a pool waits for so many cached writes, which a repair may leave. */
 #define CACHED_REQUESTS 256
-/* NFS clears the spare room of a growing disk by writing it, and samples leave far less of it. */
+/* On NFS, a growing disk clears its spare room by writing it. The exact run has far more such room than
+ * a scaled run, so a hand-over may wait for this many pieces. */
 #define CLEARED_PIECES 256
 /* A growing disk stores its table with some fixed requests, and one for each changed page of it. A
  * divided disk has fewer pages. The figures are those of a VHDX with blocks of 32 MiB. */

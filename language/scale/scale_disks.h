@@ -1,11 +1,16 @@
-/* language/scale/scale_disks.h - rough times of a scenario's storage, from which the error bounds of
- * a scaled run are made. */
+/* language/scale/scale_disks.h - estimates disk times from the scenario alone, for the error bounds of
+ * a scaled run.
+ *
+ * A scaled run simulates only a sample of the disk requests. In the exact run, the other requests
+ * could, for example, prolong the pause of a migration. The error bound of that pause has to allow for
+ * them. */
 #ifndef ORRERY_LANGUAGE_SCALE_DISKS_H
 #define ORRERY_LANGUAGE_SCALE_DISKS_H
 
 #include "language/scenario.h"
 
-/* Returns how long the disk requests of a VM that no sample shows may hold up its hand-over. */
+/* Returns how long the disk requests that a scaled run leaves out may delay the VM's hand-over to
+ * another host. */
 sim_time scale_disk_work_ns(const struct scenario *scenario, uint32_t vm);
 
 /* The times of a small request to the slowest storage of a VM. */

@@ -1,5 +1,6 @@
-/* language/scale/scale_trust.h - which figures of an estimate may decide an expectation, and with
- * which margins.
+/* language/scale/scale_trust.h - decides from measurements which figures of a scaled run may settle an
+ * expectation, and with which margins. For example, the duration of a drain may be trusted in runs
+ * without faults, but not in runs with faults.
  *
  * tests/lib/tools/scale_evidence.py runs drawn worlds both exactly and scaled. For each class of run
  * and each kind of figure, it writes the largest errors to scale_evidence.c. Errors are measured in
@@ -11,8 +12,8 @@
  *  V3. Lost data is never trusted. Nor is a median latency, which can jump from the latency of
  *      one kind of request to that of another.
  *  V4. On each side, the margin is one and a half times the largest error, and at least one bound.
- *  V5. Figures follow from the outcomes of orders, and are trusted only where those are. If no order
- *      can stop a VM, it does not follow from them that no VM restarted and no request failed. */
+ *  V5. Figures depend on the outcomes of orders, so a kind is trusted only in a class whose outcomes
+ *      are trusted. "No VM restarted" and "no request failed" are exempt if no order can stop a VM. */
 #ifndef ORRERY_LANGUAGE_SCALE_TRUST_H
 #define ORRERY_LANGUAGE_SCALE_TRUST_H
 
