@@ -16,14 +16,14 @@ struct bank_rules {
 enum bank_anomaly {
     BANK_NO_ANOMALY,
     BANK_WRONG_ACCOUNTS, /* The read has `found` balances. */
-    BANK_OVERFLOW,       /* Their sum exceeds 64 bits. */
-    BANK_WRONG_TOTAL,    /* Their sum is `found`. */
-    BANK_OVERDRAWN,      /* The lowest of them is `found`. */
+    BANK_OVERFLOW,       /* The sum of the balances exceeds 64 bits. */
+    BANK_WRONG_TOTAL,    /* The sum of the balances is `found`. */
+    BANK_OVERDRAWN,      /* The lowest balance is `found`. */
 };
 
 struct bank_check {
     struct read_check reads;   /* A read is evidence if it shows that money has moved. */
-    enum bank_anomaly anomaly; /* That of the first wrong read. */
+    enum bank_anomaly anomaly; /* The anomaly of the first wrong read. */
     int64_t found;
 };
 

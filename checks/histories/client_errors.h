@@ -1,4 +1,5 @@
-/* checks/histories/client_errors.h - what the error of a client's operation says about its cause.
+/* checks/histories/client_errors.h - classifies the error message of a client's operation. For example,
+ * "connection refused" shows that the request was never sent.
  *
  * The module `orrery` reports an exception as "CLASS: MESSAGE". The text is read here and not in the
  * guest, because any change of that module shifts the timing on which saved findings depend. */

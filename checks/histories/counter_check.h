@@ -1,8 +1,10 @@
-/* checks/histories/counter_check.h - checks each count of a counter against its increments.
+/* checks/histories/counter_check.h - checks each read of a counter, called a *count*, against the
+ * counter's increments.
  *
- * The counter is 0 at first. A count has to include each increment that was acknowledged before it
- * began. It may include any other that began before it ended, unless that has failed. This gives a
- * lowest and a highest value for each count. Counts are not compared with each other. */
+ * The counter starts at 0. A count must include each increment that was acknowledged before the count
+ * began. It may include any other increment that began before the count ended and has not failed. For
+ * example, with +2 acknowledged and +3 under way, a count from 2 to 5 is accepted. Counts are not
+ * compared with each other. */
 #ifndef ORRERY_CHECKS_COUNTER_CHECK_H
 #define ORRERY_CHECKS_COUNTER_CHECK_H
 

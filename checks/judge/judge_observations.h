@@ -1,4 +1,6 @@
-/* checks/judge/judge_observations.h - what the run has observed of guests from outside. */
+/* checks/judge/judge_observations.h - lists the facts that the simulator has noticed about guests by
+ * watching them, for example that a guest sent frames that no switch carries. Caveats are made from
+ * this list. */
 #ifndef ORRERY_CHECKS_JUDGE_OBSERVATIONS_H
 #define ORRERY_CHECKS_JUDGE_OBSERVATIONS_H
 

@@ -1,7 +1,8 @@
-/* checks/oracles/violations.h - the further violations of an oracle that judges several claims.
+/* checks/oracles/violations.h - lets an oracle report more than one violation in a run.
  *
- * An oracle's verdict keeps only its first violation. If its claims are independent, as the
- * assertions of guests are, it also keeps the first violation of each claim here. */
+ * An oracle's verdict keeps only the first violation. If guests break two different assertions, the
+ * first would hide the second. So an oracle with independent claims also keeps the first violation of
+ * each claim here. */
 #ifndef ORRERY_CHECKS_VIOLATIONS_H
 #define ORRERY_CHECKS_VIOLATIONS_H
 
@@ -16,8 +17,7 @@ struct oracle_violation {
     const char *what;  /* As in struct oracle_verdict. */
 };
 
-/* Does what oracle_check does for a judgement that does not hold, and keeps the violation if it is
- * the first of `claim`. */
+/* Reports a violation as oracle_check does, and keeps the violation if it is the first of `claim`. */
 void oracle_violate(struct oracle_run *oracle, sim_time now, const char *claim, const char *what);
 /* Returns the oracle's kept violations, the earliest first, or NULL if it has kept none. */
 const struct oracle_violation *oracles_violations(const struct oracles *oracles,

@@ -1,4 +1,6 @@
-/* checks/service/data.c - which data was lost, and which lacked a copy. */
+/* checks/service/data.c - finds the data that VMs have lost, such as the writes before an unplanned
+ * failover, and the times when data was at risk, as on a mirror without all its copies. Both go into
+ * the record of service (service_private.h). */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/storage/judge_disks.h"
@@ -18,7 +20,8 @@ static void add_loss(struct lack_record *record, const struct judge *judge, uint
     lack_record_add(record, loss);
 }
 
-/* A ledger's findings are known only as totals, and so stand at the present. */
+/* Adds the ledger records that were missing or damaged. Only their totals are known, so the losses get
+ * the present time. */
 static void add_records(struct lack_record *record, const struct judge *judge, uint32_t vm)
 {
     const struct judge_disks *disks = judge_disks(judge, vm);
@@ -61,7 +64,8 @@ static void add_replica(struct lack_record *record, const struct judge *judge, u
     }
 }
 
-/* The health of a replica changes only when its next cycle fails. */
+/* Adds an interval if the replica's node is down but its health is still normal. The health changes
+ * only when the next cycle fails. */
 static void add_replica_host(struct lack_record *record, const struct judge *judge, uint32_t vm)
 {
     const struct scenario_part part = {SCENARIO_VM, vm};
@@ -99,6 +103,7 @@ static void add_pools(struct lack_record *record, const struct judge *judge)
     }
 }
 
+/* Adds the times when a VM had two instances, or when post-copy had split its memory between two nodes. */
 static void add_instances(struct lack_record *record, const struct judge *judge)
 {
     for (const struct second_copy *c = judge_second_copies(judge); c != NULL; c = c->next) {

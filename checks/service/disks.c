@@ -1,4 +1,8 @@
-/* checks/service/disks.c - when VMs did not have their disks. */
+/* checks/service/disks.c - finds the intervals in which a VM lacked its disks, for the record of
+ * service (service_private.h).
+ *
+ * There are two sources. The state of the hardware shows, for example, that all paths to an array were
+ * down, even if the VM was idle. The VM's requests show stalls and errors. */
 #include "base/quantity.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
@@ -75,7 +79,8 @@ void disks_find_losses(const struct judge *judge, struct storage_losses *losses)
     add_stopped_machines(judge, losses, SCENARIO_CONTROLLER);
 }
 
-/* The I/O of a shared volume can be redirected through any node of its cluster. */
+/* Returns whether the node can reach the place's server. For a shared volume a path from any node of
+ * the cluster is enough, because I/O can be redirected. */
 static bool has_path(const struct spare *spare, struct scenario_place place, uint32_t node)
 {
     bool is_reached =
@@ -89,6 +94,7 @@ static bool has_path(const struct spare *spare, struct scenario_place place, uin
     return is_reached;
 }
 
+/* Returns why the node cannot use the storage that holds this disk, or BY_NOTHING if it can. */
 static enum lack_reason reason_of_place(const struct judge *judge, const struct spare *spare,
                                         const struct scenario_vm_disk *disk, uint32_t node)
 {
@@ -155,7 +161,8 @@ struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volu
 
 /* ---- what requests have met ---- */
 
-/* A stall of the list joins those of all disks, and so can be longer than that of any one disk. */
+/* Adds the interval of one stall. The judge joins the stalls of all of a VM's disks, so the amount is
+ * limited to the longest stall of a single disk. */
 static void add_stall(struct lack_record *record, const struct judge *judge, uint32_t vm,
                       struct judge_stall stall)
 {
@@ -188,7 +195,8 @@ static void add_requests(struct lack_record *record, const struct judge *judge, 
     }
 }
 
-/* Writes of the run to such a disk count as lost, but the data that it had before does not. */
+/* Adds an interval if a failover to the replica has left behind a disk that has data and is not
+ * replicated. Lost writes would not show this, because they leave out the data from before the run. */
 static void add_left_disk(struct lack_record *record, const struct judge *judge, uint32_t vm)
 {
     const struct scenario *scenario = judge_scenario(judge);

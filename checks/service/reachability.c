@@ -1,4 +1,5 @@
-/* checks/service/reachability.c - when VMs ran and could not be reached. */
+/* checks/service/reachability.c - finds the intervals in which a VM ran but clients could not reach it,
+ * for example while its node's link was down. They go into the record of service (service_private.h). */
 #include "checks/judge/network/judge_gaps.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/service/service_private.h"
@@ -30,6 +31,7 @@ static void add_gap(void *context, const struct reachability_way *way,
     lack_record_add(to->record, cut);
 }
 
+/* Adds the time for which a switch still sent the VM's frames to a former node. */
 static void add_detour(const struct gathering *to)
 {
     const struct judge_detour *detour = &judge_vm(to->judge, to->vm)->detour;
@@ -60,7 +62,8 @@ static bool has_client(const struct scenario *scenario, const struct scenario_vm
     return false;
 }
 
-/* A way that does not exist is never cut, and so makes no gap. */
+/* Adds an interval if the VM has failed over to a site that no client can reach. No gap shows this
+ * case, because only an existing way can be cut. */
 static void add_missing_route(const struct gathering *to)
 {
     const struct scenario *scenario = judge_scenario(to->judge);

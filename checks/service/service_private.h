@@ -1,7 +1,12 @@
-/* checks/service/service_private.h - the sources of the record of service, one file for each lack.
+/* checks/service/service_private.h - the functions from which run_service.c builds the record of
+ * service.
  *
- * A function `NAME_add` appends the intervals that the judge's facts already have. A function
- * `NAME_state` says what a subject lacks at present, and run_service.c makes intervals of that. */
+ * The record lists the intervals in which a subject lacked something, such as a VM that did not run
+ * from 10 s to 40 s. Each kind of lack has a file, with one or both of these functions:
+ *
+ *  - `NAME_add` appends the intervals that the judge's facts already have.
+ *  - `NAME_state` says what a subject lacks at present. run_service.c turns the changes of that state
+ *    into intervals. */
 #ifndef ORRERY_CHECKS_SERVICE_PRIVATE_H
 #define ORRERY_CHECKS_SERVICE_PRIVATE_H
 
@@ -48,7 +53,7 @@ struct cpu_shortage {
 };
 
 struct cpu_shortages {
-    struct lack_record earlier;  /* Those that starved their VM. */
+    struct lack_record earlier;  /* The earlier shortages that starved their VM. */
     struct cpu_shortage *latest; /* One for each VM. */
     struct lack_record stolen;   /* What guests were denied between each start and the next stop. */
 };

@@ -1,7 +1,10 @@
-/* checks/service/services.c - when the services of guests were not ready, and why.
+/* checks/service/services.c - finds the intervals in which a guest's service was not ready, and their
+ * causes, for the record of service (service_private.h).
  *
- * A service that is not ready is just its fault if a fault or a command acted on its VM, or the VM
- * was down, and the service then came back about as quickly as it first did. */
+ * Such an interval may only repeat what the scenario has asked for: a service that is killed for 10 s
+ * is down for 10 s, plus its start. The interval is marked `is_just_the_fault` if a fault or a command
+ * acted on the VM, or the VM was down, and the service then came back about as quickly as at its first
+ * start. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_services.h"
@@ -32,7 +35,8 @@ struct lack_state services_state(const struct judge *judge, uint32_t vm)
     return (struct lack_state){.reason = BY_NOTHING};
 }
 
-/* Returns whether a service is down. One that has been ready, and is only starting again, is not. */
+/* Returns whether a service is down. A service that was ready before and is merely starting again,
+ * without having exited, does not count. */
 static bool is_down(const struct judge *judge, uint32_t vm, uint32_t number)
 {
     const struct judge_inside *inside = judge_inside(judge, vm);
@@ -119,7 +123,7 @@ struct hindrance {
     sim_time until; /* When the service could begin its last start. */
 };
 
-static void hinder(struct hindrance *hindrance, uint32_t item, sim_time until)
+static void extend_hindrance(struct hindrance *hindrance, uint32_t item, sim_time until)
 {
     if (!hindrance->is_found) {
         *hindrance = (struct hindrance){.is_found = true, .item = item};
@@ -142,13 +146,14 @@ static void take_items(struct hindrance *hindrance, const struct judge *judge,
         }
 
         if (scenario_exec_of(item) != NULL && fault_has_part(&scenario_exec_of(item)->vms, vm)) {
-            hinder(hindrance, i, end);
+            extend_hindrance(hindrance, i, end);
         } else if (item->kind == SCENARIO_FAULT &&
                    fault_has_part(&item->action.fault.machines, vm)) {
             /* A service may keep exiting while its files fail, and the agent doubles its wait each time. */
             const bool may_exit = fault_is(&item->action.fault, FAULT_OF_IMAGE | FAULT_OF_CALL);
-            hinder(hindrance, i,
-                   end + (may_exit ? min_i64(end - facts->started_at, RESTART_NS_MAX) : 0));
+            extend_hindrance(hindrance, i,
+                             end +
+                                 (may_exit ? min_i64(end - facts->started_at, RESTART_NS_MAX) : 0));
         }
     }
 }
@@ -168,7 +173,7 @@ static void find_cause(const struct lack_record *own, const struct judge *judge,
     for (uint32_t i = 0; i < own->count; i++) {
         const struct lack_interval *down = &own->items[i];
         if (down->lack == LACK_RUNNING && down->from < lack->until && down->until >= lack->from) {
-            hinder(&hindrance, down->cause.item, down->until);
+            extend_hindrance(&hindrance, down->cause.item, down->until);
         }
     }
     take_items(&hindrance, judge, lack);

@@ -1,4 +1,5 @@
-/* checks/service/vm_totals.h - each kind of harm to VMs, summed over the whole run.
+/* checks/service/vm_totals.h - sums up each kind of harm over all VMs and the whole run, as in "3 VMs
+ * were down for up to 40 s".
  *
  * Caveats, headlines and tiles come from these sums over the record of service. */
 #ifndef ORRERY_CHECKS_VM_TOTALS_H
@@ -39,7 +40,8 @@ struct vm_total {
 enum vm_total_kind vm_total_kind_of(const struct lack_interval *lack);
 /* Returns a total over the intervals of a sorted record. */
 struct vm_total vm_total_of(const struct lack_record *record, enum vm_total_kind kind);
-/* Returns a total over the whole run. Only this knows of slow requests, which are no lack. */
+/* Returns a total over the whole run. Unlike vm_total_of, it also counts slow requests, which the
+ * record of service does not list. */
 struct vm_total vm_total_of_run(const struct judge *judge, enum vm_total_kind kind);
 /* Appends a clause such as "9 VMs were still down at the end". The count must not be 0. */
 void vm_total_add(struct report_text *text, const struct scenario *scenario,

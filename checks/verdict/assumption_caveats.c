@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NAMES_MAX 3U /* A clause counts further parts and notes. */
+#define NAMES_MAX 3U /* A clause names this many parts, and counts the rest. */
 
 /* What has happened in a run. */
 enum activity {
@@ -184,7 +184,7 @@ static struct survey survey_run(const struct scenario *scenario, const struct ju
 
 /* The parts of an assumption that a run has met. */
 struct met {
-    const char *note; /* That of the first such case, or NULL. */
+    const char *note; /* The note of the first case that the run has met, or NULL. */
     const char *names[NAMES_MAX];
     uint32_t name_count, case_count;
     uint32_t other_count; /* The cases that the clause only counts. */
@@ -202,8 +202,9 @@ static void add_name(struct met *met, const char *name)
     }
 }
 
-/* Adds a case if the run has met it. The parts of a guess are named together. A case that has no
- * parts, or leaves something out, needs its own words, and only the first gets them. */
+/* Adds a case of an assumption to `met` if the case bears on the run. The clause of a guess names the
+ * parts of all its cases together. A case that has no parts, or leaves something out, is described by
+ * its note. The clause has room only for the first note, and counts the cases with other notes. */
 static void add_case(struct met *met, const struct survey *survey,
                      const struct scenario_assumption *assumption,
                      const struct assumption_case *one)

@@ -1,4 +1,6 @@
-/* checks/verdict/assumption_caveats.h - the caveats that a scenario's `assumptions` give. */
+/* checks/verdict/assumption_caveats.h - warns of those guesses and omissions in a scenario's
+ * `assumptions` that may have changed a run's result. For example, the guessed boot time of a VM
+ * matters only in a run that stops or restarts this VM. */
 #ifndef ORRERY_CHECKS_ASSUMPTION_CAVEATS_H
 #define ORRERY_CHECKS_ASSUMPTION_CAVEATS_H
 

@@ -1,7 +1,8 @@
-/* checks/verdict/caveat.h - what a run or a command took for granted, as results of its verdict.
+/* checks/verdict/caveat.h - warnings that a verdict proves less than it seems to, called *caveats*.
  *
- * A source calls caveat_add. Whoever concludes the list calls caveats_weigh. Outputs read the
- * caveats from the list, and know no source.
+ * For example, a run passes, but one of its faults never started. The code that notices this, the
+ * caveat's *source*, calls caveat_add. The code that completes the list of results calls
+ * caveats_weigh. Outputs read the caveats from the list, and need not know the sources.
  *
  *  C1. A caveat is a result of the kind VERDICT_CAVEAT, and is never evidence. Its name is
  *      "WORD/SUBJECT", or "WORD" if it concerns the whole. A list has each name once.
@@ -33,8 +34,9 @@ void caveats_weigh(struct verdict_list *list, const struct scenario *scenario, b
 bool caveat_is_open(const struct verdict_result *result);
 /* Returns the subject of a caveat, borrowed from its name. */
 const char *caveat_subject(const struct verdict_result *caveat);
-/* Returns whether a sentence may not deny harm to this part. That is so if a caveat, accepted or not,
- * is about the part, or says that the run lacked a part of the world or of the timeline. */
+/* Returns whether a report must avoid saying that this part was unharmed. That is so if a caveat,
+ * accepted or not, is about the part, or says that the run lacked a part of the world or of the
+ * timeline. */
 bool caveats_concern(const struct verdict_list *list, const char *part);
 /* Returns whether only caveats keep the verdict from being PASS. */
 bool caveats_decide(const struct verdict_list *list);

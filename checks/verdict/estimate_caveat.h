@@ -1,7 +1,8 @@
-/* checks/verdict/estimate_caveat.h - the caveat of a verdict that rests on a doubtful estimate.
+/* checks/verdict/estimate_caveat.h - warns that an expectation has held only by an imprecise estimate.
  *
- * With a number for `scale`, an estimate decides an expectation even if no trusted figure settles it
- * (checks/judge/estimates/judge_doubt.h). With `auto` such an expectation is unknown instead. */
+ * For example, a run with `scale: 64` estimates 9 min against a limit of 10 min, with margins of 2 min
+ * (checks/judge/estimates/judge_doubt.h). The expectation holds, and gets this caveat. With `scale:
+ * auto` the estimate would leave the expectation unknown instead. */
 #ifndef ORRERY_CHECKS_ESTIMATE_CAVEAT_H
 #define ORRERY_CHECKS_ESTIMATE_CAVEAT_H
 

@@ -1,4 +1,6 @@
-/* checks/verdict/fault_caveats.h - the caveats about faults that have tested nothing. */
+/* checks/verdict/fault_caveats.h - warns of faults that have tested nothing, because they never started
+ * or affected nothing. An example is a loss of frames on a link that carried none. A fault has *met*
+ * the frames, requests or processes that it affected. */
 #ifndef ORRERY_CHECKS_FAULT_CAVEATS_H
 #define ORRERY_CHECKS_FAULT_CAVEATS_H
 

@@ -1,4 +1,6 @@
-/* checks/verdict/guest_caveats.h - the caveats of real software in guests. */
+/* checks/verdict/guest_caveats.h - warns where real software in a guest was treated differently than on
+ * a real host, or was not checked. For example, Orrery restarted a unit that systemd would have left
+ * down. */
 #ifndef ORRERY_CHECKS_GUEST_CAVEATS_H
 #define ORRERY_CHECKS_GUEST_CAVEATS_H
 

@@ -51,7 +51,8 @@ static void add_order(struct verdict_list *list, const struct run_evidence *run,
     verdict_add(list, result, run->scenario->timeline[item].name, reason.bytes);
 }
 
-/* A fault or an event has done its part when it has started, and may last until the end. */
+/* Appends the result of a fault or an event. Such an item may last until the end of the run, so having
+ * started is enough. */
 static void add_started(struct verdict_list *list, const struct run_evidence *run, uint32_t item)
 {
     const struct scenario_item *own = &run->scenario->timeline[item];
@@ -90,7 +91,8 @@ static void add_command(struct verdict_list *list, const struct run_evidence *ru
     verdict_add(list, result, run->scenario->timeline[item].name, reason.bytes);
 }
 
-/* A checkup that fails does so through an oracle. One that was refused had nothing to check. */
+/* Appends the result of a checkup. A failed result is not required, because an oracle reports the same
+ * failure. A refused checkup had nothing to check, and is not judged. */
 static void add_checkup(struct verdict_list *list, const struct run_evidence *run, uint32_t item)
 {
     struct report_text reason = {0};
@@ -152,9 +154,9 @@ static struct started find_started(const struct run_evidence *run)
     return started;
 }
 
-/* Returns whether the scenario is about an item that never started. An item may be one of several
- * alternatives, or a reaction that was not needed. So a fault counts only if no fault has started,
- * and an order only if nothing has. */
+/* Returns whether an item that never started must keep the run from passing. An item may be one of
+ * several alternatives, or a reaction that was not needed. So a fault usually counts only if no fault
+ * has started, and an order only if no fault, order, command or workload has. */
 static bool is_missed(const struct run_evidence *run, uint32_t item, struct started started)
 {
     const struct scenario_item *own = &run->scenario->timeline[item];

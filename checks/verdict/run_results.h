@@ -1,4 +1,6 @@
-/* checks/verdict/run_results.h - the results of one run, from what its records show.
+/* checks/verdict/run_results.h - lists the results from which a run's verdict follows. Each result has
+ * held, has failed, or was not judged. For example, a workload that never started is not judged, which
+ * keeps the run from passing.
  *
  *  R1. Each oracle, expectation, service, resource and listed item of the timeline gives a result,
  *      and so does the run's end.

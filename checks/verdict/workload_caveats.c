@@ -1,4 +1,5 @@
-/* checks/verdict/workload_caveats.c - what the history and the checkup of a workload leave open. */
+/* checks/verdict/workload_caveats.c - warns of what a passing workload has not shown. For example, it
+ * lost values but no expectation forbids that, or one of its servers answered no read. */
 #include "checks/judge/expectations/covers.h"
 #include "checks/judge/servers/judge_templates.h"
 #include "checks/judge/servers/judge_workloads.h"
@@ -89,8 +90,8 @@ static void add_excuses(const struct work *work)
     }
 }
 
-/* Returns whether the server was asked for reads and has answered none. If the checkup has asked it,
- * only those reads count. */
+/* Returns whether the server was asked for reads and has answered none. If the checkup has sent reads
+ * to the server, only the checkup's reads count. */
 static bool is_unread(const struct op_history *history, const char *server)
 {
     const struct operation *last = NULL;
@@ -136,6 +137,7 @@ static bool add_unread_members(const struct work *work)
     return covers_remark;
 }
 
+/* Adds the caveats for a checkup that was skipped, or that judged only some servers. */
 static void add_checkup(const struct work *work)
 {
     const struct judge_workload *facts = work->facts;

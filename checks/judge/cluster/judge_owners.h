@@ -1,4 +1,5 @@
-/* checks/judge/cluster/judge_owners.h - what hosts have done to their VMs automatically (cluster/vms). */
+/* checks/judge/cluster/judge_owners.h - counts for each VM the actions that its host took automatically
+ * (cluster/vms), such as saving the VM at a shutdown, or pausing it for a full disk. */
 #ifndef ORRERY_CHECKS_JUDGE_OWNERS_H
 #define ORRERY_CHECKS_JUDGE_OWNERS_H
 

@@ -1,4 +1,5 @@
-/* checks/judge/cluster/judge_precopy.h - the conditions under which a migration's pre-copy ran. */
+/* checks/judge/cluster/judge_precopy.h - collects the facts that explain the speed of a migration's
+ * pre-copy, such as the storage traffic that shared its link. */
 #ifndef ORRERY_CHECKS_JUDGE_PRECOPY_H
 #define ORRERY_CHECKS_JUDGE_PRECOPY_H
 

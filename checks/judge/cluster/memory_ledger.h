@@ -1,4 +1,5 @@
-/* checks/judge/cluster/memory_ledger.h - the last record memory.vm of each VM instance. */
+/* checks/judge/cluster/memory_ledger.h - remembers the latest `memory.vm` record of each VM instance,
+ * so that the reader of a new record can tell what has changed, such as the assigned memory. */
 #ifndef ORRERY_CHECKS_MEMORY_LEDGER_H
 #define ORRERY_CHECKS_MEMORY_LEDGER_H
 

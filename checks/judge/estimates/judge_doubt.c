@@ -1,3 +1,6 @@
+/* checks/judge/estimates/judge_doubt.c - evaluates a condition several times, each time with a resolver
+ * that hides some values or gives them margins. If the condition then becomes unknown, those values are
+ * the reason for doubt. */
 #include "checks/judge/estimates/judge_doubt.h"
 
 #include "checks/judge/estimates/judge_error_bounds.h"
@@ -24,8 +27,8 @@ static struct expression_value without_margins(struct expression_value value)
     return value;
 }
 
-static struct expression_value resolve_trusted_alone(void *judge,
-                                                     const struct expression_reference *reference)
+static struct expression_value resolve_trusted_without_margins(
+    void *judge, const struct expression_reference *reference)
 {
     return without_margins(resolve_trusted(judge, reference));
 }
@@ -54,13 +57,14 @@ static bool needs_hidden(const struct judge *judge, const struct expression *con
            judge_evaluate_by(judge, condition, resolver) == TRUTH_UNKNOWN;
 }
 
+/* Returns the doubt about a condition that is judged at the end of the run. */
 static enum judge_doubt doubt_about_end(const struct judge *judge,
                                         const struct expression *condition)
 {
     if (needs_hidden(judge, condition, resolve_without_losses)) {
         return DOUBT_LOST_DATA;
     }
-    if (needs_hidden(judge, condition, resolve_trusted_alone)) {
+    if (needs_hidden(judge, condition, resolve_trusted_without_margins)) {
         return DOUBT_NOT_TRUSTED;
     }
     return needs_hidden(judge, condition, resolve_trusted) ? DOUBT_TOO_CLOSE : DOUBT_NONE;
@@ -81,8 +85,8 @@ static struct expression_value resolve_peak(void *judge,
     return peak.property != NULL ? resolve_trusted(judge, &peak) : value_unknown();
 }
 
-static struct expression_value resolve_peak_alone(void *judge,
-                                                  const struct expression_reference *reference)
+static struct expression_value resolve_peak_without_margins(
+    void *judge, const struct expression_reference *reference)
 {
     return without_margins(resolve_peak(judge, reference));
 }
@@ -134,14 +138,16 @@ static bool keeps_apart(const struct scenario *scenario, const struct scenario_e
     return left != NULL && right != NULL && left[0] != '\0' && strcmp(left, right) == 0;
 }
 
-static enum judge_doubt doubt_about_constant(const struct judge *judge,
-                                             const struct scenario_expect *expect, enum truth held)
+/* Returns the doubt about a `never` or `always`. Apart from anti-affinity, only the trusted peaks of
+ * its properties can settle such an expectation. */
+static enum judge_doubt doubt_about_invariant(const struct judge *judge,
+                                              const struct scenario_expect *expect, enum truth held)
 {
     if (held == TRUTH_TRUE && keeps_apart(judge->scenario, expect)) {
         return judge_trusts(judge, ESTIMATE_KEPT_APART) ? DOUBT_NONE : DOUBT_NOT_TRUSTED;
     }
     const enum truth seen = expect->kind == SCENARIO_EXPECT_ALWAYS ? held : truth_not(held);
-    if (judge_evaluate_by(judge, expect->holds, resolve_peak_alone) != seen ||
+    if (judge_evaluate_by(judge, expect->holds, resolve_peak_without_margins) != seen ||
         (held == TRUTH_FALSE && !one_value_breaks(expect))) {
         return DOUBT_NOT_TRUSTED;
     }
@@ -162,15 +168,15 @@ static bool reads_lost_data(const struct expression *condition)
 static enum judge_doubt doubt_about_course(const struct judge *judge,
                                            const struct scenario_expect *expect, enum truth held)
 {
-    bool is_of_losses = reads_lost_data(expect->holds) || reads_lost_data(expect->after);
+    bool is_about_lost_data = reads_lost_data(expect->holds) || reads_lost_data(expect->after);
     for (uint32_t i = 0; i < expect->step_count; i++) {
-        is_of_losses |= reads_lost_data(expect->steps[i].holds);
+        is_about_lost_data |= reads_lost_data(expect->steps[i].holds);
     }
-    if (is_of_losses) {
+    if (is_about_lost_data) {
         return DOUBT_LOST_DATA;
     }
     return expect->kind == SCENARIO_EXPECT_NEVER || expect->kind == SCENARIO_EXPECT_ALWAYS
-               ? doubt_about_constant(judge, expect, held)
+               ? doubt_about_invariant(judge, expect, held)
                : DOUBT_NOT_TRUSTED;
 }
 

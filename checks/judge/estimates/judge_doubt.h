@@ -1,5 +1,8 @@
-/* checks/judge/estimates/judge_doubt.h - whether the trusted figures of a finished, scaled run settle an
- * expectation. */
+/* checks/judge/estimates/judge_doubt.h - decides whether a scaled run is precise enough to settle an
+ * expectation.
+ *
+ * For example, an estimate of 9 min with margins of 2 min settles a limit of 15 min, but is too close
+ * to a limit of 10 min. judge_trust.h says which figures are trusted, and gives their margins. */
 #ifndef ORRERY_CHECKS_JUDGE_DOUBT_H
 #define ORRERY_CHECKS_JUDGE_DOUBT_H
 

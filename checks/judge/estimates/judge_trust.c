@@ -13,8 +13,8 @@
 /* A replica that is older than so many of its intervals has fallen behind. */
 #define BACKLOG_INTERVALS 3
 
-/* Returns the kind in the property's row; kind_of then tells some kinds apart by the estimate. Other
- * items share rows with orders, such as `end`, but the evidence has only orders and the gaps of pings. */
+/* Returns the kind that the property's row states. All items share some rows, such as `end`, but errors
+ * were measured only for orders and for the gaps of pings. So other items get ESTIMATE_OTHER. */
 static enum scale_kind listed_kind(const struct scenario *scenario, struct scenario_part part,
                                    const struct property_row *property)
 {
@@ -62,6 +62,7 @@ static bool has_backlog(const struct scenario *scenario, struct scenario_part pa
            age_ns > BACKLOG_INTERVALS * scenario->vms[part.index].replica.second.every_ns;
 }
 
+/* Refines the listed kind by the estimate. For example, a pause of 0 becomes ESTIMATE_NO_DOWNTIME. */
 static enum scale_kind kind_of(const struct judge *judge, struct scenario_part part,
                                const struct property_row *property,
                                const struct judge_bounded *estimate)
@@ -129,19 +130,19 @@ struct judge_figure judge_figure(const struct judge *judge, struct scenario_part
             scale_margins(&scale_evidence[judge_class(judge)->name], figure.kind);
         /* No figure that has a kind is negative, and no pause is shorter than its fixed part. */
         const sim_time fixed_ns = judge->margins.switch_over_ns;
-        const int64_t least =
+        const int64_t lowest_value =
             figure.kind == ESTIMATE_PAUSE && figure.value.number >= fixed_ns ? fixed_ns : 0;
         /* A migration or a reboot can cost a replica a whole cycle in only one of two runs. */
-        const int64_t step = figure.kind == ESTIMATE_REPLICA_AGE && part.kind == SCENARIO_VM
-                                 ? judge->scenario->vms[part.index].replica.second.every_ns
-                                 : judge_sharing_error_ns(judge, part, property);
+        const int64_t extra_margin = figure.kind == ESTIMATE_REPLICA_AGE && part.kind == SCENARIO_VM
+                                         ? judge->scenario->vms[part.index].replica.second.every_ns
+                                         : judge_sharing_error_ns(judge, part, property);
         const bool has_pause =
             figure.kind == ESTIMATE_PAUSE || property->sampling == SAMPLING_PING_GAP;
-        const sim_time chance_ns = has_pause ? judge_timeout_wait_ns(judge, part) : 0;
+        const sim_time timeout_wait_ns = has_pause ? judge_timeout_wait_ns(judge, part) : 0;
         figure.value.below =
-            min_i64(margin_of(figure.bound, margins.below_percent) + step + chance_ns,
-                    figure.value.number - least);
-        figure.value.above = margin_of(figure.bound, margins.above_percent) + step;
+            min_i64(margin_of(figure.bound, margins.below_percent) + extra_margin + timeout_wait_ns,
+                    figure.value.number - lowest_value);
+        figure.value.above = margin_of(figure.bound, margins.above_percent) + extra_margin;
         if (has_pause) {
             figure.value.above =
                 max_i64(figure.value.above, figure.bound + judge_timeout_risk_ns(judge));

@@ -1,5 +1,9 @@
-/* checks/judge/estimates/judge_trust.h - the kind of each figure of a scaled run, and the margins that the
- * evidence of language/scale/scale_trust.h gives it. */
+/* checks/judge/estimates/judge_trust.h - decides whether a figure of a scaled run can be trusted, and
+ * gives the figure its margins.
+ *
+ * A scaled run only estimates the figures of the full-size run. Each figure has a kind, such as the
+ * duration of a drain. language/scale/scale_trust.h holds the measured errors of each kind. A trusted
+ * figure gets its margins from those measurements. */
 #ifndef ORRERY_CHECKS_JUDGE_TRUST_H
 #define ORRERY_CHECKS_JUDGE_TRUST_H
 
@@ -7,7 +11,7 @@
 #include "language/scale/scale_trust.h"
 
 struct judge_figure {
-    /* The estimate with its margins. Those of a figure that is not trusted are its error bound. */
+    /* The estimate with its margins. An untrusted figure keeps its error bound as margins. */
     struct expression_value value;
     int64_t bound;
     enum scale_kind kind;

@@ -1,12 +1,14 @@
-/* checks/judge/expectations/judge_within.c - judges expectations with `within`, `after` and `holds`.
+/* checks/judge/expectations/judge_within.c - judges expectations with `within`, `after` and `holds`,
+ * such as "web runs within 30 s after the crash". The event that `after` names is the *trigger*.
  *
- *  W1. The period begins when `after` first becomes true. It is met when `holds` is true in it.
- *  W2. If `holds` is true from the start, the trigger may not have acted yet. If the trigger then
- *      makes it false, it has to become true again by the end of the period.
- *  W3. A fault may act during the whole period, and an order until it ends. Any other trigger has
- *      acted when it becomes true.
- *  W4. A later lapse of less than a second, such as the pause of a migration, may have another
- *      cause. So the trigger can still act after it. */
+ *  W1. The period begins when `after` first becomes true. The expectation is met when `holds` is true
+ *      during the period.
+ *  W2. If `holds` is true from the start, the trigger may not have acted yet. If the trigger then makes
+ *      `holds` false, `holds` has to become true again by the end of the period.
+ *  W3. A fault may act during the whole period, and an order until it ends. Any other trigger has acted
+ *      when it becomes true.
+ *  W4. If `holds` is later false for less than a second, as in the pause of a migration, that *lapse*
+ *      may have another cause. So the trigger can still act afterwards. */
 #include "checks/judge/expectations/judge_within.h"
 
 #include "checks/judge/expectations/unrest.h"
@@ -78,7 +80,7 @@ static void on_holds(void *context, enum truth truth)
     }
 
     if (truth == TRUTH_TRUE) {
-        /* The events of a run count in its hash, which W2 leaves alone if the result stays. */
+        /* Cancel the deadline that W2 has set, because its event would change the run's hash. */
         if (state->was_true_at_first && judge->sim != NULL) {
             sim_event_cancel(judge->sim, state->event);
         }

@@ -1,4 +1,6 @@
-/* checks/judge/expectations/judge_within.h - what an expectation with `within` has seen, after the run. */
+/* checks/judge/expectations/judge_within.h - tells, after the run, whether an expectation with `within`
+ * was put to a test. For example, "web runs within 30 s after the crash" proves little if web never
+ * stopped. judge_within.c has the rules. */
 #ifndef ORRERY_CHECKS_JUDGE_WITHIN_H
 #define ORRERY_CHECKS_JUDGE_WITHIN_H
 

@@ -1,5 +1,9 @@
-/* checks/judge/expectations/unrest.h - says whether a world is still reacting to something, and how long to wait
- * for it. The default end of a run and the aftermath of a session both ask. */
+/* checks/judge/expectations/unrest.h - says whether a world is still reacting to a fault or an order,
+ * and how long to wait for that reaction.
+ *
+ * For example, a node has crashed, but its cluster still counts the node as up. A run that ended now
+ * would miss the failover. So the default end of a run and the end of a session both wait for the world
+ * to settle. */
 #ifndef ORRERY_CHECKS_UNREST_H
 #define ORRERY_CHECKS_UNREST_H
 

@@ -1,5 +1,6 @@
-/* checks/judge/servers/judge_reported.h - the migrations that programs in guests have reported
- * (records/reported_migration.h). */
+/* checks/judge/servers/judge_reported.h - collects the migrations that real software in guests, such as
+ * QEMU, has reported (records/reported_migration.h). They give a resource properties such as
+ * `migration.downtime`. */
 #ifndef ORRERY_CHECKS_JUDGE_REPORTED_H
 #define ORRERY_CHECKS_JUDGE_REPORTED_H
 
@@ -8,7 +9,7 @@
 #include "rt/reason.h"
 
 struct judge_reported {
-    uint32_t count; /* The resource's migrations so far. All else is about the last one. */
+    uint32_t count; /* The resource's migrations so far. The other fields describe the last one. */
     int64_t request;
     uint32_t from_vm, to_vm;
     enum reported_step step;

@@ -1,4 +1,6 @@
-/* checks/judge/servers/judge_servers.h - whether servers can be expected to work by now, and whether they are ready. */
+/* checks/judge/servers/judge_servers.h - decides whether real servers should have recovered by now, and
+ * whether they have. For example, a service that is not ready is no failure while a fault is still
+ * active. */
 #ifndef ORRERY_CHECKS_JUDGE_SERVERS_H
 #define ORRERY_CHECKS_JUDGE_SERVERS_H
 
@@ -14,9 +16,9 @@ struct judge_disturbances judge_servers_disturbances(const struct judge *judge);
 /* Returns the longest time for which faults have acted without a break. Faults that have not ended do
  * not count. */
 sim_time judge_servers_longest_outage(const struct judge *judge);
-/* Returns how long a checkup of `usual_ns` lasts after an outage. TCP doubles its pauses up to two
- * minutes, so its next attempt can come as long after the outage as that has lasted. The servers then
- * still get half of the usual time. */
+/* Returns how long a checkup waits after an outage; at least `usual_ns`. TCP doubles the pause between
+ * retransmissions, up to two minutes, so after an outage of 60 s its next attempt may take another 60
+ * s. After that attempt the servers still get half of `usual_ns`. */
 sim_time judge_servers_checkup_time(sim_time usual_ns, sim_time outage_ns);
 
 /* Returns when an item stopped acting, or SIM_NEVER. A fault that strikes once, such as a kill without

@@ -1,4 +1,5 @@
-/* checks/judge/storage/judge_initiators.h - what guests did with the LUNs that are presented to them. */
+/* checks/judge/storage/judge_initiators.h - sums up the commands of guests that use LUNs with their own
+ * iSCSI initiator, for properties such as `db.iscsi.conflicts`. */
 #ifndef ORRERY_CHECKS_JUDGE_INITIATORS_H
 #define ORRERY_CHECKS_JUDGE_INITIATORS_H
 
@@ -6,7 +7,7 @@
 
 /* The totals of a VM over all of its LUNs. */
 struct judge_initiator {
-    bool has_totals; /* They are known only at the end of the run. */
+    bool has_totals; /* The totals are known only at the end of the run. */
     int64_t paths, reads, writes, conflicts;
     sim_time gap_ns, write_gap_ns;
     /* The LUN and the time of the first reservation conflict, or NULL. */

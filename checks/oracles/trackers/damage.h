@@ -1,5 +1,8 @@
-/* checks/oracles/trackers/damage.h - tracks corruption that faults caused without failing any
- * checksum. It decides which oracle can still judge a stream or a disk (O3 to O5). */
+/* checks/oracles/trackers/damage.h - tracks where faults have corrupted data without failing a
+ * checksum, so that oracles do not blame the software for that data.
+ *
+ * For example, a fault changes a frame on its way to an array that uses no digests. The disks on that
+ * array can then no longer be judged. The rules are O3 to O5 of oracles.h. */
 #ifndef ORRERY_CHECKS_DAMAGE_H
 #define ORRERY_CHECKS_DAMAGE_H
 

@@ -24,7 +24,7 @@ struct cache_entry {
 
 struct state {
     struct spare_loss losses[LOSSES_MAX];
-    struct spare spare;
+    struct spare spare;       /* The tracker applies only while `spare.had_recovered` is true. */
     uint32_t event_count;     /* The number of faults, orders and reboots that took parts down. */
     sim_time now;             /* The time of the record that is being handled. */
     sim_time lost_at;         /* The time of the last event. */

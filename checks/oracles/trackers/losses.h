@@ -1,5 +1,6 @@
-/* checks/oracles/trackers/losses.h - tracks which VMs can do without all parts that have failed
- * so far.
+/* checks/oracles/trackers/losses.h - tells oracles whether redundancy should carry a VM through the
+ * failures so far. For example, a VM that has lost one of two paths to its array may stall only until
+ * the other path has taken over.
  *
  * The tracker applies only while every disruption of the run has been the plain loss of a part
  * (spare.h), or a reboot by a patch. Parts that have come back still count as lost, because they

@@ -1,10 +1,12 @@
-/* checks/verdict/caveats/empty_work.h - finds work that was quick only because disks held no data. */
+/* checks/verdict/caveats/empty_work.h - finds work that was quick only because disks held no data. For
+ * example, the backup of a volume with only empty disks says little about the time of a real backup. */
 #ifndef ORRERY_CHECKS_EMPTY_WORK_H
 #define ORRERY_CHECKS_EMPTY_WORK_H
 
 #include "checks/judge/judge.h"
 
-/* Returns whether the disks of a VM or on a volume, or those that an order is about, all began empty. */
+/* Returns whether all disks of `part` began empty. The part is a VM, a volume, or an order about
+ * either. */
 bool empty_work_has_no_data(const struct judge *judge, struct scenario_part part);
 /* Returns how many reads of the VM found no data. */
 uint64_t empty_work_reads(const struct judge *judge, uint32_t vm);

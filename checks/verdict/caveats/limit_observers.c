@@ -1,5 +1,8 @@
-/* checks/verdict/caveats/limit_observers.c - finds limits on damage at which nothing looked (Q2 of
- * limit_questions.h). */
+/* checks/verdict/caveats/limit_observers.c - finds limits that hold only because nothing could have
+ * noticed the harm (Q2 of limit_questions.h).
+ *
+ * For example, `db.ledger.missing == 0` holds if db has no ledger, and a ping loses nothing if it ends
+ * before its VM stops. A *probe* is a ping or a request of the timeline. */
 #include "checks/judge/judge_item.h"
 #include "checks/verdict/caveats/limit_questions.h"
 #include "checks/verdict/caveats/workload_limits.h"
@@ -8,8 +11,9 @@
 
 /* ---- pings and requests ---- */
 
-/* Returns whether more pings wait for their `timeout` than can be under way. With a short timeout,
- * the last few add little to a count that is above 0 already. */
+/* Returns whether unanswered pings are not counted as lost only because their `timeout` has not passed.
+ * That is ignored if the timeout is short and other pings are lost already, since the count would
+ * hardly change. */
 static bool has_overdue_pings(const struct scenario_ping *ping, const struct judge_item *facts)
 {
     const uint64_t under_way =
@@ -39,7 +43,8 @@ static struct limit_doubt doubt_about_probe(const struct limit *probe)
         const bool is_down = lack->lack == LACK_RUNNING;
         /* A cut way concerns only the traffic whose last request got no answer. */
         const bool is_cut = lack->cause.reason == BY_CUT_WAY && facts->ping.pending;
-        /* A further outage has a caveat of its own, unless it is just its fault. */
+        /* An outage after the probe's end counts if the probe saw no earlier one, or if the outage
+         * merely repeats its fault and so gets no caveat of its own. */
         if (is_down && lack->from > end && (!has_seen_outage || lack->cause.is_just_the_fault)) {
             return (struct limit_doubt){.reason = "it ended before its VM stood still",
                                         .is_premature = true};
@@ -67,7 +72,8 @@ static struct limit_doubt doubt_about_probe(const struct limit *probe)
 
 /* ---- guests ---- */
 
-/* Returns whether a time is read only at the end, when it has forgotten a lack of the record. */
+/* Returns whether the limit reads a present state only at the end, and so misses an earlier lack of
+ * that kind. */
 static bool has_forgotten_lack(const struct limit *limit)
 {
     const struct property_row *property = limit->cover.property;

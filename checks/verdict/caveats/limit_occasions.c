@@ -1,5 +1,8 @@
-/* checks/verdict/caveats/limit_occasions.c - finds limits on something that did not happen, or not while
- * it was measured (Q1 of limit_questions.h). */
+/* checks/verdict/caveats/limit_occasions.c - finds limits that hold only because their subject never
+ * happened, or not while it was measured (Q1 of limit_questions.h).
+ *
+ * For example, a limit on a volume's `repair.time` tests nothing in a run without a repair. Neither
+ * does a limit on a ping that ended before the fault began. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
@@ -101,8 +104,9 @@ static bool has_forgotten_lost_work(const struct limit *limit)
     return false;
 }
 
-/* The figures of work, which the record of service does not have. The work was not done if the
- * part's `counter` is 0, or the row has none, and `applies` holds. */
+/* The kinds of work that a run may have left undone. A limit on one of `properties` is untested, for
+ * `reason`, if `applies` returns true and the part's property `counter` is 0. A row without a counter
+ * needs only `applies`. */
 static const struct work {
     const char *properties, *counter;
     bool (*applies)(const struct limit *limit);

@@ -1,8 +1,10 @@
-/* checks/verdict/caveats/limit_premises.c - finds limits that rest on something which the file left out,
- * or on luck (Q3 of limit_questions.h).
+/* checks/verdict/caveats/limit_premises.c - finds limits that hold only because the scenario left
+ * something out, or by luck (Q3 of limit_questions.h).
  *
- * If the file left out a load or data, nobody knows the true figure, and the limit is untested. If it
- * left out a wait, or a failure came at a lucky moment, the figure has a worst case. */
+ *  - Without a load or data, as in the backup of empty disks, the true figure is unknown, and the limit
+ *    is untested.
+ *  - Without a wait, such as a VM's `boot-time`, or with a failure just after a replication cycle, the
+ *    figure is too low. This file computes its worst case. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
@@ -171,6 +173,8 @@ static struct worst_case blame_boot(const struct limit *limit, struct instant_bo
     return worst;
 }
 
+/* Returns the figure as it would be if each boot without a `boot-time` took USUAL_BOOT_NS. The result
+ * is zeroed if the figure includes no such boot. */
 static struct worst_case with_boots(const struct limit *limit)
 {
     const struct property_row *property = limit->cover.property;
@@ -226,7 +230,8 @@ static bool has_moved(const struct limit *order, uint32_t vm)
     return false;
 }
 
-/* Adds the locks for which the moves of an order would wait if the backup jobs ran just then. */
+/* Returns an order's duration as it would be if each VM that the order moved had first been locked by
+ * its backup jobs. */
 static struct worst_case with_backup_jobs(const struct limit *limit)
 {
     const struct scenario *scenario = limit->scenario;

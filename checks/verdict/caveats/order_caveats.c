@@ -1,5 +1,9 @@
-/* checks/verdict/caveats/order_caveats.c - finds orders that failed, or that succeeded and did less than
- * they say. */
+/* checks/verdict/caveats/order_caveats.c - warns of orders that failed, or that succeeded but did less
+ * than a reader would assume. For example, a migration succeeded, but the cluster moved the VM away
+ * again.
+ *
+ * Each `describe_` function writes the clause of its caveat for one VM, or nothing if the caveat does
+ * not apply. */
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
@@ -99,7 +103,8 @@ static bool has_order_for(const struct run_evidence *run, enum scenario_action_k
     return false;
 }
 
-/* A backup is of one volume, and a test failover has only the replicated disks. */
+/* Describes a copy that lacks some of the VM's disks. A backup covers only one volume, and a test
+ * failover only the replicated disks. */
 static void describe_partial_copy(struct report_text *clause, const struct uncovered *uncovered,
                                   uint32_t vm)
 {

@@ -32,30 +32,31 @@ struct survey {
     struct uncovered uncovered;
 };
 
-static struct caveat_cases cases_of(const struct survey *s, enum caveat_kind kind)
+static struct caveat_cases cases_of(const struct survey *survey, enum caveat_kind kind)
 {
-    return (struct caveat_cases){.list = s->list, .scenario = s->scenario, .kind = kind};
+    return (struct caveat_cases){.list = survey->list, .scenario = survey->scenario, .kind = kind};
 }
 
 /* ---- commands and traffic ---- */
 
 /* Adds the items of this kind that have started and whose results have not held, unless one of
  * their `properties` is covered. */
-static void add_items(const struct survey *s, enum caveat_kind kind, enum verdict_kind of,
-                      const char *properties)
+static void add_items(const struct survey *survey, enum caveat_kind kind,
+                      enum verdict_kind result_kind, const char *properties)
 {
-    struct caveat_cases cases = cases_of(s, kind);
-    for (uint32_t i = 0; i < s->list->count; i++) {
-        const struct verdict_result *each = &s->list->items[i];
-        const struct scenario_name *item = each->kind == of && each->state != VERDICT_HELD
-                                               ? part_names_find(s->scenario, each->name)
+    struct caveat_cases cases = cases_of(survey, kind);
+    for (uint32_t i = 0; i < survey->list->count; i++) {
+        const struct verdict_result *each = &survey->list->items[i];
+        const struct scenario_name *item = each->kind == result_kind && each->state != VERDICT_HELD
+                                               ? part_names_find(survey->scenario, each->name)
                                                : NULL;
         if (item != NULL && item->part.kind == SCENARIO_ACTION &&
-            judge_action_start(s->run->judge, item->part.index) != SIM_NEVER &&
-            !covers_have(&s->uncovered.covers, item->part, properties)) {
+            judge_action_start(survey->run->judge, item->part.index) != SIM_NEVER &&
+            !covers_have(&survey->uncovered.covers, item->part, properties)) {
             struct report_text clause = {0};
             verdict_describe(&clause, each);
-            caveat_cases_take(&cases, s->scenario->timeline[item->part.index].given, clause.bytes);
+            caveat_cases_take(&cases, survey->scenario->timeline[item->part.index].given,
+                              clause.bytes);
         }
     }
     caveat_cases_add(&cases);
@@ -63,12 +64,12 @@ static void add_items(const struct survey *s, enum caveat_kind kind, enum verdic
 
 /* What the record of service says about the target of some traffic. */
 struct target {
-    bool
-        was_interrupted; /* It was down, or a way to it was cut. Such lacks speak for the traffic. */
+    /* The target was down or cut off, which already explains why its clients waited. */
+    bool was_interrupted;
     bool is_still_away;
 };
 
-static struct target target_of(const struct survey *s, struct scenario_part to)
+static struct target target_of(const struct survey *survey, struct scenario_part to)
 {
     struct target target = {0};
     if (to.kind != SCENARIO_VM) {
@@ -76,7 +77,7 @@ static struct target target_of(const struct survey *s, struct scenario_part to)
     }
 
     const struct lack_record own =
-        lack_record_of(&s->uncovered.record, (struct lack_subject){SUBJECT_VM, to.index});
+        lack_record_of(&survey->uncovered.record, (struct lack_subject){SUBJECT_VM, to.index});
     for (uint32_t i = 0; i < own.count; i++) {
         const struct lack_interval *each = &own.items[i];
         if (each->lack == LACK_RUNNING || each->cause.reason == BY_CUT_WAY) {
@@ -102,38 +103,39 @@ static bool has_waited(const struct scenario_item *item, const struct judge_item
            (facts->ping.lost > 0 || facts->ping.pending || facts->latency.max >= LACK_NOTABLE_NS);
 }
 
-/* Returns whether no lack of its VM accounts for the wait of some traffic. A link can be lossy, for
- * example, or a VM can have another address after a failover. */
-static bool has_own_trouble(const struct survey *s, uint32_t item)
+/* Returns whether a client has waited for a reason other than an outage of its target VM. A link can be
+ * lossy, for example, or a VM can have another address after a failover. */
+static bool has_own_trouble(const struct survey *survey, uint32_t item)
 {
     const struct scenario_part traffic = {SCENARIO_ACTION, item};
-    const struct target target = target_of(s, item_part(&s->scenario->timeline[item], "to"));
+    const struct target target =
+        target_of(survey, item_part(&survey->scenario->timeline[item], "to"));
     if (!target.was_interrupted) {
         return true;
     }
-    return !target.is_still_away && judge_item(s->run->judge, item)->ended_at == SIM_NEVER &&
+    return !target.is_still_away && judge_item(survey->run->judge, item)->ended_at == SIM_NEVER &&
            open_value_is_growing(
-               s->run->judge, traffic,
-               property_find(property_class(s->scenario, traffic), "longest-gap"));
+               survey->run->judge, traffic,
+               property_find(property_class(survey->scenario, traffic), "longest-gap"));
 }
 
-static void add_waiting_clients(const struct survey *s)
+static void add_waiting_clients(const struct survey *survey)
 {
-    struct caveat_cases cases = cases_of(s, CAVEAT_UNANSWERED_TRAFFIC);
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
-        const struct scenario_item *item = &s->scenario->timeline[i];
-        const struct judge_item *facts = judge_item(s->run->judge, i);
+    struct caveat_cases cases = cases_of(survey, CAVEAT_UNANSWERED_TRAFFIC);
+    for (uint32_t i = 0; i < survey->scenario->item_count; i++) {
+        const struct scenario_item *item = &survey->scenario->timeline[i];
+        const struct judge_item *facts = judge_item(survey->run->judge, i);
         const struct scenario_part traffic = {SCENARIO_ACTION, i};
-        if (has_waited(item, facts) && has_own_trouble(s, i) &&
-            !covers_measure(&s->uncovered.covers, traffic,
+        if (has_waited(item, facts) && has_own_trouble(survey, i) &&
+            !covers_measure(&survey->uncovered.covers, traffic,
                             MEASURE_OUTAGE(GAUGE_TIME) | MEASURE_OUTAGE(GAUGE_LOSS)) &&
-            !covers_have(&s->uncovered.covers, traffic, "latency.p9*")) {
+            !covers_have(&survey->uncovered.covers, traffic, "latency.p9*")) {
             struct report_text clause = {0};
             char figure[REPORT_FIGURE_BYTES];
             report_add(&clause, "%s waited %s for %s",
-                       part_shown(s->scenario, item_part(item, "from")),
+                       part_shown(survey->scenario, item_part(item, "from")),
                        report_time(facts->ping.longest_gap, figure),
-                       part_shown(s->scenario, item_part(item, "to")));
+                       part_shown(survey->scenario, item_part(item, "to")));
             caveat_cases_take(&cases, item->given, clause.bytes);
         }
     }
@@ -142,56 +144,60 @@ static void add_waiting_clients(const struct survey *s)
 
 /* ---- faults that missed ---- */
 
-static void add_miss(const struct survey *s)
+/* Adds a caveat if the faults or orders have missed the parts that the expectations are about. */
+static void add_miss(const struct survey *survey)
 {
     struct report_text clause = {0};
-    const char *item = exposure_describe_miss(&clause, &s->uncovered);
+    const char *item = exposure_describe_miss(&clause, &survey->uncovered);
     if (clause.length == 0) {
-        item = workload_describe_miss(&clause, &s->uncovered);
+        item = workload_describe_miss(&clause, &survey->uncovered);
     }
     if (clause.length > 0) {
-        caveat_add_joined(s->list, CAVEAT_UNEXPOSED, item, clause.bytes);
+        caveat_add_joined(survey->list, CAVEAT_UNEXPOSED, item, clause.bytes);
     }
 }
 
 /* ---- quorum, and the end ---- */
 
-/* A cluster whose nodes are all gone has no use for quorum, and its VMs tell of the harm. */
-static bool has_running_node(const struct survey *s, const struct scenario_cluster *cluster)
+/* Returns whether a node of the cluster runs at the end. If none does, the outages of the VMs already
+ * show the harm, and the quorum needs no caveat. */
+static bool has_running_node(const struct survey *survey, const struct scenario_cluster *cluster)
 {
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
-        if (value_is_word(s->run->judge, cluster->nodes.items[i], "state", "running")) {
+        if (value_is_word(survey->run->judge, cluster->nodes.items[i], "state", "running")) {
             return true;
         }
     }
     return false;
 }
 
-/* To have quorum at the end says nothing about a loss before it. */
-static bool is_quorum_covered(const struct survey *s, struct scenario_part cluster)
+/* Returns whether an expectation expects or limits a loss of quorum. A check for quorum only at the end
+ * does not count, because it misses an earlier loss. */
+static bool is_quorum_covered(const struct survey *survey, struct scenario_part cluster)
 {
-    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
-        const struct cover *cover = &s->uncovered.covers.items[i];
+    for (uint32_t i = 0; i < survey->uncovered.covers.count; i++) {
+        const struct cover *cover = &survey->uncovered.covers.items[i];
         if (scenario_same_part(cover->part, cluster) && cover_is_about(cover, "quorum") &&
             (cover->expects || cover->is_watched)) {
             return true;
         }
     }
-    return covers_have(&s->uncovered.covers, cluster, "without-quorum");
+    return covers_have(&survey->uncovered.covers, cluster, "without-quorum");
 }
 
 /* Returns for how long faults have stopped all nodes of the cluster at once. That such a cluster had no
  * quorum only repeats the fault. */
-static sim_time time_without_nodes(const struct survey *s, const struct scenario_cluster *cluster)
+static sim_time time_without_nodes(const struct survey *survey,
+                                   const struct scenario_cluster *cluster)
 {
     sim_time total_ns = 0;
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
-        const struct judge_item *facts = judge_item(s->run->judge, i);
-        if (s->scenario->timeline[i].kind != SCENARIO_FAULT || facts->ended_at == SIM_NEVER) {
+    for (uint32_t i = 0; i < survey->scenario->item_count; i++) {
+        const struct judge_item *facts = judge_item(survey->run->judge, i);
+        if (survey->scenario->timeline[i].kind != SCENARIO_FAULT || facts->ended_at == SIM_NEVER) {
             continue;
         }
 
-        const struct scenario_fault *fault = &s->scenario->timeline[i].action.fault;
+        const struct scenario_fault *fault = &survey->scenario->timeline[i].action.fault;
         const struct scenario_parts targets = fault_targets(fault);
         bool stops_all = fault->value[FAULT_CRASH] > 0 || fault->value[FAULT_FREEZE] > 0;
         for (uint32_t node = 0; node < cluster->nodes.count; node++) {
@@ -204,34 +210,38 @@ static sim_time time_without_nodes(const struct survey *s, const struct scenario
     return total_ns;
 }
 
-static void add_quorum(const struct survey *s)
+static void add_quorum(const struct survey *survey)
 {
-    for (uint32_t i = 0; i < s->scenario->cluster_count; i++) {
-        const struct scenario_cluster *cluster = &s->scenario->clusters[i];
+    for (uint32_t i = 0; i < survey->scenario->cluster_count; i++) {
+        const struct scenario_cluster *cluster = &survey->scenario->clusters[i];
         const struct scenario_part part = {SCENARIO_CLUSTER, i};
-        const struct expression_value lacked = value_named(s->run->judge, part, "without-quorum");
-        if (lacked.known && lacked.number - time_without_nodes(s, cluster) >= LACK_NOTABLE_NS &&
-            has_running_node(s, cluster) &&
-            (!s->uncovered.is_swept || value_named(s->run->judge, part, "quorum").number == 0) &&
-            !is_quorum_covered(s, part)) {
+        const struct expression_value lacked =
+            value_named(survey->run->judge, part, "without-quorum");
+        if (lacked.known &&
+            lacked.number - time_without_nodes(survey, cluster) >= LACK_NOTABLE_NS &&
+            has_running_node(survey, cluster) &&
+            (!survey->uncovered.is_swept ||
+             value_named(survey->run->judge, part, "quorum").number == 0) &&
+            !is_quorum_covered(survey, part)) {
             struct report_text clause = {0};
             char figure[REPORT_FIGURE_BYTES];
             report_add(&clause, "%s had no quorum for %s", cluster->label.shown,
                        report_time(lacked.number, figure));
-            caveat_add_joined(s->list, CAVEAT_QUORUM_LOSS, cluster->name, clause.bytes);
+            caveat_add_joined(survey->list, CAVEAT_QUORUM_LOSS, cluster->name, clause.bytes);
         }
     }
 }
 
-/* Returns whether an expectation says that what the end waits for does not come. */
-static bool is_limit_expected(const struct survey *s)
+/* Returns whether the expectations show that the run was meant to reach `at-most` before the condition
+ * of its `end`. */
+static bool is_limit_expected(const struct survey *survey)
 {
-    const struct expression *awaited = s->scenario->end.when;
-    for (uint32_t i = 0; i < s->uncovered.covers.count; i++) {
-        const struct cover *cover = &s->uncovered.covers.items[i];
+    const struct expression *awaited = survey->scenario->end.when;
+    for (uint32_t i = 0; i < survey->uncovered.covers.count; i++) {
+        const struct cover *cover = &survey->uncovered.covers.items[i];
         const bool is_unfinished =
             cover->part.kind == SCENARIO_ACTION && cover_is_about(cover, "@(end|step)") &&
-            judge_item(s->run->judge, cover->part.index)->ended_at == SIM_NEVER;
+            judge_item(survey->run->judge, cover->part.index)->ended_at == SIM_NEVER;
         if (cover->expects &&
             (is_unfinished || expression_reads(awaited, cover->part, cover->property->name))) {
             return true;
@@ -240,14 +250,14 @@ static bool is_limit_expected(const struct survey *s)
     return false;
 }
 
-static void add_end(const struct survey *s)
+static void add_end(const struct survey *survey)
 {
-    if (s->run->ending == RUN_ENDS_AT_LIMIT && !is_limit_expected(s)) {
+    if (survey->run->ending == RUN_ENDS_AT_LIMIT && !is_limit_expected(survey)) {
         struct report_text clause = {0};
         char figure[REPORT_FIGURE_BYTES];
         report_add(&clause, "`at-most` stopped the run at %s, before the condition of its `end`",
-                   report_moment(judge_now(s->run->judge), figure));
-        caveat_add_joined(s->list, CAVEAT_CUT_SHORT, "", clause.bytes);
+                   report_moment(judge_now(survey->run->judge), figure));
+        caveat_add_joined(survey->list, CAVEAT_CUT_SHORT, "", clause.bytes);
     }
 }
 
@@ -268,14 +278,14 @@ static void add_overfills(struct verdict_list *list, const struct run_evidence *
 }
 
 /* Adds the caveat of a finding that passes, unless this is the run of its recorded fix. */
-static void add_finding(const struct survey *s, uint64_t run_hash)
+static void add_finding(const struct survey *survey, uint64_t run_hash)
 {
-    const struct scenario_finding *finding = &s->scenario->finding;
+    const struct scenario_finding *finding = &survey->scenario->finding;
     if (finding->source == NULL || (finding->fixed_neighbours > 0 && finding->fixed_run != NULL &&
                                     strtoull(finding->fixed_run, NULL, 16) == run_hash)) {
         return;
     }
-    caveat_add(s->list, CAVEAT_CHANGED_SOFTWARE, "",
+    caveat_add(survey->list, CAVEAT_CHANGED_SOFTWARE, "",
                finding->failure != NULL
                    ? "the software or the file has changed since this finding failed, and one run "
                      "shows no fix (`orrery test` searches near it)"
@@ -286,25 +296,25 @@ static void add_finding(const struct survey *s, uint64_t run_hash)
 static void add_caveats_of_pass(struct verdict_list *list, const struct run_evidence *run,
                                 uint64_t run_hash)
 {
-    struct survey s = {list, run, run->scenario, uncovered_open(run)};
-    lack_caveats_add(list, &s.uncovered);
-    add_quorum(&s);
-    weak_limits_add(list, &s.uncovered);
-    order_caveats_add(list, &s.uncovered);
-    untested_limits_add(list, &s.uncovered);
+    struct survey survey = {list, run, run->scenario, uncovered_open(run)};
+    lack_caveats_add(list, &survey.uncovered);
+    add_quorum(&survey);
+    weak_limits_add(list, &survey.uncovered);
+    order_caveats_add(list, &survey.uncovered);
+    untested_limits_add(list, &survey.uncovered);
     unchecked_software_add(list, run);
-    workload_add_unread_damage(list, &s.uncovered);
+    workload_add_unread_damage(list, &survey.uncovered);
 
-    if (!s.uncovered.is_swept) {
-        add_items(&s, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
-        add_items(&s, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
-        add_waiting_clients(&s);
-        add_end(&s);
-        add_miss(&s);
+    if (!survey.uncovered.is_swept) {
+        add_items(&survey, CAVEAT_FAILED_COMMAND, VERDICT_COMMAND, "status");
+        add_items(&survey, CAVEAT_UNANSWERED_TRAFFIC, VERDICT_TRAFFIC, "!(start|end|sent)");
+        add_waiting_clients(&survey);
+        add_end(&survey);
+        add_miss(&survey);
     }
-    differences_add_caveats(list, run->judge, &s.uncovered.covers);
-    add_finding(&s, run_hash);
-    uncovered_close(&s.uncovered);
+    differences_add_caveats(list, run->judge, &survey.uncovered.covers);
+    add_finding(&survey, run_hash);
+    uncovered_close(&survey.uncovered);
 }
 
 void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, uint64_t run_hash)

@@ -1,5 +1,6 @@
-/* checks/verdict/caveats/unchecked_software.c - finds services and nested guests that count as working
- * although nothing has asked them. */
+/* checks/verdict/caveats/unchecked_software.c - warns of services and nested guests that count as
+ * working although nothing has checked them. For example, QEMU reports a guest as running even if the
+ * guest hangs. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_observations.h"
 #include "checks/judge/servers/judge_resources.h"

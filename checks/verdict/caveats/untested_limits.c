@@ -28,7 +28,8 @@ static bool has_figure(const struct limit *limit)
            judge_value(limit->judge, limit->cover.part, limit->cover.property).known;
 }
 
-/* Returns the doubt of one of the questions (L1). One that holds in each run comes first. */
+/* Returns why the limit is untested (L1), or a doubt without a reason if it was tested. A missing
+ * observer comes first if it would be missing in every run of a sweep. */
 static struct limit_doubt doubt_about(const struct limit *limit)
 {
     if (!has_figure(limit)) {
@@ -60,7 +61,7 @@ static struct reference reference_at(const struct covers *covers, const struct c
     return (struct reference){.first = first, .end = end};
 }
 
-/* Takes the limit if it is untested, and returns whether it is. */
+/* Adds the limit to `cases` if it is untested, and returns whether it is. */
 static bool take_untested(struct caveat_cases *cases, const struct uncovered *uncovered,
                           struct reference reference)
 {
@@ -111,7 +112,8 @@ static struct worst_case worst_case_of(const struct uncovered *uncovered, const 
     return has_figure(&limit) ? limit_worst_case(&limit) : (struct worst_case){0};
 }
 
-/* Takes the limit if it is optimistic (L4). Of a pattern, the part with the worst case speaks. */
+/* Adds the limit to `cases` if it is optimistic (L4). For a pattern, the caveat names the part with the
+ * highest worst case. */
 static void take_optimistic(struct caveat_cases *cases, const struct uncovered *uncovered,
                             struct reference reference)
 {
@@ -146,28 +148,28 @@ static void take_optimistic(struct caveat_cases *cases, const struct uncovered *
 
 /* Takes each `within` whose fault or order did not make its condition false during the period. It
  * would hold with any shorter period too. A period of up to 1 ms only asks about an instant. */
-static void take_empty_periods(const struct uncovered *s, struct caveat_cases *cases)
+static void take_empty_periods(const struct uncovered *uncovered, struct caveat_cases *cases)
 {
-    const struct judge *judge = s->run->judge;
-    for (uint32_t i = 0; i < s->run->scenario->expect_count; i++) {
+    const struct judge *judge = uncovered->run->judge;
+    for (uint32_t i = 0; i < uncovered->run->scenario->expect_count; i++) {
         const uint32_t trigger =
             judge_within_never_waited(judge, i) ? judge_within_trigger(judge, i) : SIM_NONE;
-        if (trigger != SIM_NONE && s->run->scenario->expect[i].within_ns > SIM_MS) {
-            const char *name = s->run->scenario->timeline[trigger].given;
+        if (trigger != SIM_NONE && uncovered->run->scenario->expect[i].within_ns > SIM_MS) {
+            const char *name = uncovered->run->scenario->timeline[trigger].given;
             struct report_text clause = {0};
             report_add(&clause,
                        "`%s` tested no recovery: %s did not make the condition false in that time",
-                       s->run->scenario->expect[i].text, name);
+                       uncovered->run->scenario->expect[i].text, name);
             caveat_cases_take(cases, name, clause.bytes);
         }
     }
 }
 
-/* Takes each limit on round trips that leaves out more than a twentieth of them, for lack of an
- * answer, unless an expectation limits those. */
-static void take_partial_latencies(const struct uncovered *s, struct caveat_cases *cases)
+/* Adds to `cases` each limit on latency for which more than 5 % of the requests got no answer, and so
+ * have no latency. That is no caveat if another expectation limits the losses. */
+static void take_partial_latencies(const struct uncovered *uncovered, struct caveat_cases *cases)
 {
-    const struct covers *covers = &s->covers;
+    const struct covers *covers = &uncovered->covers;
     for (uint32_t i = 0; i < covers->count; i++) {
         const struct cover *cover = &covers->items[i];
         if (cover->part.kind != SCENARIO_ACTION || cover->expects ||
@@ -175,11 +177,11 @@ static void take_partial_latencies(const struct uncovered *s, struct caveat_case
             continue;
         }
 
-        const struct judge_ping *ping = &judge_item(s->run->judge, cover->part.index)->ping;
+        const struct judge_ping *ping = &judge_item(uncovered->run->judge, cover->part.index)->ping;
         if (20 * ping->lost > ping->sent &&
             !covers_measure(covers, cover->part, MEASURE(LACK_REACHABILITY, GAUGE_LOSS)) &&
             !covers_have(covers, cover->part, "longest-gap")) {
-            const char *name = scenario_part_name(s->run->scenario, cover->part);
+            const char *name = scenario_part_name(uncovered->run->scenario, cover->part);
             struct report_text clause = {0};
             report_add(&clause, "`%s.%s` leaves out the %llu of %llu that got no answer", name,
                        cover->property->name, (unsigned long long)ping->lost,

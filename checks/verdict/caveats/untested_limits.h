@@ -1,5 +1,6 @@
-/* checks/verdict/caveats/untested_limits.h - asks the questions of limit_questions.h about the limits of
- * a run, and about the figure by which `best` ranks it.
+/* checks/verdict/caveats/untested_limits.h - warns of limits in expectations that have held without a
+ * real test, or only by luck. It asks the questions of limit_questions.h about each limit, and about
+ * the figure by which `best` ranks runs.
  *
  * For example, `db.ledger.missing == 0` is untested if db has no ledger, and `db.away < 30s` is
  * optimistic if db restarted without a `boot-time`.

@@ -1,5 +1,9 @@
-/* checks/verdict/caveats/weak_limits.c - finds expectations about VMs that hold, and say less than they
- * seem to. */
+/* checks/verdict/caveats/weak_limits.c - warns of expectations about VMs that hold, but prove less than
+ * they seem to. For example, `db.node != web.node` holds at the end, although both VMs shared a node
+ * for a time.
+ *
+ * Each `describe_` function writes the clause of its caveat for one VM, or nothing if the caveat does
+ * not apply. */
 #include "base/quantity.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
@@ -55,7 +59,8 @@ static void describe_reverted_disks(struct report_text *clause, const struct unc
     }
 }
 
-/* A pattern may well match VMs that are off, so only a limit that names the VM counts. */
+/* Describes a limit on a VM that never ran. Only a limit that names the VM counts, because a pattern
+ * may well match VMs that are off. */
 static void describe_unstarted_vm(struct report_text *clause, const struct uncovered *uncovered,
                                   uint32_t vm)
 {
@@ -75,7 +80,9 @@ static void describe_unstarted_vm(struct report_text *clause, const struct uncov
     }
 }
 
-/* A limit on the VM's outage was tried on the settled world, except in a sweep with an `end`. */
+/* Describes a run that ended while the VM's node was isolated. An expectation on the VM's outages makes
+ * this caveat needless, because it is also tried after the world has settled. A sweep with its own
+ * `end` does not try that. */
 static void describe_isolation(struct report_text *clause, const struct uncovered *uncovered,
                                uint32_t vm)
 {
@@ -96,8 +103,8 @@ static void describe_isolation(struct report_text *clause, const struct uncovere
     }
 }
 
-/* Returns the start of a phase that raises a value, and that the run has not reached; else 0. A daily
- * pattern says nothing about the hours that a file means to test. */
+/* Returns the start of a phase that raises a value above `base`, and that the run has not reached;
+ * otherwise 0. Daily phases do not count, because a scenario need not mean to test all hours. */
 static sim_time find_unreached(const struct uncovered *uncovered,
                                const struct scenario_phases *phases, int64_t base)
 {
@@ -133,7 +140,8 @@ static void describe_unreached_phase(struct report_text *clause, const struct un
     }
 }
 
-/* The health of a replica is only about the disks that it has. */
+/* Describes a disk that was added during the run and is not replicated. The replica's properties do not
+ * show such a disk. */
 static void describe_added_disk(struct report_text *clause, const struct uncovered *uncovered,
                                 uint32_t vm)
 {
@@ -148,7 +156,7 @@ static void describe_added_disk(struct report_text *clause, const struct uncover
     }
 }
 
-/* A pattern leaves out the parts that lack its property. */
+/* Describes a VM without a replica, which a pattern on the age of all replicas silently leaves out. */
 static void describe_missing_replica(struct report_text *clause, const struct uncovered *uncovered,
                                      uint32_t vm)
 {
@@ -183,7 +191,8 @@ static bool have_met(const struct run_evidence *run, uint32_t first, uint32_t se
     return nodes[0] == nodes[1];
 }
 
-/* `db.node != web.node` is read only at the end. */
+/* Describes two VMs that shared a node for a time. `db.node != web.node` misses that, because it is
+ * read only at the end. */
 static void describe_shared_node(struct report_text *clause, const struct uncovered *uncovered,
                                  uint32_t vm)
 {

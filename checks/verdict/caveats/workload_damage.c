@@ -1,5 +1,8 @@
-/* checks/verdict/caveats/workload_damage.c - finds damage to a server's storage that no read can have
- * seen (W4 of workload_limits.h). */
+/* checks/verdict/caveats/workload_damage.c - warns if a workload's reads may have missed damage to a
+ * server's storage (W4 of workload_limits.h).
+ *
+ * For example, a fault damages a database's file, but the database never restarts, and answers all
+ * reads from memory. `lost == 0` then proves nothing about the file. */
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_services.h"
@@ -14,7 +17,8 @@
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 
-/* What a fault can make differ from the memory of a server. */
+/* The level of a fault's damage. Damaged files show after a restart of the service. A damaged disk
+ * shows only after a reboot, because the page cache hides it. */
 enum damage { DAMAGES_NOTHING, DAMAGES_FILES, DAMAGES_DISK };
 
 static bool has_kind(const struct scenario_fault *fault, enum fault_kind kind)
@@ -69,8 +73,8 @@ static bool has_lost_memory(const struct uncovered *uncovered, uint32_t vm, sim_
     return false;
 }
 
-/* Returns a bit for each service of the VM whose files the fault can have damaged. If single calls
- * have failed, it is known whose they were, until that service starts again. */
+/* Returns a bit for each service of the VM whose files the fault can have damaged: the service that the
+ * fault names, or else the services whose calls have failed, or else all. */
 static uint32_t hit_services(const struct judge *judge, const struct scenario_fault *fault,
                              uint32_t vm)
 {
