@@ -1,4 +1,5 @@
-/* report/report_script.h - the script that drove a run, as a part of its verdict.
+/* report/report_script.h - adds the result of the script that drove a run to the run's verdict and
+ * report, as in "patch.ps1 ended with exit status 1".
  *
  *  V1. A run that fails stays failed, and one that is unknown stays unknown.
  *  V2. Otherwise a script that used an unsupported feature makes the verdict unknown, even if

@@ -8,8 +8,8 @@
 
 #define MODEL_NOTE_LINES 3U
 
-/* Prints the notes, with `caveats` below the one on the model unless that is NULL.
- * Returns whether --verbose would add to them. */
+/* Prints the notes on the version, the model and the scale. `caveats`, which may be NULL, goes below
+ * the note on the model. Returns whether a note was shortened. */
 bool model_notes_print(FILE *out, const struct run_result *result, const char *caveats);
 
 #endif

@@ -24,16 +24,17 @@ static const struct kind {
 };
 
 /* Returns a numeric property of a VM, or -1 if it has no value. */
-static int64_t value_of(const struct uncovered *s, uint32_t vm, const char *property)
+static int64_t value_of(const struct uncovered *uncovered, uint32_t vm, const char *property)
 {
     const struct expression_value value =
-        value_named(s->run->judge, (struct scenario_part){SCENARIO_VM, vm}, property);
+        value_named(uncovered->run->judge, (struct scenario_part){SCENARIO_VM, vm}, property);
     return value.known ? value.number : -1;
 }
 
-static uint32_t open_harms(const struct uncovered *s, uint32_t vm)
+static uint32_t open_harms(const struct uncovered *uncovered, uint32_t vm)
 {
-    const struct lack_record own = lack_record_of(&s->open, (struct lack_subject){SUBJECT_VM, vm});
+    const struct lack_record own =
+        lack_record_of(&uncovered->open, (struct lack_subject){SUBJECT_VM, vm});
     uint32_t harms = 0;
     for (uint32_t i = 0; i < own.count; i++) {
         harms |= uncovered_harm_of(&own.items[i]);
@@ -42,10 +43,10 @@ static uint32_t open_harms(const struct uncovered *s, uint32_t vm)
 }
 
 /* Returns whether any VM has one of these harms at the end. */
-static bool lasts_to_end(const struct uncovered *s, uint32_t harms)
+static bool lasts_to_end(const struct uncovered *uncovered, uint32_t harms)
 {
-    for (uint32_t i = 0; i < s->record.count; i++) {
-        const struct lack_interval *lack = &s->record.items[i];
+    for (uint32_t i = 0; i < uncovered->record.count; i++) {
+        const struct lack_interval *lack = &uncovered->record.items[i];
         if (!lack->has_ended && (uncovered_harm_of(lack) & harms) != 0) {
             return true;
         }
@@ -73,10 +74,11 @@ static void add_time_limit(struct report_text *text, sim_time ns)
     report_add(text, "< %lldh", (long long)(least_ns / SIM_HOUR) + 1);
 }
 
-static const char *property_of(const struct uncovered *s, const struct kind *kind)
+static const char *property_of(const struct uncovered *uncovered, const struct kind *kind)
 {
-    for (uint32_t vm = 0; kind->substitute != NULL && vm < s->run->scenario->vm_count; vm++) {
-        if (value_of(s, vm, kind->property) < 0) {
+    for (uint32_t vm = 0; kind->substitute != NULL && vm < uncovered->run->scenario->vm_count;
+         vm++) {
+        if (value_of(uncovered, vm, kind->property) < 0) {
             return kind->substitute;
         }
     }
@@ -84,28 +86,29 @@ static const char *property_of(const struct uncovered *s, const struct kind *kin
 }
 
 /* Adds a suggested condition for one kind of harm, if any VM has that harm uncovered. */
-static void offer(const struct uncovered *s, const struct kind *kind, struct suggestions *out)
+static void add_suggestion(const struct uncovered *uncovered, const struct kind *kind,
+                           struct suggestions *out)
 {
-    const struct scenario *scenario = s->run->scenario;
+    const struct scenario *scenario = uncovered->run->scenario;
     const struct scenario_vm *worst = NULL;
-    const char *property = property_of(s, kind);
+    const char *property = property_of(uncovered, kind);
     char figure[REPORT_FIGURE_BYTES];
     uint32_t count = 0;
     int64_t most = 0;
     int64_t most_of_all = 0;
 
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        const bool is_open = (open_harms(s, vm) & kind->harms) != 0 &&
+        const bool is_open = (open_harms(uncovered, vm) & kind->harms) != 0 &&
                              !caveat_is_accepted(scenario, kind->caveat, scenario->vms[vm].name);
-        const int64_t value = is_open ? value_of(s, vm, property) : 0;
-        most_of_all = max_i64(most_of_all, value_of(s, vm, property));
+        const int64_t value = is_open ? value_of(uncovered, vm, property) : 0;
+        most_of_all = max_i64(most_of_all, value_of(uncovered, vm, property));
         count += value > 0;
         if (value > most) {
             most = value;
             worst = &scenario->vms[vm];
         }
     }
-    if (worst == NULL || lasts_to_end(s, kind->harms)) {
+    if (worst == NULL || lasts_to_end(uncovered, kind->harms)) {
         return;
     }
 
@@ -129,7 +132,7 @@ static void offer(const struct uncovered *s, const struct kind *kind, struct sug
 void suggestions_find(const struct uncovered *uncovered, struct suggestions *out)
 {
     for (const struct kind *kind = kinds; kind < kinds + SUGGESTIONS_MAX; kind++) {
-        offer(uncovered, kind, out);
+        add_suggestion(uncovered, kind, out);
     }
     if (out->count > 0) {
         report_add(&out->sentence, "; to keep that from getting worse, add under `expect`:");

@@ -1,7 +1,8 @@
-/* report/summary/account_causes.c - finds the sentence that explains a failed expectation.
+/* report/summary/account_causes.c - finds the sentence of a report that explains a failed expectation.
  *
- * It is the worst sentence that explains a property which the expectation reads. If there is none,
- * the report names no cause. */
+ * If `db.away < 30s` fails, for example, the cause is the sentence about db's outage. Among the
+ * sentences that explain a property of the expectation, the one with the worst harm is chosen. If there
+ * is none, the report names no cause. */
 #include "report/summary/account.h"
 
 #include "language/expression/expectation_reads.h"

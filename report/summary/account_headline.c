@@ -1,4 +1,6 @@
-/* report/summary/account_headline.c - says a run in one short sentence, for the top of its page. */
+/* report/summary/account_headline.c - sums up a run in one short sentence for the top of its page, such
+ * as "3 VMs were down for up to 40 s". The headline is usually the short form, or *gist*, of the
+ * report's most important sentence. */
 #include "report/summary/account.h"
 
 #include "report/report_script.h"
@@ -79,7 +81,8 @@ static void add_gist(struct report_text *text, struct gist gist)
     }
 }
 
-/* Returns the gist of a sentence, or the total of which it tells a part (A4). */
+/* Returns the gist of a sentence. If the sentence is about one of several like VMs or orders, returns
+ * their total instead (account.h, A4). */
 static struct report_text gist_of(const struct account *account, const struct sentence *sentence)
 {
     const enum harm harm = sentence->traits.harm;

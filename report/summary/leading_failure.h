@@ -16,11 +16,11 @@ struct leading_failure {
     uint32_t expectation;    /* The expectation that a finding has chosen, or SIM_NONE. */
 };
 
-/* Returns a copy of `result` that is led by the failure with this message, of the result `name`.
- * The caller closes the copy's `results`. */
+/* Returns a copy of `result` whose reports begin with the failure that has this message. `name` names
+ * the added result. The caller closes the copy's `results`. */
 struct run_result leading_failure_choose(const struct run_result *result, const char *name,
                                          const char *message);
-/* The message in the answer is borrowed from the run. */
+/* Returns the failure with which the run's reports begin. Its `finding` is borrowed from the run. */
 struct leading_failure leading_failure_of(const struct run_result *result);
 /* Returns the oracle that failed first, whatever a finding has chosen. */
 struct leading_failure leading_failure_by_time(const struct run_result *result);

@@ -1,4 +1,5 @@
-/* report/summary/order_totals.h - the orders of a run, summed up by family.
+/* report/summary/order_totals.h - sums up the related orders of a run, for clauses such as "2 patches
+ * took 15 min from first to last". Related orders form a *family*.
  *
  * Drains, returns, patches and shutdowns form the family of maintenance. Live and quick
  * migrations form another. Every other action is a family of its own. */
@@ -19,12 +20,13 @@ struct order_total {
     sim_time longest_ns, summed_ns;
 };
 
-/* Returns the total of the family to which an order belongs that has begun. */
+/* Returns the total of the family of the order `item`, which must have begun. */
 struct order_total order_total_of(const struct run_result *result, uint32_t item);
 /* Returns the total of the family of maintenance, whose count may be 0. */
 struct order_total order_total_of_maintenance(const struct run_result *result);
-/* Returns the total that took longest among those of several orders that form one job. Its count
- * is 0 if there is none. */
+/* Returns the total of the family that took longest. Only families of several orders count, and only if
+ * the orders are maintenance or fill at least half of the time from first to last. The count is 0 if
+ * there is no such family. */
 struct order_total order_total_longest(const struct run_result *result);
 bool order_total_includes(const struct run_result *result, const struct order_total *total,
                           uint32_t item);
