@@ -52,6 +52,7 @@ static int64_t is_paused(const struct world *world, uint32_t node)
         scenario_member_of(&scenario->clusters[scenario->nodes[node].cluster], node));
 }
 
+/* Returns a setting as the node knows it, or QUANTITY_ABSENT if the node cannot tell. */
 static int64_t setting(void *context, uint32_t node, struct subject subject)
 {
     struct world *world = context;
@@ -69,8 +70,8 @@ static int64_t setting(void *context, uint32_t node, struct subject subject)
     return layout != NULL ? layout->current->controllers : QUANTITY_ABSENT;
 }
 
-/* Returns whether a member knows the path to another, in this state. It keeps redirected I/O and
- * the requests of mirrors off a path that is silent. */
+/* Returns whether a member knows this path to another member, and the path's silence equals
+ * `is_silent`. Members send no redirected I/O and no requests of mirrors over a silent path. */
 static bool has_path(const struct world *world, const struct members *members,
                      struct checkup_path path, bool is_silent)
 {

@@ -1,4 +1,5 @@
-/* testbed/actions/checkup_survey.h - reads for a checkup what nodes know and do not record. */
+/* testbed/actions/checkup_survey.h - lets a checkup read state of node software that appears in no
+ * record, such as a VM's preferred owners, or whether a node considers a path to a LUN down. */
 #ifndef ORRERY_TESTBED_ACTIONS_CHECKUP_SURVEY_H
 #define ORRERY_TESTBED_ACTIONS_CHECKUP_SURVEY_H
 

@@ -1,5 +1,6 @@
-/* testbed/actions/dead_host.h - an administrator takes a VM from a standalone host that is off
- * (cluster/vms/vm_entry.h E6).
+/* testbed/actions/dead_host.h - moves a VM away from a standalone host that is off, as `force-luns`
+ * orders (cluster/vms/vm_entry.h E6). The new host *adopts* the VM. The old host must *disown* the VM
+ * when it boots again, or both hosts would run it.
  *
  *  A1. Unless the order is refused, the old host loses the VM, whatever the result. That host
  *      boots without starting its VMs, and is repeatedly ordered to disown the VM until it has

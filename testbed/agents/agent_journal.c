@@ -1,4 +1,5 @@
-/* testbed/agents/agent_journal.c - finds the failures of units that are no services, in these lines:
+/* testbed/agents/agent_journal.c - reads a guest's journal to find failures of the systemd units that
+ * the scenario does not list as services. It looks for these lines:
  *
  *     systemd[1]: NAME.service: Watchdog timeout (limit 3min)!
  *     systemd[1]: NAME.service: Main process exited, code=killed, status=6/ABRT */
@@ -12,7 +13,7 @@
 #define STATUS_OF_SIGNAL 128 /* A shell adds this to the number of a signal. */
 
 /* Returns what follows `prefix`, or NULL if `text` does not begin with it. */
-static char *behind(char *text, const char *prefix)
+static char *skip_prefix(char *text, const char *prefix)
 {
     return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
 }
@@ -33,7 +34,7 @@ static void hear_exit(struct agent *agent, const char *unit, char *code)
     if (number <= 0 || number > UINT8_MAX) {
         return;
     }
-    const int64_t status = number + (behind(code, "exited") != NULL ? 0 : STATUS_OF_SIGNAL);
+    const int64_t status = number + (skip_prefix(code, "exited") != NULL ? 0 : STATUS_OF_SIGNAL);
     const char *signal = status != number ? guest_signal_name(status) : NULL;
     const bool is_by_watchdog =
         signal != NULL && strcmp(signal, "SIGABRT") == 0 && agent->watchdog_aborts > 0;
@@ -49,7 +50,7 @@ void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)
     char line[RECORD_TEXT_MAX + 1];
     agent_log(agent, agent->origin, -1, &(struct agent_line){0}, bytes, length);
     agent_clean(bytes, length, line);
-    char *unit = behind(line, "systemd[1]: ");
+    char *unit = skip_prefix(line, "systemd[1]: ");
     if (unit != NULL) {
         guest_units_hear_systemd(agent->units, unit);
     }
@@ -57,8 +58,8 @@ void agent_hear_journal(struct agent *agent, const char *bytes, size_t length)
     if (end == NULL) {
         return;
     }
-    char *code = behind(end, ".service: Main process exited, code=");
-    const bool announces_abort = behind(end, ".service: Watchdog timeout") != NULL;
+    char *code = skip_prefix(end, ".service: Main process exited, code=");
+    const bool announces_abort = skip_prefix(end, ".service: Watchdog timeout") != NULL;
     *end = '\0';
     if (guest_units_include(agent->units, unit)) {
         return;

@@ -17,7 +17,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#define FIGURE_MAX (INT64_C(1) << 42) /* The figures of all of a guest's messages can be added. */
+#define FIGURE_MAX (INT64_C(1) << 42) /* Small enough that no sum of a guest's figures overflows. */
 
 /* The last migration of a resource. */
 struct agent_migration {
@@ -26,7 +26,8 @@ struct agent_migration {
     int64_t request, rounds;
     sim_time round_began;
     uint64_t last_record;
-    /* Its two ends and the destination's port, or 0. They outlast it, as the bytes in a socket do. */
+    /* The source, the destination, and the destination's port or 0. They are kept after the migration
+     * has ended, because its last bytes may still be in a socket. */
     const struct scenario_vm *from, *to;
     int64_t port;
 };

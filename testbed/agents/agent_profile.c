@@ -9,8 +9,9 @@
 
 #include <string.h>
 
-#define PROGRAMS_MAX   64U
-#define PROCESS_IDS    32768U /* Higher ids share the places of these. */
+#define PROGRAMS_MAX 64U
+/* The size of a table indexed by process id. Higher ids wrap around. */
+#define PROCESS_IDS    32768U
 #define SHORT_SLICE_NS (20 * SIM_US)
 
 struct profile_entry {
@@ -89,7 +90,8 @@ static void log_program(struct agent *agent, const struct running_thread *thread
 
     const struct linux_incarnation process = linux_thread_incarnation(thread);
     uint32_t *known = &agent->sampled[process.id % PROCESS_IDS];
-    const bool is_new = *known != process.stamp && process.id != 1; /* That began in the boot. */
+    /* Process 1 began in the boot. */
+    const bool is_new = *known != process.stamp && process.id != 1;
     sample.is_start = is_new && !process.is_fork;
     sample.is_fork = is_new && process.is_fork;
     *known = process.stamp;

@@ -1,8 +1,10 @@
-/* testbed/agents/agent_questions.h - lets the guests of a preparation ask for its inputs.
+/* testbed/agents/agent_questions.h - lets the guests of a preparation ask the simulator for inputs, for
+ * example whether `prepare.skip` lists a task.
  *
- * A question is the call AGENT_QUESTION of guests/agent/wire.h. Its number is the length of a text at the
- * start of the buffer, and the answer replaces that as W3 says. packaging/image/questions.py makes the call.
- * Any other run has no answerer, and treats the call as unknown (A4 of agents.h). */
+ * packaging/image/questions.py puts the question's text at the start of a buffer, and makes the call
+ * AGENT_QUESTION with the text's length as the number. The answer overwrites the text
+ * (guests/agent/wire.h, W3). Any other run has no answerer, and treats the call as unknown (A4 of
+ * agents.h). */
 #ifndef ORRERY_TESTBED_AGENT_QUESTIONS_H
 #define ORRERY_TESTBED_AGENT_QUESTIONS_H
 

@@ -1,5 +1,8 @@
-/* testbed/agents/agent_steering.c - gives a guest its random numbers, and passes on what it reports
- * only for a search: edges of its code, and guidance values. */
+/* testbed/agents/agent_steering.c - the means by which a search steers a program in a guest.
+ *
+ * The search chooses the program's random numbers through seeds. In return the program reports the
+ * edges of its code that it has reached, and *guidance*: values that the search should push up or down,
+ * such as the length of a queue. */
 #include "testbed/agents/agents_private.h"
 
 #include "sim/chance.h"
@@ -7,7 +10,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 
-/* The seed of a VM's draws from the one with the index `first_draw` on. */
+/* A seed for a VM's random numbers. It applies from the draw with the index `first_draw` on. */
 struct agent_seed {
     const struct agent_seed *earlier;
     uint64_t seed, first_draw;
@@ -47,8 +50,9 @@ void agent_print_seed(const struct agent *agent, FILE *out)
             '\0', '\0');
 }
 
-/* Until a `reseed`, the time is mixed in, so that runs draw different numbers once they diverge. After
- * it the numbers do not depend on the time, so that they stay when shrinking removes a fault. */
+/* Returns the guest's next random number. Before a `reseed`, the time is mixed in, so that runs draw
+ * different numbers once they diverge. After a `reseed` the numbers do not depend on the time, so that
+ * they stay the same when shrinking removes a fault. */
 int64_t agent_draw(struct agent *agent)
 {
     const struct agents *agents = agent->all;

@@ -1,5 +1,5 @@
-/* testbed/agents/foreign_frame.h - observes the frames of a guest that a real network might take
- * further than Orrery's does. */
+/* testbed/agents/foreign_frame.h - notices frames of a guest that Orrery drops or does not route,
+ * although a real network might deliver them. An example is multicast for a guest behind a router. */
 #ifndef ORRERY_TESTBED_FOREIGN_FRAME_H
 #define ORRERY_TESTBED_FOREIGN_FRAME_H
 

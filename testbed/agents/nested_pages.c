@@ -10,6 +10,7 @@
 /* A larger guest has a part of its memory above 4 GiB, where the address of a page is not its number. */
 #define MEMORY_BYTES_MAX (UINT64_C(2) << 30)
 
+/* The flags of a page: the current round has to send it, or the guest has written it in this round. */
 enum { IS_DUE = 1, IS_DIRTY = 2 };
 
 struct nested_pages {
@@ -92,6 +93,7 @@ static void send_due_pages(const struct agent *host)
     }
 }
 
+/* Makes the dirty and the unsent pages due for the next round. */
 static void harvest(const struct agent *host)
 {
     struct nested_pages *map = host->nested_pages;

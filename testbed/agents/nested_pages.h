@@ -1,8 +1,11 @@
-/* testbed/agents/nested_pages.h - the map of pages of a guest that a real hypervisor migrates.
+/* testbed/agents/nested_pages.h - records which pages of a nested guest are dirty or sent while a real
+ * hypervisor, such as QEMU, migrates the guest. The window draws its map of pages from these records.
  *
- *  N1. The hypervisor has no part in it. A page is dirtied when the host's processor sees a nested write fault for it.
- *  N2. Nobody tells when a page is sent. It counts as sent at the end of the round that was to send it.
- *  N3. All its records are details, so the map changes no bit of a run. */
+ *  N1. The hypervisor reports no single pages. A page counts as dirtied when the host's processor sees
+ *      a nested write fault for it.
+ *  N2. The instant at which a page is sent is unknown. The page counts as sent at the end of the round
+ *      that was to send it.
+ *  N3. All these records are records of detail, so the map changes no bit of a run. */
 #ifndef ORRERY_TESTBED_NESTED_PAGES_H
 #define ORRERY_TESTBED_NESTED_PAGES_H
 

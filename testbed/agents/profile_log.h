@@ -1,8 +1,9 @@
-/* testbed/agents/profile_log.h - the samples of a run's guests, with their times.
+/* testbed/agents/profile_log.h - logs which program each guest runs about once in each millisecond of
+ * its work, so that a search can say where its time goes (guest_profile.h).
  *
  *  L1. Every run keeps the log, from time 0 on. So a profile is the same wherever the run was forked,
  *      and the state cache sees the same reads of memory with and without a search.
- *  L2. The log is no record, and changes no bit of the run. */
+ *  L2. The log is no part of the recording, and changes no bit of the run. */
 #ifndef ORRERY_TESTBED_PROFILE_LOG_H
 #define ORRERY_TESTBED_PROFILE_LOG_H
 
@@ -18,7 +19,8 @@ struct agents;
 /* What a processor was running. */
 struct profile_sample {
     const char *program, *service, *file;
-    /* It is the first sample of a process after its exec, or of one that has made none. */
+    /* The sample is the first of a process after its exec, or the first of a forked process without an
+     * exec. */
     bool is_start, is_fork;
 };
 

@@ -1,6 +1,6 @@
-/* testbed/real/roll.h - the supervisor's list of VM instances. It records what a process cannot
- * record itself: that its instances are gone when it is killed, and are paused when it is
- * stopped.
+/* testbed/real/roll.h - tracks the VM instances of a run with real processes. A node's process cannot
+ * write records once it is killed or stopped. So the supervisor records for that node that its
+ * instances are gone or paused.
  *
  *  L1. An instance counts as paused once its lease has expired, whether its process was stopped
  *      or merely not scheduled. That process runs no guest before it has checked its leases

@@ -1,4 +1,5 @@
-/* testbed/real/writes.h - keeps the supervisor's copy of the disks close to the files.
+/* testbed/real/writes.h - keeps the supervisor's copy of each disk up to date in a run with real
+ * processes. The machines write to files, but the witnesses, which check the data, read the copy.
  *
  * A node is blocked while a witness reads its disks, often with a VM paused. To keep that short,
  * each process notes in shared memory which ranges it has written, and the supervisor copies

@@ -1,4 +1,5 @@
-/* testbed/world/bindings.h - what the NICs of nodes are used for, and their virtual networks.
+/* testbed/world/bindings.h - changes the uses for which a node's NIC is enabled, or *bound*, such as
+ * iSCSI or the cluster's traffic. It also removes and restores the NIC's virtual switch.
  *
  * Links are given by their index, and must be links of nodes. All settings survive a reboot. */
 #ifndef ORRERY_TESTBED_BINDINGS_H

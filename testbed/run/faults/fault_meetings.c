@@ -16,8 +16,8 @@
 
 /* The state of a fault's targets at one instant. */
 struct census {
-    uint64_t present; /* What the fault finds there now. */
-    uint64_t handled; /* What the targets have handled since the start of the run. */
+    uint64_t present; /* The things that the fault can affect now, such as running machines. */
+    uint64_t handled; /* The frames, requests or calls of the targets since the run began. */
 };
 
 /* Counts the wires that are up, and whose loss a team or a router notices without any frame. */

@@ -1,4 +1,6 @@
-/* testbed/run/faults/fault_meetings.h - counts what faults meet, as language/timeline/fault_meeting.h describes.
+/* testbed/run/faults/fault_meetings.h - counts the things that each fault has affected, or *met*, such
+ * as the frames that crossed a link during a delay. A fault that has met nothing has tested nothing.
+ * language/timeline/fault_meeting.h says what counts for each kind of fault.
  *
  * The counts are written as `fault.met`, a record of detail, so they change no run hash. */
 #ifndef ORRERY_TESTBED_FAULT_MEETINGS_H
@@ -9,7 +11,8 @@
 
 struct active;
 
-/* Call the first before the fault is applied, and the second before it is undone or the run ends. */
+/* Call fault_meetings_begin before the fault is applied, and fault_meetings_end before the fault is
+ * undone or the run ends. */
 void fault_meetings_begin(struct active *active);
 void fault_meetings_end(struct active *active);
 

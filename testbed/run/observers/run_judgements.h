@@ -1,10 +1,11 @@
-/* testbed/run/observers/run_judgements.h - records how a run was judged, for readers that have only the
- * recording. All are records of detail.
+/* testbed/run/observers/run_judgements.h - writes a run's verdict into its recording, for readers such
+ * as the window that have only the recording. All these records are records of detail.
  *
  *  J1. Each expectation and each oracle has a judgement. An oracle with several violations
  *      (checks/oracles/violations.h) has one for each.
- *  J2. What is known about the servers precedes all judgements if at most one has failed. Otherwise
- *      each failed judgement is followed by what is known about that failure. */
+ *  J2. A run with servers also records the cause of a failure (server_cause.h) and the operations
+ *      around it (contradiction.h). With at most one failure, these records precede all judgements.
+ *      Otherwise each failed judgement is followed by its own. */
 #ifndef ORRERY_TESTBED_RUN_JUDGEMENTS_H
 #define ORRERY_TESTBED_RUN_JUDGEMENTS_H
 

@@ -1,5 +1,6 @@
-/* testbed/run/timeline/timeline_branch.h - changes the remaining timeline in a copy of a run. No scenario
- * reproduces such a run. */
+/* testbed/run/timeline/timeline_branch.h - changes the remaining timeline in a copy of a run, to answer
+ * questions such as "would the run still fail if all faults ended now?". No scenario reproduces such a
+ * run. */
 #ifndef ORRERY_TESTBED_TIMELINE_BRANCH_H
 #define ORRERY_TESTBED_TIMELINE_BRANCH_H
 

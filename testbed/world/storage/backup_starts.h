@@ -1,4 +1,7 @@
-/* testbed/world/storage/backup_starts.h - turns the schedules of backup jobs into times of the run. */
+/* testbed/world/storage/backup_starts.h - turns the schedules of backup jobs into times of the run.
+ *
+ * `window-start` gives the time of day of the first patch, drain or shutdown, or else of the run's
+ * beginning. For example, if a patch at 1 min stands for 22:00, a job of 22:30 starts at 31 min. */
 #ifndef ORRERY_TESTBED_WORLD_BACKUP_STARTS_H
 #define ORRERY_TESTBED_WORLD_BACKUP_STARTS_H
 
@@ -6,8 +9,8 @@
 #include "cluster/vms/vms_backup_jobs.h"
 #include "language/scenario.h"
 
-/* Returns the node's starts from a day before `window-start` to a day after it, or NULL. That time
- * of day is the `at` of the first patch, drain or shutdown, or else the beginning of the run. */
+/* Returns the starts of the node's jobs in the order of time, from a day before `window-start` to a day
+ * after it. Returns NULL if there are none. */
 const struct backup_start *backup_starts_of(struct arena *arena, const struct scenario *scenario,
                                             uint32_t node);
 

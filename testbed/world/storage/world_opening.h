@@ -1,4 +1,5 @@
-/* testbed/world/storage/world_opening.h - the VMs that run at the start have their disks open at the start.
+/* testbed/world/storage/world_opening.h - opens the disks of the initially running VMs without the
+ * usual delay, so that a run does not begin with a stall.
  *
  * Nodes boot at time 0, but their VMs are meant to have been running for a long time. The work
  * that a real node would have done long before (logging in, mounting its volumes and reading the
