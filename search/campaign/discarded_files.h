@@ -1,5 +1,6 @@
-/* search/campaign/discarded_files.h - the power cuts of a failed run and the files that they put at
- * risk, in a form that a child process can send. */
+/* search/campaign/discarded_files.h - lists the power cuts of a failed run, and the files whose
+ * unsynced changes they may have discarded, such as a database's log. The list has no pointers, so that
+ * a child process can send it. */
 #ifndef ORRERY_SEARCH_DISCARDED_FILES_H
 #define ORRERY_SEARCH_DISCARDED_FILES_H
 

@@ -1,6 +1,9 @@
-/* search/campaign/test_finding.h - what `orrery test` asks about a saved finding, and what it is told.
+/* search/campaign/test_finding.h - the options and the result of testing whether a saved finding is
+ * fixed.
  *
- * search/fuzz/regression/retest.h answers. The evidence is the `extra` of the job's summary. */
+ * `orrery test` runs the finding and small variations of it, its *neighbours*. The evidence is, for
+ * example, that 6 of 10 neighbours failed before and none fails now. search/fuzz/regression/retest.h
+ * does the work, and returns the evidence as the `extra` of the job's summary. */
 #ifndef ORRERY_SEARCH_TEST_FINDING_H
 #define ORRERY_SEARCH_TEST_FINDING_H
 
@@ -13,7 +16,7 @@ struct test_finding_options {
     int (*run)(const struct test_finding_options *options, const struct run_summary_options *plan,
                FILE *out);
     uint32_t neighbours_max; /* 0 for the default. */
-    bool rates, records_fix;
+    bool rates, records_fix; /* Write a new rate, or a proven fix, into the finding's file. */
     uint32_t parallel;
     double cpu_limit;
 };
@@ -26,7 +29,7 @@ struct finding_evidence {
     uint32_t failed_before, judged_before;
     uint32_t needed; /* The passes that show a fix, or 0 if the rate allows no decision. */
     uint32_t runs, passed;
-    uint32_t failing_neighbour; /* Its number, or 0. */
+    uint32_t failing_neighbour; /* The number of a neighbour that fails, or 0. */
     char sentence[FINDING_SENTENCE_BYTES];
 };
 

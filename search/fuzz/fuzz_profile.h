@@ -1,7 +1,8 @@
-/* search/fuzz/fuzz_profile.h - says in which programs and files the guests of a search have worked.
+/* search/fuzz/fuzz_profile.h - shows which programs and files in the guests made a search slow, such as
+ * a health check that starts Python every second.
  *
- * Nearly all CPU time of a search among servers goes into its guests' instructions. So the shares of
- * their simulated work stand for shares of that time, and are the same on each machine. */
+ * Nearly all CPU time of a search among servers goes into the guests' instructions. So a program's
+ * share of the simulated work stands for its share of the CPU time, and is the same on every machine. */
 #ifndef ORRERY_SEARCH_FUZZ_PROFILE_H
 #define ORRERY_SEARCH_FUZZ_PROFILE_H
 

@@ -23,7 +23,7 @@ static void add_known(struct command_results *results, struct verdict_result res
     verdict_add(&results->list, result, name, reason);
 }
 
-/* Returns the finding of the run without faults that weighs most, or NULL. */
+/* Returns a finding of the run without faults, preferably a new one, or NULL. */
 static const struct fuzz_finding *control_finding(const struct fuzz_subject *subject)
 {
     const struct fuzz_finding *found = NULL;
@@ -35,6 +35,7 @@ static const struct fuzz_finding *control_finding(const struct fuzz_subject *sub
     return found;
 }
 
+/* Appends the result of the run without faults. */
 static void add_control(struct command_results *results, const struct fuzz_subject *subject)
 {
     static const char name[] = "without faults";
@@ -78,6 +79,7 @@ static const char *series_doubt(const struct fuzz_subject *subject)
                                       : "no plan could be judged";
 }
 
+/* Appends the result that says whether any plan with faults was judged. */
 static void add_series(struct command_results *results, const struct fuzz *fuzz,
                        const struct fuzz_subject *subject)
 {

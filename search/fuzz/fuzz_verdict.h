@@ -1,5 +1,6 @@
-/* search/fuzz/fuzz_verdict.h - the results of a campaign, from which its exit status and all its
- * outputs follow.
+/* search/fuzz/fuzz_verdict.h - lists the results of `orrery fuzz`, from which its exit status and all
+ * its outputs follow. For example, a search without findings is still UNKNOWN if no plan with faults
+ * could be judged. A *subject* is one scenario that the campaign searches.
  *
  * A subject has these results, in this order:
  *
@@ -20,16 +21,16 @@
 #include "search/campaign/command_results.h"
 #include "search/fuzz/fuzz.h"
 
-/* The caller closes the list of each of these two. */
+/* Returns the results of one subject. The caller closes the list. */
 struct command_results fuzz_verdict_of_subject(const struct fuzz *fuzz,
                                                const struct fuzz_subject *subject);
-/* Returns the results of all subjects, each named with its subject, and those of the campaign as a
- * whole. */
+/* Returns the results of all subjects, each named with its subject, and the results of the whole
+ * campaign. The caller closes the list. */
 struct command_results fuzz_verdict_of(const struct fuzz *fuzz);
 
 /* Returns the exit status of the whole campaign. */
 int fuzz_status(const struct fuzz *fuzz);
-/* Returns whether the results are those of a shard without plans, and have no obstacle. */
+/* Returns whether the results pass although no plan was judged, as in a shard that got no plans. */
 bool fuzz_verdict_is_skipped(const struct verdict_list *results);
 
 #endif

@@ -1,4 +1,6 @@
-/* search/validate/check_ceph.h - the part of the check of a pool that is about Ceph. */
+/* search/validate/check_ceph.h - the checks of `orrery validate` for a Ceph pool: which losses would
+ * block the disks, and whether Ceph could recover. For example, a volume whose `min-size` equals its
+ * number of copies blocks whenever a host with OSDs is down. */
 #ifndef ORRERY_SEARCH_CHECK_CEPH_H
 #define ORRERY_SEARCH_CHECK_CEPH_H
 

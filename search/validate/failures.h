@@ -1,4 +1,5 @@
-/* search/validate/failures.h - the parts of the check `failures.single`.
+/* search/validate/failures.h - the shared declarations of the check `failures.single`. The check fails
+ * one part at a time, such as a switch, and reports the effect on each VM.
  *
  * check_failures.c chooses the failures, failure_trial.c tries each of them, and failure_table.c
  * reports the results.

@@ -1,10 +1,11 @@
-/* search/fuzz/archive/archive_json.c - stores an archive in the results of a search.
+/* search/fuzz/archive/archive_json.c - stores a search's archive of promising plans in its JSON
+ * results, and merges a stored archive back in.
  *
- * It is a list of strings, each of which has a checksum, a blank, and a list in JSON:
+ * The stored archive is a list of strings. Each has a checksum, a blank, and a list in JSON:
  *
  *     [version, noted, entries, root step, root number, is settled, items, faults]
  *
- * There is one for each plan, and one with empty items for the entries without a plan. */
+ * There is one string for each plan, and one with empty items for the entries that have no plan. */
 #include "search/fuzz/archive/archive.h"
 
 #include "sim/basics.h"
@@ -121,7 +122,8 @@ static bool read_entry(struct archive *archive, json_t *list, struct archived_pl
     return true;
 }
 
-/* Reads a plan and its entries. A plan that this version cannot use leaves them without one. */
+/* Reads a plan and its entries, and returns false if they are malformed. If this version cannot use the
+ * plan's faults, the entries are kept without a plan. */
 static bool read_plan(struct archive *archive, json_t *list)
 {
     int version = 0, step = 0, is_settled = 0;

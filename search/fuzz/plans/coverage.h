@@ -1,5 +1,6 @@
-/* search/fuzz/plans/coverage.h - the features that plans have reached, and the choice of
- * parents for mutation.
+/* search/fuzz/plans/coverage.h - steers a search toward rare behaviour. It counts the plans that have
+ * reached each *feature*, such as a coverage mark or a kind of record. A plan that reached a rare
+ * feature becomes a *parent*, which the search mutates into new plans.
  *
  *  C1. Features are sorted by kind and name, so nothing depends on the compiler or the linker.
  *  C2. Each feature keeps one plan as a parent for mutation: the latest plan that reached it

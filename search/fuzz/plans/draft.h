@@ -138,14 +138,16 @@ struct draft {
     enum call_fault_kind fault_kind;
     enum segment_fault_kind segment_fault_kind; /* Used instead at a segment. */
     enum guest_fault_kind guest_fault_kind;     /* Used instead in a world with servers. */
-    uint32_t variant;        /* Of that fault; it grows by one with each try at a kind of point. */
+    /* The variant of the fault. It grows by one with each try at a kind of point. */
+    uint32_t variant;
     enum server_shape shape; /* The step adds the faults of this shape instead of random ones. */
-    uint32_t
-        rival; /* Unless this is 0, the shape takes this rival for the leader; the first is 1. */
+    /* Which other candidate for the leader the shape strikes, from 1; 0 for the presumed leader. */
+    uint32_t rival;
     uint32_t successor; /* The VM that has taken over in the run of the parent. */
-    sim_time outage_ns; /* So long an outage outlasts the leader's lease; 0 if that is unknown. */
-    uint32_t command;   /* That of SHAPE_COMMAND, as servers_command counts. */
-    struct single_fault single;          /* The fault of SHAPE_SINGLE_FAULT. */
+    /* The length of an outage that outlasts the leader's lease; 0 if unknown. */
+    sim_time outage_ns;
+    uint32_t command;           /* The command of SHAPE_COMMAND, as an index for servers_command. */
+    struct single_fault single; /* The fault of SHAPE_SINGLE_FAULT. */
     struct server_connection connection; /* The connection of SHAPE_RESET. */
     bool is_of_walk;                     /* Further plans will fork at the same instant. */
     bool studies_event;            /* The run measures its fault or command (server_pairs.h, Q2). */
@@ -154,7 +156,7 @@ struct draft {
     bool only_preempts;            /* The step preempts threads instead of adding random faults. */
     bool cuts_early;    /* The step cuts the power before the window instead (servers.h, V11). */
     bool parts_servers; /* The random faults begin with a partition between servers. */
-    bool fails_storage; /* They begin with an outage between a guest and its LUN. */
+    bool fails_storage; /* The random faults begin with an outage between a guest and its LUN. */
     /* Only for a draft without a parent: the servers sync their disks when the window begins
      * (servers.h, V9), and the plan's run measures the window that follows. */
     bool starts_settled, measures_window;

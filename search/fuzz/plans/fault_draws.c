@@ -1,4 +1,7 @@
-/* search/fuzz/plans/fault_draws.c - draws one fault: its kind, target, start and duration. */
+/* search/fuzz/plans/fault_draws.c - draws one fault: its kind, target, start and duration.
+ *
+ * The kind comes from the plan's *swarm*, a random choice and weighting of the catalog's rows. The
+ * start is often aimed, for example at a step of a migration, or at the recovery from an earlier fault. */
 #include "search/fuzz/plans/planner.h"
 
 #include "language/timeline/scenario_timeline.h"

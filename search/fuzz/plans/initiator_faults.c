@@ -21,7 +21,8 @@ struct path {
     uint32_t guest_network, portal_network;
 };
 
-/* Sets the path's end to a random LUN or share that is presented to guests, and returns those. */
+/* Sets the path's end to a random LUN or share that is presented to guests, and returns the VMs of
+ * those guests. */
 static struct scenario_parts draw_storage(struct planner *p, struct path *path)
 {
     struct scenario_parts vms = {0};

@@ -78,8 +78,9 @@ void planner_add_order(struct planner *p, sim_time at)
     add_order_about(p, at, (struct scenario_part){SCENARIO_NO_PART, 0});
 }
 
-/* Adds an order that starts with the plan's last one, or a moment after `at`, its start. Half of
- * these orders concern the same part (P16). Returns the new order's start. */
+/* Adds an order that competes with the plan's last order, which starts at `at`. The new order starts at
+ * the same time or just after, and in half of the cases concerns the same part (plan.h, P16). Returns
+ * the new order's start. */
 static sim_time add_rival(struct planner *p, sim_time at)
 {
     struct scenario_part part = {SCENARIO_NO_PART, 0};

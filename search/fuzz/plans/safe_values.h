@@ -1,5 +1,6 @@
-/* search/fuzz/plans/safe_values.h - lists the values that a row of the schema declares as safe
- * (language/schema.h, K5). */
+/* search/fuzz/plans/safe_values.h - lists the values that a search may give to a key of the scenario.
+ * The field `safe` of the key's row declares them (language/schema.h, K5). For example, "1|4" stands
+ * for two values, and SCHEMA_ANY for every choice but the default. */
 #ifndef ORRERY_SEARCH_SAFE_VALUES_H
 #define ORRERY_SEARCH_SAFE_VALUES_H
 
@@ -10,7 +11,8 @@ bool safe_values_are(const struct schema_key *key, const char *special);
 /* Returns how many values can be drawn for the key, which may be none. SCHEMA_ANY leaves out the
  * default, which all other plans have. Names of parts come from `scenario`. */
 uint32_t safe_value_count(const struct schema_key *key, const struct scenario *scenario);
-/* Returns one of them as YAML, which further keys may follow. */
+/* Returns the value with this index as YAML. The text may go on with further keys that belong with the
+ * value. */
 const char *safe_value(struct arena *arena, const struct schema_key *key,
                        const struct scenario *scenario, uint32_t index);
 

@@ -8,9 +8,9 @@
 #include "search/fuzz/plans/plan.h"
 
 enum server_fault_trait {
-    KIND_STOPS_SERVICES = 1 << 0, /* They start again when it ends, and recover. */
+    KIND_STOPS_SERVICES = 1 << 0, /* The services start again when the fault ends, and recover. */
     KIND_STOPS_GUEST = 1 << 1,
-    KIND_IS_SILENCE = 1 << 2, /* Others notice it only by a timeout, so it outlasts the lease. */
+    KIND_IS_SILENCE = 1 << 2, /* Peers notice only a timeout, so it outlasts the lease. */
     KIND_HARMS_DATA = 1 << 3, /* It loses or refuses writes. */
     KIND_NEEDS_SERVICES = 1 << 4,
     KIND_NEEDS_DISK = 1 << 5,
@@ -22,10 +22,11 @@ enum server_fault_trait {
 struct server_fault_kind {
     const char *name;
     const char *row;         /* The row of the catalog that strikes one member. */
-    const char *row_for_all; /* The one that strikes all, or NULL. */
+    const char *row_for_all; /* The row that strikes all members, or NULL. */
     uint32_t traits;
-    /* From 1 to 4, how soon the kind is tried in each part of a pair; 0 for never. A good event leaves
-     * unusual state behind, and a good fault makes a server depend on its state. */
+    /* A pair (server_pairs.h) is an event followed by a fault. These weights, from 1 to 4, say how soon
+     * the kind is tried in each role; 0 means never. A good event leaves unusual state behind, and a
+     * good fault makes a server depend on its state. */
     uint32_t event_weight, fault_weight;
 };
 

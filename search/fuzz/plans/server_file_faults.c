@@ -2,7 +2,8 @@
 
 #include "language/timeline/fallible_calls.h"
 
-/* ENOSPC is drawn less often, since it spares the writes within a file. */
+/* Draws the row that fails this operation, or NULL for no such row. ENOSPC is drawn less often than an
+ * I/O error, since it spares the writes within a file. */
 static const char *draw_error(struct planner *p, enum file_operation operation)
 {
     if (operation == FILE_OP_NONE || one_in(p, 4)) {

@@ -9,8 +9,9 @@
 
 #include "search/fuzz/plans/planner.h"
 
-/* Returns the name of such a row for a fault of this kind at the point, or NULL if the fault is to be
- * one of the disk or the machine. Successive values of `variant` cycle through the rows of a power cut. */
+/* Chooses the catalog's row for a fault of this kind at the point, and returns the row's name, such as
+ * "sync-fails-at-call". Returns NULL if the caller should fail the whole disk or machine instead.
+ * Successive values of `variant` cycle through the rows of a power cut. */
 const char *planner_draw_file_fault(struct planner *p, const struct injection_point *point,
                                     enum guest_fault_kind kind, uint32_t variant);
 

@@ -1,4 +1,6 @@
-/* search/fuzz/plans/server_offers.c - adds the commands that services offer to a plan. */
+/* search/fuzz/plans/server_offers.c - adds administrative commands to a plan, such as a compaction
+ * shortly before a power cut. A service lists the commands that a search may run; each is an *offer*,
+ * and may have an `undo`. */
 #include "search/fuzz/plans/planner.h"
 
 #include "language/vms/scenario_images.h"
@@ -10,6 +12,7 @@
 /* In a study or a pair, an undo comes this long after its command. */
 #define UNDO_DELAY_NS (2 * SIM_S)
 
+/* Returns the offer that an injection runs, or NULL if the injection is no command. */
 static const struct scenario_offer *offer_of(const struct planner *p,
                                              const struct injection *injection)
 {

@@ -1,5 +1,6 @@
-/* search/fuzz/plans/server_partitions.c - plans that part the network between servers. Replicated
- * software makes its hardest decisions when members run on without hearing each other. */
+/* search/fuzz/plans/server_partitions.c - adds a network partition between servers to a plan, for
+ * example one that cuts the leader off for 20 s. A power cut, repetitions or another fault may follow.
+ * Replicated software makes its hardest decisions when members run on without hearing each other. */
 #include "search/fuzz/plans/planner.h"
 
 #include "language/vms/scenario_vms.h"
@@ -32,8 +33,8 @@ static uint32_t draw_server_node(struct planner *p, uint32_t except)
     return chosen;
 }
 
-/* Draws a partition of the member on `node`. The row `partition` parts two members, between which
- * the others are a bridge. */
+/* Draws a partition of the member on `node`. The row `partition` separates only two members, which both
+ * still reach the others. */
 static struct injection draw_partition(struct planner *p, uint32_t node)
 {
     static const char *const shapes[] = {"server-isolated", "server-isolated", "server-cut-off",

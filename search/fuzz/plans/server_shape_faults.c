@@ -1,5 +1,7 @@
-/* search/fuzz/plans/server_shape_faults.c - adds the faults of a shape (server_shapes.h) or of the
- * walk (server_walk.h) to a plan. */
+/* search/fuzz/plans/server_shape_faults.c - adds the faults of a search's systematic plans among
+ * servers. Such a plan has a fixed pattern, its *shape*, such as "cut off the leader"
+ * (server_shapes.h), or a single fault of the walk (server_walk.h). If the pattern does not fit the
+ * world, the plan gets random faults instead. */
 #include "search/fuzz/plans/planner.h"
 
 #include "checks/judge/servers/judge_recovery.h"
@@ -67,7 +69,7 @@ static bool strike(struct planner *p, const char *name, uint32_t vm, struct inje
     return p->plan.count > before;
 }
 
-/* Does the same, and notes the absence in the plan. */
+/* Works like strike, and also notes in the plan when the server is absent. */
 static bool take_away(struct planner *p, const char *name, uint32_t vm, struct injection fault)
 {
     if (!strike(p, name, vm, fault)) {
@@ -101,7 +103,8 @@ static sim_time third_of_rest(const struct planner *p)
     return min_i64(roundup(max_i64((p->plan.window_ns - p->from) / 3, 1), SIM_MS), THIRD_NS_MAX);
 }
 
-/* A write for which nobody waits is mostly done before the answer has left, unless the disk is slow. */
+/* Slows the server's disk, and then cuts the power. This exposes a server that answers before its write
+ * is durable; a fast disk would mostly finish the write first. */
 static bool cut_power_of_slow_disk(struct planner *p, uint32_t vm)
 {
     if (vm == SIM_NONE || p->scenario->vms[vm].disks[0].on.kind != SCENARIO_DISK) {

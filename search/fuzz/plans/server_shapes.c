@@ -18,7 +18,7 @@ struct stage {
     sim_time from; /* They fork together, so that the window is simulated only once. */
     struct draft *drafts;
     uint32_t count;
-    uint32_t rival; /* That of the next draft. */
+    uint32_t rival; /* The `rival` that the next draft gets. */
 };
 
 sim_time server_shapes_outage(const struct server_shapes *shapes)
@@ -59,7 +59,7 @@ bool server_shapes_follow(const struct server_shapes *shapes, struct draft *out)
 }
 
 /* Adds the draft to the stage, if the rules allow faults of the family. */
-static void add(struct stage *stage, enum catalog_family family, struct draft draft)
+static void add_draft(struct stage *stage, enum catalog_family family, struct draft draft)
 {
     if (plan_rules_allow(stage->shapes->rules, family)) {
         SIM_ASSERT(stage->count < SHAPES_STAGE_MAX);
@@ -77,14 +77,14 @@ static void add_shape(struct stage *stage, enum catalog_family family, enum serv
                       sim_time outage_ns)
 {
     const bool takes_leader = shape == SHAPE_LEADER_CUT_OFF || shape == SHAPE_LEADER_KILLED;
-    add(stage, family,
-        (struct draft){.step = DRAFT_FAULTS,
-                       .from = stage->from,
-                       .shape = shape,
-                       .rival = stage->rival,
-                       .outage_ns = outage_ns,
-                       .watches_takeover =
-                           takes_leader && stage->shapes->rules->servers.is_replicated});
+    add_draft(stage, family,
+              (struct draft){.step = DRAFT_FAULTS,
+                             .from = stage->from,
+                             .shape = shape,
+                             .rival = stage->rival,
+                             .outage_ns = outage_ns,
+                             .watches_takeover =
+                                 takes_leader && stage->shapes->rules->servers.is_replicated});
 }
 
 /* Adds the shapes that need no lease. The partition comes before the power cut if the leader is sure. */
@@ -103,7 +103,7 @@ static void add_first_shapes(struct stage *stage)
     }
 }
 
-/* Cuts off each rival of a guessed leader, if the others have not missed that one (H2). */
+/* Cuts off each other candidate for the leader, if nobody took over from the guessed leader (H2). */
 static void add_rival_partitions(struct stage *stage)
 {
     const struct server_shapes *shapes = stage->shapes;
@@ -154,12 +154,12 @@ static void add_successor_fault(struct stage *stage)
 static void add_commands(struct stage *stage)
 {
     for (uint32_t i = 0; i < stage->shapes->rules->servers.command_count; i++) {
-        add(stage, FAMILY_ADMIN,
-            (struct draft){.step = DRAFT_FAULTS,
-                           .from = stage->from,
-                           .shape = SHAPE_COMMAND,
-                           .rival = stage->rival,
-                           .command = i});
+        add_draft(stage, FAMILY_ADMIN,
+                  (struct draft){.step = DRAFT_FAULTS,
+                                 .from = stage->from,
+                                 .shape = SHAPE_COMMAND,
+                                 .rival = stage->rival,
+                                 .command = i});
     }
 }
 

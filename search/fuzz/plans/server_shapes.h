@@ -30,7 +30,7 @@ struct server_shapes {
     sim_time lease_ns;          /* The longest that a plan has shown, or 0. */
     const struct draft *parent; /* The latest plan of H3, or NULL. */
     uint32_t successor;
-    uint32_t rival; /* That of the first draft that has shown a takeover. */
+    uint32_t rival; /* The `rival` of the first draft that has shown a takeover. */
 };
 
 /* Writes the drafts of the next stage, whose parent is `world`, and returns their number. That is 0

@@ -1,5 +1,7 @@
-/* search/fuzz/plans/settings.h - stress settings, which are added to a world to expose bugs: keys
- * from the rows of the schema (drawn_keys.h), and further parts (added_parts.h).
+/* search/fuzz/plans/settings.h - varies the configuration of a scenario at random, so that a search
+ * reaches bugs that the defaults hide. For example, some worlds get volumes that are too small for
+ * their files. These *stress settings* are keys of the schema (drawn_keys.h) and further parts
+ * (added_parts.h).
  *
  *  H1. The settings are determined by the plan's seed, so a mutated plan has the same settings
  *      as its parent.

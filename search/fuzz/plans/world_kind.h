@@ -1,8 +1,10 @@
-/* search/fuzz/plans/world_kind.h - what a search does differently in each kind of world.
+/* search/fuzz/plans/world_kind.h - the differences between a search of a cluster and a search of real
+ * servers.
  *
  * The software under test is either the node software of a cluster, or servers in guests that boot
- * images (servers.h). Other code does not ask which of them a world has. It calls a function of the
- * world's kind, or reads one of its properties. */
+ * images (servers.h). For example, a cluster's runs are cheap, so its plans get many faults and long
+ * outages. The table `world_kinds` holds such differences as functions and flags, so that other code
+ * need not ask which kind of world it has. */
 #ifndef ORRERY_SEARCH_WORLD_KIND_H
 #define ORRERY_SEARCH_WORLD_KIND_H
 
@@ -28,9 +30,9 @@ struct world_kind {
     uint32_t (*row_weight)(const struct catalog_row *row);
     sim_time (*draw_start)(struct planner *p);
     sim_time (*draw_duration)(struct planner *p);
-    sim_time (*draw_aimed_duration)(struct planner *p); /* for the faults of P7 and P8 */
-    /* Return whether a fault is useless: `next` before it is added, or any in the plan as it was
-     * loaded. Both may be NULL. */
+    sim_time (*draw_aimed_duration)(struct planner *p); /* For aimed faults (plan.h, P7 and P8). */
+    /* `is_futile` returns whether adding the fault `next` would be useless, and `has_futile_item`
+     * whether the loaded plan has a useless fault. Both may be NULL. */
     bool (*is_futile)(const struct planner *p, const struct injection *next);
     bool (*has_futile_item)(const struct planner *p, const struct scenario *loaded);
 

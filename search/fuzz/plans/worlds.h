@@ -1,5 +1,6 @@
-/* search/fuzz/plans/worlds.h - the worlds that the `ranges` of a scenario describe. A scenario
- * without ranges has one world. */
+/* search/fuzz/plans/worlds.h - draws the variants of a scenario that its `ranges` allow. Each variant
+ * is a *world*. For example, a range of 2..4 nodes gives three worlds. A scenario without ranges has
+ * one world. */
 #ifndef ORRERY_SEARCH_WORLDS_H
 #define ORRERY_SEARCH_WORLDS_H
 

@@ -31,9 +31,10 @@ struct neighbour {
 };
 
 /* Returns a number from `low` to `high`, both included. */
-static int64_t draw(struct neighbour *n, int64_t low, int64_t high)
+static int64_t draw(struct neighbour *neighbour, int64_t low, int64_t high)
 {
-    return low + (int64_t)chance_below_uncounted(n->chance, n->draws++, (uint64_t)(high - low) + 1);
+    return low + (int64_t)chance_below_uncounted(neighbour->chance, neighbour->draws++,
+                                                 (uint64_t)(high - low) + 1);
 }
 
 static void set_text(struct yaml_node *node, const char *text)
@@ -42,30 +43,34 @@ static void set_text(struct yaml_node *node, const char *text)
     node->length = (uint32_t)strlen(text);
 }
 
-static void put_number(struct neighbour *n, struct yaml_node *map, const char *key, int64_t number)
+static void put_number(struct neighbour *neighbour, struct yaml_node *map, const char *key,
+                       int64_t number)
 {
     yaml_tree_put(map, key, (struct source_place){0},
-                  sketch_parse(n->sketch, arena_print(&n->sketch->arena, "%" PRId64, number)));
+                  sketch_parse(neighbour->sketch,
+                               arena_print(&neighbour->sketch->arena, "%" PRId64, number)));
 }
 
 /* ---- instants (N2, N3) ---- */
 
-static bool stays(const struct yaml_node *item)
+/* Returns whether an item is the same in all neighbours (N6). */
+static bool is_fixed_item(const struct yaml_node *item)
 {
     const char *name = plan_item_name(item);
     return strcmp(name, SERVERS_SYNC_ITEM) == 0 || strcmp(name, SKETCH_SCHEDULE) == 0;
 }
 
-/* Returns the count of operations that a condition awaits, or 0. `condition` may be NULL. */
-static int64_t awaited_count(struct neighbour *n, const struct yaml_node *condition)
+/* Returns N for a condition `WORKLOAD.acknowledged >= N` or `WORKLOAD.operations >= N`, and otherwise
+ * 0. `condition` may be NULL. */
+static int64_t awaited_count(struct neighbour *neighbour, const struct yaml_node *condition)
 {
     if (condition == NULL) {
         return 0;
     }
     struct diagnostics *ignored = diagnostics_new();
     (void)diagnostics_add_source(ignored, SOURCE_FILE, "", "", 0);
-    const struct expression *parsed = expression_parse(&n->sketch->arena, ignored, condition->text,
-                                                       (struct source_place){0}, false);
+    const struct expression *parsed = expression_parse(
+        &neighbour->sketch->arena, ignored, condition->text, (struct source_place){0}, false);
     diagnostics_free(ignored);
 
     const struct expression_node *root = parsed != NULL ? parsed->root : NULL;
@@ -79,15 +84,17 @@ static int64_t awaited_count(struct neighbour *n, const struct yaml_node *condit
                : 0;
 }
 
-/* Draws the step of all counts. It is sometimes far back, for software that has become slower, but
- * moves nothing before the second operation or an item that stays. */
-static int64_t draw_step(struct neighbour *n)
+/* Draws the step by which all counts move (N2). It is usually small, but sometimes goes far back, for
+ * software that has become slower. No count moves below 2. If the finding has a fixed item, no count
+ * moves back at all, so that no fault overtakes that item. */
+static int64_t draw_step(struct neighbour *neighbour)
 {
     int64_t lowest = INT32_MAX;
     int64_t floor = 2;
-    for (struct yaml_node *item = NULL; (item = plan_items_next(n->sketch->root, item)) != NULL;) {
-        const int64_t count = awaited_count(n, plan_item_trigger(item).condition);
-        if (stays(item)) {
+    for (struct yaml_node *item = NULL;
+         (item = plan_items_next(neighbour->sketch->root, item)) != NULL;) {
+        const int64_t count = awaited_count(neighbour, plan_item_trigger(item).condition);
+        if (is_fixed_item(item)) {
             floor = INT32_MAX;
         } else if (count > 0) {
             lowest = MIN(lowest, count);
@@ -95,70 +102,73 @@ static int64_t draw_step(struct neighbour *n)
     }
 
     const int64_t room = MAX(lowest - floor, 0);
-    switch (draw(n, 0, 3)) {
+    switch (draw(neighbour, 0, 3)) {
     case 0:
         return 0;
     case 1:
-        return draw(n, -room, 0);
+        return draw(neighbour, -room, 0);
     default:
-        return draw(n, -MIN(room, STEP_MAX), STEP_MAX);
+        return draw(neighbour, -MIN(room, STEP_MAX), STEP_MAX);
     }
 }
 
-static void move_start(struct neighbour *n, struct plan_trigger trigger, int64_t step)
+/* Adds `step` to the count that a trigger waits for, and draws a new time or delay for it (N2). */
+static void move_start(struct neighbour *neighbour, struct plan_trigger trigger, int64_t step)
 {
-    const int64_t count = awaited_count(n, trigger.condition);
+    const int64_t count = awaited_count(neighbour, trigger.condition);
     const char *condition = trigger.condition != NULL ? trigger.condition->text : NULL;
     if (condition != NULL && count > 0) {
         set_text(trigger.condition,
-                 arena_print(&n->sketch->arena, "%.*s= %" PRId64, (int)strcspn(condition, "="),
-                             condition, count + step));
+                 arena_print(&neighbour->sketch->arena, "%.*s= %" PRId64,
+                             (int)strcspn(condition, "="), condition, count + step));
     }
 
     if (trigger.time != NULL) {
         const int64_t us = trigger.time_ns / SIM_US;
         const int64_t spread = count > 0 ? us : us / 4;
         set_text(trigger.time,
-                 sketch_time(n->sketch, draw(n, us - spread, us + spread + JITTER_US) * SIM_US));
+                 sketch_time(neighbour->sketch,
+                             draw(neighbour, us - spread, us + spread + JITTER_US) * SIM_US));
     }
 }
 
-static void choose_other_call(struct neighbour *n, struct yaml_node *item,
+static void choose_other_call(struct neighbour *neighbour, struct yaml_node *item,
                               struct yaml_node *pattern)
 {
     const int64_t nth = MAX(plan_items_quantity(yaml_tree_get(item, "nth"), QUANTITY_COUNT), 1);
-    if (draw(n, 0, 1) == 0) {
-        put_number(n, item, "nth", draw(n, 1, nth + NTH_SPREAD));
+    if (draw(neighbour, 0, 1) == 0) {
+        put_number(neighbour, item, "nth", draw(neighbour, 1, nth + NTH_SPREAD));
     }
-    if (draw(n, 0, 3) == 0) {
+    if (draw(neighbour, 0, 3) == 0) {
         yaml_tree_remove(pattern, "object");
     }
 }
 
 /* ---- random numbers (N4) ---- */
 
-static void prolong_preemption(struct neighbour *n, const struct yaml_node *fault)
+static void prolong_preemption(struct neighbour *neighbour, const struct yaml_node *fault)
 {
     struct yaml_node *duration = yaml_tree_get(fault, "for");
     const int64_t ms = plan_items_quantity(duration, QUANTITY_TIME) / SIM_MS;
     if (yaml_tree_get(fault, "preempt") != NULL && ms > 0) {
-        set_text(duration, sketch_time(n->sketch, draw(n, ms, PREEMPTION_FACTOR * ms) * SIM_MS));
+        set_text(duration, sketch_time(neighbour->sketch,
+                                       draw(neighbour, ms, PREEMPTION_FACTOR * ms) * SIM_MS));
     }
 }
 
-/* Gives each `reseed` another seed. If there is none, it adds one at the first fault's anchor. Returns
- * false if there is no anchor either. */
-static bool reseed(struct neighbour *n)
+/* Gives each `reseed` another seed. If the finding has none, adds one with the condition of the first
+ * fault that has a condition. Returns false if no fault has one either. */
+static bool reseed(struct neighbour *neighbour)
 {
-    struct sketch *sketch = n->sketch;
+    struct sketch *sketch = neighbour->sketch;
     const struct yaml_node *anchor = NULL;
     bool has_reseed = false;
     for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
-        struct yaml_node *own = yaml_tree_get(item, "reseed");
-        if (yaml_tree_get(own, "seed") != NULL) {
-            put_number(n, own, "seed", draw(n, 1, SEED_MAX));
+        struct yaml_node *action = yaml_tree_get(item, "reseed");
+        if (yaml_tree_get(action, "seed") != NULL) {
+            put_number(neighbour, action, "seed", draw(neighbour, 1, SEED_MAX));
         }
-        has_reseed |= own != NULL;
+        has_reseed |= action != NULL;
         if (anchor == NULL && yaml_tree_get(item, "fault") != NULL) {
             anchor = plan_item_trigger(item).condition;
         }
@@ -167,7 +177,7 @@ static bool reseed(struct neighbour *n)
     if (!has_reseed && anchor != NULL) {
         struct yaml_node *item = sketch_inject(sketch, "{when: x, reseed: {}, as: fuzz-seed}");
         set_text(yaml_tree_get(item, "when"), anchor->text);
-        put_number(n, yaml_tree_get(item, "reseed"), "seed", draw(n, 1, SEED_MAX));
+        put_number(neighbour, yaml_tree_get(item, "reseed"), "seed", draw(neighbour, 1, SEED_MAX));
     }
     return has_reseed || anchor != NULL;
 }
@@ -201,7 +211,7 @@ static const char *peer_name(const struct scenario *scenario, const char *name, 
     return NULL;
 }
 
-/* Replaces the machines in a node and below it, also in names such as `node1/lan`. */
+/* Replaces each server and host that a YAML tree names by its peer, also in names such as `node1/lan`. */
 static void rotate(struct sketch *sketch, const struct scenario *scenario, struct yaml_node *node,
                    uint32_t turns)
 {
@@ -226,7 +236,7 @@ static void exchange_roles(struct sketch *sketch, uint32_t turns)
     struct yaml_node *before = sketch_save(sketch);
     for (struct yaml_node *item = NULL;
          scenario != NULL && (item = plan_items_next(sketch->root, item)) != NULL;) {
-        if (!stays(item)) {
+        if (!is_fixed_item(item)) {
             rotate(sketch, scenario, item, turns);
         }
     }
@@ -241,23 +251,24 @@ static void exchange_roles(struct sketch *sketch, uint32_t turns)
 
 bool neighbour_make(struct sketch *sketch, uint32_t number)
 {
-    struct neighbour n = {.sketch = sketch, .chance = chance_key(number, "finding.neighbour", "")};
-    const int64_t step = draw_step(&n);
+    struct neighbour neighbour = {.sketch = sketch,
+                                  .chance = chance_key(number, "finding.neighbour", "")};
+    const int64_t step = draw_step(&neighbour);
     for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
         const struct plan_trigger trigger = plan_item_trigger(item);
-        if (stays(item) || sketch_is_undo(item)) {
+        if (is_fixed_item(item) || sketch_is_undo(item)) {
             continue;
         }
-        move_start(&n, trigger, step);
-        prolong_preemption(&n, yaml_tree_get(item, "fault"));
+        move_start(&neighbour, trigger, step);
+        prolong_preemption(&neighbour, yaml_tree_get(item, "fault"));
         if (trigger.map != item) {
-            choose_other_call(&n, item, trigger.map);
+            choose_other_call(&neighbour, item, trigger.map);
         }
     }
 
-    const bool is_reseeded = reseed(&n);
+    const bool is_reseeded = reseed(&neighbour);
     if (!is_reseeded) {
-        put_number(&n, sketch->root, "seed", draw(&n, 1, SEED_MAX));
+        put_number(&neighbour, sketch->root, "seed", draw(&neighbour, 1, SEED_MAX));
     }
     exchange_roles(sketch, number - 1);
     return is_reseeded;
@@ -267,7 +278,7 @@ bool neighbour_make(struct sketch *sketch, uint32_t number)
 
 static bool make_later(struct sketch *sketch, uint32_t number)
 {
-    struct neighbour n = {.sketch = sketch};
+    struct neighbour neighbour = {.sketch = sketch};
     int64_t step = STEP_MAX + 1;
     for (uint32_t i = 0; i < number; i++) {
         step += step / 2;
@@ -276,10 +287,10 @@ static bool make_later(struct sketch *sketch, uint32_t number)
     bool has_count = false;
     for (struct yaml_node *item = NULL; (item = plan_items_next(sketch->root, item)) != NULL;) {
         struct plan_trigger trigger = plan_item_trigger(item);
-        if (!stays(item) && !sketch_is_undo(item)) {
-            has_count |= awaited_count(&n, trigger.condition) > 0;
+        if (!is_fixed_item(item) && !sketch_is_undo(item)) {
+            has_count |= awaited_count(&neighbour, trigger.condition) > 0;
             trigger.time = NULL;
-            move_start(&n, trigger, step);
+            move_start(&neighbour, trigger, step);
         }
     }
     return has_count;
@@ -304,15 +315,16 @@ static bool is_fault_of_its_own(const struct yaml_node *item)
 }
 
 /* Returns one of the added items that pass the test, or NULL. */
-static const struct yaml_node *draw_item(struct neighbour *n,
+static const struct yaml_node *draw_item(struct neighbour *neighbour,
                                          bool (*test)(const struct yaml_node *))
 {
     const struct yaml_node *chosen = NULL;
     int64_t seen = 0;
-    for (struct yaml_node *item = NULL; (item = plan_items_next(n->sketch->root, item)) != NULL;) {
+    for (struct yaml_node *item = NULL;
+         (item = plan_items_next(neighbour->sketch->root, item)) != NULL;) {
         if (test(item)) {
             seen++;
-            if (draw(n, 1, seen) == 1) {
+            if (draw(neighbour, 1, seen) == 1) {
                 chosen = item;
             }
         }
@@ -322,15 +334,15 @@ static const struct yaml_node *draw_item(struct neighbour *n,
 
 /* Adds an item with the fault `outage`. It begins during the fault `first`, and lasts beyond the recovery from it.
  * On the same server, it begins during that recovery. Returns the new item. */
-static struct yaml_node *add_outage(struct neighbour *n, const struct yaml_node *outage,
+static struct yaml_node *add_outage(struct neighbour *neighbour, const struct yaml_node *outage,
                                     const struct yaml_node *first, bool is_same_server)
 {
-    struct sketch *sketch = n->sketch;
+    struct sketch *sketch = neighbour->sketch;
     const struct yaml_node *length = yaml_tree_get(yaml_tree_get(first, "fault"), "for");
     const int64_t length_ms = plan_items_quantity(length, QUANTITY_TIME) / SIM_MS;
-    int64_t delay_ms = draw(n, 0, length_ms);
+    int64_t delay_ms = draw(neighbour, 0, length_ms);
     if (is_same_server) {
-        delay_ms = length_ms + draw(n, 1, RECOVERY_MS);
+        delay_ms = length_ms + draw(neighbour, 1, RECOVERY_MS);
     }
 
     struct yaml_node *item =
@@ -346,9 +358,10 @@ static struct yaml_node *add_outage(struct neighbour *n, const struct yaml_node 
 
 static bool make_harder(struct sketch *sketch, uint32_t number)
 {
-    struct neighbour n = {.sketch = sketch, .chance = chance_key(number, "finding.harder", "")};
-    const struct yaml_node *outage = draw_item(&n, is_outage);
-    const struct yaml_node *first = draw_item(&n, is_fault_of_its_own);
+    struct neighbour neighbour = {.sketch = sketch,
+                                  .chance = chance_key(number, "finding.harder", "")};
+    const struct yaml_node *outage = draw_item(&neighbour, is_outage);
+    const struct yaml_node *first = draw_item(&neighbour, is_fault_of_its_own);
     struct scenario *scenario = sketch_load(sketch, NULL);
     if (outage == NULL || first == NULL || scenario == NULL) {
         scenario_free(scenario);
@@ -356,12 +369,12 @@ static bool make_harder(struct sketch *sketch, uint32_t number)
     }
 
     /* The peers take turns, and among them is the server itself. */
-    const char *own = yaml_flow_text(&sketch->arena, yaml_tree_get(outage, "fault"));
-    struct yaml_node *fault = sketch_parse(sketch, own);
+    const char *original = yaml_flow_text(&sketch->arena, yaml_tree_get(outage, "fault"));
+    struct yaml_node *fault = sketch_parse(sketch, original);
     rotate(sketch, scenario, fault, number);
-    const bool is_same_server = strcmp(own, yaml_flow_text(&sketch->arena, fault)) == 0;
+    const bool is_same_server = strcmp(original, yaml_flow_text(&sketch->arena, fault)) == 0;
 
-    struct yaml_node *item = add_outage(&n, fault, first, is_same_server);
+    struct yaml_node *item = add_outage(&neighbour, fault, first, is_same_server);
     yaml_tree_put(item, "as", (struct source_place){0},
                   sketch_parse(sketch, injection_unused_name(scenario, sketch)));
     scenario_free(scenario);

@@ -21,6 +21,7 @@ static void set_digest(struct yaml_patch *patch, const struct yaml_node *map, co
     }
 }
 
+/* Sets each `digest` in the file to the present digest of its image or of the prepared disks. */
 static void update_digests(struct yaml_patch *patch, const struct scenario *scenario)
 {
     char why[WHY_BYTES]; /* The finding has just run, so all that it uses can be opened. */
@@ -48,8 +49,8 @@ static const char *below(const char *folder, const char *path)
                : NULL;
 }
 
-/* Replaces the folder `project` with `up` in each path. `marked` is the same tree as `parent`, but
- * each of its paths has a prefix, which tells them from other texts. */
+/* Replaces the folder `project` with `up`, such as "../..", in each absolute path below `parent`.
+ * `marked` is a copy of that tree with a dot before each path, which tells paths from other texts. */
 static void shorten_paths(struct yaml_patch *patch, const struct yaml_node *parent,
                           const struct yaml_node *marked, const char *project, const char *up)
 {
@@ -73,16 +74,18 @@ static void shorten_paths(struct yaml_patch *patch, const struct yaml_node *pare
 static void make_paths_relative(struct yaml_patch *patch, const struct scenario *scenario)
 {
     char project[PATH_MAX];
-    char own[PATH_MAX];
-    const char *way = realpath(".", project) != NULL && realpath(scenario->directory, own) != NULL
-                          ? below(project, own)
-                          : NULL;
-    if (way == NULL || yaml_tree_get(yaml_tree_get(patch->root, "finding"), "scenario") != NULL) {
+    char finding_folder[PATH_MAX];
+    const char *subfolder =
+        realpath(".", project) != NULL && realpath(scenario->directory, finding_folder) != NULL
+            ? below(project, finding_folder)
+            : NULL;
+    if (subfolder == NULL ||
+        yaml_tree_get(yaml_tree_get(patch->root, "finding"), "scenario") != NULL) {
         return;
     }
 
-    const char *up = *way == '\0' ? "." : "..";
-    while (*way != '\0' && (way = strchr(way + 1, '/')) != NULL) {
+    const char *up = *subfolder == '\0' ? "." : "..";
+    while (*subfolder != '\0' && (subfolder = strchr(subfolder + 1, '/')) != NULL) {
         up = arena_print(patch->arena, "%s/..", up);
     }
     shorten_paths(patch, patch->root, portable_tree_below(patch->arena, scenario, "."), project,

@@ -1,6 +1,8 @@
-/* search/fuzz/regression/rewrite.h - updates the file of a finding in its place.
+/* search/fuzz/regression/rewrite.h - updates a saved finding, for example with the rate that `orrery
+ * test --rate` has measured.
  *
- * The file keeps all else that it has, and is replaced whole or not at all (base/whole_file.h). */
+ * The rest of the file's text stays as it is. The file is replaced whole or not at all
+ * (base/whole_file.h). */
 #ifndef ORRERY_SEARCH_REWRITE_H
 #define ORRERY_SEARCH_REWRITE_H
 
@@ -10,9 +12,10 @@
 /* Returns the present text of the scenario's file, or NULL if it is no text file. Free it. */
 char *rewrite_read(const struct scenario *scenario);
 
-/* Writes the statement into the scenario's file. With `anchors` it also writes those and the present
- * digests, and makes paths below the current folder relative. `tested` is what rewrite_read gave before
- * the runs; a file that has changed since is left alone. Returns false after a message. */
+/* Writes the statement into the scenario's file. Unless `anchors` is NULL, also writes the anchors and
+ * the present digests of the images, and makes paths below the current folder relative. `tested` is the
+ * text that rewrite_read returned before the runs; a file that has changed since is left alone. On
+ * failure, prints an error and returns false. */
 bool rewrite_finding(const struct scenario *scenario, const char *tested,
                      const struct statement *statement, const struct anchors *anchors);
 

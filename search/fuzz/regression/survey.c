@@ -58,7 +58,7 @@ static const char *trouble_of(const struct sketch *sketch, const struct trial *t
     }
 
     uint32_t faults = 0;
-    uint32_t idle = 0;
+    uint32_t idle_faults = 0;
     for (const struct yaml_node *item = NULL;
          (item = plan_items_next(sketch->root, item)) != NULL;) {
         if (has_caveat(trial, CAVEAT_UNSTARTED_FAULT, item)) {
@@ -66,19 +66,20 @@ static const char *trouble_of(const struct sketch *sketch, const struct trial *t
         }
         if (yaml_tree_get(item, "fault") != NULL && !sketch_is_undo(item)) {
             faults++;
-            idle += has_caveat(trial, CAVEAT_IDLE_FAULT, item);
+            idle_faults += has_caveat(trial, CAVEAT_IDLE_FAULT, item);
         }
     }
-    return faults > 0 && idle == faults ? "the faults affected nothing" : NULL;
+    return faults > 0 && idle_faults == faults ? "the faults affected nothing" : NULL;
 }
 
+/* Counts the result of a neighbour, and returns whether the survey goes on. */
 static bool count_neighbour(void *context, uint32_t index, const struct trial *trial)
 {
-    struct surveyor *s = context;
-    struct survey *counts = &s->counts;
-    const char *trouble = trouble_of(&s->sketch, trial);
+    struct surveyor *surveyor = context;
+    struct survey *counts = &surveyor->counts;
+    const char *trouble = trouble_of(&surveyor->sketch, trial);
     counts->runs = index + 1;
-    if (has_symptom(trial, s->goal.symptom)) {
+    if (has_symptom(trial, surveyor->goal.symptom)) {
         counts->failed++;
     } else if (trouble == NULL) {
         counts->passed++;
@@ -89,29 +90,30 @@ static bool count_neighbour(void *context, uint32_t index, const struct trial *t
         counts->other_failures += trial_failed(&trial->verdict) && !trial->verdict.timed_out;
     }
 
-    if (s->goal.passes > 0) {
-        return counts->failed == 0 && counts->passed < s->goal.passes;
+    if (surveyor->goal.passes > 0) {
+        return counts->failed == 0 && counts->passed < surveyor->goal.passes;
     }
     const uint32_t needed = decision_passes_needed(counts->failed, counts->failed + counts->passed);
-    return needed == 0 || needed > s->goal.cost_factor * counts->runs;
+    return needed == 0 || needed > surveyor->goal.cost_factor * counts->runs;
 }
 
 static void make_distant(void *context, uint32_t index, struct plan *plan)
 {
-    struct surveyor *s = context;
+    struct surveyor *surveyor = context;
     (void)plan;
-    (void)neighbour_make_distant(&s->sketch, s->counts.distant_kind, index + 1);
+    (void)neighbour_make_distant(&surveyor->sketch, surveyor->counts.distant_kind, index + 1);
 }
 
 static bool judge_distant(void *context, uint32_t index, const struct trial *trial)
 {
-    struct surveyor *s = context;
-    if (has_symptom(trial, s->goal.symptom)) {
-        s->counts.failing_distant = index + 1;
+    struct surveyor *surveyor = context;
+    if (has_symptom(trial, surveyor->goal.symptom)) {
+        surveyor->counts.failing_distant = index + 1;
         return false;
     }
     /* Once the faults come too late to start, those of the next later neighbour do so too. */
-    return s->counts.distant_kind != DISTANT_LATER || trouble_of(&s->sketch, trial) == NULL;
+    return surveyor->counts.distant_kind != DISTANT_LATER ||
+           trouble_of(&surveyor->sketch, trial) == NULL;
 }
 
 static bool has_distant_neighbours(const char *text, enum distant_kind kind)
@@ -124,16 +126,16 @@ static bool has_distant_neighbours(const char *text, enum distant_kind kind)
 }
 
 /* Runs the distant neighbours of the finding `text`, until one fails. */
-static void run_distant(struct surveyor *s, struct trial_runner *runner, const char *text)
+static void run_distant(struct surveyor *surveyor, struct trial_runner *runner, const char *text)
 {
     for (enum distant_kind kind = 0; kind < DISTANT_KINDS; kind++) {
-        if (s->counts.failing_distant == 0 && has_distant_neighbours(text, kind)) {
-            s->counts.distant_kind = kind;
-            (void)trial_run(runner, &(struct trial_batch){.sketch = &s->sketch,
+        if (surveyor->counts.failing_distant == 0 && has_distant_neighbours(text, kind)) {
+            surveyor->counts.distant_kind = kind;
+            (void)trial_run(runner, &(struct trial_batch){.sketch = &surveyor->sketch,
                                                           .count = NEIGHBOURS_DISTANT,
                                                           .edit = make_distant,
                                                           .done = judge_distant,
-                                                          .context = s});
+                                                          .context = surveyor});
         }
     }
 }
@@ -150,11 +152,11 @@ static bool may_share_start(struct sketch *sketch)
 
 struct survey survey_run(struct trial_runner *runner, const char *text, struct survey_goal goal)
 {
-    struct surveyor s = {.goal = goal};
-    sketch_from_text(&s.sketch, text, 0);
-    plan_items_mark(&s.sketch);
-    if (goal.runs_max > 0 && may_share_start(&s.sketch)) {
-        (void)booted_boot(runner, &s.sketch, SIM_NEVER);
+    struct surveyor surveyor = {.goal = goal};
+    sketch_from_text(&surveyor.sketch, text, 0);
+    plan_items_mark(&surveyor.sketch);
+    if (goal.runs_max > 0 && may_share_start(&surveyor.sketch)) {
+        (void)booted_boot(runner, &surveyor.sketch, SIM_NEVER);
     }
     if (runner->booted.run != NULL) {
         state_cache_catch_up(runner->booted.run);
@@ -165,18 +167,18 @@ struct survey survey_run(struct trial_runner *runner, const char *text, struct s
     const sim_time recovery_ns = runner->recovery_ns;
     const double cpu_before = runner->cpu_seconds;
     runner->recovery_ns = 0;
-    (void)trial_run(runner, &(struct trial_batch){.sketch = &s.sketch,
+    (void)trial_run(runner, &(struct trial_batch){.sketch = &surveyor.sketch,
                                                   .count = goal.runs_max,
                                                   .edit = make_neighbour,
                                                   .done = count_neighbour,
-                                                  .context = &s});
-    if (goal.tries_distant && s.counts.passed == goal.passes) {
-        run_distant(&s, runner, text);
+                                                  .context = &surveyor});
+    if (goal.tries_distant && surveyor.counts.passed == goal.passes) {
+        run_distant(&surveyor, runner, text);
     }
     runner->recovery_ns = recovery_ns;
-    s.counts.cpu_seconds = runner->cpu_seconds - cpu_before;
+    surveyor.counts.cpu_seconds = runner->cpu_seconds - cpu_before;
 
     booted_close(runner);
-    sketch_close(&s.sketch);
-    return s.counts;
+    sketch_close(&surveyor.sketch);
+    return surveyor.counts;
 }

@@ -1,8 +1,13 @@
-/* search/fuzz/regression/survey.h - runs the neighbours of a finding from one start, and counts them.
+/* search/fuzz/regression/survey.h - runs small variations of a finding, its *neighbours*
+ * (neighbours.h), and counts how many fail.
  *
- *  S1. A neighbour has failed if it has the finding's signature, whatever its cause.
- *  S2. It has passed if its verdict is PASS, all added items have started, and a fault among them has
- *      met something. Any other neighbour is evidence of nothing.
+ * A search measures the finding's rate this way, such as 6 failures in 10 neighbours. After a fix, a
+ * test runs neighbours until so many have passed that luck is an unlikely explanation (decision.h).
+ * Where they can, the neighbours share one boot of the guests.
+ *
+ *  S1. A neighbour has failed if it shows the finding's symptom, whatever the cause.
+ *  S2. A neighbour has passed if its verdict is PASS, all items that the search added have started, and
+ *      at least one of its faults had an effect. Any other neighbour counts neither way.
  *  S3. Neighbours count in the order of their numbers, so no result depends on the number of jobs. */
 #ifndef ORRERY_SEARCH_SURVEY_H
 #define ORRERY_SEARCH_SURVEY_H
@@ -16,7 +21,7 @@
 
 struct survey {
     uint32_t runs, failed, passed;
-    uint32_t other_failures;
+    uint32_t other_failures;          /* Neighbours that failed with another symptom. */
     uint32_t failing_distant;         /* The number of a distant neighbour that has failed, or 0. */
     enum distant_kind distant_kind;   /* The kind of the distant neighbours that ran last. */
     char trouble[FAILURE_TEXT_BYTES]; /* Why a neighbour did not count, or "". */
@@ -26,9 +31,11 @@ struct survey {
 struct survey_goal {
     const char *symptom;
     uint32_t runs_max;
-    /* If it is not 0, the survey ends with the first failure or after so many passes. */
+    /* For the test of a fix: the survey ends at the first failure, or after this many passes. A survey
+     * that measures a rate leaves it 0. */
     uint32_t passes;
-    /* Otherwise it ends once a fix would need at most this many times the neighbours so far. */
+    /* For measuring a rate: the survey ends once the rate is known so well that the test of a fix would
+     * need at most `cost_factor` times as many neighbours as have run. */
     uint32_t cost_factor;
     bool tries_distant; /* After those passes, the distant neighbours run too. */
 };

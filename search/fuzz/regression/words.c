@@ -24,7 +24,7 @@ static void add_rates(struct report_text *text, const struct finding_evidence *e
     }
 }
 
-/* Appends what a decision would take. */
+/* Appends what the user must run to learn whether the finding is fixed. */
 static void add_cost(struct report_text *text, const struct finding_evidence *evidence,
                      const struct survey *survey)
 {
@@ -41,6 +41,7 @@ static void add_cost(struct report_text *text, const struct finding_evidence *ev
     }
 }
 
+/* Appends how many neighbours counted neither as passed nor as failed, and why. */
 static void add_uncounted(struct report_text *text, const struct survey *survey)
 {
     const uint32_t uncounted = survey->runs - survey->failed - survey->passed;

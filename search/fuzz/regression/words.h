@@ -1,4 +1,6 @@
-/* search/fuzz/regression/words.h - the sentences about the rate and the test of a finding. */
+/* search/fuzz/regression/words.h - writes the sentences that say how reliably a finding fails and
+ * whether it is fixed, such as "6 of 10 neighbours failed before, and 0 of 12 now". A neighbour is a
+ * small variation of the finding (neighbours.h). */
 #ifndef ORRERY_SEARCH_WORDS_H
 #define ORRERY_SEARCH_WORDS_H
 

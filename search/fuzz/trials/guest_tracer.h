@@ -1,11 +1,14 @@
-/* search/fuzz/trials/guest_tracer.h - a tracer that lists the injection points inside
- * the servers of one run. It changes nothing in the run.
+/* search/fuzz/trials/guest_tracer.h - lists the system calls and disk requests of servers at which a
+ * later plan could inject a fault, such as the rename after a write to a temporary file. Tracing
+ * changes nothing in the run.
  *
- * Only calls with an effect are injection points. A point's kind consists of the call, its
- * service, the pattern of its object (path_pattern.h), and its context. The context is the process's previous
- * such call or, for a disk request, the guest's last sync and the number of requests since. The
- * tracer keeps a few random points of each kind in each guest, and adds those of
- * segment_tracer.h. */
+ * Only calls with an effect are *injection points*. A run has very many, so they are sorted into kinds,
+ * and the tracer keeps a few random points of each kind in each guest. It adds the points of
+ * segment_tracer.h.
+ *
+ * A kind consists of the call, its service, the pattern of its object (path_pattern.h), and its
+ * *context*. The context of a system call is the previous injection point of its process. The context
+ * of a disk request is the guest's last sync and the number of requests since. */
 #ifndef ORRERY_SEARCH_GUEST_TRACER_H
 #define ORRERY_SEARCH_GUEST_TRACER_H
 

@@ -103,8 +103,9 @@ static uint32_t index_of_most(const uint64_t *values, uint32_t count)
     return best;
 }
 
-/* Returns as the leader the server other than `except` that has sent the most since `from` (L2). If
- * several servers keep data, it is one of those, and so no proxy. */
+/* Returns as the leader the server other than `except` that has sent the most segments since `from`
+ * (L2). If several servers keep data, only those servers count, so that a proxy is not taken for the
+ * leader. */
 static struct server_leaders leaders_by_traffic(const struct leader_watch *watch, sim_time from,
                                                 uint32_t except)
 {
@@ -129,7 +130,7 @@ static struct server_leaders leaders_by_traffic(const struct leader_watch *watch
 
     struct server_leaders leaders = {
         .evidence = LEADER_SENDS_MOST, .terms = {{.vm = vm}}, .term_count = 1};
-    /* Between two nodes there is only one partition. */
+    /* With two nodes, cutting off a rival is the same partition as cutting off the leader. */
     const bool has_choice = servers_count_nodes(scenario) > 2;
     for (uint32_t i = 0; i < LEADER_RIVALS_MAX; i++) {
         sent[vm] = 0;
@@ -278,12 +279,13 @@ static struct server_leaders leaders_by_changes(const struct leader_watch *watch
     return has_leader ? leaders : (struct server_leaders){0};
 }
 
-/* Returns when and where the others first acknowledged a change that began after the server had left
- * (L3). The time is 0 if that does not show a takeover. `was_alone` says that they used to refuse
- * changes, so that even a change after the absence shows one. */
+/* Returns when another server first acknowledged a change that began after the absent server had left
+ * (L3). With `followers_refuse`, the acknowledging server is the new leader, even after the
+ * absence. Otherwise the new leader is unknown, and the change counts only if it ends a break within
+ * the absence. `since` is 0 if no takeover was seen. */
 static struct leader_term takeover_by_changes(const struct leader_watch *watch,
                                               const struct op_history *history,
-                                              struct server_absence absence, bool was_alone)
+                                              struct server_absence absence, bool followers_refuse)
 {
     struct leader_term first = {.vm = SIM_NONE, .since = SIM_NEVER};
     sim_time asked_at = SIM_NEVER;
@@ -297,7 +299,7 @@ static struct leader_term takeover_by_changes(const struct leader_watch *watch,
             first = (struct leader_term){.vm = server_of(watch, each), .since = each->completed_at};
         }
     }
-    if (was_alone && first.vm != SIM_NONE) {
+    if (followers_refuse && first.vm != SIM_NONE) {
         return first;
     }
     const bool ends_break = first.since < absence.until && first.since - asked_at >= BREAK_NS_MIN;
@@ -360,7 +362,8 @@ static struct leader_term find_takeover(const struct leader_watch *watch,
     if (surged_at > next.since || (surged_at > 0 && next.since > absence.until)) {
         next.since = surged_at;
     }
-    if (next.vm == SIM_NONE) { /* Two servers send each other alike, so the third has to be back. */
+    /* Two remaining servers send equally much, so only the traffic after the absence shows who leads. */
+    if (next.vm == SIM_NONE) {
         const struct server_leaders later = leaders_by_traffic(watch, absence.until, absence.vm);
         next.vm = server_leader_at(&later, absence.until);
     }

@@ -1,4 +1,6 @@
-/* search/fuzz/trials/path_pattern.h - the pattern that a path shares with the paths of its kind. */
+/* search/fuzz/trials/path_pattern.h - replaces the generated parts of a path with wildcards, so that a
+ * search treats similar files as one kind. For example, `wal-0017.log` and `wal-0018.log` both become
+ * `wal-*.log`. */
 #ifndef ORRERY_SEARCH_PATH_PATTERN_H
 #define ORRERY_SEARCH_PATH_PATTERN_H
 

@@ -1,5 +1,6 @@
-/* search/fuzz/trials/point_samples.h - keeps a few random injection points of each kind, by
- * reservoir sampling. */
+/* search/fuzz/trials/point_samples.h - keeps a few random injection points (draft.h) of each kind, by
+ * reservoir sampling. A run may have thousands of writes to a log and one rename. Sampling each kind
+ * separately keeps the rename. */
 #ifndef ORRERY_SEARCH_POINT_SAMPLES_H
 #define ORRERY_SEARCH_POINT_SAMPLES_H
 

@@ -1,5 +1,6 @@
-/* search/fuzz/trials/segment_tracer.h - a tracer that lists the TCP segments of the servers of one
- * run as injection points. It changes nothing in the run.
+/* search/fuzz/trials/segment_tracer.h - lists the TCP segments of servers at which a later plan could
+ * inject a fault, such as the last data that a client sends to port 5432. These are *injection points*.
+ * Tracing changes nothing in the run.
  *
  * A point's kind consists of the listening port, the number of its connection among the parallel
  * ones, the direction and the phase. The tracer keeps a few random points of each kind. */

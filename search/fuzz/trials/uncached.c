@@ -67,7 +67,8 @@ static void join(char out[FAILURE_TEXT_BYTES], const char *lead, const char *tex
     *(char *)mempcpy(stpcpy(out, lead), text, length) = '\0';
 }
 
-/* Replaces the failure. Its new signature keeps a baseline from knowing it. */
+/* Replaces the failure with a defect of Orrery. The signature changes, so that a baseline that lists
+ * the old failure does not excuse the defect. */
 static void make_defect(struct trial_verdict *verdict)
 {
     struct failure defect = {.status = COMMAND_DEFECT, .at = SIM_NEVER};

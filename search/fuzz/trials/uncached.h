@@ -7,10 +7,12 @@
 
 #include "search/fuzz/trials/trial.h"
 
-/* Runs the sketch once from time 0 without the state cache, if its runs can use that. `verdict` is
- * its verdict from shrinking, and `recorded` that of the run that was recorded. If the new run differs
- * from either, turns `verdict` into the defect and returns true. If it cannot tell, it says so with the
- * name `file`. The runner must have no booted run. The call blocks. */
+/* Runs the sketch from time 0 without the state cache, and compares the run hash with two earlier
+ * results: `verdict` from shrinking, and `recorded` from the recorded run. If either differs, turns
+ * `verdict` into a defect and returns true.
+ *
+ * Does nothing if the cache is off or the sketch has no images. If the runs cannot be compared, prints
+ * the reason for `file`. The runner must have no booted run. The call blocks. */
 bool uncached_finds_defect(struct trial_runner *runner, struct sketch *sketch, const char *file,
                            const struct trial_verdict *recorded, struct trial_verdict *verdict);
 

@@ -9,9 +9,10 @@
 #include "testbed/agents/profile_log.h"
 
 #define EVENTS_MAX 16U
-/* An event has its start and its end, and a migration four more. */
+/* Each event has two bounds, its start and its end. A migration has four more. */
 #define BOUNDS_MAX (6U * EVENTS_MAX)
-/* A step gets one more stop for each such part of the window's work that it holds. */
+/* The guests' work in the window is divided into this many equal parts. A step gets one more stop for
+ * each whole part that it holds. */
 #define WORK_PARTS 4
 
 struct survey {
@@ -45,31 +46,32 @@ static void list_servers(struct walk_map *map, const struct scenario *scenario)
 
 /* ---- events ---- */
 
-static void add_bound(struct survey *s, sim_time at)
+static void add_bound(struct survey *survey, sim_time at)
 {
-    s->bounds[s->bound_count++] = min_i64(max_i64(at, s->window->begin), s->window->end);
+    survey->bounds[survey->bound_count++] =
+        min_i64(max_i64(at, survey->window->begin), survey->window->end);
 }
 
 /* Adds an event, and returns false if it lies outside the window or there is no room. */
-static bool add_event(struct survey *s, struct event event)
+static bool add_event(struct survey *survey, struct event event)
 {
-    if (event.from >= s->window->end || event.until <= s->window->begin ||
-        s->event_count == EVENTS_MAX) {
+    if (event.from >= survey->window->end || event.until <= survey->window->begin ||
+        survey->event_count == EVENTS_MAX) {
         return false;
     }
-    s->events[s->event_count++] = event;
-    add_bound(s, event.from);
-    add_bound(s, event.until);
+    survey->events[survey->event_count++] = event;
+    add_bound(survey, event.from);
+    add_bound(survey, event.until);
     return true;
 }
 
-static void add_migration(struct survey *s, const struct judge_reported *move)
+static void add_migration(struct survey *survey, const struct judge_reported *move)
 {
-    if (move->count == 0 || !add_event(s, (struct event){move->began_at, move->ended_at})) {
+    if (move->count == 0 || !add_event(survey, (struct event){move->began_at, move->ended_at})) {
         return;
     }
-    add_bound(s, move->paused_at);
-    add_bound(s, move->resumed_at);
+    add_bound(survey, move->paused_at);
+    add_bound(survey, move->resumed_at);
 
     /* A round is reported with its length, and the last one ends with the pause. */
     if (move->round_count > 0 && move->paused_at != SIM_NEVER) {
@@ -77,32 +79,32 @@ static void add_migration(struct survey *s, const struct judge_reported *move)
         for (uint32_t i = 1; i < move->round_count; i++) {
             second_round_at = max_i64(second_round_at - move->rounds[i].took, move->began_at);
         }
-        add_bound(s, second_round_at);
-        add_bound(s, max_i64(second_round_at - move->rounds[0].took, move->began_at));
+        add_bound(survey, second_round_at);
+        add_bound(survey, max_i64(second_round_at - move->rounds[0].took, move->began_at));
     }
 }
 
-static void list_events(struct survey *s, const struct run_result *result)
+static void list_events(struct survey *survey, const struct run_result *result)
 {
     const struct scenario *scenario = result->scenario;
     for (uint32_t i = 0; i < scenario->resource_count; i++) {
-        add_migration(s, judge_reported(result->judge, i));
+        add_migration(survey, judge_reported(result->judge, i));
     }
 
     /* An item that never ends, such as a permanent fault, is a condition of the run and no event. */
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct judge_item *item = judge_item(result->judge, i);
         if (scenario_workload_of(&scenario->timeline[i]) == NULL && item->ended_at != SIM_NEVER) {
-            (void)add_event(s, (struct event){item->started_at, item->ended_at});
+            (void)add_event(survey, (struct event){item->started_at, item->ended_at});
         }
     }
-    qsort(s->bounds, s->bound_count, sizeof *s->bounds, op_history_compare_values);
+    qsort(survey->bounds, survey->bound_count, sizeof *survey->bounds, op_history_compare_values);
 }
 
-static bool is_in_event(const struct survey *s, sim_time at)
+static bool is_in_event(const struct survey *survey, sim_time at)
 {
-    for (uint32_t i = 0; i < s->event_count; i++) {
-        if (s->events[i].from <= at && at < s->events[i].until) {
+    for (uint32_t i = 0; i < survey->event_count; i++) {
+        if (survey->events[i].from <= at && at < survey->events[i].until) {
             return true;
         }
     }
@@ -141,46 +143,47 @@ static void add_stop(struct servers_window *window, sim_time at)
 }
 
 /* Spreads the stops of one step evenly over it. */
-static void add_stops_of_step(struct survey *s, sim_time from, sim_time until)
+static void add_stops_of_step(struct survey *survey, sim_time from, sim_time until)
 {
-    const sim_time work_ns = profile_log_work(s->agents, from, until);
-    const int64_t count = 1 + (WORK_PARTS * work_ns / (s->window->walk.window_work_ns + 1));
+    const sim_time work_ns = profile_log_work(survey->agents, from, until);
+    const int64_t count = 1 + (WORK_PARTS * work_ns / (survey->window->walk.window_work_ns + 1));
     for (int64_t i = 1; i <= count; i++) {
         const sim_time at = from + ((until - from) / (count + 1) * i);
-        add_stop(s->window, at / SIM_US * SIM_US);
+        add_stop(survey->window, at / SIM_US * SIM_US);
     }
 }
 
-static void list_stops(struct survey *s)
+static void list_stops(struct survey *survey)
 {
-    struct servers_window *window = s->window;
+    struct servers_window *window = survey->window;
     for (uint32_t i = 0; i < HAND_OVER_SEGMENTS; i++) {
         if (point_is_segment(&window->leaders.hand_over[i])) {
             add_stop(window, window->leaders.hand_over[i].at);
         }
     }
-    for (uint32_t i = 1; i < s->bound_count; i++) {
-        if (s->bounds[i - 1] < s->bounds[i] && is_in_event(s, s->bounds[i - 1])) {
-            add_stops_of_step(s, s->bounds[i - 1], s->bounds[i]);
+    for (uint32_t i = 1; i < survey->bound_count; i++) {
+        if (survey->bounds[i - 1] < survey->bounds[i] &&
+            is_in_event(survey, survey->bounds[i - 1])) {
+            add_stops_of_step(survey, survey->bounds[i - 1], survey->bounds[i]);
         }
     }
 
     for (uint32_t i = 0; i < window->walk.stop_count; i++) {
         struct walk_stop *stop = &window->walk.stops[i];
-        stop->rest_work_ns = profile_log_work(s->agents, stop->at, window->end);
-        leader_watch_list_connections(s->watch, stop);
+        stop->rest_work_ns = profile_log_work(survey->agents, stop->at, window->end);
+        leader_watch_list_connections(survey->watch, stop);
     }
 }
 
 void walk_survey(struct servers_window *window, const struct run_result *result,
                  const struct leader_watch *watch, const struct agents *agents)
 {
-    struct survey s = {.window = window, .watch = watch, .agents = agents};
+    struct survey survey = {.window = window, .watch = watch, .agents = agents};
     struct walk_map *map = &window->walk;
     list_servers(map, result->scenario);
     map->window_work_ns = profile_log_work(agents, window->begin, window->end);
     map->start_work_ns = profile_log_work(agents, 0, window->begin) / max_u32(map->server_count, 1);
 
-    list_events(&s, result);
-    list_stops(&s);
+    list_events(&survey, result);
+    list_stops(&survey);
 }

@@ -1,4 +1,6 @@
-/* search/fuzz/trials/walk_survey.h - makes the map of the walk (walk_map.h) from the run without faults.
+/* search/fuzz/trials/walk_survey.h - chooses the instants, called *stops*, at which a search tries each
+ * kind of fault, such as the middle of a migration's pause. It reads the run without faults, and fills
+ * in the map of walk_map.h.
  *
  * An *event* is a migration that a guest reports, or an item of the timeline other than a workload. The
  * instants at which an event begins, changes its phase or ends divide it into *steps*:
