@@ -142,7 +142,8 @@ const char *bench_plans_run(const char *scenario, bool finds)
     return wrong;
 }
 
-/* Such plans count for the mean too, but their findings are not kept. */
+/* Prints the plans that failed or were not judged. They count for the mean, but their findings are not
+ * kept. */
 static void tell_of_bad_plans(const struct fuzz_subject *subject)
 {
     for (const struct fuzz_finding *each = subject->findings; each != NULL; each = each->next) {

@@ -1,4 +1,5 @@
-/* tools/bench/bench_stacks.h - measures the start of a template whose guests have been prepared.
+/* tools/bench/bench_stacks.h - measures the CPU time and memory that the start of a *stack* takes. A
+ * stack is a template whose guests have been prepared, such as `kvm`.
  *
  * A stack is *up* when a search would begin its faults. Only the whole run shows when that is, so
  * the run's cost is sampled along the way. The state cache is off. */

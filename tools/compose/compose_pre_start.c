@@ -37,7 +37,8 @@ static json_t *service_of_step(struct compose_writer *writer, const char *name, 
     return job;
 }
 
-/* Adds the steps of one service. Each inherits what the service waits for, and so the steps before it. */
+/* Adds a service for each step, and makes the original service depend on it. A step inherits the
+ * dependencies so far, so the steps run in order. */
 static void add_steps(struct compose_writer *writer, const char *name, json_t *service)
 {
     const json_t *steps = compose_take(writer->reader, service, "pre_start");

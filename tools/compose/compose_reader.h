@@ -1,4 +1,5 @@
-/* tools/compose/compose_reader.h - the files of a Compose project become one JSON value.
+/* tools/compose/compose_reader.h - reads the files of a Compose project, such as compose.yaml and its
+ * override, and merges them into one JSON value.
  *
  *  R1. Every scalar is a string or null.
  *  R2. Until all files are merged, a map has `"!KEY": true` for each key with !reset or

@@ -1,5 +1,8 @@
-/* tools/compose/compose_writer.h - turns a project into the text of a scenario. Each key that
- * is used is removed from its map, and the remaining keys are marked as left out (C1). */
+/* tools/compose/compose_writer.h - the state and the steps that turn a Compose project into the text of
+ * a scenario.
+ *
+ * Each step *consumes* the keys that it translates: it removes them from the project. The keys that
+ * remain, such as `ports`, are then reported as left out (compose.h, C1). */
 #ifndef ORRERY_TOOLS_COMPOSE_WRITER_H
 #define ORRERY_TOOLS_COMPOSE_WRITER_H
 
@@ -91,8 +94,9 @@ void compose_resolve_named_volumes(struct compose_writer *writer);
 
 /* ---- compose_volumes.c ---- */
 
-/* A store is what volumes show: a named volume, or a file or folder of the host. These keys are added
- * to a volume: its store, the path within that, and "true" if the store is a folder that begins empty. */
+/* A *store* holds the files of a volume. It is a named volume, or a file or folder of the host. These
+ * keys are added to a volume: its store, the path within the store, and "true" if the store is a folder
+ * that begins empty. */
 #define COMPOSE_STORE  "x-store"
 #define COMPOSE_WITHIN "x-within"
 #define COMPOSE_IS_NEW "x-is-new"

@@ -16,6 +16,7 @@
 #define HALVINGS_MAX 16U
 #define FUTURES      ARRAY_LENGTH(futures)
 
+/* The ways in which a copy of the run continues. */
 static const struct {
     const char *title;
     struct timeline_branch branch;
@@ -26,7 +27,8 @@ static const struct {
     {"faults later", {.wait_percent = 150}},
 };
 
-/* How a copy ended. The copy's exit status is its outcome plus OUTCOME_STATUS. */
+/* How a copy ended. SAME_FUTURE means that the copy would not differ from the run. The copy's exit
+ * status is its outcome plus OUTCOME_STATUS. */
 enum outcome { SAME_FUTURE, FAILS_ALIKE, FAILS_OTHERWISE, PASSES, UNDECIDED, OUTCOMES };
 #define OUTCOME_STATUS 64
 
@@ -47,7 +49,7 @@ struct findings {
     uint32_t first_doomed;
     /* The bounds of the bisection: the failure is avoidable at the first instant, and
      * unavoidable at the second. */
-    sim_time free_at, doomed_at;
+    sim_time avoidable_at, doomed_at;
 };
 
 struct search {
@@ -105,11 +107,11 @@ static bool note_future(void *context, uint32_t index, const struct job_end *end
 /* Returns whether no copy of this row avoided the run's failure. */
 static bool is_doomed(const struct instant_row *row)
 {
-    bool is = true;
+    bool all_fail = true;
     for (size_t i = 0; i < FUTURES; i++) {
-        is = is && row->outcomes[i] <= FAILS_ALIKE;
+        all_fail = all_fail && row->outcomes[i] <= FAILS_ALIKE;
     }
-    return is;
+    return all_fail;
 }
 
 static void try_futures(struct search *search, struct instant_row *row, bool needs_all)
@@ -216,9 +218,10 @@ static void try_instants(struct search *search)
 static void try_middle(struct search *search)
 {
     struct findings *found = &search->found;
-    struct instant_row middle = {.at = found->free_at + ((found->doomed_at - found->free_at) / 2)};
+    struct instant_row middle = {.at = found->avoidable_at +
+                                       ((found->doomed_at - found->avoidable_at) / 2)};
     try_futures(search, &middle, false);
-    *(is_doomed(&middle) ? &found->doomed_at : &found->free_at) = middle.at;
+    *(is_doomed(&middle) ? &found->doomed_at : &found->avoidable_at) = middle.at;
 }
 
 /* Bisects the interval in which the failure becomes unavoidable, down to a millisecond or for
@@ -226,10 +229,10 @@ static void try_middle(struct search *search)
 static void halve(struct search *search)
 {
     const struct findings *found = &search->found;
-    for (uint32_t i = 0;
-         i < HALVINGS_MAX && found->doomed_at - found->free_at > SIM_MS && search->has_succeeded;
+    for (uint32_t i = 0; i < HALVINGS_MAX && found->doomed_at - found->avoidable_at > SIM_MS &&
+                         search->has_succeeded;
          i++) {
-        checkpoint_advance(&search->checkpoint, found->free_at);
+        checkpoint_advance(&search->checkpoint, found->avoidable_at);
         (void)run_stage(search, try_middle);
     }
 }
@@ -282,11 +285,11 @@ static void add_conclusion(struct report_text *text, const struct findings *foun
     } else if (found->rows[found->first_doomed].is_after) {
         report_add(text, "The run was doomed when the fault '%s' began, at %s.",
                    scenario->timeline[found->rows[found->first_doomed].fault].name,
-                   report_moment(found->free_at, first));
+                   report_moment(found->avoidable_at, first));
     } else {
         report_add(text, "The run was doomed from %s on. A copy from %s earlier still escapes.",
                    report_moment(found->doomed_at, first),
-                   report_time(found->doomed_at - found->free_at, second));
+                   report_time(found->doomed_at - found->avoidable_at, second));
     }
 }
 
@@ -302,9 +305,9 @@ bool doom_tell(FILE *out, const struct run_input *input)
     }
     is_known = is_known && run_stage(&search, try_instants);
     if (is_known && found->first_doomed > 0 && found->first_doomed < found->count) {
-        found->free_at = found->rows[found->first_doomed - 1].at;
+        found->avoidable_at = found->rows[found->first_doomed - 1].at;
         found->doomed_at = found->rows[found->first_doomed].at;
-        is_known = found->doomed_at - found->free_at <= SIM_MS || run_stage(&search, halve);
+        is_known = found->doomed_at - found->avoidable_at <= SIM_MS || run_stage(&search, halve);
     }
     if (!is_known) {
         terminal_complain("%s: the run, or a copy of it, did not come to an end", input->path);

@@ -1,4 +1,5 @@
-/* tools/explain/explained.h - a run that is to be explained, from a recording or a scenario.
+/* tools/explain/explained.h - opens the input of `orrery explain`, and builds its *story*: the steps
+ * that led to the result. The input is a recording, or a scenario, which is then run first.
  *
  * viz/story makes the story. This folder opens the input, adds what only the scenario and the table
  * of oracles know, and prints the result (explain_print.h). */

@@ -10,7 +10,7 @@
 #include "sim/assert.h"
 #include "tools/import/inventory.h"
 
-#define PARTS_NAMED   3U  /* The terminal counts further parts. */
+#define PARTS_NAMED   3U  /* A line names this many parts, and counts the rest. */
 #define NAMES_COLUMNS 80U /* A longer list of names goes on in the next line. */
 
 #define GUESS(constant, name, effect, key, words)    [constant] = {name, key, words, effect, true},
@@ -43,13 +43,13 @@ struct walk {
 
 /* ---- gathering ---- */
 
-/* Adds a part, whose `name` may be NULL, to the group that equals `like`. */
-static void join(struct inventory *inventory, struct grouping *grouping,
-                 struct inventory_group like, const char *name)
+/* Adds a part, whose `name` may be NULL, to the group that equals `wanted`. */
+static void add_to_group(struct inventory *inventory, struct grouping *grouping,
+                         struct inventory_group wanted, const char *name)
 {
     struct arena *arena = &inventory->arena;
-    const char *common = arena_print(arena, "%d %s %s\n%s", (int)like.note.topic, like.section,
-                                     like.value != NULL ? like.value : "", like.note.text);
+    const char *common = arena_print(arena, "%d %s %s\n%s", (int)wanted.note.topic, wanted.section,
+                                     wanted.value != NULL ? wanted.value : "", wanted.note.text);
     const json_t *position = json_object_get(grouping->positions, common);
     struct inventory_group *group = NULL;
     if (position != NULL) {
@@ -57,7 +57,7 @@ static void join(struct inventory *inventory, struct grouping *grouping,
         group = grouping->groups.items[json_integer_value(position)];
     } else {
         group = arena_alloc(arena, sizeof *group);
-        *group = like;
+        *group = wanted;
         json_object_set_new_nocheck(grouping->positions, common,
                                     json_integer(grouping->groups.count));
         inventory_append(inventory, &grouping->groups, group);
@@ -73,22 +73,23 @@ static void join(struct inventory *inventory, struct grouping *grouping,
 static void add_note(struct walk *walk, const char *name, struct inventory_note note)
 {
     struct arena *arena = &walk->inventory->arena;
-    struct inventory_group one = {.note = note, .section = walk->section};
-    struct inventory_group line = one;
+    struct inventory_group yaml_case = {.note = note, .section = walk->section};
+    struct inventory_group line = yaml_case;
     if (name != NULL && topics[note.topic].key != NULL) {
-        one.key = topics[note.topic].key;
+        yaml_case.key = topics[note.topic].key;
         const struct yaml_node *value =
-            assumption_value(walk->scenario, scenario_find(walk->scenario, name), one.key);
-        one.value = value != NULL ? yaml_flow_text(arena, value) : NULL;
+            assumption_value(walk->scenario, scenario_find(walk->scenario, name), yaml_case.key);
+        yaml_case.value = value != NULL ? yaml_flow_text(arena, value) : NULL;
     }
-    join(walk->inventory, &walk->cases, one, name);
+    add_to_group(walk->inventory, &walk->cases, yaml_case, name);
 
-    /* What follows is a path or a model, which would give each part a line of its own. */
+    /* The terminal's line drops the path or model after ", for ", so that such notes can share one
+     * line. */
     const char *detail = strstr(note.text, ", for ");
     if (name != NULL && topics[note.topic].is_guess && detail != NULL) {
         line.note.text = arena_copy(arena, note.text, (size_t)(detail - note.text));
     }
-    join(walk->inventory, &walk->lines, line, name);
+    add_to_group(walk->inventory, &walk->lines, line, name);
 }
 
 static void add_notes(struct walk *walk, const char *name, const struct inventory_part *part)
@@ -99,7 +100,8 @@ static void add_notes(struct walk *walk, const char *name, const struct inventor
 }
 
 /* Adds a guess that inventory_print makes, if the scenario has that part and the topic's key. */
-static void add_printed(struct walk *walk, const char *name, enum topic topic, const char *text)
+static void add_default_guess(struct walk *walk, const char *name, enum topic topic,
+                              const char *text)
 {
     if (name != NULL && assumption_value(walk->scenario, scenario_find(walk->scenario, name),
                                          topics[topic].key) != NULL) {
@@ -118,19 +120,20 @@ static void add_volumes(struct walk *walk, const char *holder, struct inventory_
 static void add_cluster(struct walk *walk, const struct inventory_cluster *cluster)
 {
     walk->section = "sans";
-    add_printed(walk, cluster->array_key, TOPIC_STORAGE_HARDWARE, "all but the sizes of its LUNs");
+    add_default_guess(walk, cluster->array_key, TOPIC_STORAGE_HARDWARE,
+                      "all but the sizes of its LUNs");
     if (cluster->copies == 0) {
         add_volumes(walk, cluster->array_key, cluster->volumes);
     }
 
     walk->section = "file-servers";
-    add_printed(walk, cluster->filer_key, TOPIC_STORAGE_HARDWARE,
-                "all but the names and protocols of its shares, and the sizes of datastores");
+    add_default_guess(walk, cluster->filer_key, TOPIC_STORAGE_HARDWARE,
+                      "all but the names and protocols of its shares, and the sizes of datastores");
     add_volumes(walk, cluster->filer_key, cluster->shares);
 
     walk->section = "clients";
-    add_printed(walk, cluster->share_key, TOPIC_WITNESS_SERVER,
-                "the server of the witness, and its networks");
+    add_default_guess(walk, cluster->share_key, TOPIC_WITNESS_SERVER,
+                      "the server of the witness, and its networks");
 
     walk->section = "clusters";
     add_notes(walk, cluster->part.key, &cluster->part);
@@ -154,8 +157,8 @@ static void add_all(struct walk *walk)
     walk->section = "nodes";
     INVENTORY_EACH(host, host, parts[INVENTORY_HOSTS]) {
         if (!host->lists_nics) {
-            add_printed(walk, host->part.key, TOPIC_HOST_NICS,
-                        "each host has one NIC on each network");
+            add_default_guess(walk, host->part.key, TOPIC_HOST_NICS,
+                              "each host has one NIC on each network");
         }
         add_notes(walk, host->part.key, &host->part);
     }
@@ -166,35 +169,35 @@ static void add_all(struct walk *walk)
     walk->section = "vms";
     INVENTORY_EACH(part, vm, parts[INVENTORY_VMS]) {
         add_notes(walk, vm->key, vm);
-        add_printed(walk, vm->key, TOPIC_DIRTY, "dirty");
-        add_printed(walk, vm->key, TOPIC_IO, "io");
-        add_printed(walk, vm->key, TOPIC_BOOT_TIME, "boot-time");
+        add_default_guess(walk, vm->key, TOPIC_DIRTY, "dirty");
+        add_default_guess(walk, vm->key, TOPIC_IO, "io");
+        add_default_guess(walk, vm->key, TOPIC_BOOT_TIME, "boot-time");
     }
 }
 
 /* ---- printing ---- */
 
-static void print_case(FILE *out, const struct inventory_group *one)
+static void print_case(FILE *out, const struct inventory_group *yaml_case)
 {
     (void)fputs("      - note: ", out);
-    inventory_print_text(out, one->note.text);
+    inventory_print_text(out, yaml_case->note.text);
 
     size_t column = 0;
-    (void)fputs(one->names.count > 0 ? "\n        of:" : "", out);
-    for (uint32_t i = 0; i < one->names.count; i++) {
+    (void)fputs(yaml_case->names.count > 0 ? "\n        of:" : "", out);
+    for (uint32_t i = 0; i < yaml_case->names.count; i++) {
         if (column > NAMES_COLUMNS) {
             (void)fputs("\n           ", out);
             column = 0;
         }
-        column += (size_t)fprintf(out, " %s", (const char *)one->names.items[i]);
+        column += (size_t)fprintf(out, " %s", (const char *)yaml_case->names.items[i]);
     }
 
-    if (one->key != NULL) {
-        (void)fprintf(out, "\n        key: %s", one->key);
+    if (yaml_case->key != NULL) {
+        (void)fprintf(out, "\n        key: %s", yaml_case->key);
     }
-    if (one->value != NULL) {
+    if (yaml_case->value != NULL) {
         (void)fputs("\n        value: ", out);
-        inventory_print_text(out, one->value);
+        inventory_print_text(out, yaml_case->value);
     }
     (void)fputc('\n', out);
 }
@@ -203,8 +206,8 @@ static void print_topic(FILE *out, enum topic topic, struct inventory_list cases
 {
     const struct schema_choice *effects = schema_key_find(&schema_assumption, "affects")->choices;
     uint32_t count = 0;
-    INVENTORY_EACH(group, one, cases) {
-        if (one->note.topic != topic) {
+    INVENTORY_EACH(group, yaml_case, cases) {
+        if (yaml_case->note.topic != topic) {
             continue;
         }
         if (count++ == 0) {
@@ -213,7 +216,7 @@ static void print_topic(FILE *out, enum topic topic, struct inventory_list cases
                           topics[topic].words,
                           schema_choice_word(effects, (int)topics[topic].effect));
         }
-        print_case(out, one);
+        print_case(out, yaml_case);
     }
 }
 

@@ -1,5 +1,8 @@
-/* tools/import/assumptions.h - the notes of an inventory as the key `assumptions` of its scenario,
- * and as lines for the terminal. One walk makes both, so that they cannot differ. */
+/* tools/import/assumptions.h - tells the user what an import has guessed or left out.
+ *
+ * The readers attach a note to each part of the inventory for which they guess or omit something. This
+ * module groups equal notes, and writes the groups both as the scenario's key `assumptions` and as
+ * lines for the terminal, such as "guess: vcpus (vms: web, db, mail and 4 more)". */
 #ifndef ORRERY_TOOLS_ASSUMPTIONS_H
 #define ORRERY_TOOLS_ASSUMPTIONS_H
 
@@ -7,8 +10,9 @@
 
 struct scenario;
 
-/* Returns the YAML of the key, and fills the notes and warnings of `result`. All lie in the
- * inventory's arena. `scenario` is the loaded text of inventory_print, and has the guessed values. */
+/* Returns the YAML of the key `assumptions`, and fills in the notes and warnings of `result`. All texts
+ * lie in the inventory's arena. `scenario` was loaded from the text of inventory_print, and supplies
+ * the guessed values. */
 const char *assumptions_write(struct inventory *inventory, const struct scenario *scenario,
                               struct import_result *result);
 

@@ -1,7 +1,9 @@
-/* tools/import/changes.h - what has changed between two imports, and what that means for the
- * user's corrections.
+/* tools/import/changes.h - compares a repeated import with the previous one, and warns of corrections
+ * that may be outdated.
  *
- * All trees are those of scenarios. The corrections are the file that extends the import. */
+ * The *corrections* are the user's file that extends the imported scenario. For example, the user has
+ * set a VM's memory there, and the real VM has since grown: the correction now hides that change.
+ * `before` and `after` are the YAML trees of the two imported scenarios. */
 #ifndef ORRERY_TOOLS_CHANGES_H
 #define ORRERY_TOOLS_CHANGES_H
 

@@ -51,7 +51,7 @@ struct column_title column_title_of(const char *title)
 
 /* Matches the first name of a list against the start of `plain`. Returns the rest of `plain`, or
  * NULL if they do not match. */
-static const char *behind(const char *plain, const char *name)
+static const char *skip_name(const char *plain, const char *name)
 {
     for (; *name != '\0' && *name != ';' && *name != '|'; name++) {
         if (*name == '*') {
@@ -73,7 +73,7 @@ static const char *behind(const char *plain, const char *name)
  * stored in `*unit_bytes`. */
 static bool has_name(const char *plain, const char *name, int64_t *unit_bytes)
 {
-    const char *rest = plain != NULL ? behind(plain, name) : NULL;
+    const char *rest = plain != NULL ? skip_name(plain, name) : NULL;
     *unit_bytes = rest != NULL && *rest != '\0' ? column_unit(rest) : 0;
     return rest != NULL && (*rest == '\0' || *unit_bytes != 0);
 }
@@ -83,10 +83,10 @@ static bool has_name(const char *plain, const char *name, int64_t *unit_bytes)
 static bool find_name(const struct table_kind *kind, const struct column_title *title,
                       const char *names, const char *ends, struct column_match *match)
 {
-    const char *own = behind(title->plain, kind->name);
+    const char *without_table_name = skip_name(title->plain, kind->name);
     for (match->rank = 0;; match->rank++, names++) {
         if (has_name(title->plain, names, &match->unit_bytes) ||
-            has_name(own, names, &match->unit_bytes)) {
+            has_name(without_table_name, names, &match->unit_bytes)) {
             return true;
         }
         names += strcspn(names, ";|");

@@ -1,6 +1,7 @@
-/* tools/import/columns.h - what becomes of each column of a table, and of each property of an
- * object of Hyper-V. The readers follow these rules, and docs/reference/formats/inventory-columns.md is
- * printed from them.
+/* tools/import/columns.h - the rules that say what an import does with each column of a table, and with
+ * each property of a Hyper-V object. A column is *mapped* into the scenario, as a VM's memory is; or
+ * *marked*, which gives a note that the value was left out; or *without bearing*, and ignored.
+ * docs/reference/formats/inventory-columns.md is printed from these rules.
  *
  * In a list of names, ';' stands between columns and '|' between the spellings of one, the best
  * first. Names are compared by their letters, digits and '#'; '?' is any digit, and a final '*' any
@@ -92,7 +93,7 @@ struct column_rule {
      * `least` to `most`. A value such as "transport: smb" names a key below `key`. */
     const char *values;
     int64_t least, most;
-    enum topic topic; /* That of the note about a marked value. */
+    enum topic topic; /* The topic of the note about a marked value. */
 };
 
 /* clang-format off */

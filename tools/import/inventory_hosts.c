@@ -1,4 +1,6 @@
-/* tools/import/inventory_hosts.c - the hardware of hosts.
+/* tools/import/inventory_hosts.c - guesses the memory, cores and processors that the imported files do
+ * not give. For example, a host of unknown memory gets enough to take over the VMs of a drained
+ * neighbour. A host's *neighbours* are the hosts of its cluster.
  *
  *  H1. A host's unknown values are taken from the other hosts of its cluster.
  *  H2. No guess keeps a VM from migrating, or leaves it without room when a host is drained. */

@@ -1,5 +1,5 @@
-/* tools/import/inventory_names.c - turns the real names of parts into names that a scenario
- * accepts.
+/* tools/import/inventory_names.c - turns the real names of parts into names that a scenario accepts.
+ * For example, the VM "Mail Server" gets the key `Mail-Server`.
  *
  * A part whose real name is invalid or already taken keeps that name as its label. So does a
  * host with a domain. A label that is taken gets a number, because no two parts may be displayed

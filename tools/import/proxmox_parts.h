@@ -1,4 +1,9 @@
-/* tools/import/proxmox_parts.h - what the steps of proxmox_read share. */
+/* tools/import/proxmox_parts.h - the state and the helpers that the files of the Proxmox VE import
+ * share.
+ *
+ * proxmox_read fills an inventory in steps. For example, proxmox_read_guests adds each VM, and
+ * proxmox_read_ha then adds the VM's HA settings. `struct proxmox` holds the facts that a later step
+ * needs from an earlier one. */
 #ifndef ORRERY_TOOLS_PROXMOX_PARTS_H
 #define ORRERY_TOOLS_PROXMOX_PARTS_H
 
@@ -40,16 +45,15 @@ struct proxmox {
     struct inventory_cluster *cluster;
     struct inventory_network *lan;
     struct inventory_list hosts, storages, guests;
-    struct inventory_list interfaces, subnets; /* They belong to proxmox_networks.c. */
-    struct inventory_list addresses;           /* They belong to proxmox_servers.c. */
+    struct inventory_list interfaces, subnets; /* Private to proxmox_networks.c. */
+    struct inventory_list addresses;           /* Private to proxmox_servers.c. */
     bool knows_nodes;                          /* `hosts` has all nodes of the cluster. */
 };
 
 /* Returns the sections of a file of /etc/pve, or none if that is missing. */
 struct inventory_list proxmox_sections(struct proxmox *pve, const char *inner,
                                        enum proxmox_syntax syntax);
-/* Returns the node of this name. If the cluster has none, adds it unless `knows_nodes` is set, and
- * otherwise returns NULL. */
+/* Returns the node of this name. An unknown name adds a node, or gives NULL if `knows_nodes` is set. */
 struct inventory_host *proxmox_host(struct proxmox *pve, const char *name);
 /* Returns the storage of this name, or NULL. */
 struct inventory_storage *proxmox_storage(const struct proxmox *pve, const char *name);
@@ -98,7 +102,7 @@ void proxmox_read_interfaces(struct proxmox *pve, const char *first_link);
  * `use`. If the files do not tell, it is a network of its own, with a note. */
 struct inventory_network *proxmox_network_to(struct proxmox *pve, const char *address,
                                              const char *use);
-/* Works likewise, but returns the LAN unless a known subnet has the address. */
+/* Works like proxmox_network_to, but returns the LAN unless a known subnet has the address. */
 struct inventory_network *proxmox_route_to(struct proxmox *pve, const char *address,
                                            const char *use);
 /* Returns whether the files show that an address, which may be NULL, is on another network. */

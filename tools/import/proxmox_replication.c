@@ -106,6 +106,8 @@ static const char *obstacle_of(struct proxmox *pve, const struct inventory_guest
     return guest->has_local_disk ? NULL : "that finds no local disk here";
 }
 
+/* Returns whether job `a` is preferred to `b`, which may be NULL. An enabled job wins, and then the job
+ * whose longest gap is shorter. */
 static bool is_better(const struct inventory_replication *a, const struct inventory_replication *b)
 {
     if (b == NULL || a->is_disabled != b->is_disabled) {

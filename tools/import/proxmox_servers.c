@@ -1,8 +1,10 @@
-/* tools/import/proxmox_servers.c - finds the storages and the QDevice that the cluster serves itself,
- * and the servers of CDs.
+/* tools/import/proxmox_servers.c - finds out which machines serve a cluster's storages, its QDevice and
+ * its CD images.
  *
- * In a scenario they are machines of their own, which no failure of a node or a guest touches. Their
- * addresses are compared with those of nodes and guests, and none is passed on (proxmox.h, P1). */
+ * A scenario makes each such server a separate machine. The real server may instead be a node or a
+ * guest of the cluster, such as an NFS server in a VM, and would then fail with that node or guest.
+ * This file compares addresses to find such cases, and adds a note for each. No address goes into the
+ * scenario (proxmox.h, P1). */
 #include <string.h>
 #include <strings.h>
 
@@ -34,7 +36,8 @@ void proxmox_add_guest_address(struct proxmox *pve, struct inventory_vm *vm, con
     add_address(pve, (struct inventory_address){.text = address, .vm = vm});
 }
 
-/* Returns whether a server, which may have a port, has this name. A name without a domain is in any. */
+/* Returns whether a server, which may have a port, has this host name. "nas" also matches
+ * "nas.example.com". */
 static bool has_name(const char *server, const char *name)
 {
     const size_t length = strlen(name);
@@ -85,6 +88,7 @@ const char *proxmox_server_of(struct proxmox *pve, const struct inventory_sectio
     return server != NULL ? server : proxmox_text_get(section, "portal");
 }
 
+/* Handles a QDevice that runs on a node or in a guest of its own cluster. */
 static void place_qdevice(struct proxmox *pve, const struct inventory_address *address)
 {
     struct inventory_cluster *cluster = pve->cluster;
@@ -119,8 +123,8 @@ static bool is_same_server(struct proxmox *pve, const char *one, const char *oth
            (strcasecmp(one, other) == 0 || proxmox_is_same_address(pve, one, other));
 }
 
-/* Returns the storage that stands for the server of this one: one with disks of VMs if there is
- * any, or else the first. */
+/* Returns the storage that represents all storages on the same file server: the first with disks of
+ * VMs, or else the first of all. */
 static struct inventory_storage *first_on_server(struct proxmox *pve,
                                                  struct inventory_storage *storage)
 {

@@ -33,7 +33,7 @@ static bool is_kept_running(const struct inventory_vm *vm)
            (vm->priority == NULL || strcmp(vm->priority, "no-auto-start") != 0);
 }
 
-/* What a question can find out about a host. */
+/* The running guests of a host. A later value makes the host a better subject for a question. */
 enum work { NO_WORK, GUESTS_WITHOUT_HA, HA_GUESTS };
 
 static enum work work_of(const struct inventory_host *host)
@@ -50,7 +50,7 @@ static enum work work_of(const struct inventory_host *host)
     return work;
 }
 
-/* Returns the memory that a host's VMs would take from the others. */
+/* Returns the memory that a host's VMs would need on the other hosts. */
 static int64_t load_of(const struct inventory_host *host)
 {
     return host->runs_proxmox ? host->running_bytes : host->busy_bytes;

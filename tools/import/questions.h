@@ -1,4 +1,6 @@
-/* tools/import/questions.h - the first things to ask of an imported cluster, as small scenarios.
+/* tools/import/questions.h - writes the *questions* of an imported cluster: small scenarios that extend
+ * the import, such as "a host dies; do its VMs come back?". The others drain a host, fail a storage
+ * switch, and patch the cluster.
  *
  * Each question concerns the fullest host of every cluster, all at once. An inventory without a
  * cluster that runs VMs has no questions. */

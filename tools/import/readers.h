@@ -1,4 +1,5 @@
-/* tools/import/readers.h - what a row of each table adds to the inventory.
+/* tools/import/readers.h - the functions that add one row of a table to the inventory. Each is named
+ * after its table: read_vhost, for example, reads a row of RVTools' vHost.
  *
  * These are the `omits` and `read` functions of columns.h. A function that refuses a row does so
  * before it changes anything. */

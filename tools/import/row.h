@@ -1,4 +1,5 @@
-/* tools/import/row.h - the rows of a table, one at a time, under the rules of its columns.
+/* tools/import/row.h - reads a table into the inventory row by row, following the rules of columns.h.
+ * For example, a row of RVTools' vInfo becomes a VM.
  *
  *     row_new ──► row_put for each cell ──► row_take ──► ... ──► row_close
  *

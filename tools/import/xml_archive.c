@@ -129,7 +129,7 @@ static bool check_parts(struct xml_archive *archive, bool unpacks)
             info.uncompressed_size > XML_ARCHIVE_BYTES_MAX - bytes) {
             return fail_as_too_large(archive);
         }
-        /* The parts must be overlapping. */
+        /* Parts that together exceed the archive's size can only overlap, which is invalid. */
         if (info.compressed_size > archive->length - packed_bytes) {
             return fail_as_damaged(archive);
         }

@@ -1,4 +1,6 @@
-/* tools/pack/pack_recorded.h - looks up the digests of a run's images and files in its recording. */
+/* tools/pack/pack_recorded.h - tells `orrery pack` which images and files a recorded run used. With the
+ * digests in the recording, the command can notice that a file, such as a server's configuration, has
+ * changed since the run. */
 #ifndef ORRERY_TOOLS_PACK_RECORDED_H
 #define ORRERY_TOOLS_PACK_RECORDED_H
 

@@ -1,4 +1,5 @@
-/* tools/pack/pack_signals.h - delays the signals that end the process until its drafts are removed. */
+/* tools/pack/pack_signals.h - delays signals such as Ctrl-C until `orrery pack` has removed its
+ * unfinished files. */
 #ifndef ORRERY_TOOLS_PACK_SIGNALS_H
 #define ORRERY_TOOLS_PACK_SIGNALS_H
 

@@ -1,6 +1,7 @@
-/* tools/prepare/playbook_file.h - reads the YAML of Ansible, and knows the keys of its tasks.
+/* tools/prepare/playbook_file.h - parses an Ansible playbook into a tree, and classifies the keys of
+ * its tasks. For example, `when` is a keyword and `apt` is a module.
  *
- * Unlike language/yaml/yaml_tree.h it takes all that libyaml takes, as Ansible does. */
+ * Unlike language/yaml/yaml_tree.h, this parser accepts all YAML that libyaml accepts, as Ansible does. */
 #ifndef ORRERY_TOOLS_PREPARE_PLAYBOOK_FILE_H
 #define ORRERY_TOOLS_PREPARE_PLAYBOOK_FILE_H
 
@@ -20,7 +21,8 @@ struct playbook_file {
 };
 
 struct playbook_file playbook_file_parse(struct arena *arena, const char *text);
-/* These take NULL for a node, and return NULL if there is no such value, or no list with an item. */
+/* playbook_get returns the value of a key, and playbook_first_item the first item of a list. Both
+ * accept NULL, and return NULL if there is no such value or item. */
 const struct playbook_node *playbook_get(const struct playbook_node *map, const char *key);
 const struct playbook_node *playbook_first_item(const struct playbook_node *list);
 
@@ -34,7 +36,7 @@ enum playbook_key {
 enum playbook_key playbook_key_kind(const char *key);
 /* Returns the key without "ansible.builtin." or "ansible.legacy.". */
 const char *playbook_short_key(const char *key);
-/* `list` has spaces between its words. */
+/* Returns whether `word` is one of the words of `list`, which spaces separate. */
 bool playbook_word_is_in(const char *word, const char *list);
 
 #endif

@@ -1,4 +1,8 @@
-/* tools/prepare/prepare_scenario.c - writes the scenario of a preparation, with the files for its guests. */
+/* tools/prepare/prepare_scenario.c - builds the scenario in which guests are prepared.
+ *
+ * That scenario has the user's machines, but its own timeline: one VM, the *controller*, runs the
+ * script or playbook, and then the prepared VMs, the *hosts*, shut down. The images get the helper
+ * scripts and settings that packaging/image/prepare.sh needs. */
 #include "tools/prepare/prepare.h"
 
 #include "base/terminal.h"

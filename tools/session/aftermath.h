@@ -1,4 +1,6 @@
-/* tools/session/aftermath.h - lets a session run until its orders have had their effects.
+/* tools/session/aftermath.h - lets a session run on until its orders have had their effects. For
+ * example, if the last order crashes a node, the result should include the failover. This extra time is
+ * the *aftermath*.
  *
  *  A1. Every order is waited for, unless it is endless or waits for a condition. So is an item of
  *      the file that a condition has started.
