@@ -1,4 +1,6 @@
-/* cli/run/image_script.h - runs packaging/image/build.sh so that nothing of it outlives `orrery image`.
+/* cli/run/image_script.h - runs packaging/image/build.sh, and ensures that none of its processes or
+ * mounts outlives `orrery image`. A process between the two, the *keeper*, cleans up, for example after
+ * Ctrl-C.
  *
  *     orrery image ──► keeper ──► bash ──► mmdebstrap, apt, dpkg, ...
  *

@@ -1,13 +1,14 @@
-/* cli/run/scenario_file.h - writes a scenario that the user may edit, and loses no earlier one. */
+/* cli/run/scenario_file.h - writes a generated scenario without losing the user's edits of an earlier
+ * one. For example, a different acme.yaml is copied to acme.yaml.1.bak before it is replaced. */
 #ifndef ORRERY_CLI_SCENARIO_FILE_H
 #define ORRERY_CLI_SCENARIO_FILE_H
 
 #include <stdbool.h>
 
-/* Both functions print an error and return false on failure. The file is then as it was. */
+/* The two functions that write print an error and return false on failure. The file is then unchanged. */
 
-/* Writes a text as whole_file_write does. With `force` it replaces a file, after it has kept a copy
- * of one that has another content. */
+/* Writes a text as whole_file_write does. With `force`, replaces an existing file, and first keeps a
+ * copy if that file's content differs. */
 bool scenario_file_write(const char *path, const char *text, bool force);
 /* Copies a regular file to the first free name of PATH.1.bak, PATH.2.bak and so on, and says so.
  * The copy has no permission that the file lacks. */

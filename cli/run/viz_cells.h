@@ -1,7 +1,9 @@
-/* cli/run/viz_cells.h - the cells of a file between which the window changes.
+/* cli/run/viz_cells.h - lets the window step through the *cells* of a scenario, which are the
+ * combinations of its `vary` values.
  *
- * Without --cell, or with a choice of one cell, these are all cells. A choice of several, such as
- * `--cell rate=1Gbit/s`, limits the window to those. */
+ * The window usually offers all cells, and a `--cell` that matches just one chooses the first to show.
+ * A choice that matches several, such as `--cell rate=1Gbit/s`, limits the window to the matching
+ * cells. */
 #ifndef ORRERY_CLI_RUN_VIZ_CELLS_H
 #define ORRERY_CLI_RUN_VIZ_CELLS_H
 

@@ -1,4 +1,6 @@
-/* cli/run/viz_orders.h - takes the orders that are given in the window (records/order_lines.h). */
+/* cli/run/viz_orders.h - serves the orders that a user gives in the window, such as a migration
+ * (records/order_lines.h). Each order is added to a temporary copy of the scenario, which then runs
+ * again. */
 #ifndef ORRERY_CLI_VIZ_ORDERS_H
 #define ORRERY_CLI_VIZ_ORDERS_H
 
