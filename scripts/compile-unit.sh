@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Compiles a unit of scripts/group-units.awk into one object.
+# Compiles a unit into one object. A unit is a generated C file that includes several source files, so that their
+# headers are parsed only once (scripts/group-units.awk).
 #
 # usage: scripts/compile-unit.sh UNIT OBJECT COMPILER FLAG...
 #
-# If the compiler has anything to say about the unit, its files are compiled one by one and joined. So each warning and error is
+# If the compiler warns or fails, the unit's files are compiled one by one and joined. So each warning and error is
 # about a file as it is written, and no file has to know the other files of its unit.
 set -eu
 unit=$1 object=$2

@@ -59,7 +59,10 @@ def wall_seconds(queue: list[Step], is_cold: bool) -> float:
 
 
 def check_table(rows: dict[str, Row], steps: dict[str, Step]) -> bool:
-    """The rows are one case, and each budget is one. A budget that holds only without some figures is skipped."""
+    """Checks the rows and the three budgets, prints the results, and returns whether nothing failed.
+
+    A budget counts as skipped if it holds, but some of its steps have not been measured.
+    """
     wrong = list(wrong_rows(rows, steps))
     for message in wrong:
         print(f"FAIL {TABLE}: {message}")

@@ -1,4 +1,8 @@
-"""Computes the key of a step, which is a digest of all that its result depends on."""
+"""Computes the key of a step, which is a digest of all that its result depends on.
+
+For example, a script's key changes with the script, the programs that it runs, and the variables ORRERY_*.
+An earlier result of the step is valid only while the key is the same.
+"""
 import hashlib
 import os
 import re
@@ -17,7 +21,7 @@ PROGRAM_FOLDERS = {PROGRAMS: Path("build"), SANITIZED_PROGRAMS: Path(SANITIZED)}
 
 @cache
 def digest_of(file: str) -> str:
-    """Each file is read once in a run."""
+    """Returns a digest of the file's content and executable bit. Each file is read once in a run."""
     try:
         return hashlib.sha256(Path(file).read_bytes()).hexdigest() + str(os.access(file, os.X_OK))
     except OSError as error:
@@ -72,7 +76,7 @@ class Keys:
         return sorted(item for item in os.environ.items() if item[0].startswith("ORRERY_") or item[0] in named)
 
     def of(self, step: Step) -> str:
-        """The builds that the step needs must have ended."""
+        """Returns the step's key. The builds that the step needs must have ended."""
         sources = [(file, self.tree[file]) for file in declared_among(list(self.tree), step)]
         built = [digest_of(str(file)) for product in step.products for file in files_of(product)]
         facts = (step.command, step.left_out, sources, built, self.tools, self.settings_of(step), os.geteuid())
