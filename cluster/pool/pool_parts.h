@@ -21,10 +21,19 @@
  *                   mirrored_moves.c    moves copies to other drives (P10)
  *                   ceph_mirrors.c      when Ceph blocks, and marks an OSD out
  *
- * A session is for one mirror, one epoch and one node. It has lanes, or calls on the coordinator's own node, with the messages of
- * cluster/volumes/csv_wire.h. Each tag names a drive. An ATTACH has the mirror as `volume`, and its reply
- * has CSV_FLAG_ALLOCATED if the drive has the mirror's label. DRIVE_IO counts the drive's sectors. A reply
- * whose tag has the count 0 says that the drive has failed or was pulled. */
+ * pool.h explains mirrors, coordinators and epochs, and has the rules P1 to P15. The rules that
+ * begin with R are in ceph.h.
+ *
+ * A coordinator reaches the drives of one node through a *session*, which serves one mirror for one
+ * epoch. A session with another node has a TCP connection, or *lane*, on each equal path. A session
+ * with the coordinator's own node uses function calls. Both carry the messages of
+ * cluster/volumes/csv_wire.h, with these meanings:
+ *
+ *   - A tag combines the number of a drive with a count that tells its requests apart (pool_tag).
+ *   - In an ATTACH, `volume` names the mirror. The reply has CSV_FLAG_ALLOCATED if the drive has the
+ *     mirror's label.
+ *   - A DRIVE_IO addresses the sectors of the drive, and not the sectors of the mirror.
+ *   - A reply whose tag has the count 0 says that the drive has failed or was pulled. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_PARTS_H
 #define ORRERY_CLUSTER_POOL_POOL_PARTS_H
 
@@ -202,11 +211,13 @@ struct mirrored {
     const struct pool_mirror *shape;
     uint32_t number;
     uint64_t epoch;
+    /* A new epoch waits for missing drives until `gathers_until`. */
     rt_time began, gathers_until;
+    /* The epoch is entered once the database has committed it to the mirror's entry. */
     bool is_entered, is_online, is_over;
     bool is_serving;    /* it is online, and has had its `min_size` (ceph.h R3) */
     bool has_open_drop; /* a drop was proposed, and no commit has succeeded since */
-    bool was_clean;
+    bool was_clean;     /* the previous coordinator left the current copies equal */
     /* `current` includes every drive that the database may name (P1) */
     struct drive_set current, blank;
     struct drive_set enough; /* drives that together are known to have a copy of each slab */
@@ -224,7 +235,7 @@ struct mirrored {
     uint32_t spoiled_batches; /* the number of consecutive spoiled batches */
     rt_time moves_again_at;   /* when moves resume after too many spoiled batches */
 
-    struct rt_task *keeper;
+    struct rt_task *keeper; /* the task that changes the mirror's entry in the database */
     uint32_t tasks;
     struct rt_condition stopped;
     struct rt_condition changed; /* signalled when a link, a set or the task count changes */

@@ -1,6 +1,7 @@
-/* testbed/actions/workload_run.h - drives a workload.
+/* testbed/actions/workload_run.h - drives a workload: clients that send operations, such as reads and
+ * writes, to the servers in guests. The operations are recorded, so that the answers can be checked.
  *
- *     operations, for `for` ──► the last of them end ──► the other items end ──► the checkup
+ *     operations begin during `for` ──► all have ended ──► the other items end ──► the checkup
  *
  *  D1. An operation is invoked when it is ordered, and completes when its command has ended. The
  *      recorded interval therefore includes the moment at which the operation really took
@@ -9,8 +10,9 @@
  *  D3. With `every: 0s`, operations run back to back. Each client then keeps to its share of the
  *      servers, so that one which hangs does not hold up all clients. A client rests after a
  *      failure, twice as long after each further one. Python's client does the same by itself.
- *  D4. With `outlasts`, a continuation may follow `for` (workload_continuation.h). Python's client is then
- *      stopped and started to slow it down. A `run` keeps its pace, so its continuation is limited. */
+ *  D4. A workload with `outlasts` goes on after `for` while the named items last, at a slower pace
+ *      (workload_continuation.h). A `python` client is slowed by stopping and restarting it. The
+ *      user's own client (`run`) cannot be slowed, so it runs for at most RUN_FORS_MAX times `for`. */
 #ifndef ORRERY_TESTBED_WORKLOAD_RUN_H
 #define ORRERY_TESTBED_WORKLOAD_RUN_H
 
@@ -20,7 +22,8 @@
 void workload_start(struct timeline_item *item);
 void workload_go_on(struct timeline_item *item);
 /* Makes the workload stop issuing operations now. Returns false if it is about to stop anyway,
- * or if its client must still produce its own list. */
+ * or if the user's client adds values and lists them itself. Stopping such a client could lose the
+ * final list, which shows whether the servers have kept the values. */
 bool workload_cut_short(struct timeline_item *item);
 void workload_close(struct timeline_item *item);
 

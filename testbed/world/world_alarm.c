@@ -1,5 +1,13 @@
-/* testbed/world/world_alarm.c - signals when the guests of a scaled run have to send test
- * requests to their disks. */
+/* testbed/world/world_alarm.c - tells the guests of a scaled run when a storage outage may begin.
+ *
+ * A run that is scaled by N issues only one in N disk requests, so a short outage can fall between
+ * two requests and go unseen. This file listens for the records of faults, actions and changes in
+ * the cluster, and raises the disk alarm. The guests then send extra test requests for some seconds
+ * (vm/guest/disk_probe.h). For example, when a link goes down for 2 s, a test request measures the
+ * stall although the guest's next regular request is 10 s away.
+ *
+ * The listeners also inform the run's weights, which let one request load a disk like N requests
+ * (sim/kernel/weights.h). An unscaled run has neither weights nor an alarm. */
 #include "cluster/migration/migration_records.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/scenario_timeline.h"
@@ -24,13 +32,17 @@ static void on_omen(void *context, const struct record *record)
     disk_alarm_raise(world->alarm, OMEN_CHANGE);
 }
 
-/* A migration creates the target's instance while that of the source still runs. */
+/* Has a guest write once before it migrates, so that the pause has recent changes to store
+ * (disk_probe.h B5). A new instance is the early sign of a migration, because the target creates its
+ * instance while the source still runs the VM. */
 static void on_instance(void *context, const struct record *record)
 {
     const struct world *world = context;
     disk_alarm_departure(world->alarm, record->origin);
 }
 
+/* Tells the weights that a paused VM hands its disks to the target. The requests of that step then
+ * compete with the load of the other guests, as they would in an unscaled run (weights.h W6). */
 static void on_migration_step(void *context, const struct record *record)
 {
     const struct world *world = context;
@@ -46,7 +58,10 @@ static bool slows_for_a_while(const struct scenario_fault *fault)
 }
 
 /* Raises the alarm when an action starts. Live migrations and drains are exempt: a migrated VM
- * sends a test request when it arrives, and no other VM is affected. */
+ * sends a test request when it arrives, and no other VM is affected.
+ *
+ * If the action slows a disk for a while, the weights learn when the fault will end. A slowed request
+ * stands for N, and would otherwise keep the disk busy long after the fault (weights.h W5). */
 static void on_action(void *context, const struct record *record)
 {
     const struct world *world = context;
@@ -60,6 +75,8 @@ static void on_action(void *context, const struct record *record)
     }
 }
 
+/* Raises the alarm when a fault starts. A mirror spreads a disk over many drives, so the fault may
+ * affect only a part of the disk, for which the test requests have to search. */
 static void on_fault(void *context, const struct record *record)
 {
     const struct world *world = context;

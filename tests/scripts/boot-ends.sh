@@ -35,12 +35,18 @@ assemble modules 0x100000 <<<'mov 20(%ebx), %al; out %al, $0xf4'
 expect_exit 1 "$orrery" boot --multiboot modules --initrd image --initrd modules --initrd image
 expect_said 'the guest wrote 3 to port 0xF4'
 
+# Four guests get stuck on a 32-bit processor. Both `orrery boot` and `orrery run` must mention 64-bit
+# mode for the first two only:
+#   cpuid  asks for the extended CPUID leaves, as a test for 64-bit mode does, and halts at once.
+#   efer   reads EFER, the register that enables 64-bit mode.
+#   brand  asks like cpuid, but goes on to read the processor's name.
+#   later  asks like cpuid, but halts only after a long loop.
 ask='mov $0x80000000, %eax; cpuid'
 assemble cpuid 0x100000 <<<"$ask; hlt"
 assemble efer 0x100000 <<<'mov $0xc0000080, %ecx; rdmsr'
 assemble brand 0x100000 <<<"$ask; mov \$0x80000002, %eax; cpuid; hlt"
 assemble later 0x100000 <<<"$ask; mov \$500000, %ecx; 1: loop 1b; hlt"
-headline() { # IMAGE TIMELINE
+headline() { # BOOT-KEYS TIMELINE: runs one PC, and keeps the report's first paragraph for expect_said
     printf '%s\n' 'nodes: {node1: {memory: 1GiB}}' "timeline: [$2]" 'end: {at: 50ms}' \
         "vms: {web: {node: node1, memory: 4MiB, guest: {machine: pc, boot: {$1}}}}" >s.yaml
     "$orrery" run s.yaml | sed '/^$/q' | tr -s ' \n' ' ' >"$scratch/out"

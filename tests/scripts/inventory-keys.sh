@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Tests a sample of the keys of inventories: each changes the scenario, gives a caveat, or is listed
-# as without bearing.
+# Tests that importing an inventory, the description of a real cluster, drops no setting in silence.
+# Each key must change the imported scenario, give a caveat, or be listed as irrelevant by
+# `orrery docs inventory-columns`. A short run tries 60 keys, and a long run tries all keys.
 . "${0%/*}/../lib/tools/script-test.sh"
 cd "$scratch" || exit 1
 

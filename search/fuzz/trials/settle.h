@@ -16,14 +16,18 @@
 /* Advances the run and polls it from `from`, which it must not have passed, until before `end`.
  * If the run settles, moves its end to the next instant and returns true. */
 bool settle_run(struct run *run, const struct observer *observer, sim_time from, sim_time end);
-/* Runs a world with servers to its end, and returns whether the run was shortened. Servers show
- * by their answers that they have settled: once all other items are over, every guest is ready
- * and each workload has had a series of successes, the workloads skip to their final lists.
+/* Runs a world with real servers to its end, and returns whether the run was shortened.
  *
- * The time that a plan adds to the scenario's own end is left out once the run is healthy, and either
- * has had its recovery time since `healed_at` or is steady. It is steady when for 10 s no item has
- * started or ended, all guests have been ready, and each resource has kept its holder. `tracer` may
- * be NULL, and is stopped together with the workloads. */
+ * The run is polled from `from` on, and is shortened only while it is healthy: every guest is ready,
+ * and no oracle or expectation for the end is false. There are two ways to save time:
+ *
+ *  1. The workloads stop issuing operations once all other items are over and each workload has
+ *     had a series of successes. `tracer`, which may be NULL, stops at the same time.
+ *  2. A plan extends the scenario so that the servers can recover. The rest of that extension is
+ *     skipped once the run is steady: for 10 s it has been healthy, and no item, service or holder of
+ *     a resource has changed. A run is not steady while an oracle waits, or if its world has long
+ *     timeouts, such as a watchdog's. A run with a fixed end also skips the rest once
+ *     `rules->recovery_ns` has passed since the faults ended at `healed_at`. */
 bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time from,
                     sim_time healed_at, struct guest_tracer *tracer);
 /* Returns whether every guest that boots an image is ready. */

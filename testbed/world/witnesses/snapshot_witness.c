@@ -1,6 +1,9 @@
 /* testbed/world/witnesses/snapshot_witness.c - remembers what each snapshot must hold, and checks that it
  * does.
  *
+ * A disk's *witness* knows what each page of the disk may hold. A *ledger* is a guest load that writes
+ * numbered records, and its *receipt* says how many records are durable.
+ *
  * When a VM's disks are frozen, their witnesses and the receipts of the VM's ledgers are copied.
  * Applying the snapshot restores the copies, so from then on it is an error if the guest reads
  * anything newer. The files are compared with the copies before a snapshot is deleted, after a
@@ -168,7 +171,11 @@ static void forget_deleted(struct known_states **list, const struct manifest *ma
     }
 }
 
-/* Reverts the VM's witnesses and receipts to `state`, or to unknown content if `state` is NULL. */
+/* Reverts the VM's witnesses and receipts to `state`, or to unknown content if `state` is NULL.
+ *
+ * The state may come from another VM, as after an import. A receipt is therefore restored only if its
+ * author kept the ledger in the same place as this VM, and the ledger then reads its records again.
+ * Any other ledger is marked `inherited`, and accepts any content where it has not written. */
 static void go_back(struct world *world, uint32_t vm, const struct known_state *state,
                     const char *name)
 {
@@ -306,7 +313,13 @@ static void say_checked(const struct check *check, const struct layer *layer)
 }
 
 /* Opens layer `number`, compares it with its expected content if that is known, and records the
- * result. A tree that did not load is recorded as wrong. */
+ * result. A tree that did not load is recorded as wrong.
+ *
+ * The expected content is known for:
+ *   - the active layer of an export or a backup;
+ *   - the VM's own active layer, if the witnesses have followed every revert in the manifest;
+ *   - a snapshot, which is a layer with a name, if its state was remembered in this run.
+ * Any other layer only has to open. */
 static void check_layer(struct check check, uint32_t number)
 {
     const struct watched_vm *watched = &check.world->snapshots->vms[check.vm];
