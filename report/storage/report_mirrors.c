@@ -93,6 +93,13 @@ static void tell_lack(const struct teller *teller, uint32_t index)
         report_add(&text, "; at worst a part of it had %u of its %d copies", mirror->fewest_copies,
                    (int)volume->copies);
     }
+    const struct scenario_ceph *ceph = &teller->scenario->clusters[volume->cluster].pool.ceph;
+    if (scenario_volume_is_on_ceph(volume) && ceph->silence_ns > ceph->grace_ns) {
+        report_add(&text,
+                   "; Ceph has too few hosts for `down-reporters`, so a silent host makes the "
+                   "disks hang for up to %s",
+                   report_time(ceph->silence_ns, figure));
+    }
     report_add(&like, "%u of %d copies", mirror->fewest_copies, (int)volume->copies);
     teller_say_as(teller, &text,
                   (struct sentence_traits){is_still ? HARM_UNPROTECTED : HARM_AT_RISK,

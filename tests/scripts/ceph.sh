@@ -98,6 +98,11 @@ holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5
 # Without enough reporters the stall ends when the host is back, and a real Ceph needs longer for that.
 holds 'fault: {machine: pve2, crash: true, for: 30s}' 'db.io.longest-stall < 40s' --set $pool.ceph.down-reporters=5 --json "$scratch/run.json"
 grep -q 'difference/ceph-returns' "$scratch/run.json" || fail 'the limit on the stall has no caveat'
+# The volume is only degraded meanwhile, so the report has to tell of the disks that hang.
+holds 'fault: {machine: pve2, crash: true}' 'lab/rbd.health == degraded and db.io.longest-stall > 109s' --set $pool.ceph.down-reporters=5
+expect_said 'db had no disk for 110 s'
+holds 'fault: {machine: pve2, crash: true}' 'db.io.way == paused' --set $pool.ceph.down-reporters=5 --set 'vms.db.guest={}'
+expect_said 'makes the disks hang for up to 15 min'
 
 # A node without Ceph refuses a migration.
 holds 'fault: {link: pve2/storage, down: true}}, {at: 40s, live-migrate: {vm: db, to: pve2}, as: move' 'move.outcome != succeeded and db.node == pve5' --set end.at=4min
