@@ -3,6 +3,7 @@
 #include "base/arena.h"
 #include "language/hosts/scenario_groups.h"
 #include "language/rules/ha_rules.h"
+#include "language/rules/start_rules.h"
 #include "language/storage/scenario_replica.h"
 #include "sim/basics.h"
 #include "viz/history/history_patches.h"
@@ -56,8 +57,9 @@ static bool read_rules(const struct survey *survey, uint32_t number)
     vm->rules = scenario_site_vm(scenario, vm->site_vm);
     vm->may_have_rival = vm->rules->ha.has_rival || vm->rules->failover.anti_affinity != NULL;
     for (uint32_t set = all; set != 0 && vm->rules->cluster != SIM_NONE; set &= set - 1) {
-        if (group_rules_obstacle(scenario, vm->site_vm, node_of_first(survey, set)) !=
-            OBSTACLE_NONE) {
+        const uint32_t node = node_of_first(survey, set);
+        if (group_rules_obstacle(scenario, vm->site_vm, node) != OBSTACLE_NONE ||
+            !start_rules_has_devices(vm->rules, node)) {
             vm->possible &= ~(set & -set);
         }
     }
@@ -161,6 +163,9 @@ static const char *obstacle_at(const struct survey *survey, const struct placed_
                                         [OBSTACLE_NETWORK] = "without its networks",
                                         [OBSTACLE_STORAGE] = "without its disks",
                                         [OBSTACLE_PROCESSOR] = "without a suitable processor"};
+    if (!start_rules_has_devices(vm->rules, node_of_first(survey, host))) {
+        return "without its devices";
+    }
     if ((vm->possible & host) == 0) {
         return words[group_rules_obstacle(survey->scenario, vm->site_vm,
                                           node_of_first(survey, host))];

@@ -11,6 +11,7 @@
 #include "cluster/groups/placement.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/property_table.h"
+#include "language/rules/start_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
@@ -347,6 +348,18 @@ static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
     }
 }
 
+/* Warns if the members in `without_devices` leave the VM too few `usable` ones for a failover. */
+static void report_devices(struct validator *v, const struct scenario_vm *vm,
+                           uint32_t without_devices, uint32_t usable)
+{
+    if (without_devices != 0 && __builtin_popcount(usable) < 2) {
+        add_finding(v, CHECK_WARNING, vm->name,
+                    WORDS(v, "cannot run on %s for lack of its devices, and so cannot fail over",
+                          member_names(v, without_devices)),
+                    "Give a second node the devices, and list that node in `devices-on`.");
+    }
+}
+
 void check_placement(struct validator *v)
 {
     static const char *const headings[] = {"VM", "memory", "starts on", "can run on", NULL};
@@ -360,12 +373,18 @@ void check_placement(struct validator *v)
     uint32_t *lun_groups = storage_companies(v->scenario);
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         uint32_t by_obstacle[OBSTACLE_MEMORY + 1] = {0};
+        uint32_t without_devices = 0;
         for (uint32_t member = 0;
              v->scenario->vms[i].cluster == v->cluster && member < v->nodes.count; member++) {
-            by_obstacle[obstacle_of(&trial, i, member)] |= 1u << member;
+            if (start_rules_has_devices(&v->scenario->vms[i], v->nodes.items[member].index)) {
+                by_obstacle[obstacle_of(&trial, i, member)] |= 1u << member;
+            } else {
+                without_devices |= 1U << member;
+            }
         }
         v->vm_members[i] = by_obstacle[OBSTACLE_NONE];
         report_obstacles(v, &v->scenario->vms[i], by_obstacle);
+        report_devices(v, &v->scenario->vms[i], without_devices, v->vm_members[i]);
     }
 
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {

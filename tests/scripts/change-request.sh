@@ -73,6 +73,7 @@ For 2 min.* may take web.* n3 is short of memory|vms.web={cluster: c, node: n1, 
 always allow|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}
 For 2 min.* may take web.* n3 is barred by anti-affinity|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}|clusters.c.failover={strict-anti-affinity: true}
 For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{resources: [web], nodes: {n1: 2, n5: 1}, strict: true}]}}
+For 2 min.* may take web.* n2, n3, n4 are without its devices|clusters.c.version=proxmox|vms.web.devices-on=[n1, n5]
 CASES
 
 # Outages that do not overlap get rows of their own, and the guesses follow the risks.

@@ -181,3 +181,7 @@ expect_said 'test was lost with pve1'
 # A backup that is told to fail breaks no oracle, however quiet the cluster is.
 expect_exit 0 "$orrery" run "$root/scenarios/fuzz/proxmox-guests.yaml" --set 'end={at: 90s}' --set 'expect=[]' \
     --set 'timeline=[{at: 80s, backup: {volume: nas/guests, fails-after: 64KiB}, outcome: failed}]'
+
+# A validation counts only the nodes that have the devices of a guest.
+expect_exit 0 "$orrery" validate "$examples/devices.yaml" --only system.placement
+expect_said 'tape cannot run on pve1 and pve2 for lack of its devices'
