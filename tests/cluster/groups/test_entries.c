@@ -103,3 +103,18 @@ Test(entries, a_power_entry_keeps_the_request_of_a_failover)
     cr_assert(power_entry_decode(bytes, length, &read));
     cr_expect(read.order_id == 5 && read.started_for == 7);
 }
+
+/* A new reason needs no new format if it comes last: old entries keep their meaning, and an older
+ * release refuses the new value. `old` has the last reason of the release that wrote it. */
+Test(entries, reasons_keep_their_numbers_and_unknown_ones_are_refused)
+{
+    static const uint8_t old[GROUP_ENTRY_BYTES] = {1, 0, 18};
+    static const uint8_t failed_start[GROUP_ENTRY_BYTES] = {1, 0, 19};
+    static const uint8_t unknown[GROUP_ENTRY_BYTES] = {1, 0, GROUP_REASONS};
+    struct group_entry entry;
+    cr_assert(group_entry_decode(old, sizeof old, MEMBERS, &entry));
+    cr_assert_eq(entry.reason, REASON_NODE_RETURNED);
+    cr_assert(group_entry_decode(failed_start, sizeof failed_start, MEMBERS, &entry));
+    cr_assert_eq(entry.reason, REASON_START_FAILED);
+    cr_assert_not(group_entry_decode(unknown, sizeof unknown, MEMBERS, &entry));
+}

@@ -98,3 +98,29 @@ Test(stored_order, a_patch_that_stops_vms_has_a_format_of_its_own)
         cr_assert_eq(order.patch.cause, patch.patch.cause);
     }
 }
+
+/* `old` was written by the last release without `risks_quorum`. */
+Test(stored_order, an_old_patch_opens_and_only_a_risk_to_quorum_changes_its_format)
+{
+    static const uint8_t old[244] = {[0] = 4,   [8] = 9,    [9] = 5,   [166] = 1, [168] = 2,
+                                     [197] = 2, [231] = 24, [235] = 1, [237] = 4, [242] = 4};
+    uint8_t bytes[512];
+    struct stored_order order;
+    struct order_move move;
+    cr_assert(decode(old, sizeof old, &order, &move));
+    cr_assert(order.patch.stops_unmovable && !order.patch.risks_quorum);
+    cr_assert(order.patch.cause == CAUSE_NO_TARGET && order.patch.hosts[1] == 2 && move.vm == 4);
+    stored_order_encode(&order, &(struct encoder){.bytes = bytes, .capacity = sizeof bytes});
+    cr_assert_arr_eq(bytes, old, sizeof old);
+
+    order.patch.risks_quorum = true;
+    for (uint32_t stops = 0; stops < 2; stops++) {
+        struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+        struct stored_order read;
+        order.patch.stops_unmovable = stops != 0;
+        stored_order_encode(&order, &out);
+        cr_assert(bytes[0] == 5 && decode(bytes, out.length, &read, &move));
+        cr_assert(read.patch.risks_quorum);
+        cr_assert_eq(read.patch.stops_unmovable, order.patch.stops_unmovable);
+    }
+}
