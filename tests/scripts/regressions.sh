@@ -88,3 +88,7 @@ check_timeline 2 "$onward" --set "$nodes"
 expect_said "cannot run on 'h3'"
 check_timeline 0 "{at: 5s, force-luns: {vm: db, to: h2}}, $onward" --set "$nodes"
 check_timeline 0 "{at: 5s, fail-over: {vm: db, how: planned}}, $back" --set "$nodes" --set 'vms.db.replica={to: h2}'
+
+# A search adds no disk that its volume cannot hold, because such a plan would get no verdict.
+expect_exit 0 "$orrery" fuzz tests/search/plans/small-volume.yaml --seed 1 --runs 10 --artifacts "$scratch/findings"
+! grep -q 'no verdict' "$scratch/out" || fail "a plan could not be run"

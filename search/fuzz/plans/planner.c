@@ -4,6 +4,7 @@
 
 #include "checks/judge/servers/judge_servers.h"
 #include "language/expression/expectation_reads.h"
+#include "language/files/volume_files.h"
 #include "language/scenario_load.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
@@ -19,6 +20,8 @@
 
 /* The guest failures that a VM on two nodes survives with the default limits. */
 #define GUEST_FAILURES_MAX 3U
+
+#define WHY_BYTES 256U
 
 /* ---- the end of the run ---- */
 
@@ -264,11 +267,29 @@ bool planner_has_futile_server_item(const struct planner *p, const struct scenar
                                         p->rules->servers.end);
 }
 
+/* Returns whether the plan has added a disk whose file does not fit on its volume or share. A run
+ * refuses such a scenario, but the loader does not know the sizes of files. */
+static bool adds_oversized_file(const struct planner *p, const struct scenario *loaded)
+{
+    if (p->scenario == NULL ||
+        added_parts_volume_bytes(loaded) <= added_parts_volume_bytes(p->scenario)) {
+        return false;
+    }
+
+    struct replay_files *files = replay_files_new(NULL);
+    struct volume_files volumes;
+    char why[WHY_BYTES];
+    const bool fits = volume_files_make(&volumes, files, loaded, why, sizeof why);
+    volume_files_close(&volumes);
+    replay_files_free(files);
+    return !fits;
+}
+
 bool planner_try_load(struct planner *p)
 {
     const struct world_kind *kind = plan_kind(p->rules);
     struct scenario *loaded = sketch_load_tree(p->sketch);
-    if (loaded == NULL || takes_shared_lun(p, loaded) ||
+    if (loaded == NULL || takes_shared_lun(p, loaded) || adds_oversized_file(p, loaded) ||
         (kind->has_futile_item != NULL && kind->has_futile_item(p, loaded))) {
         scenario_free(loaded);
         return false;
