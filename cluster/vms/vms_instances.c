@@ -121,15 +121,40 @@ bool vms_is_booting(const struct vms_vm *vm)
     return vm->is_booting;
 }
 
-/* Reads a sector of the boot disk. Like a request of a guest, this task may outlast the instance. */
+/* Reads a sector of the boot disk, and returns whether its storage works. A bad sector, a full
+ * volume, and a missing or damaged file are left for the guest to find. */
+RT_BLOCKS static bool boot_storage_works(struct rt *rt, const struct vms_vm *vm)
+{
+    struct storage_service *storage = vm->service->storage;
+    struct rt_disk_request read = {.op = RT_DISK_READ, .sectors = 1};
+    /* Each request ends when the disk answers, or is abandoned. */
+    enum rt_error err = storage_run(storage, vm->settings->boot_disk, &read, RT_FOREVER);
+    rt_release_all(rt, &read.slices);
+
+    /* A dynamic VHD reads an unused sector without its storage, but a flush always goes there. The
+     * flush also tells a bad sector from a dead disk. */
+    if ((err == RT_OK || err == RT_MEDIUM) && vm->is_booting) {
+        struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
+        err = storage_run(storage, vm->settings->boot_disk, &flush, RT_FOREVER);
+    }
+
+    /* Damaged snapshots fail each request, so this flush goes to the disk beneath them. */
+    if (err == RT_MEDIUM && vm->is_booting) {
+        struct rt_disk_request flush = {.op = RT_DISK_FLUSH};
+        err = storage_run_if_here(storage, vm->settings->boot_disk, &flush, RT_FOREVER);
+    }
+    return err == RT_OK || err == RT_NOT_FOUND || err == RT_INVALID || err == RT_NO_SPACE;
+}
+
+/* Reads the boot disk until its storage works. Like a request of a guest, this task may outlast the
+ * instance. */
 RT_BLOCKS static void read_boot_disk(struct rt *rt, void *context)
 {
     struct vms_vm *vm = context;
-    struct rt_disk_request read = {.op = RT_DISK_READ, .sectors = 1};
-    if (vm->is_booting) {
-        /* The read ends when the disk answers, or is abandoned. */
-        (void)!storage_run(vm->service->storage, vm->settings->boot_disk, &read, RT_FOREVER);
-        rt_release_all(rt, &read.slices);
+    while (vm->is_booting && !boot_storage_works(rt, vm)) {
+        if (rt_sleep_until(rt, rt_now(rt) + RT_S) != RT_OK) {
+            break;
+        }
     }
     vm->reads_boot_disk = false;
     vms_notify(vm->service);
@@ -155,7 +180,7 @@ RT_BLOCKS static bool wait_in_boot(struct vms_vm *vm, uint32_t life, rt_time unt
     return boot_goes_on(vm, life);
 }
 
-/* Waits for `delay_ns`, and then until the boot disk answers a new read, whatever the result. A
+/* Waits for `delay_ns`, and then until the boot disk has answered a new read. A
  * detached disk is not read. Fails like wait_in_boot. */
 RT_BLOCKS static bool await_boot_disk(struct vms_vm *vm, uint32_t life, rt_time delay_ns)
 {

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_mirrors.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_boot_disk.h"
@@ -323,8 +324,8 @@ static void say_incident(const struct teller *teller, const struct incident *inc
     }
 }
 
-/* Returns whether the VM is booting from a disk on Ceph at the end. */
-static bool boots_from_ceph(const struct teller *teller, const struct outage *outage)
+/* Returns whether the VM is booting from a remote disk at the end. */
+static bool boots_from_remote_disk(const struct teller *teller, const struct outage *outage)
 {
     return outage->part_ended[OUTAGE_START] != 0 &&
            judge_vm(teller->judge, outage->vm)->instances > 0 &&
@@ -332,17 +333,21 @@ static bool boots_from_ceph(const struct teller *teller, const struct outage *ou
 }
 
 /* Appends why such a boot has not ended. */
-static void add_ceph_boot(struct report_text *text, const struct teller *teller,
-                          const struct outage *outage, bool many)
+static void add_unfinished_boot(struct report_text *text, const struct teller *teller,
+                                const struct outage *outage, bool many)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[outage->vm];
     const sim_time due = outage->part_ended[OUTAGE_START] + vm->failover.boot_ns + SIM_S;
-    if (judge_mirror(teller->judge, vm->disks[0].on.index)->health >= POOL_NO_COPY) {
+    const struct scenario_part place = vm->disks[0].on;
+    const bool is_on_ceph = place.kind == SCENARIO_VOLUME &&
+                            scenario_volume_is_on_ceph(teller->scenario->volumes[place.index]);
+    if (is_on_ceph && judge_mirror(teller->judge, place.index)->health >= POOL_NO_COPY) {
         report_add(text, "; %s cannot boot while Ceph is offline", many ? "they" : "it");
     } else if (teller->result->simulated_ns > due) {
-        report_add(text, "; %s no answer from Ceph",
+        report_add(text, "; %s no answer from %s",
                    many ? "they cannot boot while their nodes get"
-                        : "it cannot boot while its node gets");
+                        : "it cannot boot while its node gets",
+                   is_on_ceph ? "Ceph" : "the storage");
     } else {
         report_add(text, "; %s still booting", many ? "they are" : "it is");
     }
@@ -393,8 +398,8 @@ static void tell_incident(const struct teller *teller, const struct incident *in
         report_add(&text, "; the failover threshold is reached, so the cluster has given up");
     } else if (outage->left_off && !outage->failed) {
         report_add(&text, "; the cluster leaves %s off", many ? "them" : "it");
-    } else if (boots_from_ceph(teller, outage)) {
-        add_ceph_boot(&text, teller, outage, many);
+    } else if (boots_from_remote_disk(teller, outage)) {
+        add_unfinished_boot(&text, teller, outage, many);
     } else if (outage->waited != NULL) {
         const char *why = wait_of(teller->scenario, outage);
         report_add(&text, "; ");

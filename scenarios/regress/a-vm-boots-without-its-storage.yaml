@@ -30,8 +30,9 @@ timeline:
   - {at: 25s, live-migrate: {vm: web, to: node3}, as: early, outcome: any}
   - {at: 260s, power: {machine: db, do: power-on}, as: again}
   - {at: 260s, live-migrate: {vm: web, to: node3}, outcome: succeeded}
+  - {when: db.state == running, ping: {from: node1, to: node2, count: 1}, as: up}
 end: {at: 270s}
 expect:
-  - never: db.state == running and not $first
+  - up.start >= $first
   - db.state == running
   - early.outcome != succeeded
