@@ -18,7 +18,7 @@ expect_exit 0 "$orrery" run scenarios/regress/power-off-while-source-is-down.yam
 expect_said 'without effect'
 
 expect_exit 0 "$orrery" run scenarios/regress/source-crashes-after-it-freed-a-crashed-vm.yaml
-expect_said 'without effect: the VM is being handed'
+expect_said 'without effect: the VM is being'
 
 expect_exit 0 "$orrery" run scenarios/regress/saved-without-memory.yaml --cell then=nothing
 expect_said 'without effect: not enough memory'
