@@ -29,6 +29,15 @@
 
 extern const struct facts facts_groups;
 
+/* What has become of the two nodes of a paused VM that is changing its owner. */
+struct handover {
+    sim_time freed_at;      /* When the paused instance was destroyed, or SIM_NEVER. */
+    uint32_t failed_target; /* The new owner if it failed before it ran the VM, or SIM_NONE. */
+    enum outage_cause failure;
+};
+
+static const struct handover no_handover = {.freed_at = SIM_NEVER, .failed_target = SIM_NONE};
+
 struct vm_facts {
     struct state *state;
     uint32_t index;
@@ -41,9 +50,10 @@ struct vm_facts {
     bool stopping;  /* The cluster is shutting the VM down, for `reason`. */
     enum group_reason reason;
     bool has_booted; /* It booted during the current outage, and stopped in the same instant. */
-    struct outage *outage; /* The current outage, or NULL. */
-    struct outage *ended;  /* The outage that ended last, or NULL. */
-    struct own_move *move; /* The latest move, or NULL. */
+    struct outage *outage;    /* The current outage, or NULL. */
+    struct outage *ended;     /* The outage that ended last, or NULL. */
+    struct handover handover; /* Of the current outage. */
+    struct own_move *move;    /* The latest move, or NULL. */
     /* A move that was completed although the VM has not run since, or NULL. */
     struct own_move *down_move;
     sim_time longest, total; /* The maximum and the sum of the finished outages. */
@@ -145,6 +155,7 @@ static void begin_outage(struct vm_facts *vm, enum outage_cause cause)
         *state->outages_end = vm->outage;
         state->outages_end = &vm->outage->next;
         vm->has_booted = false;
+        vm->handover = no_handover;
         set_held(vm, vm->left_off, vm->outage->began);
         judge_time_passes(state->judge, part_of(vm));
     }
@@ -187,6 +198,7 @@ static void end_outage(struct vm_facts *vm, sim_time now)
 static void reopen_outage(struct vm_facts *vm)
 {
     vm->outage = vm->ended;
+    vm->handover = no_handover;
     vm->total -= vm->outage->ended - vm->outage->began;
     vm->outage->ended = SIM_NEVER;
     vm->outage->to = SIM_NONE;
@@ -230,6 +242,44 @@ static void follow(struct vm_facts *vm, enum downtime_change change, enum outage
     } else if (change != DOWNTIME_SAME) {
         end_second_copy(vm, change == DOWNTIME_FIRST_GOES_ON, now);
     }
+}
+
+/* Returns whether the VM is paused, and belongs to a node on which it has not run yet. */
+static bool is_handed_over(const struct vm_facts *vm)
+{
+    return vm->outage != NULL && vm->outage->cause == OUTAGE_PAUSE && vm->owner != SIM_NONE &&
+           vm->owner != node_of(vm) &&
+           vm->state->scenario->nodes[vm->owner].cluster ==
+               vm->state->scenario->nodes[node_of(vm)].cluster;
+}
+
+/* Attributes the outage to a failed target, once the source can no longer resume the VM. */
+static void blame_failed_target(struct vm_facts *vm)
+{
+    if (vm->outage->cause == OUTAGE_PAUSE && vm->handover.failed_target != SIM_NONE &&
+        vm->handover.freed_at != SIM_NEVER) {
+        vm->outage->cause = vm->handover.failure;
+        vm->outage->from = vm->handover.failed_target;
+        judge_changed(vm->state->judge, part_of(vm));
+    }
+}
+
+/* Notes the failure of a node, if the VM is being handed over to that node. */
+static void note_failed_target(struct vm_facts *vm, uint32_t node, enum outage_cause failure)
+{
+    if (is_handed_over(vm) && vm->owner == node && vm->handover.failed_target == SIM_NONE) {
+        vm->handover.failed_target = node;
+        vm->handover.failure = failure;
+        blame_failed_target(vm);
+    }
+}
+
+/* Returns the cause that a failure of the VM's last node gives to the outage. A source that has
+ * already freed the VM causes nothing. */
+static enum outage_cause cause_by_last_node(const struct vm_facts *vm, enum outage_cause failure,
+                                            sim_time now)
+{
+    return is_handed_over(vm) && vm->handover.freed_at < now ? OUTAGE_PAUSE : failure;
 }
 
 /* Moves the start of the VM's outage back to the start of a cut, now that its node has lost its
@@ -313,6 +363,10 @@ static void take_gone(void *context, const struct record *record)
         cause = vm->reason == REASON_QUORUM_LOST ? OUTAGE_LEASE : OUTAGE_STOPPED;
     }
     follow(vm, downtime_stops(&vm->downtime, record->time, said->instance), cause, record->time);
+    if (vm->outage != NULL && said->instance == vm->downtime.last.number) {
+        vm->handover.freed_at = record->time;
+        blame_failed_target(vm);
+    }
 }
 
 /* Begins or ends the outage of a hung guest when its heartbeat is lost or returns. */
@@ -370,11 +424,14 @@ static void take_machine(void *context, const struct record *record)
         return;
     }
     state->service_is_dead[part.index] &= !is_off;
+    const enum outage_cause failure = is_off ? OUTAGE_HOST_OFF : OUTAGE_HOST_FROZEN;
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         struct vm_facts *vm = &state->vms[i];
         if (node_of(vm) == part.index) {
             follow(vm, downtime_host_power(&vm->downtime, record->time, power),
-                   is_off ? OUTAGE_HOST_OFF : OUTAGE_HOST_FROZEN, record->time);
+                   cause_by_last_node(vm, failure, record->time), record->time);
+        } else if (is_off) {
+            note_failed_target(vm, part.index, failure);
         }
     }
 }
@@ -390,12 +447,15 @@ static void take_service(void *context, const struct record *record)
 static void take_watchdog(void *context, const struct record *record)
 {
     struct state *state = context;
+    const uint32_t node = judge_part_of(state->judge, record->origin).index;
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         struct vm_facts *vm = &state->vms[i];
-        if (node_of(vm) == judge_part_of(state->judge, record->origin).index) {
-            follow(vm, downtime_watchdog(&vm->downtime, record->time), OUTAGE_WATCHDOG,
-                   record->time);
+        if (node_of(vm) == node) {
+            follow(vm, downtime_watchdog(&vm->downtime, record->time),
+                   cause_by_last_node(vm, OUTAGE_WATCHDOG, record->time), record->time);
             lose_lease(vm);
+        } else {
+            note_failed_target(vm, node, OUTAGE_WATCHDOG);
         }
     }
 }
