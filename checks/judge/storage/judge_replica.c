@@ -158,14 +158,19 @@ struct judge_status judge_replica_status(const struct judge_replica *replica, ui
 
 /* ---- the age of the copy ---- */
 
+/* Notes the age of a copy that was cut at `cut`, which is SIM_NEVER if there is no copy. */
+static void note_age(struct judge_leg *leg, sim_time cut, sim_time now)
+{
+    if (cut != SIM_NEVER && now - cut > leg->age_max) {
+        leg->age_max = now - cut;
+        leg->age_max_at = now;
+    }
+}
+
 static void note_ages(struct judge_replica *replica, sim_time now)
 {
     for (uint32_t leg = 0; leg < 2; leg++) {
-        sim_time latest = judge_replica_latest(replica, leg);
-        if (latest != SIM_NEVER && now - latest > replica->legs[leg].age_max) {
-            replica->legs[leg].age_max = now - latest;
-            replica->legs[leg].age_max_at = now;
-        }
+        note_age(&replica->legs[leg], judge_replica_latest(replica, leg), now);
     }
 }
 
@@ -531,6 +536,10 @@ static void take_loss(void *context, const struct record *record)
     if (failover->lost_bytes > 0) {
         RAISE(failover->lost, until - said->since);
         RAISE(failover->lost_since_cut, until - failover->cut);
+        /* A job can return to the disks on its former node, which have received no sync. */
+        if (scenario_has_job(judge_scenario(entry->state->judge), entry->part.index)) {
+            note_age(&entry->facts.legs[0], said->since, failover->began);
+        }
     } else if (failover->may_hide_loss) {
         RAISE(failover->lost, until - failover->cut);
     }
