@@ -138,6 +138,26 @@ static void add_event(struct report_text *reason, const struct reading_without_v
                missing->property->meaning);
 }
 
+/* Returns the glob through which the condition reads the missing value, or else the part's name. */
+static const char *part_as_written(const struct expression *condition,
+                                   const struct reading_without_value *missing)
+{
+    for (uint32_t i = 0; i < condition->reference_count; i++) {
+        const struct expression_reference *reference = &condition->references[i];
+        if (reference->rows == NULL) {
+            continue;
+        }
+        const struct expression_quantifier *over = &condition->quantifiers[reference->quantifier];
+        for (uint32_t at = 0; at < over->part_count; at++) {
+            if (reference->rows[at] == missing->property &&
+                scenario_same_part(over->parts[at], missing->part)) {
+                return over->glob;
+            }
+        }
+    }
+    return scenario_part_name(judge_scenario(missing->judge), missing->part);
+}
+
 struct missing_value missing_value_of(const struct judge *judge, const struct expression *condition)
 {
     struct missing_value out = {0};
@@ -159,7 +179,8 @@ struct missing_value missing_value_of(const struct judge *judge, const struct ex
     add_event(&out.reason, &missing, name);
     const struct property_row *substitute = substitute_of(&missing);
     if (substitute != NULL) {
-        report_add(&out.advice, "use `%s.%s` instead", name, substitute->name);
+        report_add(&out.advice, "use `%s.%s` instead", part_as_written(condition, &missing),
+                   substitute->name);
     } else {
         report_add(&out.advice, "add what it measures to the scenario, or expect something else");
     }
