@@ -87,8 +87,12 @@ const char *report_plural(uint64_t count, const char *one, const char *many,
                           char out[REPORT_FIGURE_BYTES])
 {
     char figure[REPORT_FIGURE_BYTES];
-    snprintf(out, REPORT_FIGURE_BYTES, "%.26s %.20s", report_count(count, figure),
-             count == 1 ? one : many);
+    static const char cut[] = "...";
+    const int length = snprintf(out, REPORT_FIGURE_BYTES, "%s %s", report_count(count, figure),
+                                count == 1 ? one : many);
+    if (length >= (int)REPORT_FIGURE_BYTES) {
+        memcpy(out + REPORT_FIGURE_BYTES - sizeof cut, cut, sizeof cut);
+    }
     return out;
 }
 

@@ -36,6 +36,10 @@ Test(report_text, figures)
     cr_expect_str_eq(report_plural(2107, "page", "pages", figure), "2,107 pages");
     cr_expect_str_eq(report_plural(UINT64_MAX, "page", "pages", figure),
                      "18,446,744,073,709,551,615 pages");
+    cr_expect_str_eq(report_plural(2, "", "unacknowledged disk requests", figure),
+                     "2 unacknowledged disk requests");
+    cr_expect_str_eq(report_plural(UINT64_MAX, "", "unacknowledged disk requests", figure),
+                     "18,446,744,073,709,551,615 unacknowledged di...");
     cr_expect_eq(report_percent(UINT64_MAX / 2, UINT64_MAX), 49);
     cr_expect_eq(report_percent(5, 0), 0);
 }
