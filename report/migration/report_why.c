@@ -459,6 +459,10 @@ static void add_disk_timeouts(const struct why_facts *facts, struct report_text 
     const struct scenario_san *san = &scenario->sans[cause.san];
     if (cause.paths == STRUCK_ALL_PATHS) {
         report_add(text, "Faults had struck every path to %s. ", san->name);
+    } else if (cause.paths == STRUCK_ARRAY) {
+        report_add(text, "A fault had struck %s. ", san->name);
+    } else if (cause.paths == STRUCK_BY_HANDOVER) {
+        report_add(text, "%s had been told to hand over to its other controller. ", san->name);
     } else if (scenario_path_wait(san) >= limit && cause.volume == SIM_NONE) {
         report_add(text,
                    "A dead %spath to %s is given up only after %s; to fail over in time, set "

@@ -101,9 +101,14 @@ struct disk_wait disk_wait_find(const struct run_result *result, uint32_t vm, ui
 void disk_wait_add(struct report_text *text, const struct scenario *scenario,
                    const struct disk_wait *cause)
 {
+    static const char *const events[] = {
+        [STRUCK_SOME_PATHS] = "a fault on a path to",
+        [STRUCK_BY_HANDOVER] = "a hand-over between the controllers of",
+        [STRUCK_ARRAY] = "a fault of",
+        [STRUCK_ALL_PATHS] = "a fault on every path to",
+    };
     if (cause->paths != STRUCK_NO_PATH) {
-        report_add(text, ", after a fault on %s to %s",
-                   cause->paths == STRUCK_ALL_PATHS ? "every path" : "a path",
+        report_add(text, ", after %s %s", events[cause->paths],
                    scenario->sans[cause->san].label.shown);
     }
     if (cause->silence_ns > 0) {

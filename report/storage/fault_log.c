@@ -132,8 +132,25 @@ static bool strikes(const struct scenario *scenario, const struct scenario_item 
     return false;
 }
 
-static bool was_struck(const struct fault_log *log, struct path path, struct period wait)
+/* Returns what it means if items like this one strike all paths to the array. */
+static enum struck_paths kind_of(const struct scenario_item *item, uint32_t san)
 {
+    const struct scenario_fault *fault = &item->action.fault;
+    if (item->kind == SCENARIO_POWER) {
+        return item->action.power.machine.kind == SCENARIO_SAN ? STRUCK_ARRAY : STRUCK_ALL_PATHS;
+    }
+    if (fault->target != SCENARIO_FAULT_MACHINE ||
+        !fault_has_part(&fault->machines, (struct scenario_part){SCENARIO_SAN, san})) {
+        return STRUCK_ALL_PATHS;
+    }
+    return fault->value[FAULT_FAIL_OVER] != QUANTITY_ABSENT ? STRUCK_BY_HANDOVER : STRUCK_ARRAY;
+}
+
+/* Returns the greatest kind of the items that struck the path, or STRUCK_NO_PATH. */
+static enum struck_paths how_struck(const struct fault_log *log, struct path path,
+                                    struct period wait)
+{
+    enum struck_paths greatest = STRUCK_NO_PATH;
     const struct scenario *scenario = log->scenario;
     const sim_time since = wait.from - scenario_path_wait(&scenario->sans[path.san]);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -145,29 +162,32 @@ static bool was_struck(const struct fault_log *log, struct path path, struct per
         const bool flaps =
             item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_FLAP] != QUANTITY_ABSENT;
         if (struck.from < wait.until && (flaps ? struck.until : struck.from) >= since &&
-            strikes(scenario, item, path)) {
-            return true;
+            strikes(scenario, item, path) && kind_of(item, path.san) > greatest) {
+            greatest = kind_of(item, path.san);
         }
     }
-    return false;
+    return greatest;
 }
 
 enum struck_paths fault_log_paths(const struct fault_log *log, uint32_t node, uint32_t san,
                                   struct period wait)
 {
     const struct scenario_san *array = &log->scenario->sans[san];
-    uint32_t paths = 0;
+    enum struck_paths of_all = STRUCK_ALL_PATHS;
     uint32_t struck = 0;
     for (uint32_t controller = 0; controller < array->controllers; controller++) {
         for (uint32_t i = 0; i < array->portals.count; i++) {
             const struct path path = {node, san, array->first_controller + controller,
                                       array->portals.items[i]};
-            paths++;
-            struck += was_struck(log, path, wait);
+            const enum struck_paths how = how_struck(log, path, wait);
+            struck += how != STRUCK_NO_PATH;
+            if (how < of_all) {
+                of_all = how;
+            }
         }
     }
     if (struck == 0) {
         return STRUCK_NO_PATH;
     }
-    return struck < paths ? STRUCK_SOME_PATHS : STRUCK_ALL_PATHS;
+    return of_all == STRUCK_NO_PATH ? STRUCK_SOME_PATHS : of_all;
 }

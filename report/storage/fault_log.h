@@ -28,7 +28,14 @@ struct fault_log fault_log_of_judge(const struct judge *judge);
 bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log,
                            struct scenario_part machine, uint32_t network, struct period wait);
 
-enum struck_paths { STRUCK_NO_PATH, STRUCK_SOME_PATHS, STRUCK_ALL_PATHS };
+enum struck_paths {
+    STRUCK_NO_PATH,
+    STRUCK_SOME_PATHS,
+    /* The others concern all paths. If several apply, the last counts. */
+    STRUCK_BY_HANDOVER, /* The array was told to change its active controller. */
+    STRUCK_ARRAY,       /* Another fault or an order acted on the whole array. */
+    STRUCK_ALL_PATHS,   /* Each path had a fault of a link or a controller. */
+};
 /* Returns how many paths between a node and an array were struck by the faults that began during
  * `wait`, or so shortly before it that the node had not yet given the path up. */
 enum struck_paths fault_log_paths(const struct fault_log *log, uint32_t node, uint32_t san,

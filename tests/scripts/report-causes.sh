@@ -90,7 +90,7 @@ denies 'path'
 ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 10s, fault: {switch: a, crash: true}}'
 says 'set sans.array.path-timeout below 5s' && denies 'coordinator'
 ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 10s, fault: {machine: array, freeze: true, for: 15s}}'
-says 'struck every path to array' && denies 'path-timeout'
+says 'A fault had struck array' && denies 'path-timeout'
 ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 9s, fault: {link: hv2/a, down: true}}, {at: 10s, fault: {disk: array/disk1, stuck: true, for: 15s}}'
 says 'did not answer in time' && denies 'path'
 
