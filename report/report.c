@@ -431,7 +431,7 @@ void report_headline(const struct run_result *result, char *out, size_t capacity
     account_open(&account, result, true);
     report_add(&text, "%s%s: %s", report_verdict_word(result->verdict),
                scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
-               account_worst(&account));
+               opening_lead(&account));
     account_close(&account);
 
     /* The gravest caveat gets at least half of the room. */

@@ -26,7 +26,7 @@ struct report_text report_caveats_sentence(const struct verdict_list *list, uint
     if (verdict_of(list) == RUN_PASS) {
         report_add(&text, "although ");
     } else if (caveats_decide(list)) {
-        report_add(&text, "nothing failed, but `strict` allows no caveat: ");
+        report_add(&text, "no check failed, but `strict` allows no caveat: ");
     } else {
         report_add(&text, "%s: ", count == 1 ? "caveat" : "caveats");
     }

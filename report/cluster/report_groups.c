@@ -13,6 +13,7 @@
 #include "language/vms/scenario_vms.h"
 #include "report/cluster/late_lease.h"
 #include "report/cluster/outage_times.h"
+#include "report/migration/move_downtime.h"
 #include "report/report_private.h"
 #include "report/sections.h"
 #include "report/summary/name_list.h"
@@ -155,10 +156,12 @@ static bool belong_together(const struct scenario *scenario, const struct outage
 {
     bool same_wait =
         a->ended != SIM_NEVER || strcmp(wait_of(scenario, a), wait_of(scenario, b)) == 0;
-    return a->vm != b->vm && a->cause == b->cause &&
-           (a->cause != OUTAGE_STOPPED || a->reason == b->reason) &&
-           b->began - a->began <= TOGETHER_NS && strcmp(outcome_of(a), outcome_of(b)) == 0 &&
-           same_wait;
+    const bool same_cause =
+        a->cause == b->cause && (a->cause != OUTAGE_STOPPED || a->reason == b->reason) &&
+        a->service_died == b->service_died && a->was_evicted == b->was_evicted &&
+        a->is_restart_move == b->is_restart_move;
+    return a->vm != b->vm && same_cause && b->began - a->began <= TOGETHER_NS &&
+           strcmp(outcome_of(a), outcome_of(b)) == 0 && same_wait;
 }
 
 /* Adds an outage to the incident that it belongs to, or starts a new one. */
@@ -448,7 +451,8 @@ static void tell_move(const struct teller *teller, const struct own_move *move)
         add_because(&text, cause_of_reason(move->reason), &from);
     }
     if (move->completed) {
-        report_add(&text, " (downtime %s)", report_time(move->downtime, figure));
+        report_add(&text, " (downtime %s)",
+                   move_downtime_text(teller->result, move->vm, move->downtime).bytes);
     }
     if (move->how != NULL && !move->completed) {
         report_add(&text, ": %s", move->how);

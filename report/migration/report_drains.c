@@ -9,6 +9,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/rules/ha_rules.h"
 #include "language/vms/scenario_vms.h"
+#include "report/migration/move_downtime.h"
 #include "report/report_private.h"
 #include "report/summary/name_list.h"
 
@@ -356,7 +357,7 @@ void report_tell_drain(const struct teller *teller, uint32_t item)
             &teller->scenario->timeline[drain.longest_item].action.migrate;
         report_add(&text, "; %s had the longest downtime, %s",
                    teller->scenario->vms[longest->vm].label.shown,
-                   report_time(drain.longest_pause, figure));
+                   move_downtime_text(teller->result, longest->vm, drain.longest_pause).bytes);
     }
 
     teller_say(teller, &text);

@@ -13,13 +13,14 @@ static void tell_move(const struct teller *teller, const char *name,
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
 
+    const char *from = vms[move->from_vm].label.shown;
+    const char *to = vms[move->to_vm].label.shown;
     if (move->count > 1) {
-        report_add(&text, "the last of %u migrations", move->count);
+        report_add(&text, "the last of %u migrations of %s, this one from %s to %s, ", move->count,
+                   name, from, to);
     } else {
-        report_add(&text, "the migration");
+        report_add(&text, "the migration of %s from %s to %s ", name, from, to);
     }
-    report_add(&text, " of %s from %s to %s ", name, vms[move->from_vm].label.shown,
-               vms[move->to_vm].label.shown);
 
     if (move->step != REPORTED_DONE) {
         report_add(&text, "was last reported in the step %s", reported_step_words[move->step]);

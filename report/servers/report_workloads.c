@@ -403,6 +403,9 @@ static void tell_course(const struct teller *teller, uint32_t index,
     if (workload->unanswered > 0 && workload->gap_ns > 0) {
         report_add(&text, "; it waited longest for an acknowledgement from %s on, for %s",
                    report_moment(workload->gap_at, at), report_time(workload->gap_ns, figure));
+        if (workload->gap_at == workload->served_at) {
+            report_add(&text, ", and got none");
+        }
     }
     if (!has_ended || judge_result(teller->judge, index).outcome != OUTCOME_SUCCEEDED) {
         is_stuck = true;

@@ -165,16 +165,18 @@ static void tell_harm(const struct teller *teller, const struct way *way)
     }
 }
 
-/* Reports what a failover of a job's VM has lost. No item of the timeline tells of it. */
+/* Reports what a failover of a job's VM has lost. No item of the timeline tells of it.
+ * A failover without loss stands after those with one, so it says if it was the earlier. */
 static void tell_job_failover(const struct teller *teller, uint32_t vm,
-                              const struct judge_failover *failover)
+                              const struct judge_failover *failover, bool has_later_loss)
 {
     const char *name = teller->scenario->vms[vm].label.shown;
     const bool has_lost = judge_failover_lost_writes(failover);
     struct report_text text = {0};
     char figure[REPORT_FIGURE_BYTES];
 
-    report_add(&text, "%s failed over to its replica on %s", name,
+    report_add(&text, "%s %sfailed over to its replica on %s", name,
+               has_later_loss && !has_lost ? "had earlier " : "",
                scenario_site_name(teller->scenario, vm, failover->to));
     report_add(&text, " at %s and ", report_when(teller->result, failover->began, figure));
     report_add_lost_writes(&text, failover);
@@ -203,8 +205,10 @@ static void tell_job_failovers(const struct teller *teller)
         const struct judge_failover *failover = scenario_has_job(teller->scenario, vm)
                                                     ? judge_replica(teller->judge, vm)->failover
                                                     : NULL;
+        bool has_later_loss = false;
         for (; failover != NULL; failover = failover->earlier) {
-            tell_job_failover(teller, vm, failover);
+            tell_job_failover(teller, vm, failover, has_later_loss);
+            has_later_loss |= judge_failover_lost_writes(failover);
         }
     }
 }

@@ -4,6 +4,8 @@
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/caveats/lack_caveats.h"
 #include "checks/verdict/caveats/uncovered.h"
+#include "language/part_labels.h"
+#include "language/storage/scenario_places.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_images.h"
 #include "report/caveats/report_caveats.h"
@@ -54,20 +56,6 @@ uint32_t account_count(const struct account *account, enum account_heading headi
     return count;
 }
 
-const char *account_worst(const struct account *account)
-{
-    const struct sentences *all = &account->sentences;
-    if (account->lines[0].heading == HEADING_ALARM) {
-        return account->lines[0].text;
-    }
-    for (uint32_t i = 0; i < all->count; i++) {
-        if (all->items[i].traits.harm != HARM_NO_NEWS) {
-            return all->items[i].text;
-        }
-    }
-    return all->items[0].text;
-}
-
 /* ---- what decided the verdict ---- */
 
 struct unmet {
@@ -113,6 +101,17 @@ static void add_text(struct account *account, enum account_heading heading, cons
         .text = arena_print(&account->sentences.arena, "%s", text), .heading = heading};
 }
 
+/* Appends the label of a part, if it has one. Conditions use its name, and sentences its label. */
+static void add_label(struct report_text *text, const struct scenario *scenario,
+                      struct scenario_part part)
+{
+    const char *name = scenario_part_name(scenario, part);
+    const char *label = part_shown(scenario, part);
+    if (strcmp(name, label) != 0) {
+        report_add(text, " (%s is %s)", name, label);
+    }
+}
+
 static void add_expectation(struct account *account, uint32_t index)
 {
     struct judge_expectation expectation;
@@ -123,6 +122,9 @@ static void add_expectation(struct account *account, uint32_t index)
                                                : "`%s` is undecided: ",
                account->result->scenario->expect[index].text);
     report_add_actual(&text, account->result, index, &expectation);
+    if (expectation.named.kind != SCENARIO_NO_PART) {
+        add_label(&text, account->result->scenario, expectation.named);
+    }
     add_text(account, HEADING_EXPECTATION, text.bytes);
 }
 
@@ -311,6 +313,21 @@ static bool mark_lost_quorum(struct account *account, const char *cluster)
     return is_told;
 }
 
+/* Marks the sentence about the outcome of a command, and returns whether there is one. */
+static bool mark_failed_command(struct account *account, const char *command)
+{
+    struct sentences *all = &account->sentences;
+    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+        struct gist gist;
+        if (sentence_explains(each, command, "status", &gist) && gist.text != NULL) {
+            each->is_news = true;
+            each->is_caveat = true;
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_undisturbed(const struct run_result *result, const struct lack_record *record)
 {
     for (uint32_t i = 0; i < record->count; i++) {
@@ -344,6 +361,7 @@ static void compare_with_caveats(struct account *account)
          each = caveats_next(&result->results, each)) {
         const enum caveat_kind kind = caveat_kind_of(each->name);
         if ((kind == CAVEAT_FAILED_ORDER && tells_orders) ||
+            (kind == CAVEAT_FAILED_COMMAND && mark_failed_command(account, caveat_subject(each))) ||
             (kind == CAVEAT_QUORUM_LOSS && mark_lost_quorum(account, caveat_subject(each)))) {
             verdict_add(&account->told_caveats, *each, each->name, each->reason);
         }

@@ -61,8 +61,6 @@ enum account_heading account_heading_of(const struct sentence *sentence);
 uint32_t account_count(const struct account *account, enum account_heading heading);
 /* Returns whether the sentences that are marked as caveats say all that this caveat does. */
 bool account_tells_caveat(const struct account *account, const struct verdict_result *caveat);
-/* Returns the text of the worst thing that happened, or else of the main one. */
-const char *account_worst(const struct account *account);
 
 /* Marks the sentence that explains why the expectation `index` was not met, if there is one. The
  * sentences must be sorted. Defined in account_causes.c. */

@@ -24,7 +24,8 @@ struct writer {
     bool *is_placed; /* For each line of the account. */
     bool *is_named;  /* For each item: whether the paragraph gives it as a cause. */
     bool has_faults;
-    bool has_harm; /* The paragraph has told of harm so far. */
+    bool has_harm;               /* The paragraph has told of harm so far. */
+    const struct sentence *lead; /* The sentence for opening_lead, or NULL. */
 };
 
 static void append(struct writer *writer, struct opening_lines *lines, const char *lead,
@@ -76,6 +77,11 @@ static bool is_direct_harm(const struct writer *writer, const struct account_lin
     return is_harm(writer, line) && line->sentence->topic != TOPIC_TRAFFIC;
 }
 
+static bool is_grave(const struct sentence *sentence)
+{
+    return sentence->traits.harm >= HARM_STILL_DOWN;
+}
+
 /* Returns whether the line is about an item that began. */
 static bool has_begun(const struct writer *writer, const struct account_line *line)
 {
@@ -121,21 +127,34 @@ static bool is_unnamed_fault(const struct writer *writer, const struct account_l
 
 /* ---- sentences (O1) ---- */
 
+/* Returns the earliest lesser harm of the sentence's subjects that has no place yet, or NULL. */
+static const struct sentence *next_other_harm(const struct writer *writer,
+                                              const struct sentence *worst)
+{
+    const struct sentence *next = NULL;
+    for (uint32_t i = 0; i < writer->account->count; i++) {
+        const struct sentence *other = writer->account->lines[i].sentence;
+        const bool is_clause = !writer->is_placed[i] && other != NULL && other > worst &&
+                               other->predicate != NULL && !other->is_cause &&
+                               other->item == NULL && strcmp(other->whom, worst->whom) == 0;
+        if (is_clause && (next == NULL || other->explained_at < next->explained_at)) {
+            next = other;
+        }
+    }
+    return next;
+}
+
 /* Appends the lesser harms of the sentence's subjects as clauses. Their own sentences become details. */
 static void add_other_harms(struct writer *writer, struct report_text *text,
                             const struct sentence *worst)
 {
-    const struct account *account = writer->account;
     const char *link = worst->subject_count > 1 ? "; they also " : "; it also ";
-    for (uint32_t i = 0; i < account->count; i++) {
-        const struct sentence *other = account->lines[i].sentence;
-        if (!writer->is_placed[i] && other != NULL && other > worst && other->predicate != NULL &&
-            !other->is_cause && other->item == NULL && strcmp(other->whom, worst->whom) == 0) {
-            report_add(text, "%s%s", link, other->predicate);
-            link = ", and ";
-            writer->is_placed[i] = true;
-            append(writer, &writer->out.details, "", other->text);
-        }
+    for (const struct sentence *other = next_other_harm(writer, worst); other != NULL;
+         other = next_other_harm(writer, worst)) {
+        report_add(text, "%s%s", link, other->predicate);
+        link = ", and ";
+        writer->is_placed[other->line] = true;
+        append(writer, &writer->out.details, "", other->text);
     }
 }
 
@@ -148,8 +167,13 @@ static void place(struct writer *writer, uint32_t index)
     writer->is_placed[index] = true;
     writer->has_harm |=
         sentence != NULL && (sentence->traits.harm > HARM_AT_RISK || sentence->is_caveat);
+    if (sentence != NULL &&
+        (writer->lead == NULL || (is_grave(sentence) && sentence < writer->lead))) {
+        writer->lead = sentence;
+    }
 
-    if (sentence != NULL && sentence->predicate != NULL && !writer->result->verbose) {
+    if (sentence != NULL && sentence->predicate != NULL &&
+        writer->account->sentences.will_be_joined) {
         add_other_harms(writer, &text, sentence);
     }
     if (sentence != NULL && sentence->named_fault != SIM_NONE) {
@@ -335,6 +359,9 @@ static void write_briefly(struct writer *writer)
 {
     place_in_order(writer, is_decisive);
     place_worst_first(writer, is_caveat);
+    if (is_grave(&writer->account->sentences.items[0])) {
+        place_worst_first(writer, is_direct_harm);
+    }
     place_caveats(writer);
     if (writer->has_faults) {
         place_worst_first(writer, is_direct_harm);
@@ -359,12 +386,12 @@ static void write_briefly(struct writer *writer)
     }
 }
 
-struct opening opening_of(struct account *account)
+static struct writer writer_of(struct account *account)
 {
     const struct run_result *result = account->result;
     struct arena *arena = &account->sentences.arena;
     const size_t bytes = (account->count + result->results.count + OWN_LINES) * sizeof(char *);
-    struct writer writer = {
+    return (struct writer){
         .account = account,
         .result = result,
         .arena = arena,
@@ -375,12 +402,27 @@ struct opening opening_of(struct account *account)
         .is_named = arena_alloc(arena, (result->scenario->item_count + 1) * sizeof(bool)),
         .has_faults = has_faults(result),
     };
+}
 
+const char *opening_lead(struct account *account)
+{
+    struct writer writer = writer_of(account);
+    write_briefly(&writer);
+    if (account->lines[0].heading == HEADING_ALARM || writer.lead == NULL) {
+        return account->lines[0].text;
+    }
+    return writer.lead->text;
+}
+
+struct opening opening_of(struct account *account)
+{
+    const struct run_result *result = account->result;
+    struct writer writer = writer_of(account);
     if (caveats_decide(&result->results)) {
         append(&writer, &writer.out.paragraph, "",
-               "nothing failed, but `strict` allows no caveat; mend each, or add:");
+               "no check failed, but `strict` allows no caveat; mend each, or add:");
         writer.out.acceptance =
-            arena_print(arena, "%s", report_caveats_acceptance(&result->results).bytes);
+            arena_print(writer.arena, "%s", report_caveats_acceptance(&result->results).bytes);
     }
     if (result->verbose) {
         write_in_full(&writer);

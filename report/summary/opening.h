@@ -7,7 +7,8 @@
  *  O1. It has every harm of the account, and the results of orders. A subject's worst harm has
  *      a sentence, and further outages, waits and losses are clauses of that sentence.
  *  O2. A caveat that a sentence tells is not told again. A caveat about the model is left to the
- *      line `model`, unless `strict` makes it the reason for the verdict.
+ *      line `model`, unless `strict` makes it the reason for the verdict. Other caveats stand
+ *      before the harms, unless data were lost or a VM stays down.
  *  O3. It names the faults, except those that a sentence gives as its cause. Many share a sentence.
  *  O4. After a fault, all other sentences are details, which the report prints further down.
  *      So is an order that went well in a run with harm, unless it has caused some of that. */
@@ -33,5 +34,8 @@ struct opening {
 /* Returns the opening, whose memory belongs to the account. With --verbose, the paragraph has each
  * caveat and each sentence by itself. */
 struct opening opening_of(struct account *account);
+/* Returns the paragraph's first sentence about what happened, whether or not the report is verbose.
+ * Lost data or a VM that stays down takes the place of a lesser harm. */
+const char *opening_lead(struct account *account);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "report/report_private.h"
 
@@ -97,7 +98,8 @@ const char *teller_part(const struct teller *teller, struct scenario_part part)
 
 const char *report_when(const struct run_result *result, sim_time at, char out[REPORT_FIGURE_BYTES])
 {
-    if (result->simulated_ns <= 60 * SIM_S) {
+    /* The sentences about real software always give milliseconds. */
+    if (result->simulated_ns <= 60 * SIM_S || scenario_boots_images(result->scenario)) {
         return report_moment(at, out);
     }
     if (at >= 120 * SIM_S) {

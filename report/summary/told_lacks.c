@@ -1,10 +1,12 @@
 #include "report/summary/told_lacks.h"
 
+#include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/caveat.h"
 #include "checks/verdict/caveats/lack_caveats.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 
 static const char *name_of(const struct teller *teller, const struct lack_interval *lack)
@@ -24,6 +26,23 @@ static bool is_caused_by_host(const struct lack_interval *lack)
 
 /* ---- the record's own words (L1) ---- */
 
+/* Appends the first service of the VM that was ready before this outage, and never after it. */
+static void add_lost_service(struct report_text *text, const struct teller *teller,
+                             const struct lack_interval *lack)
+{
+    const struct scenario_guest *guest = &teller->scenario->vms[lack->subject.index].guest;
+    for (uint32_t i = 0; i < guest->program_count; i++) {
+        const struct judge_service *service =
+            &judge_inside(teller->judge, lack->subject.index)->services[i];
+        if (service->was_ready && !service->has_finished && service->state != AGENT_READY &&
+            service->ready_until <= lack->until) {
+            report_add(text, ", and its service %s has not been ready since",
+                       guest->programs[i].name);
+            return;
+        }
+    }
+}
+
 static void tell_downtime(const struct teller *teller, const struct lack_interval *lack)
 {
     const struct scenario_vm *vm = &teller->scenario->vms[lack->subject.index];
@@ -39,6 +58,9 @@ static void tell_downtime(const struct teller *teller, const struct lack_interva
                lack->has_ended ? "" : " to the end");
     if (lack->has_restarted && vm->guest.image != NULL && vm->failover.boot_ns == 0) {
         report_add(&text, ", not counting its boot");
+    }
+    if (lack->has_restarted && vm->guest.image != NULL) {
+        add_lost_service(&text, teller, lack);
     }
 
     if (lack->has_ended) {

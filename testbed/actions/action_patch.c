@@ -11,6 +11,7 @@
 #include "language/rules/proxmox_rules.h"
 #include "language/schema_maps.h"
 #include "language/vms/scenario_vms.h"
+#include "report/migration/move_downtime.h"
 #include "report/summary/name_list.h"
 #include "report/summary/teller.h"
 #include "sim/basics.h"
@@ -433,9 +434,10 @@ static void tell(const struct teller *teller, uint32_t item)
                    report_plural(patch.moved, "migration", "migrations", figure));
         report_end_gist(&text);
         if (patch.longest_vm != SIM_NONE) {
-            report_add(&text, ", in which %s had the longest downtime, %s",
-                       teller->scenario->vms[patch.longest_vm].label.shown,
-                       report_time(patch.longest_pause, figure));
+            report_add(
+                &text, ", in which %s had the longest downtime, %s",
+                teller->scenario->vms[patch.longest_vm].label.shown,
+                move_downtime_text(teller->result, patch.longest_vm, patch.longest_pause).bytes);
         }
 
         teller_say_as(teller, &text,

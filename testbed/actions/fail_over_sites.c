@@ -218,7 +218,7 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
                        failover->missing == 0 ? "intact" : "damaged");
         }
         report_end_gist(&text);
-        report_add(&text, "; a real failover would have ");
+        report_add(&text, "; a real failover at its start would have ");
         report_add_lost_writes(&text, failover);
         add_left_behind(&text, teller->scenario, order->vm, &failover->left);
     } else if (failover->how != REPLICA_HOW_NONE && failover->started != SIM_NEVER) {

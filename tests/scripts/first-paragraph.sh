@@ -33,11 +33,14 @@ policy: {rounds: 1, when-not-converging: post-copy}
 end: {at: 10min}
 END
 
-begins() { # FILE TIMELINE EXPECTATIONS PATTERN OPTION...; the pattern has to match the whole paragraph
+opens() { # FILE PATTERN OPTION...; the pattern has to match the whole paragraph
     local paragraph
-    "$orrery" run "$1" --set "timeline=[$2]" --set "expect=[$3]" "${@:5}" >out 2>errors
+    "$orrery" run "$1" "${@:3}" >out 2>errors
     paragraph=$(sed '/^$/,$d' out | tr -s ' \n' ' ')
-    [[ ${paragraph% } =~ ^$4$ ]] || fail "with '$2' and '$3' it begins: $paragraph$(<errors)"
+    [[ ${paragraph% } =~ ^$2$ ]] || fail "$1 ${*:3} begins: $paragraph$(<errors)"
+}
+begins() { # FILE TIMELINE EXPECTATIONS PATTERN OPTION...
+    opens "$1" "$4" --set "timeline=[$2]" --set "expect=[$3]" "${@:5}"
 }
 
 # A harm stands once, with its cause. The routine follows, and the suggested limit holds.
@@ -59,11 +62,36 @@ begins ceph.yaml '{at: 10s, fault: {machine: pve3, crash: true, for: 1min}}' 'db
     'PASS db had no disk for [^;]* marks down after [0-9.]+ s lab/rbd lacked a copy for [0-9.]+ s pve3 lost power at 10 s for 60.0 s'
 expect_said '`pool.ceph.heartbeat-grace: 20s`'
 
+# The cause is the part that failed: a migration's target, or an array and not its paths.
+opens "$root/scenarios/regress/lost-migration-has-no-downtime.yaml" \
+    'PASS although test was down [^;]* because pve1 lost power; .* which includes its outage after pve1 lost power .*'
+controllers=$root/scenarios/regress/requests-fail-when-controllers-change.yaml
+opens "$controllers" '.* after a hand-over between the controllers of array.*'
+begins "$controllers" '{at: 1s, fault: {machine: array, freeze: true, for: 2s}}' '' '.* after a fault of array.*'
+
+# VMs share a sentence only if its reason is that of each.
+begins "$root/scenarios/proxmox/failed-start.yaml" \
+    '{at: 10s, fault: {machine: pve*, crash: true, for: 20s}}, {at: 10s, fault: {machine: nas, crash: true, for: 3min}}' '' \
+    '.* hasty and web have [^(]*\(its node cannot open its CD\).* db has [^(]*\(its node cannot open its disks\).*'
+
+# Lost data stand before a caveat, and earlier events are told as such.
+opens "$root/scenarios/proxmox/replica-is-outdated.yaml" \
+    'PASS db failed over [^;]*; it also was down for 2 min from 100 s, and .* db had earlier failed over .* up to 6 min old .* caveat: the limit .*'
+
+# The recorded headline is the report's, although the client waited for longer than the VM was down.
+begins world.yaml "$crash, {at: 0s, ping: {from: alice, to: web, every: 1s}}" 'web.away < 1min' "PASS $outage alice .*" --record run.orr
+expect_exit 0 "$orrery" export run.orr --what judged.run --jsonl headline.jsonl
+grep -qE "PASS: $outage" headline.jsonl || fail "the headline is $(<headline.jsonl)"
+
+# A name in a condition is tied to the label in the sentences.
+begins world.yaml "$crash" 'each(vms/*.away < 1s)' 'FAIL .* \(web is Shop\) Shop was down .*' --set vms.web.label=Shop
+
 # An UNKNOWN says what to change.
+begins world.yaml "$crash" 'each(vms/*.downtime < 1s)' 'UNKNOWN [^;]*; use `vms/\*.(away|longest-pause)` instead .*'
 begins world.yaml "$crash" 'web.downtime < 1min' 'UNKNOWN [^;]*: no migration of web had a downtime; use `web.(away|longest-pause)` instead .*'
 begins lone.yaml '{when: web.state == lost, live-migrate: {vm: web, to: hv2}, as: move}' 'move.downtime < 1s' \
     'UNKNOWN [^;]*; change `when: web.state == lost`.*'
-begins world.yaml "$crash" '' "UNKNOWN nothing failed, .* add: accept: .outage/web. $outage" --strict
+begins world.yaml "$crash" '' "UNKNOWN no check failed, .* add: accept: .outage/web. $outage" --strict
 
 # Figures mean what their words say.
 begins world.yaml "$crash, {at: 0s, ping: {from: alice, to: web, every: 1s}, as: ping}" 'ping.lost / ping.sent < 1%' \

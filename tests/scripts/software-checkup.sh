@@ -148,7 +148,18 @@ fails=${named/\"ok/\"fail}
 expect_run 5 "$own, every: 200ms, servers: [db, other], add: \"if {server} db ${named:1:-1}|after 90 ${fails:1:-1}|${named:1}}}" db.ready
 expect_said 'other did not answer w again'
 
+# The report says if no acknowledgement ended the longest wait.
+expect_run 4 "$(work 'add: "after 50 exit 1|add {value}", list: exit 1'), $fault" 'w.lost == 0' --set 'end={at: 4s}'
+expect_said 'and got none'
+
 # ---- services ----
+# The outage of a VM does not hide that its service stayed away. A long run has exact instants too.
+expect_run 0 '{at: 1234ms, fault: {machine: node1, crash: true, for: 61s}}' db.ready --set vms.db.starts-with-node=true --set 'end={at: 70s}'
+expect_said 'from 1.234 s, not counting its boot'
+! tr -s ' \n' ' ' <out | grep -q 'not been ready' || fail "a ready service is missed: $(<out)"
+expect_run 0 '{at: 3s, fault: {machine: node1, crash: true, for: 2s}}' 'db.state == running' --set vms.db.starts-with-node=true --set 'end={at: 5010ms}'
+expect_said 'its service store has not been ready since'
+
 expect_run 5 "$(work "$adds, list: list"), $kill" 'w.invented == 0' --set $service.run=once --record once.orr
 expect_said 'the service store of db did not become ready again'
 expect_exit 0 "$orrery" explain once.orr

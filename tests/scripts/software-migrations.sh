@@ -173,6 +173,16 @@ expect_exit 0 "$orrery" run bridged.yaml --cell asks=a1 --strict
 expect_exit 4 "$orrery" run bridged.yaml --cell asks=localhost --strict --set 'vms.a1..a2.guest.healthy=exit 0'
 expect_said 'no answer of it'
 
+# The hosts in the sentence are those of the last migration alone. A failed command is told once.
+cat >twice.yaml <<'END'
+extends: world.yaml
+timeline:
+  - {when: each(a*.ready), exec: {vm: a1, run: . /say; move; move; hold holds; sleep 9, timeout: 2s}, as: both}
+END
+expect_exit 0 "$orrery" run twice.yaml
+expect_said 'the last of 2 migrations of inner, this one from a1 to a2,'
+[[ $(sed '/^$/,$d' out | grep -cw both) == 1 ]] || fail "the command is not told once: $(<out)"
+
 # A QEMU may end with a service that a fault kills.
 cat >killed.yaml <<'END'
 extends: world.yaml
