@@ -65,7 +65,8 @@ RT_BLOCKS static struct rt_vm *load_instance(struct keeper *keeper, uint32_t sta
 
     *why = vm == NULL && refusal != NULL ? refusal
            : err == RT_NOT_FOUND || err == RT_INVALID
-               ? REASON(DAMAGED, "its file is missing or damaged, or the VM was turned off")
+               ? REASON(DAMAGED, "its file is missing, damaged or unfit for this processor, or the "
+                                 "VM was turned off")
                : keeper_explain(keeper, err);
     if (err != RT_OK && vm != NULL) {
         vms_destroy(keeper->record, vm);
