@@ -37,6 +37,12 @@ for sound in 'db.away < 1min' 'db.away > 1s' 'db.restarts == 1' 'db.node != hv1'
     gives '' "$crash" "$sound"
 done
 
+# An instant is never false, so these conditions cannot fail.
+for idle in 'never: not crash.start and db.restarts == 0' 'always: crash.start or db.restarts > 0'; do
+    gives untested-limit/crash "$crash" "db.away < 1min, {$idle}"
+done
+gives '' "$crash" 'db.away < 1min, {never: crash.start and db.restarts > 1}'
+
 # A ping covers only an outage that it has noticed.
 gives 'outage/db, untested-limit/probe' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s, count: 2}, as: probe}" 'probe.lost == 0'
 gives '' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30'

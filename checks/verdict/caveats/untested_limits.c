@@ -191,6 +191,49 @@ static void take_partial_latencies(const struct uncovered *uncovered, struct cav
     }
 }
 
+/* ---- conditions that cannot fail ---- */
+
+/* Returns whether the form of a condition allows this value. An instant such as `move.end` is unknown
+ * until it happens and true from then on, so it is never false. */
+static bool can_be(const struct expression_node *node, bool value)
+{
+    switch (node->op) {
+    case EXPRESSION_NOT:
+        return can_be(node->left, !value);
+    case EXPRESSION_EACH:
+    case EXPRESSION_ANY:
+        return can_be(node->left, value);
+    case EXPRESSION_AND:
+    case EXPRESSION_OR: {
+        const bool needs_both = value == (node->op == EXPRESSION_AND);
+        const bool left = can_be(node->left, value), right = can_be(node->right, value);
+        return needs_both ? left && right : left || right;
+    }
+    default:
+        return value || node->type != EXPRESSION_INSTANT;
+    }
+}
+
+/* Takes each `never` that cannot become true, and each `always` that cannot become false. */
+static void take_unbreakable(const struct scenario *scenario, struct caveat_cases *cases)
+{
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct scenario_expect *expect = &scenario->expect[i];
+        const bool is_never = expect->kind == SCENARIO_EXPECT_NEVER;
+        if ((is_never || expect->kind == SCENARIO_EXPECT_ALWAYS) &&
+            !can_be(expect->holds->root, is_never)) {
+            struct report_text clause = {0};
+            report_add(
+                &clause,
+                "`%s` cannot fail: an instant that has not happened is unknown, and not false",
+                expect->text);
+            caveat_cases_take(cases,
+                              scenario_part_name(scenario, expect->holds->references[0].part),
+                              clause.bytes);
+        }
+    }
+}
+
 void untested_limits_add(struct verdict_list *list, const struct uncovered *uncovered)
 {
     const struct scenario *scenario = uncovered->run->scenario;
@@ -198,6 +241,7 @@ void untested_limits_add(struct verdict_list *list, const struct uncovered *unco
         .list = list, .scenario = scenario, .kind = CAVEAT_UNTESTED_LIMIT};
     struct caveat_cases optimistic = {
         .list = list, .scenario = scenario, .kind = CAVEAT_OPTIMISTIC_LIMIT};
+    take_unbreakable(scenario, &untested);
     if (scenario->sweep.source == NULL) {
         take_empty_periods(uncovered, &untested);
         take_partial_latencies(uncovered, &untested);
