@@ -239,7 +239,9 @@ static void add_followed(struct lack_record *record, const struct judge *judge)
     const struct state *state = judge_facts(judge, &facts_service);
     for (uint32_t i = 0; i < state->intervals.count; i++) {
         struct lack_interval each = state->intervals.items[i];
-        each.until = each.has_ended ? each.until : judge_now(judge);
+        if (!each.has_ended) {
+            each.until = judge_now(judge);
+        }
         each.amount = each.until - each.from;
         if (each.has_ended ? each.amount > 0 : each.lack != LACK_SERVICES) {
             lack_record_add(record, each);
