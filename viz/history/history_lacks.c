@@ -41,8 +41,7 @@ static const char *reason_of(struct history_book *book, const struct record *rec
                              const struct history_place *subject)
 {
     const struct judged_lack_fields *said = record_fields(record);
-    if (subject->sort != HISTORY_IS_VM ||
-        strcmp(record->text, lack_reasons[BY_NO_HOLDER].name) != 0) {
+    if (subject->sort != HISTORY_IS_VM || !record_says(record, lack_reasons[BY_NO_HOLDER].name)) {
         return history_text(book, record->text);
     }
     for (uint32_t i = 0; i < book->history.move_count; i++) {
