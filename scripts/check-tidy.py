@@ -14,6 +14,8 @@ from pathlib import Path
 from typing import Iterator, NamedTuple
 
 SCRIPTS = Path(__file__).resolve().parent
+# The files of the first release keep their style.
+EXEMPT = tuple(line for line in (SCRIPTS / "lint-exempt.txt").read_text().splitlines() if line)
 
 # These names are allowed at the top of the tree, besides the folders of scripts/folders.txt.
 TOP_NAMES = {
@@ -72,9 +74,10 @@ BANS = (
         ("language/hosts/scenario_clusters.h",)),
     Ban(r"\(\w+ (\w+), \w+ (\w+)\)\s*\{\s*return (\1|\2) [<>]=? (\1|\2) \? (\1|\2) : (\1|\2);",
         "a private minimum or maximum is defined; use sim/basics.h",
-        # These three are in scripts/lint-exempt.txt, and so keep their names.
-        ("base/diagnostics.c", "language/expression/expression_evaluate.c",
-         "language/load/loader_ranges.c")),
+        EXEMPT),
+    Ban(r"(?m)^ *([\w.>*\[\]-]+) =\s(?:[^;?()]|\([^;?()]*\))*\?(\s+\1\s+:|[^;]*:\s+\1;)",
+        "a conditional expression assigns a variable to itself; write an if",
+        EXEMPT),
 )
 
 

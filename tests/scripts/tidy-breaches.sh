@@ -34,6 +34,7 @@ const struct scenario_parts *lists[] = {&fault->links, &fault->machines};|the ta
 use(heartbeat->interval_ns * heartbeat->lease_threshold);|the length of a lease is computed
 pid_t child = fork();|a process is forked
 static int least(int x, int y) { return x < y ? x : y; }|a private minimum or maximum
+best = is_better ? each : best;|a conditional expression assigns a variable to itself
 CASES
 
 plant report/account_new.c 'use(strchr(words, 59));'
