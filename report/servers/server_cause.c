@@ -122,7 +122,7 @@ static void set_key(const struct scenario *scenario, const char *lead, const cha
 
 /* Chooses the key (C2). A service that ended once and came back explains no failed checkup. One
  * that runs without becoming ready writes many errors that only follow from its state. */
-static void choose_key(const struct run_result *result, struct server_cause *cause)
+static void choose_key(const struct run_result *result, bool is_former, struct server_cause *cause)
 {
     const struct suspect *suspect = &cause->suspect;
     const struct lost_file *file = cause->files.entries;
@@ -136,7 +136,11 @@ static void choose_key(const struct run_result *result, struct server_cause *cau
     const bool is_stuck_at_line = suspect->suspicion == SUSPICION_NOT_READY &&
                                   suspect->error.gravity >= LOG_ERROR &&
                                   log_line_tells_of_damage(suspect->error.message);
-    if (has_file && (cause->has_wrong_answers || !has_fatal_line)) {
+    /* A file that the kernel may have written is the candidate only if no line says more. */
+    const bool is_only_clue = !is_former && file->matters &&
+                              suspect->suspicion >= SUSPICION_NOT_READY && !has_fatal_line &&
+                              !is_stuck_at_line;
+    if (is_only_clue || (has_file && (cause->has_wrong_answers || !has_fatal_line))) {
         cause->blames_file = true;
         set_key(result->scenario, SERVER_CAUSE_OF_FILE, file->file->path, cause->key);
         const struct lost_file *tied = lost_files_tied(&cause->files);
@@ -203,7 +207,7 @@ static void find_cause(const struct run_result *result, enum oracle oracle, sim_
     lost_files_of(result, &clues, &out->files);
     /* The other oracles say themselves what is wrong. */
     if (result->verdict == RUN_FAIL && (oracle == ORACLES || oracle == ORACLE_SERVICES)) {
-        choose_key(result, out);
+        choose_key(result, is_former, out);
     }
 }
 

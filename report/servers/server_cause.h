@@ -49,7 +49,8 @@ void server_cause_of(const struct run_result *result, struct server_cause *out);
 void server_cause_of_failure(const struct run_result *result, enum oracle oracle, sim_time at,
                              struct server_cause *out);
 /* Does the same by the rules that older baselines were written with: without C3 and S3 of
- * service_error.h, and with caches as content. */
+ * service_error.h, with caches as content, and without a file that may have been discarded as the only
+ * clue. */
 void server_cause_as_formerly(const struct run_result *result, enum oracle oracle, sim_time at,
                               struct server_cause *out);
 /* Returns whether the cause quotes an error of this service. */

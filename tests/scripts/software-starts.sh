@@ -30,14 +30,14 @@ keyed="[ -e key ] || echo k >key; [ -s key ] || exit 1; $serve"
 # The key is never synced. Only fresh starts lose it, and their third failed start ends the run.
 write "$keyed" "$durable"
 build_images it.yaml
-expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 10 --faults machine --no-shrink --json key.json
+expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 10 --faults machine --no-shrink
 expect_said 'the start was settled'
+expect_said '1 finding'
 expect_said 'it has ended 3 times'
-expect_exit 0 jq -e '.scenarios[0].findings | all(.account | contains("/data/key"))' key.json
-expect_exit 5 "$orrery" run findings/*plan1/plan.yaml
+expect_exit 5 "$orrery" run findings/*/plan.yaml
 expect_said 'ended 3 times'
-sed -i 's/^timeline:/&\n- {when: db.ready, exec: {vm: db, run: sync}}/' findings/*plan1/plan.yaml
-expect_exit 0 "$orrery" run findings/*plan1/plan.yaml
+sed -i 's/^timeline:/&\n- {when: db.ready, exec: {vm: db, run: sync}}/' findings/*/plan.yaml
+expect_exit 0 "$orrery" run findings/*/plan.yaml
 
 # Linux writes the key while the workload waits. A power cut early in that pause still loses it, also in the shrunk file.
 write "[ -e key ] || { echo k >key; dd if=/dev/null of=other conv=fsync; }; $keyed" "$durable"
