@@ -37,6 +37,17 @@ done <<'END'
 2| |at: 1s||run:
 END
 
+# The guests recover 140 s after a fault. That is in time only after a long outage, and without a stated timeout.
+while read -r status from length timeout; do
+    write_scenario "awk '{ exit \$\$1 < 241 }' /proc/uptime" 'at: 102s' "{at: $from, fault: {machine: a1, pause: true, for: $length}}"
+    sed -i "s/, timeout: 4s/$timeout/" it.yaml
+    expect_exit "$status" "$orrery" run it.yaml
+done <<'END'
+0 1s 100s
+5 91s 10s
+5 1s 100s , timeout: 2min
+END
+
 # A service that has started twice is unhealthy here, so a search finds that with a kill.
 write_scenario 'wc -l starts >n; cat n; grep -q ^1 n' 'when: a1.ready, then: 1s, at-most: 1min' ''
 expect_exit 0 "$orrery" run it.yaml

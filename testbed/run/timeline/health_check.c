@@ -182,6 +182,21 @@ static bool round_goes_on(const struct health_check *check, sim_time now)
     return goes_on;
 }
 
+/* Returns for how long the command is repeated after an outage of this length (H5). */
+static sim_time time_after_outage(const struct command *command, sim_time outage_ns)
+{
+    const struct scenario_healthy *settings = command->settings;
+    if (yaml_tree_get(settings->source, "timeout") != NULL) {
+        return settings->timeout_ns;
+    }
+    return judge_servers_checkup_time(settings->timeout_ns, outage_ns);
+}
+
+static sim_time time_allowed(const struct health_check *check, const struct command *command)
+{
+    return time_after_outage(command, judge_servers_longest_outage(check->timeline->judge));
+}
+
 static void conclude(const struct health_check *check, const struct command *command, sim_time now)
 {
     const struct judge *judge = check->timeline->judge;
@@ -193,13 +208,13 @@ static void conclude(const struct health_check *check, const struct command *com
     } else if (judge_servers_are_hindered(judge, &text) ||
                judge_servers_have_skip_reason(judge, &text)) {
         outcome = GUEST_HEALTH_NOT_JUDGED;
-    } else if (now - check->began_at < command->settings->timeout_ns) {
+    } else if (now - check->began_at < time_allowed(check, command)) {
         report_add(&text, "the `healthy` of another guest failed first");
     } else {
         outcome = GUEST_HEALTH_FAILED;
         report_add(&text, "the `healthy` of %s did not succeed in %s without faults",
                    check->world->scenario->vms[command->vm].name,
-                   report_time(command->settings->timeout_ns, figure));
+                   report_time(time_allowed(check, command), figure));
     }
     record_event(check, command, outcome, 0, text.bytes);
 }
@@ -211,7 +226,7 @@ static void end_round(struct health_check *check, sim_time now)
     for (const struct command *each = check->commands; each != NULL; each = each->next) {
         if (!has_succeeded(each)) {
             record_failed_attempt(check, each);
-            limit = min_i64(limit, check->began_at + each->settings->timeout_ns);
+            limit = min_i64(limit, check->began_at + time_allowed(check, each));
         }
     }
     if (limit != SIM_NEVER && now < limit) {
@@ -270,7 +285,8 @@ struct health_check *health_check_new(struct timeline *timeline)
             *command = (struct command){.next = check.commands, .vm = vm, .settings = settings};
             check.commands = command;
             check.shortest_timeout_ns = min_i64(check.shortest_timeout_ns, settings->timeout_ns);
-            check.longest_timeout_ns = max_i64(check.longest_timeout_ns, settings->timeout_ns);
+            check.longest_timeout_ns =
+                max_i64(check.longest_timeout_ns, time_after_outage(command, SIM_NEVER));
         }
     }
     return check.commands != NULL

@@ -11,7 +11,8 @@
  *      began. A single attempt is given up after half of that timeout. The run may exceed its `at-most`
  *      for this.
  *  H4. The check gives no verdict in the cases in which a workload's checkup gives none
- *      (judge_servers.h). */
+ *      (judge_servers.h).
+ *  H5. After a long outage the check waits for the back-off of TCP, unless the scenario states `timeout`. */
 #ifndef ORRERY_TESTBED_HEALTH_CHECK_H
 #define ORRERY_TESTBED_HEALTH_CHECK_H
 
