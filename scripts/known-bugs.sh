@@ -186,6 +186,7 @@ ganeti-mirror.yaml      event=reset-during event=reset-after .
 influxdb-wal.yaml       error=short-write error=ENOSPC    .
 influxdb-series.yaml    files=unsynced    files=synced    .
 beanstalkd-fsync.yaml   fails=log         fails=nothing   .
+openldap-csn.yaml       checkpoint=100    checkpoint=1    .
 tarantool-snapshot.yaml fails=snapshot    fails=nothing   .
 tarantool-limbo.yaml    pending=insert    pending=nothing .
 ocfs2-append.yaml       size=stale        size=fresh      .
