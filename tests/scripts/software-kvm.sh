@@ -4,12 +4,12 @@
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-expect_exit 0 python3 "$root/tests/lib/tools/check_kvm_guest.py" "$root/scenarios/templates/kvm-guest.py"
+cd "$scratch" || exit 1
+expect_exit 0 "$orrery" new kvm
+expect_exit 0 python3 "$root/tests/lib/tools/check_kvm_guest.py" "$scratch/kvm-guest.py"
 is_long 'an image with libvirt' || exit 0
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
-cd "$scratch" || exit 1
-expect_exit 0 "$orrery" new kvm
 build_images kvm.yaml
 for mode in multifd auto-converge post-copy pre-copy; do
     expect_exit 0 "$orrery" run kvm.yaml --strict --cell mode=$mode --record move.orr --record-pages guest \
