@@ -134,13 +134,13 @@ static const char *part_pattern(const struct schema_key *key, bool globs)
         return globs ? "^[A-Za-z*][A-Za-z0-9_*.-]*(/[A-Za-z*][A-Za-z0-9_*.-]*)+(/[0-9]+)?$"
                      : "^[A-Za-z][A-Za-z0-9_.-]*(/[A-Za-z][A-Za-z0-9_.-]*)+(/[0-9]+)?$";
     }
-    if ((key->parts & UINT32_C(1) << SCENARIO_CONTROLLER) != 0) {
-        return globs ? "^[A-Za-z*][A-Za-z0-9_*.-]*(/[A-Za-z*][A-Za-z0-9_*.-]*)?$"
-                     : "^[A-Za-z][A-Za-z0-9_.-]*(/[A-Za-z][A-Za-z0-9_.-]*)?$";
-    }
     if (!globs &&
         (key->parts & (UINT32_C(1) << SCENARIO_ONE_SWITCH | UINT32_C(1) << SCENARIO_LINE)) != 0) {
         return "^[A-Za-z][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$";
+    }
+    if ((key->parts & (within_others | UINT32_C(1) << SCENARIO_CONTROLLER)) != 0) {
+        return globs ? "^[A-Za-z*][A-Za-z0-9_*.-]*(/[A-Za-z*][A-Za-z0-9_*.-]*)?$"
+                     : "^[A-Za-z][A-Za-z0-9_.-]*(/[A-Za-z][A-Za-z0-9_.-]*)?$";
     }
     return globs ? "^[A-Za-z*][A-Za-z0-9_*.-]*$" : RANGE_PATTERN;
 }
