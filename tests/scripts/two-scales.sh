@@ -34,7 +34,7 @@ sizes() {
 
 for scale in 128 512; do
     expect_exit 1 "$orrery" run world.yaml --scale $scale --json run.json --record run.orr --html run.html
-    sed '/^$/q' out | sizes >"report.$scale"
+    sed -n '1,/^$/p; /^details /,/^$/p' out | sizes >"report.$scale"
     jq -r '.. | strings' run.json | sizes >"json.$scale"
     # A square of the memory map really stands for more at a larger scale.
     sed 's/A square is [^<]*//g; s/<[^>]*>/ /g; s/&#160;/ /g' run.html | sizes | sort -u >"page.$scale"
