@@ -1,6 +1,7 @@
 /* language/rules/start_rules.c - which nodes have the CDs and devices of a VM. */
 #include "language/rules/start_rules.h"
 
+#include "base/follow_on_errors.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
