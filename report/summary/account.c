@@ -145,7 +145,8 @@ static void leave_out(struct account *account, enum harm harm)
 {
     struct sentences *all = &account->sentences;
     uint32_t kept = 0;
-    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        const struct sentence *each = &all->items[index];
         if ((each->traits.harm != harm && !each->is_echo) || each->is_cause || each->is_news) {
             all->items[kept++] = *each;
         }
@@ -178,7 +179,8 @@ static void add_heading(struct account *account, enum account_heading heading)
 {
     const struct sentences *all = &account->sentences;
     for (uint32_t pass = 0; pass < 2; pass++) {
-        for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        for (uint32_t index = 0; index < all->count; index++) {
+            const struct sentence *each = &all->items[index];
             if (heading_here(each) == heading &&
                 (each->traits.harm == HARM_NO_NEWS) == (pass > 0)) {
                 add_sentence(account, each);
@@ -213,7 +215,8 @@ static void add_unmet(struct account *account, const struct unmet *unmet)
         if (remedy.text.length == 0) {
             add_expectation(account, unmet->indices[i]);
         }
-        for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+        for (uint32_t index = 0; index < all->count; index++) {
+            const struct sentence *each = &all->items[index];
             if (each->is_cause && each->expectation == unmet->indices[i]) {
                 add_sentence(account, each);
             }
@@ -250,7 +253,8 @@ static void arrange(struct account *account, const struct unmet *unmet)
     add_heading(account, HEADING_PROBLEMS);
 
     /* A failover that lost data is the first result of the orders. */
-    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        const struct sentence *each = &all->items[index];
         if (each->topic == TOPIC_ORDER && each->traits.harm == HARM_LOST_DATA) {
             add_sentence(account, each);
         }
@@ -283,7 +287,8 @@ static bool mark_failed_orders(struct account *account, bool *is_untold)
 {
     const struct scenario *scenario = account->result->scenario;
     struct sentences *all = &account->sentences;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         if (each->item == NULL || !is_untold[each->item_index]) {
             continue;
         }
@@ -303,7 +308,8 @@ static bool mark_lost_quorum(struct account *account, const char *cluster)
 {
     struct sentences *all = &account->sentences;
     bool is_told = false;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         struct gist gist;
         if (each->is_news && sentence_explains(each, cluster, "quorum", &gist)) {
             each->is_caveat = true;
@@ -317,7 +323,8 @@ static bool mark_lost_quorum(struct account *account, const char *cluster)
 static bool mark_failed_command(struct account *account, const char *command)
 {
     struct sentences *all = &account->sentences;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         struct gist gist;
         if (sentence_explains(each, command, "status", &gist) && gist.text != NULL) {
             each->is_news = true;

@@ -195,7 +195,8 @@ static void place_in_order(struct writer *writer, line_test *test)
 static void place_worst_first(struct writer *writer, line_test *test)
 {
     const struct sentences *all = &writer->account->sentences;
-    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        const struct sentence *each = &all->items[index];
         if (each->is_listed && !writer->is_placed[each->line] &&
             test(writer, &writer->account->lines[each->line])) {
             place(writer, each->line);

@@ -163,7 +163,8 @@ static bool keeps_its_downtime(const struct sentences *all, const struct sentenc
 
     uint32_t count = 0;
     bool is_greatest = true;
-    for (const struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        const struct sentence *each = &all->items[index];
         if (are_alike(each, own)) {
             count++;
             is_greatest &= each->traits.size < own->traits.size ||
@@ -179,7 +180,8 @@ struct sentence *sentences_find_downtime(const struct sentences *all, const char
     const sim_time margin_ns = ns / 50;
     struct sentence *best = NULL;
     sim_time best_ns = SIM_NEVER;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         const sim_time stated_ns = stated_downtime(each, vm);
         if (stated_ns > 0 && stated_ns >= ns - margin_ns && stated_ns < best_ns - margin_ns &&
             keeps_its_downtime(all, each)) {
@@ -194,7 +196,8 @@ struct sentence *sentences_find_lack(const struct sentences *all, const char *na
                                      const struct lack_interval *lack)
 {
     const enum vm_total_kind total = vm_total_kind_of(lack);
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         const bool has_total = total != TOTAL_NONE && each->total == total;
         for (const struct explanation *e = each->explanations; e != NULL; e = e->next) {
             if ((has_total || e->reason == lack->cause.reason) && strcmp(e->name, name) == 0) {

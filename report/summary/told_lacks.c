@@ -126,8 +126,8 @@ static struct sentence *add_sentence(const struct teller *teller, const struct l
 static struct sentence *find_sentence(const struct teller *teller, const struct lack_interval *lack)
 {
     const struct sentences *all = teller->sentences;
-    for (struct sentence *each = all->items; each < all->items + all->count && is_downtime(lack);
-         each++) {
+    for (uint32_t index = 0; index < all->count && is_downtime(lack); index++) {
+        struct sentence *each = &all->items[index];
         struct gist gist;
         if (each->explained_at == lack->from &&
             sentence_explains(each, name_of(teller, lack), "away", &gist) &&
@@ -186,7 +186,8 @@ static void tell_lack(const struct teller *teller, const struct uncovered *uncov
 
     /* An order that has caused harm is a part of the answer, even if it went well. */
     const struct sentences *all = teller->sentences;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         if (each->topic == TOPIC_ORDER && each->item != NULL &&
             each->item_index == lack->cause.item) {
             each->is_news = true;
@@ -265,7 +266,8 @@ void told_lacks_complete(const struct teller *teller)
     uncovered_close(&uncovered);
 
     const struct sentences *all = teller->sentences;
-    for (struct sentence *each = all->items; each < all->items + all->count; each++) {
+    for (uint32_t index = 0; index < all->count; index++) {
+        struct sentence *each = &all->items[index];
         if (is_echo(all, each)) {
             each->is_echo = true;
         }
