@@ -303,8 +303,8 @@ static void add_devices(struct board *board, const struct board_options *options
     for (; board->nic_count < options->nic_count; board->nic_count++) {
         const struct board_nic_options *nic = &options->nics[board->nic_count];
         struct board_card *card = &board->nics[board->nic_count];
-        if (nic->kind == BOARD_VIRTIO_NET) {
-            card->virtio = virtio_net_new(board, board->nic_count, nic->mac, nic->mtu);
+        if (nic->kind == BOARD_VIRTIO_NET || nic->kind == BOARD_VIRTIO_OFFLOAD_NET) {
+            card->virtio = virtio_net_new(board, board->nic_count, nic);
         } else if (nic->kind == BOARD_NE2000) {
             card->emulated = ne2000_new(board, board->nic_count, nic->mac);
         } else {

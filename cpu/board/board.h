@@ -29,7 +29,7 @@
 
 /* Each includes the one before. */
 enum board_kind { BOARD_LEGACY, BOARD_ACPI, BOARD_HYPER_V };
-enum board_nic { BOARD_VIRTIO_NET, BOARD_NE2000, BOARD_VMBUS_NET };
+enum board_nic { BOARD_VIRTIO_NET, BOARD_NE2000, BOARD_VMBUS_NET, BOARD_VIRTIO_OFFLOAD_NET };
 
 struct board_options {
     enum board_kind kind;

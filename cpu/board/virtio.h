@@ -57,8 +57,8 @@ void virtio_save(const struct virtio *device, struct state_writer *writer);
 void virtio_load(struct virtio *device, struct state_reader *reader);
 
 /* ---- devices; on the board's bus from `new` to `free` ---- */
-struct virtio *virtio_net_new(struct board *board, uint32_t nic, const uint8_t mac[6],
-                              uint32_t mtu);
+struct virtio *virtio_net_new(struct board *board, uint32_t nic,
+                              const struct board_nic_options *options);
 void virtio_net_free(struct virtio *device);
 /* False: the driver has no buffer for it. */
 bool virtio_net_receive(struct virtio *device, const uint8_t *frame, uint32_t bytes);

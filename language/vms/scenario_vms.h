@@ -106,7 +106,12 @@ struct scenario_ledger {
 /* ---- guests that are machines ---- */
 enum scenario_machine { SCENARIO_MODEL, SCENARIO_PC };
 enum scenario_pc_board { SCENARIO_LEGACY_BOARD, SCENARIO_ACPI_BOARD, SCENARIO_HYPER_V_BOARD };
-enum scenario_pc_nic { SCENARIO_VIRTIO, SCENARIO_NE2000, SCENARIO_VMBUS_NIC };
+enum scenario_pc_nic {
+    SCENARIO_VIRTIO,
+    SCENARIO_NE2000,
+    SCENARIO_VMBUS_NIC,
+    SCENARIO_VIRTIO_OFFLOAD
+};
 enum scenario_pc_bus { SCENARIO_ON_VIRTIO, SCENARIO_ON_VMBUS };
 enum scenario_boot_kind {
     SCENARIO_BOOT_NONE,

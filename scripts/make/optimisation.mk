@@ -10,7 +10,7 @@ HOT_FOLDERS := sim/kernel/% sim/machine/% sim/pages/% sim/runtime/% nic/% san/di
 HOT_FILES   := $(filter-out $(RARE_FILES),$(filter $(HOT_FOLDERS),$(LIB_SOURCES)))
 # These show in the profile of some benchmark or large cluster, and are optimised one by one. All other files are cold.
 WARM_FILES  := sim/chance.c sim/crc32c.c sim/recording/recorder.c sim/recording/run_hash.c mmu/% cpu/x86/% cpu/float/% \
-               cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c vm/guest/% vm/hypervisor/balloon.c \
+               cpu/board/board_turns.c cpu/board/board_interrupts.c cpu/chipset/apic.c cpu/devices/net_offload.c vm/guest/% vm/hypervisor/balloon.c \
                san/vhd/vhd_blocks.c san/vhd/vhd_run.c $(patsubst %,cluster/ext4/ext4_%.c,cache extents files groups runs space super) \
                $(patsubst %,cluster/%.c,base/codec groups/groups memory/shares migration/migration_wire storage/storage_service) \
                $(patsubst %,cluster/volumes/csv_%.c,access channel file wire) san/share/share_wire.c vm/runtime/rt_vms.c \

@@ -123,6 +123,7 @@ static sim_time date_of(const struct scenario_guest *guest)
 const struct pc_spec *world_fill_pc(struct world *world, uint32_t index, const struct vm_spec *spec)
 {
     static const enum board_nic nics[] = {[SCENARIO_VIRTIO] = BOARD_VIRTIO_NET,
+                                          [SCENARIO_VIRTIO_OFFLOAD] = BOARD_VIRTIO_OFFLOAD_NET,
                                           [SCENARIO_NE2000] = BOARD_NE2000,
                                           [SCENARIO_VMBUS_NIC] = BOARD_VMBUS_NET};
     const struct scenario_guest *guest = &world->scenario->vms[index].guest;
