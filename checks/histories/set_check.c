@@ -18,7 +18,7 @@ static bool is_ok(const struct operation *operation, enum operation_f f)
     return operation->is.f == f && operation->is.type == OPERATION_OK;
 }
 
-static bool has(const struct op_history *history, const struct operation *list, int64_t value)
+bool set_check_has(const struct op_history *history, const struct operation *list, int64_t value)
 {
     return list->listed_count > 0 &&
            bsearch(&value, history->listed + list->first_listed, list->listed_count,
@@ -40,7 +40,7 @@ static void find_lost(const struct op_history *history, const struct operation *
             continue;
         }
         out->owed++;
-        if (!has(history, list, add->is.value)) {
+        if (!set_check_has(history, list, add->is.value)) {
             if (out->lost.count == 0) {
                 out->first_lost = i;
             }

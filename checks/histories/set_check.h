@@ -43,6 +43,8 @@ struct set_check {
  * checkup list if `decisive` is HISTORY_NEVER. */
 void set_check(const struct op_history *history, const struct op_history *const *all,
                uint32_t count, uint32_t decisive, struct set_check *out);
+/* Returns whether the list operation of the history has the value. */
+bool set_check_has(const struct op_history *history, const struct operation *list, int64_t value);
 /* Returns how many values the list operation lacks although they were acknowledged before it
  * began. */
 uint32_t set_check_lacking(const struct op_history *history, uint32_t list);

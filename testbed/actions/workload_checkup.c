@@ -271,10 +271,7 @@ static const char *server_by_new_value(const struct workload_checkup *c, bool ha
             continue;
         }
         const struct operation *list = &history->operations[c->answers[i]];
-        const bool has =
-            list->listed_count > 0 &&
-            bsearch(&history->operations[c->new_add].is.value, history->listed + list->first_listed,
-                    list->listed_count, sizeof *history->listed, op_history_compare_values) != NULL;
+        const bool has = set_check_has(history, list, history->operations[c->new_add].is.value);
         if (list->is.f == OPERATION_LIST && has == has_it) {
             return name_of(c, c->from, i);
         }
@@ -407,14 +404,35 @@ static void give_up_judging(struct workload_checkup *c, struct report_text *why)
     c->turn = c->round * c->count;
 }
 
+static bool has_too_little_time(const struct workload_checkup *c)
+{
+    return c->limit - c->began_at < c->as->checkup_ns / 2;
+}
+
 /* Returns whether there is a reason to skip the verdict, and describes it in `why`. */
 static bool has_skip_reason(const struct workload_checkup *c, struct report_text *why)
 {
-    if (c->limit - c->began_at < c->as->checkup_ns / 2) {
+    if (has_too_little_time(c)) {
         report_add(why, "the run ended too soon");
         return true;
     }
     return judge_servers_have_skip_reason(c->judge, why);
+}
+
+/* Returns whether the list has the latest acknowledged value, and that was added after the faults. The
+ * list's server then works, whatever has happened to its disk (U14). */
+static bool is_up_to_date(const struct workload_checkup *c, uint32_t list)
+{
+    if (list == HISTORY_NEVER || has_too_little_time(c)) {
+        return false;
+    }
+    for (uint32_t i = list; i-- > 0 && c->history->operations[i].is.at >= c->faults.last;) {
+        const struct operation *add = &c->history->operations[i];
+        if (add->is.f == OPERATION_ADD && add->is.type == OPERATION_OK) {
+            return set_check_has(c->history, &c->history->operations[list], add->is.value);
+        }
+    }
+    return false;
 }
 
 /* Returns whether the servers have missed their `recovers-within` (U12), and says so in `what`. */
@@ -448,7 +466,8 @@ static void conclude(struct workload_checkup *c)
 
     bool fails = falls_short(c, &text);
     enum guest_checkup outcome = GUEST_CHECKUP_PARTIAL;
-    if ((fails || lists.differ) && has_skip_reason(c, &skip_reason)) {
+    const bool may_be_down = fails || (lists.differ && !is_up_to_date(c, lists.worst));
+    if (may_be_down && has_skip_reason(c, &skip_reason)) {
         say(c, GUEST_CHECKUP_NOT_JUDGED, lists.best, &skip_reason);
         return;
     }

@@ -30,7 +30,9 @@
  * U11. A read that succeeds after its timeout shows that the member answers, so its list is judged too.
  * U12. With `recovers-within`, it fails after a missed recovery (judge_recovery.h), even if a restart has
  *      cured the servers since.
- * U13. After a long outage it waits for the back-off of TCP, unless the scenario states its timeout. */
+ * U13. After a long outage it waits for the back-off of TCP, unless the scenario states its timeout.
+ * U14. A server may stay down until its disk has healed. A server that lists the newest value is not
+ *      down, so the values that it lacks are lost. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 
