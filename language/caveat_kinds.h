@@ -69,7 +69,7 @@
     /* What a search did not try. */ \
     ROW(CAVEAT_EDITED_SCENARIO, "edited-scenario", "none", "Merged results count plans of another version of the scenario.") \
     ROW(CAVEAT_WITHOUT_EXPECTATIONS, "without-expectations", "none", "The scenario has expectations, but plans ran with `--oracles-only`, or all had hard settings.") \
-    ROW(CAVEAT_NEEDS_RESTART, "needs-restart", "a workload", "After a full disk had room again, changes failed until the plan restarted the server.") \
+    ROW(CAVEAT_NEEDS_RESTART, "needs-restart", "a workload or a VM", "After a fault of a disk had ended, changes, the checkup or `healthy` failed until the plan restarted the server.") \
     ROW(CAVEAT_UNSUCCESSFUL_ORDER, "unsuccessful-order", "an order", "The order succeeded in no plan of the search.") \
     ROW(CAVEAT_UNJUDGED_PLANS, "unjudged-plans", "none", "Some plans of the search have no verdict.") \
     ROW(CAVEAT_SKIPPED_CHECK, "skipped-check", "a check", "`orrery validate` left out all or part of a check that applies.") \

@@ -80,12 +80,11 @@ void fuzz_caveats_note_plan(struct fuzz_subject *subject, uint64_t number,
         subject->premises.partly_checked_plans++;
     }
 
-    const char *workload = trial->verdict.restart.workload;
-    if (workload[0] != '\0') {
+    const struct curing_restart *restart = &trial->verdict.restart;
+    if (restart->subject[0] != '\0') {
         struct report_text clause = {0};
-        report_add(&clause, "after %s, the changes of %s failed until the server was restarted",
-                   trial->verdict.restart.since, workload);
-        caveat_add(&caveats, CAVEAT_NEEDS_RESTART, workload, clause.bytes);
+        report_add(&clause, "%s until the server was restarted", restart->clause);
+        caveat_add(&caveats, CAVEAT_NEEDS_RESTART, restart->subject, clause.bytes);
     }
 
     for (uint32_t i = 0; i < caveats.count; i++) {

@@ -411,6 +411,11 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     add_remark(subject, "a partition was aimed at the server that leads", trial->plan.parts_leader);
     add_remark(subject, "a second fault was aimed at the server that had taken over",
                trial->plan.strikes_successor);
+    add_remark(subject, "the servers were also checked before a later fault or restart",
+               trial->verdict.stages.checked > 0);
+    add_remark(subject,
+               "the run ended early, once the servers worked; later effects were not judged",
+               trial->verdict.ended_early && plan_kind(&subject->rules)->tests_guests);
 
     subject->mutated +=
         search->draft_parents[index] != NULL || search->drafts[index]->branch != NULL;

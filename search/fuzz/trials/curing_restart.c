@@ -34,10 +34,20 @@ struct curing_restart curing_restart_find(const struct scenario *scenario,
             judge_missed_recovery(judge, i, RECOVERY_GRACE_NS, RECOVERY_AT_ALL);
         if (missed.since != NULL && ends_by_restart(scenario, judge, missed) &&
             op_history_tally(&workload->history, missed.until, SIM_NEVER, NULL).changes_ok > 0) {
-            snprintf(found.workload, sizeof found.workload, "%s", scenario->timeline[i].given);
-            snprintf(found.since, sizeof found.since, "%s", missed.since);
+            snprintf(found.subject, sizeof found.subject, "%s", scenario->timeline[i].given);
+            snprintf(found.clause, sizeof found.clause, "after %s, the changes of %s failed",
+                     missed.since, scenario->timeline[i].given);
             break;
         }
     }
+    return found;
+}
+
+struct curing_restart curing_restart_of_check(const char *check, const char *subject)
+{
+    struct curing_restart found = {0};
+    snprintf(found.subject, sizeof found.subject, "%s", subject);
+    snprintf(found.clause, sizeof found.clause, "after a fault of a disk, the %s of %s failed",
+             check, subject);
     return found;
 }

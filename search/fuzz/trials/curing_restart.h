@@ -13,13 +13,15 @@
 
 /* The struct has no pointers, so it can be sent through a pipe. */
 struct curing_restart {
-    char workload[NAME_BYTES_MAX + 1]; /* "" if there was no such restart. */
-    char since[64];                    /* As in struct missed_recovery. */
+    char subject[NAME_BYTES_MAX + 1];  /* A workload or a VM; "" if there was no such restart. */
+    char clause[NAME_BYTES_MAX + 128]; /* What failed until the restart. */
 };
 
 /* Looks for a workload without `recovers-within` whose changes all failed until such a restart, and
  * succeeded again after it. */
 struct curing_restart curing_restart_find(const struct scenario *scenario,
                                           const struct judge *judge);
+/* Returns the finding that a check, such as "checkup", of a workload or VM failed before the restart. */
+struct curing_restart curing_restart_of_check(const char *check, const char *subject);
 
 #endif

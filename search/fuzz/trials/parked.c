@@ -69,7 +69,7 @@ struct order {
     struct draft draft; /* Its pointers are not valid. */
     struct plan plan;
     uint32_t injected;
-    bool runs_to_end;
+    struct trial_rerun rerun;
     size_t text_bytes;
 };
 
@@ -330,7 +330,7 @@ static void run_order(struct fork *self, struct order *order, const char *text)
     self->child.batch = &batch;
     self->child.shared = &shared;
     self->child.written = &order->plan;
-    self->child.runs_to_end = order->runs_to_end;
+    self->child.rerun = order->rerun;
     x86_translator_before_fork();
     (void)jobs_run(&(struct jobs_options){.count = 1,
                                           .parallel = 1,
@@ -567,8 +567,7 @@ bool parked_run(const struct trial_child *child, const struct jobs_options *opti
         return false;
     }
 
-    struct order order = {
-        .rules = *plans->rules, .draft = *draft, .runs_to_end = child->runs_to_end};
+    struct order order = {.rules = *plans->rules, .draft = *draft, .rerun = child->rerun};
     struct sketch sketch = {.root = child->batch->sketch->root};
     struct scenario *loaded = NULL;
     struct route route;

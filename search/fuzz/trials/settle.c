@@ -12,18 +12,14 @@
 #include "sim/basics.h"
 #include "testbed/world/world.h"
 
-/* The polling interval. It is not a round number, because paced guests would always be busy at
- * round times. */
-#define POLL_INTERVAL_NS (INT64_C(331) * SIM_MS)
 /* A run settles only after this long without a discovery or a disruption. A longer time misses
  * fewer late effects, but makes each plan cost more. */
 #define QUIET_NS (3 * SIM_S)
 /* A workload has recovered after SUCCESSES_MIN successes in a row, and at least
- * SUCCESSES_PER_SERVER for each server, once SUCCESSES_NS has passed since an item last started
+ * SUCCESSES_PER_SERVER for each server, once SETTLE_WORK_NS has passed since an item last started
  * or ended. */
 #define SUCCESSES_MIN        4U
 #define SUCCESSES_PER_SERVER 2U
-#define SUCCESSES_NS         SIM_S
 /* Servers are steady when nothing has changed for this long. */
 #define STEADY_NS (10 * SIM_S)
 
@@ -51,9 +47,9 @@ static bool is_any_node_busy(const struct world *world)
     return false;
 }
 
-/* Returns when a timeline item last started or ended. */
-static sim_time last_disruption(const struct judge *judge, const struct scenario *scenario)
+sim_time settle_last_disruption(const struct judge *judge)
 {
+    const struct scenario *scenario = judge_scenario(judge);
     sim_time last = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const char *how = NULL;
@@ -112,15 +108,14 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from,
         return false; /* Nothing shows whether a user's service has settled. */
     }
     sim_time idle_at = 0;
-    for (sim_time now = from; now < end && run_go(run, now) == RUN_GOES_ON;
-         now += POLL_INTERVAL_NS) {
+    for (sim_time now = from; now < end && run_go(run, now) == RUN_GOES_ON; now += SETTLE_POLL_NS) {
         if (!is_any_node_busy(world)) {
             idle_at = now;
         }
         if (!run_is_at_rest(run) || observer_last_discovery(observer) > now - QUIET_NS) {
             continue;
         }
-        sim_time disrupted_at = last_disruption(judge, scenario);
+        sim_time disrupted_at = settle_last_disruption(judge);
         bool is_quiet = disrupted_at <= now - QUIET_NS && idle_at > now - QUIET_NS;
         if (is_quiet && vms_have_settled(judge, scenario, disrupted_at) &&
             may_pass(judge, scenario) && !oracles_wait(run_oracles(run), now)) {
@@ -156,7 +151,7 @@ static bool has_recovered(const struct op_history *history, uint32_t servers, si
 static bool workloads_have_settled(const struct judge *judge, const struct scenario *scenario,
                                    sim_time now)
 {
-    sim_time since = last_disruption(judge, scenario);
+    sim_time since = settle_last_disruption(judge);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const char *how = NULL;
         if (judge_action_end(judge, i, &how) != SIM_NEVER) {
@@ -171,7 +166,7 @@ static bool workloads_have_settled(const struct judge *judge, const struct scena
             return false;
         }
     }
-    return since <= now - SUCCESSES_NS;
+    return since <= now - SETTLE_WORK_NS;
 }
 
 bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario)
@@ -200,7 +195,7 @@ static bool has_long_timeouts(const struct scenario *scenario)
  * resource has no holder. */
 static sim_time last_change(const struct judge *judge, const struct scenario *scenario)
 {
-    sim_time last = last_disruption(judge, scenario);
+    sim_time last = settle_last_disruption(judge);
     for (uint32_t i = 0; i < scenario->resource_count; i++) {
         const struct judge_resource *resource = judge_resource(judge, i);
         last = max_i64(last, resource->holders > 0 ? resource->changed_at : SIM_NEVER);
@@ -213,17 +208,22 @@ static sim_time last_change(const struct judge *judge, const struct scenario *sc
     return last;
 }
 
-/* Returns whether the run may pass if it ends now. A shortened run that fails has to be repeated. */
-static bool is_healthy(const struct run *run, const struct scenario *scenario)
+bool settle_has_failure(const struct run *run)
 {
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
         oracles_verdict(run_oracles(run), (enum oracle)i, &oracle);
         if (oracle.held == TRUTH_FALSE) {
-            return false;
+            return true;
         }
     }
-    return settle_guests_are_ready(run_judge(run), scenario) && may_pass(run_judge(run), scenario);
+    return !may_pass(run_judge(run), judge_scenario(run_judge(run)));
+}
+
+bool settle_is_healthy(const struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    return settle_guests_are_ready(judge, judge_scenario(judge)) && !settle_has_failure(run);
 }
 
 bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time from,
@@ -236,11 +236,11 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
     sim_time unhealthy_at = 0;
     bool is_shortened = false;
 
-    for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += POLL_INTERVAL_NS) {
+    for (sim_time now = from; run_go(run, now) == RUN_GOES_ON; now += SETTLE_POLL_NS) {
         if (own_end == SIM_NEVER && run_knows_end(run)) {
             own_end = now + rules->own_tail_ns;
         }
-        if (!is_healthy(run, scenario)) {
+        if (!settle_is_healthy(run)) {
             unhealthy_at = now;
             continue;
         }

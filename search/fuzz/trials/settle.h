@@ -13,6 +13,12 @@
 #include "search/fuzz/trials/observer.h"
 #include "testbed/run/run.h"
 
+/* The polling interval. It is not a round number, because paced guests would always be busy at
+ * round times. */
+#define SETTLE_POLL_NS (INT64_C(331) * SIM_MS)
+/* Servers have to work for this long after an item has started or ended, to count as recovered. */
+#define SETTLE_WORK_NS SIM_S
+
 /* Advances the run and polls it from `from`, which it must not have passed, until before `end`.
  * If the run settles, moves its end to the next instant and returns true. */
 bool settle_run(struct run *run, const struct observer *observer, sim_time from, sim_time end);
@@ -32,5 +38,11 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
                     sim_time healed_at, struct guest_tracer *tracer);
 /* Returns whether every guest that boots an image is ready. */
 bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario);
+/* Returns whether an oracle, or an expectation for the end, is false at this moment. */
+bool settle_has_failure(const struct run *run);
+/* Returns whether the run may pass if it ends now: every guest is ready, and nothing is false. */
+bool settle_is_healthy(const struct run *run);
+/* Returns when a timeline item last started or ended. */
+sim_time settle_last_disruption(const struct judge *judge);
 
 #endif

@@ -83,9 +83,32 @@ static int run_in_fork(void *context, uint32_t index, FILE *out)
     return trial_child_run(child, out);
 }
 
-/* Receives the result of a plan's fork, and forwards it to the parent. It sets `needs_rerun` if
- * the plan must run again, either to its end (T2) or with its ending written in (ending.h, N2). The
- * result is then forwarded only if it has a sequel. */
+/* Returns how the plan runs again after the run `last` with this verdict. `runs_to_end` is false if
+ * the plan need not run again. */
+static struct trial_rerun next_rerun(const struct trial_rerun *last,
+                                     const struct trial_verdict *verdict)
+{
+    if (verdict->ended_early && verdict->status != COMMAND_HELD) {
+        /* The rest of the run may still satisfy an expectation, or show that the hardware is
+         * overloaded (T2). */
+        return (struct trial_rerun){.runs_to_end = true};
+    }
+    if (trial_failed(verdict)) {
+        return (struct trial_rerun){0};
+    }
+    if (verdict->stages.has_failed) { /* T6 */
+        return (struct trial_rerun){
+            .runs_to_end = true, .skips_stages = true, .stages = verdict->stages};
+    }
+    if (last->stages.has_failed) {
+        return (struct trial_rerun){.runs_to_end = true, .skips_stages = true};
+    }
+    return (struct trial_rerun){0};
+}
+
+/* Receives the result of a plan's fork, and forwards it to the parent. It sets `needs_rerun` if the
+ * plan must run again, by T2, by T6, or with its ending written in (ending.h, N2). The result is then
+ * forwarded only if it has a sequel. */
 static bool forward_result(void *context, uint32_t index, const struct job_end *end)
 {
     (void)index;
@@ -98,12 +121,12 @@ static bool forward_result(void *context, uint32_t index, const struct job_end *
         (uint64_t)(1e6 * (end->cpu_seconds + job_seconds - job->counted_seconds));
     const struct trial_verdict verdict = trial_child_read(end).verdict;
     job->counted_seconds = job_seconds;
-    /* The rest of the run may still satisfy an expectation, or show that the hardware is
-     * overloaded. */
-    job->child.runs_to_end = verdict.ended_early && verdict.status != COMMAND_HELD;
-    bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !job->child.runs_to_end;
+
+    job->child.rerun = next_rerun(&job->child.rerun, &verdict);
+    const bool runs_to_end = job->child.rerun.runs_to_end;
+    const bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !runs_to_end;
     job->child.ending = writes_ending ? verdict.ending : (struct ending){0};
-    job->needs_rerun = job->child.runs_to_end || writes_ending;
+    job->needs_rerun = runs_to_end || writes_ending;
     if (!job->needs_rerun || has_sequel(&verdict)) {
         checkpoint_write_end(end, job->out);
     }

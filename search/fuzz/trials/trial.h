@@ -16,7 +16,9 @@
  *  T4. In a world with servers, a variant whose text has run before gets the cached result,
  *      unless the variant is a plan or is to be recorded.
  *  T5. If a plan has failed and its ending has too, the plan delivers a second result, its sequel:
- *      that of the run with the ending written in (ending.h, N2). */
+ *      that of the run with the ending written in (ending.h, N2).
+ *  T6. If only a stage of a plan has failed, the plan runs again up to that stage (stages.h, G3). That
+ *      run delivers the plan's result if it fails. Otherwise the whole plan runs once more. */
 #ifndef ORRERY_SEARCH_TRIAL_H
 #define ORRERY_SEARCH_TRIAL_H
 
@@ -27,6 +29,7 @@
 #include "search/fuzz/plans/server_pairs.h"
 #include "search/fuzz/trials/curing_restart.h"
 #include "search/fuzz/trials/ending.h"
+#include "search/fuzz/trials/stages.h"
 
 #include <signal.h>
 
@@ -56,6 +59,7 @@ struct trial_verdict {
     uint64_t run_hash;
     double spared_seconds; /* The CPU time that the state cache has spared the trial. */
     struct ending ending;
+    struct stages stages;
     uint32_t skip_reasons;           /* A bit set of the skip reasons that the oracles used. */
     struct server_takeover takeover; /* Set only by a draft with `watches_takeover`. */
     struct servers_window window; /* Set only by a run without faults whose guests boot images. */

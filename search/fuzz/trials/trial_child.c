@@ -56,6 +56,7 @@ struct variant {
     struct leader_watch *leader_watch;
     struct scenario *scenario; /* The scenario that the run uses. */
     struct ending ending;
+    struct stages stages;
     bool forked, ended_early;
     double spared_before; /* state_cache_spared_seconds when the variant began. */
 };
@@ -298,7 +299,8 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                     .run_hash = result->run_hash,
                                     .spared_seconds =
                                         state_cache_spared_seconds() - variant->spared_before,
-                                    .ending = variant->ending};
+                                    .ending = variant->ending,
+                                    .stages = variant->stages};
 
     if (child->ending.state != ENDING_NONE) {
         verdict.ending = child->ending;
@@ -318,6 +320,9 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                                  &child->batch->plans->rules->servers.leaders,
                                                  variant->plan.absence);
         verdict.restart = curing_restart_find(result->scenario, result->judge);
+        if (verdict.restart.subject[0] == '\0') {
+            verdict.restart = variant->stages.excused;
+        }
         if (variant->draft->studies_event && variant->plan.has_shape) {
             const uint32_t item = timeline_index(result, sketch_injected(child->batch->sketch));
             verdict.study = event_watch_study(result, item, &variant->plan.injections[0]);
@@ -367,6 +372,25 @@ static void run_with_ending(struct run *run, struct variant *variant, bool may_e
     }
 }
 
+/* Runs a plan among servers to its end, and checks its stages on the way. A plan that the caller has
+ * given as text is judged as it is written. */
+static void run_servers(struct run *run, struct variant *variant, bool may_end_early)
+{
+    const struct trial_child *child = variant->child;
+    sim_time poll_at = variant->draft->from;
+    if (!child->rerun.skips_stages && variant->draft->text == NULL) {
+        variant->stages =
+            stages_check(run, child->batch->sketch, &poll_at, child->runner->cpu_limit);
+    }
+
+    if (may_end_early) {
+        variant->ended_early = settle_servers(run, child->batch->plans->rules, poll_at,
+                                              variant->plan.healed_at, variant->guest_tracer);
+    } else {
+        (void)run_go(run, SIM_NEVER);
+    }
+}
+
 /* Returns whether the draft traces or measures a run without faults. In a world with servers, such a
  * run covers the whole fault window. */
 static bool traces_whole_window(const struct draft *draft)
@@ -408,12 +432,11 @@ static void drive_run(struct run *run, void *context)
     if (draft->watches_takeover) {
         variant->leader_watch = leader_watch_new(run);
     }
-    bool may_end_early =
-        rules->ends_early && !variant->child->runs_to_end && draft->number % FULL_RUN_EVERY != 0;
-    if (plan_kind(rules)->tests_guests && may_end_early && !traces_whole_window(draft)) {
-        variant->ended_early =
-            settle_servers(run, rules, draft->from, variant->plan.healed_at, variant->guest_tracer);
-    } else if (plan_kind(rules)->tests_guests || variant->child->ending.state != ENDING_NONE) {
+    bool may_end_early = rules->ends_early && !variant->child->rerun.runs_to_end &&
+                         draft->number % FULL_RUN_EVERY != 0;
+    if (plan_kind(rules)->tests_guests) {
+        run_servers(run, variant, may_end_early && !traces_whole_window(draft));
+    } else if (variant->child->ending.state != ENDING_NONE) {
         (void)run_go(run, SIM_NEVER);
     } else {
         run_with_ending(run, variant, may_end_early);
@@ -557,6 +580,11 @@ int trial_child_run(struct trial_child *child, FILE *out)
     if (has_ending) {
         ending_write(&child->ending, batch->sketch);
         variant.plan.ending_items = batch->sketch->injected - variant.plan.count;
+        scenario_free(scenario);
+        scenario = NULL;
+    }
+    if (child->rerun.stages.has_failed) {
+        stages_remove_later(&child->rerun.stages, batch->sketch, &variant.plan);
         scenario_free(scenario);
         scenario = NULL;
     }

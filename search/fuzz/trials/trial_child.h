@@ -22,13 +22,20 @@ struct trial_shared {
     } workers[];
 };
 
+/* How a plan runs again. It is zeroed for the first run, and has no pointers. */
+struct trial_rerun {
+    bool runs_to_end;     /* The run must not end early (T2). */
+    bool skips_stages;    /* Its stages have been checked. */
+    struct stages stages; /* If a stage has failed, the plan ends with that stage (T6). */
+};
+
 struct trial_child {
     const struct trial_runner *runner;
     const struct trial_batch *batch;
     struct trial_shared *shared;
     uint32_t index;
     struct ending ending; /* The ending to write into the plan; zeroed if there is none. */
-    bool runs_to_end;     /* The run must not end early (T2). */
+    struct trial_rerun rerun;
     /* The planner, run and observer of the common prefix if the trial has a checkpoint;
      * otherwise zeroed. */
     struct planner *planner;
