@@ -419,20 +419,48 @@ static bool has_skip_reason(const struct workload_checkup *c, struct report_text
     return judge_servers_have_skip_reason(c->judge, why);
 }
 
-/* Returns whether the list has the latest acknowledged value, and that was added after the faults. The
- * list's server then works, whatever has happened to its disk (U14). */
-static bool is_up_to_date(const struct workload_checkup *c, uint32_t list)
+static bool is_acknowledged_add(const struct operation *operation)
 {
-    if (list == HISTORY_NEVER || has_too_little_time(c)) {
-        return false;
-    }
-    for (uint32_t i = list; i-- > 0 && c->history->operations[i].is.at >= c->faults.last;) {
-        const struct operation *add = &c->history->operations[i];
-        if (add->is.f == OPERATION_ADD && add->is.type == OPERATION_OK) {
-            return set_check_has(c->history, &c->history->operations[list], add->is.value);
+    return operation->is.f == OPERATION_ADD && operation->is.type == OPERATION_OK;
+}
+
+/* Returns whether the list has a value that the server of the add `earlier` has acknowledged both after
+ * that add and after the faults. */
+static bool has_later_value(const struct workload_checkup *c, const struct operation *list,
+                            const struct operation *earlier)
+{
+    for (const struct operation *add = list; add > earlier && add->is.at >= c->faults.last; add--) {
+        if (is_acknowledged_add(add) && add->invoked > earlier->completed &&
+            strcmp(add->is.server, earlier->is.server) == 0 &&
+            set_check_has(c->history, list, add->is.value)) {
+            return true;
         }
     }
     return false;
+}
+
+/* Returns whether the list lacks an acknowledged value although later values have come the same way. */
+static bool has_skipped_value(const struct workload_checkup *c, const struct operation *list)
+{
+    for (const struct operation *add = c->history->operations; add < list; add++) {
+        if (is_acknowledged_add(add) && !add->is_checkup &&
+            !set_check_has(c->history, list, add->is.value) && has_later_value(c, list, add)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the history index of a server's latest list that has skipped a value (U14), or HISTORY_NEVER. */
+static uint32_t list_with_skipped_value(const struct workload_checkup *c)
+{
+    for (const uint32_t *at = c->answers; at < c->answers + c->count; at++) {
+        if (*at != HISTORY_NEVER && c->history->operations[*at].is.f == OPERATION_LIST &&
+            has_skipped_value(c, &c->history->operations[*at])) {
+            return *at;
+        }
+    }
+    return HISTORY_NEVER;
 }
 
 /* Returns whether the servers have missed their `recovers-within` (U12), and says so in `what`. */
@@ -466,10 +494,12 @@ static void conclude(struct workload_checkup *c)
 
     bool fails = falls_short(c, &text);
     enum guest_checkup outcome = GUEST_CHECKUP_PARTIAL;
-    const bool may_be_down = fails || (lists.differ && !is_up_to_date(c, lists.worst));
-    if (may_be_down && has_skip_reason(c, &skip_reason)) {
-        say(c, GUEST_CHECKUP_NOT_JUDGED, lists.best, &skip_reason);
-        return;
+    if ((fails || lists.differ) && has_skip_reason(c, &skip_reason)) {
+        lists.worst = fails || has_too_little_time(c) ? HISTORY_NEVER : list_with_skipped_value(c);
+        if (lists.worst == HISTORY_NEVER) {
+            say(c, GUEST_CHECKUP_NOT_JUDGED, lists.best, &skip_reason);
+            return;
+        }
     }
     if (fails) {
         outcome = GUEST_CHECKUP_FAILED;

@@ -31,8 +31,8 @@
  * U12. With `recovers-within`, it fails after a missed recovery (judge_recovery.h), even if a restart has
  *      cured the servers since.
  * U13. After a long outage it waits for the back-off of TCP, unless the scenario states its timeout.
- * U14. A server may stay down until its disk has healed. A server that lists the newest value is not
- *      down, so the values that it lacks are lost. */
+ * U14. A server may stop receiving or sending values until its disk has healed. But if a list has a value
+ *      from after the faults, an earlier value that the same server acknowledged has to be there too. */
 #ifndef ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 #define ORRERY_TESTBED_WORKLOAD_CHECKUP_H
 
