@@ -705,11 +705,13 @@ static void write_requested_plan(struct search *search, const struct draft *draf
     search->is_over = true;
 }
 
-/* Returns whether the plan is left out because it would probably repeat a finding. */
+/* Returns whether the plan is left out because it would probably repeat a finding. Each role still
+ * gets each kind of fault once, because another role may have another bug. */
 static bool is_left_out(const struct search *search, const struct draft *draft,
                         const struct plan_parent *parent)
 {
-    if (!search->repeats.has_repeats || draft_informs_schedule(draft) || draft->text != NULL) {
+    if (!search->repeats.has_repeats || draft_informs_schedule(draft) || draft->begins_track ||
+        draft->text != NULL) {
         return false;
     }
     struct sketch copy = {.root = search->subject->sketch.root};

@@ -318,6 +318,7 @@ static bool take_visit(const struct server_walk *walk, struct queue *queue,
     *out = visit->draft;
     out->parent = world;
     out->is_of_walk = true;
+    out->begins_track = visit->turn == 0 && out->shape == SHAPE_SINGLE_FAULT;
     const bool pauses_leader = visit->is_on_leader && out->single.kind == SERVER_FAULT_PAUSE;
     out->outage_ns =
         pauses_leader ? server_shapes_pause(walk->shapes) : server_shapes_outage(walk->shapes);
