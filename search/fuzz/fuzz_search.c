@@ -413,6 +413,8 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
                trial->plan.strikes_successor);
     add_remark(subject, "the servers were also checked before a later fault or restart",
                trial->verdict.stages.checked > 0);
+    add_remark(subject, "such a check failed, but did not fail again without the later faults",
+               trial->verdict.stages.state == STAGES_NOT_REPEATED);
     add_remark(subject,
                "the run ended early, once the servers worked; later effects were not judged",
                trial->verdict.ended_early && plan_kind(&subject->rules)->tests_guests);

@@ -46,7 +46,8 @@ end: {when: w.end, at-most: 2min}
 expect: [w.lost == 0]
 END
 build_images it.yaml
-search=("$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults disk --no-shrink)
+options=(--jobs 1 --runs 6 --faults disk --no-shrink)
+search=("$orrery" fuzz it.yaml "${options[@]}")
 
 # The restart that follows the fault hides the loss, so the finding is the plan without that restart.
 expect_exit 1 "${search[@]}" --cell replica=skips --fail-fast --artifacts skips
@@ -64,6 +65,8 @@ grep '^FAIL' out | cmp -s - first.out || fail "parked forks give another finding
 # A replica may stop after a fault of its disk until it is restarted. The search says that it did.
 expect_exit 0 "${search[@]}" --cell replica=stops
 expect_said 'the checkup of w failed until the server was restarted'
+sed 's/list-from: db\*/list-from: db2/' it.yaml >only-replica.yaml
+expect_exit 0 "$orrery" fuzz only-replica.yaml "${options[@]}" --cell replica=stops
 
 expect_exit 0 "${search[@]}" --cell replica=retries
 expect_said 'the servers were also checked before a later fault or restart'

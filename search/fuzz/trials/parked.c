@@ -574,6 +574,9 @@ bool parked_run(const struct trial_child *child, const struct jobs_options *opti
     sketch.root = sketch_save(&sketch);
     order.plan = planner_finish(planner_new(&sketch, plans->worlds, plans->rules, draft), &loaded);
     scenario_free(loaded);
+    if (child->rerun.kind == RERUN_UP_TO_STAGE) {
+        stages_remove_later(&child->rerun.stages, &sketch, &order.plan);
+    }
     const char *text = sketch_text(&sketch);
     order.injected = sketch.injected;
     order.text_bytes = strlen(text) + 1;

@@ -208,22 +208,18 @@ static sim_time last_change(const struct judge *judge, const struct scenario *sc
     return last;
 }
 
-bool settle_has_failure(const struct run *run)
+bool settle_is_healthy(const struct run *run)
 {
+    const struct judge *judge = run_judge(run);
     for (uint32_t i = 0; i < ORACLES; i++) {
         struct oracle_verdict oracle;
         oracles_verdict(run_oracles(run), (enum oracle)i, &oracle);
         if (oracle.held == TRUTH_FALSE) {
-            return true;
+            return false;
         }
     }
-    return !may_pass(run_judge(run), judge_scenario(run_judge(run)));
-}
-
-bool settle_is_healthy(const struct run *run)
-{
-    const struct judge *judge = run_judge(run);
-    return settle_guests_are_ready(judge, judge_scenario(judge)) && !settle_has_failure(run);
+    return settle_guests_are_ready(judge, judge_scenario(judge)) &&
+           may_pass(judge, judge_scenario(judge));
 }
 
 bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time from,

@@ -38,9 +38,8 @@ bool settle_servers(struct run *run, const struct plan_rules *rules, sim_time fr
                     sim_time healed_at, struct guest_tracer *tracer);
 /* Returns whether every guest that boots an image is ready. */
 bool settle_guests_are_ready(const struct judge *judge, const struct scenario *scenario);
-/* Returns whether an oracle, or an expectation for the end, is false at this moment. */
-bool settle_has_failure(const struct run *run);
-/* Returns whether the run may pass if it ends now: every guest is ready, and nothing is false. */
+/* Returns whether the run may pass if it ends now: every guest is ready, and no oracle or expectation
+ * for the end is false. */
 bool settle_is_healthy(const struct run *run);
 /* Returns when a timeline item last started or ended. */
 sim_time settle_last_disruption(const struct judge *judge);

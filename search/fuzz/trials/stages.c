@@ -130,37 +130,7 @@ static bool has_checks(const struct scenario *scenario)
     return false;
 }
 
-/* ---- the fork (G2) ---- */
-
-struct stage_result {
-    bool has_failed;
-    struct curing_restart excused;
-};
-
-struct stage_job {
-    struct run *run;
-    struct stage_result result;
-};
-
-/* Returns the first checkup or `healthy` that has not held, and was excused (G4). */
-static struct curing_restart find_excused(const struct judge *judge)
-{
-    const struct scenario *scenario = judge_scenario(judge);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct judge_workload *workload = judge_workload(judge, i);
-        if (workload != NULL && workload->checkup.is_over &&
-            workload->checkup.outcome == GUEST_CHECKUP_NOT_JUDGED) {
-            return curing_restart_of_check("checkup", scenario->timeline[i].given);
-        }
-    }
-    for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (scenario->vms[i].guest.healthy.run != NULL &&
-            judge_inside(judge, i)->healthy.outcome == GUEST_HEALTH_NOT_JUDGED) {
-            return curing_restart_of_check("`healthy`", scenario->vms[i].name);
-        }
-    }
-    return (struct curing_restart){0};
-}
+/* ---- excused checks (G4) ---- */
 
 static bool has_unhealed_disk(const struct judge *judge)
 {
@@ -172,11 +142,65 @@ static bool has_unhealed_disk(const struct judge *judge)
     return false;
 }
 
+struct stage_check stages_excused_check(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    if (!has_unhealed_disk(judge)) {
+        return (struct stage_check){0};
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct judge_workload *workload = judge_workload(judge, i);
+        if (workload != NULL && workload->checkup.is_over &&
+            workload->checkup.outcome == GUEST_CHECKUP_NOT_JUDGED) {
+            return (struct stage_check){STAGE_CHECK_CHECKUP, i};
+        }
+    }
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        if (scenario->vms[i].guest.healthy.run != NULL &&
+            judge_inside(judge, i)->healthy.outcome == GUEST_HEALTH_NOT_JUDGED) {
+            return (struct stage_check){STAGE_CHECK_HEALTHY, i};
+        }
+    }
+    return (struct stage_check){0};
+}
+
+struct curing_restart stages_curing_restart(const struct stages *stages, const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    const struct stage_check check = stages->excused;
+    if (check.kind == STAGE_CHECK_NONE || has_unhealed_disk(judge)) {
+        return (struct curing_restart){0};
+    }
+
+    if (check.kind == STAGE_CHECK_CHECKUP) {
+        const struct judge_workload *workload = judge_workload(judge, check.index);
+        if (workload->checkup.is_over && workload->checkup.outcome == GUEST_CHECKUP_HELD) {
+            return curing_restart_of_check("checkup", scenario->timeline[check.index].given);
+        }
+    } else if (judge_inside(judge, check.index)->healthy.outcome == GUEST_HEALTH_HELD) {
+        return curing_restart_of_check("`healthy`", scenario->vms[check.index].name);
+    }
+    return (struct curing_restart){0};
+}
+
+/* ---- the fork (G2) ---- */
+
+struct stage_result {
+    bool has_failed;
+    struct stage_check excused;
+};
+
+struct stage_job {
+    struct run *run;
+    struct stage_result result;
+};
+
 /* In the fork, ends the run after its checks, and writes a struct stage_result. */
 static int check_in_fork(void *context, uint32_t index, FILE *out)
 {
     struct run *run = ((struct stage_job *)context)->run;
-    struct stage_result result = {0};
+    char why[RECORD_TEXT_MAX]; /* Only outputs can fail, and the run has none. */
     (void)index;
     x86_translator_after_fork();
     run_leave_outputs(run);
@@ -190,12 +214,13 @@ static int check_in_fork(void *context, uint32_t index, FILE *out)
             break;
         }
     }
-
-    run_judge_end(run);
-    result.has_failed = settle_has_failure(run);
-    if (has_unhealed_disk(run_judge(run))) {
-        result.excused = find_excused(run_judge(run));
+    if (!run_finish(run, why, sizeof why)) {
+        return 1;
     }
+
+    struct stage_result result = {.excused = stages_excused_check(run_judge(run))};
+    result.has_failed =
+        run_result_of(run)->verdict == RUN_FAIL && result.excused.kind != STAGE_CHECK_CHECKUP;
     return fwrite(&result, sizeof result, 1, out) == 1 ? 0 : 1;
 }
 
@@ -230,8 +255,8 @@ static void check_stage(struct stages *stages, struct run *run, const struct inj
     }
 
     stages->checked++;
-    stages->has_failed = job.result.has_failed;
-    if (stages->excused.subject[0] == '\0') {
+    stages->state = job.result.has_failed ? STAGES_FAILED : STAGES_HELD;
+    if (stages->excused.kind == STAGE_CHECK_NONE) {
         stages->excused = job.result.excused;
     }
     for (uint32_t i = 0; i < injected->count; i++) {
@@ -239,40 +264,52 @@ static void check_stage(struct stages *stages, struct run *run, const struct inj
     }
 }
 
-struct stages stages_check(struct run *run, const struct sketch *sketch, sim_time *poll_at,
-                           double cpu_limit)
+sim_time stages_check(struct stages *stages, struct run *run, const struct sketch *sketch,
+                      sim_time poll_at, double cpu_limit)
 {
     const struct judge *judge = run_judge(run);
     const struct injected injected = list_injected(sketch, judge_scenario(judge));
-    struct stages stages = {0};
     uint32_t started_at_check = 0;
     if (!has_checks(judge_scenario(judge))) {
-        return stages;
+        return poll_at;
     }
 
-    for (; !stages.has_failed && run_go(run, *poll_at) == RUN_GOES_ON; *poll_at += SETTLE_POLL_NS) {
-        if (count_injected(judge, &injected, false) == 0 || run_is_at_rest(run)) {
-            break;
+    for (; run_go(run, poll_at) == RUN_GOES_ON; poll_at += SETTLE_POLL_NS) {
+        if (stages->state == STAGES_FAILED || count_injected(judge, &injected, false) == 0 ||
+            run_is_at_rest(run)) {
+            return poll_at;
         }
+
         const uint32_t started = count_injected(judge, &injected, true);
-        if (started > started_at_check && has_stage_ended(run, &injected, *poll_at)) {
+        if (started > started_at_check && has_stage_ended(run, &injected, poll_at)) {
             started_at_check = started;
-            check_stage(&stages, run, &injected, cpu_limit);
+            check_stage(stages, run, &injected, cpu_limit);
         }
     }
-    return stages;
+    return SIM_NEVER;
 }
 
 /* ---- the plan up to a stage (G3) ---- */
 
-/* Removes a fault from the plan's list. A pair whose fault is gone no longer counts as covered. */
-static void forget_fault(struct plan *plan, uint32_t fault)
+/* Removes the fault that starts last from the plan's list, which has the order of the draws. */
+static void forget_latest_fault(struct plan *plan)
 {
+    uint32_t latest = 0;
+    for (uint32_t i = 1; i < plan->count; i++) {
+        if (plan->injections[i].start.at >= plan->injections[latest].start.at) {
+            latest = i;
+        }
+    }
+
     plan->count--;
-    memmove(&plan->injections[fault], &plan->injections[fault + 1],
-            (plan->count - fault) * sizeof *plan->injections);
+    memmove(&plan->injections[latest], &plan->injections[latest + 1],
+            (plan->count - latest) * sizeof *plan->injections);
+    if (latest == plan->count) { /* These two describe the last draw. */
+        plan->has_targeted_fault = false;
+        plan->strikes_successor = false;
+    }
     for (uint32_t i = 0; i < PLAN_PAIRS_MAX; i++) {
-        if (plan->pair_faults[i] >= fault) {
+        if (plan->pair_faults[i] >= latest) {
             plan->pair_faults[i] = 0;
         }
     }
@@ -281,19 +318,17 @@ static void forget_fault(struct plan *plan, uint32_t fault)
 void stages_remove_later(const struct stages *stages, struct sketch *sketch, struct plan *plan)
 {
     const struct yaml_node *later[STAGES_ITEMS_MAX];
-    uint32_t later_count = 0, position = 0, fault = 0;
+    uint32_t later_count = 0, position = 0;
     for (const struct yaml_node *node = sketch_injected(sketch); node != NULL; node = node->next) {
-        const bool is_fault = !sketch_is_undo(node) && !inputs_is_item(node);
         if (!stages->is_later[position++]) {
-            fault += is_fault;
             continue;
         }
 
         later[later_count++] = node;
-        if (is_fault) {
-            forget_fault(plan, fault);
-        } else if (inputs_is_item(node)) {
+        if (inputs_is_item(node)) {
             plan->input_items--;
+        } else if (!sketch_is_undo(node)) {
+            forget_latest_fault(plan);
         }
     }
 

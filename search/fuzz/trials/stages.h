@@ -12,7 +12,8 @@
  *      plan's own run is not affected.
  *  G3. If the fork fails and the plan does not, the plan runs again without those items. Only that run
  *      can become a finding, so a finding's text always reproduces the failure.
- *  G4. A check that is excused in the fork, because a disk has not healed, is named in a caveat. */
+ *  G4. Servers may stay down until their disks have healed. So a fork does not fail while a checkup is
+ *      excused. A caveat names a check that was excused, and that holds after the restart. */
 #ifndef ORRERY_SEARCH_STAGES_H
 #define ORRERY_SEARCH_STAGES_H
 
@@ -23,19 +24,31 @@
 
 struct run;
 
+/* The checkup of a workload, or the `healthy` of a VM. */
+struct stage_check {
+    enum { STAGE_CHECK_NONE, STAGE_CHECK_CHECKUP, STAGE_CHECK_HEALTHY } kind;
+    uint32_t index; /* The index of the workload's item, or of the VM. */
+};
+
 /* What the forks have shown. The struct has no pointers, so it can be sent through a pipe. */
 struct stages {
     uint32_t checked; /* The number of stages that had a fork. */
-    bool has_failed;
+    enum { STAGES_HELD, STAGES_FAILED, STAGES_NOT_REPEATED /* The run of G3 passed. */ } state;
     /* For each injected item, whether it was still to come at the end of the stage that failed. */
     bool is_later[STAGES_ITEMS_MAX];
-    struct curing_restart excused; /* The first check of G4. */
+    struct stage_check excused; /* The first check of G4. */
 };
 
 /* Advances the run of the sketch's plan until no further stage can end, and checks each stage on the
- * way. `*poll_at` is the instant of the next poll, and advances with the run. The call blocks. */
-struct stages stages_check(struct run *run, const struct sketch *sketch, sim_time *poll_at,
-                           double cpu_limit);
+ * way. `poll_at` is the instant of the first poll. Returns the instant of the last poll, or SIM_NEVER
+ * if the run is over. The call blocks. */
+sim_time stages_check(struct stages *stages, struct run *run, const struct sketch *sketch,
+                      sim_time poll_at, double cpu_limit);
+/* Returns the first check of a finished run that a disk which has not healed has excused (G4). A
+ * checkup comes before a `healthy`. */
+struct stage_check stages_excused_check(const struct judge *judge);
+/* Returns what only a restart has cured, according to the plan's finished run (G4). */
+struct curing_restart stages_curing_restart(const struct stages *stages, const struct judge *judge);
 /* Removes the items after the stage that has failed from the sketch and from its plan (G3). */
 void stages_remove_later(const struct stages *stages, struct sketch *sketch, struct plan *plan);
 

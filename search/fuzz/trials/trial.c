@@ -83,25 +83,24 @@ static int run_in_fork(void *context, uint32_t index, FILE *out)
     return trial_child_run(child, out);
 }
 
-/* Returns how the plan runs again after the run `last` with this verdict. `runs_to_end` is false if
- * the plan need not run again. */
+/* Returns how the plan runs again, after the run `last` has had this verdict. */
 static struct trial_rerun next_rerun(const struct trial_rerun *last,
                                      const struct trial_verdict *verdict)
 {
+    if (last->kind == RERUN_UP_TO_STAGE) {
+        struct trial_rerun whole = {RERUN_TO_END, last->stages};
+        whole.stages.state = STAGES_NOT_REPEATED;
+        return trial_failed(verdict) && !verdict->has_excused_checkup ? (struct trial_rerun){0}
+                                                                      : whole;
+    }
+
+    /* The rest of the run may still satisfy an expectation, or show that the hardware is
+     * overloaded. */
     if (verdict->ended_early && verdict->status != COMMAND_HELD) {
-        /* The rest of the run may still satisfy an expectation, or show that the hardware is
-         * overloaded (T2). */
-        return (struct trial_rerun){.runs_to_end = true};
+        return (struct trial_rerun){RERUN_TO_END, verdict->stages};
     }
-    if (trial_failed(verdict)) {
-        return (struct trial_rerun){0};
-    }
-    if (verdict->stages.has_failed) { /* T6 */
-        return (struct trial_rerun){
-            .runs_to_end = true, .skips_stages = true, .stages = verdict->stages};
-    }
-    if (last->stages.has_failed) {
-        return (struct trial_rerun){.runs_to_end = true, .skips_stages = true};
+    if (verdict->stages.state == STAGES_FAILED && !trial_failed(verdict)) {
+        return (struct trial_rerun){RERUN_UP_TO_STAGE, verdict->stages};
     }
     return (struct trial_rerun){0};
 }
@@ -123,7 +122,7 @@ static bool forward_result(void *context, uint32_t index, const struct job_end *
     job->counted_seconds = job_seconds;
 
     job->child.rerun = next_rerun(&job->child.rerun, &verdict);
-    const bool runs_to_end = job->child.rerun.runs_to_end;
+    const bool runs_to_end = job->child.rerun.kind != RERUN_NONE;
     const bool writes_ending = verdict.ending.state == ENDING_TO_BE_WRITTEN && !runs_to_end;
     job->child.ending = writes_ending ? verdict.ending : (struct ending){0};
     job->needs_rerun = runs_to_end || writes_ending;

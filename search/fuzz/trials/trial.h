@@ -60,6 +60,7 @@ struct trial_verdict {
     double spared_seconds; /* The CPU time that the state cache has spared the trial. */
     struct ending ending;
     struct stages stages;
+    bool has_excused_checkup;        /* See stages.h, G4. */
     uint32_t skip_reasons;           /* A bit set of the skip reasons that the oracles used. */
     struct server_takeover takeover; /* Set only by a draft with `watches_takeover`. */
     struct servers_window window; /* Set only by a run without faults whose guests boot images. */

@@ -321,8 +321,10 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
                                                  variant->plan.absence);
         verdict.restart = curing_restart_find(result->scenario, result->judge);
         if (verdict.restart.subject[0] == '\0') {
-            verdict.restart = variant->stages.excused;
+            verdict.restart = stages_curing_restart(&variant->stages, result->judge);
         }
+        verdict.has_excused_checkup =
+            stages_excused_check(result->judge).kind == STAGE_CHECK_CHECKUP;
         if (variant->draft->studies_event && variant->plan.has_shape) {
             const uint32_t item = timeline_index(result, sketch_injected(child->batch->sketch));
             verdict.study = event_watch_study(result, item, &variant->plan.injections[0]);
@@ -378,9 +380,12 @@ static void run_servers(struct run *run, struct variant *variant, bool may_end_e
 {
     const struct trial_child *child = variant->child;
     sim_time poll_at = variant->draft->from;
-    if (!child->rerun.skips_stages && variant->draft->text == NULL) {
-        variant->stages =
-            stages_check(run, child->batch->sketch, &poll_at, child->runner->cpu_limit);
+    if (child->rerun.kind == RERUN_NONE && variant->draft->text == NULL) {
+        poll_at = stages_check(&variant->stages, run, child->batch->sketch, poll_at,
+                               child->runner->cpu_limit);
+    }
+    if (poll_at == SIM_NEVER) {
+        return;
     }
 
     if (may_end_early) {
@@ -432,7 +437,7 @@ static void drive_run(struct run *run, void *context)
     if (draft->watches_takeover) {
         variant->leader_watch = leader_watch_new(run);
     }
-    bool may_end_early = rules->ends_early && !variant->child->rerun.runs_to_end &&
+    bool may_end_early = rules->ends_early && variant->child->rerun.kind == RERUN_NONE &&
                          draft->number % FULL_RUN_EVERY != 0;
     if (plan_kind(rules)->tests_guests) {
         run_servers(run, variant, may_end_early && !traces_whole_window(draft));
@@ -573,7 +578,9 @@ int trial_child_run(struct trial_child *child, FILE *out)
 {
     const struct trial_batch *batch = child->batch;
     const struct trial_runner *runner = child->runner;
-    struct variant variant = {.child = child, .spared_before = state_cache_spared_seconds()};
+    struct variant variant = {.child = child,
+                              .stages = child->rerun.stages,
+                              .spared_before = state_cache_spared_seconds()};
     struct scenario *scenario = write_variant(&variant);
 
     bool has_ending = child->ending.state != ENDING_NONE;
@@ -583,7 +590,7 @@ int trial_child_run(struct trial_child *child, FILE *out)
         scenario_free(scenario);
         scenario = NULL;
     }
-    if (child->rerun.stages.has_failed) {
+    if (child->rerun.kind == RERUN_UP_TO_STAGE && child->written == NULL) {
         stages_remove_later(&child->rerun.stages, batch->sketch, &variant.plan);
         scenario_free(scenario);
         scenario = NULL;

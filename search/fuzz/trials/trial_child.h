@@ -22,11 +22,10 @@ struct trial_shared {
     } workers[];
 };
 
-/* How a plan runs again. It is zeroed for the first run, and has no pointers. */
+/* Which run of a plan is due. The struct is zeroed for the first run, and has no pointers. */
 struct trial_rerun {
-    bool runs_to_end;     /* The run must not end early (T2). */
-    bool skips_stages;    /* Its stages have been checked. */
-    struct stages stages; /* If a stage has failed, the plan ends with that stage (T6). */
+    enum { RERUN_NONE, RERUN_TO_END /* T2 */, RERUN_UP_TO_STAGE /* T6 */ } kind;
+    struct stages stages; /* Only the first run checks the stages. */
 };
 
 struct trial_child {
