@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the tutorial that takes a playbook to a finding.
+# Follows the example of the guide to playbooks, which leads to a finding.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/tutorial.sh
@@ -8,6 +8,6 @@
 is_long 'the image with Ansible' || exit 0
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
-follow_tutorial playbook.md
+follow_tutorial ../guides/testing/prepare.md
 expect_said "the prepared disks have changed"
 expect_files lost.zip
