@@ -19,7 +19,8 @@ import yaml
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 INDEX = Path("docs/README.md")
-REPORTS = Path("docs/guides/runs/example-reports.md")
+REPORTS = Path("docs/guides/runs/outputs.md")
+REPORTS_SECTION = re.compile(r"^## Example reports$.*?(?=^## )", re.MULTILINE | re.DOTALL)
 # These pages list further pages, which the menu shows below them.
 SUBINDEXES = {
     Path("docs/internals/README.md"): "docs/internals",
@@ -73,7 +74,7 @@ def copy_page(page: Path, stage: Path) -> None:
 
 
 def add_reports(stage: Path, orrery: Path, with_images: bool) -> None:
-    """Runs each `sh` block of the page of reports, and puts a link to its report behind it."""
+    """Runs each `sh` block of the section of reports, and puts a link to its report behind it."""
     environment = os.environ | {"PATH": f"{orrery.parent}:{os.environ['PATH']}"}
 
     def run(block: re.Match[str]) -> str:
@@ -93,7 +94,8 @@ def add_reports(stage: Path, orrery: Path, with_images: bool) -> None:
         return f"{block[0]}\n\n[Open this report](reports/{name}){{ .md-button }}"
 
     page = stage / REPORTS
-    text = re.sub(r"^```sh\n(.*?)^```$", run, page.read_text("utf-8"), flags=re.M | re.S)
+    commands = re.compile(r"^```sh\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+    text = REPORTS_SECTION.sub(lambda part: commands.sub(run, part[0]), page.read_text("utf-8"))
     write(page, text.encode())
 
 

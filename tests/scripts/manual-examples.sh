@@ -7,9 +7,10 @@
 [[ -n $orrery ]] || skip 'there is no program'
 
 # Skip commands that need a display, a terminal or the reader's files, or that run until stopped.
+# site.sh runs the section of example reports.
 left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch-night\.yaml'
 
-pages=(docs/guides/runs/outputs.md docs/guides/testing/pc.md docs/guides/cluster/disks-snapshots-backup.md)
+pages=(docs/guides/runs/outputs.md docs/guides/testing/own-software.md docs/guides/cluster/disks-snapshots-backup.md)
 if is_long 'the other pages'; then
     pages+=(docs/tutorials/lessons.md docs/guides/{testing/servers,runs/explain-and-debug,cluster/powershell,runs/sessions}.md)
 fi
@@ -21,7 +22,7 @@ cd "$scratch/home" || exit 1
 
 for page in "${pages[@]}"; do
     # shellcheck disable=SC2016
-    mapfile -t commands < <(sed -n '/^```sh$/,/^```$/ { /\\$/ N; s/\\\n//; p }' "$root/$page" | grep -E '^(orrery |[a-z]+=)' | grep -vE "$left_out")
+    mapfile -t commands < <(sed -n '/^## Example reports/,/^## /d; /^```sh$/,/^```$/ { /\\$/ N; s/\\\n//; p }' "$root/$page" | grep -E '^(orrery |[a-z]+=)' | grep -vE "$left_out")
     ((${#commands[@]} > 0)) || fail "$page has no command"
     for command in "${commands[@]}"; do
         eval "$command" >"$scratch/out" 2>&1 </dev/null

@@ -20,5 +20,5 @@ find docs -name '*.md' | sed 's/README\.md$/index.md/; s/md$/html/' | while read
     grep -qF "\"$page\"" "$site/search/search_index.json" || fail "a search does not find $page"
 done
 for report in "${reports[@]}"; do
-    grep -qF "href=\"reports/$report.html\"" "$site/docs/guides/runs/example-reports.html" || fail "no link leads to $report.html"
+    grep -qF "href=\"reports/$report.html\"" "$site/docs/guides/runs/outputs.html" || fail "no link leads to $report.html"
 done
