@@ -8,7 +8,7 @@ cd "$scratch/college" || exit 1
 
 # The guide's second command has to save all that the import reads.
 rm -r pve
-command=$(grep '^mkdir pve' "$root/docs/guides/cluster/change-request.md")
+command=$(grep '^mkdir pve' "$root/docs/guides/cluster/import.md")
 expect_exit 0 env "ETC=$shipped" bash -c "${command/\/etc/\"\$ETC\"}"
 expect_exit 0 "$orrery" import resources.json pve -o college.yaml
 diff -r "$shipped" . || fail 'import scenarios/college again, as its README says'
