@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests that each row of docs/reference/hyper-v-features.md says "not modelled", or has a command whose scenario loads.
+# Tests that each feature of Hyper-V in docs/reference/products.md says "not modelled", or has a command whose scenario loads.
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
 
@@ -13,7 +13,7 @@ while IFS='|' read -r _ feature shown _; do
     elif [[ $shown != ' not modelled'* ]]; then
         fail "no command shows:$feature"
     fi
-done < <(grep '^| ' docs/reference/hyper-v-features.md | grep -v '^| Feature ')
+done < <(sed -n '/^## Features of/,/^## Differences/p' docs/reference/products.md | grep '^| ' | grep -v '^| Feature ')
 ((${#files[@]} > 0)) || fail 'the page has no commands'
 for file in "${files[@]}"; do
     expect_exit 0 "$orrery" check "$file"

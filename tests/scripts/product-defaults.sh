@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Tests each row that docs/reference/product-defaults.md calls followed, and fails if such a row has no test here.
+# Tests each row that docs/reference/products.md calls followed, and fails if such a row has no test here.
 # shellcheck disable=SC2016 # the backquotes are Markdown
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
-page=docs/reference/product-defaults.md
+page=docs/reference/products.md
 world=$scratch/move.yaml
 
 # Begins the tests of a row, which is named by its first setting.
