@@ -233,7 +233,7 @@ static const char introduction[] =
     "is\n"
     "used. The last lines of a report name the version, and the defaults that decided an outcome.\n"
     "`orrery check --resolved` prints the values that apply. [Differences from "
-    "Windows](hyper-v.md)\n"
+    "Windows](products.md#differences-from-windows)\n"
     "lists what no key changes.\n\n"
     "Each key links to a scenario that shows it. Values are those of 2008 R2, until a later "
     "version is named.\nWhere no source gives a value, the last column says what is our "

@@ -277,7 +277,8 @@ static const struct schema_key pool_keys[] = {
      AT(scenario_pool, ceph),
      .type = SCHEMA_MAP,
      .map = &ceph_map,
-     .meaning = "Makes it stall and recover [as Ceph does](../../guides/cluster/ceph.md)."},
+     .meaning = "Makes it stall and recover [as Ceph "
+                "does](../../guides/cluster/pools.md#ceph-under-proxmox-ve)."},
     {.name = "added-later",
      AT(scenario_pool, added_later),
      .type = SCHEMA_PART_LIST,

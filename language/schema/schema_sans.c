@@ -26,7 +26,7 @@ static const struct schema_key lun_keys[] = {
      .derived = "none",
      .undrawn = UNDRAWN_GUEST,
      .meaning = "The VMs whose guests can see it, in place of `nodes`. They log in with their own "
-                "iSCSI initiators (docs/guides/testing/guest-storage.md). `*` is a wildcard."},
+                "iSCSI initiators (docs/guides/testing/cluster-software.md). `*` is a wildcard."},
     {.name = "shared",
      AT(scenario_lun, shared),
      .type = SCHEMA_FLAG,

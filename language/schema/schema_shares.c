@@ -60,7 +60,7 @@ static const struct schema_key share_keys[] = {
      .derived = "none",
      .undrawn = UNDRAWN_GUEST,
      .meaning = "NFS: the VMs whose guests can mount it, in place of the nodes "
-                "(docs/guides/testing/guest-storage.md). `*` is a wildcard."},
+                "(docs/guides/testing/cluster-software.md). `*` is a wildcard."},
     LABEL(scenario_file_share),
 };
 

@@ -1,4 +1,4 @@
-/* language/storage/scenario_initiators.h - guests that log in to an array themselves (docs/guides/testing/guest-storage.md). */
+/* language/storage/scenario_initiators.h - guests that log in to an array themselves (docs/guides/testing/cluster-software.md). */
 #ifndef ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 #define ORRERY_LANGUAGE_SCENARIO_INITIATORS_H
 

@@ -1,4 +1,4 @@
-/* tools/export/export_history.h - the history of a workload, for other checkers. docs/guides/testing/servers.md has the formats. */
+/* tools/export/export_history.h - the history of a workload, for other checkers. docs/guides/testing/workloads.md has the formats. */
 #ifndef ORRERY_TOOLS_EXPORT_HISTORY_H
 #define ORRERY_TOOLS_EXPORT_HISTORY_H
 

@@ -380,8 +380,9 @@ static void print_versions(FILE *out, uint32_t set)
 void differences_print(FILE *out)
 {
     fputs("# Differences that a report names\n\n"
-          "These differences from [Windows](hyper-v.md) and from [Proxmox VE](../guides/cluster/"
-          "proxmox.md) can change a result.\nThe report of a run "
+          "These differences from [Windows](products.md#differences-from-windows) and from "
+          "[Proxmox VE](../guides/cluster/proxmox.md) "
+          "can change a result.\nThe report of a run "
           "with a `version` counts\n"
           "those that it met, and `--verbose` lists them behind the word `windows` or `proxmox`. "
           "`orrery docs "
