@@ -2,6 +2,34 @@
 """Measures how many mechanical one-line changes of cluster/ and san/ the tests notice.
 
 Works in a copy of the tree, and goes on where it stopped. See docs/internals/testing.md.
+
+The following kinds of changes take turns, and the seed picks the places. Assertions are never changed, and a
+mutant that does not build is not counted.
+
+  flush   A flush succeeds without being done.
+  fua     A write loses its FUA.
+  store   A write to the node's store or to the cluster database succeeds without being done.
+  wait    A loop that waits is skipped.
+  epoch   A comparison of epochs, incarnations, generations, terms or versions always finds them equal.
+  bound   < and <= change places, or > and >=.
+
+Each mutant goes through three stages. The first step that fails has caught the mutant, provided that the same
+step passes without the mutant. A mutant whose tests exceed --limit is not caught.
+
+ 1. The tests near the mutant's folder run first, the cheapest first. These are suites and scenarios of `make
+    check`, and --plans plans in each of one or two worlds that run the folder's code.
+ 2. The rest of `make check` follows, without the linter. --near leaves this stage out.
+ 3. The small golden files come last. They show that a run has changed, but not that it is wrong.
+
+Some tests are built to catch a whole kind of mutant:
+
+ - flush, fua: The suite `promises` looks into the disk's cache whenever node software acknowledges or
+   publishes something. The suites `vhd` and `scsi` look after each call. The suites `vhd`, `vhdx`, `ext4` and
+   `storage` also discard the cache after each write.
+ - wait: The code has assertions where a lock is released or the awaited state is used. Scenarios with slow
+   disks make the waits matter.
+ - epoch: The suite `groups` removes a node during twelve kinds of work on a VM, and lets the node join again
+   while that work is stuck. `raft` replays messages of earlier terms, and `volumes` sends stale attachments.
 """
 import argparse
 import hashlib
@@ -249,7 +277,7 @@ def shown(root: Path, mutant: Mutant) -> str:
 
 
 def parse_options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--seed", type=int, default=1, help="another seed gives another sample; default: 1")
     parser.add_argument("--count", type=int, default=30, help="mutants in the sample; default: 30")
     parser.add_argument("--plans", type=int, default=100, help="of each campaign; default: 100")

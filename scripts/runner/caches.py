@@ -7,6 +7,11 @@
     tools/        has what .ci/conda-tools installs
 
 The tests find images, kernels and tools through links in build/.
+
+Objects are kept only if ccache is installed, and link-time optimisation stays on. Their key is the compiler,
+its flags, the source and its headers. The key of a pass of the linter is the linter, its settings, the file,
+and all that the file includes or sources; 50,000 passes are kept. Saved boots and states are removed from
+images/ before a run.
 """
 import fcntl
 import hashlib

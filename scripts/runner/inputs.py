@@ -2,6 +2,16 @@
 
 For example, a script's key changes with the script, the programs that it runs, and the variables ORRERY_*.
 An earlier result of the step is valid only while the key is the same.
+
+The key covers these inputs:
+
+ - the step's command and script, tests/lib, scenarios, guests, the runner, and the files in the column
+   `inputs` of the step's row;
+ - the code of the programs or the suite that the step runs, apart from the name of the commit;
+ - the installed packages, the variables ORRERY_*, and the variables for which the step's script has a
+   default.
+
+A step that was skipped as a whole runs again, whatever its key.
 """
 import hashlib
 import os

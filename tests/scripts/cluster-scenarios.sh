@@ -14,5 +14,5 @@ while IFS='|' read -r _ version _ safe twice _; do
             --set "vary.version=['${version//[\` ]/}']" --set "vary.drift=[-${ppm}ppm]"
     done
     rows=$((rows + 1))
-done < <(grep -E '^\| `20[^|]*\| [0-9]+ s \| [0-9.]+ % \|' docs/internals/never-two.md)
-((rows == 3)) || fail "docs/internals/never-two.md has $rows rows on clock drift"
+done < <(grep -E '^\| `20[^|]*\| [0-9]+ s \| [0-9.]+ % \|' docs/internals/safety.md)
+((rows == 3)) || fail "docs/internals/safety.md has $rows rows on clock drift"

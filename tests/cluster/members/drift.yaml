@@ -1,4 +1,4 @@
-# A node is cut off, and at the same moment its clock begins to run slow. docs/guides/cluster/quorum.md has the
+# A node is cut off, and at the same moment its clock begins to run slow. docs/internals/safety.md has the
 # figures; tests/scripts/cluster-scenarios.sh sets the values on either side of each.
 name: clock drift that begins at a partition
 vary: {version: [2008-r2], drift: [-170000ppm]}

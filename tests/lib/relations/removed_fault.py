@@ -1,4 +1,10 @@
-"""Without a fault, the records differ in more than that fault's own, unless it has a caveat. With one, they do not."""
+"""Without a fault, the records differ in more than that fault's own, unless it has a caveat. With one, they do not.
+
+The relation tries two faults of each scenario, and gives a random world an extra fault that may well miss. If
+a cut lasts less than a second and meets no frame, the records of the cut count as the fault's own. The
+relation draws no faults of clocks, speeds or queues, because such a fault loses its caveat as soon as it
+meets a running machine or a frame.
+"""
 import json
 import re
 from collections import Counter
