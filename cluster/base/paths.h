@@ -8,7 +8,17 @@
  *  W2. A path is alive unless it is silent, or has failed within PATH_REST_NS. If none is alive, those that
  *      are least bad count, so a peer is never given up here.
  *  W3. Data sent on an abandoned path may still arrive. Before sending the data again on another
- *      path, the caller must ensure that the peer has ended the old connection and its requests. */
+ *      path, the caller must ensure that the peer has ended the old connection and its requests.
+ *
+ * Pools and redirected I/O open one connection on each of the equally good networks, or two
+ * connections above 50 Gbit/s. A network counts as lost when a heartbeat is missed there, and the
+ * next heartbeat arrives on another network. If an equally good network remains, the lost network
+ * is used again only after ten heartbeats have arrived on it.
+ *
+ * An SMB share has one connection on each network, and the fastest networks carry the data. A
+ * network counts as lost when a ping there takes a second longer than on another network.
+ *
+ * In a pool, P9 of cluster/pool/pool.h ensures W3. In redirected I/O and SMB, a new session does. */
 #ifndef ORRERY_CLUSTER_BASE_PATHS_H
 #define ORRERY_CLUSTER_BASE_PATHS_H
 

@@ -4,7 +4,11 @@
  *
  * The file is a disk of the old or the new size after each write, and grows before the layout does
  * (layout.h Y4). It grows while it is opened, so a failure takes the same path as a crash: the
- * next request opens it again. */
+ * next request opens it again.
+ *
+ * A fixed disk first reuses any space that an interrupted attempt has left. Each site of a
+ * replicated VM has a layout of its own. Replication numbers pages as if each disk had its largest
+ * size, so logs and recovery points stay valid. */
 #include "cluster/disks/disk_orders.h"
 
 #include "cluster/base/format.h"

@@ -4,7 +4,10 @@
  *     checkpoint:  logged blocks to their homes ─► flush ─► the journal's superblock with FUA
  *
  * A checkpoint takes all transactions at once, and the log then starts again at its first block.
- * What is left behind its head has older sequence numbers. */
+ * What is left behind its head has older sequence numbers.
+ *
+ * A checkpoint is made when the log has 1,024 blocks. Freed blocks are unmapped after their commit,
+ * and only then used again (ext4.h E3). */
 #include "cluster/ext4/ext4_journal.h"
 
 #include "rt/basics.h"

@@ -17,7 +17,22 @@
  *      An administrator's order ends only with its commit, and counts once however many members
  *      get it. What a service requests as the owner ends with its ownership, because the next
  *      owner may have decided otherwise.
- *  G6. Once its owner knows that a VM is turned off, no boot, restore or migration makes it run. */
+ *  G6. Once its owner knows that a VM is turned off, no boot, restore or migration makes it run.
+ *
+ * The scenario fixes which VMs a cluster has. Their configurations are therefore settings of each
+ * node, and not entries of the database. Up to 128 VMs can lie on a LUN that is not shared; they
+ * have one owner, and move together. After a failure, the candidates for a VM are its preferred
+ * owners, and then the other nodes in their order (Microsoft, KB 299631).
+ *
+ * With `offline-action: save`, the owner writes the VM's memory to the place that a quick migration
+ * would use, and the next owner resumes it (groups_saved.c). If the saved state is damaged, or does
+ * not suit the new processor, the VM boots instead.
+ *
+ * Suppose that all nodes but one have rebooted, and that this node is silent. It may be without
+ * power, or it may only be cut off, and still hold its VMs for its `isolation` time. `start-wait`
+ * lets the cluster start these VMs sooner, but only where that is safe: where all VMs lie on shared
+ * volumes, and `when-isolated: pause` pauses them during an isolation anyway. In such a cluster,
+ * the hypervisor's lease for each VM ends after `start-wait`, however long the node's own lease is. */
 #ifndef ORRERY_CLUSTER_GROUPS_GROUPS_H
 #define ORRERY_CLUSTER_GROUPS_GROUPS_H
 

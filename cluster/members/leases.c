@@ -11,7 +11,14 @@
  * lease only, which ends at most L after s, and at s the member had not voted in a later term.
  *
  * When such a delay sets in, the next reply comes too late. So a heartbeat of the member that arrives
- * delayed also renews its lease, from the previous s and a, and a b that lies after a. */
+ * delayed also renews its lease, from the previous s and a, and a b that lies after a.
+ *
+ * The bound of L after the next election holds for both quicker renewals. A distant member's lease
+ * ends at most L after the member sent its own answer, and at most L after the heartbeat that the
+ * rest of the majority answered. So whichever member of the majority votes in the next election
+ * answered before it voted. A lease that a delayed heartbeat renews is also counted from a
+ * heartbeat of the leader that a majority answered. The delayed heartbeat names the member's last
+ * answer, and the time since that answer is shortened by the error of the clocks. */
 #include "cluster/members/members_private.h"
 
 #include "rt/basics.h"

@@ -14,6 +14,33 @@
  *  M4. A node that has rebooted goes through OUT and FENCED, too, however short it was away: each
  *      incarnation lies within one boot.
  *
+ * The states change as follows. Records and properties call IN "up".
+ *
+ *     absent, fenced ► up      The node answers the leader, and has caught up with the log. It gets a
+ *                              new incarnation, and thereby new reservation keys.
+ *     up ► isolated            The node is silent, and the cluster has an `isolation` time. The node
+ *                              keeps its VMs.
+ *     isolated ► up            The node answers again. After `quarantine.threshold` isolations within
+ *                              an hour, its VMs are migrated away, and it gets no others.
+ *     up, isolated ► out       The node stays silent or behind the log, has rebooted, or is evicted.
+ *     out ► expired            Its last lease has certainly ended. A reboot ends the lease at once. A
+ *                              node with an `isolation` time that hears of its eviction ends the
+ *                              leases of its VMs, and writes this state itself.
+ *     up ► expired             The node shuts down in order, and gives up its lease.
+ *     expired ► fenced         Another node has preempted its keys on the LUNs in reach (fencing.c).
+ *     fenced ► quarantined     The node has failed `quarantine.threshold` times within an hour. A
+ *                              reboot of the whole cluster does not count.
+ *     fenced ► evicted         `evict` has named the node. Its messages are refused.
+ *     quarantined, evicted ► fenced    `join` names the node, or the quarantine is over.
+ *
+ * A witness stores the term, its vote, and the position of the last log entry. A file-share witness
+ * is changed by a request to its server. A disk witness also has a copy of the database
+ * (witness_disk.c). A witness refuses its vote to a node whose log is older than the witness's log,
+ * and that rule must not lock out the survivor of a crash. So the witness gets log entries only
+ * while the nodes have a majority with the witness, and would have none without it.
+ *
+ * After a split vote, a candidate waits one round trip for each rival with a lower number.
+ *
  * members_private.h draws the files of this folder, and docs/guides/cluster/quorum.md explains the protocol. */
 #ifndef ORRERY_CLUSTER_MEMBERS_MEMBERS_H
 #define ORRERY_CLUSTER_MEMBERS_MEMBERS_H

@@ -37,6 +37,64 @@
  * O16. A patch that may stop unmovable VMs stops only those for which no other member is suitable, and
  *      only with their host. No VM is marked as off for that, so no crash can leave a clustered one off.
  *
+ * Each order is stored as follows. An *entry* is in the cluster database.
+ *
+ *     order                    in a cluster               on a lone host       it ends when
+ *     power-on, power-off      the VM's entry             the VM's entry in    that is durable
+ *     prefer, set-memory       the VM's settings            the node's store   that is durable
+ *     redirect, maintenance    an entry with the time                          the mode is set; with
+ *                                                                              `for`, off again
+ *     drain, return            an entry with the plan     the store of each    the last move has
+ *                              and each move's state      source               ended, and O15
+ *     pause-node, resume-node  the same, without moves                         the other members
+ *                                                                              have applied it
+ *     shut-down                the node's store; the      the node's store     the node can lose
+ *                              database says "stopping"                        its power
+ *     patch                    an entry with the nodes,                        the last node is
+ *                              the phase, and the plan                         refilled
+ *     fail-over, move-vm       an entry with the VM's                          the VM runs at its
+ *                              owner and epoch                                 next owner
+ *     evict, join              an entry                                        the node is fenced,
+ *                                                                              or up
+ *     files, extend-volume     an entry (orders_files.c)                       it has the answer
+ *     disks, snapshots         an entry (O7)              the node's store     the result is known
+ *
+ * A later order has a higher id, except among the changes of disks and snapshots. A migration has a
+ * journal of its own. A restart, an export and a backup leave nothing behind when their node loses
+ * power, so they are not stored. `move-volume` is one transaction on the volume's entry.
+ * `force-quorum` and `force-luns` can only be tasks of the node that they name. A failover to a
+ * replica is kept in the journals of its sites; if a node is lost while it writes the failover
+ * there, whoever opens the journal next goes on with the order, or shows that it has failed.
+ *
+ * A stored move names its VM, its two hosts and its method. Its policy and networks are settings,
+ * which the source looks up by the number of the request. When a drain or a return fails without
+ * doubt, the VMs that it had not begun to move count as `failed`.
+ *
+ * In a patch, the leader decides whether the cluster can let the next host go, and plans its drain.
+ * The host shuts down, notes the order's id in its store, and asks for its reboot; the testbed only
+ * switches the power. When the host has rejoined and finds that id, it plans its refill. A host
+ * that has merely crashed does not find the id, and shuts down again.
+ *
+ * If the owner of O10 is lost before it has given the VM away, the next owner fails the order, and
+ * says where the VM is. If the VM had left, the next owner reports success.
+ *
+ * Before a member takes an eviction, it spends up to 30 s on handing over the volumes of the
+ * evicted node. If a join arrives before the evicted node is fenced, the eviction ends as a
+ * success.
+ *
+ * Before an order for a file begins, the member checks that the coordinator answers and, for a
+ * deletion or a rename, that the file exists. If the name is gone when the leader repeats the
+ * request, the first attempt must have removed it. If a repeated `put-file` is refused, the order
+ * is in doubt.
+ *
+ * The write of O7 is that of the VM's manifest or layout. The next owner compares the digest before
+ * any other order can change the same thing. The same comparison follows a failed write of a
+ * manifest, because the write may have reached the disk anyway. An order that took effect but lacks
+ * its last step, such as the resume from a snapshot's memory, fails and says what it has done.
+ *
+ * test_troubles.c and test_commits.c in tests/cluster/orders run each kind of order against each
+ * disruption of testbed/run/orders/delivery.h, at moments all through the order.
+ *
  * A new kind of order is a row in orders.c. */
 #ifndef ORRERY_CLUSTER_ORDERS_ORDERS_H
 #define ORRERY_CLUSTER_ORDERS_ORDERS_H

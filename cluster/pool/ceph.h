@@ -27,6 +27,15 @@
  *      the host stays SILENT until the monitors' own time-out.
  * R10. A volume lies only on the OSDs that it may use, and on each in proportion to its size.
  *
+ * Under R3, a lack of copies ends the epoch, and the next epoch serves requests once it has enough
+ * copies. Under R6, the leader also stores which hosts are down, for the nodes that boot. The
+ * time-out of R9 is 15 min.
+ *
+ * The oracle `mirrors` checks R3 and R4, with the planted bugs ceph_ignores_min_size and
+ * ceph_ignores_monitors. The oracles for the disks of guests check R7 and R8, and the check of the
+ * file system also covers R8. tests/scripts/ceph.sh checks the other rules, and the suite `pool`
+ * also checks R10.
+ *
  * Spec: Ceph, "Configuring Monitor/OSD Interaction" and "CRUSH Maps"; OSDMonitor::check_failure and
  * can_mark_out. */
 #ifndef ORRERY_CLUSTER_POOL_CEPH_H

@@ -1,7 +1,12 @@
 /* cluster/pool/mirrored_totals.c - counts and records how much the repair of a mirror has yet to copy.
  *
  * The totals count bytes as mirrored_repair.c does: a region once, however many copies get it, and
- * a fill or a move without its holes. No decision of the pool depends on them. */
+ * a fill or a move without its holes. No decision of the pool depends on them.
+ *
+ * The record `mirror.repair` says how much a repair still has to copy, and `mirror.backlog` how
+ * much waits for other drives. To leave unallocated space out of these figures, this file looks
+ * directly at the simulated drives, which takes no simulated time. Nothing but these two records
+ * depends on that shortcut. */
 #include "cluster/pool/pool_parts.h"
 
 #include "rt/basics.h"

@@ -6,33 +6,64 @@
  * at a time, for one epoch. In Ceph it is a stripe of a volume, and that node is its primary (ceph.h).
  * Each node serves its drives to the coordinators. All writes have FUA.
  *
- *  P1. The database says which drives are current. A write is answered when all current copies have it.
- *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared only
- *      when all copies are equal there.
- *  P3. A drive is dropped when a request has to go without it, in the entry that names the coordinator's
- *      epoch. The last current copy of a slab is never dropped: the volume goes offline. So another copy
- *      of each slab has to answer a read first.
- *  P4. A drive admits an epoch when no request of an earlier session is in progress, and never
- *      admits an earlier epoch again. A region that the last epoch left marked is made equal
- *      before it is read.
- *  P5. A drive that is not current is not read. It becomes current when its marked regions have been
- *      copied; a blank one, when all its slabs have.
- *  P6. A mirror is used only while its coordinator reaches half of the pool's drives.
- *  P7. A file is opened, and a blank drive labelled, only after the database has confirmed the epoch.
+ *  P1. The database says which drives are current. A write is answered when all current copies have
+ *      it. The coordinator treats a drive as current even before it proposes the drive to the
+ *      database, and until the database has committed that the drive is dropped.
+ *  P2. Before a region is written, its mark is durable on all current copies. A mark is cleared
+ *      only when all copies are equal there, including the copies on missing drives.
+ *  P3. A drive is dropped only when a request has to go without it. The drop is a transaction that
+ *      succeeds only while the entry names the coordinator's epoch. The last current copy of a slab
+ *      is never dropped: the epoch ends, and the next epoch waits for the drive. A remaining copy
+ *      may have died unnoticed, so one copy of each slab has to answer a read just before the drop.
+ *  P4. A new coordinator enters its epoch in the database, and then on each drive that it reaches.
+ *      A drive answers when all earlier requests have ended, keeps the epoch in its label, and
+ *      never admits an earlier epoch again. The coordinator serves requests once a current copy of
+ *      each slab has answered. A region that the last epoch left marked is made equal before it is
+ *      read.
+ *  P5. A drive that returns gets the marks and all new writes, but is not read until its marked
+ *      regions have been copied and it is current again. A drive without a label is first entered
+ *      in the database as blank, and then gets a label. All slabs of a blank drive are copied, and
+ *      the drive stores the progress.
+ *  P6. A mirror is used only while its coordinator reaches half of the pool's drives. If the drives
+ *      are split in half, the half with the coordinator wins, and the coordinator needs the
+ *      cluster's quorum.
+ *  P7. A file is opened, and a blank drive labelled, only after the database has confirmed the
+ *      epoch.
  *  P8. A read and a write that overlap take turns, so no read brings what only some copies have.
- *  P9. A request is sent again only after its drive was attached again, which ends the first attempt.
- * P10. A copy moves as a plan says. The new copy gets all writes while it is filled, and counts
- *      once a change of the entry says so. During that change its slab has no requests, and its
- *      drive is current and has the marks.
+ *      Two writes that overlap take turns too.
+ *  P9. A request names the attachment of its drive, and is sent again only in a later attachment.
+ *      The drive confirms a new attachment when all earlier requests have ended, and then refuses
+ *      requests of earlier attachments.
+ * P10. A copy moves as a plan says. The new copy gets all writes while it is filled, and is not
+ *      read. It counts once a change of the entry says so. During that change its slab has no
+ *      requests, and its drive is current and has the marks.
  * P11. A new plan follows when all mirrors are done with the last plan. It takes free slots on
  *      drives that all mirrors had attached.
- * P12. The copies of a slab are on different nodes, and spread evenly over the fault domains.
- * P13. A drive in maintenance gets no requests, unless it has the last current copy in reach.
- * P14. When the whole cluster stops, the marks are cleared after all VMs have stopped.
- * P15. If the layout has groups, a copy that needs the repair of one region gets its whole group,
- *      holes included.
+ * P12. The copies of a slab are on different nodes, and no fault domain has two copies more than
+ *      another domain.
+ * P13. A drive in maintenance gets no requests, unless it has the last current copy in reach. It is
+ *      dropped and repaired as P3 and P5 say.
+ * P14. When the whole cluster stops, the marks are cleared after all VMs have stopped. At the next
+ *      start, each coordinator waits 45 s for the other nodes, and then has nothing to repair.
+ * P15. A scenario's `region` above 4 MiB is a *group* of regions of 1 MiB. A copy that needs the
+ *      repair of one region gets its whole group, holes included. That only adds marks, so the
+ *      other rules hold as they are, and no request waits for the copying of a whole group.
  *
- * docs/internals/pools.md has the argument, and pool_parts.h lists the files of this folder. */
+ * A read goes to the copy whose drive has the fewest requests of that mirror. A drive on another
+ * node counts as if it had three more requests.
+ *
+ * These planted bugs break the rules, to show that the tests notice. Each name begins with pool_.
+ *
+ *     P1  answers_early, drops_uncommitted             P9   takes_late_request
+ *     P2  writes_unmarked, clears_early                P10  move_misses_writes, move_forgets_marks,
+ *     P3  drops_last_copy, commits_unchecked                move_outlives_drive
+ *     P4  not_fenced, reads_unequal, trusts_unclean    P11  takes_used_slot
+ *     P5  reads_stale, repair_skips, trusts_blank      P12  ignores_domains
+ *     P6  ignores_quorum                               P13  rests_last_copy
+ *     P7  opens_unconfirmed                            P14  stops_early
+ *     P8  reads_unanswered                             P15  repairs_part_of_region
+ *
+ * docs/internals/safety.md has the argument, and pool_parts.h lists the files of this folder. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_H
 #define ORRERY_CLUSTER_POOL_POOL_H
 

@@ -33,7 +33,12 @@
  *   - In an ATTACH, `volume` names the mirror. The reply has CSV_FLAG_ALLOCATED if the drive has the
  *     mirror's label.
  *   - A DRIVE_IO addresses the sectors of the drive, and not the sectors of the mirror.
- *   - A reply whose tag has the count 0 says that the drive has failed or was pulled. */
+ *   - A reply whose tag has the count 0 says that the drive has failed or was pulled.
+ *
+ * testbed/world/witnesses/mirror_health.c defines the health of a mirror, and writes the records
+ * `mirror.state` and `pool.drive`, which the properties, the report, the window and the cmdlets all
+ * read. On Ceph, a volume has the health of its worst stripe, and the records of a repair add up
+ * all stripes. */
 #ifndef ORRERY_CLUSTER_POOL_POOL_PARTS_H
 #define ORRERY_CLUSTER_POOL_POOL_PARTS_H
 

@@ -26,7 +26,7 @@
  *  S9. NFS: a mount uses the first network of `portals`, and stays there until its node reboots.
  *      It tries the others only as long as it has never connected over the first.
  *
- * docs/internals/never-two.md has the whole argument. */
+ * docs/internals/safety.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_SHARES_SHARES_H
 #define ORRERY_CLUSTER_SHARES_SHARES_H
 

@@ -17,7 +17,7 @@
  *      sends data only over a path on which it has found its key since the last login. Without one
  *      it needs a new key, which a fenced node does not get (F2).
  *
- * docs/internals/never-two.md has the whole argument. */
+ * docs/internals/safety.md has the whole argument. */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_FENCE_H
 #define ORRERY_CLUSTER_STORAGE_LUN_FENCE_H
 

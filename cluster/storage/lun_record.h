@@ -24,6 +24,21 @@
  *  R4. The epoch grows with each change of node.
  *  R5. Where the array has forgotten the record, its owner puts it back, and others wait for that.
  *
+ * Any node may take a VACANT LUN. An IN_TRANSIT LUN goes to the node that has the named VM. An
+ * ASKED_FOR LUN goes to that node, to the former holder, or to any node that is to start one of the
+ * LUN's VMs.
+ *
+ * A node that wants the LUN either *challenges* the holder (R3) or *asks* the holder (R2). In both
+ * cases the node registers a key, and waits for 7 s. With several paths it waits for `path-timeout`
+ * more, but for at most 20 s in all. The holder looks for such keys every 3 s, and objects by
+ * preempting them. If the holder stays silent, a challenge succeeds, and asking fails. A holder
+ * looks for keys only if another node may want the LUN: if the array forgets reservations, or if a
+ * LUN that may hold several VMs is claimed or has changed its owner.
+ *
+ * Each node keeps a copy of the record in its store, with the list of its own VMs that live on the
+ * LUN. After a reboot, the node therefore starts these VMs without asking, and takes the LUN back
+ * if the LUN is vacant. The scenario determines the first owner.
+ *
  * All functions are pure. */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_RECORD_H
 #define ORRERY_CLUSTER_STORAGE_LUN_RECORD_H

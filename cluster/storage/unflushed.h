@@ -10,7 +10,12 @@
  *      meanwhile. So rewriting does no harm if nothing was lost, or if the node crashes
  *      half-way.
  *  U3. Writes that overlap take turns: the order of the list is the order at the medium.
- *  U4. The list is bounded: the write that fills it flushes. */
+ *  U4. The list is bounded: the write that fills it flushes.
+ *
+ * The node flushes by itself when it holds 1,024 writes or 64 MiB for a disk, and before the VM
+ * moves. UNMAP and WRITE SAME have no FUA bit. Where a write would need FUA, the node sends
+ * SYNCHRONIZE CACHE after such a command, and repeats both commands if it had to log in again in
+ * between. */
 #ifndef ORRERY_CLUSTER_STORAGE_UNFLUSHED_H
 #define ORRERY_CLUSTER_STORAGE_UNFLUSHED_H
 

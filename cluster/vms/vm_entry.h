@@ -15,7 +15,32 @@
  *      dead. The new host first fences the VM's LUNs, and the old host has to disown the VM
  *      before it starts any VM again.
  *  E7. A host whose entry is damaged neither claims the VM nor starts it by itself. An
- *      administrator's order or the next hand-over establishes that the VM is here. */
+ *      administrator's order or the next hand-over establishes that the VM is here.
+ *
+ * The entry says whether the VM lives on this host, whether it is on, where its saved state lies,
+ * and the limits of its memory. A hand-over changes the entries as follows:
+ *
+ *     step                       source says    target says        a power-off is done when stored by
+ *     before the commit point    lives here     power and limits,  the source
+ *                                               as E4 says
+ *     the source has given it    elsewhere      the same           both; in doubt if a host is down
+ *                                                                  and the VM has starts-with-node
+ *     the target owns it         elsewhere      lives here         the target
+ *     the source took it back    lives here     elsewhere          the source
+ *
+ * An order that a host has carried out but cannot store is in doubt. tests/scripts/hosts.sh gives
+ * each order at each step, and reboots or freezes either host. An order that starts or places VMs
+ * waits up to 10 s for a `prefer` or `set-memory` of the same instant. `force-luns` with `to`
+ * brings the memory limits to the new host. The report names a damaged entry.
+ *
+ * For a VM with a replica, the host also stores which failover last started the VM, as a cluster
+ * does. So a replica's journal that is out of date cannot undo a `power-off`. Until a host that has
+ * booted has heard from the other sites, a `power-off` at the new primary is in doubt.
+ *
+ * A VM that has come from another host is saved in the first gap at the free end of a disk. The
+ * configuration that a migration or a saved state carries has the VM's memory limits, and the
+ * processor on which the VM has booted. A host refuses the VM if its own processor lacks features
+ * of that processor. The source of a migration compares the processors before it connects. */
 #ifndef ORRERY_CLUSTER_VMS_VM_ENTRY_H
 #define ORRERY_CLUSTER_VMS_VM_ENTRY_H
 

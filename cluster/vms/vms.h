@@ -41,6 +41,27 @@
  *      resumes from saved memory (vms_memory.h), and it leaves that state when it is run in
  *      another way, is turned off, or its disks change.
  *
+ * The rare cases of power are these:
+ *
+ *  - Switching on a VM that is on does nothing, and does not wait. A crash of the guest is no
+ *    order, and never waits.
+ *  - A paused guest does not flush its disks. A `restart` that waits for the flush goes on when the
+ *    VM is resumed, or fails at its `timeout`.
+ *  - A start that has waited for a migration fails if the VM has left. If the source has passed the
+ *    commit point and cannot reach the target, the VM may be running there. A start then waits for
+ *    the target's answer, and is refused once the answer has been missing for a minute.
+ *  - Outside a cluster, `power-off` is refused from the commit point of a quick migration until the
+ *    VM has been restored. Before that point, the order ends as soon as a reboot of the node would
+ *    no longer restore the VM. The order fails while the VM's node is off, because the node may
+ *    bring the VM back.
+ *  - A site that holds a replica refuses a start. Only a failover starts the VM there.
+ *  - A refused operation leaves a saved VM saved. If a disk change is under way, the start of a
+ *    saved VM waits for at most a second, and then boots the VM.
+ *
+ * The pause of a migration lasts from the last round until the hand-over is decided. A snapshot
+ * pauses the VM while it captures the memory. A pause for a shared volume ends with the request that
+ * was held, and a pause for a lost lease ends when the node has quorum again.
+ *
  * A VM outside a cluster has an entry in the store of its host (vm_entry.h). All else is in memory
  * only: a crash of the node ends its operations, too. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_H
