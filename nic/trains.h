@@ -30,6 +30,50 @@
  *      train_tcp.h duplicate some of TCP's rules; tests/scripts/trains.sh checks that they
  *      satisfy R1.
  *
+ * A connection gets a train once it has carried 2 MiB and has 96 KiB in its send buffer; in a
+ * scaled run, less is enough. Transfers that share a link start their trains together, and a new
+ * train takes over the frames that are under way. A segment takes 32 bytes. The tests of R1 use
+ * shipped scenarios, plans of the fuzzer, and random scenarios from 10 Mbit/s to 100 Gbit/s.
+ *
+ * A transfer runs frame by frame in these cases:
+ *
+ *  - A fault acts on a link, NIC or switch of its path, because a fault decides the fate of each
+ *    frame.
+ *  - During loss recovery, and while a queue may overflow, because each lost frame is a record.
+ *  - The path has more than six lines in a row, for which a train has no room.
+ *  - The receiver's window is nearly closed, as in a migration above about 40 Gbit/s, because the
+ *    sender may have to probe the window.
+ *  - A switch has several queues, because trains pass a switch port in the order of their arrival.
+ *    That is so with `switch: weights`, and with a `priority` but no `switch: fifo`.
+ *  - In a team, the transfer shares a member with a train in only one direction. The two links of a
+ *    train's host are computed together.
+ *  - The frames are the output: on a captured link, and with --record-frames.
+ *  - The receiver looks at each segment: `request` traffic, a `tcp-bulk` into a disk, and a PC's
+ *    own TCP stack.
+ *  - Other frames and records outnumber the transfer's segments for longer than a burst. Single
+ *    frames are then cheaper.
+ *
+ * With four or more senders on a link, the receiver's port plans one turn at a time. A reader then
+ * occupies a core only while its data arrives, so twenty migrations do not need twenty cores.
+ *
+ * Pages that a guest never touched have consecutive handles, and rt_write joins them into one
+ * slice, whose CRC takes two multiplications (sim/pages/rope.h R4). A page of zeros costs only its
+ * entry of 8 bytes. Frames, saved state and node software still see single pages. Even so, the cost
+ * of a migration grows with its bytes, for three reasons:
+ *
+ *  - Each segment and acknowledgment takes one step of a loop on each link, because its time is
+ *    rounded to the nanosecond there, and enters the run hash. A formula for many segments would
+ *    gain little: a turn of the scheduler has only 43 segments, and the rounding at the switch cuts
+ *    the turn into pieces with different phases.
+ *  - Each page has an entry in its message, and enters the stream's checksum and so the run hash.
+ *  - For each message of 64 pages and for each turn, the code of the tasks, of TCP and of the
+ *    scheduler runs. That code sets simulated times, so it cannot be skipped.
+ *
+ * After a connection's first 2 MiB, its segments enter the run hash as one sum. The sum covers each
+ * segment's link, time of arrival, sequence and acknowledgment numbers, length and window. The
+ * payload enters the hash when it is written to the stream. These rules also hold without trains,
+ * so a capture never changes the hash.
+ *
  * trains.c starts and stops trains, train_route.c finds their path, and train_frames.c turns
  * frames into segments and back. train_advance.c implements R2 and train_plan.c R3;
  * train_lines.c implements both for lines. train_reader.h avoids most events of a task that

@@ -11,7 +11,13 @@
  *  C3. format_text (cluster/base/format.h) joins reasons: the result has the cause of the last
  *      one, which is the most specific. printf does not, so pass it the result of
  *      reason_sentence.
- *  C4. The text of a record is the sentence alone. A kind whose cause is read has a field for it. */
+ *  C4. The text of a record is the sentence alone. A kind whose cause is read has a field for it.
+ *
+ * A new cause needs a number in this header, and a row in records/results.c.
+ *
+ * tests/scripts/results.sh checks C1. It runs scenarios with other sentences, and with a misleading
+ * name for each part and item, and requires the same verdicts, expectations, outcomes and causes.
+ * Random draws depend on names, so the test makes the draws with the original names. */
 #ifndef ORRERY_RT_REASON_H
 #define ORRERY_RT_REASON_H
 

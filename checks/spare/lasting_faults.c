@@ -8,7 +8,7 @@
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
-/* A bearable round trip is shorter than those that docs/internals/cluster-protocol.md calls long, and
+/* A bearable round trip is shorter than those that docs/internals/rt.md calls long, and
  * fits into a lease so many times. */
 #define ROUND_TRIP_NS_MAX     (900 * SIM_MS)
 #define ROUND_TRIPS_PER_LEASE 6

@@ -4,7 +4,16 @@
  * out. An absolute amount covers granularity: a page, a request or a piece of a copy
  * stands for N of its kind, and counts either in full or not at all.
  * The percentage leaves out time that is only waiting. A bound is the unit in which the evidence of
- * scale_trust.h measures errors; a trusted figure's margins are multiples of it. */
+ * scale_trust.h measures errors; a trusted figure's margins are multiples of it.
+ *
+ * The row of each property names a group of figures, which
+ * checks/judge/estimates/judge_error_bounds.c refines by what a time was spent on. Each group has
+ * its own bound. The disk work in the bound of a hand-over grows with the load of the disk
+ * (scale_disks.h).
+ *
+ * Time that is only waiting is the time until a failover is ordered, the boot of a guest, the
+ * reboots of a patch, the `at` and `for` of an item and of the items that it waits for, and the
+ * timers that restart the VMs of a dead host. */
 #ifndef ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 #define ORRERY_LANGUAGE_SCALE_ERROR_BOUNDS_H
 

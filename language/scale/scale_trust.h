@@ -13,7 +13,10 @@
  *      one kind of request to that of another.
  *  V4. On each side, the margin is one and a half times the largest error, and at least one bound.
  *  V5. Figures depend on the outcomes of orders, so a kind is trusted only in a class whose outcomes
- *      are trusted. "No VM restarted" and "no request failed" are exempt if no order can stop a VM. */
+ *      are trusted. "No VM restarted" and "no request failed" are exempt if no order can stop a VM.
+ *
+ * checks/judge/estimates/judge_class.c gives a run its class. judge_trust.c gives each figure its
+ * kind, starting from the kind in the row of the figure's property. */
 #ifndef ORRERY_LANGUAGE_SCALE_TRUST_H
 #define ORRERY_LANGUAGE_SCALE_TRUST_H
 

@@ -3,7 +3,19 @@
  * A line merges incoming trains as a switch does. It is usually the slowest link of their path,
  * so it has a standing queue, and its maximum input rate says little about when the queue fills.
  * The senders' windows give a better bound, because they admit only as much data as
- * acknowledgments make room for. */
+ * acknowledgments make room for.
+ *
+ * CUBIC spends much of its time within a few segments of an overflow, and trains have to stop just
+ * before the queue may overflow. That instant is found as follows:
+ *
+ *  1. Each train gets a share of the room that is left in the queue.
+ *  2. The acknowledgments under way, and a bound on the growth of the congestion window, give the
+ *     earliest time at which the train's sender can exceed its share.
+ *  3. By that time, the line has sent some of the queued data. The freed room is shared out in
+ *     turn.
+ *
+ * Other traffic either only delays these segments, or enters the line itself, and then the instant
+ * is computed anew. Each loss and its recovery, about two round trips, run frame by frame. */
 #include "nic/trains/trains_private.h"
 
 #include "sim/basics.h"

@@ -18,7 +18,9 @@
  *
  * The stand-in reserves a core for the task. If more readers wait than a host has cores, a
  * reader with no data in flight releases its core. If that reader does not get a core back in
- * time, the arrival of its next piece recalls the task. */
+ * time, the arrival of its next piece recalls the task.
+ *
+ * The target of a migration reads 32 KiB at a time. The stand-in is not used for compressed pages. */
 #ifndef ORRERY_NIC_TRAIN_READER_H
 #define ORRERY_NIC_TRAIN_READER_H
 

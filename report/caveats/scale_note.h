@@ -1,5 +1,8 @@
 /* report/caveats/scale_note.h - the note in reports and campaigns that says how their runs were
- * scaled. */
+ * scaled.
+ *
+ * Reports, cells, sweeps, test suites and searches all keep the scale in this form. The window
+ * reads it from the record `part.run`. */
 #ifndef ORRERY_REPORT_SCALE_NOTE_H
 #define ORRERY_REPORT_SCALE_NOTE_H
 

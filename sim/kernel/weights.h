@@ -19,7 +19,13 @@
  *  W5. A fault that slows a disk for a while must not slow the requests after it. So the
  *      bookings and the rest of a slowed ticket are cut off at the next end of such a fault.
  *  W6. The pause of a migration waits for a chain of single requests. During a hand-over, a disk
- *      gives single requests only the share of its time that weighted requests leave. */
+ *      gives single requests only the share of its time that weighted requests leave.
+ *
+ * W6 applies for 5 s from the start of a hand-over. If weighted requests keep the disk busy for the
+ * share u of its time, each single request waits for u / (1 - u) of them.
+ *
+ * A mirror reads from its least busy copy. For that choice, a weighted request counts until all
+ * requests that it stands for have ended. */
 #ifndef ORRERY_SIM_WEIGHTS_H
 #define ORRERY_SIM_WEIGHTS_H
 

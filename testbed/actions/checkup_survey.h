@@ -1,5 +1,8 @@
 /* testbed/actions/checkup_survey.h - lets a checkup read state of node software that appears in no
- * record, such as a VM's preferred owners, or whether a node considers a path to a LUN down. */
+ * record, such as a VM's preferred owners, or whether a node considers a path to a LUN down.
+ *
+ * Nodes also do not record the limits of a VM's memory or its SCSI controllers. After a reboot, a
+ * node does not record again that it is paused. */
 #ifndef ORRERY_TESTBED_ACTIONS_CHECKUP_SURVEY_H
 #define ORRERY_TESTBED_ACTIONS_CHECKUP_SURVEY_H
 

@@ -20,7 +20,13 @@
  *      or an order they continue at least up to the next write, and after a fault for half a minute.
  *  B5. A load writes once before its VM migrates. In an unscaled run the load would have written
  *      recently, so the migration's pause has to store the tables of a growing disk and the log of a
- *      replica. */
+ *      replica.
+ *
+ * While one test request hangs, a load with a `depth` over 1 goes on making test requests. Once two
+ * hang, the load stands still, as it would with all its `depth` taken. A ledger's test requests
+ * write its next record ahead of time, flush and read. What test requests have written counts N
+ * times among the bytes that a replica sends or loses. On a node whose guests make requests, an
+ * iSCSI connection counts its silence from the fault (rt_struck_at). */
 #ifndef ORRERY_VM_DISK_PROBE_H
 #define ORRERY_VM_DISK_PROBE_H
 

@@ -14,7 +14,9 @@
  *      before and after its first answer, because they may have added and removed it on purpose.
  *  M4. The workload's `members`.
  *
- * Only those kinds of operations count with which the checkup can ask the same server again. */
+ * Only those kinds of operations count with which the checkup can ask the same server again.
+ *
+ * A `stutter`, a `preempt` and a fault of the client's VM interrupt no server. */
 #ifndef ORRERY_CHECKS_JUDGE_MEMBERS_H
 #define ORRERY_CHECKS_JUDGE_MEMBERS_H
 

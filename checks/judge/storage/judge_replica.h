@@ -1,4 +1,9 @@
-/* checks/judge/storage/judge_replica.h - what the judge knows of replicas and of failovers to them. */
+/* checks/judge/storage/judge_replica.h - what the judge knows of replicas and of failovers to them.
+ *
+ * If two failovers compete, and the site of the later failover has to yield, the later failover
+ * counts as lost the writes that the VM made at that site, instead of the old primary's writes. A
+ * later failover can also bring writes back, from a newer copy or from the disks of a site that has
+ * yielded. If these writes are lost again, they count for the failover that loses them then. */
 #ifndef ORRERY_CHECKS_JUDGE_REPLICA_H
 #define ORRERY_CHECKS_JUDGE_REPLICA_H
 

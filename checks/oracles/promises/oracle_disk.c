@@ -2,7 +2,22 @@
  *
  * The oracle `disk` combines several partial oracles, which show where the guarantee was
  * violated. This file has the parts for a guest's own disks and for backups; snapshots, replicas
- * and moves have their own files. */
+ * and moves have their own files.
+ *
+ * Besides each read of a guest, these things are compared with what the guest has written:
+ *
+ *  - A VM's disk on its storage: when the VM resumes from saved memory, at the end, and at growing
+ *    intervals, before most pages are overwritten. On a shared volume the intervals are twice as
+ *    long.
+ *  - What a loss of power would leave of that disk: when a comparison is due just after a flush or
+ *    a write with FUA, and at the first such request after a cache was lost or writes began to
+ *    fail.
+ *  - A replica: after each merge, restart and test, and before a failover.
+ *  - A snapshot: before it is deleted, and at the end.
+ *  - An export or a backup: at the end, against the state at the instant of the export or backup. A
+ *    VM without snapshots is compared when the backup's snapshot is taken.
+ *  - A disk that moves: when the VM switches to the new copy.
+ *  - A disk that is removed, and the size of a disk that grows: at once (disk_witness.h K4, K5). */
 #include "checks/oracles/trackers/damage.h"
 #include "records/run_records.h"
 #include "san/disk/block_witness.h"

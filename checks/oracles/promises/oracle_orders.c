@@ -3,7 +3,29 @@
  * An order is overdue if it is still in progress at the end of the run, long after the last
  * fault and the last progress. A reported success must be backed by evidence in the records
  * between the order's start and its end. postconditions_orders.c judges what must hold afterwards,
- * and true_causes.c and stated_outcomes.c judge the orders that do not succeed. */
+ * and true_causes.c and stated_outcomes.c judge the orders that do not succeed.
+ *
+ * Together with the files postconditions_*.c, which state their own rules, the oracle requires
+ * this:
+ *
+ *  - A refused order evicts or pauses no node, takes or deletes no snapshot, and lets no VM go back
+ *    or fail over.
+ *  - After a successful migration, the VM has been on the target.
+ *  - After a successful `restart`, `fail-over` to a replica, `shut-down` or `patch`, the VM has
+ *    stopped or booted, or the node has been off.
+ *  - After `apply-snapshot`, `import` or `restore`, the disks have gone back to the named snapshot.
+ *  - After `put-file`, `delete-file` or `rename-file`, a later order finds the file unless it was
+ *    removed. Files in the folder of a VM with snapshots, a replica or changing disks are not
+ *    judged, and neither is a volume from an image.
+ *  - A `drain` moves VMs only where `to` lets them go. A node that the drain reports as empty runs
+ *    no VM, except a VM outside of clusters that was still arriving.
+ *  - An unplanned `fail-over` is refused while the VM runs at the other of two sites, unless there
+ *    has been a fault.
+ *  - After `replicate`, the replica has a replication point from after the order. After faults,
+ *    cycles go on within two and a half intervals, or the status says that the replica waits for an
+ *    administrator.
+ *  - Without faults, and in the first half of its first `restart-period`, a VM restarts in place at
+ *    most `restarts` times during one stay on a node. */
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/instances.h"
 #include "checks/oracles/trackers/settling.h"

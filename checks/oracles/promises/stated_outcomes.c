@@ -13,7 +13,11 @@
  *  H4. No statement holds once the run has *diverged*, so that orders may meet another state: an
  *      addition other than a fault has started, a hindered order may have had another effect, or a
  *      VM has started, stopped or moved by itself after a fault. An addition that may give a VM
- *      other disks, files or nodes changes the world from its start. */
+ *      other disks, files or nodes changes the world from its start.
+ *
+ * The harmless faults are duplicate frames, blind resets, jumps of a wall clock, and a switch that
+ * forgets. After any other added fault, the oracle does not judge an order for a replica, an order
+ * whose stated outcome is not `succeeded`, or an order that is refused for lack of redundancy. */
 #include "checks/oracles/trackers/impact.h"
 #include "checks/oracles/trackers/settling.h"
 #include "cluster/groups/groups_records.h"

@@ -12,7 +12,12 @@
  *      order or takes its VM.
  *  R4. A scenario that states outcomes thereby says that its equipment is set up to work. While it
  *      is steady, nothing in it is out of reach, offline or stalled, and no state, holder or limit
- *      keeps a plain order from being carried out. */
+ *      keeps a plain order from being carried out.
+ *
+ * The transient causes of R2 are a timeout, an error and a busy VM. For a busy VM, other orders
+ * must have been over for as long as the faults. An order may always blame its own `time-limit`, or
+ * a `disk-wait` under 5 s. Under R4, an order also has to name some cause. Its plain orders are a
+ * migration of memory alone, a pause, `restart`, `export`, `backup`, `redirect` and `prefer`. */
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/impact.h"

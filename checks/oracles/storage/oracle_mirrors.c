@@ -1,5 +1,12 @@
 /* checks/oracles/storage/oracle_mirrors.c - mirrors keep the rules of cluster/pool/pool.h, as their
- * witness saw it on the drives (testbed/world/witnesses/mirror_witness.c). */
+ * witness saw it on the drives (testbed/world/witnesses/mirror_witness.c).
+ *
+ * The witness keeps its own table of the slots. It inspects the drives when a write begins or is
+ * answered, before a read, when a mark is cleared, when a drive becomes current, when a copy moves,
+ * and at the end of the run. It skips slabs that no drive was asked to write.
+ *
+ * An answered write has to be on each drive that counts as current, either for the coordinator or
+ * in any member's database. An old coordinator may finish only the requests that it began in time. */
 #include "checks/oracles/trackers/damage.h"
 #include "cluster/pool/pool_records.h"
 #include "language/hosts/scenario_clusters.h"

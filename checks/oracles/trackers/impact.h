@@ -35,7 +35,11 @@
  *  T9. Where a node's round trips are long, each timeout is a disruption of the node's links
  *      (settling.h C1). A VM that such a timeout has paused is affected until it runs again.
  * T10. A VM in post-copy also depends on its source, and on the way there. A disruption of these that
- *      is otherwise tolerable justifies its loss only after a `recovery-limit`. */
+ *      is otherwise tolerable justifies its loss only after a `recovery-limit`.
+ *
+ * A fault counts until IMPACT_GRACE_NS after its end. A lost reply counts until its command is
+ * aborted, and an address conflict until the ARP entries have expired. `force-quorum` affects all
+ * VMs that need a network for the rest of the run, unless the order is refused. */
 #ifndef ORRERY_CHECKS_IMPACT_H
 #define ORRERY_CHECKS_IMPACT_H
 

@@ -27,7 +27,7 @@
 #include <limits.h>
 
 /* One round trip of this length exhausts the default lease and the timeout for connecting to a share
- * (docs/internals/cluster-protocol.md). */
+ * (docs/internals/rt.md). */
 #define LONG_ROUND_TRIP_NS   (2 * SIM_S)
 #define LINKS_PER_ROUND_TRIP 4   /* Each direction crosses the links of both machines. */
 #define SHORT_FRAME_BITS     512 /* The shortest Ethernet frame has 64 bytes. */

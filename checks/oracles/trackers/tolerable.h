@@ -13,7 +13,11 @@
  *      that timeout restarts a VM on SMB, and so does a fault of a server whose share is not
  *      continuous.
  *  E5. A volume with a `pause-limit` turns its VMs off when it has been unavailable for that
- *      long. */
+ *      long.
+ *
+ * Disruptions within 30 s of each other are judged together. E1 also excepts `service-crash`,
+ * `corrupt-repaired`, a disk that lies, and delays of more than 5 min in all. A VM of a cluster
+ * also has to get through a `patch`. */
 #ifndef ORRERY_CHECKS_TOLERABLE_H
 #define ORRERY_CHECKS_TOLERABLE_H
 

@@ -201,7 +201,7 @@ static void choose_overlapping_crashes(struct ending *ending, struct run *run, u
 
 /* Makes the ending slow down the node's clock and then cut the node off, if the cluster can
  * tolerate that. The leader allows for a drift that it has measured
- * (docs/internals/never-two.md). */
+ * (docs/internals/safety.md). */
 static void choose_slow_clock(struct ending *ending, struct run *run, uint32_t node)
 {
     const struct scenario *scenario = run_world(run)->scenario;

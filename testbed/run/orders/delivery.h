@@ -22,7 +22,58 @@
  *      while it held the order, because a proposal can be committed at any later time.
  *  D6. A hung node takes no orders. It receives them when it thaws, in the sequence in which
  *      they were given. An order that has ended by then is never sent, so its failure is
- *      certain. */
+ *      certain.
+ *
+ * If the node is lost, the order's stage decides the result:
+ *
+ *     stage          the node loses power                  the node stays silent
+ *     VOLATILE       failed                                in doubt
+ *     PREPARES       failed                                failed; the node asks at the commit point
+ *                                                          whether the order is wanted, and stops
+ *     HALF_DONE      failed, and says what it has done     the same
+ *     OPEN           in doubt                              in doubt
+ *     COMMITS        waits for the VM's next owner         the same, and is then in doubt
+ *     DURABLE        waits for the next boot               in doubt; a migration is cancelled if it can be
+ *     FOR_CLUSTER    goes to another member                the same
+ *     IN_CLUSTER     goes on                               in doubt if no member has quorum
+ *
+ * Each wait of an order has a limit, here or in cluster/orders. The order fails after these times:
+ *
+ *  - A member has no memory for an order about a host: another member gets the order at once, and
+ *    it fails if none has memory.
+ *  - A drained member has no memory for its part: 5 min, in doubt.
+ *  - A source keeps its lease, but begins no migration: the cluster fails those moves after 5 min
+ *    without a change of the entry.
+ *  - A drained member never finishes moving what is left: the leader ends the order after an hour,
+ *    not counting the time of a backup. The result is that of its migrations.
+ *  - A member with quorum lacks the order, as after a forced quorum: 6 min without a migration
+ *    under way, in doubt.
+ *  - A VM does not start after `fail-over`: 10 min and its boot time, or 20 s if no node is
+ *    suitable or a VM that it needs is off. The failure is in doubt if the VM has not left.
+ *  - A node does not join, or cannot be fenced: 60 s and three leases. The result says that the
+ *    membership has changed.
+ *  - A coordinator does not answer: 60 s before the request. After the request, 60 s and three
+ *    leases, in doubt.
+ *  - The cluster has no quorum: 5 min for power, a drain, a return or a patch, and otherwise 60 s.
+ *  - There is no quorum to turn a mode off after `for`: 5 min, in doubt. The mode is still turned
+ *    off later.
+ *  - The order's node has lost power: at once. The failure is in doubt for another task of the
+ *    node, such as `move-volume`.
+ *  - The VM gets no next owner after a commit point: 5 min, in doubt.
+ *  - The order's node hangs or is cut off, and was removed: 60 s, or at once for a migration from a
+ *    node that hangs. The failure is in doubt unless the order is about a VM.
+ *  - The order's node hangs or has no quorum, and was not removed: 5 min, in doubt only if the
+ *    order cannot be given up.
+ *  - The other node of a hand-over between standalone hosts hangs or is off: 5 min, in doubt. The
+ *    two nodes still settle the hand-over later.
+ *
+ * The quorum of the order's node matters only to a shutdown, and to an order about a volume or a VM
+ * of the cluster.
+ *
+ * An order that has timed out can still be stopped up to a certain step: a change of a VM at its
+ * commit point, a restart before it stops the guest, and an import or a restore before it begins to
+ * replace the disks. After that step, the order continues when its node runs again, because the VM
+ * would otherwise have no disks. */
 #ifndef ORRERY_TESTBED_RUN_DELIVERY_H
 #define ORRERY_TESTBED_RUN_DELIVERY_H
 
