@@ -51,7 +51,7 @@ static const struct {
     {"differences", differences_print},     /* docs/reference/hyper-v-differences.md */
     {"inventory-columns", columns_print},   /* docs/reference/formats/inventory-columns.md */
     {"metrics", report_docs_print},         /* docs/reference/metrics.md */
-    {"operations", print_operations},       /* the table of docs/internals/operations.md */
+    {"operations", print_operations},       /* the table of docs/internals/rt.md */
     {"report-schema", report_schema_print}, /* docs/report.schema.json */
     {"session", openrpc_print},             /* docs/session.openrpc.json */
     {"validated", report_validated_print},  /* a table of docs/concepts/accuracy.md */

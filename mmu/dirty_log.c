@@ -9,7 +9,7 @@
 #define WORD_BITS     64u
 #define RANGE_WORDS   (MMU_LARGE_PAGES / WORD_BITS)
 
-/* Where these come from stands in docs/internals/memory.md. */
+/* Where these come from stands in docs/internals/models.md. */
 const struct dirty_log_costs dirty_log_costs_default = {
     .write_fault_ns = 1000,
     .split_ns = 9000,

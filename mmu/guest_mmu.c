@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Where these come from stands in docs/internals/memory.md. */
+/* Where these come from stands in docs/internals/models.md. */
 const struct guest_mmu_costs guest_mmu_costs_default = {
     .shadow_fault_ns = 2500,
     .traced_write_ns = 2000,

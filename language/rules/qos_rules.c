@@ -45,7 +45,7 @@ static void reserve(const struct scenario_network *network, const struct scenari
 }
 
 /* Fills in the default weights of the traffic classes, and checks their shares. Returns the
- * bandwidth that the host's own classes reserve. docs/internals/network.md has the sources of
+ * bandwidth that the host's own classes reserve. docs/internals/models.md has the sources of
  * the weights. */
 static int64_t check_classes(struct scenario_network *network, struct diagnostics *diagnostics)
 {

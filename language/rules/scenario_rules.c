@@ -42,7 +42,7 @@
 
 #define PAGE_SIZE_BYTES 4096
 /* A congested port takes most of its switch's buffer, which is larger in faster switches.
- * docs/internals/network.md has the sources. */
+ * docs/internals/models.md has the sources. */
 #define QUEUE_BYTES             (INT64_C(1) << 20)
 #define PORT_QUEUE_BPS_PER_BYTE 1000
 #define PORT_QUEUE_BYTES_MAX    20000000

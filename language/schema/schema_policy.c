@@ -1,4 +1,4 @@
-/* language/schema/schema_policy.c - rows of the schema: how a migration decides, compresses, and empties a node. Sources: docs/internals/migration.md, "Migration
+/* language/schema/schema_policy.c - rows of the schema: how a migration decides, compresses, and empties a node. Sources: docs/internals/models.md, "Migration
  * policies". */
 #include "language/schema_maps.h"
 

@@ -4,7 +4,7 @@
 #include "mmu/nested_paging.h"
 #include "sim/assert.h"
 
-/* What each direction costs: about half of the 2,530 cycles that docs/internals/memory.md cites for both. */
+/* What each direction costs: about half of the 2,530 cycles that docs/internals/models.md cites for both. */
 #define SWITCH_CYCLES 1200u
 
 /* ---- TLBs ---- */

@@ -1,4 +1,4 @@
-/* cpu/x86/translator/translator.h - runs 64-bit guest code as code of an x86-64 host. docs/internals/translator.md explains it.
+/* cpu/x86/translator/translator.h - runs 64-bit guest code as code of an x86-64 host. docs/internals/cpu.md explains it.
  *
  *     jit_run.c           what runs next: a block, or one plain function      jit_cache.c   pages, blocks and exits of all processors
  *     jit_block.c         a block from guest code, and links between blocks   jit_gates.c   from C to translated code and back
