@@ -120,19 +120,16 @@ def headline(timings: Timings, section: str) -> str:
         return [row[above] / row[below] for row in rows if above in row and below in row]
 
     def clusters() -> str:
-        speeds = ratios(medians("company-drain", "company-host-dies"), "simulated_s", "cpu_s")
-        return f"{span(speeds)} simulated seconds in a CPU second, for a drain and a failover"
+        costs = ratios(medians("company-drain", "company-host-dies"), "cpu_s", "simulated_s")
+        return f"One simulated minute takes {span([60 * cost for cost in costs])} seconds."
 
     def guests() -> str:
-        rows = medians("amd64-", "sse-")
-        qemu, native = ratios(rows, "qemu_cpu_s", "cpu_s"), ratios(rows, "cpu_s", "native_cpu_s")
-        return (f"{span(qemu)} times the speed of QEMU with `-icount` in {len(qemu)} benchmarks, "
-                f"and {span(native)} times the native time in {len(native)}")
+        native = ratios(medians("amd64-", "sse-"), "cpu_s", "native_cpu_s")
+        return f"It takes {span(native)} times as long as on the real processor, in {len(native)} benchmarks."
 
     def servers() -> str:
         rows = medians("servers-redis", "servers-postgres", "servers-etcd")
-        speeds = [SERVER_PLANS * 60 / row["cpu_s"] for row in rows]
-        return f"{span(speeds)} test cases in a CPU minute, with Redis, PostgreSQL and etcd"
+        return f"One test case takes {span([row['cpu_s'] / SERVER_PLANS for row in rows])} seconds."
 
     summarise = {"clusters": clusters, "linux-guests": guests, "searches-among-servers": servers}.get(section)
     if summarise is None:

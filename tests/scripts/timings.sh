@@ -74,7 +74,7 @@ COMMIT=def5678 timings 0 '10 1* 30 20'
 expect_stored '4 20'
 timings 0 ''
 show 0
-expect_said '#clusters) | 30 to 150 simulated seconds'
+expect_said '#clusters) | One simulated minute takes 0.40 to 2.0 seconds'
 expect_said 'commit abc1234'
 expect_said 'up to 350% longer'
 timings 1 '1* 1* 1* 1*' company-drain
