@@ -1,6 +1,7 @@
 #include "mmu/guest_transfer.h"
 
 #include "mmu/guest_mmu_private.h"
+#include "sim/pages/content_hash.h"
 
 #include <string.h>
 
@@ -37,12 +38,54 @@ static bool read_cached(const struct guest_mmu *mmu, const struct guest_transfer
     return true;
 }
 
+/* Returns whether a walk through tables of four levels ends at an entry that is zero. */
+static bool is_unmapped(const struct guest_mmu *mmu, uint64_t linear)
+{
+    uint64_t entry = mmu->registers.cr3;
+    for (uint32_t shift = 39; shift >= MMU_PAGE_SHIFT; shift -= 9) {
+        const struct gpa at = {(entry & ENTRY_ADDRESS) + ((linear >> shift & 511) * sizeof entry)};
+        if (!guest_read_physical(mmu, at, &entry, sizeof entry)) {
+            return false;
+        }
+        if ((entry & (ENTRY_PRESENT | ENTRY_LARGE)) != ENTRY_PRESENT) {
+            break;
+        }
+    }
+    return entry == 0;
+}
+
+static uint64_t hash_page(const struct guest_mmu *mmu, uint64_t linear)
+{
+    static const uint8_t zeros[MMU_PAGE_BYTES];
+    uint8_t bytes[MMU_PAGE_BYTES];
+    const struct gpa tables = {mmu->registers.cr3};
+    if (guest_read_linear(mmu, tables, linear, bytes, sizeof bytes) != sizeof bytes) {
+        return is_unmapped(mmu, linear) ? GUEST_PAGE_UNMAPPED : GUEST_PAGE_UNREADABLE;
+    }
+    if (memcmp(bytes, zeros, sizeof bytes) == 0) {
+        return GUEST_PAGE_ZERO;
+    }
+    return content_hash_of(bytes, sizeof bytes).low | UINT64_C(1) << 63;
+}
+
+static size_t hash_pages(const struct guest_mmu *mmu, const struct guest_transfer *transfer)
+{
+    for (size_t i = 0; i < transfer->length / sizeof(uint64_t); i++) {
+        const uint64_t hash = hash_page(mmu, transfer->address + (i * MMU_PAGE_BYTES));
+        memcpy((uint8_t *)transfer->to + (i * sizeof hash), &hash, sizeof hash);
+    }
+    return transfer->length;
+}
+
 size_t guest_transfer(const struct guest_mmu *mmu, const struct guest_transfer *transfer)
 {
     const struct guest_proxy *proxy = mmu->siblings->proxy;
     size_t done = 0;
     if (proxy != NULL) {
         return proxy->transfer(proxy->context, mmu, transfer);
+    }
+    if (transfer->kind == GUEST_HASH_PAGES) {
+        return hash_pages(mmu, transfer);
     }
     if (transfer->kind == GUEST_PEEK_PHYSICAL) {
         return guest_read_physical(mmu, (struct gpa){transfer->address}, transfer->to,
@@ -93,4 +136,13 @@ bool guest_peek_physical(const struct guest_mmu *mmu, struct gpa gpa, void *out,
 {
     return guest_transfer(mmu, &(struct guest_transfer){GUEST_PEEK_PHYSICAL, .address = gpa.v,
                                                         .length = length, .to = out}) == length;
+}
+
+void guest_hash_pages(const struct guest_mmu *mmu, uint64_t linear, uint64_t *out, size_t count)
+{
+    const struct guest_transfer hashes = {GUEST_HASH_PAGES, .address = linear,
+                                          .length = count * sizeof *out, .to = out};
+    for (size_t i = guest_transfer(mmu, &hashes) / sizeof *out; i < count; i++) {
+        out[i] = GUEST_PAGE_UNREADABLE;
+    }
 }
