@@ -49,6 +49,7 @@ struct x86_thread {
     const uint64_t *general; /* by enum x86_register */
     uint64_t eip, kernel_gs_base;
     struct x86_tap_orders *orders;
+    uint64_t tables; /* The frame of the top page table, which tells processes apart. */
 };
 
 struct x86_tap {

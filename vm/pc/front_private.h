@@ -58,6 +58,7 @@ enum front_tap {
     TAP_PROCESSOR,
     TAP_EIP,
     TAP_KERNEL_GS_BASE,
+    TAP_TABLES,
     TAP_GENERAL,
     TAP_NUMBERS = TAP_GENERAL + X86_REGISTERS
 };

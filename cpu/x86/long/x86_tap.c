@@ -11,8 +11,12 @@ void x86_set_tap(struct x86 *cpu, const struct x86_tap *tap)
 
 bool x86_tap_interrupts(struct x86 *cpu, enum x86_tap_event event, uint64_t eip)
 {
-    const struct x86_thread thread = {cpu->memory, cpu->r, eip, cpu->msr_long[X86_KERNEL_GS_BASE],
-                                      &cpu->tap_orders};
+    const struct x86_thread thread = {cpu->memory,
+                                      cpu->r,
+                                      eip,
+                                      cpu->msr_long[X86_KERNEL_GS_BASE],
+                                      &cpu->tap_orders,
+                                      cpu->cr3 >> MMU_PAGE_SHIFT};
     if (cpu->cpl != 3 || !x86_in_64_bit_mode(cpu) || cpu->shadow || cpu->nested != 0) {
         return false;
     }
@@ -41,7 +45,8 @@ static void call_substitute(struct x86 *cpu, const struct x86_detour *detour)
 /* Reports that the kernel has reached a trap, and carries out the tap's choice. */
 static void handle_trap(struct x86 *cpu, const struct x86_detour *detour)
 {
-    const struct x86_thread thread = {cpu->memory, cpu->r, cpu->eip, 0, &cpu->tap_orders};
+    const struct x86_thread thread = {cpu->memory, cpu->r,           cpu->eip,
+                                      0,           &cpu->tap_orders, cpu->cr3 >> MMU_PAGE_SHIFT};
     cpu->tap->sees(cpu->tap->context, X86_TAP_TRAPPED, &thread);
 
     if (detour->trap == X86_TRAP_CALLS) {
