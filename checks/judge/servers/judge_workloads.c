@@ -5,6 +5,7 @@
 #include "checks/judge/servers/judge_servers.h"
 #include "checks/judge/servers/judge_templates.h"
 #include "checks/judge/values.h"
+#include "language/timeline/item.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "records/guest_records.h"
@@ -158,6 +159,16 @@ static void take_start(void *context, const struct record *record)
         state->histories[part.index] = &state->workloads[part.index]->history;
         if (part.index >= state->end) {
             state->end = part.index + 1;
+        }
+    }
+
+    /* A fault changes the `added-faults` of the workloads that are listed before it. */
+    if (part.kind == SCENARIO_ACTION &&
+        item_role_of(&state->scenario->timeline[part.index]) == ITEM_BREAKS) {
+        for (uint32_t i = 0; i < part.index && i < state->end; i++) {
+            if (state->workloads[i] != NULL) {
+                judge_changed(state->judge, (struct scenario_part){SCENARIO_ACTION, i});
+            }
         }
     }
 }
@@ -356,7 +367,8 @@ enum {
     ISOLATED,
     COUNTED,
     BALANCED,
-    SET_UP
+    SET_UP,
+    ADDED_FAULTS
 };
 
 static const struct property_row rows[] = {
@@ -461,6 +473,14 @@ static const struct property_row rows[] = {
      .id = SET_UP,
      .meaning = "With a `template`: the wait for `setup_complete` and the `first` command are "
                 "over, so faults may begin."},
+    {.name = "added-faults",
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
+     NO_LACK,
+     UNTRUSTED(FIGURE_EXACT),
+     .id = ADDED_FAULTS,
+     .meaning =
+         "How many of the items that the timeline lists after it have begun a fault. A search "
+         "and `extends` add their items there."},
     {0},
 };
 
@@ -472,12 +492,28 @@ static struct expression_value value_of_reads(const struct judge_workload *workl
                                      .number = reads->wrong == 0};
 }
 
+static uint64_t count_added_faults(const struct judge *judge, uint32_t item)
+{
+    const struct state *state = judge_facts(judge, &facts_workloads);
+    uint64_t count = 0;
+    for (uint32_t i = item + 1; i < state->scenario->item_count; i++) {
+        if (item_role_of(&state->scenario->timeline[i]) == ITEM_BREAKS &&
+            judge_action_start(judge, i) != SIM_NEVER) {
+            count++;
+        }
+    }
+    return count;
+}
+
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property)
 {
     const struct judge_workload *workload = judge_workload(judge, part.index);
     if (workload == NULL) {
         return value_unknown();
+    }
+    if (property->id == ADDED_FAULTS) {
+        return value_count(count_added_faults(judge, part.index));
     }
 
     const struct set_check *set = &workload->set;
