@@ -30,10 +30,12 @@ enum guest_observation {
     GUEST_USED_EARLY_NETWORK, /* The named unit needs the network, and has not waited for it. */
     /* The guest has bridged a unicast frame while its QEMU ran the named resource. */
     GUEST_BRIDGED_FRAME,
+    /* The guest's QEMU has passed on output of the named resource, as to a console or a socket. */
+    GUEST_NESTED_OUTPUT,
     GUEST_OBSERVATIONS
 };
 
-/* GUEST_BRIDGED_FRAME is recorded again for the first frame after this time. */
+/* The last two are recorded again for the first frame or output after this time. */
 #define GUEST_BRIDGED_PERIOD_MS 100
 
 #endif

@@ -127,7 +127,15 @@
     KIND(GUEST_RESOURCE_HANGS, guest_resource_hangs, "guest.resource-hangs",                       \
          FIELD(resource, NUMBER) FIELD(hangs, FLAG),                                               \
          "A QEMU that runs a guest with `survives` has stopped answering, or answers again.",      \
-         .text = "name")
+         .text = "name")                                                                           \
+    KIND(GUEST_PAGES_COMPARED, guest_pages_compared, "guest.pages-compared",                       \
+         FIELD(resource, NUMBER) FIELD(pages, COUNT),                                              \
+         "So many pages of a migrated guest of KVM have been compared with the source's. The "     \
+         "resource is -1 if it is not known.", .detail = true)                                     \
+    KIND(GUEST_PAGES_LOST, guest_pages_lost, "guest.pages-lost",                                   \
+         FIELD(resource, NUMBER) FIELD(from, ORIGIN) FIELD(pages, COUNT),                          \
+         "A migrated guest of KVM goes on with pages that differ from the source's.",              \
+         .text = "which")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

@@ -74,6 +74,7 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         return CAVEAT_EARLY_NETWORK;
     case GUEST_TALKS:
     case GUEST_BRIDGED_FRAME:
+    case GUEST_NESTED_OUTPUT:
     case GUEST_ONLY_SERVES:
     case GUEST_HAS_CLIENT:
     case GUEST_OBSERVATIONS:

@@ -244,6 +244,19 @@ void agent_end_migrations(struct agent *agent, uint32_t service)
     }
 }
 
+bool agent_is_migration_source(const struct agent *agent, uint32_t *resource)
+{
+    const struct agents *all = agent->all;
+    uint32_t count = 0;
+    for (uint32_t i = 0; all->migrations != NULL && i < all->scenario->resource_count; i++) {
+        if (all->migrations[i].source == agent) {
+            count++;
+            *resource = count == 1 ? i : SIM_NONE;
+        }
+    }
+    return count > 0;
+}
+
 bool agent_is_migration_frame(const struct agent *agent, const struct frame *frame)
 {
     const struct agents *all = agent->all;

@@ -100,6 +100,17 @@ void agent_observe_bridged_frame(const struct agent *agent)
     }
 }
 
+bool agent_qemu_only_runs(const struct agent *agent, uint32_t resource)
+{
+    for (uint32_t i = 0; agent->qemus != NULL && i < OBSERVER_QEMUS_MAX; i++) {
+        const struct agent_qemu *qemu = &agent->qemus[i];
+        if (qemu->runs && qemu->domain == &agent->all->domains[resource]) {
+            return qemu->domain->move.source == NULL;
+        }
+    }
+    return false;
+}
+
 /* ---- migrations ---- */
 
 /* Reports a message about the migration in progress, and frees the message. */

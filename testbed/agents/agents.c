@@ -11,9 +11,11 @@
 #include "testbed/agents/guest_modules.h"
 #include "testbed/agents/guest_peers.h"
 #include "testbed/agents/guest_units.h"
+#include "testbed/agents/kvm_handover.h"
 #include "testbed/agents/nested_pages.h"
 #include "testbed/agents/prepared_notes.h"
 #include "testbed/agents/profile_log.h"
+#include "testbed/agents/qemu_output.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc_channel.h"
 
@@ -695,6 +697,8 @@ static void on_boot(void *context)
     failing_calls_boot(agent);
     agent_end_migrations(agent, SIM_NONE);
     agent_forget_qemus(agent);
+    qemu_output_forget(agent);
+    kvm_handover_forget(agent);
     agent_forget_processes(agent);
     container_partitions_boot(agent);
     for (uint32_t i = 0; i < agent->vm->guest.program_count; i++) {
@@ -708,8 +712,8 @@ static void on_boot(void *context)
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
     guest_files_boot(agent);
     guest_units_boot(agent, end->spec);
-    if (scenario_image_has_modules(agent->vm->guest.image)) {
-        agent_install_tap(agent); /* for guest_modules_see_call */
+    if (scenario_image_has_modules(agent->vm->guest.image) || agent->vm->guest.has_kvm) {
+        agent_install_tap(agent); /* For guest_modules.h, qemu_output.h and kvm_handover.h. */
     }
 
     while (agent->jobs != NULL && agent->jobs->state == JOB_RUNS) {
@@ -843,8 +847,10 @@ void agents_free(struct agents *agents)
     if (agents == NULL) {
         return;
     }
-    for (const struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
+    for (struct agent *agent = agents->first; agent != NULL; agent = agent->next) {
         json_decref(agent->assertions);
+        qemu_output_forget(agent);
+        kvm_handover_forget(agent);
     }
     profile_log_free(agents);
     arena_close(&agents->arena);

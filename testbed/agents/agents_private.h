@@ -86,7 +86,9 @@ struct agent {
     sim_time unsampled_ns, unsampled_boot_ns;
     sim_time deferred_slice_ns; /* The work in the slice whose sample is still to be taken, or 0. */
     struct agent_qemu *qemus;   /* By connection; NULL until the observer reports one. */
-    struct nested_pages *nested_pages; /* NULL unless a migration from here is being mapped. */
+    struct nested_pages *nested_pages;   /* NULL unless a migration from here is being mapped. */
+    struct kvm_guest *kvm_guests;        /* The list of kvm_handover.c. */
+    struct qemu_process *qemu_processes; /* The list of qemu_output.c. */
     /* The hashes of the names that agent_observe has recorded, and then zeros. */
     uint64_t observed[GUEST_OBSERVATIONS][AGENT_OBSERVATIONS_MAX];
     const char *notes; /* The commands of prepared_notes.h that have not yet run, or NULL. */
@@ -185,6 +187,9 @@ void agent_refuse_resource(struct agent *agent, const char *what, const char *te
 bool agent_hear_migration(struct agent *agent, const struct json_t *message);
 /* Ends the migrations that a service was leading, in doubt. SIM_NONE means that the guest boots. */
 void agent_end_migrations(struct agent *agent, uint32_t service);
+/* Returns whether a reported migration leaves this guest now. `resource` is set to its resource, or to
+ * SIM_NONE if there are several. */
+bool agent_is_migration_source(const struct agent *agent, uint32_t *resource);
 struct frame;
 /* Implements `migrates` of struct pc_channel. */
 bool agent_is_migration_frame(const struct agent *agent, const struct frame *frame);
@@ -214,6 +219,8 @@ void agent_print_observer(const struct agent *agent, FILE *out);
 void agent_hear_qemu(struct agent *agent, const struct json_t *message);
 /* Records for each running QEMU that its host has sent a frame from an address that is not its own. */
 void agent_observe_bridged_frame(const struct agent *agent);
+/* Returns whether a QEMU of this guest runs the resource, and does not migrate it. */
+bool agent_qemu_only_runs(const struct agent *agent, uint32_t resource);
 /* Forgets the QEMUs of a guest that boots. */
 void agent_forget_qemus(struct agent *agent);
 

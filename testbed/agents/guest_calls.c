@@ -7,7 +7,9 @@
 #include "testbed/agents/guest_modules.h"
 #include "testbed/agents/guest_overlay.h"
 #include "testbed/agents/guest_units.h"
+#include "testbed/agents/kvm_handover.h"
 #include "testbed/agents/linux_thread.h"
+#include "testbed/agents/qemu_output.h"
 #include "vm/hypervisor/vm_instance.h"
 #include "vm/pc/pc.h"
 
@@ -293,7 +295,7 @@ static void track_files(struct agent *agent, enum x86_tap_event event, const str
 }
 
 /* Handles a guest thread's system call, return from one, or preemption. While the guest boots, only
- * its units and modules are observed. */
+ * its units, modules and hypervisors are observed. */
 static void on_event(void *context, enum x86_tap_event event, const struct x86_thread *on)
 {
     struct agent *agent = context;
@@ -305,6 +307,10 @@ static void on_event(void *context, enum x86_tap_event event, const struct x86_t
         guest_units_see_call(agent->units, on);
         guest_modules_see_call(agent, on);
         guest_overlay_see_call(agent, on);
+        qemu_output_see_call(agent, on);
+        kvm_handover_see_call(agent, on);
+    } else if (event == X86_TAP_RETURN) {
+        kvm_handover_see_return(agent, on);
     }
     if (agent->is_booting) {
         memset(agent->inside->held, 0, sizeof agent->inside->held);

@@ -133,7 +133,19 @@ static void take_hold(void *context, const struct record *record)
                   (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});
 }
 
+static void take_comparison(void *context, const struct record *record)
+{
+    const struct guest_pages_compared_fields *said = record_fields(record);
+    struct state *state = context;
+    if (said->resource >= 0) {
+        state->moves[said->resource].compared_pages = (uint64_t)said->pages;
+        judge_changed(state->judge,
+                      (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});
+    }
+}
+
 static const struct reading readings[] = {
+    READS(guest_record_kinds[GUEST_PAGES_COMPARED], take_comparison),
     READS(guest_record_kinds[GUEST_MIGRATION], take_start),
     READS(guest_record_kinds[GUEST_RESOURCE], take_hold),
     READS_INTO(migration_record_kinds[MIGRATION_STEP], find_move, take_step),
@@ -160,7 +172,7 @@ static void close_state(void *context)
 
 /* ---- properties ---- */
 
-enum { STEP, OUTCOME, ROUNDS, RECOVERIES, PAGES, BYTES, DOWNTIME, TOTAL_TIME };
+enum { STEP, OUTCOME, ROUNDS, RECOVERIES, PAGES, BYTES, COMPARED, DOWNTIME, TOTAL_TIME };
 #define RESOURCE PROPERTY_CLASS(SCENARIO_RESOURCE)
 
 static const struct property_row rows[] = {
@@ -181,6 +193,10 @@ static const struct property_row rows[] = {
      .meaning = "The pages of all its rounds that have ended."},
     {RESOURCE, "migration.bytes-sent", IN_UNIT(QUANTITY_SIZE, OPEN_UNFINISHED), NO_LACK,
      UNTRUSTED(FIGURE_DISK_BYTES), .id = BYTES, .meaning = "The bytes of those rounds."},
+    {RESOURCE, "migration.pages-compared", IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED), NO_LACK,
+     UNTRUSTED(FIGURE_PAGES), .id = COMPARED,
+     .meaning = "The pages that the oracle `memory` has compared between its source and its "
+                "destination (docs/guides/testing/kvm.md)."},
     {RESOURCE, "migration.downtime", IN_UNIT(QUANTITY_TIME, FINAL_STATE),
      MEASURES(LACK_RUNNING, GAUGE_MOVE_TIME), UNTRUSTED(FIGURE_DOWNTIME), .id = DOWNTIME,
      .meaning = "The time from its source's release of the resource to the next hold."},
@@ -211,6 +227,8 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
         return value_count(move->pages);
     case BYTES:
         return value_count(move->bytes);
+    case COMPARED:
+        return value_count(move->compared_pages);
     case DOWNTIME:
         return value_between(move->paused_at, move->resumed_at);
     default:

@@ -20,7 +20,7 @@ struct judge_reported {
     uint32_t round_count, recoveries;
     /* The sums of the rounds in these steps. `round` is 0 if there was none. */
     struct judge_round stop_copy, post_copy;
-    uint64_t pages, bytes;
+    uint64_t pages, bytes, compared_pages;
 };
 
 const struct judge_reported *judge_reported(const struct judge *judge, uint32_t resource);

@@ -1,11 +1,14 @@
 /* checks/oracles/promises/oracle_memory.c - a VM resumes with its own memory and the matching
  * disks.
  *
- * vm/hypervisor/memory_witness.h and I3 of vm_instance.h say what the hardware compares. */
+ * vm/hypervisor/memory_witness.h and I3 of vm_instance.h say what the hardware compares, and
+ * testbed/agents/kvm_handover.h what is compared for the guests of a real hypervisor. */
 #include "checks/oracles/oracle.h"
 #include "checks/oracles/trackers/clusters.h"
 #include "checks/oracles/trackers/damage.h"
 #include "checks/oracles/trackers/instances.h"
+#include "language/vms/scenario_resources.h"
+#include "records/guest_records.h"
 #include "vm/vm_records.h"
 
 #include <inttypes.h>
@@ -53,7 +56,22 @@ static void take_resumed(void *context, const struct record *record)
     }
 }
 
+/* Fails for the pages that a guest of a real hypervisor has lost in a migration. */
+static void take_nested_loss(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct guest_pages_lost_fields *fields = record_fields(record);
+    const struct sim *sim = recorder_sim(oracle->recorder);
+    oracle_check(oracle, record->time, false, "%s lost %" PRId64 " %s on its way from %s to %s; %s",
+                 fields->resource >= 0 ? oracle->scenario->resources[fields->resource].name
+                                       : "a guest",
+                 fields->pages, fields->pages == 1 ? "page" : "pages",
+                 sim_origin_path(sim, (uint32_t)fields->from), sim_origin_path(sim, record->origin),
+                 record->text);
+}
+
 static const struct reading readings[] = {
+    READS(guest_record_kinds[GUEST_PAGES_LOST], take_nested_loss),
     READS(vm_record_kinds[VM_MEMORY_RESUMED], take_resumed),
     READS(vm_record_kinds[VM_COMPARED], take_compared),
     {0},

@@ -18,6 +18,9 @@
 
 #include <string.h>
 
+/* A check may read what a guest has printed up to this long before. */
+#define OUTPUT_COUNTS_NS SIM_S
+
 /* Adds a caveat if a `within` has timed the return of a command that has no `ready`. Such a service
  * counts as ready when it has started, however long it then needs to recover. */
 static void add_unprobed_return(struct verdict_list *list, const struct run_evidence *run,
@@ -46,20 +49,18 @@ static void add_unprobed_return(struct verdict_list *list, const struct run_evid
     }
 }
 
-/* Returns the time from which a guest on a bridge has sent nothing, or SIM_NEVER if no frame of the guest
- * was ever seen. */
-static sim_time silence_start(const struct judge *judge, const char *resource)
+/* Returns the time of the last such observation about a resource, or -1 if there is none. */
+static sim_time last_seen(const struct judge *judge, enum guest_observation what,
+                          const char *resource)
 {
-    bool is_bridged = false;
-    sim_time last = 0;
+    sim_time last = -1;
     for (const struct judge_observation *seen = judge_observations(judge); seen != NULL;
          seen = seen->next) {
-        if (seen->what == GUEST_BRIDGED_FRAME && strcmp(seen->name, resource) == 0) {
-            is_bridged = true;
+        if (seen->what == what && strcmp(seen->name, resource) == 0) {
             last = max_i64(last, seen->last_at);
         }
     }
-    return is_bridged ? last + GUEST_BRIDGED_PERIOD_MS * SIM_MS : SIM_NEVER;
+    return last;
 }
 
 /* Returns when the checkup of a workload began, or the workload itself if it had no checkup. */
@@ -127,18 +128,24 @@ static void add_unchecked_guest(struct verdict_list *list, const struct run_evid
         }
     }
 
-    const sim_time silent_from = silence_start(run->judge, resource->name);
-    if (from <= silent_from &&
+    /* A guest on a bridge has to answer the check there. Any other has to have output near the check. */
+    const sim_time frame_at = last_seen(run->judge, GUEST_BRIDGED_FRAME, resource->name);
+    const sim_time output_at = last_seen(run->judge, GUEST_NESTED_OUTPUT, resource->name);
+    const bool is_bridged = frame_at >= 0;
+    const sim_time silent_from =
+        is_bridged ? frame_at + (GUEST_BRIDGED_PERIOD_MS * SIM_MS) : output_at + OUTPUT_COUNTS_NS;
+    if (from <= (is_bridged ? silent_from : output_at) &&
         (has_work_since(run, from, silent_from) || has_health_since(run, from, silent_from))) {
         return;
     }
 
-    const bool has_check =
-        has_work_since(run, from, SIM_NEVER) || has_health_since(run, from, SIM_NEVER);
+    const char *reason = "no workload and no `healthy` checked it at the end";
+    if (has_work_since(run, from, SIM_NEVER) || has_health_since(run, from, SIM_NEVER)) {
+        reason = is_bridged ? "no answer of it crossed the network during the last checks"
+                            : "no output of it was seen during the last checks";
+    }
     struct report_text clause = {0};
-    report_add(&clause, "%s may hang inside its QEMU, because %s", resource->name,
-               has_check ? "no answer of it crossed the network during the last checks"
-                         : "no workload and no `healthy` checked it at the end");
+    report_add(&clause, "%s may hang inside its QEMU, because %s", resource->name, reason);
     caveat_add(list, CAVEAT_UNCHECKED_GUEST, resource->name, clause.bytes);
 }
 
