@@ -8,33 +8,15 @@
       ansible.builtin.shell: ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 && cat /root/.ssh/id_ed25519.pub
       register: master_key
 
-    - name: Configure SSH, the bridge, DRBD and LVM
+    - name: Install the bridge
+      ansible.builtin.script: kvm-bridge.sh
+
+    - name: Start the bridge, and configure SSH, DRBD and LVM
       ansible.builtin.shell: |
         set -e
         mkdir -p /root/.ssh
         echo '{{ master_key.stdout }}' >>/root/.ssh/authorized_keys
         echo '10.0.1.100 cluster' >>/etc/hosts
-
-        cat >/etc/bridge.sh <<'END'
-        address=$(ip -o -4 address show eth0 | awk '{ print $4 }')
-        ip link add br0 address "$(cat /sys/class/net/eth0/address)" type bridge mcast_snooping 0
-        ip address flush eth0
-        ip link set eth0 master br0
-        ip address add "$address" dev br0
-        ip link set br0 up
-        END
-        cat >/etc/systemd/system/bridge.service <<'END'
-        [Unit]
-        DefaultDependencies=no
-        Before=sysinit.target
-        [Service]
-        Type=oneshot
-        RemainAfterExit=yes
-        ExecStart=sh -e /etc/bridge.sh
-        [Install]
-        WantedBy=sysinit.target
-        END
-        systemctl -q --no-reload enable bridge
         sh -e /etc/bridge.sh
 
         echo 'options drbd minor_count=8 usermode_helper=/bin/true' >/etc/modprobe.d/drbd.conf

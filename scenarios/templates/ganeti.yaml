@@ -28,7 +28,7 @@ prepare:
   from: client
   playbook: ganeti-playbook.yml
   groups: {masters: master, hosts: host*}
-  files: [kvm-guest.py]
+  files: [kvm-guest.py, kvm-bridge.sh]
   timeout: 1h
 resources:
   guest: {domain: guest, survives: 2min}    # It never runs twice or crashes, and is lost only with its host.
@@ -57,6 +57,7 @@ vms:
         operator: {run: systemctl is-system-running --wait; sh /ganeti-operator.sh, ready: test -e /run/mirrored}
   client: {node: node4, memory: 384MiB, nics: [lan], guest: {image: client}}
 timeline:
+  - $item
   - when: master.ready and client.ready
     as: writes
     workload:
@@ -67,7 +68,8 @@ timeline:
       every: 250ms
       for: $for
       checkup-timeout: 3min
-  - $item
 end: {when: writes.end, at-most: 15min}
-expect: [writes.lost == 0]
+expect:
+  - writes.lost == 0
+  - guest.holder == host2 or writes.added-faults > 0   # Only a fault that is listed after the workload excuses a failed move.
 report: [guest.holder, guest.migration.outcome, guest.migration.downtime, writes.longest-gap]

@@ -48,33 +48,10 @@ cat >/tmp/guest/domain.xml <<END
 </domain>
 END
 
-cat >/tmp/guest/bridge.sh <<'END'
-address=$(ip -o -4 address show eth0 | awk '{ print $4 }')
-ip link add br0 address "$(cat /sys/class/net/eth0/address)" type bridge mcast_snooping 0
-ip address flush eth0
-ip link set eth0 master br0
-ip address add "$address" dev br0
-ip link set br0 up
-# Under load, poll the NIC every 200 us, as a real NIC moderates its interrupts. One for each frame is costly.
-echo 2 >/sys/class/net/eth0/napi_defer_hard_irqs
-echo 200000 >/sys/class/net/eth0/gro_flush_timeout
-END
-
-cat >/tmp/guest/bridge.service <<END
-[Unit]
-DefaultDependencies=no
-Before=sysinit.target network-online.target
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=sh -e /srv/guest/bridge.sh
-[Install]
-WantedBy=sysinit.target
-END
-
 for host in host1 host2; do
     echo "configuring $host"
     scp -qr /tmp/guest $host:/srv/
+    ssh $host sh <kvm-bridge.sh
     # shellcheck disable=SC2087
     ssh $host sh -e <<END
 iscsiadm -m node -T iqn.2010-01.example.orrery:array -p array-san:3260 -o new
@@ -87,7 +64,7 @@ echo 'file_lockspace_dir = "/var/lib/libvirt/images"' >>/etc/libvirt/qemu-lockd.
 # This has libvirt probe QEMU now, and keep the result for all runs.
 virsh domcapabilities --virttype kvm >/dev/null
 printf '%s\n' 'lock_manager = "lockd"' 'remember_owner = 0' >>/etc/libvirt/qemu.conf
-systemctl -q --no-reload enable libvirtd-tcp.socket /srv/guest/bridge.service
+systemctl -q --no-reload enable libvirtd-tcp.socket
 systemctl -q --no-reload mask $unused nfs-server
 END
 done

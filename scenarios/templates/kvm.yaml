@@ -28,7 +28,7 @@ images:
              nfs-kernel-server, iproute2, linux-image-cloud-amd64, tiny-initramfs, python3-minimal]
     modules: [iscsi_tcp, bridge, tun, vhost_net, nfsv4, nfsd]
     files: [{from: kvm-restart.sh, to: /kvm-restart.sh}, {from: kvm-client.sh, to: /kvm-client.sh}]
-prepare: {from: client, script: kvm-set-up.sh, files: [kvm-guest.py, kvm-pack-guest.sh]}
+prepare: {from: client, script: kvm-set-up.sh, files: [kvm-guest.py, kvm-pack-guest.sh, kvm-bridge.sh]}
 resources:
   guest: {domain: guest, survives: 2min}   # It never runs twice or crashes, and is lost only with its host.
 vms:
@@ -76,5 +76,7 @@ timeline:
         exit 1
       timeout: 10min
 end: {when: writes.end, at-most: 15min}
-expect: [writes.lost == 0]
-report: [guest.migration.outcome, guest.migration.downtime, guest.migration.total-time]
+expect:
+  - writes.lost == 0
+  - (guest.holder == host2 and guest.migration.outcome == succeeded) or writes.added-faults > 0   # Only a fault excuses a failed move.
+report: [guest.migration.outcome, guest.migration.downtime, guest.migration.total-time, guest.migration.pages-compared]
