@@ -8,6 +8,7 @@ It answers lines on TCP port 7000:
 
 A hypervisor logs the writes of the processor, of a disk and of a NIC in three different ways. So Memory, Log and Stream
 each have pages that only one of the three writes. Each page is checked before it is written again.
+Edges writes to the ends of the RAM, which only Orrery's comparison of all pages checks.
 After a wrong page, the program tells its clients "lost write: ..." and ends, and Linux then panics.
 It imports only modules that are built into Python.
 """
@@ -20,6 +21,7 @@ import time
 
 PAGE_BYTES = 4096  # This is also the size of a block of the log.
 WORD_BYTES = 8
+MIB = 2**20
 ZEROS = bytes(PAGE_BYTES)
 
 MEMORY_PAGES = 4096
@@ -195,10 +197,41 @@ class Stream:
         self.offset += len(found)
 
 
+class Edges:
+    """Writes to the first page of the RAM, to the first above 1 MiB, and to the last.
+
+    These pages have the first and the last bits of KVM's dirty bitmaps. Linux never writes to them, because the firmware
+    or the kernel's option `memmap` has reserved them.
+    """
+
+    def __init__(self, memory_map: str) -> None:
+        """Takes the text of /proc/iomem, and leaves out a page that is not reserved there."""
+        self.page_ends: list[int] = []
+        self.writes = 0
+        ram_end = 0
+        for line in memory_map.splitlines():
+            addresses, _, kind = line.partition(" : ")
+            start, last = (int(address, 16) for address in addresses.split("-"))
+            if kind == "System RAM":
+                ram_end = last + 1
+            elif kind == "Reserved":
+                self.page_ends += [page + PAGE_BYTES for page in (0, MIB) if start <= page < last]
+                if start == ram_end > MIB:
+                    self.page_ends.append(last + 1)
+
+    def write(self) -> None:
+        """Changes the last word of the next page. That needs a mapping of /dev/mem, which BusyBox makes."""
+        if self.page_ends:
+            self.writes += 1
+            address = self.page_ends[self.writes % len(self.page_ends)] - WORD_BYTES
+            os.waitpid(os.posix_spawn("/busybox", ["busybox", "devmem", hex(address), "64", str(self.writes)], {}), 0)
+
+
 class Guest:
     """Serves the clients."""
 
-    def __init__(self, disk: int) -> None:
+    def __init__(self, disk: int, memory_map: str = "") -> None:
+        self.edges = Edges(memory_map)
         self.memory = Memory()
         self.log = Log(disk)
         self.stream: Stream | None = None
@@ -210,6 +243,7 @@ class Guest:
             case [b"add", value, pages]:
                 self.own_steps_left = OWN_STEPS
                 self.memory.visit(int(pages))
+                self.edges.write()
                 if self.stream is not None:
                     self.stream.check(STREAM_STEP_BYTES)
                 return b"OK\n" if self.log.append(value) else b"the log is full\n"
@@ -276,8 +310,11 @@ def listen(port: int) -> _socket.socket:
 
 
 def main() -> None:
+    with open("/proc/iomem", encoding="utf-8") as file:
+        memory_map = file.read()
+
     # With O_DIRECT, the disk writes straight into the program's pages.
-    guest = Guest(os.open("/dev/vda", os.O_RDWR | os.O_DSYNC | os.O_DIRECT))
+    guest = Guest(os.open("/dev/vda", os.O_RDWR | os.O_DSYNC | os.O_DIRECT), memory_map)
     try:
         guest.run()
     except LostWrite as lost:

@@ -61,6 +61,14 @@ class GuestTest(unittest.TestCase):
         client.sendall(PROGRAM["STREAM_TEXT"][1:])
         self.expect_loss("written by the NIC")
 
+    def test_only_reserved_edges_are_written(self) -> None:
+        low = "00000000-00000fff : Reserved\n00001000-0009fbff : System RAM\n0009fc00-0009ffff : Reserved\n"
+        high = "  01000000-01ffffff : Kernel code\n07fe0000-07ffffff : Reserved\nfffc0000-ffffffff : Reserved\n"
+        plain = "000f0000-000fffff : Reserved\n00100000-07fdffff : System RAM\n"
+        with_memmap = "000f0000-00100fff : Reserved\n00101000-07fdffff : System RAM\n"
+        self.assertEqual(PROGRAM["Edges"](low + plain + high).page_ends, [0x1000, 0x8000000])
+        self.assertEqual(PROGRAM["Edges"](low + with_memmap + high).page_ends, [0x1000, 0x101000, 0x8000000])
+
     def test_all_memory_goes_back_together(self) -> None:
         self.add(3)
         if os.fork() == 0:  # What the child writes reaches the disk, but not this memory.
