@@ -13,7 +13,8 @@ export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
 build_images kvm.yaml
 for mode in multifd auto-converge post-copy pre-copy; do
     expect_exit 0 "$orrery" run kvm.yaml --strict --cell mode=$mode --record move.orr --record-pages guest \
-        --set 'expect=[writes.lost == 0, guest.holder == host2, guest.migration.outcome == succeeded]'
+        --set 'expect=[writes.lost == 0, guest.holder == host2, guest.migration.outcome == succeeded,
+            guest.migration.pages-compared > 32000]'
 done
 expect_exit 0 "$orrery" export move.orr --what page.dirtied --jsonl -
 (($(wc -l <out) > 1000)) || fail "the map has only $(wc -l <out) dirty pages"
@@ -37,30 +38,45 @@ END
 expect_exit 1 "$orrery" run hole.yaml --cell mode=pre-copy
 expect_said 'writes lost 1 of'
 
-# loses-writes.c plants bugs in the source's QEMU, and the guest says which kind of page it has lost.
-expect_exit 0 gcc -shared -fPIC -O1 -o loses-writes.so "$root/tests/data/software/loses-writes.c"
-cat >planted.yaml <<'END'
+# A migration that fails without a fault fails the run.
+expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set 'timeline.1.exec.run=exit 1'
+expect_said 'guest.holder == host2'
+
+# loses-writes.c plants bugs in the source's QEMU. The oracle `memory` names a page for each.
+run_with_bug() { # STATUS BUG [SETUP]
+    cat >bug.yaml <<END
 extends: kvm.yaml
-images:
-  host:
-    files:
-      - {from: kvm-restart.sh, to: /kvm-restart.sh}
-      - {from: kvm-client.sh, to: /kvm-client.sh}
-      - {from: loses-writes.so, to: /loses-writes.so}
-      - {to: /etc/ld.so.preload, text: /loses-writes.so}
+vms: {host1..host2: {guest: {services: {restart: {setup: "$install_bugs; ${3:-true}"}}}}}
+timeline: [{when: writes.start, delay: 100ms, exec: {vm: host1, run: echo $2 >/run/bug}}]
+end: {at-most: 14s}
 END
-build_images planted.yaml
-run_with_bug() { # STATUS BUG
-    printf '%s\n' 'extends: planted.yaml' 'end: {at-most: 14s}' \
-        "timeline: [{when: writes.start, delay: 100ms, exec: {vm: host1, run: echo $2 >/run/bug}}]" >bug.yaml
     expect_exit "$1" "$orrery" run bug.yaml --cell mode=pre-copy
 }
-expect_lost_page() { # BUG PATTERN
-    run_with_bug 5 "$1"
-    grep -qE "FAILED +.* is intact +\"$2: expected " out || fail "$1: no page is named: $(<out)"
+expect_lost_page() { # BUG [SETUP]
+    run_with_bug 5 "$@"
+    tr -s ' \n' ' ' <out | grep -qE 'guest lost [0-9]+ pages? on its way from host1 to host2; page [0-9]+: ' ||
+        fail "$1: the oracle names no page: $(<out)"
 }
+expect_guest_to_name() { # PATTERN
+    grep -qE "FAILED +.* is intact +\"$1: expected " out || fail "the guest does not name '$1': $(<out)"
+}
+install_bugs=$("$root/tests/data/software/install-bugs.sh") || fail 'the planted bugs do not compile'
 run_with_bug 0 none
-expect_lost_page zero-page 'page [0-9]+, written by the processor'
-expect_lost_page disk-page 'page [0-9]+, written by the disk'
-expect_lost_page vhost-log 'a page written by the NIC'
-run_with_bug 5 empty-log # Linux crashes before the guest can name a page.
+for bug in empty-log last-word last-log last-round; do
+    expect_lost_page $bug
+done
+
+# The guest also says which kind of page it has lost, if Linux survives the loss.
+expect_lost_page zero-page
+expect_guest_to_name 'page [0-9]+, written by the processor'
+expect_lost_page disk-page
+expect_guest_to_name 'page [0-9]+, written by the disk'
+expect_lost_page vhost-log
+expect_guest_to_name 'a page written by the NIC'
+
+# These two need another start: with a changed kvm.ko, and with the dirty ring, which the template does not use.
+expect_lost_page none 'cd /lib/modules/*/kernel/arch/x86/kvm && python3 -S /omit-flush.py kvm.ko /run/kvm.ko &&
+    rmmod kvm_amd kvm && insmod /run/kvm.ko && insmod kvm-amd.ko'
+use_ring="sed -i 's|<acpi/>|&<kvm><dirty-ring state=\\\"on\\\" size=\\\"1024\\\"/></kvm>|' /srv/guest/domain.xml"
+run_with_bug 0 none "$use_ring"
+expect_lost_page ring-entry "$use_ring"

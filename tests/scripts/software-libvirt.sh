@@ -10,7 +10,7 @@ cd "$scratch" || exit 1
 both=$root/scenarios/software/libvirt-both.yaml
 expect_exit 0 "$orrery" new libvirt
 build_images libvirt.yaml "$both"
-expect_exit 0 "$orrery" run libvirt.yaml --cell disk=exclusive --record move.orr \
+expect_exit 0 "$orrery" run libvirt.yaml --cell disk=exclusive --strict --record move.orr \
     --set 'expect=[move.status == 0, guest.holder == host2, guest.migration.outcome == succeeded, guest.migration.pages-sent > 1280]'
 expect_exit 0 "$orrery" export move.orr --what sample.link --jsonl -
 jq -se '(map(.migration_bytes) | add) > (map(.clients_bytes) | add)' out >/dev/null || fail 'the traffic does not count as migration'
@@ -42,6 +42,7 @@ build_images planted.yaml
 expect_exit 0 "$orrery" run planted.yaml --cell disk=exclusive,bug=none --set 'expect=[guest.holder == host2]'
 expect_exit 5 "$orrery" run planted.yaml --cell disk=exclusive,bug=empty-log
 grep -qE 'FAILED +.* is intact +"page [0-9]+: expected ' out || fail "no page is named: $(<out)"
+expect_said 'guest lost'
 
 # A QEMU that no longer answers has not survived, unless it goes on in time.
 cat >hangs.yaml <<'END'

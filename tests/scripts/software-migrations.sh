@@ -155,7 +155,8 @@ done
 # QEMU also runs a guest that hangs, so something else has to check the guest.
 expect_exit 4 "$orrery" run crashes.yaml --cell then=wakes --strict
 expect_said unchecked-guest/inner
-expect_exit 0 "$orrery" run crashes.yaml --cell then=wakes --strict --set 'vms.a1..a2.guest.healthy=exit 0'
+expect_exit 4 "$orrery" run crashes.yaml --cell then=wakes --strict --set 'vms.a1..a2.guest.healthy=exit 0'
+expect_said 'no output of it'
 
 # A guest on a bridge has to answer the check. Here a1 plays that guest, with another MAC address.
 cat >bridged.yaml <<'END'
@@ -221,3 +222,15 @@ done
 expect_exit 0 "$orrery" run crashes.yaml --cell then=quits
 ! grep -q panicked out || fail "an announced end counts as a crash: $(<out)"
 expect_exit 0 "$orrery" run killed.yaml --strict
+
+# A workload counts the faults that are listed after it, as soon as they begin.
+cat >added.yaml <<'END'
+extends: world.yaml
+timeline:
+  - {when: w.start, fault: {link: node3/lan, loss: 100%, for: 1ms}}
+  - {when: a1.ready, workload: {vm: a1, every: 100ms, for: 500ms, add: "echo {value} >>/run/set", list: cat /run/set}, as: w}
+  - {when: w.start, delay: 200ms, fault: {link: node3/lan, loss: 100%, for: 1ms}, as: added}
+  - {when: w.added-faults == 1, exec: {vm: a2, run: . /say; hold holds}, as: noticed}
+expect: [w.added-faults == 1, noticed.start == added.start]
+END
+expect_exit 0 "$orrery" run added.yaml

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The template `qemu` migrates in each mode, and its guest names a page that a planted bug has lost.
+# The template `qemu` migrates in each mode, and both the oracle `memory` and the guest name a page that a planted bug has lost.
 # One set of faults tells each of QEMU's known bugs from its control.
 # The guest that runs twice is the subject of tutorial-qemu.sh.
 # shellcheck source=tests/lib/tools/script-test.sh
@@ -19,14 +19,15 @@ build_images qemu.yaml
 
 # Under KVM the guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
 expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
-    guest.migration.outcome == succeeded, guest.migration.rounds > 1, guest.migration.pages-sent > 64, guest.migration.downtime > 0s]'
+    guest.migration.outcome == succeeded, guest.migration.rounds > 1, guest.migration.pages-sent > 64, guest.migration.downtime > 0s,
+    guest.migration.pages-compared > 1000]'
 
 # loses-writes.c plants all bugs but one in QEMU, and omit-flush.py plants `no-flush` in KVM.
 expect_exit 0 gcc -shared -fPIC -O1 -o loses-writes.so "$root/tests/data/software/loses-writes.c"
 cp "$root/tests/data/software/omit-flush.py" .
 cat >planted.yaml <<'END'
 extends: qemu.yaml
-vary: {bug: [none, empty-log, no-flush, last-word, zero-page, last-log, last-round, ring-entry]}
+vary: {bug: [none, empty-log, no-flush, last-word, zero-page, last-log, last-round, ring-entry, late-bit, late-page]}
 images:
   host:
     files:
@@ -47,8 +48,13 @@ vms:
                 rmmod kvm_amd kvm && insmod /run/kvm.ko && insmod kvm-amd.ko
 END
 build_images planted.yaml
+expect_oracle_to_name_page() { # FILE CELL SEED
+    expect_exit 5 "$orrery" run "$1" --cell "$2" --seed "$3"
+    tr -s ' \n' ' ' <out | grep -qE 'guest lost [0-9]+ pages? on its way from host1 to host2; page [0-9]+: ' ||
+        fail "$*: the oracle names no page: $(<out)"
+}
 expect_lost_page() { # FILE BUG SEED
-    expect_exit 5 "$orrery" run "$1" --cell "mode=pre-copy,bug=$2" --seed "$3"
+    expect_oracle_to_name_page "$1" "mode=pre-copy,bug=$2" "$3"
     grep -qE 'FAILED +.*memory is intact +"page [0-9]+: expected ' out || fail "$*: no page is named: $(<out)"
 }
 expect_lost_page planted.yaml empty-log 1
@@ -57,9 +63,11 @@ expect_lost_page planted.yaml zero-page 1
 # Another hypervisor reports its own migration, and loses writes without its final round.
 own=$root/scenarios/software/own-hypervisor.yaml
 build_images "$own"
-expect_exit 0 "$orrery" run "$own" --cell final=true --set 'expect=[guest.holder == host2, guest.migration.pages-sent == 17]'
+expect_exit 0 "$orrery" run "$own" --cell final=true --set 'expect=[guest.holder == host2, guest.migration.pages-sent == 17,
+    guest.migration.pages-compared == 17]'
 expect_exit 5 "$orrery" run "$own" --cell final=false
 expect_said 'memory is intact'
+expect_said 'guest lost 1 page'
 
 is_long 'the other planted bugs and modes, and the known bugs in a second image' || exit 0
 sed 's/-accel kvm/&,dirty-ring-size=1024/' qemu.yaml >qemu-ring.yaml
@@ -74,10 +82,40 @@ for seed in 1 2 3; do
     done
 done
 
+# Post-copy is compared at the switch, and then page by page.
+for bug in late-bit late-page; do
+    expect_oracle_to_name_page planted.yaml mode=post-copy,bug=$bug 1
+done
+
 # The guest of earlier templates also notices the empty log.
 sed 's/mixed=1 pages=64/pages=64 pause=20/' qemu.yaml >qemu-plain.yaml
 sed 's/^extends: qemu/&-plain/' planted.yaml >plain.yaml
 expect_lost_page plain.yaml empty-log 1
+
+# A check that succeeds shows that an observed guest works only if its QEMU passes on output of it.
+{
+    sed -n '/^networks:/,/^resources:/p' qemu.yaml | sed 's/{guest: {}}/{guest: {domain: guest, survives: 1s}}/'
+    cat <<'END'
+vary: {console: [stdio, "null"]}
+vms:
+  host1:
+    node: node1
+    memory: 256MiB
+    guest:
+      image: host
+      kvm: true
+      healthy: exit 0
+      services:
+        qemu:
+          run: >
+            exec qemu-system-x86_64 -name guest -accel kvm -nodefaults -display none -m 4104k
+            -kernel /checker -append "mixed=1 pages=64" -serial $console
+end: {at: 3s}
+END
+} >output.yaml
+expect_exit 0 "$orrery" run output.yaml --cell console=stdio --strict
+expect_exit 4 "$orrery" run output.yaml --cell console=null --strict
+expect_said 'no output of it'
 
 # The manager fails a guest whose number does not rise. Here it reads only the first digit, which is 1 from sweep 10 to 19.
 sed 's/COUNTER: .*/COUNTER: sweep ([0-9])/; s/{when: each(host\*.ready),/& delay: 2s,/' qemu.yaml >counter.yaml
@@ -85,7 +123,8 @@ expect_exit 5 "$orrery" run counter.yaml --cell mode=pre-copy
 expect_said '1 at the source, then 1'
 
 build_images "$root/scenarios/software/qemu-order.yaml"
-expect_exit 0 "$orrery" run qemu.yaml --jobs 1 --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded]'
+expect_exit 0 "$orrery" run qemu.yaml --jobs 1 \
+    --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded, guest.migration.pages-compared > 64]'
 
 # A QEMU that exits has lost the guest, unless its service or its host ends with it.
 during_pre_copy() { # STATUS ACTION

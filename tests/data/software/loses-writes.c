@@ -8,8 +8,11 @@
  *     zero-page    The log lacks the pages that have become zero.
  *     last-round   Once the guest has stopped, a page is sent as it was sent before.
  *     disk-page    A page is sent without what the disk has written to it during the migration.
- *     vhost-log    vhost does not log the buffers that it fills. */
+ *     vhost-log    vhost does not log the buffers that it fills.
+ *     late-bit     The destination of a post-copy changes one bit of one page.
+ *     late-page    The destination of a post-copy omits one page. */
 #include <linux/kvm.h>
+#include <linux/userfaultfd.h>
 #include <linux/vhost.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -25,6 +28,7 @@
 #define SLOTS           64U
 #define RAM_BYTES_MAX   (128U << 20)
 #define LOST_RING_ENTRY 60U /* By then, QEMU has sent its page in the first round. */
+#define WRONG_COPY      20U /* The page of a post-copy that `late-bit` and `late-page` strike. */
 
 static char bug[32];
 static struct kvm_userspace_memory_region slots[SLOTS];
@@ -125,6 +129,21 @@ static void drop_ring_entry(int processor)
     }
 }
 
+static bool is_wrong_copy(void)
+{
+    static unsigned copies;
+    return ++copies == WRONG_COPY;
+}
+
+/* Returns whether the bug answers a request without KVM or userfaultfd. */
+static bool is_omitted(unsigned request)
+{
+    if (request == KVM_GET_DIRTY_LOG) {
+        return is_bug("empty-log") || (is_bug("last-log") && has_stopped);
+    }
+    return request == UFFDIO_COPY && is_bug("late-page") && is_wrong_copy();
+}
+
 int ioctl(int file, unsigned long long_request, void *argument)
 {
     const unsigned request = (unsigned)long_request;
@@ -140,9 +159,11 @@ int ioctl(int file, unsigned long long_request, void *argument)
         *(uint64_t *)argument &= ~(UINT64_C(1) << VHOST_F_LOG_ALL);
     } else if (request == KVM_RUN || request == KVM_GET_REGS) {
         has_stopped = request == KVM_GET_REGS;
-    } else if (request == KVM_GET_DIRTY_LOG &&
-               (is_bug("empty-log") || (is_bug("last-log") && has_stopped))) {
+    } else if (is_omitted(request)) {
         return 0;
+    } else if (request == UFFDIO_COPY && is_bug("late-bit") && is_wrong_copy()) {
+        /* NOLINTNEXTLINE(performance-no-int-to-ptr): userfaultfd takes addresses as numbers. */
+        *(uint8_t *)((struct uffdio_copy *)argument)->src ^= 1;
     }
 
     const int result = (int)syscall(SYS_ioctl, file, long_request, argument);
