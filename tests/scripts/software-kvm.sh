@@ -39,7 +39,7 @@ expect_exit 1 "$orrery" run hole.yaml --cell mode=pre-copy
 expect_said 'writes lost 1 of'
 
 # A migration that fails without a fault fails the run.
-expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set 'timeline.1.exec.run=exit 1'
+expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set "timeline.1.exec.run=exit 1 \$options"
 expect_said 'guest.holder == host2'
 
 # loses-writes.c plants bugs in the source's QEMU. The oracle `memory` names a page for each.
