@@ -42,6 +42,7 @@ vms:
     guest:
       image: host
       kvm: true
+      nic: virtio-offload                   # It makes the copying cheaper to simulate.
       reboot-time: 10s
       healthy: {run: "grep 'cs:Connected.*UpToDate/UpToDate' /proc/drbd", timeout: 3min}
   master:

@@ -40,6 +40,7 @@ vms:
     guest:
       image: host
       kvm: true
+      nic: virtio-offload               # It makes the copying cheaper to simulate.
       services:
         libvirtd: {unit: libvirtd}
         restart: {run: sh /kvm-restart.sh, env: {CACHE: $cache}, ready: test -e /run/guest-answers}
