@@ -177,9 +177,10 @@ struct order {
     const struct boot_options *boot;
 };
 
-/* Boots the guest on a private board and writes the saved boot. Writes nothing if the guest
- * cannot have one (S3). */
-static void make(const void *context, struct state_writer *out)
+/* Boots the guest on a private board. It writes the saved boot to `out`, unless the guest cannot have one
+ * (S3), and the console's text to `printed`. Either may be NULL. Returns like saved_boot_try. */
+static bool boot_privately(const struct order *order, struct state_writer *out,
+                           struct state_writer *printed)
 {
     static const struct board_ports ports = {.send = on_send,
                                              .disk = on_disk,
@@ -188,7 +189,6 @@ static void make(const void *context, struct state_writer *out)
                                              .exit = on_end,
                                              .channel = on_call};
 
-    const struct order *order = context;
     struct board_options options = *order->options;
     struct maker *m = checked_calloc(1, sizeof *m);
     const uint64_t draws = chance_draws();
@@ -218,8 +218,12 @@ static void make(const void *context, struct state_writer *out)
 
     m->board = board_new(&options);
     state_writer_init(&m->printed);
-    if (run_to_call(m)) {
+    if (run_to_call(m) && out != NULL) {
         save(m, options.memory, out);
+    }
+    const bool lives = m->has_arrived || m->has_strayed;
+    for (size_t i = 0; printed != NULL && i + 1 < m->printed.length; i += 2) {
+        state_put_u8(printed, m->printed.bytes[i + 1]);
     }
 
     state_writer_close(&m->printed);
@@ -229,6 +233,18 @@ static void make(const void *context, struct state_writer *out)
     page_pool_close(m->pages);
     free(m);
     chance_count(draws - chance_draws()); /* A run counts no draw of a boot that it makes (S1). */
+    return lives;
+}
+
+static void make(const void *context, struct state_writer *out)
+{
+    (void)boot_privately(context, out, NULL);
+}
+
+bool saved_boot_try(const struct board_options *options, const struct boot_options *boot,
+                    struct state_writer *printed)
+{
+    return boot_privately(&(struct order){options, boot}, NULL, printed);
 }
 
 struct content_hash saved_boot_key(const struct board_options *o, const struct boot_options *boot)

@@ -21,6 +21,11 @@
  * and for the files that the program adds to an image. */
 struct content_hash saved_boot_key(const struct board_options *o, const struct boot_options *boot);
 
+/* Runs the part of a boot that would be saved, and appends its console output to `printed`. Returns false if the guest
+ * stops, resets or hangs before the end of that part. Of `options->memory` only the size counts. */
+bool saved_boot_try(const struct board_options *options, const struct boot_options *boot,
+                    struct state_writer *printed);
+
 /* Resumes a saved boot on a new `board` that was made with `options`, and replays the guest's
  * output to the console. Returns false, with nothing changed, if the board has to boot by
  * itself, as boards with a balloon or SCSI controllers do. */
