@@ -234,12 +234,18 @@ header_number() { # VMLINUZ OFFSET BYTES; see Linux's Documentation/x86/boot.rst
 # The kernel lies compressed in its own loader, from payload_offset behind the real-mode sectors on.
 unpack_kernel() { # VMLINUZ VMLINUX
     local at=$((($(header_number "$1" 0x1f1 1) + 1) * 512 + $(header_number "$1" 0x248 4)))
-    if [[ $(header_number "$1" "$at" 4) == $((0x184c2102)) ]]; then # its last four bytes are the unpacked size
-        type -P lz4 >/dev/null || fail "there is no lz4, which the kernel is packed with"
-        lz4 -dc < <(tail -c "+$((at + 1))" "$1" | head -c "$(($(header_number "$1" 0x24c 4) - 4))") >"$2" || fail "cannot unpack $1"
-    else
-        xz -dc --single-stream < <(tail -c "+$((at + 1))" "$1") >"$2" || fail "the payload of $1 is neither xz nor LZ4"
-    fi
+    local bytes=$(($(header_number "$1" 0x24c 4) - 4)) program # The last four bytes are the unpacked size.
+    case $(od -An -t x1 -j "$at" -N 2 "$1" 2>/dev/null) in
+    ' 02 21') program=lz4 ;;
+    ' 1f 8b') program=gzip bytes=$((bytes + 4)) ;; # That size is a part of gzip's format.
+    ' 28 b5') program=zstd ;;
+    ' 42 5a') program=bzip2 ;;
+    ' 5d 00' | ' fd 37') program=xz ;;
+    ' 89 4c') program=lzop ;;
+    *) fail "cannot unpack $1, which is cut short or has an unknown compression" ;;
+    esac
+    type -P $program >/dev/null || fail "there is no $program, which the kernel is packed with"
+    $program -dc < <(tail -c "+$((at + 1))" "$1" | head -c "$bytes") >"$2" || fail "cannot unpack $1"
 }
 
 # The same files make the same bytes. It is not compressed, for the guest would spend its time on that.
