@@ -30,6 +30,9 @@ enum guest_observation {
     GUEST_USED_EARLY_NETWORK, /* The named unit needs the network, and has not waited for it. */
     /* The guest has bridged a unicast frame while its QEMU ran the named resource. */
     GUEST_BRIDGED_FRAME,
+    GUEST_UNREAD_KERNEL, /* The guest's kernel cannot be read, because it lacks the named option or field. */
+    GUEST_LACKS_TRAP, /* A call was to fail, but the kernel lacks the named function. */
+    GUEST_NEWER_KERNEL, /* The kernel has the named version, which is newer than any that Orrery knows. */
     GUEST_OBSERVATIONS
 };
 

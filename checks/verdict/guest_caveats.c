@@ -72,6 +72,23 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
                    "network-online.target (see its Wants= and After=)",
                    seen->name, vm);
         return CAVEAT_EARLY_NETWORK;
+    case GUEST_UNREAD_KERNEL:
+        report_add(clause,
+                   "the kernel of %s lacks %s, so Orrery sees none of its calls, threads and "
+                   "unsynced files, and has no profile",
+                   vm, seen->name);
+        return CAVEAT_UNREAD_KERNEL;
+    case GUEST_LACKS_TRAP:
+        report_add(clause,
+                   "a call in %s could not be made to fail, because its kernel has no function %s",
+                   vm, seen->name);
+        return CAVEAT_UNREAD_KERNEL;
+    case GUEST_NEWER_KERNEL:
+        report_add(clause,
+                   "%s runs Linux %s, which is newer than Orrery, so its calls, threads and "
+                   "unsynced files may be misread",
+                   vm, seen->name);
+        return CAVEAT_UNREAD_KERNEL;
     case GUEST_TALKS:
     case GUEST_BRIDGED_FRAME:
     case GUEST_ONLY_SERVES:

@@ -49,6 +49,7 @@ static bool concerns_search(enum caveat_kind kind)
     case CAVEAT_EARLY_NETWORK:
     case CAVEAT_DROPPED_FRAMES:
     case CAVEAT_MISSING_MODULE:
+    case CAVEAT_UNREAD_KERNEL:
     case CAVEAT_SKIPPED_CHECKUP:
     case CAVEAT_NEEDS_RESTART:
         return true;

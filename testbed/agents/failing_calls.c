@@ -187,7 +187,10 @@ void failing_calls_set_trap(struct agent *agent, const struct running_thread *th
     }
 
     const uint32_t slot = take_slot(all);
-    linux_change_set_trap(thread, operation, slot);
+    const char *lacking = linux_change_set_trap(thread, operation, slot);
+    if (lacking != NULL) {
+        agent_observe(agent, GUEST_LACKS_TRAP, lacking);
+    }
     trapped.stack = thread->on->orders->detour.stack;
     all->traps[slot] = trapped;
     all->open_count += trapped.stack != 0;
@@ -256,7 +259,6 @@ static bool can_fail_by_write(struct agent *agent, const struct trapped_call *ca
         }
     }
     return file_operation_class(change->operation) == CALLS_SYNC &&
-           change->kernel->symbols[LINUX_PAGE_ARRAY] != 0 &&
            agent_has_dirty_data(agent, change->on->memory, &call->file.inode);
 }
 

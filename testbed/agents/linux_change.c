@@ -36,8 +36,8 @@ bool linux_change_file(const struct running_thread *thread, struct linux_file *o
     return linux_thread_volume(thread, path) != 0;
 }
 
-void linux_change_set_trap(const struct running_thread *thread, enum file_operation operation,
-                           uint64_t tag)
+const char *linux_change_set_trap(const struct running_thread *thread,
+                                  enum file_operation operation, uint64_t tag)
 {
     static const enum linux_symbol functions[] = {
         [FILE_OP_WRITE] = LINUX_WRITE,       [FILE_OP_WRITE_VECTOR] = LINUX_WRITE_VECTOR,
@@ -51,9 +51,10 @@ void linux_change_set_trap(const struct running_thread *thread, enum file_operat
     thread->on->orders->detour =
         (struct x86_detour){.trap = function != 0 ? X86_TRAP_SET : X86_TRAP_NONE,
                             .stack = linux_thread_stack(thread),
-                            .stack_bytes = LINUX_STACK_BYTES,
+                            .stack_bytes = kernel->stack_bytes,
                             .function = function,
                             .arguments = {tag}};
+    return function == 0 ? linux_kernel_symbol_name(functions[operation]) : NULL;
 }
 
 /* Linux asks whether a file may be created before it knows that the file is missing. Only then does it

@@ -28,10 +28,10 @@ struct linux_change {
 /* Describes the descriptor of the call that the thread is about to make. Returns false unless it is
  * a file or folder on a disk. */
 bool linux_change_file(const struct running_thread *thread, struct linux_file *out);
-/* Sets the trap for that call, with `tag` as its first argument. It does nothing in a kernel that
- * lacks the function. */
-void linux_change_set_trap(const struct running_thread *thread, enum file_operation operation,
-                           uint64_t tag);
+/* Sets the trap for that call, with `tag` as its first argument. Returns NULL, or the name of the
+ * function if the kernel lacks it. */
+const char *linux_change_set_trap(const struct running_thread *thread,
+                                  enum file_operation operation, uint64_t tag);
 
 /* At X86_TAP_TRAPPED, moves a trap that precedes the change to the next function. Returns whether it did. */
 bool linux_change_move_trap(const struct linux_kernel *kernel, const struct x86_thread *on);

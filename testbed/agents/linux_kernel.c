@@ -4,11 +4,20 @@
 #include "sim/basics.h"
 
 #include <linux/btf.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define TABLE_BYTES_MAX (32U << 20)
 #define NESTING_MAX     8U
+
+/* Constants of Linux on x86-64. */
+#define STACK_BYTES      16384U                       /* KASAN doubles it. */
+#define FIXED_DIRECT_MAP UINT64_C(0xffff888000000000) /* It holds without page_offset_base. */
+/* From this version on, x86 has the thread flags of <asm-generic/thread_info_tif.h>. */
+#define GENERIC_FLAGS_VERSION LINUX_VERSION(6, 18)
+/* Some versions have `current_task` as the first member of this per-CPU struct. */
+#define HOT_DATA "pcpu_hot"
 
 static const char *const symbol_names[LINUX_SYMBOLS] = {
     [LINUX_SEND_SIGNAL] = "send_signal_locked",
@@ -31,9 +40,12 @@ static const char *const symbol_names[LINUX_SYMBOLS] = {
     [LINUX_MAY_CREATE] = "security_inode_create",
     [LINUX_MAY_MAKE_FOLDER] = "security_inode_mkdir",
     [LINUX_MAY_RENAME] = "security_inode_rename",
-    [LINUX_PAGE_ARRAY] = "vmemmap_base",
+    [LINUX_SECTIONS] = "mem_section",
+    [LINUX_ALLOWED_GFP] = "gfp_allowed_mask",
 };
 
+/* A path without a member stands for the size of its struct. Of several paths with blanks between them,
+ * the first counts that the kernel has. */
 static const char *const field_paths[LINUX_FIELDS] = {
     [TASK_FLAGS] = "task_struct.thread_info.flags",
     [TASK_STACK] = "task_struct.stack",
@@ -43,14 +55,15 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [TASK_NAME] = "task_struct.comm",
     [TASK_LEADER] = "task_struct.group_leader",
     [TASK_START] = "task_struct.start_time",
-    [TASK_CANARY] = "task_struct.stack_canary",
+    [TASK_CANARY] = "task_struct.stack_canary task_struct.start_time",
     [TASK_EXECS] = "task_struct.self_exec_id",
     [TASK_PROCESS_FLAGS] = "task_struct.flags",
     [TASK_MEMORY] = "task_struct.mm",
     [TASK_GROUP] = "task_struct.signal",
     [TASK_FS_BASE] = "task_struct.thread.fsbase",
     [TASK_GS_BASE] = "task_struct.thread.gsbase",
-    [TASK_FLOATS] = "task_struct.thread.fpu.fpstate",
+    [TASK_FLOATS] = "fpu.fpstate",
+    [TASK_BYTES] = "task_struct",
     [THREAD_GROUP_FLAGS] = "signal_struct.flags",
     [THREAD_GROUP_LIVE] = "signal_struct.live",
     [THREAD_GROUP_THREADS] = "signal_struct.thread_head",
@@ -64,7 +77,7 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [CGROUPS_DEFAULT] = "css_set.dfl_cgrp",
     [CGROUP_NODE] = "cgroup.kn",
     [KERNFS_NAME] = "kernfs_node.name",
-    [KERNFS_PARENT] = "kernfs_node.parent",
+    [KERNFS_PARENT] = "kernfs_node.parent kernfs_node.__parent",
     [FOLDERS_CURRENT] = "fs_struct.pwd",
     [FILES_TABLE] = "files_struct.fdt",
     [FDTABLE_SIZE] = "fdtable.max_fds",
@@ -75,7 +88,7 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [PATH_MOUNT] = "path.mnt",
     [PATH_ENTRY] = "path.dentry",
     [DENTRY_PARENT] = "dentry.d_parent",
-    [DENTRY_NAME] = "dentry.d_name.name",
+    [DENTRY_NAME] = "dentry.d_name.name dentry.__d_name.name",
     [MOUNT_PUBLIC] = "mount.mnt",
     [MOUNT_ROOT] = "mount.mnt.mnt_root",
     [MOUNT_PARENT] = "mount.mnt_parent",
@@ -102,21 +115,32 @@ static const char *const field_paths[LINUX_FIELDS] = {
     [INODE_METHODS] = "inode.i_op",
     [METHODS_CREATE] = "inode_operations.create",
     [DENTRY_INODE] = "dentry.d_inode",
-    [DENTRY_ALIAS] = "dentry.d_u.d_alias",
+    [DENTRY_ALIAS] = "dentry.d_u.d_alias dentry.d_alias",
     [VOLUME_NAME] = "super_block.s_id",
     [XARRAY_SHIFT] = "xa_node.shift",
     [XARRAY_SLOTS] = "xa_node.slots",
     [XARRAY_MARKS] = "xa_node.marks",
     [INODE_CACHE] = "inode.i_data",
     [PAGE_CACHE] = "page.mapping",
-    [PAGE_HEAD] = "page.compound_head",
+    [PAGE_HEAD] = "page.compound_head page.compound_info",
+    [PAGE_STRUCT_BYTES] = "page",
+    [SECTION_PAGES] = "mem_section.section_mem_map",
+    [SECTION_BYTES] = "mem_section",
+    [FILE_CACHE] = "file.f_mapping",
     [EXT4_JOURNAL] = "ext4_sb_info.s_journal",
     [JOURNAL_RUNNING] = "journal_s.j_running_transaction",
     [JOURNAL_NEXT] = "journal_s.j_transaction_sequence",
     [JOURNAL_COMMITTED] = "journal_s.j_commit_sequence",
     [MM_MAPPINGS] = "mm_struct.mm_mt.ma_root",
     [MAPPING_FILE] = "vm_area_struct.vm_file",
+    [TASK_OWN_FLOATS] = "task_struct.thread.fpu",
+    [TASK_KASAN_DEPTH] = "task_struct.kasan_depth",
 };
+
+const char *linux_kernel_symbol_name(enum linux_symbol symbol)
+{
+    return symbol_names[symbol];
+}
 
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address)
 {
@@ -161,21 +185,51 @@ static bool may_be_wanted(const char *name)
             return true;
         }
     }
-    return false;
+    return strncmp(name, HOT_DATA, 2) == 0;
+}
+
+/* The table kallsyms_offsets, with an entry of 32 bits for each symbol. */
+struct symbol_offsets {
+    uint64_t address;
+    uint64_t base; /* If it is 0, each entry counts from its own address. */
+    /* Negative entries count downwards from below the base, and the others are offsets of per-CPU data. */
+    bool has_absolute_entries;
+};
+
+static struct symbol_offsets find_offsets(const struct guest_mmu *memory, const char *notes,
+                                          uint32_t count)
+{
+    const uint64_t address = noted(notes, "(kallsyms_offsets)=");
+    const uint64_t base_at = noted(notes, "(kallsyms_relative_base)=");
+    const int32_t last = (int32_t)linux_kernel_word(memory, address + (sizeof last * (count - 1)));
+    return (struct symbol_offsets){address, base_at != 0 ? linux_kernel_word(memory, base_at) : 0,
+                                   last < 0};
+}
+
+static uint64_t address_of(const struct guest_mmu *memory, struct symbol_offsets offsets,
+                           size_t symbol)
+{
+    const uint64_t entry = offsets.address + (sizeof(int32_t) * symbol);
+    const int64_t offset = (int32_t)linux_kernel_word(memory, entry);
+    if (offsets.base == 0) {
+        return entry + (uint64_t)offset;
+    }
+    if (!offsets.has_absolute_entries) {
+        return offsets.base + (uint64_t)offset;
+    }
+    return offset >= 0 ? (uint64_t)offset : offsets.base - 1 - (uint64_t)offset;
 }
 
 /* Looks up the wanted symbols in the kernel's kallsyms table. A name is stored as its length in
- * LEB128 followed by token numbers, and its first letter is the symbol's type. A non-negative
- * offset refers to per-CPU data. */
+ * LEB128 followed by token numbers, and its first letter is the symbol's type. */
 static void read_symbols(const struct guest_mmu *memory, const char *notes,
                          struct linux_kernel *out)
 {
-    uint64_t names = noted(notes, "(kallsyms_names)="),
-             offsets = noted(notes, "(kallsyms_offsets)=");
+    uint64_t names = noted(notes, "(kallsyms_names)=");
     uint64_t tokens = noted(notes, "(kallsyms_token_table)=") - names;
     uint64_t index = noted(notes, "(kallsyms_token_index)=") - names;
-    uint64_t base = linux_kernel_word(memory, noted(notes, "(kallsyms_relative_base)="));
     uint32_t count = (uint32_t)linux_kernel_word(memory, noted(notes, "(kallsyms_num_syms)="));
+    const struct symbol_offsets offsets = find_offsets(memory, notes, count);
     struct table table = copy_table(memory, names, names + index + (256 * sizeof(uint16_t)));
     for (size_t i = 0, at = 0; i < count && at < table.size; i++) {
         char name[32] = "";
@@ -194,9 +248,9 @@ static void read_symbols(const struct guest_mmu *memory, const char *notes,
         at += length;
 
         for (uint32_t k = 0; k < LINUX_SYMBOLS && length == 0; k++) {
-            if (strcmp(name + 1, symbol_names[k]) == 0) {
-                int64_t offset = (int32_t)linux_kernel_word(memory, offsets + (4 * i));
-                out->symbols[k] = offset >= 0 ? (uint64_t)offset : base - 1 - (uint64_t)offset;
+            if (strcmp(name + 1, symbol_names[k]) == 0 ||
+                (k == LINUX_CURRENT_TASK && strcmp(name + 1, HOT_DATA) == 0)) {
+                out->symbols[k] = address_of(memory, offsets, i);
             }
         }
     }
@@ -215,7 +269,12 @@ static void find_symbols(const struct guest_mmu *memory, struct linux_kernel *ou
         if (guest_peek_physical(memory, page, notes, sizeof start) &&
             strncmp(notes, start, strlen(start)) == 0 &&
             guest_peek_physical(memory, page, notes, MMU_PAGE_BYTES)) {
-            read_symbols(memory, notes, out);
+            char *end = NULL;
+            const uint32_t major = (uint32_t)strtoul(notes + strlen(start), &end, 10);
+            if (*end == '.') {
+                out->version = LINUX_VERSION(major, (uint32_t)strtoul(end + 1, NULL, 10));
+                read_symbols(memory, notes, out);
+            }
         }
     }
 }
@@ -294,38 +353,100 @@ static uint32_t offset_in(const struct types *types, uint32_t type, const char *
     return SIM_NONE;
 }
 
-/* Returns the byte offset of a field such as "task_struct.thread.fsbase", or SIM_NONE. */
+/* Returns the byte offset of a field such as "task_struct.thread.fsbase", the size of a struct such as
+ * "page", or SIM_NONE. */
 static uint32_t offset_of(const struct types *types, const char *path)
 {
     uint32_t offset = SIM_NONE;
     for (uint32_t type = 1; type < types->count && offset == SIM_NONE; type++) {
-        const char *rest =
-            behind_name(types, FIELD(types, types->places[type], btf_type, name_off), path);
-        offset = rest != NULL ? offset_in(types, type, rest, 0) : SIM_NONE;
+        const size_t at = types->places[type];
+        const char *rest = behind_name(types, FIELD(types, at, btf_type, name_off), path);
+        if (rest == NULL || BTF_INFO_KIND(FIELD(types, at, btf_type, info)) != BTF_KIND_STRUCT) {
+            continue;
+        }
+        offset = *rest != '\0' ? offset_in(types, type, rest, 0) : FIELD(types, at, btf_type, size);
     }
     return offset;
+}
+
+/* Works like offset_of for an entry of field_paths. */
+static uint32_t first_offset_of(const struct types *types, const char *paths)
+{
+    uint32_t offset = SIM_NONE;
+    char path[64];
+    for (int used = 0; offset == SIM_NONE && sscanf(paths, "%63s%n", path, &used) == 1;
+         paths += used) {
+        offset = offset_of(types, path);
+    }
+    return offset;
+}
+
+/* ---- the whole ---- */
+
+/* Returns the option or symbol that the kernel lacks, or NULL. */
+static const char *lacking_symbol(const struct linux_kernel *kernel)
+{
+    static const struct {
+        enum linux_symbol symbol;
+        const char *option;
+    } options[] = {{LINUX_EXIT, "CONFIG_KALLSYMS"},
+                   {LINUX_INIT_TASK, "CONFIG_KALLSYMS_ALL"},
+                   {LINUX_BTF, "CONFIG_DEBUG_INFO_BTF"},
+                   {LINUX_PER_CPU_OFFSETS, "CONFIG_SMP"}};
+    if (kernel->version == 0) {
+        return "CONFIG_PROC_KCORE"; /* It is the smallest option that brings VMCOREINFO. */
+    }
+    for (size_t i = 0; i < ARRAY_LENGTH(options); i++) {
+        if (kernel->symbols[options[i].symbol] == 0) {
+            return options[i].option;
+        }
+    }
+    for (uint32_t i = 0; i < LINUX_REQUIRED_SYMBOLS; i++) {
+        if (kernel->symbols[i] == 0) {
+            return symbol_names[i];
+        }
+    }
+    return NULL;
+}
+
+/* Sets what depends on the kernel's version and options. */
+static void derive_constants(const struct guest_mmu *memory, struct linux_kernel *kernel)
+{
+    uint32_t *fields = kernel->fields;
+    const bool has_generic_flags = kernel->version >= GENERIC_FLAGS_VERSION;
+    kernel->reschedule_flag = has_generic_flags ? 4 : 3;
+    kernel->load_floats_flag = has_generic_flags ? 19 : 14;
+    kernel->stack_bytes = fields[TASK_KASAN_DEPTH] != SIM_NONE ? 2 * STACK_BYTES : STACK_BYTES;
+
+    const uint64_t variable = kernel->symbols[LINUX_DIRECT_MAP];
+    kernel->direct_map = variable != 0 ? linux_kernel_word(memory, variable) : FIXED_DIRECT_MAP;
+
+    /* A task's `struct fpu` is a member, or else follows the task. */
+    fields[TASK_FLOATS] +=
+        fields[TASK_OWN_FLOATS] != SIM_NONE ? fields[TASK_OWN_FLOATS] : fields[TASK_BYTES];
 }
 
 const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kernel *out)
 {
     *out = (struct linux_kernel){0};
     find_symbols(memory, out);
-    for (uint32_t i = 0; i < LINUX_REQUIRED_SYMBOLS; i++) {
-        if (out->symbols[i] == 0) {
-            return symbol_names[i];
-        }
+    const char *missing = lacking_symbol(out);
+    if (missing != NULL) {
+        return missing;
     }
-    const char *missing = NULL;
+
     struct types types = {
         .table = copy_table(memory, out->symbols[LINUX_BTF], out->symbols[LINUX_BTF_END])};
     index_types(&types);
     for (uint32_t i = 0; i < LINUX_FIELDS; i++) {
-        out->fields[i] = offset_of(&types, field_paths[i]);
+        out->fields[i] = first_offset_of(&types, field_paths[i]);
         if (out->fields[i] == SIM_NONE && i < LINUX_REQUIRED_FIELDS) {
             missing = field_paths[i];
         }
     }
     free(types.places);
     free(types.table.bytes);
+
+    derive_constants(memory, out);
     return missing;
 }

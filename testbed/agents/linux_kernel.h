@@ -2,8 +2,8 @@
  * Linux kernel.
  *
  * The kernel describes itself: its VMCOREINFO locates the symbol table, and the symbol table
- * locates the BTF type information. Any build of Linux 6.1 for x86-64 that has these works,
- * including Debian's.
+ * locates the BTF type information. Any build of Linux 6.1 to 7.3 for x86-64 that has these works,
+ * including Debian's. The few constants that differ and that BTF lacks follow from its version.
  *
  * Spec: Linux, Documentation/admin-guide/kdump/vmcoreinfo.rst and <linux/btf.h>. */
 #ifndef ORRERY_TESTBED_LINUX_KERNEL_H
@@ -11,7 +11,8 @@
 
 #include "mmu/guest_peek.h"
 
-#define LINUX_STACK_BYTES 16384U /* The size of a thread's kernel stack. */
+#define LINUX_VERSION(major, minor) ((major)*1000U + (minor))
+#define LINUX_NEWEST_KNOWN          LINUX_VERSION(7, 3)
 
 enum linux_symbol {
     /* The functions whose entries are events of a process (tools/debug/linux_process.h). */
@@ -22,12 +23,13 @@ enum linux_symbol {
     LINUX_INIT_TASK = LINUX_EVENTS,
     LINUX_CURRENT_TASK,
     LINUX_PER_CPU_OFFSETS,
-    LINUX_DIRECT_MAP,
     LINUX_SCHEDULE,
     LINUX_SLEEP,
+    LINUX_SECTIONS,
+    LINUX_ALLOWED_GFP,
     LINUX_BTF,
     LINUX_BTF_END,
-    /* The symbols for failing calls, whose addresses are 0 if the kernel lacks them. */
+    /* The addresses from here on are 0 if the kernel lacks them. All but the last are for failing calls. */
     LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE = LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE_VECTOR,
@@ -38,7 +40,7 @@ enum linux_symbol {
     LINUX_MAY_CREATE,
     LINUX_MAY_MAKE_FOLDER,
     LINUX_MAY_RENAME,
-    LINUX_PAGE_ARRAY,
+    LINUX_DIRECT_MAP,
     LINUX_SYMBOLS
 };
 
@@ -59,6 +61,7 @@ enum linux_field {
     TASK_FS_BASE,
     TASK_GS_BASE,
     TASK_FLOATS,
+    TASK_BYTES,
     THREAD_GROUP_FLAGS,
     THREAD_GROUP_LIVE,
     THREAD_GROUP_THREADS,
@@ -118,6 +121,10 @@ enum linux_field {
     INODE_CACHE,
     PAGE_CACHE,
     PAGE_HEAD,
+    PAGE_STRUCT_BYTES,
+    SECTION_PAGES,
+    SECTION_BYTES,
+    FILE_CACHE,
     /* The offsets from here on are SIM_NONE if the kernel lacks them, as when ext4 is a module. */
     LINUX_REQUIRED_FIELDS,
     EXT4_JOURNAL = LINUX_REQUIRED_FIELDS,
@@ -126,17 +133,26 @@ enum linux_field {
     JOURNAL_COMMITTED,
     MM_MAPPINGS,
     MAPPING_FILE,
+    TASK_OWN_FLOATS,
+    TASK_KASAN_DEPTH,
     LINUX_FIELDS
 };
 
 struct linux_kernel {
     uint64_t symbols[LINUX_SYMBOLS];
-    uint32_t fields[LINUX_FIELDS]; /* offsets in bytes */
+    uint32_t
+        fields[LINUX_FIELDS]; /* Offsets in bytes. A name with _BYTES is the size of a struct. */
+    uint32_t version;         /* As LINUX_VERSION makes it. */
+    uint32_t stack_bytes;     /* The size of a thread's kernel stack. */
+    /* The numbers of the thread flags TIF_NEED_RESCHED and TIF_NEED_FPU_LOAD. */
+    uint8_t reschedule_flag, load_floats_flag;
+    uint64_t direct_map; /* The virtual address of physical address 0. */
 };
 
-/* Reads all symbols and field offsets from guest memory. Returns NULL on success, or the name of
- * a symbol or field that was not found. */
+/* Reads all symbols and field offsets from guest memory. Returns NULL on success, or what the kernel
+ * lacks: an option such as CONFIG_KALLSYMS_ALL, a symbol or a field. */
 const char *linux_kernel_read(const struct guest_mmu *memory, struct linux_kernel *out);
+const char *linux_kernel_symbol_name(enum linux_symbol symbol);
 /* Returns the 64-bit word at a guest virtual address, or 0 if it cannot be read. */
 uint64_t linux_kernel_word(const struct guest_mmu *memory, uint64_t address);
 

@@ -16,7 +16,6 @@
 #define LINUX_FMODE_CREATED  0x100000U
 #define LINUX_CREAT_OR_TRUNC 01100U
 #define PF_FORKNOEXEC        0x40U
-#define TIF_NEED_RESCHED     3U
 #define RESCHEDULE_VECTOR    0xfdU
 #define TASK_UNINTERRUPTIBLE 2U
 enum { MODE_SHIFT = 12, MODE_PIPE = 1, MODE_FOLDER = 4, MODE_FILE = 8, MODE_SOCKET = 12 };
@@ -256,6 +255,22 @@ uint64_t linux_thread_file_bytes(const struct running_thread *thread, uint32_t d
     return field_of(thread, field_of(thread, file_of(thread, descriptor), FILE_INODE), INODE_SIZE);
 }
 
+/* Returns whether an address is that of a `struct file` for a regular file. */
+static bool is_file(const struct running_thread *t, uint64_t address)
+{
+    return field_of(t, address, FILE_CACHE) ==
+           field_of(t, address, FILE_INODE) + t->kernel->fields[INODE_CACHE];
+}
+
+/* Returns the real file behind an open file of an overlay. Newer kernels put a `struct ovl_file` between
+ * the two, which begins with the real file. BTF lacks that struct if the overlay is a module. */
+static uint64_t real_file_of(const struct running_thread *t, uint64_t file)
+{
+    const uint64_t own = field_of(t, file, FILE_PRIVATE);
+    const uint64_t first = linux_kernel_word(t->on->memory, own);
+    return !is_file(t, own) && is_file(t, first) ? first : own;
+}
+
 bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
                        struct linux_file *out)
 {
@@ -268,7 +283,7 @@ bool linux_thread_file(const struct running_thread *thread, uint32_t descriptor,
     }
     if (field_of(thread, field_of(thread, inode, INODE_VOLUME), VOLUME_MAGIC) ==
         LINUX_OVERLAY_MAGIC) {
-        inode = field_of(thread, field_of(thread, file, FILE_PRIVATE), FILE_INODE);
+        inode = field_of(thread, real_file_of(thread, file), FILE_INODE);
     }
     out->inode = (struct linux_inode){inode, field_of(thread, inode, INODE_NUMBER),
                                       field_of(thread, inode, INODE_VOLUME)};
@@ -431,7 +446,7 @@ void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns)
 {
     const struct linux_kernel *kernel = thread->kernel;
     const uint8_t flags =
-        (uint8_t)(field_of(thread, thread->task, TASK_FLAGS) | 1U << TIF_NEED_RESCHED);
+        (uint8_t)(field_of(thread, thread->task, TASK_FLAGS) | 1U << kernel->reschedule_flag);
     const uint64_t for_us = (uint64_t)(for_ns / SIM_US);
     const struct guest_transfer store = {GUEST_COPY_IN,
                                          .address = thread->task + kernel->fields[TASK_FLAGS],
@@ -440,7 +455,7 @@ void linux_thread_suspend(const struct running_thread *thread, sim_time for_ns)
         thread->on->orders->detour = (struct x86_detour){
             .vector = RESCHEDULE_VECTOR,
             .stack = linux_thread_stack(thread),
-            .stack_bytes = LINUX_STACK_BYTES,
+            .stack_bytes = kernel->stack_bytes,
             .function = kernel->symbols[LINUX_SCHEDULE],
             .substitute = kernel->symbols[LINUX_SLEEP],
             .arguments = {for_us, for_us, TASK_UNINTERRUPTIBLE},

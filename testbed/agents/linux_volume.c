@@ -3,12 +3,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* Constants of Linux 6.1, which BTF does not have. */
-#define EXT4_MAGIC 0xef53U
-/* The flag of a file's page cache that says that some page has PAGECACHE_TAG_DIRTY. */
-#define HAS_DIRTY_PAGE    (UINT32_C(1) << 27)
-#define NAME_BYTES        257U /* A slash, the longest name and a terminator. */
-#define STRUCT_PAGE_BYTES 64U
+/* Constants of Linux on x86-64, which BTF does not have. */
+#define EXT4_MAGIC        0xef53U
+#define NAME_BYTES        257U   /* A slash, the longest name and a terminator. */
+#define SECTION_FRAMES    32768U /* The pages of a `struct mem_section`. */
+#define SECTION_FLAGS     63U    /* The low bits of its pointer to them. */
 #define XARRAY_NODE_TAG   2U
 #define XARRAY_SLOT_COUNT 64U
 #define XARRAY_STEPS_MAX  64U /* This bounds the walk through arbitrary memory. */
@@ -23,11 +22,15 @@ struct linux_inode_state linux_volume_inode(const struct linux_kernel *kernel,
         linux_kernel_word(memory, at + fields[INODE_VOLUME]) != inode.volume) {
         return (struct linux_inode_state){.size = -1};
     }
+
+    /* The flag that some page has PAGECACHE_TAG_DIRTY is the first above the GFP flags, whose number varies. */
+    const uint32_t has_dirty_page =
+        (uint32_t)linux_kernel_word(memory, kernel->symbols[LINUX_ALLOWED_GFP]) + 1;
     return (struct linux_inode_state){
         .size = (int64_t)(linux_kernel_word(memory, at + fields[INODE_SIZE]) & INT64_MAX),
         .is_unlinked = (uint32_t)linux_kernel_word(memory, at + fields[INODE_LINKS]) == 0,
         .is_dirty =
-            (linux_kernel_word(memory, at + fields[INODE_PAGE_MARKS]) & HAS_DIRTY_PAGE) != 0};
+            (linux_kernel_word(memory, at + fields[INODE_PAGE_MARKS]) & has_dirty_page) != 0};
 }
 
 struct linux_journal linux_volume_journal(const struct linux_kernel *kernel,
@@ -53,15 +56,40 @@ struct linux_journal linux_volume_journal(const struct linux_kernel *kernel,
         .committed = (uint32_t)linux_kernel_word(memory, journal + fields[JOURNAL_COMMITTED])};
 }
 
-/* Of a folio with several pages, only the first names its file. The others point to that, plus 1. */
+/* Returns the `struct page` of a frame. The sections lie in a table of two levels (<linux/mmzone.h>). */
+static uint64_t page_of(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                        uint64_t frame)
+{
+    const uint32_t *fields = kernel->fields;
+    const uint64_t number = frame / SECTION_FRAMES;
+    const uint64_t per_root = MAX(MMU_PAGE_BYTES / MAX(fields[SECTION_BYTES], 1), 1);
+    const uint64_t roots = linux_kernel_word(memory, kernel->symbols[LINUX_SECTIONS]);
+    const uint64_t root = linux_kernel_word(memory, roots + (number / per_root * sizeof roots));
+    const uint64_t section = root + (number % per_root * fields[SECTION_BYTES]);
+    const uint64_t pages = linux_kernel_word(memory, section + fields[SECTION_PAGES]);
+    return (pages & ~(uint64_t)SECTION_FLAGS) + (frame * fields[PAGE_STRUCT_BYTES]);
+}
+
+/* Returns the first page of a page's folio. Each later page has an odd word, which is either the address
+ * of the first plus 1, or a mask for its own address. */
+static uint64_t first_page_of(const struct linux_kernel *kernel, const struct guest_mmu *memory,
+                              uint64_t page)
+{
+    const uint64_t head = linux_kernel_word(memory, page + kernel->fields[PAGE_HEAD]);
+    if (head % 2 == 0) {
+        return page;
+    }
+    const bool is_mask = head >> 32 == UINT32_MAX;
+    return is_mask ? page & head : head - 1;
+}
+
+/* Of a folio with several pages, only the first names its file. */
 bool linux_volume_caches(const struct linux_kernel *kernel, const struct guest_mmu *memory,
                          struct linux_inode inode, struct gpa address)
 {
     const uint32_t *fields = kernel->fields;
-    const uint64_t page = linux_kernel_word(memory, kernel->symbols[LINUX_PAGE_ARRAY]) +
-                          (address.v / MMU_PAGE_BYTES * STRUCT_PAGE_BYTES);
-    const uint64_t head = linux_kernel_word(memory, page + fields[PAGE_HEAD]);
-    const uint64_t first = head % 2 != 0 ? head - 1 : page;
+    const uint64_t first =
+        first_page_of(kernel, memory, page_of(kernel, memory, address.v / MMU_PAGE_BYTES));
     return linux_kernel_word(memory, first + fields[PAGE_CACHE]) ==
            inode.address + fields[INODE_CACHE];
 }

@@ -190,7 +190,7 @@ static int ask_process(const struct question *question, FILE *out)
     struct linux_process identity = {.id = (uint32_t)strtoul(said, NULL, 10)};
     const char *missing = linux_kernel_read(board_memory(board), &identity.kernel);
     if (missing != NULL) {
-        report_add(question->why, "the guest's kernel does not say where it has %s", missing);
+        report_add(question->why, "Orrery cannot read the guest's kernel, which lacks %s", missing);
     }
     return missing != NULL || !linux_process_find(&identity, board) ||
            fwrite(&identity, sizeof identity, 1, out) != 1 || fputs(said, out) < 0;

@@ -5,7 +5,6 @@
 #define PROCESSES_MAX (1U << 22)
 
 /* Constants of Linux, which BTF does not have. */
-#define TIF_NEED_FPU_LOAD 14U
 #define SIGNAL_GROUP_EXIT 4U
 
 /* The frame that an interrupt pushes, and Linux's struct pt_regs, which is at the top of a
@@ -124,7 +123,7 @@ void linux_process_threads(const struct linux_process *process, struct board *bo
 static struct gpa tables_of(struct view view, uint64_t task)
 {
     return (struct gpa){field_of(view, field_of(view, task, TASK_MEMORY), MM_TABLES) -
-                        word_at(view, view.process->kernel.symbols[LINUX_DIRECT_MAP])};
+                        view.process->kernel.direct_map};
 }
 
 size_t linux_process_read(const struct linux_process *process, struct board *board,
@@ -188,8 +187,9 @@ static void take_saved(struct view view, uint64_t task, struct x86_registers *ou
                                     9,  8,  X86_EAX, X86_ECX, X86_EDX, X86_ESI, X86_EDI};
     struct saved_registers saved = {0};
     (void)guest_peek(board_memory(view.board),
-                     field_of(view, task, TASK_STACK) + LINUX_STACK_BYTES - sizeof saved, &saved,
-                     sizeof saved);
+                     field_of(view, task, TASK_STACK) + view.process->kernel.stack_bytes -
+                         sizeof saved,
+                     &saved, sizeof saved);
     for (size_t i = 0; i < sizeof order; i++) {
         out->general[order[i]] = saved.general[i];
     }
@@ -227,7 +227,8 @@ static void read_registers(struct view view, uint64_t task, const struct linux_e
     } else {
         take_saved(view, task, &out->core);
     }
-    if (!runs || (field_of(view, task, TASK_FLAGS) >> TIF_NEED_FPU_LOAD & 1) != 0) {
+    if (!runs ||
+        (field_of(view, task, TASK_FLAGS) >> view.process->kernel.load_floats_flag & 1) != 0) {
         (void)guest_peek(board_memory(view.board),
                          field_of(view, task, TASK_FLOATS) +
                              view.process->kernel.fields[FLOATS_AREA],
