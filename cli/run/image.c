@@ -6,11 +6,13 @@
 #include "cli/base/scenario_arguments.h"
 #include "cli/base/shipped_scenario.h"
 #include "cli/run/image_script.h"
+#include "language/files/boot_files.h"
 #include "language/files/cache_mark.h"
 #include "language/files/cache_space.h"
 #include "language/files/download_store.h"
 #include "language/files/host_links.h"
 #include "language/files/image_cache.h"
+#include "language/files/image_scripts.h"
 #include "language/files/image_store.h"
 #include "language/files/prepare_inputs.h"
 #include "language/files/prepared_store.h"
@@ -31,13 +33,20 @@
 #define DAY_S      86400
 #define PRUNE_DAYS 30
 
-enum { OPTION_UPDATE = 256, OPTION_VERSIONS, OPTION_LIST, OPTION_PRUNE, OPTION_VERBOSE };
+enum {
+    OPTION_UPDATE = 256,
+    OPTION_VERSIONS,
+    OPTION_LIST,
+    OPTION_PRUNE,
+    OPTION_VERBOSE,
+    OPTION_KERNEL_CONFIG
+};
 
 struct builder {
     struct scenario_arguments scenario;
     char **files;
     int file_count;
-    bool updates, lists_all, lists_cache, prunes, is_verbose;
+    bool updates, lists_all, lists_cache, prunes, is_verbose, prints_config;
     bool has_built; /* The command has added a part to the cache. */
     long days;      /* The value of --prune, or -1 if no number was given. */
     struct arena arena;
@@ -51,6 +60,8 @@ static const struct argp_option options[] = {
      0},
     {"verbose", OPTION_VERBOSE, NULL, 0,
      "show the consoles and journals of all hosts during a preparation", 0},
+    {"kernel-config", OPTION_KERNEL_CONFIG, NULL, 0,
+     "print the options of Linux that a kernel of your own needs", 0},
     {"list", OPTION_LIST, NULL, 0, "list what the cache holds", 0},
     {"prune", OPTION_PRUNE, "DAYS", OPTION_ARG_OPTIONAL,
      "remove from the cache what no FILE needs and no run has used for DAYS (default: 30, or 1 "
@@ -63,12 +74,15 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     struct builder *builder = state->input;
     if (key == ARGP_KEY_INIT) {
         state->child_inputs[0] = &builder->scenario;
-    } else if (key == ARGP_KEY_NO_ARGS && !builder->lists_cache && !builder->prunes) {
+    } else if (key == ARGP_KEY_NO_ARGS && !builder->lists_cache && !builder->prunes &&
+               !builder->prints_config) {
         argp_error(state, "give a scenario");
     } else if (key == ARGP_KEY_END && builder->prunes && builder->updates) {
         argp_error(state, "--prune builds nothing; run --update before it");
     } else if (key == OPTION_VERBOSE) {
         builder->is_verbose = true;
+    } else if (key == OPTION_KERNEL_CONFIG) {
+        builder->prints_config = true;
     } else if (key == OPTION_LIST) {
         builder->lists_cache = true;
     } else if (key == OPTION_PRUNE) {
@@ -99,7 +113,7 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
 static const struct argp parser = {
     .options = options,
     .parser = parse_option,
-    .args_doc = "FILE...\n--list\n--prune [FILE...]",
+    .args_doc = "FILE...\n--list\n--prune [FILE...]\n--kernel-config",
     .children = (const struct argp_child[]){{&scenario_arguments_parser, 0, NULL, 0}, {0}},
     .doc = "Build the images that scenarios name, list their packages' versions, and run their "
            "`prepare`.\vWhat has "
@@ -291,6 +305,23 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
         list_image(builder, image, parts, &boot);
         host_links_warn(&builder->arena, scenario, image);
         name_user(builder, scenario, image, &parts[IMAGE_ROOT]);
+    }
+    return true;
+}
+
+/* Returns whether each own kernel boots in the VMs that have it. Prints a message if not. */
+static bool try_kernels(const struct scenario *scenario)
+{
+    char why[WHY_BYTES];
+    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+         vm++) {
+        struct boot_options boot;
+        if (vm->guest.image != NULL && scenario_image_has_own_kernel(vm->guest.image) &&
+            !boot_files_get_image(scenario, vm, &boot, why, sizeof why)) {
+            fflush(stdout);
+            terminal_complain("%s", why);
+            return false;
+        }
     }
     return true;
 }
@@ -614,6 +645,7 @@ static bool build_file(struct builder *builder, const char *file)
                                                                  &scenario->images[i]);
             has_images = true;
         }
+        good = good && (builder->prunes || try_kernels(scenario));
         if (good && scenario->prepare.source != NULL) {
             good = (builder->prunes ? spare_disks : provide_disks)(builder, scenario);
         }
@@ -637,6 +669,9 @@ int cmd_image(int argc, char **argv)
     struct builder builder = {.done = ""};
     arena_init(&builder.arena);
     bool good = command_parse(&parser, argc, argv, &builder) == 0;
+    if (good && builder.prints_config) {
+        fputs(orrery_config, stdout);
+    }
     for (int i = 0; good && i < builder.file_count; i++) {
         good = build_file(&builder, builder.files[i]);
     }

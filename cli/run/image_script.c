@@ -43,8 +43,8 @@ static const char **command_line(struct arena *arena, const char *const *argumen
     words[WORD_BASH] = "bash";
     words[WORD_OPTION] = "-c";
     words[WORD_TEXT] = arena_print(
-        arena, "catalog_py() { cat <<'END_OF_PY'\n%sEND_OF_PY\n}\n%s%s%s%s%s%s", catalog_py,
-        debian_sh, archive_sh, kernel_sh, packages_sh, downloads_sh, build_sh);
+        arena, "catalog_py() { cat <<'END_OF_PY'\n%sEND_OF_PY\n}\n%s%s%s%s%s%s%s", catalog_py,
+        debian_sh, archive_sh, kernel_sh, own_kernel_sh, packages_sh, downloads_sh, build_sh);
     words[WORD_NAME] = program_name();
     words[WORD_ID] = id;
     memcpy((void *)&words[WORD_ARGUMENTS], (const void *)arguments, count * sizeof *words);

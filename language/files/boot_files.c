@@ -5,6 +5,7 @@
 #include "language/files/derived_store.h"
 #include "language/files/image_format.h"
 #include "language/files/image_store.h"
+#include "language/files/kernel_trial.h"
 #include "language/files/prepare_inputs.h"
 #include "language/files/prepared_store.h"
 #include "language/files/vm_folder.h"
@@ -174,8 +175,8 @@ static bool add_roots(const struct scenario *scenario, const struct scenario_gue
     return true;
 }
 
-static bool get_image(const struct scenario *scenario, const struct scenario_vm *vm,
-                      struct boot_options *out, char *why, size_t why_capacity)
+bool boot_files_get_image(const struct scenario *scenario, const struct scenario_vm *vm,
+                          struct boot_options *out, char *why, size_t why_capacity)
 {
     char reason[BOOT_WHY_BYTES];
     if (!image_store_boot(scenario, vm->guest.image, out, why, why_capacity) ||
@@ -191,7 +192,8 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
     if (!loads) {
         snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);
     }
-    return loads;
+    return loads && (!scenario_image_has_own_kernel(vm->guest.image) ||
+                     kernel_trial_passes(vm, boot_files_model(&vm->guest), out, why, why_capacity));
 }
 
 bool boot_files_get(struct replay_files *files, const struct scenario *scenario, uint32_t vm,
@@ -211,7 +213,7 @@ bool boot_files_get(struct replay_files *files, const struct scenario *scenario,
         return true;
     }
     if (one->guest.image != NULL) {
-        return get_image(scenario, one, out, why, why_capacity);
+        return boot_files_get_image(scenario, one, out, why, why_capacity);
     }
     out->kind = kinds[boot->kind];
     out->command_line = boot->cmdline != NULL ? boot->cmdline : "";

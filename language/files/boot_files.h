@@ -12,6 +12,9 @@
 SIM_CHECKED bool boot_files_get(struct replay_files *files, const struct scenario *scenario,
                                 uint32_t vm, struct boot_options *out, char *why,
                                 size_t why_capacity);
+/* Works like boot_files_get for a guest with an image, but leaves its prepared disk out. */
+SIM_CHECKED bool boot_files_get_image(const struct scenario *scenario, const struct scenario_vm *vm,
+                                      struct boot_options *out, char *why, size_t why_capacity);
 /* Says what is wrong with what any VM boots, at its place in the scenario. */
 void boot_files_check(struct replay_files *files, const struct scenario *scenario,
                       struct diagnostics *diagnostics);

@@ -13,6 +13,8 @@
     "ext4 xfs veth virtio_pci virtio_blk overlay virtio_net virtio_balloon button evdev sd_mod "   \
     "virtio_scsi"
 #define CPIO_MAGIC "070701"
+/* How the `versions` of an own kernel begin (packaging/image/own_kernel.sh). */
+#define OWN_KERNEL_LEAD "linux-image\t"
 
 /* ---- the list ---- */
 
@@ -226,19 +228,29 @@ static const char *removed_module(struct arena *arena, const struct scenario *sc
     return name;
 }
 
+static enum scenario_kernel_flavour flavour_of(const struct part_files *kernel)
+{
+    const struct boot_file versions = kernel->of[PART_VERSIONS], paths = kernel->of[PART_MODULES];
+    if (versions.length > strlen(OWN_KERNEL_LEAD) &&
+        memcmp(versions.bytes, OWN_KERNEL_LEAD, strlen(OWN_KERNEL_LEAD)) == 0) {
+        return SCENARIO_PACKED_KERNEL;
+    }
+
+    /* The paths of the modules contain the kernel's release. */
+    const bool is_cloud =
+        paths.length == 0 || bytes_after(paths, "-cloud-", strlen("-cloud-")).bytes != NULL;
+    return is_cloud ? SCENARIO_CLOUD_KERNEL : SCENARIO_GENERIC_KERNEL;
+}
+
 /* Returns how the kernel differs from the image's, as words that follow "was packed", or NULL. */
 static const char *difference(struct arena *arena, const struct scenario *scenario,
                               const struct scenario_image *image, const struct part_files *kernel)
 {
-    /* The paths of the modules contain the kernel's release. */
-    const struct boot_file paths = kernel->of[PART_MODULES];
-    const bool is_cloud =
-        paths.length == 0 || bytes_after(paths, "-cloud-", strlen("-cloud-")).bytes != NULL;
     if ((kernel->of[PART_DISK].length > 0) != image->is_as_installed) {
         return image->is_as_installed ? "without `as-installed`" : "with `as-installed`";
     }
-    if ((paths.length > 0) != scenario_image_has_modules(image) ||
-        is_cloud != (image->kernel == SCENARIO_CLOUD_KERNEL)) {
+    if ((kernel->of[PART_MODULES].length > 0) != scenario_image_has_modules(image) ||
+        flavour_of(kernel) != image->kernel.flavour) {
         return "with another `kernel` or other `modules`";
     }
     for (uint32_t i = 0; i < image->module_count; i++) {

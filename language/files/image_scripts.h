@@ -8,6 +8,6 @@ extern const char downloads_sh[], questions_py[], stand_in_py[], certificates_py
 extern const char ansible_tasks_py[];
 extern const char debian_sh[], archive_sh[], kernel_sh[], packages_sh[], build_sh[], catalog_py[];
 extern const char modules_sh[], init_sh[], fence_sh[], stop_faults_sh[], orrery_py[];
-extern const char systemd_sh[];
+extern const char systemd_sh[], own_kernel_sh[], orrery_config[];
 
 #endif

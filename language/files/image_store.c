@@ -122,46 +122,6 @@ static struct image_part packages_part(struct arena *arena, const char *kind,
     return part;
 }
 
-static struct image_part kernel_part(struct arena *arena, const struct scenario_image *image)
-{
-    if (!scenario_image_has_modules(image)) {
-        const struct scenario_word extras[] = {{.text = "xfs"}, {.text = "veth"}};
-        return packages_part(arena, "kernel", extras + !image->needs_xfs,
-                             (uint32_t)image->needs_xfs + image->needs_veth);
-    }
-    const char *kernel = image->kernel == SCENARIO_GENERIC_KERNEL ? "generic" : "cloud";
-    const char *file_system = image->needs_xfs ? "xfs" : "ext4";
-    struct image_part *whole = arena_alloc(arena, sizeof *whole);
-    *whole = new_part(arena, "linux", 1);
-    whole->arguments[ARGUMENT_SOURCES] = kernel;
-    whole->main_file = PART_FILES_TAR;
-    set_name(arena, whole,
-             arena_print(arena, "linux-1-%s", kernel)); /* kernel.sh knows this name. */
-
-    struct image_part part =
-        new_part(arena, "modules", 3 + image->module_count + image->needs_veth);
-    const char **source = &part.arguments[ARGUMENT_SOURCES];
-    uint64_t sum = 0;
-    *source++ = kernel;
-    *source++ = file_system;
-    if (image->is_as_installed) {
-        *source = "--all";
-        sum += mix_text(0, *source++);
-    }
-    for (uint32_t i = 0; i < image->module_count; i++) {
-        *source++ = image->modules[i].text;
-        sum += mix_text(0, image->modules[i].text);
-    }
-    if (image->needs_veth) {
-        *source = "veth";
-        sum += mix_text(0, *source);
-    }
-    name_part(arena, &part, FORMAT, mix_text(mix_text(sum, kernel), file_system));
-    part.made_from = whole;
-    part.is_fetched = whole->is_fetched = true;
-    return part;
-}
-
 /* Names a part after the current state of its source files, and replaces the sources, given as
  * in the scenario, with absolute paths. Returns false if a source cannot be read. */
 static bool name_files(struct arena *arena, const struct scenario *scenario,
@@ -296,6 +256,126 @@ bool image_store_inputs_part(struct arena *arena, const struct scenario *scenari
     return true;
 }
 
+/* ---- kernels ---- */
+
+/* Describes the part with a whole kernel and the tools of an initrd. kernel.sh knows its name. */
+static struct image_part *whole_kernel(struct arena *arena, const char *kind, const char *kernel)
+{
+    struct image_part *whole = arena_alloc(arena, sizeof *whole);
+    *whole = new_part(arena, kind, 2);
+    whole->arguments[ARGUMENT_SOURCES] = kernel;
+    whole->main_file = PART_FILES_TAR;
+    whole->is_fetched = true;
+    set_name(arena, whole, arena_print(arena, "linux-1-%s", kernel));
+    return whole;
+}
+
+/* Describes the whole kernel of a `package`, or of a flavour. */
+static const struct image_part *fetched_kernel(struct arena *arena,
+                                               const struct scenario_kernel *kernel)
+{
+    if (kernel->kind != SCENARIO_KERNEL_PACKAGE) {
+        return whole_kernel(arena, "linux",
+                            kernel->flavour == SCENARIO_GENERIC_KERNEL ? "generic" : "cloud");
+    }
+    const char *release = kernel->release == SCENARIO_TRIXIE ? "trixie" : "bookworm";
+    const uint64_t digest = mix_text(mix_text(0, kernel->package), release);
+    struct image_part *whole =
+        whole_kernel(arena, "package", arena_print(arena, "%016" PRIx64, digest));
+    whole->arguments[ARGUMENT_SOURCES] = kernel->package;
+    whole->arguments[ARGUMENT_SOURCES + 1] = release;
+    whole->made_from = whole_kernel(arena, "linux", "cloud");
+    return whole;
+}
+
+/* Returns what the image needs of its kernel, in the words of select_modules in kernel.sh. The list
+ * ends with NULL. */
+static const char **kernel_words(struct arena *arena, const struct scenario_image *image)
+{
+    enum { OTHER_WORDS = 5 };
+    const char **words =
+        (const char **)arena_alloc(arena, (image->module_count + OTHER_WORDS) * sizeof *words);
+    const char **word = words;
+    *word++ = image->needs_xfs ? "xfs" : "ext4";
+    if (image->is_as_installed) {
+        *word++ = "--all";
+    }
+    for (uint32_t i = 0; i < image->module_count; i++) {
+        *word++ = image->modules[i].text;
+    }
+    if (image->needs_veth) {
+        *word++ = "veth";
+    }
+    if (image->kernel.options != NULL) {
+        *word = image->kernel.options;
+    }
+    return words;
+}
+
+/* Describes a kernel whose modules are selected from a whole kernel of the cache. */
+static struct image_part modules_part(struct arena *arena, const struct scenario_image *image)
+{
+    const struct image_part *whole = fetched_kernel(arena, &image->kernel);
+    const char *kernel = whole->name + strlen("linux-1-");
+    const char **words = kernel_words(arena, image);
+    struct image_part part = new_part(arena, "modules", 1 + count_words(words));
+    uint64_t sum = 0;
+    part.arguments[ARGUMENT_SOURCES] = kernel;
+    for (uint32_t i = 0; words[i] != NULL; i++) {
+        part.arguments[ARGUMENT_SOURCES + 1 + i] = words[i];
+        sum += i > 0 ? mix_text(0, words[i]) : 0;
+    }
+    name_part(arena, &part, FORMAT, mix_text(mix_text(sum, kernel), words[0]));
+    part.made_from = whole;
+    part.is_fetched = true;
+    return part;
+}
+
+/* Describes a kernel that is made of the user's files (I2). Its tag has the kernel_words. Fails like
+ * image_store_parts. */
+static bool own_kernel_part(struct arena *arena, const struct scenario *scenario,
+                            const struct scenario_image *image, struct image_part *out, char *why,
+                            size_t capacity)
+{
+    const struct scenario_kernel *kernel = &image->kernel;
+    const bool is_deb = kernel->kind == SCENARIO_KERNEL_DEB;
+    const char *tag = "";
+    for (const char **word = kernel_words(arena, image); *word != NULL; word++) {
+        tag = arena_print(arena, "%s%s%s", tag, tag[0] != '\0' ? " " : "", *word);
+    }
+
+    *out = new_part(arena, is_deb ? "deb" : "vmlinuz", 2);
+    out->arguments[ARGUMENT_TAG] = tag;
+    out->arguments[ARGUMENT_SOURCES] = is_deb ? kernel->deb : kernel->from;
+    out->arguments[ARGUMENT_SOURCES + 1] = kernel->modules;
+    out->made_from = whole_kernel(arena, "linux", "cloud");
+    if (!name_files(arena, scenario, out, why, capacity)) {
+        return false;
+    }
+    name_part(arena, out, FORMAT, mix_text(mix_text(0, out->name), tag));
+    return true;
+}
+
+/* Describes the kernel of an image. Fails like image_store_parts. */
+static bool kernel_part(struct arena *arena, const struct scenario *scenario,
+                        const struct scenario_image *image, struct image_part *out, char *why,
+                        size_t capacity)
+{
+    if (image->kernel.kind == SCENARIO_KERNEL_FILE || image->kernel.kind == SCENARIO_KERNEL_DEB) {
+        return own_kernel_part(arena, scenario, image, out, why, capacity);
+    }
+    if (scenario_image_has_modules(image)) {
+        *out = modules_part(arena, image);
+    } else {
+        const struct scenario_word extras[] = {{.text = "xfs"}, {.text = "veth"}};
+        *out = packages_part(arena, "kernel", extras + !image->needs_xfs,
+                             (uint32_t)image->needs_xfs + image->needs_veth);
+    }
+    return true;
+}
+
+/* ---- whole images ---- */
+
 /* Describes the root of an image of Debian's packages. Fails like image_store_parts. */
 static bool debian_part(struct arena *arena, const struct scenario *scenario,
                         const struct scenario_image *image, struct image_part *out, char *why,
@@ -341,7 +421,9 @@ bool image_store_parts(struct arena *arena, const struct scenario *scenario,
         return false;
     }
 
-    parts[IMAGE_KERNEL] = kernel_part(arena, image);
+    if (!kernel_part(arena, scenario, image, &parts[IMAGE_KERNEL], why, capacity)) {
+        return false;
+    }
     parts[IMAGE_KERNEL].main_file = PART_VMLINUX;
 
     parts[IMAGE_FILES] = new_part(arena, "files", image->file_count);

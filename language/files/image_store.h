@@ -19,7 +19,7 @@
  *
  * A kernel with loadable modules lists them in its file `modules`. It is made from a further part,
  * which holds Debian's whole kernel package and which no run needs. For `as-installed` it also has a `disk`
- * with all modules.
+ * with all modules. A kernel of the user's files is made in one step, and takes only its tools from that part.
  *
  * Likewise, Debian's packages are installed on a part with the base system (packaging/image/packages.sh).
  *

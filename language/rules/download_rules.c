@@ -33,21 +33,28 @@ static bool is_package(const char *text, const char *backports)
            (*rest == '\0' || strcmp(text + length, backports) == 0);
 }
 
-static void check_packages(const struct scenario_word *packages, uint32_t count, int release,
-                           struct source_place place, struct diagnostics *diagnostics)
+void download_rules_check_package(const char *text, int release, struct source_place place,
+                                  struct diagnostics *diagnostics)
 {
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
     const char *backports =
         release == SCENARIO_TRIXIE ? "/trixie-backports" : "/bookworm-backports";
+    const bool has_release = fnmatch("[a-z0-9]*/*", text, 0) == 0;
+    if (!is_package(text, backports)) {
+        diagnostics_error(diagnostics, place, "%s is no name of a Debian package%s%s",
+                          diagnostics_quote(text, quoted),
+                          has_release ? "; a backport is written NAME" : "",
+                          has_release ? backports : "");
+    }
+}
+
+static void check_packages(const struct scenario_word *packages, uint32_t count, int release,
+                           struct source_place place, struct diagnostics *diagnostics)
+{
     for (uint32_t i = 0; i < count; i++) {
-        const char *text = packages[i].text != NULL ? packages[i].text : "";
-        const bool has_release = fnmatch("[a-z0-9]*/*", text, 0) == 0;
-        if (!is_package(text, backports)) {
-            diagnostics_error(
-                diagnostics, packages[i].source != NULL ? packages[i].source->place : place,
-                "%s is no name of a Debian package%s%s", diagnostics_quote(text, quoted),
-                has_release ? "; a backport is written NAME" : "", has_release ? backports : "");
-        }
+        download_rules_check_package(packages[i].text != NULL ? packages[i].text : "", release,
+                                     packages[i].source != NULL ? packages[i].source->place : place,
+                                     diagnostics);
     }
 }
 

@@ -7,6 +7,9 @@
 
 void download_rules_check_image(const struct scenario_image *image,
                                 struct diagnostics *diagnostics);
+/* Checks the name of a package, which may have a version or the backports of `release`. */
+void download_rules_check_package(const char *text, int release, struct source_place place,
+                                  struct diagnostics *diagnostics);
 /* Call it once the hosts of the preparation are chosen. */
 void download_rules_check_prepare(const struct scenario *scenario, struct diagnostics *diagnostics);
 

@@ -20,6 +20,7 @@
 #include "language/rules/fabric_rules.h"
 #include "language/rules/image_rules.h"
 #include "language/rules/job_rules.h"
+#include "language/rules/kernel_rules.h"
 #include "language/rules/layout_rules.h"
 #include "language/rules/pc_rules.h"
 #include "language/rules/pool_rules.h"
@@ -494,6 +495,7 @@ void scenario_rules_apply(struct scenario *scenario, bool ignore_files,
     uint64_t reports = diagnostics_reports(diagnostics);
     part_labels_apply(scenario, diagnostics);
     image_rules_apply(scenario, diagnostics);
+    kernel_rules_apply(scenario, diagnostics);
     layout_rules_create(scenario, diagnostics);
     snapshot_rules_want_imported(scenario);
     memory_rules_apply(scenario, diagnostics);

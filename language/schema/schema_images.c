@@ -39,10 +39,73 @@ static const struct schema_choice releases[] = {
     {"trixie", SCENARIO_TRIXIE, "Debian 13, with Ansible 2.19"},
     {0}};
 
+static const struct schema_choice kernel_releases[] = {
+    {"bookworm", SCENARIO_BOOKWORM, "Debian 12"}, {"trixie", SCENARIO_TRIXIE, "Debian 13"}, {0}};
+
 static const struct schema_choice kernels[] = {
     {"cloud", SCENARIO_CLOUD_KERNEL, "`linux-image-cloud-amd64`, which boots faster"},
     {"generic", SCENARIO_GENERIC_KERNEL, "`linux-image-amd64`, which has all of Debian's modules"},
+    {"packed", SCENARIO_PACKED_KERNEL, "any other kernel that a `packed` image brings"},
     {0}};
+
+static const struct schema_group kernel_groups[] = {
+    {.what = "a kernel",
+     .required = true,
+     .exclusive = true,
+     .stored = true,
+     .offset = offsetof(struct scenario_kernel, kind)}};
+static const struct schema_key kernel_keys[] = {
+    {.name = "flavour",
+     AT(scenario_kernel, flavour),
+     .type = SCHEMA_CHOICE,
+     .choices = kernels,
+     .group = 1,
+     .group_value = SCENARIO_KERNEL_FLAVOUR,
+     .default_text = "cloud",
+     .meaning = "One of Debian 12's kernels."},
+    {.name = "from",
+     AT(scenario_kernel, from),
+     .type = SCHEMA_PATH,
+     .group = 1,
+     .group_value = SCENARIO_KERNEL_FILE,
+     .meaning = "A `bzImage` or a `vmlinux`."},
+    {.name = "modules",
+     AT(scenario_kernel, modules),
+     .type = SCHEMA_PATH,
+     .after = "from",
+     .derived = "all drivers are built in",
+     .meaning = "The folder that `make modules_install` has filled, or its `lib/modules/RELEASE`."},
+    {.name = "deb",
+     AT(scenario_kernel, deb),
+     .type = SCHEMA_PATH,
+     .group = 1,
+     .group_value = SCENARIO_KERNEL_DEB,
+     .meaning = "A package with a kernel and its modules, or a folder of packages that have them "
+                "together."},
+    {.name = "package",
+     AT(scenario_kernel, package),
+     .type = SCHEMA_TEXT,
+     .group = 1,
+     .group_value = SCENARIO_KERNEL_PACKAGE,
+     .meaning =
+         "A kernel of Debian's mirror, such as `linux-image-cloud-amd64`; also `NAME=VERSION` "
+         "or `NAME/RELEASE-backports`."},
+    {.name = "release",
+     AT(scenario_kernel, release),
+     .type = SCHEMA_CHOICE,
+     .choices = kernel_releases,
+     .after = "package",
+     .derived = "that of a backport, or bookworm",
+     .meaning = "The release of Debian that has the package."},
+};
+static const struct schema_map kernel_map = {
+    .name = "images.NAME.kernel",
+    .bytes = sizeof(struct scenario_kernel),
+    KEYS(kernel_keys),
+    GROUPS(kernel_groups),
+    .shorthand = "flavour",
+    .meaning = "The kernel that the guests boot (docs/guides/testing/kernels.md).",
+};
 
 static const struct schema_key entry_keys[] = {
     {.name = "path",
@@ -183,10 +246,10 @@ static const struct schema_key image_keys[] = {
      .meaning = "A built image with its files, as `orrery unpack` leaves it."},
     {.name = "kernel",
      AT(scenario_image, kernel),
-     .type = SCHEMA_CHOICE,
-     .choices = kernels,
-     .default_text = "cloud",
-     .meaning = "Which of Debian 12's kernels the guests boot."},
+     .type = SCHEMA_MAP,
+     .map = &kernel_map,
+     .derived = "cloud",
+     .meaning = "The kernel that the guests boot: `cloud`, `generic`, or one of your own."},
     {.name = "modules",
      LIST_AT(scenario_image, modules, module_count),
      .type = SCHEMA_MAP_LIST,

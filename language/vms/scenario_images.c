@@ -127,8 +127,14 @@ uint32_t scenario_image_stored_files(const struct scenario_image *image)
     return count;
 }
 
+bool scenario_image_has_own_kernel(const struct scenario_image *image)
+{
+    return image->kernel.kind != SCENARIO_KERNEL_FLAVOUR ||
+           image->kernel.flavour == SCENARIO_PACKED_KERNEL;
+}
+
 bool scenario_image_has_modules(const struct scenario_image *image)
 {
-    return image->module_count > 0 || image->kernel != SCENARIO_CLOUD_KERNEL ||
-           image->is_as_installed;
+    return image->module_count > 0 || image->kernel.flavour != SCENARIO_CLOUD_KERNEL ||
+           scenario_image_has_own_kernel(image) || image->is_as_installed;
 }

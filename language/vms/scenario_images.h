@@ -57,7 +57,27 @@ enum scenario_image_kind {
     SCENARIO_PACKED
 };
 enum scenario_file_system { SCENARIO_EXT4, SCENARIO_XFS };
-enum scenario_kernel { SCENARIO_CLOUD_KERNEL, SCENARIO_GENERIC_KERNEL };
+enum scenario_kernel_flavour {
+    SCENARIO_CLOUD_KERNEL,
+    SCENARIO_GENERIC_KERNEL,
+    SCENARIO_PACKED_KERNEL
+};
+enum scenario_kernel_kind {
+    SCENARIO_KERNEL_FLAVOUR,
+    SCENARIO_KERNEL_FILE,
+    SCENARIO_KERNEL_DEB,
+    SCENARIO_KERNEL_PACKAGE
+};
+
+struct scenario_kernel {
+    const struct yaml_node *source;
+    int kind;
+    enum scenario_kernel_flavour flavour;
+    const char *from, *modules, *deb, *package;
+    int release; /* The number of the release of `package`, or 0 for the default. */
+    /* Derived for an own kernel: the options that only some guests need, each after a blank. */
+    const char *options;
+};
 
 struct scenario_image {
     const struct yaml_node *source;
@@ -69,7 +89,7 @@ struct scenario_image {
     struct scenario_repository *repositories;
     struct scenario_download *debs;
     uint32_t repository_count, deb_count;
-    enum scenario_kernel kernel;
+    struct scenario_kernel kernel;
     struct scenario_word *modules;
     uint32_t module_count;
     const char *oci, *tag, *folder, *packed;
@@ -238,6 +258,8 @@ uint32_t scenario_dependency_services(const struct scenario *scenario,
 /* Returns how many of the image's `files` are not given as `text`, and are therefore stored on a
  * disk. */
 uint32_t scenario_image_stored_files(const struct scenario_image *image);
+/* Returns whether the image has an *own kernel*, which is any but the two of Debian 12. */
+bool scenario_image_has_own_kernel(const struct scenario_image *image);
 /* Returns whether the image's guests can load modules (packaging/image/modules.sh). */
 bool scenario_image_has_modules(const struct scenario_image *image);
 

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Builds one part of an image for `orrery image`, which runs this text behind ../linux/debian.sh, archive.sh, kernel.sh,
-# packages.sh and downloads.sh, and with a function that prints catalog.py. language/files/image_store.h describes the cache.
+# own_kernel.sh, packages.sh and downloads.sh, and with a function that prints catalog.py. language/files/image_store.h describes the cache.
 #
 # usage: build ID CACHE NAME TAG kernel [xfs] [veth] | linux KERNEL | modules KERNEL FILE-SYSTEM MODULE...
+#        build ID CACHE NAME TAG vmlinuz FILE [MODULES] | deb FILE | package PACKAGE RELEASE
 #        build ID CACHE NAME TAG debian WORD... | oci ARCHIVE | folder FOLDER | files PATH... | inputs PATH...
 #        build ID CACHE NAME TAG download ... | repository ... | packages ...
 #        clean ID ...
@@ -165,7 +166,7 @@ if [[ $task == clean ]]; then
     exit
 fi
 { mkdir -p "$cache"/{names,parts} && mkdir -m 700 "$work" && mkdir "$out"; } || fail "cannot write to $cache"
-if [[ $source == @(kernel|linux|debian|packages|repository|download) ]]; then
+if [[ $source == @(kernel|linux|package|debian|packages|repository|download) ]]; then
     [[ $source == @(repository|download) ]] || need_network "Debian's packages"
     [[ $source != download && $* != *@(--deb=|\?)* ]] || chmod 700 "$out"
     # apt and mmdebstrap write there as other users, who may not be able to reach the cache.
@@ -180,7 +181,7 @@ elif [[ $source != modules ]]; then
     fi
 fi
 
-if [[ $source == @(kernel|linux|modules|packages|repository|download) ]]; then
+if [[ $source == @(kernel|linux|modules|vmlinuz|deb|package|packages|repository|download) ]]; then
     "build_$source" "$@"
 else
     need mke2fs e2fsprogs

@@ -79,46 +79,84 @@ build_linux() { # cloud|generic
     tar -cf "$out/files.tar" -C "$linux" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner ext4 xfs kmod lib || fail "cannot write to $cache"
 }
 
-refuse_module() { # cloud|generic RELEASE MODULE
-    local similar hint=
+refuse_module() { # cloud|generic|own RELEASE MODULE
+    local similar kernel="Debian's $1 kernel" hint=
     similar=$(sed 's/\.ko:.*//; s,.*/,,; y/-/_/' "$work/linux/lib/modules/$2/modules.dep" | sort |
         awk -v name="${3//-/_}" '{ for (n = 0; n < length(name) && substr($0, n + 1, 1) == substr(name, n + 1, 1);) n++ }
             n > best { best = n; count = 0; list = "" } n == best && count++ < 5 { list = list " " $0 } END { if (best >= 3) print list }')
-    [[ $1 == generic ]] || hint="; \`kernel: generic\` has more modules"
-    fail "Debian's $1 kernel $2 has no module '$3'${similar:+ (similar names:$similar)}$hint"
+    [[ $1 != own ]] || kernel='the kernel'
+    [[ $1 != cloud ]] || hint="; \`kernel: generic\` has more modules"
+    [[ -s $work/linux/lib/modules/$2/modules.dep ]] || hint="; a driver that is built in needs no entry in \`modules\`"
+    fail "$kernel $2 has no module '$3'${similar:+ (similar names:$similar)}$hint"
 }
 
 # Prints the paths of the modules, and of their dependencies and soft dependencies. A built-in module has no path.
-module_paths() { # cloud|generic RELEASE MODULE...
+module_paths() { # cloud|generic|own RELEASE MODULE...
     local module
-    # modprobe reads only the indexes, but skips a dependency whose file does not exist.
-    (cd "$work/linux/lib/modules/$2" && sed 's,/[^/]*:.*,,' modules.dep | sort -u | xargs mkdir -p && cut -d : -f 1 modules.dep | xargs touch) || return
     for module in "${@:3}"; do
         run_kmod modprobe -d "$work/linux" -S "$2" --quiet --show-depends -- "$module" || refuse_module "$1" "$2" "$module"
     done | sed -n 's,^insmod .*/\(lib/modules/[^ ]*\.ko\).*,\1,p' | sort -u
 }
 
-# Fills $tree with all modules of a kernel and their indexes.
-tree_of_modules() { # ARCHIVE
-    tar -xf "$1" -C "$tree" --no-same-owner --strip-components=2 lib/modules && strip_modules "$tree"
+# Copies paths of a whole kernel, which standard input lists. Without an archive they come from $work/linux.
+copy_from_whole() { # ARCHIVE FOLDER
+    if [[ -n $1 ]]; then
+        tar -xf "$1" -C "$2" --no-same-owner --files-from=-
+    else
+        tar -ch -C "$work/linux" --sort=name --mtime=@0 --mode=u=rwX,go=rX --files-from=- | tar -x -C "$2" --no-same-owner
+    fi
 }
 
-# Makes a kernel whose initrd keeps modules in /.orrery/lib/modules (see modules.sh). With --all, a disk has all the others too.
-build_modules() { # cloud|generic ext4|xfs [--all] MODULE...
-    local tools=$work/initrd/.orrery whole release
-    whole=$(realpath -e "$cache/names/linux-1-$1") && touch "$whole" && mkdir "$work"/{linux,initrd} || exit 1
-    tar -xf "$whole/files.tar" -C "$work/linux" --no-same-owner --exclude='lib/modules/*/kernel' && mv "$work/linux/$2" "$tools" || exit 1
-    release=$(ls "$work/linux/lib/modules")
-    if [[ ${3:-} == --all ]]; then
-        need mke2fs e2fsprogs
-        as_root build_disk "$whole/files.tar" || exit 1
-        set -- "$1" "$2" "${@:4}"
+strip_modules_of() { # cloud|generic|own FOLDER
+    if [[ $1 == own ]]; then
+        strip_own_modules "$2"
+    else
+        strip_modules "$2"
     fi
-    module_paths "$1" "$release" "${@:2}" ext4 virtio_pci virtio_blk overlay virtio_net virtio_balloon button evdev sd_mod virtio_scsi \
-        >"$out/modules" || exit 1
-    tar -xf "$whole/files.tar" -C "$tools" --no-same-owner --files-from="$out/modules" && mkdir "$tools/modules" &&
-        cp "$work/linux/lib/modules/$release"/modules.{order,builtin,builtin.modinfo} "$tools/lib/modules/$release/" &&
-        strip_modules "$tools/lib" && run_kmod depmod -b "$tools" "$release" || exit 1
+}
+
+# Fills $tree with all modules of a kernel and their indexes.
+tree_of_modules() { # cloud|generic|own ARCHIVE
+    mkdir "$work/all" && echo lib/modules | copy_from_whole "$2" "$work/all" && mv "$work"/all/lib/modules/* "$tree/" &&
+        strip_modules_of "$1" "$tree"
+}
+
+# Makes an initrd that keeps modules in /.orrery/lib/modules (see modules.sh). With --all, a disk has all the others too.
+# $work/linux has the tools and the indexes. A word CONFIG_... is an option that an own kernel must have.
+select_modules() { # cloud|generic|own ARCHIVE ext4|xfs [--all] WORD...
+    local tools=$work/initrd/.orrery release word wanted=("$3" ext4 virtio_pci virtio_blk overlay virtio_net button evdev)
+    release=$(ls "$work/linux/lib/modules")
+    [[ $1 != own ]] || check_options "$out/vmlinux" "$release" "${@:3}"
+    for word in "${@:4}"; do
+        [[ $word == @(--all|CONFIG_*) ]] || wanted+=("$word")
+    done
+    for word in virtio_balloon sd_mod virtio_scsi; do
+        ! has_module "$release" $word || wanted+=("$word")
+    done
+
+    module_paths "$1" "$release" "${wanted[@]}" >"$out/modules" || exit 1
+    # The list is never empty, because that means a kernel without modprobe (language/files/image_store.c).
+    [[ $1 != own ]] || echo "lib/modules/$release/modules.builtin" >>"$out/modules"
+    mkdir "$work/initrd" && mv "$work/linux/$3" "$tools" && mkdir "$tools/modules" && copy_from_whole "$2" "$tools" <"$out/modules" &&
+        cp "$work/linux/lib/modules/$release"/modules.{order,builtin,builtin.modinfo} "$tools/lib/modules/$release/" || exit 1
+    [[ $1 != own ]] || check_release_of_modules "$tools/lib" "$release"
+    strip_modules_of "$1" "$tools/lib" && run_kmod depmod -b "$tools" "$release" || exit 1
     pack_initrd "$work/initrd" "$out/initrd"
-    cp "$whole/linux" "$out/vmlinux" && cp "$whole/versions" "$out/" || exit 1
+
+    if [[ ${4:-} == --all ]]; then
+        need mke2fs e2fsprogs
+        cp "$out/versions" "$work/" && source=modules as_root build_disk "$1" "$2" && cp "$work/versions" "$out/" || exit 1
+    fi
+}
+
+# Makes a kernel of a whole one in the cache. The words are those of select_modules.
+build_modules() { # cloud|generic|DIGEST-OF-A-PACKAGE WORD...
+    local whole kernel=$1
+    [[ $kernel == @(cloud|generic) ]] || kernel=own
+    whole=$(realpath -e "$cache/names/linux-1-$1") && touch "$whole" && mkdir "$work/linux" &&
+        tar -xf "$whole/files.tar" -C "$work/linux" --no-same-owner --exclude='lib/modules/*/kernel' &&
+        cp "$whole/linux" "$out/vmlinux" && cp "$whole/versions" "$out/" || exit 1
+    # modprobe reads only the indexes, but skips a dependency whose file does not exist.
+    (cd "$work"/linux/lib/modules/* && sed 's,/[^/]*:.*,,' modules.dep | sort -u | xargs -r mkdir -p && cut -d : -f 1 modules.dep | xargs -r touch) || exit 1
+    select_modules "$kernel" "$whole/files.tar" "${@:2}"
 }

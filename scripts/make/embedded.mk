@@ -28,7 +28,7 @@ $B/generated/guest_programs.c: $(GUEST_IMAGES) scripts/embed-table.sh $B/names.s
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh cpu/boot/guest_programs.h guest_program guest_programs $(GUEST_IMAGES) >$@
 # So are the scripts that build and boot images.
-$B/generated/image_scripts.c: $(wildcard packaging/image/*.sh packaging/image/*.py packaging/linux/debian.sh) scripts/embed-texts.sh
+$B/generated/image_scripts.c: $(wildcard packaging/image/*.sh packaging/image/*.py packaging/linux/debian.sh packaging/linux/orrery.config) scripts/embed-texts.sh
 	@mkdir -p $(@D)
 	@scripts/embed-texts.sh language/files/image_scripts.h $(filter packaging/%,$^) >$@
 $B/generated/image_scripts.o: $B/generated/image_scripts.c language/files/image_scripts.h $B/options.stamp

@@ -150,6 +150,8 @@ bool agent_has_dirty_data(struct agent *agent, const struct guest_mmu *memory,
                           const struct linux_inode *inode);
 /* Returns the layout of the guest's kernel, which is read on first use, or NULL if it cannot be. */
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory);
+/* Reads an own kernel that has just booted, and records an observation if that is not possible. */
+void agent_check_kernel(struct agent *agent, const struct guest_mmu *memory);
 /* Gives the guest's processors the tap, from their next slice on. */
 void agent_install_tap(struct agent *agent);
 /* Returns whether a fault preempts the guest's threads. */

@@ -349,6 +349,26 @@ const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_
     return tap->knowledge == KERNEL_READ ? &tap->kernel : NULL;
 }
 
+void agent_check_kernel(struct agent *agent, const struct guest_mmu *memory)
+{
+    struct agent_tap *tap = inside_of(agent);
+    if (tap->knowledge != KERNEL_READ) {
+        const char *lacking = linux_kernel_read(memory, &tap->kernel);
+        tap->knowledge = lacking == NULL ? KERNEL_READ : KERNEL_UNKNOWN;
+        if (lacking != NULL) {
+            agent_observe(agent, GUEST_UNREAD_KERNEL, lacking);
+            return;
+        }
+    }
+
+    if (tap->kernel.version > LINUX_NEWEST_KNOWN) {
+        char version[32];
+        snprintf(version, sizeof version, "%u.%u", tap->kernel.version / LINUX_VERSION(1, 0),
+                 tap->kernel.version % LINUX_VERSION(1, 0));
+        agent_observe(agent, GUEST_NEWER_KERNEL, version);
+    }
+}
+
 void guest_calls_listen(struct agents *agents, uint32_t vm, struct guest_listener *listener)
 {
     struct agent_tap *tap = inside_of(agents->of_vm[vm]);

@@ -59,7 +59,8 @@ static const char *module_of(const char *words, size_t length)
 static void note_missing(struct agent *agent, const char *module)
 {
     const struct scenario_image *image = agent->vm->guest.image;
-    if (image == NULL || !image->is_as_installed || image->kernel != SCENARIO_GENERIC_KERNEL) {
+    if (image == NULL || !image->is_as_installed ||
+        image->kernel.flavour != SCENARIO_GENERIC_KERNEL) {
         agent_observe(agent, GUEST_MISSED_MODULE, module);
     }
 }

@@ -164,6 +164,9 @@ static bool add_image(struct packer *packer, const struct scenario *scenario,
     for (struct yaml_node *file = first_in(node, "files"); file != NULL; file = file->next) {
         yaml_tree_remove(file, "from");
     }
+    if (scenario_image_has_own_kernel(image)) {
+        put_text(arena, node, "kernel", "packed");
+    }
     put_text(arena, node, "packed", name);
     return true;
 }

@@ -17,6 +17,11 @@ static bool copy(const struct pc_call *call, struct guest_transfer transfer)
     return guest_transfer(front_memory(call->pc->front), &transfer) == transfer.length;
 }
 
+const struct guest_mmu *pc_call_memory(const struct pc_call *call)
+{
+    return front_memory(call->pc->front);
+}
+
 bool pc_call_read(const struct pc_call *call, void *to, size_t length)
 {
     return copy(call, (struct guest_transfer){GUEST_COPY_OUT, .length = length, .to = to});

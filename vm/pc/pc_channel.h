@@ -64,6 +64,8 @@ struct pc_channel {
  * page is inaccessible. */
 SIM_CHECKED bool pc_call_read(const struct pc_call *call, void *to, size_t length);
 SIM_CHECKED bool pc_call_write(const struct pc_call *call, const void *from, size_t length);
+/* Returns the memory as the caller's processor sees it. */
+const struct guest_mmu *pc_call_memory(const struct pc_call *call);
 /* Wakes the PC if its channel's `rings` is set. */
 void pc_notice_ring(struct pc *pc);
 /* These are memo_note_ready and memo_mark, for a PC that has a memo. */
