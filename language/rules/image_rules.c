@@ -387,15 +387,18 @@ static const char *read_ahead_argument(struct arena *arena, const struct scenari
 static const char *kernel_arguments(struct arena *arena, const struct scenario_image *image,
                                     int64_t clock_hz)
 {
+    /* An own kernel may have another HZ, and may insist on the signatures of its modules. */
+    const bool is_own = image != NULL && scenario_image_has_own_kernel(image);
     return arena_print(
         arena,
         "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0 audit=0 "
         "cryptomgr.notests nowatchdog no_timer_check tsc=reliable "
-        "tsc_early_khz=%" PRId64 " lpj=%" PRId64 " transparent_hugepage=madvise "
+        "tsc_early_khz=%" PRId64 "%s transparent_hugepage=madvise "
         "security=none norandmaps ipv6.autoconf=0 "
         "initcall_blacklist=trace_eval_init,tracer_init_tracefs,init_blk_tracer,crypto_kdf108_init,"
-        "slab_sysfs_init,blake2s_mod_init,load_system_certificate_list%s%s%s",
-        clock_hz / 1000, clock_hz / KERNEL_HZ,
+        "slab_sysfs_init,blake2s_mod_init%s%s%s%s",
+        clock_hz / 1000, is_own ? "" : arena_print(arena, " lpj=%" PRId64, clock_hz / KERNEL_HZ),
+        is_own ? "" : ",load_system_certificate_list",
         image != NULL && image->resumes ? " psi=0 randomize_kstack_offset=off hardened_usercopy=off"
                                         : "",
         image != NULL && scenario_image_stored_files(image) > 0 ? " has_files=1" : "",
