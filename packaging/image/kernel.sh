@@ -124,10 +124,11 @@ tree_of_modules() { # cloud|generic|own ARCHIVE
 # Makes an initrd that keeps modules in /.orrery/lib/modules (see modules.sh). With --all, a disk has all the others too.
 # $work/linux has the tools and the indexes. A word CONFIG_... is an option that an own kernel must have.
 select_modules() { # cloud|generic|own ARCHIVE ext4|xfs [--all] WORD...
-    local tools=$work/initrd/.orrery release word wanted=("$3" ext4 virtio_pci virtio_blk overlay virtio_net button evdev)
+    local tools=$work/initrd/.orrery release word words wanted=("$3" ext4 virtio_pci virtio_blk overlay virtio_net button evdev)
     release=$(ls "$work/linux/lib/modules")
     [[ $1 != own ]] || check_options "$out/vmlinux" "$release" "${@:3}"
-    for word in "${@:4}"; do
+    read -ra words <<<"${*:4}"
+    for word in "${words[@]}"; do
         [[ $word == @(--all|CONFIG_*) ]] || wanted+=("$word")
     done
     for word in virtio_balloon sd_mod virtio_scsi; do

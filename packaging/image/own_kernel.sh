@@ -143,7 +143,8 @@ index_modules() {
             [[ ${module:--} == - || $(state_of_option "$out/linux" "$option" "$text") != y ]] || echo "kernel/$module.ko"
         done <<<"$options_of_all_guests$options_of_some_guests" >"$folder/modules.builtin"
     fi
-    touch "$folder"/modules.{order,builtin.modinfo} && run_kmod depmod -b "$work/linux" "$kernel_release" || fail "depmod failed"
+    touch "$folder"/modules.{order,builtin.modinfo} || exit 1
+    run_kmod depmod -b "$work/linux" "$kernel_release" || fail "depmod failed"
 }
 
 # Refuses modules that the kernel would not load. That happens when only one of the two was rebuilt or installed.
