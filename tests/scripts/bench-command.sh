@@ -4,7 +4,7 @@
 [[ -n $orrery ]] || skip 'there is no program'
 
 # Every row but these has a scenario, and every scenario a row, but for those of orrery-viz --bench and of the rows kvm-*.
-listed=$("$orrery" bench --list | cut -d ' ' -f 1 | grep -v -e '^queue-' -e '^cpu-' -e '^linux-boot' -e '^amd64-' -e '^stack-' -e '^kvm-' -e '^cluster-seeds$' -e '^test-200-each$' | LC_ALL=C sort)
+listed=$("$orrery" bench --list | cut -d ' ' -f 1 | grep -v -e '^queue-' -e '^cpu-' -e '^linux-boot' -e '^amd64-' -e '^stack-' -e '^kvm-' -e '^kernel-loop$' -e '^cluster-seeds$' -e '^test-200-each$' | LC_ALL=C sort)
 there=$(cd scenarios/bench && ls ./*.yaml | sed 's|^\./||; s|\.yaml$||' | grep -vx -e window -e kvm | LC_ALL=C sort)
 [[ $listed == "$there" ]] || fail "rows are $listed, scenarios are $there"
 for row in queue-exp-1e3 queue-exp-1e5 queue-exp-1e6 queue-bimodal-1e3 queue-bimodal-1e5 queue-bimodal-1e6; do

@@ -7,6 +7,7 @@
 #include "testbed/run/run_input.h"
 #include "testbed/run/state_cache.h"
 #include "testbed/world/world.h"
+#include "tools/bench/bench_kernel.h"
 #include "tools/bench/bench_kvm.h"
 #include "tools/bench/bench_linux.h"
 #include "tools/bench/bench_parallel.h"
@@ -35,6 +36,7 @@
 #define SERVERS       "servers"
 #define STACK         "stack-"
 #define KVM           "kvm"
+#define KERNEL_LOOP   "kernel-loop"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -157,6 +159,8 @@ static const struct bench_row rows[] = {
     {KVM "-boot", "QEMU starts and boots Linux under KVM, beside a direct boot", BENCH_FACTOR, 4,
      NULL, 0},
     {KVM "-gzip", "gzip in that guest, beside gzip in its host", BENCH_FACTOR, 1.3, NULL, 0},
+    {KERNEL_LOOP, "from a rebuilt kernel to the verdict of one small migration", BENCH_CPU_SECONDS,
+     60, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -268,6 +272,8 @@ static void scenario_path_of(const struct bench_row *row, const char *folder, ch
     if (is_among(row, STACK)) {
         const char *name = row->name + strlen(STACK);
         snprintf(out, PATH_MAX, "%s/templates/%.*s.yaml", folder, (int)strcspn(name, "-"), name);
+    } else if (is_among(row, KERNEL_LOOP)) {
+        snprintf(out, PATH_MAX, "%s/templates/qemu.yaml", folder);
     } else {
         snprintf(out, PATH_MAX, "%s/bench/%s.yaml", folder, is_among(row, KVM) ? KVM : row->name);
     }
@@ -276,16 +282,18 @@ static void scenario_path_of(const struct bench_row *row, const char *folder, ch
 /* Returns the cell of a row's scenario that is not weakened, or NULL if there is only one. */
 static const char *cell_of(const struct bench_row *row)
 {
-    return is_among(row, STACK "libvirt") ? "disk=exclusive"
-           : is_among(row, STACK KVM)     ? "mode=pre-copy"
-                                          : NULL;
+    if (is_among(row, STACK "libvirt")) {
+        return "disk=exclusive";
+    }
+    return is_among(row, STACK KVM) || is_among(row, KERNEL_LOOP) ? "mode=pre-copy" : NULL;
 }
 
 bool bench_possible(const struct bench_row *row, const char *folder)
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM)
+    return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM) ||
+                   is_among(row, KERNEL_LOOP)
                ? bench_plans_has_images(path, cell_of(row))
            : is_among(row, AMD64) ? bench_software_there(folder)
                                   : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
@@ -312,7 +320,9 @@ static void measure_software(const struct bench_row *row, const struct bench_opt
                              struct child_report *report)
 {
     struct bench_software_result result =
-        bench_software_run(options->program, options->folder, row->name);
+        is_among(row, KERNEL_LOOP)
+            ? bench_kernel_run(options->program, options->folder)
+            : bench_software_run(options->program, options->folder, row->name);
     report->work_cpu_s = result.cpu_s;
     report->run_hash = result.checksum;
     if (result.wrong != NULL) {
@@ -474,7 +484,7 @@ static void measure_in_child(const struct bench_row *row, const struct bench_opt
         } else if ((is_among(row, SERVERS) && !is_among(row, SERVERS "-run")) ||
                    (is_among(row, STACK) && row->pending > 0)) {
             measure_plans(row, options->folder, &report);
-        } else if (is_among(row, AMD64)) {
+        } else if (is_among(row, AMD64) || is_among(row, KERNEL_LOOP)) {
             measure_software(row, options, &report);
         } else if (row->unit == BENCH_MILLIONS_A_SECOND) {
             measure_cpu(row, options->folder, &report);
@@ -561,8 +571,9 @@ static double value_of(const struct bench_row *row, const struct measurement *me
     case BENCH_OVERHEAD_MILLISECONDS:
         return measurement->value;
     default:
-        return is_among(row, AMD64) || is_among(row, STACK) ? measurement->report.work_cpu_s
-                                                            : measurement->cpu_s;
+        return is_among(row, AMD64) || is_among(row, STACK) || is_among(row, KERNEL_LOOP)
+                   ? measurement->report.work_cpu_s
+                   : measurement->cpu_s;
     }
 }
 
