@@ -12,8 +12,8 @@ trap 'rm -rf "$scratch"' EXIT
 export ORRERY_IMAGES=$scratch/cache ORRERY_OFFLINE=1
 mkdir -p "$ORRERY_IMAGES"/{names,parts}
 cp "$cache/orrery-cache" "$ORRERY_IMAGES/"
-ln -s "$cache"/names/{debian,files,linux,modules}-* "$ORRERY_IMAGES/names/"
-"$orrery" image "$template" >/dev/null
+ln -s "$cache"/names/{debian,linux,modules}-* "$ORRERY_IMAGES/names/"
+"$orrery" image "$template" &>"$scratch/report" || { cat "$scratch/report" >&2 && exit 1; }
 tar -xf "$cache/names/linux-1-cloud/files.tar" -C "$scratch" --no-same-owner lib
 kernel="images.host.kernel={from: '$cache/names/linux-1-cloud/linux', modules: '$scratch/lib/modules'}"
 
