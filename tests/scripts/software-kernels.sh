@@ -1,0 +1,145 @@
+#!/usr/bin/env bash
+# Images with a kernel of their own. Debian's cached kernel stands for it, as a file and as a .deb.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
+cd "$scratch" && mkdir -p root/bin || exit 1
+
+expect_refusal() { # IMAGE WORDS
+    echo "images: {it: {$1}}" >bad.yaml
+    expect_exit 2 env ORRERY_OFFLINE=1 "$orrery" image bad.yaml
+    expect_said "$2"
+}
+while IFS='|' read -r image words; do
+    expect_refusal "$image" "$words"
+done <<'END'
+folder: root, kernel: {from: a, deb: b}|a kernel is given twice
+folder: root, kernel: {deb: a, modules: b}|only beside 'from'
+folder: root, kernel: {from: absent}|absent: No such file
+folder: root, kernel: {package: --all}|is no name of a Debian package
+folder: root, kernel: {package: linux-image-amd64/bookworm-backports, release: trixie}|NAME/trixie-backports
+folder: root, kernel: packed|needs a packed image
+packed: list, kernel: {from: a}|a packed image brings its kernel
+END
+
+# ---- The scenario uses all that Orrery reads from a kernel. ----
+
+gcc -O1 -D_GNU_SOURCE -static -o root/bin/try "$root/tests/data/software/file_calls.c" 2>/dev/null || skip 'gcc links no static programs'
+expect_exit 0 gcc -O1 -static -pthread -o root/bin/preempted "$root/tests/data/software/preempted.c"
+cat >it.yaml <<'END'
+nodes: {node1: {memory: 1GiB, disks: [{size: 2GiB, lazy-cache: true, keeps: none}]}}
+images: {it: {folder: root, modules: [virtio_net]}}
+vms:
+  db:
+    node: node1
+    memory: 192MiB
+    disks: [64MiB]
+    starts-with-node: true
+    guest: {image: it, services: {a: "until [ -e go ]; do sleep 0.1; done; echo >>log; sleep 999"}}
+timeline:
+  - {at: 4s, exec: {vm: db, run: "echo 1234567 | tee a /b >e; sync; touch go"}}
+  - {call: {machine: db, name: write, service: a, object: /data/log}, as: seen, exec: {vm: db, run: "true"}}
+  - {at: 5s, as: writes, fault: {machine: db, call-fails: true, calls: write, for: 900ms}}
+  - {at: 5s, as: write, exec: {vm: db, run: try append a 4 -5 8 && try append /b 4 -5 8 && try vector a 4 -5 8}}
+  - {at: 6s, as: creates, fault: {machine: db, call-fails: true, calls: all, error: ENOSPC, for: 900ms}}
+  - {at: 6s, as: create, exec: {vm: db, run: try create new - -28 -1 && try mkdir new - -28 -1 && try rename a new -28 8}}
+  - {at: 7s, as: syncs, fault: {machine: db, call-fails: true, calls: sync, times: 1, for: 900ms}}
+  - {at: 7s, as: sync, exec: {vm: db, run: try overwrite e 8 8 8 && try sync e - -5 8 && dmesg | grep -q 'I/O error'}}
+  - {at: 8s, as: calm, exec: {vm: db, run: preempted}}
+  - {at: 9s, as: preemption, fault: {machine: db, preempt: 3ms, for: 1s}}
+  - {at: 9s, as: racy, exec: {vm: db, run: preempted}}
+  - {at: 11s, exec: {vm: db, run: "echo 1 >synced; sync; echo 2 >>a; echo 3 >>/b"}}
+  - {at: 11.5s, fault: {machine: node1, crash: true, for: 1ms}}
+end: {at: 12s}
+expect:
+  - seen.status == 0 and write.status == 0 and writes.hits == 3 and create.status == 0 and creates.hits == 3
+  - sync.status == 0 and syncs.hits == 1
+  - racy.status == 0 and preemption.hits > 20 and racy.value > calm.value
+END
+expect_kernel_works() { # KERNEL
+    echo "{extends: it.yaml, images: {it: {kernel: $1}}}" >own.yaml
+    build_images own.yaml
+    expect_exit 0 "$orrery" run own.yaml --record own.orr
+    hash=$(grep -o 'hash [0-9a-f]*' out)
+    ! grep -q 'unread-kernel\|Orrery sees none' out || fail "$1 cannot be read: $(<out)"
+    lost=$("$orrery" export own.orr --what guest.unsynced --jsonl - | grep -oE '/(data/(a|synced)|b)\b' | sort -u | xargs)
+    [[ $lost == '/b /data/a' ]] || fail "under $1, the unsynced files are: $lost"
+}
+
+# ---- a file with a few modules, in each compression ----
+
+build_images it.yaml
+whole=$ORRERY_IMAGES/names/linux-1-cloud
+[[ -d $whole ]] || build_images it.yaml --update
+mkdir -p tree/usr tree/boot && tar -xf "$whole/files.tar" -C tree/usr --no-same-owner --wildcards --exclude='*/fs/[a-np-z]*' \
+    'lib/modules/*/modules.'{order,builtin*} '*/'{virtio*,*failover,overlay,button,evdev,dummy}.ko || exit 1
+release=$(ls tree/usr/lib/modules)
+module() { find tree -name "$1.ko*"; }
+xz -0 "$(module virtio_blk)" && gzip -n "$(module overlay)" && zstd -q --rm "$(module virtio_net)" || exit 1
+cp "$whole/linux" vmlinux
+expect_kernel_works '{from: vmlinux, modules: tree}'
+expect_exit 0 env ORRERY_STATE_CACHE=off "$orrery" run own.yaml
+expect_said "$hash"
+
+# A pack needs neither the files nor the cache.
+expect_exit 0 "$orrery" pack own.yaml -o sent.zip
+expect_exit 0 "$orrery" unpack sent.zip
+expect_exit 2 "$orrery" run sent/own.yaml --set images.it.kernel=cloud
+expect_said 'was packed with another'
+mv vmlinux aside
+expect_exit 0 env ORRERY_IMAGES=empty "$orrery" run sent/own.yaml
+expect_said "$hash"
+mv aside vmlinux
+
+# The content decides: a file that is only newer is the same kernel, and a changed module is another.
+touch vmlinux
+expect_exit 0 "$orrery" run own.yaml
+expect_said "$hash"
+echo "$scratch" >>"$(module dummy)"
+expect_exit 2 "$orrery" run own.yaml
+expect_said 'has not been built with its present kernel'
+
+# ---- kernels that cannot work ----
+
+expect_refusal 'folder: root, kernel: {from: it.yaml}' 'is neither a bzImage nor a vmlinux'
+expect_refusal 'folder: root, kernel: {from: root/bin/try}' 'is no kernel of Linux'
+expect_refusal 'folder: root, kernel: {deb: it.yaml}' 'is no Debian package'
+expect_refusal 'folder: root, kernel: {from: vmlinux, modules: root}' "has no installed modules of Linux $release"
+expect_refusal 'folder: root, kernel: {from: vmlinux}' 'lacks CONFIG_VIRTIO_PCI CONFIG_VIRTIO_BLK'
+cp -r tree other && sed -i 's/vermagic=6/vermagic=5/' "$(find other -name evdev.ko)"
+expect_refusal 'folder: root, kernel: {from: vmlinux, modules: other}' "evdev.ko was built for Linux '5."
+expect_exit 2 "$orrery" image own.yaml --set vms.db.guest.kvm=true
+expect_said 'lacks CONFIG_KVM_AMD'
+
+# This kernel takes no archive for an initrd, and so finds no first process.
+LC_ALL=C sed 's/070701/070709/g' vmlinux >panics
+echo '{extends: it.yaml, images: {it: {kernel: {from: panics, modules: tree}}}}' >panics.yaml
+for command in image run; do
+    expect_exit 2 "$orrery" $command panics.yaml
+    expect_said 'Kernel panic - not syncing: VFS: Unable to mount root fs'
+done
+
+# This kernel runs, but has no symbol table that Orrery could find.
+LC_ALL=C sed 's/OSRELEASE=/OSRELEASX=/' vmlinux >unread
+echo '{extends: it.yaml, images: {it: {kernel: {from: unread, modules: tree}}}, timeline: null, end: {at: 4s}, expect: null}' >unread.yaml
+build_images unread.yaml
+expect_exit 0 "$orrery" run unread.yaml --json unread.json
+grep -q unread-kernel/CONFIG_PROC_KCORE unread.json || fail "the verdict does not name what the kernel lacks: $(<out)"
+
+# ---- a .deb, whose configuration decides. The fragment and the options of every kernel suffice. ----
+
+make_deb() { dpkg-deb -Znone --root-owner-group --build tree linux.deb >/dev/null; }
+mkdir -m 755 tree/DEBIAN && cp vmlinux "tree/boot/vmlinuz-$release" || exit 1
+printf '%s\n' 'Package: linux-image-own' 'Version: 1' 'Architecture: amd64' 'Maintainer: none' 'Description: a kernel' >tree/DEBIAN/control
+{ "$orrery" image --kernel-config && echo CONFIG_SYSFS=y; } >"tree/boot/config-$release"
+make_deb
+echo '{extends: it.yaml, images: {it: {kernel: {deb: linux.deb}}}}' >own.yaml
+build_images own.yaml
+expect_exit 0 "$orrery" run own.yaml
+sed -i 's/CONFIG_POSIX_MQUEUE=y/# CONFIG_POSIX_MQUEUE is not set/' "tree/boot/config-$release" && make_deb
+expect_refusal 'folder: root, kernel: {deb: linux.deb}' 'lacks CONFIG_POSIX_MQUEUE;'
+
+is_long "the kernels of Debian 13 and of its backports" || exit 0
+expect_kernel_works '{package: linux-image-cloud-amd64, release: trixie}'
+expect_kernel_works '{package: linux-image-cloud-amd64/trixie-backports}'
