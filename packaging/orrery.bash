@@ -70,7 +70,7 @@ _orrery() {
     validate) options='--nodes --only --set --cell --json --html --strict --jobs --verbose --quiet --scale --help' ;;
     diff) options='--help' ;;
     export) options='--perfetto --jsonl --csv --elle --porcupine --workload --what --from --until --help' ;;
-    image) options='--update --versions --verbose --list --prune --set --help' ;;
+    image) options='--update --versions --verbose --kernel-config --list --prune --set --help' ;;
     pack) options='--output --force --cell --seed --set --scale --help' ;;
     unpack) options='--output --help' ;;
     viz)
