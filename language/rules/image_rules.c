@@ -319,7 +319,7 @@ static void check_equipment(const struct scenario_vm *vm, struct diagnostics *di
                           "a guest whose image has %s needs at least 128MiB",
                           guest->image->is_as_installed
                               ? "`as-installed`"
-                              : "`modules`, the generic kernel or another guest with `kvm`");
+                              : "`modules`, a `kernel` or another guest with `kvm`");
     }
 }
 
