@@ -32,6 +32,9 @@ enum guest_observation {
     GUEST_BRIDGED_FRAME,
     /* The guest's QEMU has passed on output of the named resource, as to a console or a socket. */
     GUEST_NESTED_OUTPUT,
+    GUEST_UNREAD_KERNEL, /* The guest's kernel cannot be read, because it lacks the named option or field. */
+    GUEST_LACKS_TRAP, /* A call was to fail, but the kernel lacks the named function. */
+    GUEST_NEWER_KERNEL, /* The kernel has the named version, which is newer than any that Orrery knows. */
     GUEST_OBSERVATIONS
 };
 
