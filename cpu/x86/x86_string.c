@@ -2,7 +2,8 @@
  *
  *  S1. Each iteration costs one cycle and can be the last before an interrupt: the registers then say how far it came, and the instruction goes
  *      on from there. So nothing depends on where a run is cut.
- *  S2. Iterations are done together within one page of each operand, upwards, while the budget covers them all and no store needs attention. */
+ *  S2. Iterations are done together within one page of each operand, while the budget covers them all and no store needs attention.
+ *      Only MOVS does so downwards too. */
 #include "cpu/x86/x86_functions.h"
 #include "cpu/x86/x86_svm.h"
 #include "cpu/x86/x86_system.h"
@@ -18,11 +19,16 @@ static enum x86_segment_register source_segment(const struct x86_op *op)
     return (enum x86_segment_register)(op->scale >> X86_SEGMENT_SHIFT);
 }
 
+static bool goes_down(const struct x86 *cpu)
+{
+    return (cpu->eflags & X86_DF) != 0;
+}
+
 static void advance(struct x86 *cpu, const struct x86_op *op, enum x86_register index,
                     uint32_t bytes)
 {
     uint32_t size = x86_address_bytes(cpu, op);
-    uint64_t by = (cpu->eflags & X86_DF) != 0 ? UINT64_C(0) - bytes : bytes;
+    uint64_t by = goes_down(cpu) ? UINT64_C(0) - bytes : bytes;
     x86_put(cpu, index, size, x86_get(cpu, index, size) + by);
 }
 
@@ -135,15 +141,22 @@ static bool outs_once(struct x86 *cpu, const struct x86_op *op, uint32_t bytes)
 
 /* ---- many at once ------------------------------------------------------------------------------------------------------------------- */
 
-/* How many of `count` elements from the index register on lie in this page, in this segment, and need nobody's attention; the first one's host address. */
+/* How many of `count` elements from the index register on lie in this page, in this segment, and need nobody's attention; the host address of the lowest. */
 static uint32_t within_page(struct x86 *cpu, const struct x86_op *op, enum x86_register index,
                             uint32_t bytes, uint32_t count, bool write, uint8_t **host)
 {
     enum x86_segment_register segment = index == X86_ESI ? source_segment(op) : X86_ES;
     uint64_t offset = x86_get(cpu, index, x86_address_bytes(cpu, op));
     uint64_t linear = x86_linear(cpu, segment, offset);
-    uint32_t room = (MMU_PAGE_BYTES - (uint32_t)(linear & ~X86_PAGE_MASK)) / bytes;
+    uint32_t in_page = (uint32_t)(linear & ~X86_PAGE_MASK);
+    uint32_t room = (MMU_PAGE_BYTES - in_page) / bytes;
     uint32_t fit = count < room ? count : room;
+    if (goes_down(cpu) && fit != 0) {
+        /* The index register must not wrap around below 0. */
+        uint32_t below = (offset < in_page ? (uint32_t)offset : in_page) / bytes;
+        fit = count <= below ? count : below + 1;
+        offset -= (uint64_t)(fit - 1) * bytes;
+    }
     if (fit == 0 || !x86_segment_address(cpu, segment, offset, fit * bytes,
                                          write ? GUEST_WRITE : GUEST_READ, &linear)) {
         return 0;
@@ -158,9 +171,8 @@ static uint32_t within_page(struct x86 *cpu, const struct x86_op *op, enum x86_r
 
 static bool can_stretch(const struct x86 *cpu, const struct x86_op *op)
 {
-    return (cpu->eflags & X86_DF) == 0 && x86_address_bytes(cpu, op) >= 4 &&
-           (cpu->dr[7] & X86_DR7_ENABLED) == 0 && !x86_checks_alignment(cpu) &&
-           (cpu->watch == NULL || cpu->watch->touches == NULL);
+    return x86_address_bytes(cpu, op) >= 4 && (cpu->dr[7] & X86_DR7_ENABLED) == 0 &&
+           !x86_checks_alignment(cpu) && (cpu->watch == NULL || cpu->watch->touches == NULL);
 }
 
 static void fill(uint8_t *to, uint64_t value, uint32_t bytes, uint32_t count)
@@ -177,8 +189,9 @@ static void fill(uint8_t *to, uint64_t value, uint32_t bytes, uint32_t count)
 static uint32_t stos_many(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t count)
 {
     uint8_t *to;
-    uint32_t fit =
-        !can_stretch(cpu, op) ? 0 : within_page(cpu, op, X86_EDI, bytes, count, true, &to);
+    uint32_t fit = goes_down(cpu) || !can_stretch(cpu, op)
+                       ? 0
+                       : within_page(cpu, op, X86_EDI, bytes, count, true, &to);
     if (fit != 0) {
         fill(to, cpu->r[X86_EAX], bytes, fit);
         advance(cpu, op, X86_EDI, fit * bytes);
@@ -192,10 +205,13 @@ static uint32_t movs_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
     if (!can_stretch(cpu, op)) {
         return 0;
     }
-    uint32_t fit = within_page(cpu, op, X86_ESI, bytes, count, false, &from);
-    fit = fit == 0 ? 0 : within_page(cpu, op, X86_EDI, bytes, fit, true, &to);
+    uint32_t readable = within_page(cpu, op, X86_ESI, bytes, count, false, &from);
+    uint32_t fit = readable == 0 ? 0 : within_page(cpu, op, X86_EDI, bytes, readable, true, &to);
     if (fit == 0) {
         return 0;
+    }
+    if (goes_down(cpu)) {
+        from += (size_t)(readable - fit) * bytes;
     }
     size_t length = (size_t)fit * bytes;
     if (to + length <= from || from + length <= to) {
@@ -204,8 +220,9 @@ static uint32_t movs_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
         /* Each element is read after those before it were written: what overlaps repeats itself. */
         for (uint32_t i = 0; i < fit; i++) {
             uint64_t value = 0;
-            memcpy(&value, from + (size_t)i * bytes, bytes);
-            memcpy(to + (size_t)i * bytes, &value, bytes);
+            size_t at = (size_t)(goes_down(cpu) ? fit - 1 - i : i) * bytes;
+            memcpy(&value, from + at, bytes);
+            memcpy(to + at, &value, bytes);
         }
     }
     advance(cpu, op, X86_ESI, fit * bytes);
@@ -217,7 +234,7 @@ static uint32_t movs_many(struct x86 *cpu, const struct x86_op *op, uint32_t byt
 static uint32_t scas_many(struct x86 *cpu, const struct x86_op *op, uint32_t bytes, uint32_t count)
 {
     uint8_t *from, wanted = (uint8_t)cpu->r[X86_EAX];
-    if (bytes != 1 || (op->form & X86_FORM_REPNE) == 0 || !can_stretch(cpu, op)) {
+    if (bytes != 1 || (op->form & X86_FORM_REPNE) == 0 || goes_down(cpu) || !can_stretch(cpu, op)) {
         return 0;
     }
     uint32_t fit = within_page(cpu, op, X86_EDI, 1, count, false, &from);

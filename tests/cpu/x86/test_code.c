@@ -145,11 +145,21 @@ PROGRAM(strings,
         " movl %ecx, %ebx\n movl $7, %ecx\n 1: xorl %edx, %edx\n divl %ecx\n mull %ebx\n"
         " loop 1b\n");
 
+/* Moves downwards that cross pages, with an overlap in each direction and with elements that straddle a page. */
+PROGRAM(downwards,
+        "movl $0x20000, %edi\n movl $0x1000, %ecx\n 1: imull $0x1234567, %ecx, %eax\n stosl\n"
+        " loop 1b\n std\n"
+        " movl $0x22345, %esi\n movl $0x22400, %edi\n movl $0x1800, %ecx\n rep movsb\n"
+        " movl $0x23ff0, %esi\n movl $0x27123, %edi\n movl $0x900, %ecx\n rep movsl\n"
+        " movl $0x23107, %esi\n movl $0x23101, %edi\n movl $0x200, %ecx\n rep movsl\n"
+        " movl $0x21002, %esi\n movl $0x21003, %edi\n movl $0x100, %ecx\n rep movsw\n cld\n");
+
 Test(x86_code, slices_change_nothing)
 {
-    struct program programs[COUNT(changing) + 2] = {PROGRAM_OF(movable), PROGRAM_OF(strings)};
+    struct program programs[COUNT(changing) + 3] = {PROGRAM_OF(movable), PROGRAM_OF(strings),
+                                                    PROGRAM_OF(downwards)};
     for (size_t i = 0; i < COUNT(changing); i++) {
-        programs[i + 2] = changing[i].program;
+        programs[i + 3] = changing[i].program;
     }
     static const uint64_t slices[] = {1, 2, 3, 5, 7, 11, 64, 1001};
     for (size_t i = 0; i < COUNT(programs); i++) {
