@@ -82,7 +82,7 @@ extern const struct schema_map schema_boot;                               /* sch
 extern const struct schema_choice schema_machines[], schema_pc_cpus[], schema_pc_boards[],
     schema_pc_nics[], schema_file_systems[], schema_pc_buses[], schema_guest_programs[];
 extern const struct schema_choice schema_pc_resets[], schema_pc_watchdogs[];
-extern const struct schema_map schema_fence_agent, schema_cpu_feature;
+extern const struct schema_map schema_xen, schema_fence_agent, schema_cpu_feature;
 extern const struct schema_map schema_site, schema_line;              /* schema_sites.c */
 extern const struct schema_map schema_cluster;                        /* schema_clusters.c */
 extern const struct schema_map schema_ha_manager, schema_ha_resource; /* schema_ha.c */

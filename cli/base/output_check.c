@@ -109,11 +109,12 @@ bool output_check_same(const char *a, const char *b)
 }
 
 /* Whether it is one of the files that a PC boots. */
-static bool is_booted(const struct scenario *scenario, const struct scenario_boot *boot,
+static bool is_booted(const struct scenario *scenario, const struct scenario_guest *guest,
                       const char *output)
 {
-    const char *const files[] = {boot->kernel, boot->multiboot, boot->rom,
-                                 boot->disk,   boot->initrd,    boot->symbols};
+    const struct scenario_boot *boot = &guest->boot;
+    const char *const files[] = {boot->kernel, boot->multiboot, boot->rom,      boot->disk,
+                                 boot->initrd, boot->symbols,   guest->xen.from};
     char path[PATH_MAX];
     bool booted = false;
     for (size_t i = 0; i < sizeof files / sizeof *files && !booted; i++) {
@@ -133,7 +134,7 @@ static bool is_named_in(const struct scenario *scenario, const char *output)
         read = read || (scenario_guest_replay(&scenario->vms[i].guest, &replay) &&
                         scenario_replay_path(scenario, &replay, path, sizeof path) &&
                         output_check_same(output, path));
-        read = read || is_booted(scenario, &scenario->vms[i].guest.boot, output);
+        read = read || is_booted(scenario, &scenario->vms[i].guest, output);
     }
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
         const char *image = scenario->volumes[i]->image;

@@ -138,6 +138,7 @@ static void make_portable(struct writer *writer, struct yaml_node *root,
     take_along(writer, yaml_tree_get(boot, "rom"), of->boot.rom, "rom");
     take_along(writer, yaml_tree_get(boot, "initrd"), of->boot.initrd, "initrd");
     take_along(writer, yaml_tree_get(boot, "symbols"), of->boot.symbols, "symbols");
+    take_along(writer, yaml_tree_get(yaml_tree_get(guest, "xen"), "from"), of->xen.from, "xen");
     take_along(writer, yaml_tree_get(trace, "file"), of->trace.file, "trace");
     if (yaml_tree_get(boot, "disk") != NULL && disks != NULL) {
         set_text(yaml_tree_get(boot, "disk"), yaml_tree_get(root, "current")->first_child->text);

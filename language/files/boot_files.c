@@ -8,6 +8,7 @@
 #include "language/files/prepare_inputs.h"
 #include "language/files/prepared_store.h"
 #include "language/files/vm_folder.h"
+#include "language/files/xen_boot.h"
 #include "language/images/image_reader.h"
 #include "language/loader.h"
 #include "language/storage/scenario_places.h"
@@ -174,12 +175,17 @@ static bool add_roots(const struct scenario *scenario, const struct scenario_gue
     return true;
 }
 
-static bool get_image(const struct scenario *scenario, const struct scenario_vm *vm,
-                      struct boot_options *out, char *why, size_t why_capacity)
+static bool get_image(struct replay_files *files, const struct scenario *scenario,
+                      const struct scenario_vm *vm, struct boot_options *out, char *why,
+                      size_t why_capacity)
 {
     char reason[BOOT_WHY_BYTES];
     if (!image_store_boot(scenario, vm->guest.image, out, why, why_capacity) ||
         !add_roots(scenario, &vm->guest, out, why, why_capacity)) {
+        return false;
+    }
+    const bool has_xen = scenario_guest_has_xen(&vm->guest);
+    if (has_xen && !xen_boot_apply(files, scenario, &vm->guest, out, why, why_capacity)) {
         return false;
     }
     out->command_line = vm->guest.boot.cmdline;
@@ -189,7 +195,8 @@ static bool get_image(const struct scenario *scenario, const struct scenario_vm 
                                                         : derived_store_boot;
     bool loads = try_out(vm, out, reason);
     if (!loads) {
-        snprintf(why, why_capacity, "%s cannot boot its image: %s", vm->name, reason);
+        snprintf(why, why_capacity, "%s cannot boot %s: %s", vm->name,
+                 has_xen ? "Xen" : "its image", reason);
     }
     return loads;
 }
@@ -211,7 +218,7 @@ bool boot_files_get(struct replay_files *files, const struct scenario *scenario,
         return true;
     }
     if (one->guest.image != NULL) {
-        return get_image(scenario, one, out, why, why_capacity);
+        return get_image(files, scenario, one, out, why, why_capacity);
     }
     out->kind = kinds[boot->kind];
     out->command_line = boot->cmdline != NULL ? boot->cmdline : "";
@@ -290,9 +297,11 @@ void boot_files_check(struct replay_files *files, const struct scenario *scenari
         check_prepared(scenario, has_images, diagnostics);
     }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        if (scenario->vms[i].guest.image == NULL &&
+        const struct scenario_guest *guest = &scenario->vms[i].guest;
+        const bool boots_xen = has_images && scenario_guest_has_xen(guest);
+        if ((guest->image == NULL || boots_xen) &&
             !boot_files_get(files, scenario, i, &options, why, sizeof why)) {
-            diagnostics_error(diagnostics, loader_place(scenario->vms[i].guest.source, "boot"),
+            diagnostics_error(diagnostics, loader_place(guest->source, boots_xen ? "xen" : "boot"),
                               "%s", why);
         }
     }

@@ -7,6 +7,7 @@
 #include "language/rules/download_rules.h"
 #include "language/rules/fencing_rules.h"
 #include "language/rules/program_rules.h"
+#include "language/rules/xen_rules.h"
 #include "language/schema_maps.h"
 #include "language/storage/scenario_layout.h"
 #include "language/timeline/fallible_calls.h"
@@ -418,7 +419,7 @@ static void make_pc(struct scenario *scenario, struct scenario_vm *vm)
     guest->machine = SCENARIO_PC;
     if (yaml_tree_get(guest->source, "cpu") == NULL) {
         const char *model = "intel/nehalem-64";
-        if (guest->has_kvm) {
+        if (guest->has_kvm || scenario_guest_has_xen(guest)) {
             model = CPU_TABLE_SVM_MODEL;
         } else if (is_amd) {
             model = "amd/zen-64";
@@ -570,6 +571,9 @@ static void apply_to_guest(struct scenario *scenario, struct scenario_vm *vm,
 
     make_pc(scenario, vm);
     check_equipment(vm, diagnostics);
+    if (scenario_guest_has_xen(guest)) {
+        xen_rules_apply(scenario, vm, diagnostics);
+    }
     check_names_and_folders(guest, diagnostics);
 }
 
@@ -586,17 +590,34 @@ static void add_module(struct arena *arena, struct scenario_image *image, const 
     image->modules = modules;
 }
 
-/* Gives images and nodes what the guests with `kvm` need. The defaults of all guests depend on that. */
-static void provide_for_kvm(struct scenario *scenario)
+/* Returns the modules that the hypervisor of a guest needs, in a list that ends with NULL. */
+static const char *const *hypervisor_modules(const struct scenario_guest *guest)
+{
+    static const char *const none[] = {NULL}, *const of_kvm[] = {"kvm_amd", NULL};
+    static const char *const of_xen[] = {"xenfs", "xen_evtchn", "xen_gntdev", "xen_gntalloc", NULL};
+    if (guest->has_kvm) {
+        return of_kvm;
+    }
+    return scenario_guest_has_xen(guest) ? of_xen : none;
+}
+
+/* Gives images and nodes what the guests with `kvm` or `xen` need. The defaults of all guests depend on that. */
+static void provide_for_hypervisors(struct scenario *scenario)
 {
     bool is_needed = false;
     for (const struct scenario_vm *vm = scenario->vms;
          vm != NULL && vm < scenario->vms + scenario->vm_count; vm++) {
-        for (uint32_t i = 0; vm->guest.has_kvm && i < scenario->image_count; i++) {
-            if (vm->guest.image_name != NULL &&
-                strcmp(vm->guest.image_name, scenario->images[i].name) == 0) {
-                add_module(&scenario->arena, &scenario->images[i], "kvm_amd");
+        for (uint32_t i = 0; vm->guest.image_name != NULL && i < scenario->image_count; i++) {
+            if (strcmp(vm->guest.image_name, scenario->images[i].name) != 0) {
+                continue;
+            }
+            for (const char *const *name = hypervisor_modules(&vm->guest); *name != NULL; name++) {
+                add_module(&scenario->arena, &scenario->images[i], *name);
                 is_needed = true;
+            }
+            if (scenario_guest_has_xen(&vm->guest) &&
+                yaml_tree_get(scenario->images[i].source, "kernel") == NULL) {
+                scenario->images[i].kernel = SCENARIO_GENERIC_KERNEL;
             }
         }
     }
@@ -610,7 +631,7 @@ static void provide_for_kvm(struct scenario *scenario)
 
 void image_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
-    provide_for_kvm(scenario);
+    provide_for_hypervisors(scenario);
     for (uint32_t i = 0; i < scenario->image_count; i++) {
         struct scenario_image *image = &scenario->images[i];
         /* A finding that does not say how it boots was found with full boots. */
@@ -722,6 +743,7 @@ void image_rules_check_fault(const struct scenario *scenario, const struct scena
 
     check_clock_and_disk(scenario, fault, diagnostics);
     fencing_rules_check_fault(scenario, fault, diagnostics);
+    xen_rules_check_fault(scenario, fault, diagnostics);
     if (fault->service != NULL && !of_services && !of_threads &&
         fault_call_error(fault) == CALL_ERROR_UNSET) {
         diagnostics_error(diagnostics, loader_place(fault->source, "service"),

@@ -3,6 +3,7 @@
 
 #include "language/loader.h"
 #include "language/rules/frame_filter.h"
+#include "language/rules/xen_rules.h"
 #include "language/schema.h"
 #include "language/timeline/fallible_calls.h"
 #include "language/timeline/guest_call_table.h"
@@ -113,6 +114,7 @@ void trigger_check_call(const struct scenario *scenario, const struct scenario_c
         return;
     }
 
+    xen_rules_check_call(scenario, call, diagnostics);
     refuse_key(call, "in", of_guest, diagnostics);
     refuse_key(call, "task", of_guest, diagnostics);
     refuse_key(call, "after", of_guest, diagnostics);

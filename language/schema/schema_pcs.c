@@ -124,6 +124,33 @@ const struct schema_map schema_fence_agent = {
     .meaning = "A fence agent for Pacemaker and other cluster software.",
 };
 
+static const struct schema_key xen_keys[] = {
+    {.name = "enabled",
+     AT(scenario_xen, is_enabled),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .meaning = "Without it, Linux boots by itself."},
+    {.name = "from",
+     AT(scenario_xen, from),
+     .type = SCHEMA_PATH,
+     .derived = "the image's /boot/xen*.gz",
+     .meaning = "The hypervisor, as a Multiboot image that gzip may have packed."},
+    {.name = "options",
+     AT(scenario_xen, options),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .meaning = "Further words for Xen's command line, such as `dom0_mem=256M`."},
+};
+
+const struct schema_map schema_xen = {
+    .name = "guest.xen",
+    .bytes = sizeof(struct scenario_xen),
+    .source_marks = true,
+    KEYS(xen_keys),
+    .shorthand = "enabled",
+    .meaning = "The hypervisor Xen, below the Linux of a guest (docs/guides/testing/xen.md).",
+};
+
 /* Words are names of cpu/boot/guest_programs.h. */
 const struct schema_choice schema_guest_programs[] = {
     {"asserter", 6, "asserts on the channel that its pages keep their content; needs ACPI"},

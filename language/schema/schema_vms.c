@@ -310,6 +310,16 @@ static const struct schema_key guest_keys[] = {
      .meaning = "It has /dev/kvm. Its `cpu` is `amd/zen-svm` unless you choose `amd/epyc`, its "
                 "image gets the module kvm_amd, "
                 "and nodes without a `cpu` are `amd/zen`."},
+    {.name = "xen",
+     AT(scenario_guest, xen),
+     .type = SCHEMA_MAP,
+     .map = &schema_xen,
+     .after = "image",
+     .undrawn = UNDRAWN_GUEST,
+     .meaning = "It boots Xen, with the Linux of its image as dom0. Its `cpu` is `amd/zen-svm` "
+                "unless you choose another, its image gets the generic kernel with Xen's modules, "
+                "and nodes "
+                "without a `cpu` are `amd/zen`."},
     {.name = "units-may-crash",
      AT(scenario_guest, units_may_crash),
      .type = SCHEMA_FLAG,

@@ -151,6 +151,13 @@ struct scenario_cpu_feature {
     int bit; /* The number of its bit among X86_HAS_*. */
 };
 
+/* The hypervisor that boots before the Linux of a guest's image. */
+struct scenario_xen {
+    const struct yaml_node *source; /* NULL: none */
+    bool is_enabled;
+    const char *from, *options; /* NULL if not given. */
+};
+
 struct scenario_guest {
     const struct yaml_node *source;
     enum scenario_machine machine;
@@ -192,6 +199,7 @@ struct scenario_guest {
     bool has_systemd;    /* The rules also set it if a service is a unit. */
     bool units_may_crash;
     bool has_kvm;
+    struct scenario_xen xen;
     struct scenario_healthy healthy;
     /* The settings of a model guest. */
     struct scenario_content content;
@@ -219,6 +227,11 @@ struct scenario_guest {
     struct scenario_ledger *ledgers;
     uint32_t ledger_count;
 };
+
+static inline bool scenario_guest_has_xen(const struct scenario_guest *guest)
+{
+    return guest->xen.source != NULL && guest->xen.is_enabled;
+}
 
 /* Returns whether the guest sees the same processor on every node that can run it. */
 static inline bool scenario_has_fixed_cpu(const struct scenario_guest *guest)

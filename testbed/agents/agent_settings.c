@@ -517,6 +517,11 @@ static void print_files(const struct agent *agent, FILE *out)
     if (guest->has_kvm) {
         fputs("modprobe kvm_amd\n", out);
     }
+    if (scenario_guest_has_xen(guest)) {
+        fputs("modprobe -a xenfs xen_evtchn xen_gntdev xen_gntalloc\n"
+              "mount -t xenfs xenfs /proc/xen\n",
+              out);
+    }
     if (is_prepared(agent) && !guest->has_systemd) { /* A boot with systemd does this anyway. */
         fputs(". /.orrery/systemd\nunmount_file hosts\nunmount_file hostname\nhostname -F "
               "/etc/hostname\n",

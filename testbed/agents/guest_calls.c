@@ -327,13 +327,19 @@ static struct agent_tap *inside_of(struct agent *agent)
     if (agent->inside == NULL) {
         agent->inside = arena_alloc(&agent->all->arena, sizeof *agent->inside);
         agent->inside->tap = (struct x86_tap){on_event, agent};
+        if (scenario_guest_has_xen(&agent->vm->guest)) { /* See language/rules/xen_rules.h. */
+            agent->inside->knowledge = KERNEL_UNKNOWN;
+        }
     }
     return agent->inside;
 }
 
 void agent_install_tap(struct agent *agent)
 {
-    agent->tap = &inside_of(agent)->tap;
+    struct agent_tap *tap = inside_of(agent);
+    if (!scenario_guest_has_xen(&agent->vm->guest)) {
+        agent->tap = &tap->tap;
+    }
 }
 
 const struct linux_kernel *agent_kernel(struct agent *agent, const struct guest_mmu *memory)
