@@ -30,6 +30,7 @@ enum guest_observation {
     GUEST_USED_EARLY_NETWORK, /* The named unit needs the network, and has not waited for it. */
     /* The guest has bridged a unicast frame while its QEMU ran the named resource. */
     GUEST_BRIDGED_FRAME,
+    GUEST_IS_DOM0, /* The guest has a disk or systemd, whose use Orrery cannot follow under Xen. */
     GUEST_OBSERVATIONS
 };
 

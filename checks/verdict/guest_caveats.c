@@ -60,6 +60,11 @@ static enum caveat_kind describe(struct report_text *clause, const struct judge_
         report_add(clause, "%s panicked, reset itself or lost its QEMU on %s (see `survives`)",
                    seen->name, vm);
         return CAVEAT_CRASHED_DOMAIN;
+    case GUEST_IS_DOM0:
+        report_add(clause,
+                   "%s runs Xen, so Orrery sees neither its unsynced files nor how its units start",
+                   vm);
+        return CAVEAT_UNREAD_KERNEL;
     case GUEST_STRUCK_EMPTY_UNIT:
         report_add(
             clause,

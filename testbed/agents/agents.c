@@ -706,6 +706,10 @@ static void on_boot(void *context)
     }
 
     agents_say(agent->all, GUEST_BOOTS, agent->origin, NULL, end->spec->pc->boot.digest);
+    if (scenario_guest_has_xen(&agent->vm->guest) &&
+        (agent->vm->disk_count > 0 || agent->vm->guest.has_systemd)) {
+        agent_observe(agent, GUEST_IS_DOM0, "xen");
+    }
     guest_files_boot(agent);
     guest_units_boot(agent, end->spec);
     if (scenario_image_has_modules(agent->vm->guest.image)) {

@@ -200,6 +200,11 @@ bool guest_process_find(struct guest_process *process, struct run *run, uint32_t
                         const char *name, struct report_text *why)
 {
     *process = (struct guest_process){.run = run, .vm = vm};
+    if (scenario_guest_has_xen(&run_world(run)->scenario->vms[vm].guest)) {
+        report_add(why,
+                   "the guest runs Xen, under which Orrery does not see the processes of Linux");
+        return false;
+    }
     state_cache_catch_up(run);
     int file = ask_branch(
         (struct question){.process = process, .text = name, .ask = ask_process, .why = why});
