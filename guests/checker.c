@@ -12,6 +12,10 @@
 
 #define WORDS 1024u /* of a page */
 
+#ifdef CHECKER_FOR_XEN
+bool checker_uses_cr2;
+#endif
+
 /* No two words of any two sweeps are likely to be equal. */
 static uint32_t expected(uint32_t sweep, uint32_t page, uint32_t word)
 {
@@ -33,6 +37,9 @@ void guest_main(void)
 {
     uint32_t pages = guest_argument("pages", 1024), sweeps = guest_argument("sweeps", 0);
     uint32_t pause = guest_argument("pause", 0);
+#ifdef CHECKER_FOR_XEN
+    checker_uses_cr2 = guest_argument("cr2", 0) != 0;
+#endif
     if (guest_argument("mixed", 0) != 0) {
         checker_run_mixed(pages, sweeps);
         return;

@@ -18,6 +18,11 @@ $(GUEST_WORK)/%: guests/%.c $(GUEST_PARTS) guests/guest.ld $(wildcard guests/*.h
 	$(call say,GUEST)
 	$Q$(GUEST_CC) $(GUEST_FLAGS) -o $@ $(filter %.c %.s,$^)
 $(GUEST_WORK)/checker: $(wildcard guests/checker/*)
+# The same for an HVM domain of Xen. It is no ELF file, which QEMU would load at once, over Xen's firmware.
+$(GUEST_WORK)/xen-checker: guests/checker.c $(GUEST_PARTS) guests/guest.ld $(wildcard guests/*.h guests/checker/*)
+	@mkdir -p $(@D)
+	$(call say,GUEST)
+	$Q$(GUEST_CC) $(GUEST_FLAGS) -DCHECKER_FOR_XEN -Wa,--defsym,IS_FLAT=1 -Wl,--oformat=binary -o $@ $(filter %.c %.s,$^)
 $(GUEST_WORK)/responder: $(wildcard guests/responder/*)
 # What `orrery bench cpu-*` runs is a ROM of 64 KiB, and compiled as it is elsewhere: its speed is compared.
 SPEED_FLAGS := -m32 -march=i386 -mtune=generic -O2 -Wall -I. -ffreestanding -nostdlib -static -no-pie -fno-pic -fno-stack-protector \

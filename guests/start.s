@@ -2,9 +2,15 @@
 
     .file "start.s" /* or else the image holds the name of a temporary file */
     .set FLAGS, 3               # modules at pages, a memory map
+.ifdef IS_FLAT
+    .set FLAGS, FLAGS | 1 << 16 # the header has the addresses, because the image is no ELF file
+.endif
 
     .section .multiboot, "a"
-    .long 0x1badb002, FLAGS, -(0x1badb002 + FLAGS)
+0:  .long 0x1badb002, FLAGS, -(0x1badb002 + FLAGS)
+.ifdef IS_FLAT
+    .long 0b, 0b, 0, guest_end, start
+.endif
 
     .text
     .globl start

@@ -4,6 +4,7 @@
  *   checker   finds any stale page                             watcher   tells of jumps of its clocks
  *   responder answers pings, UDP echo and requests             parallel  keeps several processors busy, and checks what they share
  *   asserter  asserts on the channel
+ *   xen-checker  checker, for an HVM domain of Xen
  *
  *   agent     the first process of guests with an image, and `voidstar` and `spare` their libraries; all for Linux
  *   speed     twelve kinds of work to measure a processor by; a ROM

@@ -7,18 +7,34 @@
 
 #include "guests/guest.h"
 
-/* Reads and sets the step (C1). It lies in CR2, which the compiler never saves on the stack, and
- * which the processor leaves alone while paging is off. */
+/* On AMD's processors, Xen 4.17 loses CR2 in a migration (scenarios/software/xen-cr2.md). So the program
+ * `xen-checker` keeps the step in MM1, unless it has the argument cr2=1. */
+#ifdef CHECKER_FOR_XEN
+extern bool checker_uses_cr2;
+#else
+static const bool checker_uses_cr2 = true;
+#endif
+
+/* Reads and sets the step (C1). It lies in a register that the compiler never saves on the stack. The
+ * processor leaves CR2 alone while paging is off. */
 static inline uint32_t checker_step(void)
 {
     uint32_t step;
-    __asm__ volatile("movl %%cr2, %0" : "=r"(step) : : "memory");
+    if (checker_uses_cr2) {
+        __asm__ volatile("movl %%cr2, %0" : "=r"(step) : : "memory");
+    } else {
+        __asm__ volatile("movd %%mm1, %0" : "=r"(step) : : "memory");
+    }
     return step;
 }
 
 static inline void checker_set_step(uint32_t step)
 {
-    __asm__ volatile("movl %0, %%cr2" : : "r"(step) : "memory");
+    if (checker_uses_cr2) {
+        __asm__ volatile("movl %0, %%cr2" : : "r"(step) : "memory");
+    } else {
+        __asm__ volatile("movd %0, %%mm1" : : "r"(step) : "memory");
+    }
 }
 
 /* Prints "page P: expected HEX, found HEX", and ends the guest with status 1. */

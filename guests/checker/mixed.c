@@ -23,6 +23,7 @@
 #define MIB_PAGES      (1024 / PAGE_KIB)
 #define STEPS_A_SECOND 100U
 #define SWEEP_STEPS    20U
+#define SERIAL_PORT    0x3f8U
 
 /* The kinds of edge pages, from each end of the memory inwards. */
 enum edge_kind {
@@ -202,6 +203,33 @@ static inline void set_visit(uint32_t visit)
     __asm__ volatile("movd %0, %%mm0" : : "r"(visit) : "memory");
 }
 
+#ifdef CHECKER_FOR_XEN
+/* Prints "sweep N" with one instruction. Under Xen each access to the port waits for dom0, so a guest
+ * would often be suspended within guest_line, which needs its stack (M2). */
+static inline void print_sweep(uint32_t sweep)
+{
+    static const char word[] = "sweep ";
+    static char line[sizeof "sweep 4294967295"];
+    char *first = line + sizeof line;
+    *--first = '\n';
+    do {
+        *--first = (char)('0' + (sweep % 10));
+        sweep /= 10;
+    } while (sweep != 0);
+    for (uint32_t i = sizeof word - 1; i > 0; i--) {
+        *--first = word[i - 1];
+    }
+
+    uint32_t length = (uint32_t)(line + sizeof line - first);
+    __asm__ volatile("rep outsb" : "+S"(first), "+c"(length) : "d"(SERIAL_PORT) : "memory");
+}
+#else
+static inline void print_sweep(uint32_t sweep)
+{
+    guest_line("sweep", sweep);
+}
+#endif
+
 /* Takes the steps. Its visits are inlined, so that they have no return addresses on the stack. */
 __attribute__((flatten, noinline)) static void take_steps(uint32_t sweeps)
 {
@@ -212,7 +240,7 @@ __attribute__((flatten, noinline)) static void take_steps(uint32_t sweeps)
             visit_page(checker_step(), current_visit());
         }
         if (checker_step() % SWEEP_STEPS == 0) {
-            guest_line("sweep", checker_step() / SWEEP_STEPS);
+            print_sweep(checker_step() / SWEEP_STEPS);
         }
         __asm__ volatile("sti; hlt; cli" : : : "memory");
     }

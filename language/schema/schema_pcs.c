@@ -160,6 +160,7 @@ const struct schema_choice schema_guest_programs[] = {
     {"responder", 3, "answers pings, UDP echo and requests"},
     {"watcher", 4, "reports jumps of its clocks"},
     {"work", 5, "a fixed amount of work with a known digest"},
+    {"xen-checker", 8, "`checker` for an HVM domain of Xen"},
     {0}};
 
 const char *scenario_pc_cpu(const struct scenario_guest *guest)
