@@ -4,8 +4,10 @@
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/values.h"
 #include "cluster/migration/migration_records.h"
+#include "language/timeline/item.h"
 #include "records/guest_records.h"
 #include "records/results.h"
+#include "records/run_records.h"
 #include "sim/basics.h"
 
 #include <stdio.h>
@@ -133,7 +135,18 @@ static void take_hold(void *context, const struct record *record)
                   (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});
 }
 
+/* Notes that `migration.faults` may have changed. */
+static void take_action(void *context, const struct record *record)
+{
+    const struct state *state = context;
+    (void)record;
+    for (uint32_t i = 0; i < state->count; i++) {
+        judge_changed(state->judge, (struct scenario_part){SCENARIO_RESOURCE, i});
+    }
+}
+
 static const struct reading readings[] = {
+    READS(run_record_kinds[RUN_ACTION_STARTS], take_action),
     READS(guest_record_kinds[GUEST_MIGRATION], take_start),
     READS(guest_record_kinds[GUEST_RESOURCE], take_hold),
     READS_INTO(migration_record_kinds[MIGRATION_STEP], find_move, take_step),
@@ -160,7 +173,7 @@ static void close_state(void *context)
 
 /* ---- properties ---- */
 
-enum { STEP, OUTCOME, ROUNDS, RECOVERIES, PAGES, BYTES, DOWNTIME, TOTAL_TIME };
+enum { STEP, OUTCOME, ROUNDS, RECOVERIES, PAGES, BYTES, DOWNTIME, TOTAL_TIME, FAULTS };
 #define RESOURCE PROPERTY_CLASS(SCENARIO_RESOURCE)
 
 static const struct property_row rows[] = {
@@ -187,13 +200,31 @@ static const struct property_row rows[] = {
     {RESOURCE, "migration.total-time", IN_UNIT(QUANTITY_TIME, OPEN_UNSUCCESSFUL), NO_LACK,
      UNTRUSTED(FIGURE_MIGRATION), .id = TOTAL_TIME,
      .meaning = "The time from its first message to its end."},
+    {RESOURCE, "migration.faults", IN_UNIT(QUANTITY_COUNT, OPEN_UNFINISHED), NO_LACK,
+     UNTRUSTED(FIGURE_EXACT), .id = FAULTS,
+     .meaning = "The faults of the timeline, on any part, that began before its end. While no "
+                "migration has ended, all that have begun."},
     {0},
 };
+
+static uint32_t count_faults(const struct judge *judge, sim_time before)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        count += item_role_of(&scenario->timeline[i]) == ITEM_BREAKS &&
+                 judge_action_start(judge, i) < before;
+    }
+    return count;
+}
 
 static struct expression_value value_of(const struct judge *judge, struct scenario_part part,
                                         const struct property_row *property)
 {
     const struct judge_reported *move = judge_reported(judge, part.index);
+    if (property->id == FAULTS) {
+        return value_count(count_faults(judge, move->count > 0 ? move->ended_at : SIM_NEVER));
+    }
     if (move->count == 0) {
         return value_unknown();
     }
