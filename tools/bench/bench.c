@@ -27,6 +27,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #define QUEUE_EVENTS  UINT64_C(10000000)
@@ -35,6 +36,7 @@
 #define SERVERS       "servers"
 #define STACK         "stack-"
 #define KVM           "kvm"
+#define XEN           "xen-migration"
 #define CPU_BUSY      "cpu-busy"
 #define CPU_IDLE      "cpu-idle"
 #define STORMS        "cluster-seeds"
@@ -157,6 +159,7 @@ static const struct bench_row rows[] = {
     {KVM "-boot", "QEMU starts and boots Linux under KVM, beside a direct boot", BENCH_FACTOR, 4,
      NULL, 0},
     {KVM "-gzip", "gzip in that guest, beside gzip in its host", BENCH_FACTOR, 1.3, NULL, 0},
+    {XEN, "the template xen, with its start from the state cache", BENCH_CPU_SECONDS, 20, NULL, 0},
     {"startup", "the program, started on a trivial scenario", BENCH_CPU_MILLISECONDS, 5, NULL, 0},
     {"test-200", "orrery test of 200 small migrations: how busy processors are", BENCH_BUSY_PERCENT,
      90, NULL, 0},
@@ -285,7 +288,8 @@ bool bench_possible(const struct bench_row *row, const char *folder)
 {
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
-    return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM)
+    return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM) ||
+                   is_among(row, XEN)
                ? bench_plans_has_images(path, cell_of(row))
            : is_among(row, AMD64) ? bench_software_there(folder)
                                   : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
@@ -356,6 +360,9 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
         state_cache_choose(STATE_CACHE_OFF);
     }
     struct run *run = run_new(&wanted, report->why, sizeof report->why);
+    if (run != NULL && is_among(row, XEN)) {
+        state_cache_use(run, STATE_CACHE_ORDINARY);
+    }
     if (run != NULL) {
         bool is_san = strcmp(row->name, "san-read-4k") == 0;
         struct bench_san *san = is_san ? bench_san_new(run_world(run)) : NULL;
@@ -391,6 +398,22 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
         run_free(run);
     }
     run_input_close(&input);
+}
+
+/* Measures a run after a child's run has stored its start in the state cache. */
+static void run_from_cache(const struct bench_row *row, const struct bench_options *options,
+                           struct child_report *report)
+{
+    state_cache_choose(STATE_CACHE_ON);
+    const pid_t first = child_process_start(SIGKILL);
+    if (first == 0) {
+        run_scenario(row, options, report);
+        _exit(0);
+    }
+    (void)child_process_wait(first);
+
+    run_scenario(row, options, report);
+    report->work_cpu_s = (double)clock() / CLOCKS_PER_SEC;
 }
 
 static void run_storm(uint32_t seed, const struct bench_options *options,
@@ -474,6 +497,8 @@ static void measure_in_child(const struct bench_row *row, const struct bench_opt
         } else if ((is_among(row, SERVERS) && !is_among(row, SERVERS "-run")) ||
                    (is_among(row, STACK) && row->pending > 0)) {
             measure_plans(row, options->folder, &report);
+        } else if (is_among(row, XEN)) {
+            run_from_cache(row, options, &report);
         } else if (is_among(row, AMD64)) {
             measure_software(row, options, &report);
         } else if (row->unit == BENCH_MILLIONS_A_SECOND) {
@@ -561,8 +586,9 @@ static double value_of(const struct bench_row *row, const struct measurement *me
     case BENCH_OVERHEAD_MILLISECONDS:
         return measurement->value;
     default:
-        return is_among(row, AMD64) || is_among(row, STACK) ? measurement->report.work_cpu_s
-                                                            : measurement->cpu_s;
+        return is_among(row, AMD64) || is_among(row, STACK) || is_among(row, XEN)
+                   ? measurement->report.work_cpu_s
+                   : measurement->cpu_s;
     }
 }
 
