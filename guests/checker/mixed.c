@@ -18,12 +18,20 @@
  * A page's number is its physical address divided by 4096. The processor needs MMX. */
 #include "guests/checker/checker.h"
 
-#define PAGE_WORDS     (GUEST_PAGE_BYTES / 4)
-#define PAGE_KIB       (GUEST_PAGE_BYTES / 1024)
-#define MIB_PAGES      (1024 / PAGE_KIB)
+#define PAGE_WORDS  (GUEST_PAGE_BYTES / 4)
+#define PAGE_KIB    (GUEST_PAGE_BYTES / 1024)
+#define MIB_PAGES   (1024 / PAGE_KIB)
+#define SERIAL_PORT 0x3f8U
+
+/* Xen suspends a guest a few milliseconds after it has read the log for the last round of pre-copy.
+ * A guest that takes no step in that time cannot show a loss in the final round. */
+#ifdef CHECKER_FOR_XEN
+#define STEPS_A_SECOND 500U
+#define SWEEP_STEPS    125U
+#else
 #define STEPS_A_SECOND 100U
 #define SWEEP_STEPS    20U
-#define SERIAL_PORT    0x3f8U
+#endif
 
 /* The kinds of edge pages, from each end of the memory inwards. */
 enum edge_kind {
