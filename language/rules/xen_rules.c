@@ -1,8 +1,10 @@
 #include "language/rules/xen_rules.h"
 
 #include "language/loader.h"
+#include "language/schema_maps.h"
 #include "language/timeline/guest_call_table.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 

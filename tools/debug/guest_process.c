@@ -1,10 +1,12 @@
 #include "tools/debug/guest_process.h"
 
 #include "base/shell_word.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "testbed/run/state_cache.h"
+#include "testbed/world/world.h"
 #include "tools/debug/guest_command.h"
 #include "vm/pc/pc.h"
 
