@@ -179,6 +179,7 @@ seaweedfs-socket.yaml   port=8080         port=8081       seaweedfs-4.18
 valkey-config.yaml      command=flushslots command=saveconfig valkey-9.1.2
 qemu-resumes.yaml       reset=late        reset=early     qemu-11.1.3
 qemu-stale.yaml         qemu=sid          qemu=backports  qemu-11.1.3
+xen-cr2.yaml            register=cr2      register=mm1    .
 libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 libvirt-postcopy.yaml   step=post-copy    step=pre-copy   .
