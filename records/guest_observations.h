@@ -35,6 +35,7 @@ enum guest_observation {
     GUEST_UNREAD_KERNEL, /* The guest's kernel cannot be read, because it lacks the named option or field. */
     GUEST_LACKS_TRAP, /* A call was to fail, but the kernel lacks the named function. */
     GUEST_NEWER_KERNEL, /* The kernel has the named version, which is newer than any that Orrery knows. */
+    GUEST_IS_DOM0, /* The guest has a disk or systemd, whose use Orrery cannot follow under Xen. */
     GUEST_OBSERVATIONS
 };
 

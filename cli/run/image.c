@@ -313,17 +313,22 @@ static bool build_image(struct builder *builder, const struct scenario *scenario
 static bool try_kernels(const struct scenario *scenario)
 {
     char why[WHY_BYTES];
-    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
-         vm++) {
+    struct replay_files *files = replay_files_new(NULL);
+    bool all_boot = true;
+    for (uint32_t i = 0; i < scenario->vm_count && all_boot; i++) {
+        const struct scenario_vm *vm = &scenario->vms[i];
         struct boot_options boot;
-        if (vm->guest.image != NULL && scenario_image_has_own_kernel(vm->guest.image) &&
-            !boot_files_get_image(scenario, vm, &boot, why, sizeof why)) {
-            fflush(stdout);
-            terminal_complain("%s", why);
-            return false;
+        if (vm->guest.image != NULL && scenario_image_has_own_kernel(vm->guest.image)) {
+            all_boot = boot_files_get_image(files, scenario, vm, &boot, why, sizeof why);
         }
     }
-    return true;
+    replay_files_free(files);
+
+    if (!all_boot) {
+        fflush(stdout);
+        terminal_complain("%s", why);
+    }
+    return all_boot;
 }
 
 /* ---- prepared disks ---- */

@@ -37,6 +37,11 @@ static bool has_systemd(const struct scenario_vm *vm)
     return vm->guest.has_systemd;
 }
 
+static bool has_xen(const struct scenario_vm *vm)
+{
+    return scenario_guest_has_xen(&vm->guest);
+}
+
 static const struct {
     bool (*is_needed_by)(const struct scenario_vm *vm);
     const char *options;
@@ -47,6 +52,7 @@ static const struct {
     {has_containers, " CONFIG_PID_NS"},
     {has_isolated_containers, " CONFIG_NET_NS CONFIG_UTS_NS CONFIG_IPC_NS"},
     {has_systemd, " CONFIG_INOTIFY_USER"},
+    {has_xen, " CONFIG_XEN_DOM0"},
 };
 
 /* Returns the options that the guests of an image need, each after a blank. */

@@ -1,5 +1,6 @@
 /* testbed/actions/action_exec.c - `exec`: runs a command in guests with an image. */
 #include "checks/judge/servers/judge_services.h"
+#include "checks/judge/servers/judge_workloads.h"
 #include "checks/judge/values.h"
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
@@ -281,6 +282,11 @@ static const struct property_row rows[] = {
      .yields = true,
      .meaning = "The time from its start to its end. A pattern that also matches other orders "
                 "leaves it out."},
+    {.name = "added-faults",
+     IN_UNIT(QUANTITY_COUNT, FINAL_STATE),
+     NO_LACK,
+     UNTRUSTED(FIGURE_EXACT),
+     .meaning = "As that of a workload."},
     {0},
 };
 
@@ -288,6 +294,9 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
                                         const struct property_row *property)
 {
     const char *how = NULL;
+    if (property_is(property, "added-faults")) {
+        return value_count(judge_added_faults(judge, part.index));
+    }
     if (property_is(property, "duration")) {
         return value_between(judge_action_start(judge, part.index),
                              judge_action_end(judge, part.index, &how));

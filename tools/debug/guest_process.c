@@ -1,10 +1,12 @@
 #include "tools/debug/guest_process.h"
 
 #include "base/shell_word.h"
+#include "language/vms/scenario_vms.h"
 #include "search/campaign/jobs.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "testbed/run/state_cache.h"
+#include "testbed/world/world.h"
 #include "tools/debug/guest_command.h"
 #include "vm/pc/pc.h"
 
@@ -200,6 +202,11 @@ bool guest_process_find(struct guest_process *process, struct run *run, uint32_t
                         const char *name, struct report_text *why)
 {
     *process = (struct guest_process){.run = run, .vm = vm};
+    if (scenario_guest_has_xen(&run_world(run)->scenario->vms[vm].guest)) {
+        report_add(why,
+                   "the guest runs Xen, under which Orrery does not see the processes of Linux");
+        return false;
+    }
     state_cache_catch_up(run);
     int file = ask_branch(
         (struct question){.process = process, .text = name, .ask = ask_process, .why = why});

@@ -162,11 +162,12 @@ static void take_start(void *context, const struct record *record)
         }
     }
 
-    /* A fault changes the `added-faults` of the workloads that are listed before it. */
+    /* A fault changes the `added-faults` of the workloads and commands that are listed before it. */
     if (part.kind == SCENARIO_ACTION &&
         item_role_of(&state->scenario->timeline[part.index]) == ITEM_BREAKS) {
-        for (uint32_t i = 0; i < part.index && i < state->end; i++) {
-            if (state->workloads[i] != NULL) {
+        for (uint32_t i = 0; i < part.index; i++) {
+            const struct scenario_item *item = &state->scenario->timeline[i];
+            if (scenario_workload_of(item) != NULL || scenario_exec_of(item) != NULL) {
                 judge_changed(state->judge, (struct scenario_part){SCENARIO_ACTION, i});
             }
         }
@@ -492,7 +493,7 @@ static struct expression_value value_of_reads(const struct judge_workload *workl
                                      .number = reads->wrong == 0};
 }
 
-static uint64_t count_added_faults(const struct judge *judge, uint32_t item)
+uint64_t judge_added_faults(const struct judge *judge, uint32_t item)
 {
     const struct state *state = judge_facts(judge, &facts_workloads);
     uint64_t count = 0;
@@ -513,7 +514,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
         return value_unknown();
     }
     if (property->id == ADDED_FAULTS) {
-        return value_count(count_added_faults(judge, part.index));
+        return value_count(judge_added_faults(judge, part.index));
     }
 
     const struct set_check *set = &workload->set;

@@ -55,6 +55,8 @@ struct judge_workload {
 const struct judge_workload *judge_workload(const struct judge *judge, uint32_t item);
 /* Returns why its check cannot pass although the history is whole, or NULL. */
 const char *judge_workload_lack(const struct judge_workload *workload);
+/* Returns how many items that the timeline lists after this item have begun a fault. */
+uint64_t judge_added_faults(const struct judge *judge, uint32_t item);
 /* Converts a GUEST_OPERATION record to a history event, which borrows the record's text. */
 struct operation_event judge_operation_event(const struct record *record);
 
