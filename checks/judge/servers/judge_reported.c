@@ -15,6 +15,7 @@ extern const struct facts facts_reported;
 
 struct state {
     struct judge *judge;
+    struct arena *arena;
     struct judge_reported *moves; /* By resource. */
     uint32_t count;
 };
@@ -37,15 +38,23 @@ static void take_start(void *context, const struct record *record)
         return; /* It is a test copy of a replica. */
     }
     struct judge_reported *move = &state->moves[resource.index];
+    struct judge_comparison *comparison = arena_alloc(state->arena, sizeof *comparison);
+    *comparison =
+        (struct judge_comparison){.earlier = move->comparison,
+                                  .from_vm = source.index,
+                                  .to_vm = judge_part_of(state->judge, (uint32_t)said->to).index,
+                                  .memory_bytes = (uint64_t)said->memory};
+
     free(move->rounds);
     *move = (struct judge_reported){.count = move->count + 1,
                                     .request = said->request,
                                     .from_vm = source.index,
-                                    .to_vm = judge_part_of(state->judge, (uint32_t)said->to).index,
+                                    .to_vm = comparison->to_vm,
                                     .began_at = record->time,
                                     .ended_at = SIM_NEVER,
                                     .paused_at = SIM_NEVER,
-                                    .resumed_at = SIM_NEVER};
+                                    .resumed_at = SIM_NEVER,
+                                    .comparison = comparison};
     judge_changed(state->judge, resource);
 }
 
@@ -111,6 +120,7 @@ static void take_end(void *context, const struct record *record)
     move->step = REPORTED_DONE;
     move->outcome = (enum order_outcome)said->outcome;
     move->ended_at = record->time;
+    move->comparison->has_succeeded = move->outcome == OUTCOME_SUCCEEDED;
     snprintf(move->how, sizeof move->how, "%s", record->text);
 }
 
@@ -133,12 +143,23 @@ static void take_hold(void *context, const struct record *record)
                   (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});
 }
 
+/* Counts the pages for the last migration to the record's host. That may be an earlier migration, because
+ * a guest that arrives paused is judged only when it runs or leaves again. */
 static void take_comparison(void *context, const struct record *record)
 {
     const struct guest_pages_compared_fields *said = record_fields(record);
     struct state *state = context;
-    if (said->resource >= 0) {
-        state->moves[said->resource].compared_pages = (uint64_t)said->pages;
+    const struct scenario_part host = judge_part_of(state->judge, record->origin);
+    if (said->resource < 0 || host.kind != SCENARIO_VM) {
+        return;
+    }
+
+    struct judge_comparison *comparison = state->moves[said->resource].comparison;
+    while (comparison != NULL && comparison->to_vm != host.index) {
+        comparison = comparison->earlier;
+    }
+    if (comparison != NULL) {
+        comparison->pages = (uint64_t)said->pages;
         judge_changed(state->judge,
                       (struct scenario_part){SCENARIO_RESOURCE, (uint32_t)said->resource});
     }
@@ -157,7 +178,7 @@ static const struct reading readings[] = {
 static void *open_state(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct state *state = arena_alloc(arena, sizeof *state);
-    *state = (struct state){.judge = judge, .count = scenario->resource_count};
+    *state = (struct state){.judge = judge, .arena = arena, .count = scenario->resource_count};
     state->moves = arena_alloc(arena, state->count * sizeof *state->moves);
     return state;
 }
@@ -228,7 +249,7 @@ static struct expression_value value_of(const struct judge *judge, struct scenar
     case BYTES:
         return value_count(move->bytes);
     case COMPARED:
-        return value_count(move->compared_pages);
+        return value_count(move->comparison->pages);
     case DOWNTIME:
         return value_between(move->paused_at, move->resumed_at);
     default:

@@ -8,6 +8,14 @@
 #include "records/reported_migration.h"
 #include "rt/reason.h"
 
+/* What the oracle `memory` has compared of one migration (testbed/agents/kvm_handover.h). */
+struct judge_comparison {
+    struct judge_comparison *earlier; /* That of the resource's previous migration, or NULL. */
+    uint32_t from_vm, to_vm;
+    uint64_t memory_bytes, pages;
+    bool has_succeeded; /* Whether the migration has. */
+};
+
 struct judge_reported {
     uint32_t count; /* The resource's migrations so far. The other fields describe the last one. */
     int64_t request;
@@ -20,7 +28,8 @@ struct judge_reported {
     uint32_t round_count, recoveries;
     /* The sums of the rounds in these steps. `round` is 0 if there was none. */
     struct judge_round stop_copy, post_copy;
-    uint64_t pages, bytes, compared_pages;
+    uint64_t pages, bytes;
+    struct judge_comparison *comparison;
 };
 
 const struct judge_reported *judge_reported(const struct judge *judge, uint32_t resource);
