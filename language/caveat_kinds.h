@@ -55,6 +55,7 @@
     ROW(CAVEAT_UNREAD_MEMBER, "unread-member", "a VM", "The server answered no read, or none of the checkup, so its data was not checked.") \
     ROW(CAVEAT_UNREAD_DAMAGE, "unread-damage", "a VM", "A fault failed its writes or damaged its files, and the server was not restarted before the last read. After a failed sync or a fault of the disk, the VM has to reboot.") \
     ROW(CAVEAT_UNCHECKED_GUEST, "unchecked-guest", "a resource", "It has a `domain` and `survives`, but neither a workload nor a `healthy` has shown that the guest inside QEMU still works.") \
+    ROW(CAVEAT_UNCOMPARED_PAGES, "uncompared-pages", "a resource", "A reported migration of it between hosts with `kvm` succeeded, but the oracle `memory` compared less than half of its pages.") \
     ROW(CAVEAT_UNREACHED_CHECK, "unreached-check", "a workload", "A container was still running, and had not reached an `always` that it declares.") \
     ROW(CAVEAT_DISABLED_UNIT, "disabled-unit", "a unit", "Orrery started the unit after a reboot, although it is not enabled.") \
     ROW(CAVEAT_REVIVED_UNIT, "revived-unit", "a unit", "The unit started again before systemd had scheduled that, or beyond the default start limit.") \

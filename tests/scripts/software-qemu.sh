@@ -18,7 +18,7 @@ expect_said 'ADX cannot be switched off'
 build_images qemu.yaml
 
 # Under KVM the guest arrives, and its checker goes on there. The manager fails the run if a page is stale.
-expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.moves == 1,
+expect_exit 0 "$orrery" run qemu.yaml --cell mode=pre-copy --strict --set 'expect=[guest.holder == host2, guest.moves == 1,
     guest.migration.outcome == succeeded, guest.migration.rounds > 1, guest.migration.pages-sent > 64, guest.migration.downtime > 0s,
     guest.migration.pages-compared > 1000]'
 
@@ -143,6 +143,11 @@ build_images tcg.yaml two.yaml
 for file in tcg.yaml two.yaml; do
     expect_exit 0 "$orrery" run $file --cell mode=pre-copy --set 'expect=[guest.holder == host2, guest.migration.rounds > 1]'
 done
+
+# Under TCG no page is compared, which is a caveat if the hosts have KVM.
+sed 's/-accel kvm/-accel tcg,tb-size=8/' qemu.yaml >unused-kvm.yaml
+expect_exit 4 "$orrery" run unused-kvm.yaml --cell mode=pre-copy --strict
+expect_said uncompared-pages/guest
 
 # A guest moves there and back: in each mode, between two versions, between unlike hosts, and paused.
 examples=$root/scenarios/software

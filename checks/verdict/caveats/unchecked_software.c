@@ -3,6 +3,7 @@
  * guest hangs. */
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_observations.h"
+#include "checks/judge/servers/judge_reported.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_templates.h"
@@ -16,10 +17,13 @@
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 /* A check may read what a guest has printed up to this long before. */
 #define OUTPUT_COUNTS_NS SIM_S
+
+#define COMPARED_PAGE_BYTES 4096U
 
 /* Adds a caveat if a `within` has timed the return of a command that has no `ready`. Such a service
  * counts as ready when it has started, however long it then needs to recover. */
@@ -149,6 +153,36 @@ static void add_unchecked_guest(struct verdict_list *list, const struct run_evid
     caveat_add(list, CAVEAT_UNCHECKED_GUEST, resource->name, clause.bytes);
 }
 
+/* Adds a caveat for each successful migration between hosts with KVM of whose pages the oracle `memory`
+ * has compared less than half. The oracle always leaves out some pages, such as unmapped ones. */
+static void add_uncompared_pages(struct verdict_list *list, const struct run_evidence *run,
+                                 uint32_t index)
+{
+    const char *name = run->scenario->resources[index].name;
+    for (const struct judge_comparison *each = judge_reported(run->judge, index)->comparison;
+         each != NULL; each = each->earlier) {
+        const struct scenario_vm *from = &run->scenario->vms[each->from_vm];
+        const struct scenario_vm *to = &run->scenario->vms[each->to_vm];
+        const uint64_t total = each->memory_bytes / COMPARED_PAGE_BYTES;
+        const bool is_compared = each->pages > 0 && 2 * each->pages >= total;
+        if (is_compared || !each->has_succeeded || !from->guest.has_kvm || !to->guest.has_kvm) {
+            continue;
+        }
+
+        struct report_text clause = {0};
+        if (each->pages == 0) {
+            report_add(&clause, "no page of %s was compared", name);
+        } else {
+            report_add(&clause,
+                       "the oracle `memory` compared only %" PRIu64 " of the %" PRIu64
+                       " pages of %s",
+                       each->pages, total, name);
+        }
+        report_add(&clause, " when it moved from %s to %s", from->name, to->name);
+        caveat_add(list, CAVEAT_UNCOMPARED_PAGES, name, clause.bytes);
+    }
+}
+
 void unchecked_software_add(struct verdict_list *list, const struct run_evidence *run)
 {
     for (uint32_t i = 0; i < run->scenario->vm_count; i++) {
@@ -158,5 +192,6 @@ void unchecked_software_add(struct verdict_list *list, const struct run_evidence
     }
     for (uint32_t i = 0; i < run->scenario->resource_count; i++) {
         add_unchecked_guest(list, run, i);
+        add_uncompared_pages(list, run, i);
     }
 }
