@@ -115,7 +115,12 @@ static void perform_step(struct planner *p, const struct draft *draft)
     } else if (draft->pairs != NULL) {
         planner_add_pairs(p, draft);
     } else if (draft->only_preempts) {
+        const uint32_t before = p->plan.count;
         planner_add_preemption(p);
+        if (p->plan.count ==
+            before) { /* The threads of a dom0, for example, cannot be preempted. */
+            planner_add_random_faults(p, draft);
+        }
     } else if (draft->cuts_early) {
         planner_add_early_power_cut(p);
     } else if (draft->step == DRAFT_FAULTS) {
