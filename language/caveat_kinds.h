@@ -63,7 +63,7 @@
     ROW(CAVEAT_EARLY_NETWORK, "early-network", "a unit", "The unit needs the network, and does not wait for `network-online.target`. A real host may start it without an address.") \
     ROW(CAVEAT_DROPPED_FRAMES, "dropped-frames", "a protocol", "A guest sent frames that the switches or routers do not carry.") \
     ROW(CAVEAT_MISSING_MODULE, "missing-module", "a kernel module", "A guest asked for the module in the run or in its preparation, and could not load it.") \
-    ROW(CAVEAT_UNREAD_KERNEL, "unread-kernel", "an option, a function or a version of Linux", "Orrery cannot read all of a guest's own kernel. Faults and triggers that need its calls, threads or unsynced files may do nothing.") \
+    ROW(CAVEAT_UNREAD_KERNEL, "unread-kernel", "an option, a function or a version of Linux", "Orrery cannot read all of a guest's kernel, which is your own or runs under Xen. Faults and triggers that need its calls, threads or unsynced files may do nothing.") \
     ROW(CAVEAT_OVERLAY_ROOT, "overlay-root", "a use", "A guest tried to put container `layers`, a `swap` file or an NFS `export` on its overlay, where Linux refuses them.") \
     ROW(CAVEAT_CRASHED_DOMAIN, "crashed-domain", "a resource", "The guest of a QEMU panicked or reset itself, or the QEMU crashed while it ran, and its resource has no `survives`.") \
     ROW(CAVEAT_SKIPPED_CHECKUP, "skipped-checkup", "a workload, or a VM with `healthy`", "Nothing has checked that the servers work again.") \

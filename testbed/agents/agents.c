@@ -633,7 +633,8 @@ static int64_t take(struct agent *agent, const struct pc_call *call, enum channe
         agent_refuse(agent, "a call that only its agent may make");
         return CHANNEL_REFUSED;
     }
-    if (what == CHANNEL_BOOTED && scenario_image_has_own_kernel(agent->vm->guest.image)) {
+    if (what == CHANNEL_BOOTED && scenario_image_has_own_kernel(agent->vm->guest.image) &&
+        !scenario_guest_has_xen(&agent->vm->guest)) {
         agent_check_kernel(agent, pc_call_memory(call));
     }
     if (has_started(agent)) {

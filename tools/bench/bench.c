@@ -296,7 +296,7 @@ bool bench_possible(const struct bench_row *row, const char *folder)
     char path[PATH_MAX];
     scenario_path_of(row, folder, path);
     return is_among(row, SERVERS) || is_among(row, STACK) || is_among(row, KVM) ||
-is_among(row, KERNEL_LOOP) || is_among(row, XEN)
+                   is_among(row, KERNEL_LOOP) || is_among(row, XEN)
                ? bench_plans_has_images(path, cell_of(row))
            : is_among(row, AMD64) ? bench_software_there(folder)
                                   : !is_among(row, LINUX_BOOT) || bench_linux_there(folder);
@@ -595,7 +595,8 @@ static double value_of(const struct bench_row *row, const struct measurement *me
     case BENCH_OVERHEAD_MILLISECONDS:
         return measurement->value;
     default:
-        return is_among(row, AMD64) || is_among(row, STACK) || is_among(row, KERNEL_LOOP) || is_among(row, XEN)
+        return is_among(row, AMD64) || is_among(row, STACK) || is_among(row, KERNEL_LOOP) ||
+                       is_among(row, XEN)
                    ? measurement->report.work_cpu_s
                    : measurement->cpu_s;
     }
