@@ -1,5 +1,6 @@
 #include "search/fuzz/trials/settle.h"
 
+#include "checks/judge/facts.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"

@@ -1,5 +1,6 @@
 #include "search/fuzz/trials/stages.h"
 
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"
