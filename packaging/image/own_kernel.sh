@@ -119,13 +119,25 @@ unpack_modules() { # FOLDER SUFFIX PROGRAM PACKAGE OPTION...
     find "$1" -name "*.ko.$2" -exec "$3" -dqf "${@:5}" {} + || fail "cannot unpack the modules *.ko.$2"
 }
 
+# Refuses a folder in which it is not plain which modules are meant. Only `updates` may override a module, as it does on a real host.
+check_module_folder() { # FOLDER
+    local link twice
+    link=$(find "$1/" -type l \( -name '*.ko*' -o -xtype d \) ! -path "$1/build" ! -path "$1/source" -print -quit)
+    [[ -z $link ]] || fail "$link is a symbolic link, so a change of its modules would go unnoticed; copy the modules"
+
+    twice=$(find "$1/" -type f -regextype egrep -regex '.*\.ko(\.(xz|zst|gz))?' -printf '%P\n' | sort | awk '{
+        name = $0; sub(/.*\//, "", name); sub(/\.ko.*/, "", name); gsub(/-/, "_", name)
+        key = name (/^updates\// ? " in updates" : "")
+        if (key in first) { print first[key] " and " $0; exit }
+        first[key] = $0 }')
+    [[ -z $twice ]] || fail "$1 has one module twice, as $twice; remove the outdated file"
+}
+
 # Fills $work/linux/lib/modules/$kernel_release with plain modules, because BusyBox's modprobe cannot load all compressed ones.
 # An uncompressed module is only linked, because a kernel may have gigabytes of them.
 take_modules() { # FOLDER
-    local to=$work/linux/lib/modules/$kernel_release link
-    link=$(find "$1/" -type l -name '*.ko*' -print -quit)
-    [[ -z $link ]] || fail "$link is a symbolic link, so a change of that module would go unnoticed; copy the modules"
-
+    local to=$work/linux/lib/modules/$kernel_release
+    check_module_folder "$1"
     cp -RsP --no-preserve=mode "$1/." "$to" || exit 1
     find "$to" ! -type d ! -name '*.ko' -delete || exit 1
     (cd "$1" && find . -type f -regextype egrep -regex '.*\.ko\.(xz|zst|gz)|\./modules\.(order|builtin|builtin\.modinfo)' \
@@ -192,7 +204,7 @@ check_options() { # VMLINUX RELEASE WORD...
     done <<<"$options_of_all_guests$options_of_some_guests"
 
     ((${#missing[@]} == 0)) || fail "the kernel $2 lacks ${missing[*]}; \`orrery image --kernel-config\` prints the options that guests need"
-    ((${#uninstalled[@]} == 0)) || fail "the kernel $2 needs its modules ${uninstalled[*]}; give their folder as \`modules\` of \`kernel\`"
+    ((${#uninstalled[@]} == 0)) || fail "the kernel $2 needs its modules ${uninstalled[*]}; install them, and name their folder as \`modules\` of \`kernel\`"
 }
 
 # ---- its sources ----
@@ -222,7 +234,8 @@ take_debs() { # NAME-FOR-MESSAGES FILE...
     mkdir "$root" || exit 1
     for file in "${@:2}"; do
         dpkg-deb --info "$file" >/dev/null 2>&1 || fail "$file is no Debian package"
-        dpkg-deb --fsys-tarfile "$file" | tar -x -C "$root" --no-same-owner --exclude=./usr/{lib/debug,share,src} || fail "cannot unpack $file"
+        dpkg-deb --fsys-tarfile "$file" | tar -x -C "$root" --keep-old-files --no-same-owner --exclude=./usr/{lib/debug,share,src} 2>"$work/log" ||
+            fail "cannot unpack $file; if $1 has several revisions of a package, keep only one ($(head -n 1 "$work/log"))"
     done
 
     mapfile -t kernels < <(find "$root" -type f -name 'vmlinuz*')

@@ -109,6 +109,12 @@ expect_refusal 'folder: root, kernel: {from: vmlinux, modules: root}' "has no in
 expect_refusal 'folder: root, kernel: {from: vmlinux}' 'lacks CONFIG_VIRTIO_PCI CONFIG_VIRTIO_BLK'
 cp -r tree other && sed -i 's/vermagic=6/vermagic=5/' "$(find other -name evdev.ko)"
 expect_refusal 'folder: root, kernel: {from: vmlinux, modules: other}' "evdev.ko was built for Linux '5."
+rm -r other && cp -r tree other || exit 1
+modules=other/usr/lib/modules/$release
+mkdir "$modules/extra" && cp "$(module evdev)" "$modules/extra/" || exit 1
+expect_refusal 'folder: root, kernel: {from: vmlinux, modules: other}' 'has one module twice, as extra/evdev.ko and kernel/'
+mv "$modules/extra" aside && ln -s "$PWD/aside" "$modules/updates" || exit 1
+expect_refusal 'folder: root, kernel: {from: vmlinux, modules: other}' 'updates is a symbolic link'
 expect_exit 2 "$orrery" image own.yaml --set vms.db.guest.kvm=true
 expect_said 'lacks CONFIG_KVM_AMD'
 
@@ -137,6 +143,8 @@ make_deb
 echo '{extends: it.yaml, images: {it: {kernel: {deb: linux.deb}}}}' >own.yaml
 build_images own.yaml
 expect_exit 0 "$orrery" run own.yaml
+mkdir debs && cp linux.deb debs/linux_9.deb && cp linux.deb debs/linux_10.deb || exit 1
+expect_refusal 'folder: root, kernel: {deb: debs}' 'has several revisions of a package'
 sed -i 's/CONFIG_POSIX_MQUEUE=y/# CONFIG_POSIX_MQUEUE is not set/' "tree/boot/config-$release" && make_deb
 expect_refusal 'folder: root, kernel: {deb: linux.deb}' 'lacks CONFIG_POSIX_MQUEUE;'
 
