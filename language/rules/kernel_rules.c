@@ -3,6 +3,7 @@
 #include "base/text_ends.h"
 #include "language/loader.h"
 #include "language/rules/download_rules.h"
+#include "language/storage/scenario_layout.h"
 #include "language/vms/scenario_downloads.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
