@@ -144,6 +144,12 @@ class Guest:
             self.has_run |= runs
             return runs
 
+    def watch(self) -> None:
+        """Observes the guest once a second, because other programs can start and end domains too."""
+        while True:
+            self.observe()
+            time.sleep(1)
+
     def follow(self, process: subprocess.Popen, connection: socket.socket) -> None:
         """Observes the guest until an xl has ended. After LIMIT_S, it ends the migration's connection."""
         deadline = time.monotonic() + LIMIT_S
@@ -419,6 +425,7 @@ def main() -> None:
     with contextlib.suppress(FileNotFoundError):
         os.unlink(CONSOLE_PATH)
     host = Host()
+    start_thread(guest.watch)
     start_thread(serve, socket.create_server(CONSOLE_PATH, family=socket.AF_UNIX), guest.read_console)
     start_thread(serve, socket.create_server(("", MIGRATION_PORT)), host.receive)
     serve(socket.create_server(("", MANAGER_PORT)), host.answer)

@@ -59,5 +59,6 @@ vms:
 timeline:
   - {when: each(host*.ready), exec: {vm: host1, run: echo migrate host2 | nc 127.0.0.1 7000, timeout: 4min}, as: move}
 end: {when: move.end or host1.services.ended > 0, at-most: 5min}   # A wrong setting ends the manager.
-expect: [guest.moves > 0 or move.added-faults > 0]                 # Only a fault excuses a failed migration.
+expect:                                 # Only a fault excuses a guest that has not moved, or is gone.
+  - (guest.moves > 0 and guest.holders == 1) or move.added-faults > 0
 report: [guest.migration.outcome, guest.migration.downtime, guest.migration.bytes-sent]

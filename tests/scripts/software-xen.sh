@@ -58,6 +58,13 @@ expect_said 'page 2047: expected'
 # A migration that fails leaves the guest at its source. Only a fault excuses that.
 sed 's/migrate host2/migrate host3/' xen.yaml >nowhere.yaml
 expect_exit 1 "$orrery" run nowhere.yaml
+expect_after_move() { # STATUS HOST COMMAND WORDS
+    printf '%s\n' 'extends: xen.yaml' "timeline: [{when: move.end, exec: {vm: $2, run: $3; sleep 2}, as: later}]" 'end: {when: later.end}' >later.yaml
+    expect_exit "$1" "$orrery" run later.yaml
+    expect_said "$4"
+}
+expect_after_move 5 host1 'xl create -q /guest.cfg' one-holder
+expect_after_move 1 host2 'xl destroy guest' 'guest.holders == 1'
 cat >cut.yaml <<'END'
 extends: xen.yaml
 timeline:
