@@ -106,14 +106,14 @@ Test(net_offload, damaged_headers_stay_in_bounds)
         const uint32_t bytes = 1 + (uint32_t)chance_below(chance, 4 * turn, 120);
         const uint32_t capacity = 1 + (uint32_t)chance_below(chance, (4 * turn) + 1, 120);
         uint8_t *large = malloc(bytes), *frame = malloc(capacity);
-        write_large(whole, turn % 3, 60);
+        write_large(whole, (uint32_t)(turn % 3), 60);
         whole[chance_below(chance, (4 * turn) + 2, 60)] =
             (uint8_t)chance_at(chance, (4 * turn) + 3);
         memcpy(large, whole, bytes);
 
         (void)net_offload_is_valid(large, bytes);
-        const uint32_t end =
-            net_offload_segment(large, bytes, turn % 30, turn % 2, frame, capacity);
+        const uint32_t end = net_offload_segment(large, bytes, (uint32_t)(turn % 30),
+                                                 (uint32_t)(turn % 2), frame, capacity);
         cr_assert(end == 0 || net_offload_is_valid(frame, end));
         accepted += end > 0;
         free(large);
