@@ -321,9 +321,10 @@ static struct image_part modules_part(struct arena *arena, const struct scenario
     struct image_part part = new_part(arena, "modules", 1 + count_words(words));
     uint64_t sum = 0;
     part.arguments[ARGUMENT_SOURCES] = kernel;
-    for (uint32_t i = 0; words[i] != NULL; i++) {
+    part.arguments[ARGUMENT_SOURCES + 1] = words[0]; /* The file system. */
+    for (uint32_t i = 1; words[i] != NULL; i++) {
         part.arguments[ARGUMENT_SOURCES + 1 + i] = words[i];
-        sum += i > 0 ? mix_text(0, words[i]) : 0;
+        sum += mix_text(0, words[i]);
     }
     name_part(arena, &part, FORMAT, mix_text(mix_text(sum, kernel), words[0]));
     part.made_from = whole;
