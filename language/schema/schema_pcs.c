@@ -83,7 +83,8 @@ const struct schema_choice schema_pc_boards[] = {
 const struct schema_choice schema_pc_nics[] = {
     {"virtio", SCENARIO_VIRTIO, "paravirtual: few VM exits per frame"},
     {"virtio-offload", SCENARIO_VIRTIO_OFFLOAD,
-     "the same, with offloads of checksums and TCP segmentation; a large transfer takes less CPU time"},
+     "the same, with offloads of checksums and TCP segmentation; a large transfer takes less CPU "
+     "time"},
     {"ne2000", SCENARIO_NE2000, "an old card, emulated register by register"},
     {"vmbus", SCENARIO_VMBUS_NIC, "Hyper-V's synthetic adapter; needs `board: hyper-v`"},
     {0}};
