@@ -40,7 +40,6 @@ const struct record_words guests_rows[] = {
          {"type=3", STEP_SYMPTOM, "An operation of {part} on {text} fails, with an unknown effect"},
          {NULL, STEP_ROUTINE, NULL})},
     {"guest.output", NULL, STEP(STEP_ROUTINE, "{part} prints \"{text}\"")},
-    {"guest.pages-compared", NULL, ROUTINE},
     {"guest.pages-lost", NULL,
      STEP(STEP_MAJOR, "A guest has lost pages on its way from {from} to {part}; {text}")},
     {"guest.preempted", NULL,
