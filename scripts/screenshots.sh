@@ -30,7 +30,8 @@ source_of() { # PNG
 # Paints $scratch/new. 1: it cannot; 2: there is no display for it.
 paint() { # SCENARIO OPTION...
     local scenario=$root/$1 recording mouse='' cell=() output=--png options=(--size 1280x800 --text 13)
-    recording=$scratch/$(basename "$1" .yaml).orr
+    recording=$scratch/${1%.yaml}.orr
+    mkdir -p "${recording%/*}" || return 1
     [[ $1 != *.orr ]] || recording=$scenario
     shift
     while [[ $# -gt 0 ]]; do
