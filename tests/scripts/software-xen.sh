@@ -29,7 +29,7 @@ done
 expect_refusal "'host1' runs Xen" "${with_disk[@]}" 'timeline=[{call: {machine: host1, name: fsync}, power: {machine: host1, do: crash}}]'
 
 # Without Xen, the same hosts take such a fault.
-expect_exit 0 "$orrery" check xen.yaml --set $hosts.guest.xen=false --set 'end={at: 1s}' \
+expect_exit 0 "$orrery" check xen.yaml --set $hosts.guest.xen=false --set 'end={at: 1s}' --set expect=null \
     --set 'timeline=[{at: 1s, fault: {machine: host1, preempt: 2ms, for: 1s}}]'
 
 is_long "the runs of Xen, which need Debian's packages" || exit 0
