@@ -107,7 +107,7 @@ expect_exit 0 "$orrery" debug xen.yaml --at 'when:host2.ready' --vm host2 --copy
 sed -i 's/xen: true/xen: {from: xen.gz}/' bare.yaml
 expect_exit 0 "$orrery" run bare.yaml
 expect_said 'host runs Xen'
-expect_exit 2 "$orrery" debug bare.yaml --at when:host.ready --vm host --gdb --process sh </dev/null
+expect_exit 4 "$orrery" debug bare.yaml --at when:host.ready --vm host --gdb --process sh </dev/null
 expect_said 'does not see the processes'
 expect_exit 0 "$orrery" pack bare.yaml -o bare.zip
 rm xen.gz
