@@ -39,7 +39,7 @@ enum guest_observation {
     GUEST_OBSERVATIONS
 };
 
-/* The last two are recorded again for the first frame or output after this time. */
+/* A bridged frame and a nested output are recorded again for the first one after this time. */
 #define GUEST_BRIDGED_PERIOD_MS 100
 
 #endif
