@@ -386,13 +386,28 @@ static void check_uses(struct taking *taking, struct yaml_node *node)
     taking->judging = judging;
 }
 
+/* Returns whether the name stands alone as an item of the timeline, which may be NULL. */
+static bool is_timeline_item(const struct yaml_node *timeline, const char *name)
+{
+    for (const struct yaml_node *item = timeline != NULL ? timeline->first_child : NULL;
+         item != NULL; item = item->next) {
+        const char *at = item->text, *start;
+        size_t length;
+        if (item->kind == YAML_NODE_SCALAR && piece_next(&at, &start, &length) == PIECE_NAME &&
+            *at == '\0' && length == strlen(name) && memcmp(start, name, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A5 */
-static void set_aside(struct yaml_vary *vary)
+static void set_aside(struct yaml_vary *vary, const struct yaml_node *timeline)
 {
     bool apart = vary->in_step;
     for (uint32_t i = 0; i < vary->name_count; i++) {
         struct yaml_vary_name *name = &vary->names[i];
-        name->aside = !name->acts;
+        name->aside = !name->acts || is_timeline_item(timeline, name->name);
         for (uint32_t value = 0; value < name->value_count; value++) {
             name->aside = name->aside || name->values[value].node->kind == YAML_NODE_MAPPING;
         }
@@ -439,7 +454,7 @@ void yaml_vary_take(struct arena *arena, struct diagnostics *diagnostics, struct
         }
     }
     out->name_count -= out->range_count;
-    set_aside(out);
+    set_aside(out, yaml_tree_get(root, "timeline"));
     SIM_ASSERT(out->cell_count > 0);
 }
 
@@ -480,6 +495,7 @@ struct applying {
     uint32_t cell;
     uint32_t source_offset;
     const struct copied_directory *directories;
+    const struct yaml_node *timeline; /* Of the original tree; may be NULL. */
     uint32_t nodes;
     size_t bytes;   /* of texts and keys */
     bool too_large; /* A4: said, and no further copy is made */
@@ -628,12 +644,28 @@ static void apply_key(struct applying *applying, struct yaml_node *copy,
     }
 }
 
+/* Appends the elements of one list to another (A7). */
+static void move_children(const struct yaml_node *from, struct yaml_node *to)
+{
+    struct yaml_node *next = NULL;
+    for (struct yaml_node *child = from->first_child; child != NULL; child = next) {
+        next = child->next;
+        child->next = NULL;
+        yaml_tree_append(to, child);
+    }
+}
+
 static void apply_children(struct applying *applying, const struct yaml_node *node,
                            struct yaml_node *copy)
 {
     for (const struct yaml_node *child = node->first_child; child != NULL && !applying->too_large;
          child = child->next) {
         struct yaml_node *child_copy = apply_node(applying, child);
+        if (node == applying->timeline && node->kind == YAML_NODE_SEQUENCE &&
+            child->kind == YAML_NODE_SCALAR && child_copy->kind == YAML_NODE_SEQUENCE) {
+            move_children(child_copy, copy);
+            continue;
+        }
         child_copy->key = child->key;
         child_copy->key_refused = child->key_refused;
         child_copy->key_place = shifted(applying, child->key_place);
@@ -683,6 +715,7 @@ struct yaml_node *yaml_vary_apply(struct arena *arena, struct diagnostics *diagn
                                 .diagnostics = diagnostics,
                                 .vary = vary,
                                 .cell = cell,
+                                .timeline = yaml_tree_get(root, "timeline"),
                                 .source_offset = source_offset};
     SIM_ASSERT(cell < vary->cell_count);
     return apply_node(&applying, root);

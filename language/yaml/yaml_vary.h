@@ -15,7 +15,8 @@
  *  A5. Of names that vary in step, those that only expectations use (limits) and those with maps for values stand aside, as long as the
  *      others tell the cells apart: tables and the texts of cells leave them out.
  *  A6. The names of `ranges` are used like those of `vary`, but make no cells. Each has the value
- *      that `picks` selects: its first, unless `orrery fuzz` draws another. */
+ *      that `picks` selects: its first, unless `orrery fuzz` draws another.
+ *  A7. A list in place of an item of the timeline gives its elements as items. Such a name stands aside as in A5. */
 #ifndef ORRERY_TESTBED_YAML_VARY_H
 #define ORRERY_TESTBED_YAML_VARY_H
 

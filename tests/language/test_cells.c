@@ -77,6 +77,12 @@ static const struct {
      "vary: {seed: [9]}\n", PARTS "seed: 9\n"},
     {"a name of vary is removed with its use", PARTS "vary: {seed: [1, 2]}\nseed: $seed\n",
      "vary: {seed: null}\nseed: 3\n", PARTS "seed: 3\n"},
+    {"a variable gives several items of the timeline, or none",
+     PARTS "vary: [{none: [], two: [{at: 1s, fault: {link: node1/lan, down: true}}, {at: 2s, "
+           "fault: {link: node2/lan, down: true}}]}]\ntimeline: [$none, $two]\n",
+     "timeline: [{at: 3s, fault: {machine: node1, crash: true}}]\n",
+     PARTS "timeline: [{at: 1s, fault: {link: node1/lan, down: true}}, {at: 2s, fault: {link: "
+           "node2/lan, down: true}}, {at: 3s, fault: {machine: node1, crash: true}}]\n"},
     {"a path is relative to the file that names it",
      "networks: {lan: {rate: 1Gbit/s}}\nnodes: {node1: {memory: 8GiB, nics: [lan]}}\n"
      "vms: {web: {node: node1, memory: 1GiB, guest: {trace: {file: a.trace}}}}\n",
