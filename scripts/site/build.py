@@ -23,7 +23,6 @@ REPORTS = Path("docs/guides/runs/outputs.md")
 REPORTS_SECTION = re.compile(r"^## Example reports$.*?(?=^## )", re.MULTILINE | re.DOTALL)
 # These pages list further pages, which the menu shows below them.
 SUBINDEXES = {
-    Path("docs/internals/README.md"): "docs/internals",
     Path("docs/reference/scenario.md"): "docs/reference/scenario",
     Path("docs/reference/formats.md"): "docs/reference/formats",
 }

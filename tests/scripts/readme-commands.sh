@@ -12,11 +12,8 @@ for file in "${files[@]}"; do
 done
 
 for page in docs/*.md docs/{tutorials,guides/*,reference,concepts,internals}/*.md; do
-    index=docs/README.md
-    [[ $page != docs/internals/* ]] || index=docs/internals/README.md
-    [[ $page == "$index" ]] || grep -qF "(${page#"${index%/*}"/}" "$index" || fail "$index does not link to $page"
+    [[ $page == docs/README.md ]] || grep -qF "(${page#docs/}" docs/README.md || fail "docs/README.md does not link to $page"
 done
-grep -qF '(internals/README.md)' docs/README.md || fail 'docs/README.md does not link to the internals'
 for page in docs/reference/formats/*.md; do
     grep -qF "(${page#docs/reference/}" "${page%/*}.md" || fail "${page%/*}.md does not link to $page"
 done
