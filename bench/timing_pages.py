@@ -102,11 +102,12 @@ def setup_sentences(timings: Timings) -> str:
     times = [[sample["cpu_s"] for sample in result["samples"]] for result in results]
     return (
         f"The figures are from the default build of commit {setup['commit']}, compiled by {setup['compiler']}.\n"
-        f"It ran on an idle {'virtual machine' if host['is_virtual'] else 'machine'} with {host['processor']}, "
+        f"Orrery ran on an idle {'virtual machine' if host['is_virtual'] else 'machine'} with {host['processor']}, "
         f"{host['cores']} cores, {host['memory_gib']} GiB of memory and {host['system']}.\n"
-        f"Each figure is the median of {RUNS} runs. Within a row, Orrery's slowest run took up to "
+        f"Each figure is the median of {RUNS} runs. Within one benchmark, Orrery's slowest run took up to "
         f"{max(max(row) / min(row) for row in times) - 1:.0%} longer than its fastest.\n"
-        f"The [yardstick](../internals/benchmarks.md#budgets) took {span(yardsticks)} times its reference time."
+        "The [yardstick](#budgets), a fixed loop that shows how fast the machine was, "
+        f"took {span(yardsticks)} times its reference time."
     )
 
 

@@ -189,15 +189,15 @@ ROWS = {
     row.name: row
     for row in (
         Row("company-drain", "clusters", "One of the company's hosts is drained.", scenario),
-        Row("company-host-dies", "clusters", "One of them crashes.", scenario),
-        Row("company-scaled", "clusters", "Each in turn is drained, rebooted and filled again, at `--scale 32`.", scenario),
+        Row("company-host-dies", "clusters", "One of the company's hosts crashes.", scenario),
+        Row("company-scaled", "clusters", "Each host in turn is drained, rebooted and refilled, at `--scale 32`.", scenario),
         Row("cluster-failover", "clusters", "One of 16 nodes with 1,000 idle VMs crashes.", scenario),
         Row("cluster-idle-hour", "clusters", "Nothing happens to 16 nodes with 1,000 idle VMs.", scenario),
         Row("csv-read-4k", "clusters", "A guest reads 4 KiB from a shared volume 100,000 times.", scenario),
         Row("snapshot-merge", "clusters", "A snapshot of 1 TiB gets 1 GiB of changes, and is merged.", scenario),
         Row("migrate-16-nodes", "migrations", "Eight busy VMs of 1 GiB migrate through one switch.", scenario),
         Row("twenty-in-turn", "migrations", "20 VMs of 512 MiB migrate over one link, one after another.", scenario),
-        Row("twenty-at-once", "migrations", "They all migrate at once.", scenario),
+        Row("twenty-at-once", "migrations", "The same 20 VMs migrate all at once.", scenario),
         Row("tcp-1g", "transfers", "TCP carries 1 GiB over one link.", transfer),
         Row("tcp-8x256m", "transfers", "Eight pairs send 256 MiB each through one switch.", transfer),
         Row("migrate-busy-1g", "transfers", "A VM of 1 GiB migrates while it dirties 62.5 MB/s.", transfer),
