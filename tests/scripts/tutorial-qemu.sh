@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the tutorial in which a real QEMU with KVM migrates under faults.
+# Follows the example of the guide to QEMU, in which a real QEMU with KVM migrates under faults.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 # shellcheck source=tests/lib/tools/tutorial.sh
@@ -8,6 +8,6 @@
 is_long 'the image with QEMU' || exit 0
 
 export ORRERY_IMAGES=${ORRERY_IMAGES:-$root/build/images}
-follow_tutorial qemu-migration.md
+follow_tutorial ../guides/testing/qemu.md
 expect_files migration.html twice.orr 'findings/*/plan.yaml'
 grep -q '>The migration of guest from host1 to host2 took' migration.html || fail 'the report does not begin with the migration'
