@@ -544,7 +544,7 @@ static const struct schema_key program_keys[] = {
      .choices = failures,
      .default_text = "always",
      .meaning = "When it may exit with a status other than 0. At any other time that fails the "
-                "oracle `services` (docs/internals/servers.md)."},
+                "oracle `services` (docs/internals/guest-search.md)."},
     {.name = "start-limit",
      AT(scenario_program, start_limit),
      .type = SCHEMA_QUANTITY,
@@ -554,7 +554,7 @@ static const struct schema_key program_keys[] = {
      .derived = "none; `orrery fuzz` sets 3",
      .meaning =
          "If it ends in the same way so many times in a row after the last fault, the oracle "
-         "`services` fails and the run ends (docs/internals/servers.md)."},
+         "`services` fails and the run ends (docs/internals/guest-search.md)."},
     {.name = "offers",
      LIST_AT(scenario_program, offers, offer_count),
      .type = SCHEMA_MAP_LIST,

@@ -76,7 +76,7 @@ const char schema_prose_syntax[] =
     "finer than the resolution is an error. Only sizes and rates are rounded down, as in "
     "`255.87GiB`:\n"
     "memory and disks to whole pages. Common spellings such as `1 GiB` and `10 Gbps` work\n"
-    "too; `docs/reference/formats/input.md` lists them, and `docs/reference/limits.md` the limits "
+    "too; `docs/reference/formats.md` lists them, and `docs/concepts/models.md` the limits "
     "of size.\n"
     "\n"
     "| Kind | Units | Example | Resolution |\n"

@@ -1,6 +1,6 @@
 /* search/fuzz/fuzz_json.h - the results of a campaign as JSON, and the merging of such files.
  *
- * docs/reference/formats/results.md lists the fields. Files of version 0.2.0 have no coverage, but can
+ * docs/reference/formats.md lists the fields. Files of version 0.2.0 have no coverage, but can
  * still be merged. */
 #ifndef ORRERY_SEARCH_FUZZ_JSON_H
 #define ORRERY_SEARCH_FUZZ_JSON_H

@@ -41,7 +41,7 @@ struct guest_profile {
 uint32_t profile_table_find(struct profile_table *table, const char *name, const char *service);
 
 struct json_t;
-/* Returns the new JSON object that docs/reference/formats/results.md describes. */
+/* Returns the new JSON object that docs/reference/formats.md describes. */
 struct json_t *guest_profile_json(const struct guest_profile *profile);
 /* Adds such an object to `sum`, and sorts its tables by time. Returns false if the object is invalid. */
 SIM_CHECKED bool guest_profile_add(struct guest_profile *sum, const struct json_t *object);

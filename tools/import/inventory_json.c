@@ -1,7 +1,7 @@
 /* tools/import/inventory_json.c - reads the JSON that tools/powershell/Export-OrreryInventory.ps1
  * writes.
  *
- * docs/reference/formats/input.md has the format. A missing key and null both mean "not known". */
+ * docs/reference/formats.md has the format. A missing key and null both mean "not known". */
 #include "tools/import/inventory.h"
 
 #include <stdio.h>

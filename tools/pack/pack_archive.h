@@ -1,4 +1,4 @@
-/* tools/pack/pack_archive.h - writes and unpacks the ZIP archive of a pack (docs/reference/formats/results.md).
+/* tools/pack/pack_archive.h - writes and unpacks the ZIP archive of a pack (docs/reference/formats.md).
  *
  *  Z1. A pack and an unpacked folder appear atomically, once they are complete.
  *  Z2. Unpacking makes only files and folders, and only in a folder that it has made itself.
