@@ -1,5 +1,6 @@
 #!/bin/sh
 # Packs the initial RAM disk of the guest that runs kvm-guest.py, from the programs and the kernel of this VM's image.
+# The guest has the address 10.0.1.200, unless its kernel's command line has address=ADDRESS.
 # usage: kvm-pack-guest.sh PROGRAM >initrd
 set -eu
 
@@ -32,7 +33,7 @@ cat >init <<END
 /busybox mount -t devtmpfs dev /dev
 /busybox mount -t proc proc /proc
 for driver in $drivers; do /busybox insmod /\$driver.ko; done
-/busybox ifconfig eth0 10.0.1.200 netmask 255.255.255.0
+/busybox ifconfig eth0 \${address:-10.0.1.200} netmask 255.255.255.0
 PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py
 END
 chmod +x init
