@@ -66,4 +66,4 @@ end: {at: 5min}
 report: [db.node, db.away, db.io.longest-stall, web.away, web.io.longest-stall, db.ledger.missing, db.replica.age.max]
 expect:
   - db.state == running
-  - db.ledger.missing == db.replica.lost-records
+  - db.ledger.missing == 0 or db.node == standby
