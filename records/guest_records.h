@@ -135,7 +135,21 @@
     KIND(GUEST_PAGES_LOST, guest_pages_lost, "guest.pages-lost",                                   \
          FIELD(resource, NUMBER) FIELD(from, ORIGIN) FIELD(pages, COUNT),                          \
          "A migrated guest of KVM goes on with pages that differ from the source's.",              \
-         .text = "which")
+         .text = "which")                                                                          \
+    KIND(GUEST_PART_RESOURCE, part_resource, "part.resource", FIELD(every, NS),                    \
+         "A resource has a domain or a replica. `every` is 0 without a replica.", .detail = true)  \
+    KIND(GUEST_REPLICA, guest_replica, "guest.replica",                                            \
+         FIELD(resource, ORIGIN) FIELD(values, COUNT) FIELD(instant, INSTANT) FIELD(bytes, BYTES), \
+         "A program has reported its copy of a resource, which has all writes that were "          \
+         "acknowledged before `instant`. `bytes` is -1 if it is not known.")                       \
+    KIND(GUEST_REPLICA_WRONG, guest_replica_wrong, "guest.replica-wrong",                          \
+         FIELD(resource, ORIGIN) FIELD(value, NUMBER) FIELD(is_invented, FLAG)                     \
+         FIELD(began, INSTANT) FIELD(lacked, NUMBER) FIELD(acknowledged, INSTANT),                 \
+         "That copy has a value that nobody added, or lacks one that was acknowledged before the " \
+         "add of `value` began.")                                                                  \
+    KIND(GUEST_REPLICA_LOSS, guest_replica_loss, "guest.replica-loss",                             \
+         FIELD(resource, ORIGIN) FIELD(lost, NS) FIELD(records, COUNT),                            \
+         "The VM with the replica takes the resource, and its last copy lacks these writes.")
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

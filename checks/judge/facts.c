@@ -32,6 +32,7 @@
     ROW(health) \
     ROW(resources) \
     ROW(reported) \
+    ROW(copies) \
     ROW(fencing) \
     ROW(templates) \
     ROW(services) \

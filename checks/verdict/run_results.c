@@ -3,6 +3,7 @@
 
 #include "checks/judge/expectations/open_values.h"
 #include "checks/judge/facts.h"
+#include "checks/judge/servers/judge_copies.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/assumption_caveats.h"
@@ -132,19 +133,33 @@ bool run_results_expects(const struct run_evidence *run, struct scenario_part pa
     return false;
 }
 
-/* The oracle one-holder has judged nothing of a resource that was never held. */
+/* Returns why an oracle has judged nothing of a resource, or "". `one-holder` needs a holder, and
+ * `replica-points` needs a copy with a value. */
+static const char *why_resource_is_unjudged(const struct judge *judge, uint32_t resource)
+{
+    const struct judge_copy *copy = judge_copy(judge, resource);
+    if (judge_resource(judge, resource)->first_vm == SIM_NONE) {
+        return "no guest ever reported that it holds it";
+    }
+    if (copy != NULL && !copy->had_value) {
+        return "no guest ever reported a copy of it that has a value of the workload";
+    }
+    return "";
+}
+
 static void add_resources(struct verdict_list *list, const struct run_evidence *run)
 {
     for (uint32_t i = 0; i < run->scenario->resource_count; i++) {
         const struct judge_resource *resource = judge_resource(run->judge, i);
         const bool was_held = resource->first_vm != SIM_NONE;
+        const char *why = why_resource_is_unjudged(run->judge, i);
+        const enum verdict_state state = why[0] == '\0' ? VERDICT_HELD : VERDICT_NOT_JUDGED;
         verdict_add(list,
                     (struct verdict_result){.kind = VERDICT_RESOURCE,
-                                            .state = was_held ? VERDICT_HELD : VERDICT_NOT_JUDGED,
+                                            .state = state,
                                             .is_required = true,
                                             .seen = (uint64_t)was_held + resource->moves},
-                    run->scenario->resources[i].name,
-                    was_held ? "" : "no guest ever reported that it holds it");
+                    run->scenario->resources[i].name, why);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "guests/agent/wire.h"
 #include "language/loader.h"
 #include "language/rules/image_rules.h"
+#include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/name_range.h"
 #include "sim/basics.h"
@@ -268,6 +269,24 @@ static void check_order(struct scenario *scenario, struct diagnostics *diagnosti
     }
 }
 
+/* Checks that a replica names a workload that can have a set. A client's own program may have any
+ * operations. */
+static void check_replica(const struct scenario *scenario,
+                          const struct scenario_resource_replica *replica,
+                          struct diagnostics *diagnostics)
+{
+    if (replica->source == NULL || replica->workload == SIM_NONE) {
+        return;
+    }
+    const struct scenario_workload *workload =
+        scenario_workload_of(&scenario->timeline[replica->workload]);
+    if (workload == NULL ||
+        (workload->add == NULL && workload->written_run == NULL && workload->python == NULL)) {
+        diagnostics_error(diagnostics, loader_place(replica->source, "of"),
+                          "of: a replica needs a workload with 'add', 'run' or 'python'");
+    }
+}
+
 void program_rules_check(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
@@ -276,4 +295,7 @@ void program_rules_check(struct scenario *scenario, struct diagnostics *diagnost
         }
     }
     check_order(scenario, diagnostics);
+    for (uint32_t i = 0; i < scenario->resource_count; i++) {
+        check_replica(scenario, &scenario->resources[i].replica, diagnostics);
+    }
 }

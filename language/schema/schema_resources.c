@@ -2,6 +2,35 @@
 #include "language/schema_maps.h"
 #include "language/vms/scenario_resources.h"
 
+static const struct schema_key replica_keys[] = {
+    {.name = "of",
+     AT(scenario_resource_replica, workload),
+     .type = SCHEMA_INDEX,
+     .parts = PART(SCENARIO_ACTION),
+     .required = true,
+     .meaning = "The name of the `workload` that adds values to a set in the resource."},
+    {.name = "every",
+     AT(scenario_resource_replica, every_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = 24 * HOURS,
+     .required = true,
+     .meaning = "The intended interval of the cycles. A cycle is overdue when the copy is older "
+                "than two intervals."},
+};
+
+static const struct schema_map replica_map = {
+    .name = "resources.NAME.replica",
+    .bytes = sizeof(struct scenario_resource_replica),
+    KEYS(replica_keys),
+    .source_marks = true,
+    .meaning = "A copy that software in guests keeps. After each cycle, a program in the VM with "
+               "the copy reports its content, as in `{\"replica\": \"db\", \"values\": [[1, 900], "
+               "903], \"bytes\": 65536}`. The oracle `replica-points` fails unless the workload's "
+               "set once had that content. If that VM takes the resource, this is a failover.",
+};
+
 static const struct schema_key resource_keys[] = {
     {.name = "holders",
      AT(scenario_resource, holders_max),
@@ -27,6 +56,11 @@ static const struct schema_key resource_keys[] = {
      .meaning =
          "The oracle `survival` fails if it has no holder for this long without faults, "
          "or if its guest panics, is reset or is booted anew; unless its last holder has died."},
+    {.name = "replica",
+     AT(scenario_resource, replica),
+     .type = SCHEMA_MAP,
+     .map = &replica_map,
+     .meaning = "An asynchronous replica, whose content and age Orrery judges."},
 };
 
 const struct schema_map schema_resource = {

@@ -6,12 +6,20 @@
 #include "language/scenario.h"
 #include "language/schema.h"
 
+/* A copy that software in guests keeps of the set of a workload. */
+struct scenario_resource_replica {
+    const struct yaml_node *source; /* NULL if the resource has no replica. */
+    uint32_t workload;
+    int64_t every_ns;
+};
+
 struct scenario_resource {
     const struct yaml_node *source;
     const char *name;
     int64_t holders_max;
     const char *domain;  /* NULL unless the observer of QEMU reports it. */
     int64_t survives_ns; /* May be QUANTITY_ABSENT. */
+    struct scenario_resource_replica replica;
 };
 
 extern const struct schema_map schema_resource;

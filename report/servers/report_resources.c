@@ -1,5 +1,8 @@
-/* report/servers/report_resources.c - who held the resources of guests, and when nobody did. */
+/* report/servers/report_resources.c - who held the resources of guests, when nobody did, and how old
+ * their replicas were. */
+#include "checks/judge/servers/judge_copies.h"
 #include "checks/judge/servers/judge_resources.h"
+#include "checks/judge/values.h"
 #include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
 #include "report/sections.h"
@@ -43,7 +46,7 @@ static void tell_resource(const struct teller *teller, uint32_t index)
     }
 
     teller_say_as(teller, &text, traits);
-    teller_explain(teller, name, "*");
+    teller_explain(teller, name, "!(replica.*)");
     teller_state_lack(teller, name, BY_NO_HOLDER);
     sentences_last(teller->sentences)->is_news = true;
     if (own->holders == 0) {
@@ -57,10 +60,70 @@ static void tell_resource(const struct teller *teller, uint32_t index)
     }
 }
 
+static void tell_replica(const struct teller *teller, uint32_t index, const struct judge_copy *copy)
+{
+    const char *name = teller->scenario->resources[index].name;
+    const struct scenario_part part = {SCENARIO_RESOURCE, index};
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES], count[REPORT_FIGURE_BYTES];
+
+    if (!copy->had_value) {
+        report_add(
+            &text, "no guest ever reported a copy of %s that has a value of %s", name,
+            teller->scenario->timeline[teller->scenario->resources[index].replica.workload].given);
+        report_end_gist(&text);
+        report_add(&text, ", so its replica was not judged");
+        teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STUCK});
+        return;
+    }
+
+    report_add(&text, "the replica of %s in %s was at most %s old", name, copy->keeper,
+               report_time(value_named(teller->judge, part, "replica.age.max").number, figure));
+    report_end_gist(&text);
+    report_add(&text, ", and had %s", report_plural(copy->cycles, "cycle", "cycles", count));
+    if (copy->has_bytes) {
+        report_add(&text, " of at most %s", report_size((uint64_t)copy->cycle_bytes_max, figure));
+    }
+    teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_NONE});
+    teller_explain(teller, name, "replica.@(age*|cycles|size.max)");
+    sentences_last(teller->sentences)->is_news = true;
+}
+
+static void tell_failover(const struct teller *teller, uint32_t index,
+                          const struct judge_copy *copy)
+{
+    const char *name = teller->scenario->resources[index].name;
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES], count[REPORT_FIGURE_BYTES];
+
+    report_add_subject(&text, name);
+    report_add(
+        &text, " failed over to its replica at %s, and lost %s",
+        report_moment(copy->failed_over_at, figure),
+        report_plural(copy->lost_records, "acknowledged write", "acknowledged writes", count));
+    report_end_gist(&text);
+    if (copy->lost_records > 0) {
+        report_add(&text, " from a span of %s", report_time(copy->lost_ns, figure));
+    }
+    teller_say_as(
+        teller, &text,
+        (struct sentence_traits){.harm = copy->lost_records > 0 ? HARM_LOST_DATA : HARM_NONE,
+                                 .size = copy->lost_ns});
+    teller_explain(teller, name, "replica.lost*");
+    sentences_last(teller->sentences)->is_news = true;
+}
+
 static void tell(const struct teller *teller)
 {
     for (uint32_t i = 0; i < teller->scenario->resource_count; i++) {
+        const struct judge_copy *copy = judge_copy(teller->judge, i);
         tell_resource(teller, i);
+        if (copy != NULL) {
+            tell_replica(teller, i, copy);
+        }
+        if (copy != NULL && copy->failed_over_at != SIM_NEVER) {
+            tell_failover(teller, i, copy);
+        }
     }
     struct oracle_verdict survival;
     oracles_verdict(teller->result->oracles, ORACLE_SURVIVAL, &survival);

@@ -311,6 +311,8 @@ static bool hear_own_form(struct agent *agent, const json_t *message)
         agent_hear_resource(agent, message);
     } else if (is_operation(agent->all->scenario, message)) {
         agent_hear_operation(agent, message);
+    } else if (agent->all->replicas != NULL && json_object_get(message, "replica") != NULL) {
+        return agent_hear_replica(agent, message);
     } else {
         return agent_hear_migration(agent, message);
     }

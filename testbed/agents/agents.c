@@ -43,7 +43,12 @@ struct link_end {
 uint64_t agents_say(struct agents *agents, enum guest_record kind, uint32_t origin,
                     const int64_t *values, const char *text)
 {
-    return recorder_record(agents->recorder, agents->record_base + kind, origin, 0, values, text);
+    const uint64_t id =
+        recorder_record(agents->recorder, agents->record_base + kind, origin, 0, values, text);
+    if (agents->replicas != NULL) {
+        agents_follow_for_replicas(agents, kind, origin, values);
+    }
+    return id;
 }
 
 void agent_refuse(struct agent *agent, const char *what)
@@ -797,6 +802,7 @@ struct agents *agents_new(const struct scenario *scenario, struct recorder *reco
     arena_init(&agents->arena);
     agents->of_vm =
         (struct agent **)arena_alloc(&agents->arena, scenario->vm_count * sizeof(void *));
+    agents_open_replicas(agents);
     return agents;
 }
 
@@ -861,6 +867,7 @@ void agents_free(struct agents *agents)
         kvm_handover_forget(agent);
     }
     profile_log_free(agents);
+    agents_close_replicas(agents);
     arena_close(&agents->arena);
     free(agents->buffer);
     free(agents);

@@ -110,6 +110,7 @@ struct agents {
     struct agent **of_vm;
     struct agent_migration *migrations; /* By resource; NULL until one is reported. */
     int64_t migration_count;
+    struct agent_replicas *replicas;      /* NULL unless a resource has a replica. */
     struct agent_domain *domains;         /* By resource; NULL until the observer reports a QEMU. */
     const struct agents_watcher *watcher; /* May be NULL. */
     const struct agents_answerer *answerer; /* May be NULL. */
@@ -195,6 +196,14 @@ bool agent_is_migration_source(const struct agent *agent, uint32_t *resource);
 struct frame;
 /* Implements `migrates` of struct pc_channel. */
 bool agent_is_migration_frame(const struct agent *agent, const struct frame *frame);
+/* Sets `replicas`, if a resource has a replica. The next two functions need it. */
+void agents_open_replicas(struct agents *agents);
+/* Notes the operations and holds among the records that the agents write. */
+void agents_follow_for_replicas(struct agents *agents, enum guest_record kind, uint32_t origin,
+                                const int64_t *values);
+/* Records a message with `replica`. Returns false if the message is only an event. */
+bool agent_hear_replica(struct agent *agent, const struct json_t *message);
+void agents_close_replicas(struct agents *agents);
 /* Parses a JSON message, and records it as an assertion, an operation or an event. */
 void agent_hear_message(struct agent *agent, const char *bytes, size_t length, bool is_from_file);
 /* Rejects a message that begins with these bytes (A1). It counts as a lost operation, and also

@@ -5,6 +5,7 @@
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/expectations/covers.h"
 #include "checks/judge/judge_private.h"
+#include "checks/judge/servers/judge_copies.h"
 #include "checks/judge/servers/judge_reported.h"
 #include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
@@ -322,7 +323,9 @@ static const char *why_open(const struct judge *judge, struct scenario_part part
                    ? when(judge_volume(judge, index)->coordinator == SIM_NONE, "had no coordinator")
                    : when(judge_resource(judge, index)->holders == 0, "had no holder");
     case OPEN_OVERDUE:
-        return when(is_overdue(judge, index, property), "had an overdue cycle");
+        return when(part.kind == SCENARIO_RESOURCE ? judge_copy_is_overdue(judge, index)
+                                                   : is_overdue(judge, index, property),
+                    "had an overdue cycle");
     case OPEN_RESYNCING:
         return when(is_resyncing(judge, index), "was still being compared");
     case OPEN_MERGING:

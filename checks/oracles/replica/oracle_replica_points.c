@@ -1,7 +1,9 @@
 /* checks/oracles/replica/oracle_replica_points.c - a replica holds a state that the guest's disks had. */
+#include "base/report_text.h"
 #include "checks/oracles/replica/replica_checks.h"
 #include "checks/oracles/trackers/damage.h"
 #include "language/storage/scenario_replica.h"
+#include "records/guest_records.h"
 #include "rt/reason.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
@@ -73,6 +75,35 @@ static void take_ended(void *context, const struct record *record)
     }
 }
 
+/* Counts a copy that software in a guest has reported. An empty copy tests nothing. */
+static void take_reported(void *context, const struct record *record)
+{
+    const struct guest_replica_fields *said = record_fields(record);
+    (void)oracle_passes(context, said->values > 0);
+}
+
+static void take_reported_wrong(void *context, const struct record *record)
+{
+    struct oracle_run *oracle = context;
+    const struct guest_replica_wrong_fields *said = record_fields(record);
+    const struct sim *sim = recorder_sim(oracle->recorder);
+    char began[REPORT_FIGURE_BYTES];
+    char acknowledged[REPORT_FIGURE_BYTES];
+
+    struct report_text what = {0};
+    report_add(&what, "the copy of %s in %s has the value %" PRId64,
+               sim_origin_path(sim, (uint32_t)said->resource), sim_origin_path(sim, record->origin),
+               said->value);
+    if (said->is_invented) {
+        report_add(&what, ", which nobody added");
+    } else {
+        report_add(&what, ", whose add began at %s, but lacks %" PRId64 ", acknowledged at %s",
+                   report_moment(said->began, began), said->lacked,
+                   report_moment(said->acknowledged, acknowledged));
+    }
+    oracle_check(oracle, record->time, false, "%s", what.bytes);
+}
+
 static void *open_state(struct oracle_run *oracle)
 {
     return arena_alloc(oracle->arena, oracle->scenario->vm_count * sizeof(bool));
@@ -83,6 +114,8 @@ static const struct reading readings[] = {
     READS(replica_record_kinds[REPLICA_ENDED], take_ended),
     READS(replica_truth_kinds[REPLICA_CHECKED], take_checked),
     READS(io_record_kinds[IO_WRONG], take_wrong_read),
+    READS(guest_record_kinds[GUEST_REPLICA], take_reported),
+    READS(guest_record_kinds[GUEST_REPLICA_WRONG], take_reported_wrong),
     {0},
 };
 

@@ -17,6 +17,9 @@
 /* Returns whether a replica is on schedule. A replica that is late has other caveats. */
 static bool is_on_schedule(const struct limit *limit)
 {
+    if (limit->cover.part.kind == SCENARIO_RESOURCE) {
+        return false; /* Without a cycle, its replica is not judged at all. */
+    }
     const struct judge_replica *replica = judge_replica(limit->judge, limit->vm);
     const struct judge_status status = judge_replica_status(replica, 0, judge_now(limit->judge));
     return replica->failover == NULL && replica->legs[0].missed == 0 &&
@@ -43,6 +46,9 @@ static bool is_successful_drain(const struct limit *limit)
 
 static bool has_no_failover(const struct limit *limit)
 {
+    if (limit->cover.part.kind == SCENARIO_RESOURCE) {
+        return !value_named(limit->judge, limit->cover.part, "replica.lost").known;
+    }
     for (uint32_t i = 0; i < limit->scenario->item_count; i++) {
         if (item_target_vm(&limit->scenario->timeline[i]) == limit->vm &&
             value_named(limit->judge, (struct scenario_part){SCENARIO_ACTION, i}, "lost").known) {

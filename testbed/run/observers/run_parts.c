@@ -9,7 +9,9 @@
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
+#include "records/guest_records.h"
 #include "san/disk/disk.h"
 #include "sim/assert.h"
 #include "testbed/run/observers/picture_facts.h"
@@ -127,6 +129,24 @@ static void say_vms(struct world *world)
                 scenario_place_of(world->scenario, &vm->disks[k]).name);
         }
         say_writers(world, spec);
+    }
+}
+
+/* Names the resources that the window shows as nested guests. */
+static void say_resources(struct world *world)
+{
+    const uint32_t kind =
+        recorder_kind_find(world->recorder, guest_record_kinds[GUEST_PART_RESOURCE].name);
+    for (uint32_t i = 0; kind != SIM_NONE && i < world->scenario->resource_count; i++) {
+        const struct scenario_resource *resource = &world->scenario->resources[i];
+        const bool has_replica = resource->replica.source != NULL;
+        if (resource->domain != NULL || has_replica) {
+            recorder_want(world->recorder, kind);
+            recorder_record(
+                world->recorder, kind, world_origin_of(world, resource->name), 0,
+                RECORD_VALUES(part_resource, .every = has_replica ? resource->replica.every_ns : 0),
+                "");
+        }
     }
 }
 
@@ -299,6 +319,7 @@ void run_parts_record(struct world *world, const struct scenario *full, sim_time
     say_networks(world);
     say_machines(world);
     say_vms(world);
+    say_resources(world);
     say_disks(world, full);
     say_links(world);
     say_switches(world);
