@@ -66,6 +66,7 @@ static void read_kind(const struct record_kind *kind, struct history_kind *out)
                                                            history_action_readings,
                                                            history_fault_readings,
                                                            history_disk_readings,
+                                                           history_path_readings,
                                                            history_volume_readings,
                                                            history_mirror_readings,
                                                            history_outage_readings,
@@ -329,7 +330,8 @@ void history_close(struct history *history)
         history->probes,      history->videos,    history->marks,   history->events,
         book->kinds,          book->places,       book->next_links, book->next_moves,
         book->holds,          book->settled,      history->disks,   history->mounts,
-        history->walks,       (void *)book->text, history->mirrors, history->drives};
+        history->walks,       (void *)book->text, history->mirrors, history->drives,
+        book->paths};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         free(lists[i]);
     }

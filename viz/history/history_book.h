@@ -90,6 +90,8 @@ struct history_book {
     uint32_t settled_count;
     struct history_hold *holds; /* history_nested.c */
     uint32_t hold_count;
+    struct history_path *paths; /* history_paths.h */
+    uint32_t path_count;
     struct history_map names;      /* hash of a path: origin */
     struct history_map texts;      /* hash of a text: its place in `text` */
     struct history_map actions;    /* number */
@@ -174,6 +176,7 @@ extern const struct history_reading history_nested_readings[];  /* history_neste
 extern const struct history_reading history_action_readings[];  /* history_actions.c */
 extern const struct history_reading history_fault_readings[];   /* history_faults.c */
 extern const struct history_reading history_disk_readings[];    /* history_disks.c */
+extern const struct history_reading history_path_readings[];    /* history_paths.c */
 extern const struct history_reading history_volume_readings[];  /* history_volumes.c */
 extern const struct history_reading history_mirror_readings[];  /* history_mirrors.c */
 extern const struct history_reading history_replica_readings[]; /* history_replicas.c */

@@ -1,14 +1,16 @@
 /* viz/history/history_nested.c - nested guests: resources whose migrations a program in a VM
  * reports (records/reported_migration.h).
  *
- * With its first migration, such a resource joins the list of VMs. Each VM that holds it stands for
- * one instance, which is shown on that VM's node. So the views draw it like any other VM. */
+ * With its first migration, such a resource joins the list of VMs. A resource with a domain or a replica
+ * is there from the start. Each VM that holds it stands for one instance, which is shown on that VM's
+ * node. So the views draw it like any other VM. */
 #include "viz/history/history_book.h"
 
 #include "base/text_ends.h"
 #include "records/guest_records.h"
 #include "records/reported_migration.h"
 #include "sim/basics.h"
+#include "viz/history/history_replicas.h"
 
 #include <string.h>
 
@@ -91,6 +93,46 @@ static bool is_source(const struct history_move *move, const struct history_hold
     return move != NULL && move->until == SIM_NEVER && move->source_host == hold->host;
 }
 
+static void take_resource(struct history_book *book, const struct record *record)
+{
+    const struct part_resource_fields *said = record_fields(record);
+    const uint32_t vm =
+        vm_of(book, record->origin) == NULL ? history_vm(book, record->origin) : SIM_NONE;
+    if (vm == SIM_NONE) {
+        return;
+    }
+    book->history.vms[vm].is_nested = true;
+    if (said->every > 0) {
+        history_add_nested_replica(book, vm, history_lasted(said->every, HISTORY_TIME_MAX));
+    }
+}
+
+/* Returns the number of a nested guest that the record's VM may hold, or SIM_NONE. */
+static uint32_t guest_of(struct history_book *book, const struct record *record, int64_t resource)
+{
+    const bool is_known =
+        vm_of(book, resource) != NULL && hold_of(book, resource, record->origin) != SIM_NONE;
+    return is_known ? history_vm(book, resource) : SIM_NONE;
+}
+
+static void take_copy(struct history_book *book, const struct record *record)
+{
+    const struct guest_replica_fields *said = record_fields(record);
+    const uint32_t guest = guest_of(book, record, said->resource);
+    if (guest != SIM_NONE) {
+        history_note_nested_copy(book, guest, record, machine_of(book, record->origin));
+    }
+}
+
+static void take_loss(struct history_book *book, const struct record *record)
+{
+    const struct guest_replica_loss_fields *said = record_fields(record);
+    const uint32_t guest = guest_of(book, record, said->resource);
+    if (guest != SIM_NONE) {
+        history_note_nested_loss(book, guest, record);
+    }
+}
+
 static void take_migration(struct history_book *book, const struct record *record)
 {
     const struct guest_migration_fields *said = record_fields(record);
@@ -127,6 +169,10 @@ static void take_hold(struct history_book *book, const struct record *record)
     hold->since = said->holds ? record->time : SIM_NEVER;
     if (said->holds) {
         hold->service = said->service;
+    }
+    if (said->holds && vm_of(book, resource) != NULL) {
+        history_note_nested_holder(book, history_vm(book, resource), record,
+                                   machine_of(book, record->origin));
     }
     if (!said->holds && is_source(move, hold) && move->paused == SIM_NEVER) {
         downtime_move_stops(&move->downtime, record->time); /* M4 */
@@ -215,7 +261,10 @@ void history_nested_move_ends(struct history_book *book, const struct history_mo
 }
 
 const struct history_reading history_nested_readings[] = {
+    {"part.resource", take_resource},
     {"guest.migration", take_migration},
+    {"guest.replica", take_copy},
+    {"guest.replica-loss", take_loss},
     {"guest.resource", take_hold},
     {"guest.service", take_service},
     {"guest.output", take_output},

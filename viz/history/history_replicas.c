@@ -2,6 +2,7 @@
 #include "viz/history/history_replicas.h"
 
 #include "cluster/replica/replica_records.h"
+#include "records/guest_records.h"
 #include "records/replica_truth.h"
 #include "records/words/value_words.h"
 #include "viz/history/history_book.h"
@@ -34,21 +35,27 @@ static struct history_cut *cut_of(struct history_book *book, const struct record
     return replica != NULL && said->cut > 0 && index != SIM_NONE ? &replica->cuts[index] : NULL;
 }
 
-/* Returns the moment at the record's time, adding it if necessary, for the caller to change.
- * Returns NULL if the record names no known site. */
-static struct history_replica_moment *moment_of(struct history_book *book,
-                                                const struct record *record)
+/* Returns the moment at `now`, adding it if necessary, for the caller to change. Returns NULL if
+ * `replica` is NULL. */
+static struct history_replica_moment *moment_at(struct history_book *book,
+                                                struct history_replica *replica, sim_time now)
 {
-    struct history_replica *replica = replica_of(book, record);
     if (replica == NULL) {
         return NULL;
     }
     struct history_replica_moment last = replica->moments[replica->moment_count - 1];
-    if (record->time > last.at) {
-        last.at = record->time;
+    if (now > last.at) {
+        last.at = now;
         HISTORY_ADD(book, replica->moments, replica->moment_count) = last;
     }
     return &replica->moments[replica->moment_count - 1];
+}
+
+/* Returns the moment at the record's time, or NULL if the record names no known site. */
+static struct history_replica_moment *moment_of(struct history_book *book,
+                                                const struct record *record)
+{
+    return moment_at(book, replica_of(book, record), record->time);
 }
 
 static struct history_replica_site *site_of(struct history_book *book, const struct record *record)
@@ -58,17 +65,11 @@ static struct history_replica_site *site_of(struct history_book *book, const str
     return moment != NULL ? &moment->sites[said->site] : NULL;
 }
 
-/* Handles `replica.site`: adds a site to the VM's replica, creating the replica at its first
- * site. */
-static void take_site(struct history_book *book, const struct record *record)
+/* Returns the replica with this key. A new one belongs to `vm`, and has no site yet. */
+static struct history_replica *find_or_add(struct history_book *book, uint64_t key, uint32_t vm)
 {
-    const struct replica_site_fields *said = record_fields(record);
     struct history *history = &book->history;
-    uint32_t index = history_map_find(&book->replicas, key_of(said->vm, 0));
-    uint32_t vm = history_vm(book, record->origin);
-    if (vm == SIM_NONE) {
-        return;
-    }
+    uint32_t index = history_map_find(&book->replicas, key);
     if (index == SIM_NONE) {
         struct history_replica added = {.vm = vm};
         struct history_replica_moment first = {0};
@@ -79,9 +80,21 @@ static void take_site(struct history_book *book, const struct record *record)
         HISTORY_ADD(book, added.moments, added.moment_count) = first;
         index = history->replica_count;
         HISTORY_ADD(book, history->replicas, history->replica_count) = added;
-        history_map_set(book, &book->replicas, key_of(said->vm, 0), index);
+        history_map_set(book, &book->replicas, key, index);
     }
-    struct history_replica *replica = &history->replicas[index];
+    return &history->replicas[index];
+}
+
+/* Handles `replica.site`: adds a site to the VM's replica, creating the replica at its first
+ * site. */
+static void take_site(struct history_book *book, const struct record *record)
+{
+    const struct replica_site_fields *said = record_fields(record);
+    uint32_t vm = history_vm(book, record->origin);
+    if (vm == SIM_NONE) {
+        return;
+    }
+    struct history_replica *replica = find_or_add(book, key_of(said->vm, 0), vm);
     if (replica->site_count < HISTORY_SITES) {
         uint32_t site = replica->site_count++;
         replica->moments[0].sites[site].machine = history_machine(book, said->node, true);
@@ -267,6 +280,62 @@ const struct history_reading history_replica_readings[] = {
     {"replica.locked", take_locked}, {"replica.loss", take_loss},
     {"replica.ended", take_ended},   {0}};
 
+/* ---- replicas of nested guests ---- */
+
+void history_add_nested_replica(struct history_book *book, uint32_t vm, sim_time every_ns)
+{
+    struct history_replica *replica = find_or_add(book, key_of(vm, 0), vm);
+    replica->site_count = 2;
+    replica->names[0] = "no host";
+    replica->names[1] = "replica";
+    replica->every_ns[1] = every_ns;
+    replica->moments[0].sites[0].to = 1;
+}
+
+static struct history_replica_moment *nested_moment(struct history_book *book, uint32_t vm,
+                                                    sim_time now)
+{
+    const uint32_t index = history_map_find(&book->replicas, key_of(vm, 0));
+    return moment_at(book, index != SIM_NONE ? &book->history.replicas[index] : NULL, now);
+}
+
+void history_note_nested_holder(struct history_book *book, uint32_t vm, const struct record *record,
+                                uint32_t machine)
+{
+    struct history_replica_moment *moment = nested_moment(book, vm, record->time);
+    if (moment != NULL && moment->sites[1].host != history_label(&book->history, record->origin)) {
+        moment->sites[0].machine = machine;
+        moment->sites[0].host = history_label(&book->history, record->origin);
+    }
+}
+
+void history_note_nested_copy(struct history_book *book, uint32_t vm, const struct record *record,
+                              uint32_t machine)
+{
+    const struct guest_replica_fields *said = record_fields(record);
+    struct history_replica_moment *moment = nested_moment(book, vm, record->time);
+    if (moment != NULL) {
+        moment->sites[0].state = REPLICA_STATE_REPLICATING;
+        moment->sites[1].machine = machine;
+        moment->sites[1].host = history_label(&book->history, record->origin);
+        moment->sites[1].latest = history_lasted(said->instant, record->time);
+    }
+}
+
+void history_note_nested_loss(struct history_book *book, uint32_t vm, const struct record *record)
+{
+    const struct guest_replica_loss_fields *said = record_fields(record);
+    struct history_replica_moment *moment = nested_moment(book, vm, record->time);
+    if (moment != NULL) {
+        moment->primary = 1;
+        moment->sites[1].state = REPLICA_STATE_FAILED_OVER;
+        book->history.vms[vm].lost_records = history_count(said->records);
+        book->history.vms[vm].lost_at = record->time;
+    }
+}
+
+/* ---- at an instant ---- */
+
 const struct history_replica_moment *history_replica_at(const struct history_replica *replica,
                                                         sim_time at)
 {
@@ -293,6 +362,9 @@ uint32_t history_primary_at(const struct history *history, uint32_t vm, sim_time
         return SIM_NONE;
     }
     const struct history_replica_moment *moment = history_replica_at(replica, at);
+    if (history->vms[vm].is_nested && moment->primary == 0) {
+        return SIM_NONE; /* Its hosts are in no cluster, so none of them stands for the site. */
+    }
     return moment->sites[moment->primary].machine;
 }
 

@@ -11,6 +11,7 @@ struct history_replica_site {
     uint32_t to;            /* The site to which this site sends, or HISTORY_SITES for none. */
     uint32_t state, health; /* as records/words/value_words.h numbers them */
     const char *why;
+    const char *host; /* For a nested guest, the name of the VM that acts for the site; or NULL. */
     bool sending;
     sim_time latest; /* When the site's latest cut was made, or SIM_NEVER if it has no cut. */
     int64_t test;    /* The request that started the site's test copy, or 0. */
@@ -54,6 +55,15 @@ struct history_book;
  * site holds a replica and is not the primary. */
 bool history_note_site_snapshots(struct history_book *book, uint32_t vm, uint32_t node,
                                  struct history_snapshots snapshots);
+/* Gives a nested guest a replica, whose second site is known from its first copy on. */
+void history_add_nested_replica(struct history_book *book, uint32_t vm, sim_time every_ns);
+/* Notes that the record's VM, which runs on `machine`, holds the nested guest `vm`. */
+void history_note_nested_holder(struct history_book *book, uint32_t vm, const struct record *record,
+                                uint32_t machine);
+/* Notes a `guest.replica` or a `guest.replica-loss` of a VM that runs on `machine`. */
+void history_note_nested_copy(struct history_book *book, uint32_t vm, const struct record *record,
+                              uint32_t machine);
+void history_note_nested_loss(struct history_book *book, uint32_t vm, const struct record *record);
 void history_free_replicas(struct history *history);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "viz/history/history_book.h"
+#include "viz/history/history_replicas.h"
 #include "viz/history/host_conditions.h"
 
 #include <stdio.h>
@@ -293,6 +294,8 @@ static bool tells_replication(const struct history *history)
         history_field(recording_kind(history->recording, kind), "http") < RECORD_VALUES_MAX;
     for (uint32_t i = 0; tells && i < history->probe_count; i++)
         tells = history->probes[i].is_ping;
+    for (uint32_t i = 0; tells && i < history->replica_count; i++)
+        tells = !history->vms[history->replicas[i].vm].is_nested; /* Its port is not known. */
     return tells;
 }
 

@@ -15,6 +15,7 @@
 #define TITLE       "Replicas"
 #define ROW_EM      32
 #define CLOCK_STEPS 24
+#define WARNING     1
 #define CRITICAL    (REPLICA_HEALTH_WORDS - 1)
 
 struct row {
@@ -24,9 +25,18 @@ struct row {
     const struct history_replica_moment *moment;
 };
 
+static const struct history_vm *vm_of(const struct row *row)
+{
+    return &row->view->history->vms[row->replica->vm];
+}
+
 static bool is_down(const struct row *row, uint32_t site)
 {
     uint32_t machine = row->moment->sites[site].machine;
+    if (machine != SIM_NONE && vm_of(row)->is_nested && site == row->moment->primary) {
+        /* Its host is a VM, which can be off on a node that is on. */
+        return history_stay_at(vm_of(row), row->view->selection->at) == SIM_NONE;
+    }
     return machine != SIM_NONE && history_power_at(&row->view->history->machines[machine],
                                                    row->view->selection->at) != HISTORY_ON;
 }
@@ -103,8 +113,10 @@ static void add_title(struct report_text *text, const struct row *row, uint32_t 
 {
     const struct history *history = row->view->history;
     const struct history_replica_site *site = &row->moment->sites[number];
-    report_add(text, "%s", row->replica->names[number]);
-    if (is_down(row, number)) {
+    report_add(text, "%s", site->host != NULL ? site->host : row->replica->names[number]);
+    if (is_down(row, number) && vm_of(row)->is_nested && number == row->moment->primary) {
+        report_add(text, " · %s is down", vm_of(row)->name);
+    } else if (is_down(row, number)) {
         const struct history_machine *node = &history->machines[site->machine];
         bool goes_on =
             node->member != NULL &&
@@ -162,11 +174,21 @@ static void draw_arrow(const struct row *row, struct box box, bool leftwards, en
                  3, ink);
 }
 
+/* Returns whether the copy that a nested guest's site sends to is older than two intervals. The model's
+ * sites report their health themselves. */
+static bool is_overdue(const struct row *row, uint32_t from)
+{
+    const uint32_t to = row->moment->sites[from].to;
+    return vm_of(row)->is_nested && to < HISTORY_SITES &&
+           row->view->selection->at - row->moment->sites[to].latest >
+               2 * row->replica->every_ns[to];
+}
+
 /* Appends what a failover has lost or would lose now, or why replication is disrupted. The
  * amount comes from the VM's writes, because the log's size is recorded too seldom. */
 static void add_backlog(struct report_text *text, const struct row *row, uint32_t from)
 {
-    const struct history_vm *vm = &row->view->history->vms[row->replica->vm];
+    const struct history_vm *vm = vm_of(row);
     const struct history_replica_site *site = &row->moment->sites[from];
     sim_time at = row->view->selection->at;
     sim_time copied = site->to < HISTORY_SITES ? row->moment->sites[site->to].latest : SIM_NEVER;
@@ -177,8 +199,13 @@ static void add_backlog(struct report_text *text, const struct row *row, uint32_
             report_add(text, ", %s",
                        report_plural(vm->lost_records, "ledger record", "ledger records", figure));
         }
+    } else if (vm->is_nested && vm->lost_at > 0 && vm->lost_at <= at) {
+        report_add(text, "the failover lost %s",
+                   report_plural(vm->lost_records, "write", "writes", figure));
     } else if (is_down(row, from)) {
-        report_add(text, "the sending host is down");
+        report_add(text, "%s is down", vm->is_nested ? vm->name : "the sending host");
+    } else if (is_overdue(row, from)) {
+        report_add(text, "a cycle is overdue");
     } else if (site->why[0] != '\0') {
         report_add(text, "%s", site->why);
     } else if (copied <= at && vm->io_count > 0) {
@@ -197,7 +224,10 @@ static void draw_line(const struct row *row, uint32_t first, struct box box)
     uint32_t from = first + backwards;
     const struct history_replica_site *site = &row->moment->sites[from];
     bool in_use = site->to == first + !backwards, down = is_down(row, from);
-    uint32_t health = down ? CRITICAL : site->health;
+    uint32_t health = is_overdue(row, from) ? WARNING : site->health;
+    if (down) {
+        health = CRITICAL;
+    }
     int32_t y = box.y + box.height / 2;
 
     display_line(row->display, (const struct point[]){{box.x, y}, {box.x + box.width, y}}, 2,

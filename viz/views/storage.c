@@ -3,16 +3,26 @@
 #include "viz/views/views.h"
 
 #include "viz/history/history_mirrors.h"
+#include "viz/history/history_paths.h"
 #include "viz/history/history_volumes.h"
 #include "viz/history/view_facts.h"
 #include "viz/panels/view_parts.h"
+#include "viz/panels/view_paths.h"
 
 static const enum strip_topic topics[] = {STRIPS_DISKS, STRIPS_VOLUMES, STRIPS_LINKS, STRIPS_END};
 
-/* Returns whether, at `at`, a mirror is unhealthy or a mount lacks direct access. Only mounts that
- * are redirected at some time in the run count. */
+/* Returns whether, at `at`, a guest's path is down, a mirror is unhealthy or a mount lacks direct
+ * access. Only mounts that are redirected at some time in the run count. */
 static bool is_disturbed(const struct history *history, sim_time at)
 {
+    uint32_t path_count = 0;
+    const struct history_path *paths = history_paths(history, &path_count);
+    for (uint32_t i = 0; i < path_count; i++) {
+        if (history_path_at(history, &paths[i], at, &(struct report_text){0}) ==
+            HISTORY_PATH_DOWN) {
+            return true;
+        }
+    }
     for (uint32_t i = 0; i < history->mirror_count; i++) {
         if (history_health_at(&history->mirrors[i], at)->health != POOL_HEALTHY) {
             return true;
@@ -71,10 +81,14 @@ static void draw(struct display *display, const struct view *view, struct room *
     struct box *rest = &room->rest;
     const int32_t volumes = view_volumes_height(view), strips = arrange_strips_height(view, topics);
     const int32_t table = volumes > 0 ? view_volumes_width(view) : 0, least = parts_em(view, 590);
+    const int32_t paths = view_paths_height(view);
     arrange_world_and_events(display, view, room, table > least ? table : least,
-                             volumes + strips + view_pool_height(view, rest->width) +
+                             paths + volumes + strips + view_pool_height(view, rest->width) +
                                  parts_em(view, 100));
     arrange_pool(display, view, rest);
+    if (paths > 0 && rest->height >= parts_em(view, 60)) {
+        view_paths(display, view, arrange_cut_top(view, rest, paths));
+    }
     const int32_t most = rest->height - (strips > 0 ? parts_em(view, 105) : 0);
     const bool has_table = volumes > 0 && rest->height >= parts_em(view, 60);
     if (has_table && volumes > most && table <= rest->width / 2) {

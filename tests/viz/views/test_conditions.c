@@ -1,5 +1,6 @@
 /* Tests that trouble with drives, mirrors, hosts and sites is in the headline and in the picture. */
 #include "tests/viz/views/seen.h"
+#include "viz/panels/view_paths.h"
 #include "viz/panels/view_scene.h"
 
 #include <criterion/criterion.h>
@@ -91,6 +92,45 @@ Test(conditions, a_drain_that_waits_for_a_backup)
                   "%d", width);
     }
     seen_close(&seen);
+}
+
+/* The recording is of tests/scripts/software-replica.sh's failover, with a LUN that both VMs reach over
+ * san1 and san2. The last copy is of 1.5 s, the holder dies at 2.55 s, and the replica starts at 3 s.
+ * From 2 s on, for 400 ms, node1/san1 is down and node2/san2 loses frames. */
+Test(conditions, a_nested_replica_and_the_paths_of_guests)
+{
+    static const struct {
+        void (*draw)(struct display *display, const struct view *view, struct box box);
+        const char *words;
+        sim_time with_ms, without_ms;
+    } rows[] = {
+        {view_replicas, "no usable copy", 500, 2000},
+        {view_replicas, "standby · due every 600 ms", 2000, 500},
+        {view_replicas, "1.30 s old", 2800, 2000},
+        {view_replicas, "db is down", 2800, 2500},
+        {view_replicas, "the failover lost 11 writes", 3500, 2800},
+        {view_paths, "down, as node1 has no link", 2200, 2500},
+        {view_paths, "disturbed: node2/san2 loses", 2200, 2500},
+        {view_paths, "host is off", 2800, 2500},
+    };
+    char why[256];
+    struct seen seen = {.selection = {.move = SIM_NONE, .vm = SIM_NONE}};
+    seen.recording = recording_open("tests/data/released/nested-replica.orr", why, sizeof why);
+    cr_assert_not_null(seen.recording, "%s", why);
+    seen.history = history_open(seen.recording);
+    history_check(seen.history);
+    seen.view = (struct view){.history = seen.history, .selection = &seen.selection, .text = 13};
+
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        for (int says = 0; says < 2; says++) {
+            seen.selection.at = (says ? rows[i].with_ms : rows[i].without_ms) * SIM_MS;
+            rows[i].draw(&seen.display, &seen.view, view_begin(&seen.display, 1400, 400));
+            cr_expect_eq(seen_says(&seen.display, rows[i].words), says, "%s", rows[i].words);
+        }
+    }
+    display_free(&seen.display);
+    history_close(seen.history);
+    recording_close(seen.recording);
 }
 
 /* The target of a nested guest's migration runs it, and from 0.877 s on the source does too. */

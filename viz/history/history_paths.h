@@ -1,0 +1,31 @@
+/* viz/history/history_paths.h - the paths of guests that log in to an array themselves.
+ *
+ * A guest has a path to each controller that is on one of its networks. The recording does not have the
+ * guest's sessions, so a path's state is that of its hardware. The paths are known when the run has
+ * ended, because only the totals of a LUN name its guests. */
+#ifndef ORRERY_VIZ_HISTORY_PATHS_H
+#define ORRERY_VIZ_HISTORY_PATHS_H
+
+#include "base/report_text.h"
+#include "viz/history/history.h"
+
+struct history_path {
+    uint32_t vm, network;
+    uint32_t controller; /* A machine. */
+};
+
+enum history_path_state {
+    HISTORY_PATH_UP,
+    HISTORY_PATH_UNUSED,    /* Its VM does not run. */
+    HISTORY_PATH_DISTURBED, /* Its links are up, but a fault acts on it. */
+    HISTORY_PATH_DOWN
+};
+
+/* Returns all paths, and sets `count`. The paths of one VM follow each other. */
+const struct history_path *history_paths(const struct history *history, uint32_t *count);
+/* Returns the state of a path at an instant, and appends words for it, such as "down: node1/san1 has no link". */
+enum history_path_state history_path_at(const struct history *history,
+                                        const struct history_path *path, sim_time at,
+                                        struct report_text *words);
+
+#endif
