@@ -1,9 +1,12 @@
 /* testbed/actions/action_exec.c - `exec`: runs a command in guests with an image. */
+#include "checks/judge/facts.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "checks/judge/values.h"
 #include "language/rules/image_rules.h"
 #include "language/schema_maps.h"
+#include "records/power_state.h"
+#include "records/run_records.h"
 #include "report/servers/report_services.h"
 #include "report/summary/name_list.h"
 #include "sim/basics.h"
@@ -76,6 +79,7 @@ static void check(struct scenario *scenario, struct scenario_item *item,
 
 struct execution {
     struct agent_job *jobs; /* One for each VM. */
+    bool *has_lost_power;   /* By job: its VM has lost power while it ran. */
     uint32_t count;
     sim_time deadline, retry_at; /* Either may be SIM_NEVER. */
 };
@@ -150,6 +154,7 @@ static void start(struct timeline_item *item)
     struct execution *execution = item->state = arena_alloc(&world->arena, sizeof *execution);
     *execution = (struct execution){
         .jobs = arena_alloc(&world->arena, exec->vms.count * sizeof *execution->jobs),
+        .has_lost_power = arena_alloc(&world->arena, exec->vms.count * sizeof(bool)),
         .count = exec->vms.count,
         .deadline = exec->timeout_ns != QUANTITY_ABSENT ? sim_now(world->sim) + exec->timeout_ns
                                                         : SIM_NEVER,
@@ -232,6 +237,24 @@ static void wake(struct timeline_item *item)
     }
 }
 
+/* Notes a power cut of a VM itself. Its state then is that of a saved VM, whose command goes on later. */
+static void take_power(void *context, const struct record *record)
+{
+    const struct timeline_item *item = context;
+    const struct execution *execution = item->state;
+    const struct scenario_part part = judge_part_of(item->timeline->judge, record->origin);
+    if (execution == NULL || part.kind != SCENARIO_VM ||
+        power_state_of(record) != POWER_STATE_OFF) {
+        return;
+    }
+    for (uint32_t i = 0; i < execution->count; i++) {
+        execution->has_lost_power[i] |=
+            execution->jobs[i].vm == part.index && execution->jobs[i].state == JOB_RUNS;
+    }
+}
+
+static const struct reading readings[] = {READS(run_record_kinds[RUN_MACHINE], take_power), {0}};
+
 /* Gives up each job whose VM is lost or turned off while the command runs. */
 static void go_on(struct timeline_item *item)
 {
@@ -240,7 +263,10 @@ static void go_on(struct timeline_item *item)
     for (uint32_t i = 0; i < execution->count; i++) {
         struct agent_job *job = &execution->jobs[i];
         const struct judge_vm *vm = judge_vm(item->timeline->judge, job->vm);
-        if (job->state == JOB_RUNS && (vm->state == JUDGE_VM_LOST || vm->asked_off)) {
+        const bool is_gone =
+            vm->state == JUDGE_VM_LOST || vm->asked_off || execution->has_lost_power[i];
+        execution->has_lost_power[i] = false;
+        if (job->state == JOB_RUNS && is_gone) {
             agents_cancel(item->timeline->world->agents, job);
             job->state = JOB_LOST;
             has_lost_job = true;
@@ -359,6 +385,7 @@ const struct action action_exec = {
     .properties = &properties,
     .start = start,
     .wake = wake,
+    .readings = readings,
     .go_on = go_on,
     .close = close_jobs,
     .tell = tell,

@@ -84,6 +84,7 @@ done <<'END'
 5|timeline: [{at: 1s, exec: {vm: a1, run: say holds lokc}}]|not among the `resources`: 'lokc'
 5|timeline: [{at: 1s, exec: {vm: a1, run: "orrery-report {holds: lock}"}}]|one-holder
 1|timeline: [{at: 1s, exec: {vm: a1, run: say holds lock; say releases lock}}], expect: [{always: not lock.longest-gap > 1s}]|until the end
+0|resources: null, timeline: [{at: 1s, exec: {vm: a1, run: sleep 9, timeout: 2s}, as: e}, {at: 2s, power: {machine: a1, do: crash}}], expect: [e.end == 2s]|failed: the VM went off
 4|end: {at: 1s}|no guest ever reported
 4|resources: null, timeline: [{output: {vm: a1, has: stpe}, fault: {machine: a1, kill: true}}]|there was no line with 'stpe'
 0|resources: null, timeline: [{at: 1s, workload: {vm: a1, for: 1s, every: 100ms, checkup: full, add: '[ ! -e down ] && echo {value} >>set', list: cat set}, as: w}, {at: 1.45s, exec: {vm: a1, run: touch down; sleep 2; rm down}}], expect: [w.longest-gap < 700ms]|waited longest
