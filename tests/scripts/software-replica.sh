@@ -55,7 +55,8 @@ while IFS='|' read -r status keys words; do
     expect_exit "$status" "$orrery" run it.yaml --verbose
     expect_said "$words"
 done <<'END'
-0|expect: [db.replica.age.max == 700ms +- 15%, db.replica.cycles >= 6, db.replica.size.max == 30B +- 5%, writes.lost == db.replica.lost-records]|the replica of db in standby was at most
+0|strict: true, expect: [db.replica.age.max == 700ms +- 15%, db.replica.cycles >= 6, db.replica.size.max == 30B +- 5%, writes.lost == db.replica.lost-records]|the replica of db in standby was at most
+0|expect: [db.replica.age < 2s, db.replica.age.max < 2s, db.replica.cycles < 99, db.replica.size.max < 1KiB, db.replica.lost-records < 1]|there was no failover
 5|timeline: [{at: 2s, exec: {vm: standby, run: echo 3d >filter}}]|but lacks 3, acknowledged at 1.2
 5|timeline: [{at: 2s, exec: {vm: standby, run: echo 1i777 >filter}}]|has the value 777, which nobody added
 1|timeline: [{at: 2s, exec: {vm: standby, run: touch stalled}}], expect: [{always: db.replica.age < 2s}]|the replica of db in standby was at most 3.
@@ -77,6 +78,7 @@ expect:
   - db.holder == standby and db.longest-gap < 1s
   - writes.lost == db.replica.lost-records and writes.lost == 11
   - db.replica.lost == 1s +- 2% and db.replica.age == 1500ms +- 5%
+  - db.replica.lost < 2s and db.replica.lost-records < 20 and db.replica.age.max < 2s
 END
 expect_exit 0 "$orrery" run failover.yaml --record failover.orr
 expect_said 'db failed over to its replica'

@@ -7,8 +7,11 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "checks/verdict/caveats/limit_questions.h"
+#include "language/expression/expectation_reads.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/item.h"
+#include "language/timeline/scenario_expect.h"
+#include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
@@ -44,10 +47,21 @@ static bool is_successful_drain(const struct limit *limit)
            facts->outcome == OUTCOME_SUCCEEDED;
 }
 
+/* Returns whether a resource's loss is compared with that of its workload, as in `writes.lost ==
+ * db.replica.lost-records`. That tests the workload even without a failover. */
+static bool is_compared_with_workload(const struct limit *limit)
+{
+    const struct scenario_part workload = {
+        SCENARIO_ACTION, limit->scenario->resources[limit->cover.part.index].replica.workload};
+    return limit->cover.expectation < limit->scenario->expect_count &&
+           expectation_reads(&limit->scenario->expect[limit->cover.expectation], workload, "lost");
+}
+
 static bool has_no_failover(const struct limit *limit)
 {
     if (limit->cover.part.kind == SCENARIO_RESOURCE) {
-        return !value_named(limit->judge, limit->cover.part, "replica.lost").known;
+        return !value_named(limit->judge, limit->cover.part, "replica.lost").known &&
+               !is_compared_with_workload(limit);
     }
     for (uint32_t i = 0; i < limit->scenario->item_count; i++) {
         if (item_target_vm(&limit->scenario->timeline[i]) == limit->vm &&

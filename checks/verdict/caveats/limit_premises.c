@@ -101,7 +101,7 @@ struct limit_doubt limit_lacks_load(const struct limit *limit)
                !exposure_has_changes(limit->scenario)) {
         doubt.reason = "the guest reached less than half the `rate` of its `io`";
     } else if (cover_is_about(cover, "replica.?(extended.)@(age*|log*|missed|sent)") &&
-               !writes_to_replica(&limit->scenario->vms[limit->vm]) &&
+               limit->vm != SIM_NONE && !writes_to_replica(&limit->scenario->vms[limit->vm]) &&
                !exposure_has_changes(limit->scenario)) {
         doubt.reason = "the guest writes to no replicated disk";
     } else if (cover_is_about(cover, "memory.short-for") && limit->value == 0 &&
