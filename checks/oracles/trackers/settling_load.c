@@ -1,5 +1,18 @@
 /* checks/oracles/trackers/settling_load.c - tracks when disks, links and lines were busy, and which
- * delays that explains (C3). */
+ * delays that explains (C3).
+ *
+ * A disk is overloaded if it has worked for at least 30 s in all, and for at least a twentieth
+ * of the run. A link is overloaded if it has run at 90 % of its rate for a second, and may also
+ * have delayed frames. Such delays are assumed if its network has `qos` settings, if its queue
+ * has grown to 100 ms of traffic, or if it has been in use for as long as an overloaded disk.
+ *
+ * Overloaded hardware explains slow orders and copies within 30 s of each of its busy periods.
+ * In a busy period a disk works at least half of the time, or a link runs at three quarters of
+ * its rate.
+ *
+ * A stalled or failed request needs more to be explained. A disk's queue must have grown to 100
+ * ms of work. A link must carry the VM's requests, and its busy period must have lasted for 30 s
+ * or for half of the VM's shortest timeout. */
 #include "checks/oracles/trackers/settling_private.h"
 
 #include "checks/spare/spare.h"

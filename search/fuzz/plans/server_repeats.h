@@ -17,7 +17,10 @@
  *      its share of passes. A narrow kind begins with the share of its wide kind. A plan runs with the
  *      lowest share of its kinds, but at least 1/16, because the same faults may also show another bug.
  *  K3. A skipped plan keeps its number, so no other plan changes. Whether a plan is skipped depends
- *      only on the seed and on the results that have been noted. */
+ *      only on the seed and on the results that have been noted.
+ *
+ * fuzz_search.c never skips a plan on whose run later plans depend, such as a tracing run, or
+ * the first plan of a track of the walk (server_walk.h, W2). */
 #ifndef ORRERY_SEARCH_SERVER_REPEATS_H
 #define ORRERY_SEARCH_SERVER_REPEATS_H
 

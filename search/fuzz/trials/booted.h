@@ -6,7 +6,10 @@
  *
  *  B1. While a runner has a booted run, all its variants must be the same sketch, differing only
  *      in their start (servers.h, V9), their injected items and their end. A variant that cannot branch from the booted run
- *      starts at time 0. */
+ *      starts at time 0.
+ *
+ * The workload is simulated once more after the run without faults, because the times of the
+ * forks can be chosen only when that whole run is known. */
 #ifndef ORRERY_SEARCH_BOOTED_H
 #define ORRERY_SEARCH_BOOTED_H
 

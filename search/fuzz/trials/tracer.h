@@ -3,7 +3,9 @@
  *
  * For each kind of call on each machine, the tracer keeps the first two calls, a random call and
  * the last call. It samples separately for each kind of order in progress, because, for example,
- * a guest's write takes a different path while its disk is being moved. */
+ * a guest's write takes a different path while its disk is being moved.
+ *
+ * testbed/calls/call_census.h (C1) says which calls are of one kind. */
 #ifndef ORRERY_SEARCH_TRACER_H
 #define ORRERY_SEARCH_TRACER_H
 

@@ -78,7 +78,7 @@ static int run_in_fork(void *context, uint32_t index, FILE *out)
     struct trial_child *child = &((struct plan_job *)context)->child;
     (void)index;
     child->shared->workers[child->index].fork_pid = getpid();
-    large_pages_begin_heap();
+    large_pages_begin_heap(); /* This saves up to half of the fork's page faults. */
     x86_translator_after_fork();
     return trial_child_run(child, out);
 }
