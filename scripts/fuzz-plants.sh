@@ -8,6 +8,9 @@
 #
 # A failure counts only if its minimal scenario passes without the plant, and has at most three faults,
 # the world's own included. After any other the search goes on with the next seed; all plans count.
+#
+# The fuzzer runs with --max-down all and, for most bugs, --recovery 15s. The dangerous fault families
+# `force` and `corruption` are enabled only for bugs whose own scenario needs such a fault.
 set -u
 cd "${BASH_SOURCE[0]%/*}/.." || exit 2
 orrery=${B:-build}/planted/orrery

@@ -31,6 +31,9 @@
  * copies. Under R6, the leader also stores which hosts are down, for the nodes that boot. The
  * time-out of R9 is 15 min.
  *
+ * A home with small drives lacks some slabs of its stripe, and reads those from other hosts.
+ * language/rules/pool_rules.c says how R6 and R10 give way if the volumes do not fit otherwise.
+ *
  * The oracle `mirrors` checks R3 and R4, with the planted bugs ceph_ignores_min_size and
  * ceph_ignores_monitors. The oracles for the disks of guests check R7 and R8, and the check of the
  * file system also covers R8. tests/scripts/ceph.sh checks the other rules, and the suite `pool`

@@ -21,7 +21,21 @@
  *  F5. LD_PRELOAD takes the place of SPARE_VARIABLE, and has its length. The first message on the socket
  *      is that variable, which the library puts back.
  *  F6. There are no spares while a job runs that is not repeated, such as an `exec`. So that job finds
- *      no further process, and no file that is busy. */
+ *      no further process, and no file that is busy.
+ *
+ * A command starts in the normal way, without a spare, in these cases:
+ *
+ *  - The command needs the shell, or is one of the shell's built-in commands.
+ *  - The program is not linked dynamically with glibc, or uses the separate libpthread of a glibc
+ *    before 2.34.
+ *  - The program gains privileges when it starts, as a setuid program does.
+ *  - The program loads a sanitizer's shared library, or an audit library of the dynamic linker.
+ *  - A variable LD_* is set, other than LD_LIBRARY_PATH and LD_BIND_NOW.
+ *  - The working directory, the shell or the list of users has changed since the spare was forked,
+ *    or something that F3 names.
+ *
+ * tests/scripts/software-spares.sh compares clients with and without spares: their stacks,
+ * auxiliary vectors, variables, descriptors, signals, resource limits and /proc/self. */
 #ifndef ORRERY_GUESTS_AGENT_SPARES_H
 #define ORRERY_GUESTS_AGENT_SPARES_H
 

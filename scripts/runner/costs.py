@@ -1,4 +1,12 @@
-"""Stores the costs of steps in the table, and checks its rows and budgets. No check reads a clock."""
+"""Stores the costs of steps in the table, and checks its rows and budgets. No check reads a clock.
+
+The check fails if a test has no row, or if a sum of costs exceeds its budget. It converts CPU time to wall time
+by assuming two cores that are 95 % busy. A budget counts as skipped while one of its steps is not measured.
+
+Costs can be stored after an interrupted run too, and words or --step restrict the update to some steps. The time
+of a step that failed is not stored. The time of a build is stored only if the run began without built files and
+covered a whole tier, because a partial build would look too cheap.
+"""
 from dataclasses import replace
 from pathlib import Path
 from typing import Callable, Iterator

@@ -17,7 +17,21 @@
  *      event while it is not queued, if its `wake` calls order_wake; this module may then move it.
  *  R4. The node may run in another process. In that process only the item's arguments,
  *      `delivery.node` and `cancelled` are valid, and the functions below send their answers to
- *      the administrator's process. */
+ *      the administrator's process.
+ *
+ * A new order also needs the following:
+ *
+ *  - Its row declares `effects`: what must be true after the order has succeeded, and what after it
+ *    has failed. The checkup compares the cluster with these declarations. Most of them are in
+ *    order_effects.c. An order that changes nothing comparable says why with NO_EFFECTS. `make
+ *    check-checkup` fails for an order that has neither effects nor a reason.
+ *  - If the checkup does not yet compare the state that the order changes, add that state to
+ *    checks/checkup/aspects.c, with a planted bug that proves that the comparison works.
+ *  - If a cluster or a host has to remember the order across a crash, as with a drain, register the
+ *    order in cluster/orders/orders.c, and send it through cluster_order.h. Also add it to
+ *    tests/cluster/orders/test_troubles.c, which disrupts each order at many moments.
+ *  - If such a remembered order changes a VM, store it with cluster/base/commit_point.h just before
+ *    the change takes effect, and add it to tests/cluster/orders/test_commits.c. */
 #ifndef ORRERY_TESTBED_ORDER_H
 #define ORRERY_TESTBED_ORDER_H
 

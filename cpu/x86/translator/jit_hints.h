@@ -7,7 +7,13 @@
  *  H2. A jump enters the log when a second fork notes it. Code that only one run has, such as much of what a guest's own compiler
  *      makes, stays out.
  *  H3. Any number of forks may write at once, and none waits for another. A full log takes no more hints.
- *  H4. Hints leave a third of the cache free, so that a fork does not have to drop what it has inherited. */
+ *  H4. Hints leave a third of the cache free, so that a fork does not have to drop what it has
+ *      inherited.
+ *
+ * Two further optimisations are left out on purpose: always dropping the code that was translated
+ * while the guests started, and moving the guests' memory back onto huge pages after a fork. In a
+ * search on an etcd cluster of three members, each gained less than the noise of the
+ * measurement. */
 #ifndef ORRERY_CPU_X86_JIT_HINTS_H
 #define ORRERY_CPU_X86_JIT_HINTS_H
 

@@ -162,6 +162,7 @@ static bool locate_lane(struct x86 *cpu, const struct x86_op *op, uint64_t offse
     return x86_address(cpu, &moved, lane_of(op), access);
 }
 
+/* A store first checks all chosen lanes, so it writes nothing if any of them faults. */
 bool x86_avx_masked_move(struct x86 *cpu, const struct x86_op *op)
 {
     uint32_t lane = lane_of(op), number = op->a % X86_REGISTERS;
