@@ -33,6 +33,8 @@ cat >init <<END
 /busybox mount -t devtmpfs dev /dev
 /busybox mount -t proc proc /proc
 for driver in $drivers; do /busybox insmod /\$driver.ko; done
+# The guest announces itself, so that the switches learn on which host it has booted.
+echo 1 >/proc/sys/net/ipv4/conf/all/arp_notify
 /busybox ifconfig eth0 \${address:-10.0.1.200} netmask 255.255.255.0
 PYTHONHOME=/usr exec /usr/bin/python3 -S /kvm-guest.py
 END
