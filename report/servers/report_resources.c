@@ -25,6 +25,10 @@ static void tell_resource(const struct teller *teller, uint32_t index)
     }
 
     report_add_subject(&text, name);
+    if (own->holders == 0) {
+        report_add(&text, " had no holder from %s until the end; it",
+                   report_moment(own->changed_at, at));
+    }
     report_add(&text, " was first held by %s at %s", vms[own->first_vm].label.shown,
                report_moment(own->first_held_at, at));
     if (own->moves == 1) {
@@ -40,8 +44,6 @@ static void tell_resource(const struct teller *teller, uint32_t index)
         traits = (struct sentence_traits){.harm = HARM_INTERRUPTION, .size = own->gap_ns};
     }
     if (own->holders == 0) {
-        report_add(&text, "; it had no holder from %s until the end",
-                   report_moment(own->changed_at, at));
         traits = (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1};
     }
 
