@@ -1,6 +1,7 @@
 /* cluster/migration/migration_meter.c - samples the load of the cores, and records streams. */
 #include "cluster/migration/migration_meter.h"
 
+/* How often the idle cores are counted. */
 #define LOOK_NS INT64_C(50000000)
 /* With less than this share of one core left, all are in use. */
 #define SPARE_PERCENT 10

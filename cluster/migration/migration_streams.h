@@ -15,6 +15,10 @@
  *      connection delivers after it was given up (migration_filling.h F1).
  *  T4. The migration fails when no stream is connected and every path has failed since the last
  *      confirmation, or when every stream has failed again and again without one.
+ *  T5. The target confirms a stream's data after every 32 batches, and at the end of a pass. A
+ *      stream holds at most 1,024 unconfirmed batches, which is 256 MiB.
+ *  T6. A path that has failed is avoided for 10 s. A silent stream holds up the whole pass (T2), so
+ *      its time-out is shortened while another path is idle.
  *
  * Only the migration's task calls these functions. A call that fails sets the migration's reason
  * for the failure. */

@@ -17,7 +17,9 @@
  *      its last turn goes first, so a short reply does not wait for a whole round (as in RFC
  *      8290).
  *  E4. The frames of one queue keep their order. A queue holds as many bytes as the link's own
- *      queue; further frames are lost, and count as the link's losses. */
+ *      queue; further frames are lost, and count as the link's losses.
+ *  E5. At a host, a turn ends after 64 KiB, or sooner on a slow link. At a switch port, a turn is
+ *      one frame. A queue that has been idle may exceed its maximum rate for about eight turns. */
 #ifndef ORRERY_NIC_EGRESS_H
 #define ORRERY_NIC_EGRESS_H
 

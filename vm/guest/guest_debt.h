@@ -3,7 +3,11 @@
  * While no dirty log is on, a store is unobservable until a page is read. The page and the
  * content of a store follow from its number alone (guest_touch.h H2, guest.h U3), so a debt is a
  * range of numbers. The stores are performed when mmu/vm_memory.h asks, and never if the VM ends
- * first. */
+ * first.
+ *
+ * Only a guest with a single writer, no reader and no trace defers its stores. With a constant rate
+ * and no CPU periods it also skips its timer events (guest.h U8). `--frame-by-frame` brings these
+ * events back, but the stores are still deferred. */
 #ifndef ORRERY_VM_GUEST_DEBT_H
 #define ORRERY_VM_GUEST_DEBT_H
 

@@ -2,8 +2,9 @@
  *
  *  A1. A VM that does not fit into the free memory asks the host's balancer. If the balancer's
  *      offer covers it and all that wait already, it waits until the memory has been reclaimed.
- *  A2. The memory of a VM that has died is kept for a moment. If the VM starts again on
- *      that host and its startup memory is not free, it starts with less: smart paging. */
+ *  A2. The memory of a VM that has died is kept for 5 s. If the VM starts again on
+ *      that host and its startup memory is not free, it starts with less: smart paging.
+ *      Applying a snapshot that holds only disks counts as such a restart. */
 #ifndef ORRERY_VM_ADMISSION_H
 #define ORRERY_VM_ADMISSION_H
 

@@ -10,7 +10,10 @@
  *      has given it up. Only a restart with smart paging has less assigned than usable.
  *  B2. Nothing changes while the instance is held, does not run, or has its dirty log on.
  *  B3. In a run where any VM has dynamic memory or a demand, every instance has a struct balloon,
- *      so that memory_records.h accounts for whole hosts. In other runs none has. */
+ *      so that memory_records.h accounts for whole hosts. In other runs none has.
+ *  B4. A PC's demand is its usable memory minus what its driver reports as available, rounded up to
+ *      2 MiB. If a PC writes to a page in its balloon, the data is kept, but the page is not
+ *      counted as usable. */
 #ifndef ORRERY_VM_BALLOON_H
 #define ORRERY_VM_BALLOON_H
 
