@@ -18,8 +18,9 @@
  *      8290).
  *  E4. The frames of one queue keep their order. A queue holds as many bytes as the link's own
  *      queue; further frames are lost, and count as the link's losses.
- *  E5. At a host, a turn ends after 64 KiB, or sooner on a slow link. At a switch port, a turn is
- *      one frame. A queue that has been idle may exceed its maximum rate for about eight turns. */
+ *  E5. At a host, a turn ends after 64 KiB, or sooner on a slow link or under a low maximum
+ *      rate. At a switch port, a turn is one frame. A queue that has been idle may exceed its
+ *      maximum rate for about eight turns. */
 #ifndef ORRERY_NIC_EGRESS_H
 #define ORRERY_NIC_EGRESS_H
 

@@ -2,7 +2,10 @@
  *
  * A listed station is connected to an access port. All other stations are on trunks, and belong
  * to every VLAN. Two listed stations receive each other's frames, including broadcasts, only if
- * they are in the same VLAN. Any further MAC that a listed station sends from is in its VLAN too. */
+ * they are in the same VLAN. Any further MAC that a listed station sends from is in its VLAN too.
+ *
+ * The list holds every NIC of a VM, in the untagged VLAN unless it has a `vlan`, and every client
+ * that has a `vlan`. */
 #ifndef ORRERY_NIC_VLANS_H
 #define ORRERY_NIC_VLANS_H
 
