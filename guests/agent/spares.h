@@ -29,7 +29,7 @@
  *  - The program is not linked dynamically with glibc, or uses the separate libpthread of a glibc
  *    before 2.34.
  *  - The program gains privileges when it starts, as a setuid program does.
- *  - The program loads a sanitizer's shared library, or an audit library of the dynamic linker.
+ *  - The program loads libasan, a sanitizer library of Clang, or an audit library of the linker.
  *  - A variable LD_* is set, other than LD_LIBRARY_PATH and LD_BIND_NOW.
  *  - The working directory, the shell or the list of users has changed since the spare was forked,
  *    or something that F3 names.
