@@ -44,7 +44,8 @@ static const struct schema_key share_keys[] = {
      .min = 1,
      .max = 4094,
      .derived = "untagged",
-     .meaning = "The VLAN in its IEEE 802.1Q tags. It does not restrict who can reach whom."},
+     .meaning = "The VLAN in its IEEE 802.1Q tags. A VM reaches only the VMs of its own VLAN; "
+                "nodes and arrays belong to all VLANs."},
 };
 
 const struct schema_map schema_share = {
