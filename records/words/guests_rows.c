@@ -36,9 +36,9 @@ const struct record_words guests_rows[] = {
     {"guest.listed", NULL, ROUTINE},
     {"guest.migration", NULL, STEP(STEP_MINOR, "{part} begins to migrate {text}")},
     {"guest.operation", NULL,
-     STEPS(
-         {"type=3", STEP_SYMPTOM, "An operation of {part} on {text} fails, with an unknown effect"},
-         {NULL, STEP_ROUTINE, NULL})},
+     STEPS({"type=3", STEP_SYMPTOM,
+            "An operation of {part}{text? on |}{text} fails, with an unknown effect"},
+           {NULL, STEP_ROUTINE, NULL})},
     {"guest.output", NULL, STEP(STEP_ROUTINE, "{part} prints \"{text}\"")},
     {"guest.pages-lost", NULL,
      STEP(STEP_MAJOR, "A guest has lost pages on its way from {from} to {part}; {text}")},

@@ -2,8 +2,8 @@
  *
  * In phrases and sentences, {name} is the value of a field, {text} is the record's text, and
  * {reason} is that text reworded by report_add_reason. {name?one|other} gives `one` if the field
- * is not 0, and `other` otherwise. A sentence may also have {part}, the record's origin, and
- * {guest}, the VM that the record concerns.
+ * is not 0, and `other` otherwise; {text?one|other} gives `one` if the text is not empty. A sentence
+ * may also have {part}, the record's origin, and {guest}, the VM that the record concerns.
  *
  *  W1. Each of Orrery's kinds has one row, and a row names only fields that its kind has. Kinds of
  *      users' services have none. */

@@ -118,6 +118,13 @@ static void add(struct words *words, const char *text, size_t length)
     words->out[words->length] = '\0';
 }
 
+/* Adds one of the two alternatives in "one|other}". */
+static void add_choice(struct words *words, const char *alternatives, bool takes_first)
+{
+    const char *chosen = takes_first ? alternatives : strchr(alternatives, '|') + 1;
+    add(words, chosen, strcspn(chosen, "|}"));
+}
+
 /* What stands in braces, of `length` characters. False where the record has no such value. */
 static bool add_value(struct words *words, const struct recording *recording,
                       const struct record *record, const char *name, size_t length)
@@ -128,6 +135,10 @@ static bool add_value(struct words *words, const struct recording *recording,
         struct report_text reason = {0};
         report_add_reason(&reason, record->text);
         add(words, reason.bytes, reason.length);
+        return true;
+    }
+    if (strncmp(name, "text?", 5) == 0) {
+        add_choice(words, name + named + 1, record->text[0] != '\0');
         return true;
     }
     char part[EVENT_WORDS_BYTES];
@@ -146,9 +157,7 @@ static bool add_value(struct words *words, const struct recording *recording,
             continue;
         }
         if (named < length) {
-            const char *one = name + named + 1, *bar = strchr(one, '|');
-            const char *chosen = record->values[i] != 0 ? one : bar + 1;
-            add(words, chosen, strcspn(chosen, "|}"));
+            add_choice(words, name + named + 1, record->values[i] != 0);
         } else {
             char value[EVENT_VALUE_BYTES];
             event_value(recording, record, i, value);

@@ -154,3 +154,17 @@ Test(history, believes_no_impossible_durations)
     sim_close(sim);
     unlink(path);
 }
+
+Test(history, a_phrase_leaves_out_the_words_around_an_empty_text)
+{
+    struct output_run run;
+    struct recording *recording = open_run(&run, "small-migration");
+    const char *phrase = "it fails{text? on |}{text}";
+    char words[EVENT_WORDS_BYTES];
+    cr_expect_str_eq(event_words(recording, &(struct record){.text = "db"}, phrase, words),
+                     "it fails on db");
+    cr_expect_str_eq(event_words(recording, &(struct record){.text = ""}, phrase, words),
+                     "it fails");
+    recording_close(recording);
+    output_run_close(&run);
+}
