@@ -9,13 +9,18 @@
 #include <criterion/criterion.h>
 
 static const struct {
-    const char *path;
+    const char *path, *scenario;
     const char *words[4]; /* The window shows these when it opens. */
 } shipped[] = {
     {"scenarios/recordings/kvm.orr",
+     "kvm.yaml",
      {"PASS", "guest is paused", "% dirty pages", "has received all"}},
     {"scenarios/recordings/kvm-post-copy.orr",
+     "kvm.yaml",
      {"PASS", "Post-copy: ", "Pages are missing", "guest: down"}},
+    {"scenarios/recordings/datacenter.orr",
+     "datacenter.yaml",
+     {"PASS", "db is paused", "% dirty pages", "standby"}},
 };
 
 static struct recording *open_shipped(size_t index)
@@ -76,7 +81,7 @@ Test(shipped, recordings_have_no_local_paths_and_no_mirrors)
 {
     for (size_t i = 0; i < ARRAY_LENGTH(shipped); i++) {
         struct recording *recording = open_shipped(i);
-        cr_expect_str_eq(recording_scenario_path(recording), "kvm.yaml");
+        cr_expect_str_eq(recording_scenario_path(recording), shipped[i].scenario);
         expect_nothing_local(recording_scenario(recording), strlen(recording_scenario(recording)));
 
         const char *path = NULL;
