@@ -90,7 +90,8 @@ static void append_parts(const struct schema_key *key, char *out, size_t capacit
     const char *words[(size_t)SCENARIO_PART_KINDS + SCENARIO_ACTIONS_MAX];
     uint32_t count = 0;
     for (uint32_t kind = 0; kind < SCENARIO_PART_KINDS; kind++) {
-        if (kind != SCENARIO_ACTION && (key->parts & UINT32_C(1) << kind) != 0) {
+        const bool has_own_words = kind == SCENARIO_ACTION && key->actions != NULL;
+        if (!has_own_words && (key->parts & UINT32_C(1) << kind) != 0) {
             words[count++] = scenario_part_kind_name((enum scenario_part_kind)kind);
         }
     }
@@ -99,7 +100,8 @@ static void append_parts(const struct schema_key *key, char *out, size_t capacit
             words[count++] = scenario_action_word((enum scenario_action_kind)kind);
         }
     }
-    append(out, capacity, "the name of a ");
+    const bool has_vowel = count > 0 && strchr("aeiou", words[0][0]) != NULL;
+    append(out, capacity, has_vowel ? "the name of an " : "the name of a ");
     for (uint32_t i = 0; i < count; i++) {
         append(out, capacity, i == 0 ? "" : i + 1 == count ? " or " : ", ");
         append(out, capacity, words[i]);
