@@ -27,7 +27,7 @@
     ROW(CAVEAT_UNREACHABLE, "unreachable", "a VM", "It ran without its network for a second or more, and no expectation limits what clients noticed.") \
     ROW(CAVEAT_UNANSWERED_TRAFFIC, "unanswered-traffic", "an item of traffic", "It got no answer at all, or none for a second or more from a running machine, and no expectation says so.") \
     ROW(CAVEAT_QUORUM_LOSS, "quorum-loss", "a cluster", "It had no quorum for a second or more, and no expectation limits that.") \
-    ROW(CAVEAT_UNPROTECTED, "unprotected", "a VM, a volume or a drive", "A replica or a mirror was not healthy at the end and no expectation says so, or a replica or backup lacks a disk.") \
+    ROW(CAVEAT_UNPROTECTED, "unprotected", "a VM, a volume, a drive or a resource", "A replica or a mirror was not healthy at the end and no expectation says so, or a replica or backup lacks a disk. The replica that a guest reports was overdue at the end, or is no longer checked.") \
     /* Expectations that hold in a weaker sense than they seem to. */ \
     ROW(CAVEAT_TIME_OF_FAILURE, "time-of-failure", "an order", "A limit on the order's time held, but it measured how soon the order failed.") \
     ROW(CAVEAT_REVERTED_DISKS, "reverted-disks", "a VM", "A limit on `ledger.missing` held, but does not count what a restore, an import or a snapshot discarded.") \

@@ -1,9 +1,12 @@
 #include "checks/verdict/guest_caveats.h"
 
 #include "checks/judge/judge_observations.h"
+#include "checks/judge/servers/judge_copies.h"
+#include "checks/judge/servers/judge_resources.h"
 #include "checks/judge/servers/judge_services.h"
 #include "checks/verdict/caveat.h"
 #include "language/vms/scenario_images.h"
+#include "language/vms/scenario_resources.h"
 #include "language/vms/scenario_vms.h"
 
 /* Appends the clause for an observation in a VM, and returns its kind, or CAVEAT_KINDS if it is no caveat. */
@@ -121,6 +124,29 @@ static void add_health(struct verdict_list *list, const struct run_evidence *run
     caveat_add(list, CAVEAT_SKIPPED_CHECKUP, vm->name, clause.bytes);
 }
 
+/* Adds a caveat if the reported replica of a resource has fallen behind, or is no longer checked. */
+static void add_replica(struct verdict_list *list, const struct run_evidence *run, uint32_t index)
+{
+    const char *name = run->scenario->resources[index].name;
+    const struct judge_copy *copy = judge_copy(run->judge, index);
+    if (copy == NULL) {
+        return;
+    }
+
+    struct report_text clause = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    if (judge_copy_is_overdue(run->judge, index)) {
+        report_add(&clause, "the replica of %s was %s old at the end, more than two intervals",
+                   name, report_time(judge_now(run->judge) - copy->instant, figure));
+    } else if (judge_resource(run->judge, index)->changed_at > copy->failed_over_at) {
+        report_add(&clause, "%s left its replica after the failover, and no later copy was checked",
+                   name);
+    } else {
+        return;
+    }
+    caveat_add(list, CAVEAT_UNPROTECTED, name, clause.bytes);
+}
+
 void guest_caveats_gather(struct verdict_list *list, const struct run_evidence *run)
 {
     /* The subject leaves the VM out, so that like guests share one caveat. */
@@ -135,5 +161,8 @@ void guest_caveats_gather(struct verdict_list *list, const struct run_evidence *
 
     for (uint32_t i = 0; i < run->scenario->vm_count; i++) {
         add_health(list, run, i);
+    }
+    for (uint32_t i = 0; i < run->scenario->resource_count; i++) {
+        add_replica(list, run, i);
     }
 }

@@ -47,6 +47,7 @@ done <<'END'
 resources: {db: {replica: {of: wirtes}}}|'writes'
 resources: {db: {replica: {of: e}}}, timeline: [{at: 1s, as: e, exec: {vm: host, run: hold}}]|a replica needs a workload
 resources: {web: {replica: {of: writes}}}|every
+resources: {db: {replica: {of: [writes]}}}|the name of an item of the timeline
 END
 build_images world.yaml
 
@@ -62,6 +63,7 @@ done <<'END'
 1|timeline: [{at: 2s, exec: {vm: standby, run: touch stalled}}], expect: [{always: db.replica.age < 2s}]|the replica of db in standby was at most 3.
 1|timeline: [{at: 2s, exec: {vm: standby, run: echo 5q >filter}}], expect: [db.replica.age.max < 2s]|was at most 3.50 s old
 4|timeline: [{at: 2s, exec: {vm: standby, run: touch stalled}}], expect: [db.replica.age.max < 9s]|had an overdue cycle
+4|strict: true, timeline: [{at: 2s, exec: {vm: standby, run: touch stalled}}]|more than two intervals
 4|timeline: [{at: 0s, exec: {vm: standby, run: touch stalled}}], expect: [db.replica.age == 4s]|no guest ever reported a copy
 4|timeline: [{at: 0s, exec: {vm: standby, run: echo d >filter}}]|no guest ever reported a copy
 END
@@ -82,6 +84,17 @@ expect:
 END
 expect_exit 0 "$orrery" run failover.yaml --record failover.orr
 expect_said 'db failed over to its replica'
+
+# After a drill, the resource is back at the first site, and nothing checks its copies any more.
+cat >drill.yaml <<'END'
+extends: world.yaml
+timeline:
+  - {at: 2s, exec: {vm: host, run: "orrery-report '{\"releases\": \"db\"}'"}}
+  - {at: 2.2s, exec: {vm: standby, run: "hold; sleep 0.3; orrery-report '{\"releases\": \"db\"}'"}}
+  - {at: 3s, exec: {vm: host, run: hold}}
+END
+expect_exit 0 "$orrery" run drill.yaml
+expect_said 'db left its replica after the failover'
 
 cat >reports.yaml <<'END'
 extends: world.yaml
