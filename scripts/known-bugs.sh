@@ -184,6 +184,7 @@ libvirt-both.yaml       disk=shareable    disk=exclusive  .
 libvirt-paused.yaml     step=stop-copy    step=pre-copy   .
 libvirt-postcopy.yaml   step=post-copy    step=pre-copy   .
 ganeti-mirror.yaml      event=reset-during event=reset-after .
+dlm-plocks.yaml         killed=all        killed=libvirtd .
 influxdb-wal.yaml       error=short-write error=ENOSPC    .
 influxdb-series.yaml    files=unsynced    files=synced    .
 beanstalkd-fsync.yaml   fails=log         fails=nothing   .

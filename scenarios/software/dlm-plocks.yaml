@@ -1,0 +1,18 @@
+# If the destination's libvirtd and cluster stack die at the hand-over of a migration, the guest runs on both hosts until the fencing.
+# In the control only libvirtd dies, and QEMU's lock of the disk's file keeps the source from resuming its guest.
+extends: ../templates/datacenter.yaml
+name: a guest on GFS2 never runs twice when $killed of the destination dies
+vary:
+  - killed: all
+    fault: {machine: host2, kill: true, for: 1s}
+    weakened: nothing
+    items: &drain {when: writes.start, delay: 2s, exec: {vm: host1, run: crm_attribute --node host1 --name standby --update on}}
+    for: 8s
+    web: []
+    kept: writes.lost == 0
+    outcome: db.held
+    age: 15s
+  - {killed: libvirtd, fault: {machine: host2, service: libvirtd, kill: true, for: 1s},
+     weakened: nothing, items: *drain, for: 8s, web: [], kept: writes.lost == 0, outcome: db.held, age: 15s}
+timeline:
+  - {when: db.holder == host2, fault: $fault}
