@@ -1,5 +1,6 @@
 #include "checks/verdict/guest_caveats.h"
 
+#include "checks/judge/facts.h"
 #include "checks/judge/judge_observations.h"
 #include "checks/judge/servers/judge_copies.h"
 #include "checks/judge/servers/judge_resources.h"
