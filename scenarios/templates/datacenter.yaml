@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=orrery.schema.json
-# Pacemaker moves VMs on a shared volume, with a replica at a second site
+# Pacemaker and KVM with a shared volume and a remote replica
 #
 # Two VMs play the KVM hosts. Their guests db and web run kvm-guest.py, and keep their disks as files on one GFS2 volume.
 # A third host, standby, gets the changed blocks of db every five seconds. datacenter-set-up.sh configures all of them once.
