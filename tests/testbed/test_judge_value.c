@@ -113,6 +113,14 @@ static const char hosts[] =
     "  - {at: 1s, exec: {vm: h2, run: 'say {\"holds\": \"inner\"}'}}\n"
     "end: {at: 2s}\n";
 
+/* A guest reports a replica, and then starts it. */
+static const char reported_replica[] =
+    "  - {at: 0s, workload: {vm: db, for: 1s, add: 'add {value}', list: list}, as: writes}\n"
+    "  - {at: 2s, exec: {vm: db, run: 'say {\"replica\": \"inner\", \"values\": [1], \"bytes\": 1}'}}\n"
+    "  - {at: 3s, exec: {vm: db, run: 'say {\"holds\": \"inner\"}'}}\n"
+    "resources: {inner: {replica: {of: writes, every: 1s}}}\n"
+    "end: {at: 4s}\n";
+
 static char cache[] = "/tmp/orrery-images-XXXXXX";
 
 static void make_cache(void)
@@ -170,6 +178,7 @@ static const struct {
     {"counter", server_base, counter},
     {"bank", server_base, bank},
     {"hosts", hosts, ""},
+    {"reported replica", server_base, reported_replica},
     {"backups", "extends: tests/cluster/volumes/cases/chain.yaml\n", ""},
     {"dynamic memory", "extends: scenarios/memory/settings.yaml\n", ""},
     {"post-copy", "extends: tests/data/post-copy/resumes.yaml\n", ""},
