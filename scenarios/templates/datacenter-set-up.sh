@@ -126,6 +126,8 @@ for portal in array-san1 array-san2; do
     iscsiadm -m node -T iqn.2010-01.example.orrery:array -p $portal:3260 -o new
 done
 iscsiadm -m node -o update -n node.startup -v automatic
+# By default, a host that boots while the array is down gives up after two minutes, and never logs in.
+iscsiadm -m node -o update -n node.session.initial_login_retry_max -v 10000
 mkdir /volume
 rm -f /var/lib/pacemaker/cib/*
 install -o hacluster -g haclient -m 600 /tmp/cib.xml /var/lib/pacemaker/cib/

@@ -56,6 +56,8 @@ for host in host1 host2; do
     ssh $host sh -e <<END
 iscsiadm -m node -T iqn.2010-01.example.orrery:array -p array-san:3260 -o new
 iscsiadm -m node -o update -n node.startup -v automatic
+# By default, a host that boots while the array is down gives up after two minutes, and never logs in.
+iscsiadm -m node -o update -n node.session.initial_login_retry_max -v 10000
 echo 'client:/ /var/lib/libvirt/images nfs4 x-systemd.mount-timeout=infinity,retry=10000' >>/etc/fstab
 echo 'vm.unprivileged_userfaultfd = 1' >/etc/sysctl.d/post-copy.conf
 echo 'LIBVIRTD_ARGS=' >/etc/default/libvirtd
