@@ -193,9 +193,10 @@ enum truth expression_evaluate_again(const struct expression *expression,
                                      struct expression_memory *memory,
                                      expression_resolver *resolver, void *context);
 
-/* What the expression compares, for "actual" in reports: the value of the left side of its (first false, otherwise first)
- * comparison, printed with its unit, or "unknown". Of each() and any() the part that decides, the worst first: "web7 612 ms, and 2
- * more"; of count() "18 of 20". `scenario` names the parts. `named` may be NULL; it gets the part that the text names, or one of
+/* Prints what the expression compares, for "actual" in reports: the value of the left side of the
+ * first comparison that decides the expression, with its unit, or "unknown". Of each() and any() it
+ * prints the part that decides, the worst first: "web7 612 ms, and 2 more"; of count() "18 of 20".
+ * `scenario` names the parts. `named` may be NULL; it gets the part that the text names, or one of
  * the kind SCENARIO_NO_PART. Returns `out`. */
 const char *expression_actual(const struct expression *expression, const struct scenario *scenario,
                               expression_resolver *resolver, void *context, char *out,

@@ -13,33 +13,29 @@ struct shower {
     struct scenario_part named;
 };
 
-/* The first thing in the tree that shows a value and has that truth: a comparison, a quantifier, or an instant or flag alone. */
-static const struct expression_node *find_shown(struct expression_evaluation *evaluation,
-                                                const struct expression_node *node,
-                                                enum truth truth)
-{
-    if (node->op == EXPRESSION_AND || node->op == EXPRESSION_OR || node->op == EXPRESSION_NOT) {
-        const struct expression_node *found = find_shown(evaluation, node->left, truth);
-        /* In `crash.start and web.state == paused` the instant only says from when on. */
-        bool is_guard = found != NULL && truth == TRUTH_TRUE && found->type == EXPRESSION_INSTANT;
-        const struct expression_node *other = node->right != NULL && (found == NULL || is_guard)
-                                                  ? find_shown(evaluation, node->right, truth)
-                                                  : NULL;
-        return other != NULL ? other : found;
-    }
-    return expression_truth(evaluation, node) == truth ? node : NULL;
-}
-
-/* What makes the whole unknown; else the first that is false, else the first that is true. */
+/* Returns the first comparison, quantifier, instant or flag that gives the tree its truth. */
 static const struct expression_node *shown(struct expression_evaluation *evaluation,
-                                           const struct expression_node *root)
+                                           const struct expression_node *node)
 {
-    bool is_unknown = expression_truth(evaluation, root) == TRUTH_UNKNOWN;
-    const struct expression_node *node =
-        find_shown(evaluation, root, is_unknown ? TRUTH_UNKNOWN : TRUTH_FALSE);
-    node = node != NULL ? node : find_shown(evaluation, root, TRUTH_TRUE);
-    SIM_ASSERT(node != NULL);
-    return node;
+    if (node->op == EXPRESSION_NOT) {
+        return shown(evaluation, node->left);
+    }
+    if (node->op != EXPRESSION_AND && node->op != EXPRESSION_OR) {
+        return node;
+    }
+
+    const enum truth whole = expression_truth(evaluation, node);
+    if (expression_truth(evaluation, node->left) != whole) {
+        return shown(evaluation, node->right);
+    }
+    const struct expression_node *first = shown(evaluation, node->left);
+    /* In `crash.start and web.state == paused` the instant only says from when on. */
+    const bool is_guard =
+        first->type == EXPRESSION_INSTANT && expression_truth(evaluation, first) == TRUTH_TRUE;
+    if (is_guard && expression_truth(evaluation, node->right) == whole) {
+        return shown(evaluation, node->right);
+    }
+    return first;
 }
 
 static bool is_written(const struct expression_node *node)

@@ -146,7 +146,7 @@ static const struct {
     {"avg(move-*.downtime) == 345500us", TRUTH_TRUE, "346 ms"},
     {"max(move-*.downtime) - min(move-*.downtime) < 500ms", TRUTH_FALSE, "533 ms"},
     {"each(move-*.downtime) < 500ms", TRUTH_FALSE, "move-b 612 ms"},
-    {"each(move-*.downtime < 500ms) or ping.lost == 8", TRUTH_TRUE, "move-b 612 ms"},
+    {"each(move-*.downtime < 500ms) or ping.lost == 8", TRUTH_TRUE, "8"},
     {"each(move-*.end)", TRUTH_UNKNOWN, "move-b has no value"},
     {"any(move-*.end)", TRUTH_TRUE, "move-a at 7.00 s"},
     {"each(blip.hits) <= 3", TRUTH_TRUE, "at most 3 (blip-2)"},
