@@ -95,7 +95,8 @@ static sim_time cut_from_nodes_until(const struct way_witness *witness, struct w
     bool has_peer = false;
     for (uint32_t i = 0; i < witness->world->scenario->node_count && until != 0; i++) {
         way.peer = (struct scenario_part){SCENARIO_NODE, i};
-        if (i != way.node && way_exists(witness->world, &way)) {
+        if (i != way.node && machine_is_on(witness->world->nodes[i].machine) &&
+            way_exists(witness->world, &way)) {
             has_peer = true;
             until = min_i64(until, cut_until(witness, &way));
         }

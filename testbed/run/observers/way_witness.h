@@ -4,7 +4,7 @@
  *  W1. Every client with power that has a way to a VM counts, whether or not it sends anything. The
  *      witness of a cluster counts only if the timeline has traffic from it to a VM.
  *  W2. A VM without such a client has one way for each of its networks, which is cut if no other
- *      node could reach the VM there.
+ *      node with power could reach the VM there. Without such nodes, only its node's link counts.
  *  W3. The ways lead to the node on which the VM began to run last. While an earlier instance still
  *      runs elsewhere, a way that reaches that one is open too.
  *  W4. The witness changes nothing in a run: its records are of detail, and it arms no event in a
