@@ -68,7 +68,8 @@ static void start_ping(struct timeline_item *item)
 {
     const struct scenario_ping *ping = &timeline_scenario_item(item)->action.ping;
     item->state = ping_start(&(struct ping_options){
-        .common = traffic_common_of(item, ping->from, ping->to, ping->over),
+        .common = traffic_common_of(item, ping->source,
+                                    (struct traffic_way){ping->from, ping->to, ping->over}),
         .every_ns = ping->every_ns,
         .timeout_ns = ping->timeout_ns,
         .size_bytes = (uint32_t)ping->size_bytes,

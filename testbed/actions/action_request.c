@@ -98,7 +98,8 @@ static void start_request(struct timeline_item *item)
 {
     const struct scenario_request *request = &timeline_scenario_item(item)->action.request;
     item->state = request_start(&(struct request_options){
-        .common = traffic_common_of(item, request->from, request->to, request->over),
+        .common = traffic_common_of(
+            item, request->source, (struct traffic_way){request->from, request->to, request->over}),
         .port = (uint16_t)request->port,
         .request_bytes = (uint32_t)request->size_bytes,
         .response_bytes = (uint32_t)request->response_bytes,

@@ -211,7 +211,8 @@ static void start_bulk(struct timeline_item *item)
     };
     int64_t divisor = item->timeline->world->scenario->divisor;
     item->state = bulk_start(&(struct bulk_options){
-        .common = traffic_common_of(item, bulk->from, bulk->to, bulk->over),
+        .common = traffic_common_of(item, bulk->source,
+                                    (struct traffic_way){bulk->from, bulk->to, bulk->over}),
         .receiver = traffic_end_of(item, bulk->to),
         .port = (uint16_t)bulk->port,
         .bytes = compressed_bytes(bulk),

@@ -125,7 +125,8 @@ static void start_video(struct timeline_item *item)
     sim_time buffer = (video->buffer_ns + period - 1) / period;
     sim_time frames = video->for_ns == QUANTITY_ABSENT ? 0 : (video->for_ns + period - 1) / period;
     item->state = video_start(&(struct video_options){
-        .common = traffic_common_of(item, video->to, video->from, video->over),
+        .common = traffic_common_of(item, video->source,
+                                    (struct traffic_way){video->to, video->from, video->over}),
         .port = (uint16_t)video->port,
         .frame_bytes = (uint32_t)frame_bytes(video),
         .period_ns = period,

@@ -10,6 +10,7 @@
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
+#include "testbed/world/storage/world_replicas.h"
 
 /* One end of the traffic. Its IP stack and clock are looked up at each use, because those of a
  * VM move with the VM. */
@@ -92,8 +93,31 @@ struct traffic_end traffic_end_of(struct timeline_item *item, struct scenario_pa
     return (struct traffic_end){stack_of_end, clock_of_end, end};
 }
 
-struct traffic_common traffic_common_of(struct timeline_item *item, struct scenario_part from,
-                                        struct scenario_part to, uint32_t over)
+/* Returns the part's networks at present. Those of a VM change when it fails over to a replica. */
+static const struct scenario_indices *present_networks_of(const struct world *world,
+                                                          struct scenario_part part)
+{
+    return part.kind == SCENARIO_VM ? &world_vm_at_primary(world, part.index)->nics
+                                    : scenario_part_nics(world->scenario, part);
+}
+
+/* Returns the network of the address to which traffic goes that begins now. */
+static uint32_t network_of_target(const struct world *world, const struct yaml_node *source,
+                                  struct traffic_way way)
+{
+    const struct scenario *scenario = world->scenario;
+    if (yaml_tree_get(source, "over") == NULL) {
+        const uint32_t present = scenario_meeting(scenario, present_networks_of(world, way.from),
+                                                  present_networks_of(world, way.to));
+        if (present != SIM_NONE) {
+            return present;
+        }
+    }
+    return scenario_nic_towards(scenario, networks_of(scenario, way.to), way.over);
+}
+
+struct traffic_common traffic_common_of(struct timeline_item *item, const struct yaml_node *source,
+                                        struct traffic_way way)
 {
     struct world *world = item->timeline->world;
     return (struct traffic_common){
@@ -101,10 +125,8 @@ struct traffic_common traffic_common_of(struct timeline_item *item, struct scena
         .record_base = world->vms.record_base,
         .origin = world->action_origins[item->number],
         .cause = item->cause,
-        .from = traffic_end_of(item, from),
-        .to = world_address(
-            world, to,
-            scenario_nic_towards(world->scenario, networks_of(world->scenario, to), over)),
+        .from = traffic_end_of(item, way.from),
+        .to = world_address(world, way.to, network_of_target(world, source, way)),
         .ended = on_traffic_ended,
         .context = item,
     };

@@ -31,24 +31,26 @@
 
 #define ANY_END "The machine at the other end: a VM, a node or a client."
 
+/* The two ends of an item's traffic, and its network. */
+struct traffic_way {
+    struct scenario_part from, to;
+    uint32_t over;
+};
+
 /* Checks that both ends reach the network `*over`, or chooses a network if none is given. */
 void traffic_decide_over(const struct scenario *scenario, const struct yaml_node *source,
                          struct scenario_part from, struct scenario_part to, uint32_t *over,
                          struct diagnostics *diagnostics);
 /* Returns the description of one end that vm/traffic/traffic.h needs. */
 struct traffic_end traffic_end_of(struct timeline_item *item, struct scenario_part part);
-/* Returns the item's options that all kinds of traffic in vm/traffic/traffic.h share. */
-struct traffic_common traffic_common_of(struct timeline_item *item, struct scenario_part from,
-                                        struct scenario_part to, uint32_t over);
+/* Returns the item's options that all kinds of traffic in vm/traffic/traffic.h share. Unless
+ * `source` has the key `over`, the traffic goes to the address that its target has at present. */
+struct traffic_common traffic_common_of(struct timeline_item *item, const struct yaml_node *source,
+                                        struct traffic_way way);
 /* Returns the value of a property of a `ping` or `request` item. */
 struct expression_value traffic_value(const struct judge *judge, struct scenario_part part,
                                       const struct property_row *property);
 
-/* The two ends of an item's traffic, and its network. */
-struct traffic_way {
-    struct scenario_part from, to;
-    uint32_t over;
-};
 /* Appends the longest gap between replies, as in "; longest gap 1.2 s, from 5.000 s". */
 void traffic_add_gap(const struct teller *teller, const struct judge_ping *ping,
                      struct report_text *text);

@@ -156,7 +156,9 @@ static void start(struct timeline_item *item)
 {
     struct arena *arena = &item->timeline->world->arena;
     const struct scenario_ping *ping = timeline_arguments(item);
-    uint32_t to = traffic_common_of(item, ping->from, ping->to, ping->over).to.v;
+    uint32_t to = traffic_common_of(item, ping->source,
+                                    (struct traffic_way){ping->from, ping->to, ping->over})
+                      .to.v;
     const char *const arguments[] = {
         "-nO",
         "-i",

@@ -53,3 +53,26 @@ for timeline in \
     expect_said 'kept off'
     holds '.outages[0] | .parts.kept_off_ns > 0.9 * .downtime_ns and (.parts | add) == .downtime_ns'
 done
+
+# A VM that has failed over to another site has a new address, and no neighbours with power.
+cat >"$scratch/world.yaml" <<'END'
+sites: {main: [n1], far: [n2]}
+networks: {lan: 1Gbit/s, far-lan: 1Gbit/s}
+lines: {wan: {between: [lan, far-lan], rate: 50Mbit/s, delay: 10ms}}
+nodes:
+  n1: {memory: 64MiB, nics: [lan], disks: [1GiB]}
+  n2: {memory: 64MiB, nics: [far-lan], disks: [1GiB]}
+vms:
+  shop: {node: n1, memory: 1MiB, nics: [lan], disks: [8MiB], replica: {to: n2, first-copy: done, nics: {lan: far-lan}}}
+end: {at: 70s}
+END
+rescue='{at: 5s, fault: {site: main, crash: true}}, {at: 10s, fail-over: {vm: shop, to: replica, how: unplanned}}'
+run "$rescue"
+holds '.gaps == null and .metrics["shop.away_ns"] > 5e9'
+run "$rescue, {at: 50s, fault: {link: n2/far-lan, down: true, for: 12s}}"
+expect_said 'shop could not be reached for 12.0 s from 50 s'
+
+ping='from: desk, to: shop, every: 1s, count: 5'
+run "$rescue, {at: 50s, ping: {$ping}, as: new}, {at: 50s, ping: {$ping, over: lan}, as: old},
+    {at: 50s, request: {from: desk, to: shop, every: 1s}, as: asked}" --set 'clients={desk: {nics: [far-lan]}}' --set 'sites.far=[n2, desk]'
+holds '.metrics | .["new.received"] == 5 and .["old.received"] == 0 and .["asked.answered"] > 15'
