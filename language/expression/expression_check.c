@@ -80,15 +80,17 @@ static void report_unknown_property(const struct checker *checker,
         reference->part.kind == SCENARIO_ACTION
             ? scenario_action_word(checker->scenario->timeline[reference->part.index].kind)
             : scenario_part_kind_name(reference->part.kind);
+    const char *article = strchr("aeiou", what[0]) != NULL ? "an" : "a";
     diagnostics_quote(reference->property_text, quoted);
     if (strchr(reference->property_text, '/') != NULL) {
-        CHECK_ERROR(checker, node, "a %s has no property %s; to divide, put spaces around '/'",
-                    what, quoted);
+        CHECK_ERROR(checker, node, "%s %s has no property %s; to divide, put spaces around '/'",
+                    article, what, quoted);
     } else if (nearest.best != NULL) {
-        CHECK_ERROR(checker, node, "a %s has no property %s%s", what, quoted,
+        CHECK_ERROR(checker, node, "%s %s has no property %s%s", article, what, quoted,
                     nearest_word_hint(&nearest, hint));
     } else {
-        CHECK_ERROR(checker, node, "a %s has no property %s; it has %s", what, quoted, list);
+        CHECK_ERROR(checker, node, "%s %s has no property %s; it has %s", article, what, quoted,
+                    list);
     }
 }
 
