@@ -116,7 +116,8 @@ static const char hosts[] =
 /* A guest reports a replica, and then starts it. */
 static const char reported_replica[] =
     "  - {at: 0s, workload: {vm: db, for: 1s, add: 'add {value}', list: list}, as: writes}\n"
-    "  - {at: 2s, exec: {vm: db, run: 'say {\"replica\": \"inner\", \"values\": [1], \"bytes\": 1}'}}\n"
+    "  - {at: 2s, exec: {vm: db, run: 'say {\"replica\": \"inner\", \"values\": [1], \"bytes\": "
+    "1}'}}\n"
     "  - {at: 3s, exec: {vm: db, run: 'say {\"holds\": \"inner\"}'}}\n"
     "resources: {inner: {replica: {of: writes, every: 1s}}}\n"
     "end: {at: 4s}\n";
