@@ -331,7 +331,7 @@ void history_close(struct history *history)
         book->kinds,          book->places,       book->next_links, book->next_moves,
         book->holds,          book->settled,      history->disks,   history->mounts,
         history->walks,       (void *)book->text, history->mirrors, history->drives,
-        book->paths};
+        history->paths};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
         free(lists[i]);
     }

@@ -427,6 +427,8 @@ struct history {
     struct history_disk *disks;
     struct history_mount *mounts; /* viz/history/history_volumes.h */
     uint32_t mount_count;
+    struct history_path *paths; /* viz/history/history_paths.h; those of one VM follow each other */
+    uint32_t path_count;
     struct history_mirror *mirrors; /* viz/history/history_mirrors.h */
     uint32_t mirror_count, drive_count;
     struct history_drive *drives;     /* of pools, likewise */

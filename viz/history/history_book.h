@@ -90,8 +90,6 @@ struct history_book {
     uint32_t settled_count;
     struct history_hold *holds; /* history_nested.c */
     uint32_t hold_count;
-    struct history_path *paths; /* history_paths.h */
-    uint32_t path_count;
     struct history_map names;      /* hash of a path: origin */
     struct history_map texts;      /* hash of a text: its place in `text` */
     struct history_map actions;    /* number */

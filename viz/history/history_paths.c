@@ -30,9 +30,10 @@ static bool has_network(const struct history *history, const struct history_vm *
 /* Inserts a path behind the other paths of its VM, unless it is there already. */
 static void add_path(struct history_book *book, struct history_path path)
 {
-    uint32_t place = book->path_count;
-    for (uint32_t i = 0; i < book->path_count; i++) {
-        const struct history_path *known = &book->paths[i];
+    struct history *history = &book->history;
+    uint32_t place = history->path_count;
+    for (uint32_t i = 0; i < history->path_count; i++) {
+        const struct history_path *known = &history->paths[i];
         if (known->vm != path.vm) {
             continue;
         }
@@ -42,11 +43,11 @@ static void add_path(struct history_book *book, struct history_path path)
         place = i + 1;
     }
 
-    if (book->path_count < PATHS_MAX) {
-        HISTORY_ADD(book, book->paths, book->path_count) = path;
-        memmove(&book->paths[place + 1], &book->paths[place],
-                (book->path_count - 1 - place) * sizeof path);
-        book->paths[place] = path;
+    if (history->path_count < PATHS_MAX) {
+        HISTORY_ADD(book, history->paths, history->path_count) = path;
+        memmove(&history->paths[place + 1], &history->paths[place],
+                (history->path_count - 1 - place) * sizeof path);
+        history->paths[place] = path;
     }
 }
 
@@ -74,12 +75,6 @@ static void take_totals(struct history_book *book, const struct record *record)
 }
 
 const struct history_reading history_path_readings[] = {{"lun.guest-totals", take_totals}, {0}};
-
-const struct history_path *history_paths(const struct history *history, uint32_t *count)
-{
-    *count = history_book_of(history)->path_count;
-    return history_book_of(history)->paths;
-}
 
 /* ---- at an instant ---- */
 

@@ -21,8 +21,6 @@ enum history_path_state {
     HISTORY_PATH_DOWN
 };
 
-/* Returns all paths, and sets `count`. The paths of one VM follow each other. */
-const struct history_path *history_paths(const struct history *history, uint32_t *count);
 /* Returns the state of a path at an instant, and appends words for it, such as "down: node1/san1 has no link". */
 enum history_path_state history_path_at(const struct history *history,
                                         const struct history_path *path, sim_time at,

@@ -18,10 +18,9 @@ static uint32_t row_length(const struct history_path *paths, uint32_t count, uin
 
 static uint32_t row_count(const struct history *history)
 {
-    uint32_t count = 0;
+    const uint32_t count = history->path_count;
     uint32_t rows = 0;
-    const struct history_path *paths = history_paths(history, &count);
-    for (uint32_t i = 0; i < count; i += row_length(paths, count, i)) {
+    for (uint32_t i = 0; i < count; i += row_length(history->paths, count, i)) {
         rows++;
     }
     return rows;
@@ -63,9 +62,9 @@ void view_paths(struct display *display, const struct view *view, struct box box
     const struct text_style bold = parts_style(view, PARTS_SMALL_BOLD, INK_TEXT);
     const int32_t high = parts_em(view, ROW_EM);
     struct box rest = parts_panel(display, view, box, TITLE);
-    uint32_t count = 0;
+    const struct history_path *paths = view->history->paths;
+    const uint32_t count = view->history->path_count;
     uint32_t left_out = row_count(view->history);
-    const struct history_path *paths = history_paths(view->history, &count);
 
     for (uint32_t i = 0; i < count && rest.height >= high; left_out--) {
         const uint32_t length = row_length(paths, count, i);

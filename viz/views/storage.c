@@ -15,10 +15,8 @@ static const enum strip_topic topics[] = {STRIPS_DISKS, STRIPS_VOLUMES, STRIPS_L
  * access. Only mounts that are redirected at some time in the run count. */
 static bool is_disturbed(const struct history *history, sim_time at)
 {
-    uint32_t path_count = 0;
-    const struct history_path *paths = history_paths(history, &path_count);
-    for (uint32_t i = 0; i < path_count; i++) {
-        if (history_path_at(history, &paths[i], at, &(struct report_text){0}) ==
+    for (uint32_t i = 0; i < history->path_count; i++) {
+        if (history_path_at(history, &history->paths[i], at, &(struct report_text){0}) ==
             HISTORY_PATH_DOWN) {
             return true;
         }
