@@ -43,26 +43,42 @@ expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set "timeline.1.exec
 expect_said 'guest.holder == host2'
 
 # loses-writes.c plants bugs in the source's QEMU. The oracle `memory` names a page for each.
-run_with_bug() { # STATUS BUG [SETUP]
+processors=1
+write_bug() { # BUG [SETUP]
     cat >bug.yaml <<END
 extends: kvm.yaml
-vms: {host1..host2: {guest: {services: {restart: {setup: "$install_bugs; ${3:-true}"}}}}}
-timeline: [{when: writes.start, delay: 100ms, exec: {vm: host1, run: echo $2 >/run/bug}}]
+vms: {host1..host2: {vcpus: $processors, guest: {services: {restart: {setup: "$install_bugs; ${2:-true}"}}}}}
+timeline: [{when: writes.start, delay: 100ms, exec: {vm: host1, run: echo $1 >/run/bug}}]
 end: {at-most: 14s}
 END
+}
+run_with_bug() { # STATUS BUG [SETUP]
+    write_bug "${@:2}"
     expect_exit "$1" "$orrery" run bug.yaml --cell mode=pre-copy
+}
+names_lost_page() {
+    tr -s ' \n' ' ' <out | grep -qE 'guest lost [0-9]+ pages? on its way from host1 to host2; page [0-9]+: '
 }
 expect_lost_page() { # BUG [SETUP]
     run_with_bug 5 "$@"
-    tr -s ' \n' ' ' <out | grep -qE 'guest lost [0-9]+ pages? on its way from host1 to host2; page [0-9]+: ' ||
-        fail "$1: the oracle names no page: $(<out)"
+    names_lost_page || fail "$1: the oracle names no page: $(<out)"
+}
+# Starts the migration at up to 20 instants, for a bug that loses a page only in some migrations.
+expect_lost_page_sometimes() { # BUG [SETUP]
+    local delay
+    write_bug "$@"
+    build_images bug.yaml
+    for delay in {200..295..5}; do
+        "$orrery" run bug.yaml --cell mode=pre-copy --set "timeline.move.delay=${delay}ms" >out 2>&1 || break
+    done
+    names_lost_page || fail "$1: the oracle names no page: $(<out)"
 }
 expect_guest_to_name() { # PATTERN
     grep -qE "FAILED +.* is intact +\"$1: expected " out || fail "the guest does not name '$1': $(<out)"
 }
 install_bugs=$("$root/tests/data/software/install-bugs.sh") || fail 'the planted bugs do not compile'
 run_with_bug 0 none
-for bug in empty-log last-word last-log last-round; do
+for bug in empty-log last-word last-round; do
     expect_lost_page $bug
 done
 
@@ -79,4 +95,8 @@ expect_lost_page none 'cd /lib/modules/*/kernel/arch/x86/kvm && python3 -S /omit
     rmmod kvm_amd kvm && insmod /run/kvm.ko && insmod kvm-amd.ko'
 use_ring="sed -i 's|<acpi/>|&<kvm><dirty-ring state=\\\"on\\\" size=\\\"1024\\\"/></kvm>|' /srv/guest/domain.xml"
 run_with_bug 0 none "$use_ring"
-expect_lost_page ring-entry "$use_ring"
+expect_lost_page_sometimes ring-entry "$use_ring" # The guest often writes to the lost entry's page again.
+
+# The guest has to write between the last two readings of the log, so it needs a processor beside that of the migration.
+processors=2
+expect_lost_page_sometimes last-log
