@@ -41,7 +41,7 @@ bug     600 postgres-fsync.yaml        release=postgresql-10.6
 control 600 postgres-fsync.yaml        release=postgresql-11.3
 bug     600 etcd-17780.yaml            batch=1
 control 600 etcd-17780.yaml            batch=1000
-bug     600 etcd-lock.yaml             write=unfenced
+bug     600 etcd-lock.yaml             write=unfenced --runs=200
 control 600 etcd-lock.yaml             write=fenced
 bug     600 nats.yaml
 bug     600 sqlite-wal.yaml            release=sqlite-3.51.2
@@ -78,7 +78,7 @@ END
 declare -A mechanisms=([qemu-order]='multifd channel' [qemu-postcopy]=postcopy-recover [qemu-neither]="says 'completed'"
     [qemu-both]=one-holder [drbd-stale]=writes.lost [pacemaker-fence-race]=fenced-mutually [ocfs2-fence]=resets
     [libvirt]=one-holder [patroni]=writes.lost [galera]=writes.lost [rabbitmq]=writes.lost
-    [rabbitmq-autoheal]=writes.lost [redis]=writes.lost [qemu-paused]='deactivates a disk')
+    [rabbitmq-autoheal]=writes.lost [redis]=writes.lost [qemu-paused]='deactivates a disk' [etcd-lock]=writes.lost)
 
 install_releases() { # FILE
     local release
