@@ -9,10 +9,12 @@ It answers lines on TCP port 7000:
 A hypervisor logs the writes of the processor, of a disk and of a NIC in three different ways. So Memory, Log and Stream
 each have pages that only one of the three writes. Each page is checked before it is written again.
 Edges writes to the ends of the RAM, which only Orrery's comparison of all pages checks.
+Pulse keeps writing between the requests, so that the guest writes until the instant at which a migration stops it.
 After a wrong page, the program tells its clients "lost write: ..." and ends, and Linux then panics.
 It imports only modules that are built into Python.
 """
 import _socket
+import _thread
 import array
 import os
 import select
@@ -33,8 +35,10 @@ STREAM_TEXT = b"".join(b"%d\n" % number for number in range(1, 1001))  # kvm-cli
 STREAM_BUFFER_BYTES = 128 * 1024
 STREAM_STEP_BYTES = 8 * 1024
 
-# After a request, the guest takes some small steps by itself. So it writes during short rounds even if its client is slow.
-OWN_STEPS, OWN_STEP_PAGES, OWN_STEP_SECONDS = 10, 4, 0.025
+PULSE_SECONDS = 0.25  # For so long after a request, Pulse goes on.
+SLOW_STEP_SECONDS, QUICK_STEP_SECONDS = 0.025, 0.0005
+QUICK_SECONDS = 0.1  # For so long after the start of a migration's round, the steps are quick.
+FAULT_SLOWDOWN = 3  # A write that the hypervisor intercepts takes more than so many times as long as another.
 
 
 class LostWrite(Exception):
@@ -77,6 +81,7 @@ class Memory:
     def __init__(self) -> None:
         self.pages = Pages(MEMORY_PAGES, "the processor")
         self.visits = 0
+        self.lock = _thread.allocate_lock()  # The thread of Pulse visits the pages too.
         for page, view in enumerate(self.pages.views):
             view[:] = self.content(page, 0)
 
@@ -99,14 +104,56 @@ class Memory:
         content[at:at + WORD_BYTES] = self.word(page, lap)
 
     def visit(self, count: int) -> None:
-        for visit in range(self.visits, self.visits + count):
-            lap, page = divmod(visit, MEMORY_PAGES)
-            self.pages.check(page, self.content(page, lap))
-            if (page + lap + 1) % self.PHASES in (self.FILLED, self.CLEARED):
-                self.pages.views[page][:] = self.content(page, lap + 1)
-            else:
-                self.change_word(self.pages.views[page], page, lap + 1)
-        self.visits += count
+        with self.lock:
+            for visit in range(self.visits, self.visits + count):
+                lap, page = divmod(visit, MEMORY_PAGES)
+                self.pages.check(page, self.content(page, lap))
+                if (page + lap + 1) % self.PHASES in (self.FILLED, self.CLEARED):
+                    self.pages.views[page][:] = self.content(page, lap + 1)
+                else:
+                    self.change_word(self.pages.views[page], page, lap + 1)
+            self.visits += count
+
+
+class Pulse:
+    """Visits one page after another in a thread, which also runs while a request waits for the disk.
+
+    A migration stops the guest at the end of a short round. So the steps are quick after a round has begun, and else slow,
+    which is cheaper to simulate. They end soon after the last request.
+    """
+
+    def __init__(self, memory: Memory) -> None:
+        self.memory = memory
+        self.probe = Pages(1, "the processor").views[0]
+        self.quick_until = 0.0
+        self.requests, self.notifier = os.pipe()
+
+    def note_request(self) -> None:
+        os.write(self.notifier, b".")
+
+    def has_round_begun(self) -> bool:
+        """Times two writes to one page. In each round, the hypervisor intercepts the first write to a page."""
+        byte = self.probe[0]
+        times = [time.monotonic_ns()]
+        for _ in range(2):
+            self.probe[0] = byte
+            times.append(time.monotonic_ns())
+        return times[1] - times[0] > FAULT_SLOWDOWN * (times[2] - times[1])
+
+    def step(self) -> None:
+        self.memory.visit(1)
+        if self.has_round_begun():
+            self.quick_until = time.monotonic() + QUICK_SECONDS
+        time.sleep(QUICK_STEP_SECONDS if time.monotonic() < self.quick_until else SLOW_STEP_SECONDS)
+
+    def run(self) -> None:
+        try:
+            while os.read(self.requests, PAGE_BYTES):
+                end = time.monotonic() + PULSE_SECONDS
+                while time.monotonic() < end:
+                    self.step()
+        except LostWrite:
+            pass  # The next request visits the same page, and reports it.
 
 
 class Log:
@@ -233,15 +280,15 @@ class Guest:
     def __init__(self, disk: int, memory_map: str = "") -> None:
         self.edges = Edges(memory_map)
         self.memory = Memory()
+        self.pulse = Pulse(self.memory)
         self.log = Log(disk)
         self.stream: Stream | None = None
-        self.own_steps_left = 0
         self.unfinished: dict[int, bytes] = {}  # The beginning of each client's next line.
 
     def answer(self, line: bytes) -> bytes:
         match line.split():
             case [b"add", value, pages]:
-                self.own_steps_left = OWN_STEPS
+                self.pulse.note_request()
                 self.memory.visit(int(pages))
                 self.edges.write()
                 if self.stream is not None:
@@ -277,13 +324,10 @@ class Guest:
 
     def run(self) -> None:
         streams, requests = listen(STREAM_PORT), listen(REQUEST_PORT)
+        _thread.start_new_thread(self.pulse.run, ())
         while True:
-            timeout = OWN_STEP_SECONDS if self.own_steps_left > 0 else None
-            ready = select.select([requests, streams, *self.unfinished], [], [], timeout)[0]
-            if not ready:
-                self.own_steps_left -= 1
-                self.memory.visit(OWN_STEP_PAGES)
-            elif ready[0] is requests:
+            ready = select.select([requests, streams, *self.unfinished], [], [])[0]
+            if ready[0] is requests:
                 self.unfinished[requests._accept()[0]] = b""
             elif ready[0] is streams:
                 self.replace_stream(streams._accept()[0])
@@ -297,7 +341,8 @@ class Guest:
             except OSError:
                 pass  # The panic fails the run even if no client hears the message.
         time.sleep(1)  # TCP may have to send the message again.
-        sys.exit(message)
+        print(message, file=sys.stderr, flush=True)
+        os._exit(1)  # This also ends the thread of Pulse.
 
 
 def listen(port: int) -> _socket.socket:

@@ -15,18 +15,21 @@ echo "packing the guest: Debian's kernel, its drivers, BusyBox and Python"
 mkdir /tmp/guest
 sh kvm-pack-guest.sh kvm-guest.py >/tmp/guest/initrd
 
+# With init_on_free, the guest touches all its pages in the boot. Otherwise KVM would mark a page as dirty when the guest
+# first reads it, which would hide that the write of a device was not logged.
 cat >/tmp/guest/domain.xml <<END
 <domain type="kvm">
   <name>guest</name>
   <uuid>00000000-0000-4000-8000-000000000001</uuid>
   <memory unit="MiB">128</memory>
-  <vcpu>1</vcpu>
+  <vcpu cpuset="0">1</vcpu>
+  <cputune><vcpupin vcpu="0" cpuset="1"/></cputune>
   <cpu mode="host-passthrough"/>
   <os>
     <type arch="x86_64" machine="pc">hvm</type>
     <kernel>$(ls /boot/vmlinuz-*)</kernel>
     <initrd>/srv/guest/initrd</initrd>
-    <cmdline>console=ttyS0 quiet panic=-1 memmap=4K\$1M mitigations=off cryptomgr.notests ipv6.disable=1 init_on_alloc=0 audit=0 initcall_blacklist=trace_eval_init,tracer_init_tracefs</cmdline>
+    <cmdline>console=ttyS0 quiet panic=-1 memmap=4K\$1M mitigations=off cryptomgr.notests ipv6.disable=1 init_on_alloc=0 init_on_free=1 audit=0 initcall_blacklist=trace_eval_init,tracer_init_tracefs</cmdline>
   </os>
   <features><acpi/></features>
   <devices>
@@ -60,6 +63,8 @@ iscsiadm -m node -o update -n node.startup -v automatic
 iscsiadm -m node -o update -n node.session.initial_login_retry_max -v 10000
 echo 'client:/ /var/lib/libvirt/images nfs4 x-systemd.mount-timeout=infinity,retry=10000' >>/etc/fstab
 echo 'vm.unprivileged_userfaultfd = 1' >/etc/sysctl.d/post-copy.conf
+# The host's programs keep to the first processor, and leave the second to the guest.
+echo 'CPUAffinity=0' >>/etc/systemd/system.conf
 echo 'LIBVIRTD_ARGS=' >/etc/default/libvirtd
 echo 'auth_tcp = "none"' >>/etc/libvirt/libvirtd.conf
 echo 'file_lockspace_dir = "/var/lib/libvirt/images"' >>/etc/libvirt/qemu-lockd.conf

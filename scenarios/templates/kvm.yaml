@@ -35,6 +35,7 @@ vms:
   host1..host2:
     node: node1..node2
     memory: 512MiB
+    vcpus: 2                            # The guest has the second to itself, so it runs until the migration stops it.
     nics: [lan, san]
     disks: [1GiB]
     guest:

@@ -43,11 +43,10 @@ expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set "timeline.1.exec
 expect_said 'guest.holder == host2'
 
 # loses-writes.c plants bugs in the source's QEMU. The oracle `memory` names a page for each.
-processors=1
 write_bug() { # BUG [SETUP]
     cat >bug.yaml <<END
 extends: kvm.yaml
-vms: {host1..host2: {vcpus: $processors, guest: {services: {restart: {setup: "$install_bugs; ${2:-true}"}}}}}
+vms: {host1..host2: {guest: {services: {restart: {setup: "$install_bugs; ${2:-true}"}}}}}
 timeline: [{when: writes.start, delay: 100ms, exec: {vm: host1, run: echo $1 >/run/bug}}]
 end: {at-most: 14s}
 END
@@ -78,7 +77,7 @@ expect_guest_to_name() { # PATTERN
 }
 install_bugs=$("$root/tests/data/software/install-bugs.sh") || fail 'the planted bugs do not compile'
 run_with_bug 0 none
-for bug in empty-log last-word last-round; do
+for bug in empty-log last-word last-log last-round; do
     expect_lost_page $bug
 done
 
@@ -91,12 +90,8 @@ expect_lost_page vhost-log
 expect_guest_to_name 'a page written by the NIC'
 
 # These two need another start: with a changed kvm.ko, and with the dirty ring, which the template does not use.
-expect_lost_page none 'cd /lib/modules/*/kernel/arch/x86/kvm && python3 -S /omit-flush.py kvm.ko /run/kvm.ko &&
+expect_lost_page none 'udevadm settle && cd /lib/modules/*/kernel/arch/x86/kvm && python3 -S /omit-flush.py kvm.ko /run/kvm.ko &&
     rmmod kvm_amd kvm && insmod /run/kvm.ko && insmod kvm-amd.ko'
 use_ring="sed -i 's|<acpi/>|&<kvm><dirty-ring state=\\\"on\\\" size=\\\"1024\\\"/></kvm>|' /srv/guest/domain.xml"
 run_with_bug 0 none "$use_ring"
 expect_lost_page_sometimes ring-entry "$use_ring" # The guest often writes to the lost entry's page again.
-
-# The guest has to write between the last two readings of the log, so it needs a processor beside that of the migration.
-processors=2
-expect_lost_page_sometimes last-log

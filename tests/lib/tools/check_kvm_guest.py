@@ -42,6 +42,13 @@ class GuestTest(unittest.TestCase):
             view[:] = before
             self.expect_loss("written by the processor")
 
+    def test_the_pulse_leaves_a_wrong_page_to_the_next_request(self) -> None:
+        self.guest.pulse.step()
+        self.guest.memory.pages.views[1][0] ^= 1
+        self.guest.pulse.note_request()
+        self.guest.pulse.run()
+        self.expect_loss("written by the processor", b"add 1 1")
+
     def test_a_write_of_the_disk(self) -> None:
         self.add(PROGRAM["DISK_PAGES"])
         self.guest.log.copies.views[0][:] = PROGRAM["ZEROS"]
