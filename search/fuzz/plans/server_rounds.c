@@ -24,9 +24,6 @@
 /* The most plans in a round: random plans, as many targeted faults and storage outages, two runs
  * without faults, an early power cut, three shapes, and half as many partitions as all those. */
 #define ROUND_MAX ((((3 * RANDOM_PLANS_MAX) + 6) * 3 / 2) + 1)
-/* Before a round, the walk gets this many plans for each of the round's random plans (R10). */
-#define WALK_PLANS_PER_RANDOM 3U
-_Static_assert(ROUND_MAX >= WALK_PLANS_PER_RANDOM * RANDOM_PLANS_MAX, "the walk's plans fit");
 
 /* In a rank, a try at the same kind of point has this weight, on top of 1 for its family (R2). */
 #define RANK_TRIES_WEIGHT 2U
@@ -426,8 +423,8 @@ static uint32_t list_plans_before_round(struct server_rounds *r, uint64_t size, 
     }
 
     r->has_walked = true;
-    while (count < WALK_PLANS_PER_RANDOM * size &&
-           server_walk_next(r->walk, world, &r->drafts[count])) {
+    const uint64_t turn_size = MIN(size * server_walk_plans_per_random(r->walk), ROUND_MAX - 1);
+    while (count < turn_size && server_walk_next(r->walk, world, &r->drafts[count])) {
         count++;
     }
     if (may_trace && r->round == 0) {

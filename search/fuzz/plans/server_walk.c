@@ -9,6 +9,10 @@
 #define RESTART_DIVISOR 8
 /* The opening may cost as much as this many plans that only reset a connection. */
 #define OPENING_RESETS 40
+/* The size of the walk's turn, for each random plan of the next round. The walk through a hand-over has
+ * many stops, and its plans cost about half as much as those of a round, because they fork late. */
+#define PLANS_PER_RANDOM           3U
+#define HAND_OVER_PLANS_PER_RANDOM 9U
 /* The stop in ordinary work is expected after this part of the window. */
 #define ORDINARY_DIVISOR 4
 
@@ -351,6 +355,11 @@ bool server_walk_next_opening(struct server_walk *walk, const struct draft *worl
     }
     list_visits_once(walk, world);
     return take_visit(walk, queue, world, out);
+}
+
+uint32_t server_walk_plans_per_random(const struct server_walk *walk)
+{
+    return has_hand_over(walk) ? HAND_OVER_PLANS_PER_RANDOM : PLANS_PER_RANDOM;
 }
 
 bool server_walk_has_untried(const struct server_walk *walk)

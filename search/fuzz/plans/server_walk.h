@@ -34,6 +34,8 @@ bool server_walk_next(struct server_walk *walk, const struct draft *world, struc
  * fault, as in a migration. Returns false once these have had their time. */
 bool server_walk_next_opening(struct server_walk *walk, const struct draft *world,
                               struct draft *out);
+/* Returns how many plans the walk gets before a round, for each random plan of that round. */
+uint32_t server_walk_plans_per_random(const struct server_walk *walk);
 /* Returns whether some role has not had some kind of fault yet. */
 bool server_walk_has_untried(const struct server_walk *walk);
 

@@ -173,6 +173,23 @@ Test(walk, gives_reboots_a_quarter_of_the_cost)
     cr_expect_eq(reboots_in_40_plans(8 * SIM_S), 3);
 }
 
+Test(walk, has_most_plans_of_a_migration_but_lets_rounds_in)
+{
+    const struct plan_rules rules = rules_of_migration(8 * SIM_S);
+    const struct worlds worlds = {0};
+    struct schedule *schedule = schedule_new(&rules, &worlds, 1);
+    uint32_t plans = 0, walked = 0;
+    while (plans < 150) {
+        uint32_t count = 0;
+        const struct draft *const *drafts = schedule_round(schedule, &count);
+        for (uint32_t i = 0; i < count && plans < 150; i++, plans++) {
+            walked += drafts[i]->is_of_walk;
+        }
+    }
+    schedule_free(schedule);
+    cr_expect(walked > 120 && walked < 140, "%u", walked);
+}
+
 Test(walk, keeps_to_the_options)
 {
     struct plan_rules rules = rules_of_migration(0);
