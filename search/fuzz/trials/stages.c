@@ -78,14 +78,13 @@ static bool awaits_undo(const struct judge *judge, const struct injected *inject
     return false;
 }
 
-/* Returns whether all items are over, except workloads and the injected items that have not started. */
-static bool are_items_over(const struct judge *judge, const struct injected *injected)
+/* Returns whether all items that have started are over, except workloads. */
+static bool are_items_over(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const char *how = NULL;
-        const bool is_later = i >= injected->items[0].index && !has_started(judge, i);
-        if (!is_later && judge_workload(judge, i) == NULL &&
+        if (has_started(judge, i) && judge_workload(judge, i) == NULL &&
             judge_action_end(judge, i, &how) == SIM_NEVER) {
             return false;
         }
@@ -110,7 +109,7 @@ static bool has_stage_ended(const struct run *run, const struct injected *inject
 {
     const struct judge *judge = run_judge(run);
     const sim_time since = settle_last_disruption(judge);
-    return since <= now - SETTLE_WORK_NS && are_items_over(judge, injected) &&
+    return since <= now - SETTLE_WORK_NS && are_items_over(judge) &&
            !awaits_undo(judge, injected) && have_workloads_worked(judge, since) &&
            settle_is_healthy(run);
 }
@@ -194,18 +193,22 @@ struct stage_result {
 
 struct stage_job {
     struct run *run;
+    uint32_t first_injected; /* The index in the timeline. */
     struct stage_result result;
 };
 
 /* In the fork, ends the run after its checks, and writes a struct stage_result. */
 static int check_in_fork(void *context, uint32_t index, FILE *out)
 {
-    struct run *run = ((struct stage_job *)context)->run;
+    const struct stage_job *job = context;
+    struct run *run = job->run;
     char why[RECORD_TEXT_MAX]; /* Only outputs can fail, and the run has none. */
     (void)index;
     x86_translator_after_fork();
     run_leave_outputs(run);
-    (void)timeline_branch(run_timeline(run), &(struct timeline_branch){.calls_off_all = true});
+    (void)timeline_branch(
+        run_timeline(run),
+        &(struct timeline_branch){.calls_off_all = true, .first_item = job->first_injected});
     (void)run_cut_short(run);
 
     for (sim_time now = run_now(run); run_go(run, now) == RUN_GOES_ON; now += SETTLE_POLL_NS) {
@@ -242,7 +245,7 @@ static bool read_fork_result(void *context, uint32_t index, const struct job_end
 static void check_stage(struct stages *stages, struct run *run, const struct injected *injected,
                         double cpu_limit)
 {
-    struct stage_job job = {.run = run};
+    struct stage_job job = {.run = run, .first_injected = injected->items[0].index};
     state_cache_catch_up(run);
     const int signal_number = jobs_run(&(struct jobs_options){.count = 1,
                                                               .parallel = 1,

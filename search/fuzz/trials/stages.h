@@ -8,8 +8,8 @@
  *
  *  G1. A *stage* ends when all items that have started are over, and the servers have worked for a
  *      second, while further injected items are still to come. None of those may undo an order.
- *  G2. A fork of the run then calls off those items, and goes on to the checkups and `healthy`. The
- *      plan's own run is not affected.
+ *  G2. A fork of the run then calls off those items, and goes on through the scenario's own items to the
+ *      checkups and `healthy`. The plan's own run is not affected.
  *  G3. If the fork fails and the plan does not, the plan runs again without those items. Only that run
  *      can become a finding, so a finding's text always reproduces the failure.
  *  G4. Servers may stay down until their disks have healed. So a fork does not fail while a checkup is

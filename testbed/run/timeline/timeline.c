@@ -609,7 +609,7 @@ static bool branch_item(struct timeline_item *item, const struct timeline_branch
 bool timeline_branch(struct timeline *timeline, const struct timeline_branch *branch)
 {
     bool has_changed = false;
-    for (uint32_t i = 0; i < timeline->world->scenario->item_count; i++) {
+    for (uint32_t i = branch->first_item; i < timeline->world->scenario->item_count; i++) {
         has_changed |= branch_item(&timeline->items[i], branch);
     }
     timeline_look_soon(timeline);

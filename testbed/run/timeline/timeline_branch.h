@@ -15,6 +15,7 @@ struct timeline_branch {
     /* Scheduled faults start after this percentage of their remaining delay; 0 leaves their
      * times unchanged. */
     uint32_t wait_percent;
+    uint32_t first_item; /* The items that the timeline lists before this one stay as they are. */
 };
 
 struct timeline *run_timeline(struct run *run);
