@@ -418,6 +418,14 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
     add_remark(subject,
                "the run ended early, once the servers worked; later effects were not judged",
                trial->verdict.ended_early && plan_kind(&subject->rules)->tests_guests);
+    if (subject->rules.servers.late_item[0] != '\0') {
+        struct report_text text = {0};
+        report_add(&text,
+                   "%s comes after the end of the workloads, so no fault was aimed at it, and no "
+                   "workload checked the data after it",
+                   subject->rules.servers.late_item);
+        add_remark(subject, text.bytes, 1);
+    }
 
     subject->mutated +=
         search->draft_parents[index] != NULL || search->drafts[index]->branch != NULL;

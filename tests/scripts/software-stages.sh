@@ -62,6 +62,16 @@ expect_exit 1 env ORRERY_PARK=always "${search[@]}" --cell replica=skips --fail-
 expect_exit 1 "$orrery" run parked/*/plan.yaml
 grep '^FAIL' out | cmp -s - first.out || fail "parked forks give another finding: $(<out)"
 
+# A command that waits for the end of the workload does not keep the search from that check.
+cat >last-command.yaml <<'END'
+extends: it.yaml
+timeline: [{when: w.end, as: last, exec: {vm: db1, run: 'true'}}]
+end: {when: last.end}
+END
+expect_exit 1 "$orrery" fuzz last-command.yaml "${options[@]}" --cell replica=skips --fail-fast --artifacts last
+expect_said 'expected w.lost == 0'
+expect_said 'last comes after the end of the workloads, so no fault was aimed at it'
+
 # A replica may stop after a fault of its disk until it is restarted. The search says that it did.
 expect_exit 0 "${search[@]}" --cell replica=stops
 expect_said 'the checkup of w failed until the server was restarted'

@@ -226,6 +226,27 @@ static void find_early_pause(struct servers_window *window, const struct run_res
     }
 }
 
+/* Names the first item that has started only after all workloads had ended. */
+static void find_late_item(struct servers_window *window, const struct run_result *result)
+{
+    const struct scenario *scenario = result->scenario;
+    sim_time checked_at = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const char *how = NULL;
+        if (has_operations(&scenario->timeline[i])) {
+            checked_at = MAX(checked_at, judge_action_end(result->judge, i, &how));
+        }
+    }
+
+    for (uint32_t i = 0; i < scenario->item_count && checked_at > 0; i++) {
+        const sim_time start = judge_action_start(result->judge, i);
+        if (start != SIM_NEVER && start >= checked_at) {
+            snprintf(window->late_item, sizeof window->late_item, "%s", scenario->timeline[i].name);
+            return;
+        }
+    }
+}
+
 /* Notes which events and members the pairs of this world can have. */
 static void list_events(struct servers_window *window, const struct scenario *scenario)
 {
@@ -292,6 +313,7 @@ struct servers_window booted_window(const struct run_result *result)
     window.begin = MIN(window.begin + 1, window.end);
     if (window.may_settle && window.tests.schedule_at == 0) {
         find_early_pause(&window, result);
+        find_late_item(&window, result);
     }
 
     window.is_replicated = servers_count_nodes(scenario) > 1;
