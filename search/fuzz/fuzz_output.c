@@ -94,6 +94,9 @@ void fuzz_output_doubts(const struct verdict_list *results, const struct verdict
         }
         if (is_named_plan(each)) {
             text = describe_plans(results, i);
+        } else if (each->kind == VERDICT_PLAN && strcmp(each->name, FUZZ_VERDICT_REMAINDER) == 0) {
+            report_add(&text, "%" PRIu64 " further plan%s had no verdict", each->seen,
+                       plural_suffix(each->seen));
         } else {
             verdict_describe(&text, each);
         }

@@ -138,7 +138,7 @@ static void add_unjudged(struct command_results *results, const struct fuzz *fuz
         result.seen = total - subject->unjudged_count;
         report_add(&reason, "it has %s without a verdict",
                    report_plural(result.seen, "further plan", "further plans", figure));
-        verdict_add(&results->list, result, "remainder", reason.bytes);
+        verdict_add(&results->list, result, FUZZ_VERDICT_REMAINDER, reason.bytes);
     }
 }
 

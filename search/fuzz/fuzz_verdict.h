@@ -21,6 +21,9 @@
 #include "search/campaign/command_results.h"
 #include "search/fuzz/fuzz.h"
 
+/* The name of the one result for all plans that were not judged and are not named. */
+#define FUZZ_VERDICT_REMAINDER "remainder"
+
 /* Returns the results of one subject. The caller closes the list. */
 struct command_results fuzz_verdict_of_subject(const struct fuzz *fuzz,
                                                const struct fuzz_subject *subject);
