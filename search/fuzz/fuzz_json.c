@@ -27,6 +27,7 @@ const char *const fuzz_json_kinds[FEATURE_KINDS] = {
     [FEATURE_SKIP_REASON] = "excuses",
     [FEATURE_UNJUDGED] = "unjudged",
     [FEATURE_PAIR] = "pairs",
+    [FEATURE_SINGLE_FAULT] = "single_faults",
 };
 
 static void set_count(json_t *object, const char *key, uint64_t count)

@@ -422,7 +422,7 @@ static void merge_features(struct reader *reader, struct fuzz_subject *subject,
         if (has_key(corpus, name)) {
             merge_parent(reader, feature, json_string_value(json_object_get(corpus, name)));
         }
-        if (plans > 0 || kind == FEATURE_INJECTION_POINT || kind == FEATURE_PAIR) {
+        if (plans > 0 || coverage_lists_untried(kind)) {
             coverage_feature(&reader->fuzz->coverage, kind, name)->plans += plans;
         }
     }

@@ -298,14 +298,19 @@ static void print_remark(const struct feature *remark)
     putchar('\n');
 }
 
-/* Prints how many kinds of injection points and pairs were tried, the remarks on workloads, and the
- * expectations and guest assertions that were never reached. */
+/* Prints how many single faults, kinds of injection points and pairs were tried, the remarks on
+ * workloads, and the expectations and guest assertions that were never reached. */
 static void print_coverage(const struct coverage *coverage)
 {
+    const struct coverage_tally singles = coverage_tally(coverage, FEATURE_SINGLE_FAULT);
+    if (singles.known > 0) {
+        printf("      tried %u of %u single fault%s\n", singles.reached, singles.known,
+               plural_suffix(singles.known));
+    }
     struct coverage_tally points = coverage_tally(coverage, FEATURE_INJECTION_POINT);
     if (points.known > 0) {
-        printf("      tried %u of %u kind%s of injection points\n", points.reached, points.known,
-               plural_suffix(points.known));
+        printf("      tried %u of the %u kind%s of injection points that it has found so far\n",
+               points.reached, points.known, plural_suffix(points.known));
     }
     const struct coverage_tally pairs = coverage_tally(coverage, FEATURE_PAIR);
     if (pairs.known > 0) {

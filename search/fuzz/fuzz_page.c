@@ -446,6 +446,8 @@ static const struct section cluster_sections[] = {
 static const struct section server_sections[] = {
     {"Assertions reached", "In how many plans each was reached and true.", FEATURE_MARK, ':',
      .has_total = true, .is_open = true, .prefix = FEATURE_GUEST_PREFIX},
+    {"Single faults", "For each kind of fault, the servers and instants at which it struck alone.",
+     FEATURE_SINGLE_FAULT, ':', .has_total = true},
     {"Kinds of calls that met a fault",
      "The writes, syncs and messages of the servers, and how many plans aimed a fault at each.",
      FEATURE_INJECTION_POINT, ':', .has_total = true},

@@ -14,6 +14,7 @@
 #include "search/fuzz/fuzz_pairs.h"
 #include "search/fuzz/fuzz_profile.h"
 #include "search/fuzz/fuzz_templates.h"
+#include "search/fuzz/fuzz_walk.h"
 #include "search/fuzz/plans/inputs.h"
 #include "search/fuzz/plans/schedule.h"
 #include "search/fuzz/plans/server_members.h"
@@ -330,6 +331,7 @@ static void record_coverage(struct search *search, const struct draft *draft,
         point_feature(subject, &draft->point)->plans++;
     }
     fuzz_pairs_record(&subject->coverage, schedule_pairs(search->schedule), draft, trial);
+    fuzz_walk_record(&subject->coverage, schedule_walk(search->schedule), draft, trial);
     for (size_t i = 0; i < trial->point_count && !draft->studies_event; i++) {
         struct injection_point point;
         memcpy(&point, trial->points + (i * sizeof point), sizeof point);
@@ -358,8 +360,8 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
     for (uint32_t i = 0; i < subject->coverage.count; i++) {
         const struct feature *feature = &subject->coverage.features[i];
-        if (feature->plans > 0 || feature->kind == FEATURE_INJECTION_POINT ||
-            feature->kind == FEATURE_MARK || feature->kind == FEATURE_PAIR) {
+        if (feature->plans > 0 || feature->kind == FEATURE_MARK ||
+            coverage_lists_untried(feature->kind)) {
             coverage_feature(&fuzz->coverage, feature->kind, feature->name)->plans +=
                 feature->plans;
         }

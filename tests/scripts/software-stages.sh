@@ -80,4 +80,5 @@ expect_exit 0 "$orrery" fuzz only-replica.yaml "${options[@]}" --cell replica=st
 
 expect_exit 0 "${search[@]}" --cell replica=retries
 expect_said 'the servers were also checked before a later fault or restart'
+grep -qE 'tried [1-6] of [0-9]{2} single faults' out || fail "the search does not say what is left: $(<out)"
 [[ $(tr -s ' \n' ' ' <out) != *'until the server was restarted'* ]] || fail "a replica that retries gets a caveat: $(<out)"

@@ -32,13 +32,20 @@ enum feature_kind {
     FEATURE_UNREACHED, /* An expectation about an event that never happened. */
     /* A workload's wrong answer that no expectation covers, or its unjudged part. */
     FEATURE_REMARK,
-    FEATURE_ORDER,       /* An order of the scenario; counts the plans in which it succeeded. */
-    FEATURE_FAILURE,     /* A single failure that a checkup has tried. */
-    FEATURE_SKIP_REASON, /* A skip reason that a checkup or an oracle has used. */
-    FEATURE_UNJUDGED,    /* A reason why a plan had no full checkup, or no verdict. */
-    FEATURE_PAIR,        /* A pair of an event and a fault (server_pairs.h). */
+    FEATURE_ORDER,        /* An order of the scenario; counts the plans in which it succeeded. */
+    FEATURE_FAILURE,      /* A single failure that a checkup has tried. */
+    FEATURE_SKIP_REASON,  /* A skip reason that a checkup or an oracle has used. */
+    FEATURE_UNJUDGED,     /* A reason why a plan had no full checkup, or no verdict. */
+    FEATURE_PAIR,         /* A pair of an event and a fault (server_pairs.h). */
+    FEATURE_SINGLE_FAULT, /* A plan of the walk (server_walk.h). */
     FEATURE_KINDS
 };
+
+/* Returns whether the features of this kind are faults that a search knows before it tries them. */
+static inline bool coverage_lists_untried(enum feature_kind kind)
+{
+    return kind == FEATURE_INJECTION_POINT || kind == FEATURE_PAIR || kind == FEATURE_SINGLE_FAULT;
+}
 
 /* The report that one run reached a feature, with the time and the machine. */
 struct sighting {

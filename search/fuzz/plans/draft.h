@@ -149,7 +149,8 @@ struct draft {
     uint32_t command;           /* The command of SHAPE_COMMAND, as an index for servers_command. */
     struct single_fault single; /* The fault of SHAPE_SINGLE_FAULT. */
     struct server_connection connection; /* The connection of SHAPE_RESET. */
-    bool is_of_walk;                     /* Further plans will fork at the same instant. */
+    /* The name of a plan of the walk, or NULL. Further plans will fork at the same instant. */
+    const char *walk_name;
     bool begins_track; /* It is the first plan of its role and kind of fault (server_walk.h, W2). */
     bool studies_event;            /* The run measures its fault or command (server_pairs.h, Q2). */
     const struct pair_plan *pairs; /* The step adds these instead of random faults; or NULL. */

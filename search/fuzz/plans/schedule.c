@@ -678,6 +678,11 @@ struct server_pairs *schedule_pairs(const struct schedule *schedule)
     return schedule->servers != NULL ? server_rounds_pairs(schedule->servers) : NULL;
 }
 
+const struct server_walk *schedule_walk(const struct schedule *schedule)
+{
+    return schedule->servers != NULL ? server_rounds_walk(schedule->servers) : NULL;
+}
+
 uint64_t schedule_add_server_round(struct schedule *s, uint64_t left)
 {
     if (s->servers == NULL) {

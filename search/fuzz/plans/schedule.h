@@ -30,6 +30,7 @@
 #define SCHEDULE_EPOCH 8192U
 
 struct schedule;
+struct server_walk;
 
 /* Creates a schedule that starts at the beginning of the epoch that contains plan `first`. It
  * borrows `rules` and `worlds`. */
@@ -50,6 +51,8 @@ void schedule_add_takeover(struct schedule *schedule, const struct draft *draft,
                            struct server_takeover takeover, bool has_passed);
 /* Returns the pairs of the present epoch, or NULL if the world has no servers. */
 struct server_pairs *schedule_pairs(const struct schedule *schedule);
+/* Does the same for the walk. */
+const struct server_walk *schedule_walk(const struct schedule *schedule);
 void schedule_free(struct schedule *schedule);
 
 /* ---- the functions of world_kind.h ---- */

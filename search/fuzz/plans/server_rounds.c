@@ -139,6 +139,11 @@ struct server_pairs *server_rounds_pairs(const struct server_rounds *rounds)
     return rounds->pairs;
 }
 
+const struct server_walk *server_rounds_walk(const struct server_rounds *rounds)
+{
+    return rounds->walk;
+}
+
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point)
 {

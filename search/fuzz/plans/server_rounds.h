@@ -29,6 +29,7 @@
 #include "search/fuzz/plans/server_pairs.h"
 
 struct server_rounds;
+struct server_walk;
 
 /* Allocates the state in `arena`. All arguments are borrowed. */
 struct server_rounds *server_rounds_new(struct arena *arena, const struct plan_rules *rules,
@@ -45,6 +46,8 @@ void server_rounds_add_takeover(struct server_rounds *rounds, const struct draft
                                 struct server_takeover takeover, bool has_passed);
 /* Returns the pairs that the rounds cover. */
 struct server_pairs *server_rounds_pairs(const struct server_rounds *rounds);
+/* Returns the walk that takes turns with the rounds. */
+const struct server_walk *server_rounds_walk(const struct server_rounds *rounds);
 /* Records one injection point that the tracing run has found. */
 void server_rounds_add_point(struct server_rounds *rounds, const struct draft *tracing_run,
                              const struct injection_point *point);

@@ -3,6 +3,8 @@
 #include "search/fuzz/plans/server_fault_kinds.h"
 #include "sim/basics.h"
 
+#include <inttypes.h>
+
 /* A recovery and a checkup are taken to cost this part of the window's work, and a restart of services
  * this part of a server's start. */
 #define ENDING_DIVISOR  8
@@ -30,6 +32,7 @@ static const int64_t class_shares[COST_CLASSES] = {
 /* A plan that has not been handed out yet. */
 struct visit {
     struct visit *next;
+    const struct visit *listed_before;
     uint32_t turn; /* How many plans of its track precede it. */
     sim_time cost_ns;
     bool is_on_leader;
@@ -46,6 +49,7 @@ struct server_walk {
     const struct walk_stop *stops[WALK_STOPS_MAX + 1];
     struct walk_stop ordinary;
     uint32_t stop_count;
+    const struct visit *last_listed;
     struct queue {
         struct visit *first; /* The list is sorted by turn. */
         sim_time spent_ns;
@@ -91,6 +95,16 @@ static sim_time cost_of_fault(const struct server_walk *walk, const struct serve
     return cost_ns;
 }
 
+/* Returns a name that no other plan of the walk has. */
+static const char *name_visit(const struct server_walk *walk, const struct draft *draft,
+                              const char *kind, const char *target)
+{
+    if (draft->from == walk->ordinary.at) { /* This instant depends on the seed. */
+        return arena_print(walk->arena, "%s: %s in ordinary work", kind, target);
+    }
+    return arena_print(walk->arena, "%s: %s at %" PRId64 "us", kind, target, draft->from / SIM_US);
+}
+
 /* Queues a plan behind the plans of its class that have the same turn. */
 static void add_visit(struct server_walk *walk, enum cost_class cost_class, struct visit visit)
 {
@@ -99,14 +113,17 @@ static void add_visit(struct server_walk *walk, enum cost_class cost_class, stru
         link = &(*link)->next;
     }
     visit.next = *link;
+    visit.listed_before = walk->last_listed;
     *link = arena_alloc(walk->arena, sizeof visit);
     **link = visit;
+    walk->last_listed = *link;
 }
 
 /* ---- resets ---- */
 
-static void add_reset(struct server_walk *walk, uint32_t turn, struct draft draft)
+static void add_reset(struct server_walk *walk, uint32_t turn, uint16_t port, struct draft draft)
 {
+    draft.walk_name = name_visit(walk, &draft, "reset", arena_print(walk->arena, "port %u", port));
     add_visit(walk, CLASS_INTERRUPTS,
               (struct visit){.turn = turn, .cost_ns = cost_of_ending(walk), .draft = draft});
 }
@@ -123,7 +140,7 @@ static void add_resets_at_segments(struct server_walk *walk)
     for (uint32_t i = 0; i < HAND_OVER_SEGMENTS; i++) {
         const struct injection_point *point = &walk->window->leaders.hand_over[i];
         if (resets_segment(walk, point)) {
-            add_reset(walk, 0,
+            add_reset(walk, 0, point->segment.port,
                       (struct draft){.step = DRAFT_TARGETED_FAULT,
                                      .from = point->at,
                                      .point = *point,
@@ -151,7 +168,7 @@ static void add_reset_track(struct server_walk *walk, uint32_t index)
         const struct walk_stop *stop = walk->stops[i];
         if (index < stop->connection_count &&
             !has_reset_at_segment(walk, stop->at, stop->connections[index].port)) {
-            add_reset(walk, turn++,
+            add_reset(walk, turn++, stop->connections[index].port,
                       (struct draft){.step = DRAFT_FAULTS,
                                      .from = stop->at,
                                      .shape = SHAPE_RESET,
@@ -221,20 +238,23 @@ static void add_fault_track(struct server_walk *walk, const struct walk_server *
                             struct single_fault fault)
 {
     const struct server_fault_kind *kind = &server_fault_kinds[fault.kind];
+    const char *target = fault.container > 0 ? arena_print(walk->arena, "%s, container %u,",
+                                                           server->name, fault.container + 1)
+                                             : server->name;
     uint32_t turn = 0;
     for (uint32_t i = 0; i < walk->stop_count; i++) {
         const struct walk_stop *stop = walk->stops[i];
         if (stop == &walk->ordinary && is_among_shapes(walk, fault.kind, server)) {
             continue;
         }
+        struct draft draft = {
+            .step = DRAFT_FAULTS, .from = stop->at, .shape = SHAPE_SINGLE_FAULT, .single = fault};
+        draft.walk_name = name_visit(walk, &draft, kind->name, target);
         add_visit(walk, class_of(kind),
                   (struct visit){.turn = turn++,
                                  .cost_ns = cost_of_fault(walk, kind, stop),
                                  .is_on_leader = server->vm == walk->leader,
-                                 .draft = {.step = DRAFT_FAULTS,
-                                           .from = stop->at,
-                                           .shape = SHAPE_SINGLE_FAULT,
-                                           .single = fault}});
+                                 .draft = draft});
     }
 }
 
@@ -321,7 +341,6 @@ static bool take_visit(const struct server_walk *walk, struct queue *queue,
 
     *out = visit->draft;
     out->parent = world;
-    out->is_of_walk = true;
     out->begins_track = visit->turn == 0 && out->shape == SHAPE_SINGLE_FAULT;
     const bool pauses_leader = visit->is_on_leader && out->single.kind == SERVER_FAULT_PAUSE;
     out->outage_ns =
@@ -360,6 +379,14 @@ bool server_walk_next_opening(struct server_walk *walk, const struct draft *worl
 uint32_t server_walk_plans_per_random(const struct server_walk *walk)
 {
     return has_hand_over(walk) ? HAND_OVER_PLANS_PER_RANDOM : PLANS_PER_RANDOM;
+}
+
+void server_walk_list(const struct server_walk *walk, void (*note)(void *context, const char *name),
+                      void *context)
+{
+    for (const struct visit *each = walk->last_listed; each != NULL; each = each->listed_before) {
+        note(context, each->draft.walk_name);
+    }
 }
 
 bool server_walk_has_untried(const struct server_walk *walk)

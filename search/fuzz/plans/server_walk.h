@@ -36,6 +36,10 @@ bool server_walk_next_opening(struct server_walk *walk, const struct draft *worl
                               struct draft *out);
 /* Returns how many plans the walk gets before a round, for each random plan of that round. */
 uint32_t server_walk_plans_per_random(const struct server_walk *walk);
+/* Calls `note` with the name of each plan of the walk, such as "power cut: db2 at 5200000us". The walk
+ * knows no plans before it has handed out the first. */
+void server_walk_list(const struct server_walk *walk, void (*note)(void *context, const char *name),
+                      void *context);
 /* Returns whether some role has not had some kind of fault yet. */
 bool server_walk_has_untried(const struct server_walk *walk);
 

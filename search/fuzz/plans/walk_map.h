@@ -9,6 +9,7 @@
 #ifndef ORRERY_SEARCH_WALK_MAP_H
 #define ORRERY_SEARCH_WALK_MAP_H
 
+#include "language/yaml/name_range.h"
 #include "search/fuzz/plans/draft.h"
 
 #define WALK_SERVERS_MAX     32U
@@ -17,6 +18,7 @@
 
 struct walk_server {
     uint32_t vm;
+    char name[NAME_BYTES_MAX + 1];
     uint32_t first_peer;      /* The first VM that has the same image and services. */
     uint32_t container_count; /* The isolated containers that a fault can strike alone. */
     uint32_t fault_kinds;     /* A bit for each of server_fault_kinds that the VM can suffer. */

@@ -351,7 +351,7 @@ static void run_plan(struct fork *self, const struct route *route)
     const bool is_there = run_now(self->child.checkpoint.run) + 1 >= route->goal.at;
     if (text != NULL && receive_all(self->stream, text, order.text_bytes) &&
         (is_there || (add_past_items(self, route, text) && advance(self, route->goal)))) {
-        self->may_stay = !is_there && (order.draft.is_of_walk ||
+        self->may_stay = !is_there && (order.draft.walk_name != NULL ||
                                        own_seconds() >= self->all->advance_min_seconds);
         run_order(self, &order, text);
     }

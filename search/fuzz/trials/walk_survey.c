@@ -37,6 +37,7 @@ static void list_servers(struct walk_map *map, const struct scenario *scenario)
         struct walk_server server = {.vm = vm,
                                      .container_count = servers_container_count(scenario, vm),
                                      .fault_kinds = server_fault_kinds_of_vm(scenario, vm)};
+        snprintf(server.name, sizeof server.name, "%s", scenario->vms[vm].name);
         while (!servers_are_peers(scenario, server.first_peer, vm)) {
             server.first_peer++;
         }

@@ -103,7 +103,7 @@ Test(walk, gives_each_role_each_kind_once_before_any_pair)
         const struct draft *const *drafts = schedule_round(schedule, &count);
         for (uint32_t i = 0; i < count && !has_pair; i++) {
             has_pair = drafts[i]->pairs != NULL;
-            if (drafts[i]->is_of_walk || drafts[i]->shape == SHAPE_LEADER_KILLED) {
+            if (drafts[i]->walk_name != NULL || drafts[i]->shape == SHAPE_LEADER_KILLED) {
                 const struct injection fault = only_fault(&rules, drafts[i]);
                 plans[fault.target][fault.row]++;
             }
@@ -183,7 +183,7 @@ Test(walk, has_most_plans_of_a_migration_but_lets_rounds_in)
         uint32_t count = 0;
         const struct draft *const *drafts = schedule_round(schedule, &count);
         for (uint32_t i = 0; i < count && plans < 150; i++, plans++) {
-            walked += drafts[i]->is_of_walk;
+            walked += drafts[i]->walk_name != NULL;
         }
     }
     schedule_free(schedule);
