@@ -13,6 +13,7 @@
 #include "search/fuzz/fuzz_evidence.h"
 #include "search/fuzz/fuzz_pairs.h"
 #include "search/fuzz/fuzz_profile.h"
+#include "search/fuzz/fuzz_remarks.h"
 #include "search/fuzz/fuzz_templates.h"
 #include "search/fuzz/fuzz_walk.h"
 #include "search/fuzz/plans/inputs.h"
@@ -368,21 +369,14 @@ static void conclude_coverage(struct fuzz *fuzz, struct fuzz_subject *subject)
     }
 }
 
-static void add_remark(struct fuzz_subject *subject, const char *text, uint64_t plans)
-{
-    if (plans > 0) {
-        coverage_feature(&subject->coverage, FEATURE_REMARK, text)->plans += plans;
-    }
-}
-
 /* Extends the subject's series up to the plan with this number, and counts the plans that were left
  * out before it. */
 static void extend_series(struct fuzz_subject *subject, uint64_t number)
 {
     struct fuzz_series *series = subject->tried;
     const uint64_t index = (number - series->after - 1) / series->shard_count;
-    add_remark(subject, "the faults kept giving a known finding, so the plan was left out",
-               index - series->count);
+    fuzz_remarks_add(subject, "the faults kept giving a known finding, so the plan was left out",
+                     index - series->count);
     series->count = index + 1;
 }
 
@@ -405,29 +399,7 @@ static void count_plan(struct search *search, uint32_t index, const struct trial
 
     subject->plans++;
     extend_series(subject, search->drafts[index]->number);
-
-    add_remark(subject, "the start was settled: the servers had synced before the faults",
-               trial->plan.starts_settled);
-    add_remark(subject, "the power was cut early, in a pause of the timeline",
-               search->drafts[index]->cuts_early);
-    add_remark(subject, "a partition was aimed at the server that leads", trial->plan.parts_leader);
-    add_remark(subject, "a second fault was aimed at the server that had taken over",
-               trial->plan.strikes_successor);
-    add_remark(subject, "the servers were also checked before a later fault or restart",
-               trial->verdict.stages.checked > 0);
-    add_remark(subject, "such a check failed, but did not fail again without the later faults",
-               trial->verdict.stages.state == STAGES_NOT_REPEATED);
-    add_remark(subject,
-               "the run ended early, once the servers worked; later effects were not judged",
-               trial->verdict.ended_early && plan_kind(&subject->rules)->tests_guests);
-    if (subject->rules.servers.late_item[0] != '\0') {
-        struct report_text text = {0};
-        report_add(&text,
-                   "%s comes after the end of the workloads, so no fault was aimed at it, and no "
-                   "workload checked the data after it",
-                   subject->rules.servers.late_item);
-        add_remark(subject, text.bytes, 1);
-    }
+    fuzz_remarks_note_plan(subject, search->drafts[index], trial);
 
     subject->mutated +=
         search->draft_parents[index] != NULL || search->drafts[index]->branch != NULL;
@@ -508,8 +480,9 @@ static bool on_plan_done(void *context, uint32_t index, const struct trial *tria
         record_coverage(search, draft, trial);
     }
     if (is_in_shard(search, draft->number) && search->subject->rules.keeps_archive) {
-        add_remark(search->subject, "a child did not repeat what its parent had reached",
-                   !archive_note(&search->subject->archive, draft, trial, failures.length == 0));
+        fuzz_remarks_add(
+            search->subject, "a child did not repeat what its parent had reached",
+            !archive_note(&search->subject->archive, draft, trial, failures.length == 0));
     }
     if (is_in_shard(search, draft->number) && !plan_kind(&search->subject->rules)->has_cheap_runs) {
         server_repeats_note(&search->repeats, draft, &trial->plan, failures.bytes);

@@ -1,0 +1,14 @@
+/* search/fuzz/fuzz_remarks.h - counts what was special about plans, for lines of the report such as
+ * "in 5 plans, a partition was aimed at the server that leads". */
+#ifndef ORRERY_SEARCH_FUZZ_REMARKS_H
+#define ORRERY_SEARCH_FUZZ_REMARKS_H
+
+#include "search/fuzz/fuzz.h"
+
+/* Counts the remark for so many plans, which may be 0. */
+void fuzz_remarks_add(struct fuzz_subject *subject, const char *text, uint64_t plans);
+/* Counts the remarks that apply to a finished plan. */
+void fuzz_remarks_note_plan(struct fuzz_subject *subject, const struct draft *draft,
+                            const struct trial *trial);
+
+#endif
