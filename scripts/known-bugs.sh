@@ -66,10 +66,10 @@ bug     600 ocfs2-fence.yaml           tmo=off
 control 600 ocfs2-fence.yaml           tmo=5
 bug     600 patroni/patroni.yaml       sync=false
 control 600 patroni/patroni.yaml       sync=true
-bug     600 galera/galera.yaml         flush=0
+bug     600 galera/galera.yaml         flush=0 --runs=70
 control 600 galera/galera.yaml         flush=1 --faults=network,machine
 bug     900 rabbitmq/rabbitmq.yaml     type=classic --runs=20
-bug     900 rabbitmq/rabbitmq-autoheal.yaml type=classic
+bug     900 rabbitmq/rabbitmq-autoheal.yaml type=classic --faults=network
 control 600 rabbitmq/rabbitmq-autoheal.yaml type=quorum --faults=network
 END
 }
