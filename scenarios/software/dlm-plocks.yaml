@@ -1,4 +1,5 @@
-# If the destination's libvirtd and cluster stack die at the hand-over of a migration, the guest runs on both hosts until the fencing.
+# If the destination's libvirtd and cluster stack die at the hand-over of a migration, the guest can run on both hosts until the fencing.
+# That needs a further condition, which is unknown and which this scenario lacks, so both cells pass. See dlm-plocks.md.
 # In the control only libvirtd dies, and QEMU's lock of the disk's file keeps the source from resuming its guest.
 extends: ../templates/datacenter.yaml
 name: a guest on GFS2 never runs twice when $killed of the destination dies
