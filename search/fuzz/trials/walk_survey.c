@@ -4,6 +4,7 @@
 #include "checks/judge/servers/judge_reported.h"
 #include "checks/judge/servers/judge_workloads.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_vms.h"
 #include "search/fuzz/plans/server_fault_kinds.h"
 #include "sim/basics.h"
 #include "testbed/agents/profile_log.h"
