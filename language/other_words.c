@@ -109,6 +109,17 @@ static const struct other_words key_rows[] = {
     {"timeline", "set-memory", .advised = {"setmem", "resize-memory", "add-memory"}},
 };
 
+/* These counts turn a feature off with 0, so people write a flag for them. */
+static const struct {
+    const char *map;
+    const char *key;
+    const char *when_true;
+} counts_with_flags[] = {
+    {"compress", "workers", "2"},
+    {"nodes.NAME.migration", "compress", "2"},
+    {"timeline.set-migration", "compress", "2"},
+};
+
 /* An accepted word replaces the last word of a property's name. */
 static const struct {
     const char *word;
@@ -130,13 +141,24 @@ static const struct {
     {"downtime", {"pause", "blackout"}},
     {"longest-gap", {"downtime", "outage", "gap"}},
     {"duration", {"time"}},
+    {"start", {"began"}},
+    {"end", {"ended", "until"}},
+    {"bytes-sent", {"sent"}},
+    {"pages-sent", {"pages"}},
+    {"post-copy.duration", {"at-risk", "post-copy.at-risk"}},
+    {"post-copy.interruptions", {"breaks", "post-copy.breaks"}},
+    {"storage.hold-time", {"held", "io-held"}},
+    {"bytes", {"carried"}},
+    {"drops", {"frames-lost", "lost"}},
+    {"queue-max", {"longest-queue"}},
     {"outcome", {"result", "status", "succeeded", "success", "state"}},
     {"state", {"status", "running", "up"}},
-    {"replica.age.max", {"rpo", "lag", "replica.lag", "replica.rpo"}},
+    {"replica.age.max", {"rpo", "lag", "replica.lag", "replica.rpo", "oldest", "replica.oldest"}},
     {"replica.lost", {"data-loss", "lost", "lost-data"}},
     {"ledger.missing", {"data-loss", "lost", "lost-data"}},
     {"snapshots.count", {"snapshots", "checkpoints", "checkpoints.count"}},
-    {"io.done", {"iops", "io.iops"}},
+    {"io.done", {"iops", "io.iops", "requests", "io.requests"}},
+    {"io.latency.max", {"slowest", "io.slowest"}},
     {"io.longest-stall", {"stall", "io.stall"}},
     {"io.latency.p99", {"latency", "io.latency"}},
     {"rtt.max", {"latency", "rtt"}},
@@ -230,6 +252,17 @@ const char *other_words_proper_name(const struct schema_key *key,
         }
     }
     return name;
+}
+
+const char *other_words_when_true(const struct schema_map *map, const struct schema_key *key)
+{
+    for (size_t i = 0; i < ARRAY_LENGTH(counts_with_flags); i++) {
+        if (strcmp(counts_with_flags[i].map, map->name) == 0 &&
+            strcmp(counts_with_flags[i].key, key->name) == 0) {
+            return counts_with_flags[i].when_true;
+        }
+    }
+    return NULL;
 }
 
 bool other_words_take_lone_value(const struct schema_key *key)

@@ -42,6 +42,10 @@ const struct other_words *other_words_find(const struct schema_map *map, const c
 const char *other_words_proper_name(const struct schema_key *key,
                                     const struct schema_choice *choice);
 
+/* Returns the number that `true` means for a count that also takes a flag, such as the threads of
+ * `compress`, or NULL for any other key. `false` means 0. */
+const char *other_words_when_true(const struct schema_map *map, const struct schema_key *key);
+
 /* Returns whether the key takes a list, and a single value for a list of one, as in `nics: lan`. Lists
  * of texts do not, because `command: ls -l` is not meant as one word. */
 bool other_words_take_lone_value(const struct schema_key *key);

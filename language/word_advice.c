@@ -260,13 +260,18 @@ struct key_advice word_advice_for_key(struct arena *arena, const struct schema_m
 
 /* ---- properties ---- */
 
-/* Returns whether the word is the start or the end of a name with dots, as `rtt` is of `rtt.max`. */
+/* Returns whether the word is the start or the end of a name with dots or hyphens, as `rtt` is of
+ * `rtt.max`, and `saved` of `bytes-saved`. */
 static bool is_piece_of(const char *word, const char *name)
 {
     const size_t length = strlen(word);
-    const char *dot = strchr(name, '.');
-    return (strncmp(name, word, length) == 0 && name[length] == '.') ||
-           (dot != NULL && strcmp(dot + 1, word) == 0);
+    const size_t name_length = strlen(name);
+    if (length >= name_length) {
+        return false;
+    }
+    const char *end = name + name_length - length;
+    return (strncmp(name, word, length) == 0 && strchr(".-", name[length]) != NULL) ||
+           (strcmp(end, word) == 0 && strchr(".-", end[-1]) != NULL);
 }
 
 const char *word_advice_for_property(struct arena *arena, uint64_t class_bit, const char *word)

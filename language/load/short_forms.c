@@ -75,8 +75,27 @@ static void rename_key(struct arena *arena, const struct schema_key *key, struct
     }
 }
 
+/* Replaces a flag by a number, if the key is a count that takes one. */
+static void replace_flag(const struct schema_map *map, const struct schema_key *key,
+                         struct yaml_node *value)
+{
+    const char *when_true = other_words_when_true(map, key);
+    if (when_true == NULL || value->kind != YAML_NODE_SCALAR) {
+        return;
+    }
+    if (strcmp(value->text, "true") == 0) {
+        value->text = when_true;
+    } else if (strcmp(value->text, "false") == 0) {
+        value->text = "0";
+    }
+    value->length = (uint32_t)strlen(value->text);
+}
+
 static void normalise_map(struct arena *arena, const struct schema_map *map, struct yaml_node *node)
 {
+    if (is_short_form(map, node)) {
+        replace_flag(map, schema_key_find(map, map->shorthand), node);
+    }
     if (node->kind != YAML_NODE_MAPPING) {
         return;
     }
@@ -91,6 +110,7 @@ static void normalise_map(struct arena *arena, const struct schema_map *map, str
         }
 
         key = row_for(map, key, value);
+        replace_flag(map, key, value);
         if (is_lone_element(key, value)) {
             wrap(arena, value, NULL);
         }

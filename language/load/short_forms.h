@@ -14,8 +14,8 @@
 
 #include "language/schema.h"
 
-/* Replaces the accepted words of other_words.h in a scenario's tree by their keys, and puts a single
- * element that stands in place of a list into a list. A value with `$` is left as it is. */
+/* Replaces the accepted words of other_words.h in a scenario's tree by their keys, and flags by
+ * their numbers. Puts a single element that stands in place of a list into a list. A value with `$` is left as it is. */
 void short_forms_normalise(struct arena *arena, struct yaml_node *root);
 
 /* Expands the short forms of the scenario `base` into which `over` reaches (F2). */

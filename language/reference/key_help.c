@@ -293,6 +293,11 @@ static void print_facts(FILE *out, struct arena *arena, const struct match *matc
     if (words != NULL) {
         print_entry(out, arena, "Also written:", words);
     }
+    const char *when_true = other_words_when_true(match->map, key);
+    if (when_true != NULL) {
+        print_entry(out, arena,
+                    "As a flag:", arena_print(arena, "`true` means %s, and `false` 0", when_true));
+    }
 }
 
 static void print_example(FILE *out, const char *text)

@@ -305,7 +305,9 @@ void scale_after_rules(struct scenario *small, const struct scenario *full)
         struct scenario_item *item = &small->timeline[i];
         if (scenario_action_moves_one(item->kind)) {
             struct scenario_migrate *migrate = &item->action.migrate;
-            divide_policy(&migrate->policy, migrate->compress.source != NULL, divisor);
+            const bool compresses =
+                migrate->compress.source != NULL && migrate->compress.workers > 0;
+            divide_policy(&migrate->policy, compresses, divisor);
         } else if (scenario_action_moves_many(item->kind)) {
             divide_policy(&item->action.drain.policy, false, divisor);
         } else if (item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_QUEUE] > 0) {

@@ -194,6 +194,9 @@ static void print_other_words(FILE *out, const struct schema_map *map, const str
         fprintf(out, "%s `%s`", count == 0 ? " Also written" : " or", word);
     }
     fputs(count > 0 ? "." : "", out);
+    if (other_words_when_true(map, key) != NULL) {
+        fprintf(out, " `true` means %s, and `false` 0.", other_words_when_true(map, key));
+    }
 }
 
 static void print_keys(const struct page *page, const struct schema_map *map)

@@ -241,6 +241,9 @@ static json_t *value_schema_in(const struct schema_map *map, const struct schema
 {
     const bool takes_one_name = key->type == SCHEMA_INDEX || key->type == SCHEMA_PART ||
                                 (key->type == SCHEMA_TEXT && key->parts != 0);
+    if (other_words_when_true(map, key) != NULL) {
+        return any_of(value_schema(key), typed("boolean"));
+    }
     return takes_one_name && strncmp(map->name, "timeline", strlen("timeline")) == 0
                ? any_of(value_schema(key), list_of(value_schema(key)))
                : value_schema(key);

@@ -249,12 +249,11 @@ static const struct schema_key compress_keys[] = {
      AT(scenario_compress, workers),
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_COUNT,
-     .min = 1,
      .max = 16,
      .default_text = "2",
      .safe = SCHEMA_WRITTEN,
-     .meaning =
-         "Compression threads on the source, in addition to the sender. They use its cores."},
+     .meaning = "Compression threads on the source, in addition to the sender. They use its cores. "
+                "0 turns compression off."},
 };
 const struct schema_map schema_compress = {
     .name = "compress",

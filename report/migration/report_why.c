@@ -224,6 +224,11 @@ static void add_compression(const struct why_facts *facts, struct report_text *t
                    scenario->nodes[facts->m->to_node].label.shown);
     }
     report_add(text, ". ");
+    const struct scenario_vm *vm = &scenario->vms[facts->migrate->vm];
+    if (source->before == source->after && vm->guest.content.compressible_ppb == 0) {
+        report_add(text, "By default, a guest's pages do not compress; set its "
+                         "`content.compressible`. ");
+    }
 }
 
 static sim_time downtime_after(const struct why_facts *facts, uint32_t round)

@@ -223,7 +223,7 @@ void why_add_stream_troubles(const struct why_facts *facts, struct report_text *
                    report_plural(facts->streams.broken, "stream", "streams", figure));
     }
     const bool had_workers = judge_precopy(facts->result->judge, facts->item)->had_workers;
-    if (facts->streams.links > 0 && !had_workers) {
+    if (facts->streams.links > 0 && !had_workers && facts->migrate->compress.source == NULL) {
         const struct scenario_migration_rules *rules =
             &facts->result->scenario->nodes[m->from_node].migration;
         const int64_t bps =

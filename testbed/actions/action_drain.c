@@ -77,7 +77,8 @@ static const struct schema_choice storage_choices[] = {
          .type = SCHEMA_MAP,                                                                       \
          .map = &schema_compress,                                                                  \
          .safe = "{}",                                                                             \
-         .meaning = "Whether pages are compressed."},                                              \
+         .meaning = "Whether pages are compressed, as `true`, `false` or a number of threads. "    \
+                    "Without it, the node's `migration.compress` decides."},                       \
     {                                                                                              \
         .name = "time-limit", AT(scenario_drain, time_limit_ns), .type = SCHEMA_QUANTITY,          \
         .unit = QUANTITY_TIME, .min = SIM_MS, .max = YEAR, .derived = "none", .safe = "5ms|1s",    \

@@ -107,7 +107,8 @@ static const struct schema_key migrate_keys[] = {
      .type = SCHEMA_MAP,
      .map = &schema_compress,
      .safe = "{}|{workers: 1}",
-     .meaning = "Whether pages are compressed."},
+     .meaning = "Whether pages are compressed, as `true`, `false` or a number of threads. Without "
+                "it, the node's `migration.compress` decides."},
     {.name = "storage",
      AT(scenario_migrate, storage),
      .type = SCHEMA_TEXT,

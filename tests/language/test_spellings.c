@@ -17,6 +17,8 @@
 #define NODES    "nodes: {hv1..hv2: {memory: 8GiB, nics: [lan], disks: [1TiB]}}\n"
 #define VM(keys) "vms: {db: {node: hv1, memory: 1GiB" keys "}}\n"
 #define WORLD    LAN NODES VM("")
+#define MOVE(compress)                                                                             \
+    "timeline: [{at: 1s, as: m, live-migrate: {vm: db, to: hv2, compress: " compress "}}]\n"
 #define ARRAY                                                                                      \
     "sans: {array: {portals: [lan], disks: [1TiB], luns: {one: 9GiB, two: 9GiB, none: 1GiB}}}\n"
 #define CLUSTER(keys) LAN NODES ARRAY "clusters: {prod: {nodes: hv*, " keys "}}\n"
@@ -86,6 +88,14 @@ Test(spellings, each_means_the_same_as_its_long_form)
 
         {{.text = LAN NODES VM(", disk: 1GiB, guest: {io: {iops: 500}}")},
          LAN NODES VM(", disks: [1GiB], guest: {io: [{rate: 500/s}]}")},
+
+        /* Flags for counts. */
+        {{.text = WORLD MOVE("true")}, WORLD MOVE("2")},
+        {{.text = WORLD MOVE("{workers: false}")}, WORLD MOVE("0")},
+        {{.text = WORLD "vary: {c: [false]}\n" MOVE("$c")}, WORLD MOVE("0")},
+        {{WORLD MOVE("4"), .set = "timeline.0.live-migrate.compress=false"}, WORLD MOVE("0")},
+        {{.text = "nodes: {a: {memory: 1GiB, migration: {compress: true}}}"},
+         "nodes: {a: {memory: 1GiB, migration: {compress: 2}}}"},
 
         {{.text = CLUSTER("product: Windows Server 2012 R2")}, CLUSTER("version: 2012-r2")},
 
@@ -184,6 +194,8 @@ Test(spellings, a_short_message_names_what_was_meant)
         {WORLD "timeline: [{at: 1s, fault: {link: hv1/lan, latency: 1s}}]",
          "did you mean 'delay'?"},
         {WORLD "expect: [db.outage < 1s]", "did you mean 'away'?"},
+        {WORLD MOVE("0") "expect: [m.sent < 1GiB]", "did you mean 'bytes-sent'?"},
+        {WORLD MOVE("0") "expect: [m.saved < 1GiB]", "it has bytes-saved"},
         {WORLD "expect: [db.zzz < 1s]", "which 'orrery docs properties' lists"},
         {WORLD "timeline: [{at: 1s, drain: hv1, as: d}]\nexpect: [d.downtime < 1s]",
          "did you mean 'longest-pause'?"},

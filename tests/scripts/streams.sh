@@ -36,3 +36,17 @@ rate: 10Gbit/s|version: 2022, migration: {transport: smb, bandwidth: 750MB/s}|||
 rate: 10Gbit/s|cores: 8, version: 2022||guest: {content: {compressible: 100%}}|3.2Gbit/s|The compressor was the bottleneck
 rate: 1Gbit/s|cores: 2, version: 2022||vcpus: 2, guest: {load: 100%, content: {compressible: 100%}}|990Mbit/s|100% of the pages went uncompressed
 END
+
+# An order's `compress: false` overrides its node's compression, and `true` says why random pages gain nothing.
+cat >"$scratch/order.yaml" <<'END'
+vary: {compress: [false, true], share: [0%, 100%]}
+networks: {lan: 1Gbit/s}
+nodes: {h1..h2: {memory: 4GiB, nics: [lan], migration: {compress: true}}}
+vms: {v: {node: h1, memory: 64MiB, guest: {content: {compressible: $share}}}}
+timeline: [{at: 1s, live-migrate: {vm: v, to: h2, compress: $compress}, as: move}]
+END
+expect_exit 0 "$orrery" run "$scratch/order.yaml" --cell compress=false,share=100% --set 'expect=[move.bytes-sent > 64MiB]'
+expect_exit 0 "$orrery" run "$scratch/order.yaml" --cell compress=true,share=100% --set 'expect=[move.bytes-sent < 32MiB]'
+! grep -q 'content.compressible' "$scratch/out" || fail "the report advises what the guest already has: $(<"$scratch/out")"
+expect_exit 0 "$orrery" run "$scratch/order.yaml" --cell compress=true,share=0%
+grep -q 'content.compressible' "$scratch/out" || fail "the report does not say why nothing was saved: $(<"$scratch/out")"

@@ -168,11 +168,11 @@ static void survey_migration(struct survey *s, uint32_t item)
         return;
     }
     struct scenario_migration_rules rules = rules_at(s, move->from_node, move->started);
+    const struct scenario_item *order = &s->scenario->timeline[item];
     /* The order's own compression overrides the node's. */
-    if (precopy->had_workers) {
+    if (precopy->had_workers || order->action.migrate.compress.source != NULL) {
         rules.compress_workers = 0;
     }
-    const struct scenario_item *order = &s->scenario->timeline[item];
     look_at_vm(s, order->action.migrate.vm, move->from_node, move->started,
                judge_item(s->judge, item)->ended_at);
     for (uint32_t i = 0; i < precopy->stream_count; i++) {
