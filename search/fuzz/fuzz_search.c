@@ -349,7 +349,7 @@ static void note_plan(struct search *search, uint32_t index, const struct trial 
     const struct report_text failures = failures_by_faults(search->subject, trial);
     const struct lesson lesson = {.plan = &trial->plan,
                                   .has_passed = failures.length == 0,
-                                  .has_struck = trial->verdict.has_struck,
+                                  .has_missed = trial->verdict.has_missed,
                                   .started_items = trial->verdict.started_items,
                                   .window = &trial->verdict.window,
                                   .takeover = trial->verdict.takeover,

@@ -484,10 +484,8 @@ static void count_single_fault(const void *state, const struct draft *draft,
         return;
     }
 
-    /* A run that fails may end before it tells what its fault has affected. */
     const struct plan *plan = lesson->plan;
-    if (!(plan->follows_strategy || plan->has_targeted_fault) ||
-        (lesson->has_passed && !lesson->has_struck)) {
+    if (!(plan->follows_strategy || plan->has_targeted_fault) || lesson->has_missed) {
         coverage_feature(coverage, FEATURE_REMARK,
                          "a single fault affected nothing, so it does not count as tried")
             ->plans++;

@@ -23,7 +23,7 @@ struct event_study {
 struct lesson {
     const struct plan *plan;
     bool has_passed;        /* It has no failure that the run without faults lacks. */
-    bool has_struck;        /* Its first fault has affected something. */
+    bool has_missed;        /* Its first fault is known to have affected nothing. */
     uint64_t started_items; /* A bit for each of the first injected items that has started. */
     const struct servers_window *window;
     struct server_takeover takeover;

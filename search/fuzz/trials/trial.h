@@ -48,7 +48,7 @@ struct trial_verdict {
     struct curing_restart restart;
     struct event_study study; /* Set only by a draft with `studies_event`. */
     uint64_t started_items;   /* A bit for each of the first injected items that has started. */
-    bool has_struck;          /* The first injected item has affected something. */
+    bool has_missed;          /* The first injected item is known to have affected nothing. */
     sim_time simulated_ns;
     struct capture_moments moments; /* The instants that the captures of a finding should have. */
     /* The time from the last start or end of an injected item to the run's end. */

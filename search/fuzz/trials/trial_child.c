@@ -207,7 +207,7 @@ static bool has_filled_storage(const struct run_result *result, uint32_t index)
     return false;
 }
 
-/* Sets the verdict's `healed`, `undisturbed_ns`, `started_items` and `has_struck` from what the injected items did. */
+/* Sets the verdict's `healed`, `undisturbed_ns`, `started_items` and `has_missed` from what the injected items did. */
 static void judge_injected(const struct run_result *result, const struct sketch *sketch,
                            sim_time recovery_ns, struct trial_verdict *verdict)
 {
@@ -225,7 +225,9 @@ static void judge_injected(const struct run_result *result, const struct sketch 
             if (at != SIM_NEVER) {
                 verdict->started_items |= bit;
             }
-            verdict->has_struck |= bit == 1 && fault_has_met(result->judge, index);
+            /* A run that fails during a fault may end before it tells what that has affected. */
+            const bool has_told = result->verdict != RUN_FAIL || item->ended_at != SIM_NEVER;
+            verdict->has_missed |= bit == 1 && has_told && !fault_has_met(result->judge, index);
             bit <<= 1;
         }
         if (yaml_tree_get(node, "fault") != NULL && ends_late(result, index, recovery_ns)) {

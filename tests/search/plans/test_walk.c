@@ -225,9 +225,10 @@ Test(walk, counts_only_faults_that_struck_and_that_nothing_hid)
     static const struct {
         bool sync_passes, is_added, has_struck, has_passed, counts;
     } cases[] = {
-        {true, true, true, true, true},  {true, true, false, true, false},
-        {true, true, true, false, true}, {true, false, true, true, false},
-        {false, true, true, true, true}, {false, true, true, false, false},
+        {true, true, true, true, true},    {true, true, false, true, false},
+        {true, true, true, false, true},   {true, false, true, true, false},
+        {false, true, true, true, true},   {false, true, true, false, false},
+        {true, true, false, false, false},
     };
     const struct plan_rules rules = rules_of_world();
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -245,7 +246,7 @@ Test(walk, counts_only_faults_that_struck_and_that_nothing_hid)
         schedule_count(search.schedule, draft,
                        &(struct lesson){.plan = &plan,
                                         .has_passed = cases[i].has_passed,
-                                        .has_struck = cases[i].has_struck},
+                                        .has_missed = !cases[i].has_struck},
                        &coverage);
         cr_expect_eq(coverage_tally(&coverage, FEATURE_SINGLE_FAULT).reached, cases[i].counts,
                      "case %zu", i);
