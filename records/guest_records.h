@@ -165,7 +165,13 @@
     KIND(GUEST_SUITE, guest_suite, "guest.suite",                                                  \
          FIELD(passed, COUNT) FIELD(failed, COUNT) FIELD(skipped, COUNT) FIELD(files, COUNT),      \
          "A judged `exec` has reported so many tests and result files in one VM. With a text, it " \
-         "could not be judged.", .text = "doubt")
+         "could not be judged.", .text = "doubt")                                                  \
+    KIND(GUEST_CRASH_SITE, guest_crash_site, "guest.crash-site",                                   \
+         FIELD(service, NUMBER) FIELD(offset, NUMBER),                                             \
+         "The service that ends next has crashed so far into the code of this program or library.",\
+         .text = "file", .detail = true)                                                           \
+    KIND(GUEST_SYNC_FAILED, guest_sync_failed, "guest.sync-failed", FIELD(at, INSTANT),            \
+         "The last sync of the file of the previous `guest.unsynced` had failed.", .detail = true)
 /* clang-format on */
 
 enum guest_record { RECORD_CONSTANTS(GUEST_RECORD_LIST) GUEST_RECORDS };

@@ -152,6 +152,18 @@ static void choose_key(const struct judge *judge, struct server_failure failure,
     }
 }
 
+static void choose_circumstance(struct server_failure failure, struct server_cause *cause)
+{
+    const struct suspect *suspect = &cause->suspect;
+    if (cause->blames_file && cause->files.entries[0].file->sync_failed_at != 0) {
+        snprintf(cause->circumstance, sizeof cause->circumstance, "after a failed sync");
+    } else if (failure.oracle == ORACLE_SERVICES && suspect->suspicion == SUSPICION_DIED &&
+               suspect->end->crash_site != NULL) {
+        snprintf(cause->circumstance, sizeof cause->circumstance, "in %s",
+                 suspect->end->crash_site);
+    }
+}
+
 void server_cause_find(const struct judge *judge, struct server_failure failure,
                        struct server_cause *out)
 {
@@ -199,5 +211,6 @@ void server_cause_find(const struct judge *judge, struct server_failure failure,
     /* The other oracles say themselves what is wrong. */
     if (failure.has_failed && (failure.oracle == ORACLES || failure.oracle == ORACLE_SERVICES)) {
         choose_key(judge, failure, out);
+        choose_circumstance(failure, out);
     }
 }

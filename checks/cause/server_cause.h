@@ -9,10 +9,12 @@
  *  C3. No fault, power cut or outage counts that began after the violation was complete.
  *  C4. A service that dies of SIGSEGV has not chosen its last words, so only a fatal line is its key.
  *      Otherwise one crash would have a key for each error that leads to it.
+ *  C5. The *circumstance* tells two bugs with one key apart: the site of a crash, or that a sync of the
+ *      lost file had failed. A site moves with every build of the program, so baselines ignore it.
  *
- * Findings are grouped by their signature and this key. The signature is the text of the failed
+ * Findings are grouped by their signature, this key and the circumstance. The signature is the text of the failed
  * expectation, or the oracle's message without names and numbers. Shrinking removes a fault only
- * if both stay the same.
+ * if all three stay the same.
  *
  * search/fuzz/finding.h says how wrong answers without a key are grouped by the kinds of their
  * faults. A kind names the leader, or the first of the other servers with the same services. A
@@ -56,7 +58,8 @@ struct server_cause {
     sim_time until; /* When the run failed, or else when it ended. */
     struct lost_files files;
     char key[SERVER_CAUSE_KEY_BYTES];
-    bool blames_file; /* The key is that of the first file. */
+    char circumstance[SERVER_CAUSE_KEY_BYTES]; /* C5; empty if there is none. */
+    bool blames_file;                          /* The key is that of the first file. */
     /* The key of the file that would lead but for L4 and L5 of lost_files.h, or the line that C4
      * has passed over; or empty. Baselines
      * that were written without these rules have this key. */

@@ -348,7 +348,8 @@ static void listen_to_details(struct judge *judge, struct recorder *recorder)
                                                 GUEST_UNSYNCED,       GUEST_LOOKS,
                                                 GUEST_PROGRAM,        GUEST_OPERATION_FAILS,
                                                 GUEST_OBSERVED,       GUEST_PAGES_COMPARED,
-                                                GUEST_STATE_COMPARED, GUEST_NESTED_CONSOLE};
+                                                GUEST_STATE_COMPARED, GUEST_NESTED_CONSOLE,
+                                                GUEST_CRASH_SITE,     GUEST_SYNC_FAILED};
     for (size_t i = 0; i < sizeof details / sizeof *details; i++) {
         uint32_t kind = recorder_kind_find(recorder, guest_record_kinds[details[i]].name);
         if (kind != SIM_NONE) {

@@ -72,6 +72,16 @@ static void take_unsynced(void *context, const struct record *record)
            GUEST_PROGRAM_BYTES);
 }
 
+static void take_sync_failed(void *context, const struct record *record)
+{
+    const struct guest_sync_failed_fields *said = record_fields(record);
+    struct state *state = context;
+    if (judge_part_of(state->judge, record->origin).kind == SCENARIO_VM &&
+        state->unsynced != NULL) {
+        state->unsynced->sync_failed_at = said->at;
+    }
+}
+
 /* Draws the conclusions from the state in which a file was found (E1). */
 static void conclude(struct judge_unsynced *file)
 {
@@ -159,6 +169,7 @@ static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_CUT], take_cut),
     READS(guest_record_kinds[GUEST_PROGRAM], take_program),
     READS(guest_record_kinds[GUEST_UNSYNCED], take_unsynced),
+    READS(guest_record_kinds[GUEST_SYNC_FAILED], take_sync_failed),
     READS(guest_record_kinds[GUEST_LOOKS], take_looks),
     READS(guest_record_kinds[GUEST_OPERATION_FAILS], take_failure),
     {0},

@@ -19,7 +19,8 @@ struct judge_unsynced {
     const char *path;
     bool has_data, has_name;
     struct guest_unsynced_fields data, name;
-    int64_t size; /* Its size at the power cut, or -1. */
+    int64_t size;            /* Its size at the power cut, or -1. */
+    sim_time sync_failed_at; /* When its last sync failed, or 0. */
     /* The most direct access to the file after the boot, and the state in which a program found the
      * file. */
     struct guest_looks_fields seen;

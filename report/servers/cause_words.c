@@ -90,6 +90,9 @@ static void add_error(struct report_text *text, const struct scenario *scenario,
     if (guest_signal_name(suspect->end->status) != NULL) {
         report_add(text, " (%s)", guest_signal_name(suspect->end->status));
     }
+    if (suspect->end->crash_site != NULL) {
+        report_add(text, " in %s", suspect->end->crash_site);
+    }
     if (!suspect->error.is_final) {
         report_add(text, " at %s", report_moment(suspect->end->at, at));
     }

@@ -110,6 +110,10 @@ void lost_file_add_sentence(struct report_text *text, const struct scenario *sce
         report_add(text, ")");
     }
 
+    if (file->sync_failed_at != 0) {
+        report_add(text, "; a sync of the file had failed at %s",
+                   report_moment(file->sync_failed_at, figure));
+    }
     if (file->seen.look != GUEST_DOES_NOT_LOOK) {
         report_add(text, "; after the boot, ");
         add_caller(text, scenario, file->vm, file->seen.service, file->seen_by);

@@ -41,9 +41,14 @@ void failure_generalize(const struct scenario *scenario, const char *text,
 struct failure_parts failure_split(const char *signature)
 {
     struct failure_parts parts;
-    const char *mark = strchrnul(signature, FAILURE_CAUSE_MARK);
-    snprintf(parts.symptom, sizeof parts.symptom, "%.*s", (int)(mark - signature), signature);
-    snprintf(parts.cause, sizeof parts.cause, "%s", *mark != '\0' ? mark + 1 : "");
+    const char *end = strchrnul(signature, FAILURE_CIRCUMSTANCE_MARK);
+    snprintf(parts.symptom, sizeof parts.symptom, "%.*s", (int)(end - signature), signature);
+    snprintf(parts.circumstance, sizeof parts.circumstance, "%s", *end != '\0' ? end + 1 : "");
+
+    char *mark = strchrnul(parts.symptom, FAILURE_CAUSE_MARK);
+    const char *cause = *mark != '\0' ? mark + 1 : "";
+    memcpy(parts.cause, cause, strlen(cause) + 1);
+    *mark = '\0';
     return parts;
 }
 
@@ -52,6 +57,7 @@ struct failure_parts failure_told(const struct failure *failure)
     struct failure_parts parts = failure_split(failure->signature);
     if (failure->is_cause_cleared) {
         memcpy(parts.cause, failure->tested_cause, sizeof parts.cause);
+        parts.circumstance[0] = '\0';
     }
     return parts;
 }
@@ -89,6 +95,16 @@ void failure_sign(struct failure *failure, const char *symptom, const char *caus
     const size_t length = strnlen(text.bytes, sizeof failure->signature - 1);
     memcpy(failure->signature, text.bytes, length);
     failure->signature[length] = '\0';
+}
+
+void failure_add_circumstance(struct failure *failure, const char *circumstance)
+{
+    const size_t used = strlen(failure->signature);
+    const size_t length = strlen(circumstance);
+    if (length > 0 && used + 1 + length < sizeof failure->signature) {
+        failure->signature[used] = FAILURE_CIRCUMSTANCE_MARK;
+        memcpy(failure->signature + used + 1, circumstance, length + 1);
+    }
 }
 
 bool failure_has_same_symptom(const char *a, const char *b)
@@ -130,6 +146,7 @@ static void attribute(const struct run_result *result, enum verdict_kind kind, c
     server_cause_tell(result, &cause, add_to_account, failure);
     discarded_files_of(result, &cause, &failure->discarded);
     failure_sign(failure, failure->signature, cause.key);
+    failure_add_circumstance(failure, cause.circumstance);
     snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
     failure->is_crash = oracle == ORACLE_SERVICES && cause.suspect.suspicion == SUSPICION_DIED &&
                         guest_signal_name(cause.suspect.end->status) != NULL && !cause.blames_file;

@@ -20,14 +20,15 @@
 
 #define FAILURE_TEXT_BYTES    512U
 #define FAILURE_ACCOUNT_BYTES 2048U
-/* Separates the two parts of a signature. It is ASCII's unit separator, which neither part has. */
-#define FAILURE_CAUSE_MARK '\037'
+/* These begin the further parts of a signature. They are separators of ASCII, which no part has. */
+#define FAILURE_CAUSE_MARK        '\037'
+#define FAILURE_CIRCUMSTANCE_MARK '\036'
 
 struct failure {
     /* A text that is equal for runs that fail in the same way. It is the expectation, the
      * assertion, or the oracle and its message without names and numbers. It is empty if the run
-     * did not fail. The cause of a failure of servers follows after
-     * FAILURE_CAUSE_MARK, if one is known (checks/cause/server_cause.h). */
+     * did not fail. The cause and the circumstance of a failure of servers follow after their marks,
+     * if they are known (checks/cause/server_cause.h). */
     char signature[FAILURE_TEXT_BYTES];
     /* If the signature quotes a guest's assertion because that has names or numbers, this is the
      * signature without the quotation, which a baseline may have instead. It is empty otherwise. */
@@ -78,10 +79,11 @@ bool failure_matches(const struct failure *failure, const char *signature);
 void failure_generalize(const struct scenario *scenario, const char *text,
                         char out[FAILURE_TEXT_BYTES]);
 
-/* The two parts of a signature, which files store separately. */
+/* The parts of a signature, which files store separately. */
 struct failure_parts {
     char symptom[FAILURE_TEXT_BYTES];
-    char cause[FAILURE_TEXT_BYTES]; /* Empty if none is known. */
+    char cause[FAILURE_TEXT_BYTES];        /* Empty if none is known. */
+    char circumstance[FAILURE_TEXT_BYTES]; /* The same. */
 };
 struct failure_parts failure_split(const char *signature);
 /* Returns the parts as users are told them: with the tested cause in place of one that is cleared. */
@@ -96,6 +98,8 @@ bool failure_is_silent(const struct failure *failure);
 void failure_set_tested_cause(struct failure *failure, const char *cause);
 /* Sets the signature from its parts. `cause` may be empty, and is cut to the room that is left. */
 void failure_sign(struct failure *failure, const char *symptom, const char *cause);
+/* Appends a circumstance, which may be empty, to the signature if there is room. */
+void failure_add_circumstance(struct failure *failure, const char *circumstance);
 /* Returns whether two signatures are equal but for their causes. */
 bool failure_has_same_symptom(const char *a, const char *b);
 

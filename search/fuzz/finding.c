@@ -238,6 +238,9 @@ void finding_add_distinction(struct report_text *text, const struct fuzz_finding
     } else if (failure->is_own_effect) {
         report_add(text, ": only the fault's own effect");
     }
+    if (failure_told(failure).circumstance[0] != '\0') {
+        report_add(text, ", %s", failure_told(failure).circumstance);
+    }
     for (const char *line = finding->fault_kinds; line != NULL && *line != '\0'; before = ", ") {
         const size_t length = strcspn(line, "\n");
         report_add(text, "%s%.*s", before, (int)length, line);
@@ -251,7 +254,7 @@ struct report_text finding_name(const struct fuzz_subject *subject,
     const struct failure_parts parts = failure_told(&finding->verdict.failure);
     struct report_text name = {0};
     report_add(&name, "%s", parts.symptom);
-    if (parts.cause[0] != '\0' ||
+    if (parts.cause[0] != '\0' || parts.circumstance[0] != '\0' ||
         finding_named(subject, finding->verdict.failure.signature, NULL) != finding) {
         finding_add_distinction(&name, finding);
     }

@@ -69,6 +69,7 @@ static json_t *precursors_json(const struct fuzz_subject *subject,
         json_t *object = json_object();
         set_text(object, "signature", parts.symptom);
         set_text(object, "cause", parts.cause[0] != '\0' ? parts.cause : NULL);
+        set_text(object, "circumstance", parts.circumstance[0] != '\0' ? parts.circumstance : NULL);
         const struct fuzz_finding *earlier =
             finding_named(subject, each->signature, finding->fault_kinds);
         if (earlier != NULL) {
@@ -102,6 +103,7 @@ static json_t *finding_json(const struct fuzz_subject *subject, const struct fuz
     set_text(object, "general_signature",
              failure->general_signature[0] != '\0' ? failure->general_signature : NULL);
     set_text(object, "cause", finding->has_causes ? parts.cause : NULL);
+    set_text(object, "circumstance", parts.circumstance[0] != '\0' ? parts.circumstance : NULL);
     set_tested_cause(object, failure);
     set_text(object, "tied_cause", failure->tied_cause[0] != '\0' ? failure->tied_cause : NULL);
     if (failure->has_former_causes) {

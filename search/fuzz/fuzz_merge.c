@@ -146,11 +146,13 @@ static void read_signature(struct reader *reader, const json_t *object, struct f
 {
     const char *cause = read_optional_text(reader, object, "cause");
     const char *suspect = read_optional_text(reader, object, "cleared_suspect");
+    const char *circumstance = read_optional_text(reader, object, "circumstance");
     if (cause == NULL) {
         cause = "";
     }
     failure_sign(failure, read_text(reader, object, "signature"),
                  suspect != NULL ? suspect : cause);
+    failure_add_circumstance(failure, circumstance != NULL ? circumstance : "");
     if (suspect != NULL) {
         failure_set_tested_cause(failure, cause);
     }

@@ -404,6 +404,9 @@ void fuzz_output_subject(const struct fuzz *fuzz, const struct fuzz_subject *sub
     }
     fuzz_evidence_print(subject, stdout, print_line);
     print_coverage(&subject->coverage, fuzz->options.is_verbose);
+    if (!fuzz->merged && subject->tried->after > 0) {
+        puts("      these counts leave out the resumed plans; 'orrery merge' gives the totals");
+    }
     if (fuzz->options.is_verbose) {
         fuzz_profile_print(subject, stdout);
     }

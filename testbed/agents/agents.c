@@ -6,6 +6,7 @@
 #include "sim/basics.h"
 #include "testbed/agents/agent_questions.h"
 #include "testbed/agents/container_partitions.h"
+#include "testbed/agents/crash_site.h"
 #include "testbed/agents/failing_calls.h"
 #include "testbed/agents/foreign_frame.h"
 #include "testbed/agents/guest_files.h"
@@ -564,8 +565,10 @@ static void hear_booted(struct agent *agent, size_t length)
 }
 
 /* Dispatches a call whose bytes are in the shared buffer. Returns false if the call is invalid. */
-static bool hear(struct agent *agent, enum channel_call what, uint32_t number, size_t length)
+static bool hear(struct agent *agent, const struct pc_call *call, enum channel_call what)
 {
+    const uint32_t number = call->what >> 8;
+    const size_t length = to_size(call->length);
     const char *bytes = agent->all->buffer;
     char name[RECORD_TEXT_MAX + 1];
     struct agent_news news = {0};
@@ -589,6 +592,9 @@ static bool hear(struct agent *agent, enum channel_call what, uint32_t number, s
     } else if (what == CHANNEL_BOOTED) {
         hear_booted(agent, length);
     } else if (what == CHANNEL_SERVICE) {
+        if (news.state == AGENT_ENDED) {
+            crash_site_record(agent, pc_call_memory(call), number, news.status);
+        }
         hear_service(agent, number, &news);
     } else if (what == CHANNEL_LOG) {
         agent_log(agent, agent->origin, number, &agent->services[number].log, bytes, length);
@@ -635,7 +641,7 @@ static int64_t take(struct agent *agent, const struct pc_call *call, enum channe
     if (!pc_call_read(call, agent->all->buffer, to_size(call->length))) {
         return CHANNEL_ABSENT;
     }
-    if (!hear(agent, what, call->what >> 8, to_size(call->length))) {
+    if (!hear(agent, call, what)) {
         agent_refuse(agent, "a call that only its agent may make");
         return CHANNEL_REFUSED;
     }
@@ -699,6 +705,7 @@ static void on_boot(void *context)
 
     agent->added = agent->cancelled_count = agent->watchdog_aborts = 0;
     agent->is_booting = true;
+    agent->log_read_to = 0;
     agent->has_new_seed = agent->kernel_seed != 0;
     agent->has_new_faults = agent->faults.clock_offset_ns != 0 ||
                             agent->faults.clock_drift_ppb != 0 || agent->faults.is_full;

@@ -73,6 +73,7 @@ struct agent {
     sim_time holds_until;          /* No held thread goes on before this time. */
     uint32_t disk_disrupted; /* The set of services affected by disk faults, as last recorded. */
     bool is_booting;
+    uint64_t log_read_to; /* The position in the kernel's log up to which crash_site.c has read. */
     uint32_t watchdog_aborts; /* How many of them systemd has announced, and not yet reported. */
     /* Set when the guest is notified, and cleared when it asks for an order and none is left. */
     bool has_orders;

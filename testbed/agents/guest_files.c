@@ -302,6 +302,16 @@ static void note_changes(struct guest_files *files, const struct open_call *call
     }
 }
 
+static void note_failed_sync(struct guest_files *files, const struct open_call *call)
+{
+    struct unsynced_file *file = call->file.inode.address != 0
+                                     ? unsynced_files_find(&files->unsynced, call->file.inode)
+                                     : NULL;
+    if (file != NULL) {
+        file->sync_failed_at = call->is.at;
+    }
+}
+
 /* Returns whether a call has ended with ENOSPC, or is a `write` or `pwrite64` that was short. */
 static bool has_found_no_room(const struct open_call *call, const uint64_t *general)
 {
@@ -335,6 +345,8 @@ static void end_call(struct guest_files *files, struct open_call *call,
     } else if (result >= 0) {
         apply(files, call);
         note_changes(files, call);
+    } else if (call->role == SYNCS) {
+        note_failed_sync(files, call);
     }
 }
 
@@ -651,6 +663,11 @@ static void say_losses(struct guest_files *files)
                                  .service = is->service, .first = is->first, .last = is->last,
                                  .size = is->size),
                    agent_clean(loss->path, strlen(loss->path), path));
+        if (loss->sync_failed_at != 0) {
+            recorder_want(agent->all->recorder, agent->all->record_base + GUEST_SYNC_FAILED);
+            agents_say(agent->all, GUEST_SYNC_FAILED, agent->origin,
+                       RECORD_VALUES(guest_sync_failed, .at = loss->sync_failed_at), "");
+        }
         watch(files, loss->path);
     }
 }

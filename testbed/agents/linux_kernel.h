@@ -29,7 +29,7 @@ enum linux_symbol {
     LINUX_ALLOWED_GFP,
     LINUX_BTF,
     LINUX_BTF_END,
-    /* The addresses from here on are 0 if the kernel lacks them. All but the last are for failing calls. */
+    /* The addresses from here on are 0 if the kernel lacks them. Most are for failing calls. */
     LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE = LINUX_REQUIRED_SYMBOLS,
     LINUX_WRITE_VECTOR,
@@ -41,6 +41,7 @@ enum linux_symbol {
     LINUX_MAY_MAKE_FOLDER,
     LINUX_MAY_RENAME,
     LINUX_DIRECT_MAP,
+    LINUX_LOG,
     LINUX_SYMBOLS
 };
 
@@ -135,6 +136,9 @@ enum linux_field {
     MAPPING_FILE,
     TASK_OWN_FLOATS,
     TASK_KASAN_DEPTH,
+    LOG_SIZE_BITS,
+    LOG_DATA,
+    LOG_HEAD,
     LINUX_FIELDS
 };
 

@@ -53,7 +53,8 @@ static struct unsynced_change change_of(const struct unsynced_file *file,
                                             .service = (int32_t)call->service,
                                             .first = call->at,
                                             .last = call->at,
-                                            .size = size}};
+                                            .size = size},
+                                     .sync_failed_at = file->sync_failed_at};
     memcpy(change.path, file->path, sizeof change.path);
     memcpy(change.program, call->program, sizeof change.program);
     return change;
@@ -238,6 +239,7 @@ static void clear_if_synced(struct file_call *change, const struct file_call *sy
 void unsynced_files_sync(struct unsynced_file *file, const struct file_call *call)
 {
     clear_if_synced(&file->data, call);
+    file->sync_failed_at = 0;
     file->data_since = MAX(file->data_since, call->at);
     if (file->name.open_transaction == 0) {
         clear_if_synced(&file->name, call);

@@ -44,7 +44,8 @@ struct unsynced_file {
     struct linux_inode inode; /* Zero if only the name is known. */
     /* The last change of the data and of the name. `ended` is 0 if there is none to sync. */
     struct file_call data, name;
-    sim_time data_since; /* No later than the first change of the data that is not synced. */
+    sim_time data_since;     /* No later than the first change of the data that is not synced. */
+    sim_time sync_failed_at; /* When its last sync failed; 0 if that sync succeeded. */
     enum guest_change name_change;
     uint32_t last_transaction; /* The last transaction that may hold the change of the name. */
 };
@@ -63,6 +64,7 @@ struct unsynced_change {
     char path[GUEST_OBJECT_BYTES];
     char program[GUEST_PROGRAM_BYTES];
     struct guest_unsynced_fields is;
+    sim_time sync_failed_at;
 };
 
 /* Returns the file with this inode, or NULL. */

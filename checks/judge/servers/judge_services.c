@@ -26,6 +26,7 @@ struct state {
     struct judge_assertion *failed;
     uint64_t failed_id;
     const struct judge_happening *happenings;
+    const char *crash_site; /* That of the end which is recorded next, or NULL. */
 };
 
 static const struct state *state_of(const struct judge *judge)
@@ -230,12 +231,22 @@ static void note_life(struct judge_service *service, sim_time life_ns)
     service->last_life_ns = life_ns;
 }
 
+static void take_crash_site(void *context, const struct record *record)
+{
+    const struct guest_crash_site_fields *said = record_fields(record);
+    struct state *state = context;
+    state->crash_site =
+        arena_print(state->arena, "%s+0x%" PRIx64, record->text, (uint64_t)said->offset);
+}
+
 /* Adds an event for a service's new state, and updates its facts. A service that is done counts as
  * ready; one that has ended keeps its status and last output. */
 static void take_service(void *context, const struct record *record)
 {
     const struct guest_service_fields *said = record_fields(record);
     struct judge_inside *inside = find_vm(context, record);
+    const char *crash_site = ((struct state *)context)->crash_site;
+    ((struct state *)context)->crash_site = NULL;
     if (inside == NULL) {
         return;
     }
@@ -248,7 +259,8 @@ static void take_service(void *context, const struct record *record)
          (struct judge_happening){.service = (uint32_t)said->service,
                                   .state = (enum agent_state)said->state,
                                   .status = said->status,
-                                  .text = text});
+                                  .text = text,
+                                  .crash_site = crash_site});
 
     enum agent_state state =
         said->state == AGENT_DONE ? AGENT_READY : (enum agent_state)said->state;
@@ -492,6 +504,7 @@ static void take_details(void *context, const struct record *record)
 static const struct reading readings[] = {
     READS(guest_record_kinds[GUEST_BOOTS], take_boots),
     READS_INTO(guest_record_kinds[GUEST_BOOTED], find_vm, take_booted),
+    READS(guest_record_kinds[GUEST_CRASH_SITE], take_crash_site),
     READS(guest_record_kinds[GUEST_SERVICE], take_service),
     READS(guest_record_kinds[GUEST_CLOCK], take_clock),
     READS_INTO(guest_record_kinds[GUEST_DISK_TROUBLE], find_vm, take_disk_trouble),

@@ -96,6 +96,7 @@ struct judge_happening {
     enum agent_state state; /* The new state of the service, unless this is output. */
     int64_t status;
     const char *text;
+    const char *crash_site; /* Of an end, such as "libc.so.6+0x1a2b"; NULL if it is not known. */
 };
 
 struct judge_command {
