@@ -68,6 +68,15 @@ void fuzz_remarks_note_plan(struct fuzz_subject *subject, const struct draft *dr
                    subject->rules.servers.late_item);
         fuzz_remarks_add(subject, text.bytes, 1);
     }
+    if (subject->rules.servers.shielded_vm[0] != '\0') {
+        struct report_text text = {0};
+        report_add(
+            &text,
+            "no fault of its power, disk or clock was aimed at %s, because one of its services "
+            "is `spared`; move that service to another VM",
+            subject->rules.servers.shielded_vm);
+        fuzz_remarks_add(subject, text.bytes, 1);
+    }
 }
 
 void fuzz_remarks_note_sequel(struct fuzz_subject *subject, const struct trial *trial)

@@ -90,6 +90,8 @@ struct servers_window {
     bool is_replicated;  /* The servers run on several nodes, or in several containers. */
     bool has_initiators; /* A LUN or share is presented to guests. */
     char late_item[NAME_BYTES_MAX + 1]; /* The first item that starts after all workloads, or "". */
+    char shielded_vm[NAME_BYTES_MAX +
+                     1]; /* The first VM with both spared and other services, or "". */
     char obstacle[SERVERS_OBSTACLE_BYTES]; /* What did not work even without faults, or "". */
 };
 

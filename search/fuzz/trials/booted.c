@@ -227,6 +227,20 @@ static void find_early_pause(struct servers_window *window, const struct run_res
     }
 }
 
+static void find_shielded_vm(struct servers_window *window, const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        const struct scenario_guest *guest = &scenario->vms[vm].guest;
+        for (uint32_t i = 0; i < guest->program_count && scenario_guest_has_spared(guest); i++) {
+            if (!guest->programs[i].is_spared) {
+                snprintf(window->shielded_vm, sizeof window->shielded_vm, "%s",
+                         scenario->vms[vm].name);
+                return;
+            }
+        }
+    }
+}
+
 /* Names the first item that has started only after all workloads had ended. */
 static void find_late_item(struct servers_window *window, const struct run_result *result)
 {
@@ -317,6 +331,7 @@ struct servers_window booted_window(const struct run_result *result)
         find_late_item(&window, result);
     }
 
+    find_shielded_vm(&window, scenario);
     window.is_replicated = servers_count_nodes(scenario) > 1;
     window.is_replicated &= window.tests.server_count != 1;
     server_containers_measure(&window, result);
