@@ -1,5 +1,6 @@
 #include "checks/cause/server_cause.h"
 
+#include "checks/cause/fault_classes.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/servers/crash_signs.h"
 #include "checks/judge/servers/judge_servers.h"
@@ -68,6 +69,36 @@ static void find_suspect(const struct judge *judge, sim_time failed_at, bool is_
                 *out = each;
             }
         }
+    }
+}
+
+static bool was_struck(const struct judge *judge, uint32_t vm, sim_time until)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (judge_action_start(judge, i) <= until &&
+            fault_strikes_vm(scenario, &scenario->timeline[i], vm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Replaces a suspect that has only written an error by one in a VM that a fault has struck (C1). */
+static void prefer_struck(const struct judge *judge, sim_time failed_at, struct suspect *suspect)
+{
+    struct suspect struck = {0};
+    for (uint32_t vm = 0; vm < judge_scenario(judge)->vm_count; vm++) {
+        const uint32_t count = judge_scenario(judge)->vms[vm].guest.program_count;
+        for (uint32_t i = 0; i < count && was_struck(judge, vm, failed_at); i++) {
+            const struct suspect each = examine(judge, vm, i, failed_at, false);
+            if (each.suspicion == SUSPICION_WROTE_ERROR && is_more_suspect(&each, &struck)) {
+                struck = each;
+            }
+        }
+    }
+    if (struck.suspicion != SUSPICION_NONE) {
+        *suspect = struck;
     }
 }
 
@@ -195,9 +226,9 @@ void server_cause_find(const struct judge *judge, struct server_failure failure,
         clues.until = MIN(clues.until, wrong.until);
     }
 
+    const sim_time failed_at = out->has_wrong_answers ? wrong.until : clues.until;
     if (failure.has_failed) {
-        find_suspect(judge, out->has_wrong_answers ? wrong.until : clues.until,
-                     failure.has_former_rules, &out->suspect);
+        find_suspect(judge, failed_at, failure.has_former_rules, &out->suspect);
     }
     if (out->suspect.suspicion != SUSPICION_NONE) {
         clues.has_failed = out->suspect.suspicion >= SUSPICION_NOT_READY;
@@ -212,5 +243,8 @@ void server_cause_find(const struct judge *judge, struct server_failure failure,
     if (failure.has_failed && (failure.oracle == ORACLES || failure.oracle == ORACLE_SERVICES)) {
         choose_key(judge, failure, out);
         choose_circumstance(failure, out);
+    }
+    if (out->suspect.suspicion == SUSPICION_WROTE_ERROR) {
+        prefer_struck(judge, failed_at, &out->suspect);
     }
 }

@@ -3,6 +3,7 @@
  *
  *  C1. The suspect is the service whose death failed the run; else one that is down, or not ready,
  *      at the end; else one that ended with an error by itself; else the last to write an error.
+ *      Among those, one that a fault has struck is told first, but that changes no key.
  *  C2. The key is equal for runs with the same cause. It is the suspect's fatal line, or the file
  *      that matters most, without what varies. If the servers gave wrong answers, the file comes
  *      first. The key is empty if neither is likely to be the cause.

@@ -138,6 +138,18 @@ static struct service_error choose(const struct judge_happening *line, sim_time 
     return best;
 }
 
+bool service_end_follows(const struct judge_happening *end, bool (*tells)(const char *line))
+{
+    for (const struct judge_happening *line = service_line_before(end);
+         line != NULL && line->at >= end->at - CRASH_LAST_WORDS_NS;
+         line = service_line_before(line)) {
+        if (tells(line->text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct service_error service_error_before(const struct judge_happening *end)
 {
     return choose(service_line_before(end), end->at - FINAL_NS, true);

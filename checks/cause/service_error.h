@@ -26,6 +26,8 @@ const struct judge_happening *service_last_end(const struct judge *judge, uint32
                                                uint32_t service, sim_time until);
 /* Returns the line that the same service wrote before this line or end, or NULL (S1). */
 const struct judge_happening *service_line_before(const struct judge_happening *later);
+/* Returns whether one of the service's last lines before this end passes a test of crash_signs.h. */
+bool service_end_follows(const struct judge_happening *end, bool (*tells)(const char *line));
 /* Returns the error before this end of a service. */
 struct service_error service_error_before(const struct judge_happening *end);
 /* Works like service_error_before, but gives the names of signals no weight (S3). */

@@ -38,18 +38,6 @@ static bool follows_command(const struct run_evidence *run, const struct judge_h
     return false;
 }
 
-/* Returns whether a runtime has reported a panic in the last second before the end. */
-static bool follows_panic(const struct judge_happening *end)
-{
-    for (const struct judge_happening *line = service_line_before(end);
-         line != NULL && line->at >= end->at - SIM_S; line = service_line_before(line)) {
-        if (crash_line_tells_of_panic(line->text)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_crash(const struct run_evidence *run, const struct judge_happening *each)
 {
     if (each->is_output || each->service == SIM_NONE || each->state != AGENT_ENDED ||
@@ -58,7 +46,7 @@ static bool is_crash(const struct run_evidence *run, const struct judge_happenin
     }
     const char *signal = guest_signal_name(each->status);
     if (signal == NULL) {
-        return follows_panic(each);
+        return service_end_follows(each, crash_line_tells_of_panic);
     }
     return !crash_signal_is_request(signal) || !follows_command(run, each);
 }

@@ -4,6 +4,7 @@
 #include "checks/cause/own_effect.h"
 #include "checks/judge/expectations/final_failures.h"
 #include "checks/judge/expectations/judge_onset.h"
+#include "checks/judge/servers/crash_signs.h"
 #include "checks/judge/storage/judge_data_loss.h"
 #include "checks/oracles/violations.h"
 #include "language/timeline/test_template.h"
@@ -129,6 +130,12 @@ static void add_to_account(void *context, enum server_cause_topic topic, const c
     }
 }
 
+static bool has_died_of_signal(const struct judge_happening *end)
+{
+    return guest_signal_name(end->status) != NULL ||
+           service_end_follows(end, crash_line_tells_of_segfault);
+}
+
 /* Names the failure's result, and adds what is known of why servers failed to its signature and
  * account. `oracle` is the one that has failed, or ORACLES. */
 static void attribute(const struct run_result *result, enum verdict_kind kind, const char *name,
@@ -149,7 +156,7 @@ static void attribute(const struct run_result *result, enum verdict_kind kind, c
     failure_add_circumstance(failure, cause.circumstance);
     snprintf(failure->tied_cause, sizeof failure->tied_cause, "%s", cause.tied_key);
     failure->is_crash = oracle == ORACLE_SERVICES && cause.suspect.suspicion == SUSPICION_DIED &&
-                        guest_signal_name(cause.suspect.end->status) != NULL && !cause.blames_file;
+                        has_died_of_signal(cause.suspect.end) && !cause.blames_file;
 
     struct server_cause former;
     own.has_former_rules = true;

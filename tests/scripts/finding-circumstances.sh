@@ -68,6 +68,21 @@ expect_exit 0 "$orrery" merge crashes.json --baseline known.json
 expect_exit 0 "$orrery" fuzz crashes.yaml --jobs 1 --no-shrink --faults disk --runs 2 --resume crashes.json --baseline known.json
 expect_said 'leave out the resumed plans'
 
+# A SIGSEGV fails the run although the runtime catches it, and although the disk is faulty. A mere panic does not.
+end_with() { # STATUS LINE
+    printf '%s\n' 'extends: world.yaml' 'expect: null' \
+        "vms: {db: {guest: {services: {ender: \"while echo x >>ticks; do sleep 0.2; done; echo '$2'; exit 2\"}}}}" \
+        'timeline: [{when: w.start, fault: {machine: db, call-fails: true, calls: write, error: ENOSPC, for: 500ms}}]' >ends.yaml
+    expect_exit "$1" "$orrery" run ends.yaml
+}
+end_with 5 '[signal SIGSEGV: segmentation violation code=0x1 addr=0x0 pc=0x4f2]'
+expect_said 'died of SIGSEGV'
+end_with 0 'panic: cannot write'
+
+# A search says that a spared service keeps faults from the other services of its VM.
+expect_exit 0 "$orrery" fuzz world.yaml --jobs 1 --runs 1 --faults network --set 'vms.db.guest.services.viewer={run: sleep 99, spared: true}'
+expect_said 'was aimed at db, because one of its services is `spared`'
+
 # ---- lost files ----
 
 lose() { # NAME ITEM

@@ -41,6 +41,13 @@ bool crash_line_tells_of_corruption(const char *line)
     return matches_any(line, patterns, ARRAY_LENGTH(patterns));
 }
 
+bool crash_line_tells_of_segfault(const char *line)
+{
+    static const char *const patterns[] = {
+        "\\[signal SIGSEGV: *", "SIGSEGV: segmentation violation*", "#  SIGSEGV (0xb) at *"};
+    return matches_any(line, patterns, ARRAY_LENGTH(patterns));
+}
+
 bool crash_line_tells_of_panic(const char *line)
 {
     static const char *const patterns[] = {"panic: *", "fatal error: *", "thread '* panicked at *",

@@ -8,6 +8,9 @@
 
 #include "sim/types.h"
 
+/* A line tells of a service's end only if it comes at most so long before that end. */
+#define CRASH_LAST_WORDS_NS SIM_S
+
 /* Returns whether commands such as `kill` and `systemctl stop` usually send the signal with this name. */
 bool crash_signal_is_request(const char *signal);
 /* Returns whether the signal is never deliberate. SIGBUS is not such a signal, because the kernel reports
@@ -15,6 +18,9 @@ bool crash_signal_is_request(const char *signal);
 bool crash_signal_is_defect(const char *signal);
 /* Returns whether the C library or a sanitizer says in this line that the heap or the stack is corrupt. */
 bool crash_line_tells_of_corruption(const char *line);
+/* Returns whether the runtime of Go or Java says in this line that a SIGSEGV ends the program. Go then
+ * exits with a status, and Java aborts. */
+bool crash_line_tells_of_segfault(const char *line);
 /* Returns whether the runtime of Go or Rust, or a sanitizer, says in this line that the program crashes.
  * These exit with a status instead of dying of a signal. */
 bool crash_line_tells_of_panic(const char *line);

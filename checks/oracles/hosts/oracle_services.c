@@ -21,6 +21,8 @@ struct guest {
     uint32_t
         is_corrupt; /* The services that have reported corrupt memory since their last start. */
     uint32_t started_hindered; /* The services for which is_hindered held at their last start. */
+    /* When each service last reported a SIGSEGV that it had caught, or 0. */
+    sim_time segfault_at[AGENT_SERVICES_MAX];
 };
 
 struct state {
@@ -111,9 +113,26 @@ static void take_output(void *context, const struct record *record)
 {
     const struct guest_output_fields *fields = record_fields(record);
     struct guest *guest = guest_of(context, oracle_index(context, record->origin, SCENARIO_VM));
-    if (guest != NULL && fields->service >= 0 && crash_line_tells_of_corruption(record->text)) {
-        guest->is_corrupt |= 1U << fields->service;
+    if (guest == NULL || fields->service < 0) {
+        return;
     }
+    if (crash_line_tells_of_corruption(record->text)) {
+        guest->is_corrupt |= 1U << fields->service;
+    } else if (crash_line_tells_of_segfault(record->text)) {
+        guest->segfault_at[fields->service] = record->time;
+    }
+}
+
+/* Returns the signal that has ended a service, even if the service has caught it first; or NULL. */
+static const char *signal_of_end(const struct guest *guest, const struct record *record)
+{
+    const struct guest_service_fields *fields = record_fields(record);
+    const sim_time reported_at = guest->segfault_at[fields->service];
+    if (fields->status != 0 && reported_at > 0 &&
+        record->time - reported_at <= CRASH_LAST_WORDS_NS) {
+        return "SIGSEGV";
+    }
+    return guest_signal_name(fields->status);
 }
 
 /* Returns whether an `exec` may have sent the signal that ended a service, or the service may have
@@ -196,13 +215,14 @@ static void judge_end(struct oracle_run *oracle, const struct record *record, ui
 {
     const struct guest_service_fields *fields = record_fields(record);
     const uint32_t service = (uint32_t)fields->service;
-    const char *signal = guest_signal_name(fields->status);
+    const char *signal = signal_of_end(guest_of(oracle, vm), record);
     if (signal != NULL && !oracle->scenario->vms[vm].guest.programs[service].may_crash &&
         !is_signal_explained(guest_of(oracle, vm), 1U << service, signal)) {
         oracle_check(oracle, record->time, false,
                      "the service %s of %s died of %s, which no fault sent", record->text,
                      oracle_vm_name(oracle, vm), signal);
-    } else if (signal == NULL && fields->status != 0 && !may_fail(oracle, vm, service)) {
+    } else if (guest_signal_name(fields->status) == NULL && fields->status != 0 &&
+               !may_fail(oracle, vm, service)) {
         oracle_check(oracle, record->time, false,
                      "the service %s of %s exited with status %" PRId64
                      ", which its `may-fail` does not allow",
@@ -224,6 +244,7 @@ static void take_service(void *context, const struct record *record)
             is_hindered(oracle, &oracle->scenario->vms[vm].guest.programs[fields->service]);
         guest->started_hindered = (guest->started_hindered & ~bit) | (is ? bit : 0);
         guest->is_corrupt &= ~bit;
+        guest->segfault_at[fields->service] = 0;
         guest->overlapped_exec &= guest->exec_count == 0 ? ~bit : UINT32_MAX;
     } else if (fields->state == AGENT_ENDED) {
         judge_end(oracle, record, vm);
