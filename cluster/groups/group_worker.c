@@ -122,7 +122,9 @@ RT_BLOCKS static void send_and_release_disks(struct group *group)
 {
     /* The timeouts of the connection and the disks end this wait. */
     if (vms_copy_send(group->record, VMS_COPY_LAST, RT_FOREVER) != RT_OK) {
+        group->leave.has_failed = group->leave.wanted;
         group->leave.wanted = false;
+        groups_notify(group->groups);
     } else if (group->leave.wanted) {
         release_disks(group);
     }
@@ -132,6 +134,7 @@ void bundle_leave(struct group *first, uint32_t to, enum group_reason reason)
 {
     for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         group->leave.wanted = true;
+        group->leave.has_failed = false;
         group->leave.to = to;
         group->leave.reason = reason;
         group->leave.stays_off = false;

@@ -95,7 +95,7 @@ static void on_group(void *context, const char *key)
         group->end = GUEST_LIVES;
     }
     if (group->entry.owner != before.owner || group->entry.incarnation != before.incarnation) {
-        group->leave.wanted = group->cannot_start = false;
+        group->leave.wanted = group->leave.has_failed = group->cannot_start = false;
         group->state_file = STATE_FILE_UNKNOWN;
         group->owned_since = rt_now(groups->rt);
     }

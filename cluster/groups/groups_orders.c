@@ -266,9 +266,20 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
         return false;
     }
     rt_time deadline = rt_now(groups->rt) + STOP_NS;
-    while (group_is_mine(group) && groups_wait(groups, deadline)) {
+    while (group_is_mine(group) && !group->leave.has_failed && groups_wait(groups, deadline)) {
         /* A VM that is off leaves when its disks are settled. */
     }
+    return true;
+}
+
+bool groups_has_kept(const struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES])
+{
+    const struct group *group = groups_find(groups, vm);
+    if (group == NULL || !group->leave.has_failed) {
+        return false;
+    }
+    format_text(why, PLACEMENT_WHY_BYTES,
+                REASON(UNREACHABLE, "its last writes could not be replicated"));
     return true;
 }
 

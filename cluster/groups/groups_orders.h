@@ -76,6 +76,9 @@ RT_BLOCKS bool groups_move(struct groups *groups, const char *vm, uint32_t membe
  * Waits until the VM is there. If a VM that is off takes minutes to leave, the call returns and
  * the VM leaves later. */
 RT_BLOCKS bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES]);
+/* After groups_move or groups_migrate has returned true, this node may still have to keep the VM.
+ * Returns whether that has happened, with the reason in `why`. */
+bool groups_has_kept(const struct groups *groups, const char *vm, char why[PLACEMENT_WHY_BYTES]);
 /* Migrates the VM to `member`, as a part of a drain or of its undoing. Returns when the
  * migration has ended, or at once if this node does not own the VM. */
 RT_BLOCKS void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member,

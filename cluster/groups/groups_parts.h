@@ -106,6 +106,7 @@ struct group {
     /* The VM is to stop here, and the group to go to a member, or to whom the leader chooses. */
     struct {
         bool wanted;
+        bool has_failed; /* The last attempt was given up, and the group stays here. */
         uint32_t to;
         enum group_reason reason;
         bool stays_off; /* the next owner leaves the VM off, unless `power_version` has changed */

@@ -78,7 +78,8 @@
  * that has merely crashed does not find the id, and shuts down again.
  *
  * If the owner of O10 is lost before it has given the VM away, the next owner fails the order, and
- * says where the VM is. If the VM had left, the next owner reports success.
+ * says where the VM is. If the VM had left, the next owner reports success. If the owner has to
+ * keep the VM, because its last writes do not reach the replica, the owner fails the order.
  *
  * Before a member takes an eviction, it spends up to 30 s on handing over the volumes of the
  * evicted node. If a join arrives before the evicted node is fenced, the eviction ends as a

@@ -155,6 +155,9 @@ void job_hand_over(struct job *job)
             attempt = give_away(job, why) ? GIVEN : KEPT;
         } else if (is_host && attempt == KEPT) {
             job_end_in_cluster(job, migrates ? OUTCOME_FAILED : OUTCOME_REFUSED, why);
+        } else if (is_host && groups_has_kept(orders->with.groups, vm_name(job), why)) {
+            RT_REACHED("an order fails because its host has to keep the VM");
+            job_end_in_cluster(job, OUTCOME_FAILED, why);
         } else if (is_host && migrates) {
             tell_move(job);
         } else if (host_lives && migrates) { /* a migration ends by its own time-outs */
