@@ -22,7 +22,10 @@
  *  C7. Other lacks of storage or of copies begin some time after their fault. Their cause is the only
  *      recent fault that acts on the storage or the way to it. Without a recent one, it is the only
  *      such fault that is in force, but for a stall only if that fault slows requests down. If several
- *      faults qualify, or a recent order or the loss of a coordinator may be behind it, no fault is the cause. */
+ *      faults qualify, or a recent order or the loss of a coordinator may be behind it, no fault is the cause.
+ *  C8. A stall has waited for a coordinator if its volume had none for half of that time. It has not if
+ *      its requests were answered before there was a new one, or if it began with another fault of the
+ *      storage and went on well after that. A fault of the coordinator stops it or cuts it off. */
 #include "base/quantity.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/judge_index.h"
@@ -53,6 +56,8 @@
 /* A fault is recent for so long (C7): Ceph takes 6 s to call a host silent, and a guest may make its next
  * request 5 s later. */
 #define RECENT_NS (11 * SIM_S)
+#define RESUME_NS                                                                                  \
+    (250 * SIM_MS) /* Held requests end so soon after a new coordinator's mount (C8). */
 
 /* ---- whose part a fault names (C3, C4) ---- */
 
@@ -358,8 +363,67 @@ static bool may_stop_coordinator(const struct changes *all, const struct change 
     return may_stop;
 }
 
+/* Returns whether a stall has ended because its VM had stopped, and not by an answer. */
+static bool ends_with_vm(const struct lack_record *own, const struct lack_interval *stall)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        const struct lack_interval *down = &own->items[i];
+        if (down->lack == LACK_RUNNING && down->from <= stall->until &&
+            down->until >= stall->until) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a stall began with a fault of the VM's storage that spared the node `spared`. */
+static bool begins_with_other_fault(const struct changes *all, const struct lack_interval *stall,
+                                    uint32_t spared)
+{
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct change *each = &all->items[i];
+        if (each->is_fault && llabs(each->from - stall->from) < LACK_NOTABLE_NS &&
+            bears_on(all, each, stall) &&
+            !acts_on_machine(all, each, (struct scenario_part){SCENARIO_NODE, spared})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a stall lay in a vacancy of its volume, but has waited for something else (C8). */
+static bool only_coincides(const struct changes *all, const struct lack_record *own,
+                           const struct lack_interval *stall, struct vacancy vacancy)
+{
+    if (vacancy.last_coordinator == SIM_NONE) {
+        return false;
+    }
+    if (stall->until < vacancy.until) {
+        return stall->has_ended && !ends_with_vm(own, stall);
+    }
+    return stall->until >= vacancy.until + RESUME_NS &&
+           begins_with_other_fault(all, stall, vacancy.last_coordinator);
+}
+
+/* Returns whether the course of a stall shows that it has waited for no coordinator. */
+static bool needs_no_coordinator(const struct changes *all, const struct lack_record *own,
+                                 const struct lack_interval *stall)
+{
+    bool needs_none = true;
+    for (uint32_t i = 0; i < vm_of(all, stall)->disk_count; i++) {
+        const struct scenario_part place = place_of_disk(all, stall, i);
+        if (place.kind == SCENARIO_VOLUME) {
+            needs_none &= only_coincides(
+                all, own, stall,
+                disks_find_vacancy(all->judge, place.index, stall->from, stall->until));
+        }
+    }
+    return needs_none;
+}
+
 /* Gives a lack of storage or of copies its cause, if only one fault qualifies. */
-static void find_only_fault(const struct changes *all, struct lack_interval *lack)
+static void find_only_fault(const struct changes *all, const struct lack_record *own,
+                            struct lack_interval *lack)
 {
     struct {
         uint32_t count, item;
@@ -382,7 +446,8 @@ static void find_only_fault(const struct changes *all, struct lack_interval *lac
             continue;
         } else if (!bears_on(all, each, lack)) {
             has_rival |= is_stall && each->from + RECENT_NS >= lack->from &&
-                         may_stop_coordinator(all, each, lack);
+                         may_stop_coordinator(all, each, lack) &&
+                         !needs_no_coordinator(all, own, lack);
         } else if (each->from + RECENT_NS >= lack->from) {
             recent.count++;
             recent.item = each->index;
@@ -579,7 +644,8 @@ static bool waits_for_silent_osds(const struct changes *all, uint32_t volume,
            stall->amount >= silence_ns / 2 && stall->amount <= silence_ns + RECENT_NS;
 }
 
-static struct lack_awaited awaited_by(const struct changes *all, const struct lack_interval *stall)
+static struct lack_awaited awaited_by(const struct changes *all, const struct lack_record *own,
+                                      const struct lack_interval *stall)
 {
     for (uint32_t i = 0; i < vm_of(all, stall)->disk_count; i++) {
         const struct scenario_part place = place_of_disk(all, stall, i);
@@ -589,26 +655,59 @@ static struct lack_awaited awaited_by(const struct changes *all, const struct la
         if (waits_for_silent_osds(all, place.index, stall)) {
             return (struct lack_awaited){AWAITED_SILENT_OSDS, place.index, SIM_NONE};
         }
-        const uint32_t last =
-            run_service_missed_coordinator(all->judge, place.index, stall->from, stall->until);
-        if (last != SIM_NONE && !scenario_volume_is_on_ceph(all->scenario->volumes[place.index])) {
-            return (struct lack_awaited){AWAITED_COORDINATOR, place.index, last};
+        const struct vacancy vacancy =
+            disks_find_vacancy(all->judge, place.index, stall->from, stall->until);
+        if (vacancy.last_coordinator != SIM_NONE && !only_coincides(all, own, stall, vacancy) &&
+            !scenario_volume_is_on_ceph(all->scenario->volumes[place.index])) {
+            return (struct lack_awaited){AWAITED_COORDINATOR, place.index,
+                                         vacancy.last_coordinator};
         }
     }
     return (struct lack_awaited){.kind = AWAITED_UNKNOWN};
 }
 
-/* Blames a stall on the last fault of the coordinator for whose successor it has waited. */
-static void find_coordinator_fault(const struct changes *all, struct lack_interval *stall)
+/* Returns whether the faults in force at `at`, without `ignored`, cut the last coordinator off. */
+static bool is_cut_off(const struct changes *all, struct lack_awaited awaited, sim_time at,
+                       const struct change *ignored)
 {
-    const struct lack_awaited awaited = awaited_by(all, stall);
+    const struct scenario *scenario = all->scenario;
+    struct storage_losses losses = {0};
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct change *each = &all->items[i];
+        if (each != ignored && each->item->kind == SCENARIO_FAULT && each->from <= at &&
+            is_in_force(all, each, at)) {
+            disks_add_losses(scenario, &each->item->action.fault, &losses);
+        }
+    }
+
+    const bool is_cut = disks_cut_off_coordinator(scenario, &losses, awaited);
+    free(losses.items);
+    return is_cut;
+}
+
+/* Returns whether the fault has stopped the last coordinator, or has taken its last way to the array or
+ * to the cluster (C8). */
+static bool takes_coordinator(const struct changes *all, const struct change *fault,
+                              struct lack_awaited awaited)
+{
+    if (change_stops_machines(fault->item)) {
+        return change_names(fault, (struct scenario_part){SCENARIO_NODE, awaited.last_coordinator});
+    }
+    return is_cut_off(all, awaited, fault->from, NULL) &&
+           !is_cut_off(all, awaited, fault->from, fault);
+}
+
+/* Blames a stall on the last fault of the coordinator for whose successor it has waited. */
+static void find_coordinator_fault(const struct changes *all, const struct lack_record *own,
+                                   struct lack_interval *stall)
+{
+    const struct lack_awaited awaited = awaited_by(all, own, stall);
     const sim_time slack_ns = follows_holding_order(all, stall) ? 1 : LACK_NOTABLE_NS;
     sim_time latest = -1;
     for (uint32_t i = 0; awaited.kind == AWAITED_COORDINATOR && i < all->count; i++) {
         const struct change *each = &all->items[i];
         if (each->is_fault && is_in_force(all, each, stall->from) && each->from > latest &&
-            each->from < stall->from + slack_ns && change_stops_machines(each->item) &&
-            change_names(each, (struct scenario_part){SCENARIO_NODE, awaited.last_coordinator})) {
+            each->from < stall->from + slack_ns && takes_coordinator(all, each, awaited)) {
             latest = each->from;
             stall->cause.item = has_later_rival(all, each, stall) ? SIM_NONE : each->index;
         }
@@ -851,7 +950,7 @@ static void find_cause(const struct changes *all, const struct lack_record *own,
         }
     }
     if (lack->cause.item == SIM_NONE && follows_its_fault(lack)) {
-        find_only_fault(all, lack);
+        find_only_fault(all, own, lack);
     }
 
     if (lack->outage != NULL && lack->prolonged.reason == BY_NOTHING &&
@@ -865,14 +964,14 @@ static void refine_cause(const struct changes *all, const struct lack_record *ow
                          struct lack_interval *lack)
 {
     if (lack->cause.reason == BY_STALL) {
-        find_only_fault(all, lack);
-        find_coordinator_fault(all, lack);
+        find_only_fault(all, own, lack);
+        find_coordinator_fault(all, own, lack);
         find_disk_fault(all, own, lack);
         inherit_cause(own, lack);
-        lack->awaited = awaited_by(all, lack);
+        lack->awaited = awaited_by(all, own, lack);
     } else if (is_down_for_storage(lack)) {
         if (lack->cause.item == SIM_NONE && was_paused_for_lost_storage(all, lack)) {
-            find_only_fault(all, lack);
+            find_only_fault(all, own, lack);
         }
         inherit_cause(own, lack);
     } else if (lack->cause.reason == BY_FAILED_REQUESTS) {

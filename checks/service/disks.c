@@ -63,6 +63,14 @@ static void add_stopped_machines(const struct judge *judge, struct storage_losse
     }
 }
 
+void disks_add_losses(const struct scenario *scenario, const struct scenario_fault *fault,
+                      struct storage_losses *losses)
+{
+    if (takes_part_down(scenario, fault)) {
+        spare_each_lost_part(fault, add_loss, losses);
+    }
+}
+
 void disks_find_losses(const struct judge *judge, struct storage_losses *losses)
 {
     const struct scenario *scenario = judge_scenario(judge);
@@ -71,9 +79,8 @@ void disks_find_losses(const struct judge *judge, struct storage_losses *losses)
     for (uint32_t i = 0; i < faults.count; i++) {
         const struct scenario_fault *fault = &scenario->timeline[faults.items[i]].action.fault;
         const struct judge_item *facts = judge_item(judge, faults.items[i]);
-        if (facts->started_at != SIM_NEVER && facts->ended_at == SIM_NEVER &&
-            takes_part_down(scenario, fault)) {
-            spare_each_lost_part(fault, add_loss, losses);
+        if (facts->started_at != SIM_NEVER && facts->ended_at == SIM_NEVER) {
+            disks_add_losses(scenario, fault, losses);
         }
     }
 
@@ -110,6 +117,24 @@ static bool is_cut_off_from_ceph(const struct spare *spare, struct scenario_part
         spare_pool_members(spare, cluster, UINT32_MAX >> (32 - cluster->nodes.count));
     return scenario_volume_is_on_ceph(scenario->volumes[place.index]) && served != 0 &&
            (served >> scenario_member_of(cluster, node) & 1) == 0;
+}
+
+bool disks_cut_off_coordinator(const struct scenario *scenario, const struct storage_losses *losses,
+                               struct lack_awaited awaited)
+{
+    const struct spare spare = {
+        .scenario = scenario, .losses = losses->items, .count = losses->count};
+    const struct scenario_part node = {SCENARIO_NODE, awaited.last_coordinator};
+    const struct scenario_part server =
+        scenario_place(scenario, (struct scenario_part){SCENARIO_VOLUME, awaited.volume}).server;
+    if (server.kind == SCENARIO_SAN && !spare_connects(&spare, node, server)) {
+        return true;
+    }
+
+    const struct scenario_cluster *cluster =
+        &scenario->clusters[scenario->volumes[awaited.volume]->cluster];
+    const uint32_t members = spare_members(&spare, cluster);
+    return members != 0 && (members >> scenario_member_of(cluster, node.index) & 1) == 0;
 }
 
 /* Returns why the node cannot use the storage that holds this disk, or BY_NOTHING if it can. */
@@ -180,21 +205,27 @@ struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volu
 
 /* ---- what requests have met ---- */
 
-uint32_t run_service_missed_coordinator(const struct judge *judge, uint32_t volume, sim_time from,
-                                        sim_time until)
+struct vacancy disks_find_vacancy(const struct judge *judge, uint32_t volume, sim_time from,
+                                  sim_time until)
 {
     const sim_time half_ns = max_i64((until - from) / 2, 1);
     for (const struct volume_event *e = judge_volume_events(judge); e != NULL; e = e->next) {
         if (e->kind == CSV_RECORD_MOUNTED && e->volume == volume &&
             min_i64(e->at, until) - max_i64(e->at - e->vacant_ns, from) >= half_ns) {
-            return e->former;
+            return (struct vacancy){e->former, e->at};
         }
     }
 
     const struct judge_volume *own = judge_volume(judge, volume);
     const bool is_vacant = own->mounts > 0 && own->coordinator == SIM_NONE;
-    return is_vacant && until - max_i64(own->vacant_since, from) >= half_ns ? own->former
-                                                                            : SIM_NONE;
+    const bool fills_half = is_vacant && until - max_i64(own->vacant_since, from) >= half_ns;
+    return (struct vacancy){fills_half ? own->former : SIM_NONE, SIM_NEVER};
+}
+
+uint32_t run_service_missed_coordinator(const struct judge *judge, uint32_t volume, sim_time from,
+                                        sim_time until)
+{
+    return disks_find_vacancy(judge, volume, from, until).last_coordinator;
 }
 
 static void add_requests(struct lack_record *record, const struct judge *judge, uint32_t vm)

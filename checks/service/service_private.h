@@ -40,12 +40,27 @@ struct storage_losses {
     uint32_t count, capacity;
 };
 
+/* A time in which a shared volume had no coordinator. */
+struct vacancy {
+    uint32_t last_coordinator; /* SIM_NONE if there was no such time. */
+    sim_time until;            /* SIM_NEVER if the volume still has none. */
+};
+
 void disks_add(struct lack_record *record, const struct judge *judge);
+/* Adds the disks, links and switches that the fault takes out of service. */
+void disks_add_losses(const struct scenario *scenario, const struct scenario_fault *fault,
+                      struct storage_losses *losses);
 /* Replaces the losses by the present ones. */
 void disks_find_losses(const struct judge *judge, struct storage_losses *losses);
 struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
                                     uint32_t vm);
 struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volume);
+/* Returns whether the losses keep the last coordinator from its array or from its cluster. */
+bool disks_cut_off_coordinator(const struct scenario *scenario, const struct storage_losses *losses,
+                               struct lack_awaited awaited);
+/* Returns the vacancy of a volume that fills at least half of a wait. */
+struct vacancy disks_find_vacancy(const struct judge *judge, uint32_t volume, sim_time from,
+                                  sim_time until);
 
 void reachability_add(struct lack_record *record, const struct judge *judge);
 /* Sets a flag for each link on which a fault in force loses most pings, but not all. Returns whether

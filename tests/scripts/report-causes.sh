@@ -100,6 +100,19 @@ says 'A fault had struck array' && denies 'path-timeout'
 ask run volume.yaml '{at: 8s, live-migrate: {vm: db, to: hv3}}, {at: 9s, fault: {link: hv2/a, down: true}}, {at: 10s, fault: {disk: array/disk1, stuck: true, for: 15s}}'
 says 'did not answer in time' && denies 'path'
 
+# A wait for a dead path is the cable's, whether a new coordinator comes before its end or after it.
+cable_and_crash='{at: 10s, fault: {link: hv1/a, down: true}}, {at: 10s, fault: {machine: hv2, crash: true}}'
+for setting in clusters.hq.version=2025 clusters.hq.heartbeat.threshold=7; do
+    ask run volume.yaml "$cable_and_crash" --set "$setting"
+    says 'from 10[.0-9]* s, because hv1/a was down'
+    denies 'from 10[.0-9]* s(, because hv1/a was down)?, while'
+done
+# If cables have cost the volume its coordinator, the last of them is the cause.
+ask run volume.yaml '{at: 10s, fault: {link: hv2/*, down: true}}'
+says 'because hv2/[^,]*(, hv2/[^,]*)* were down, while hq/V had no coordinator'
+ask run volume.yaml '{at: 1s, fault: {link: hv2/a, down: true}}, {at: 15s, fault: {link: [hv2/b, hv2/lan], down: true}}'
+says 'because hv2/lan and hv2/b were down, while hq/V had no coordinator'
+
 # ---- time without power or quorum is no detection ----
 cat >office.yaml <<'END'
 networks: {lan: 1Gbit/s}
@@ -232,7 +245,7 @@ coordinator_dies='{at: 20s, fault: {machine: hv2, crash: true, for: 30s}, as: cr
 ask run paths.yaml "$coordinator_dies" --json run.json
 causes_are 'requests without an answer' cause crash
 ask run paths.yaml "$coordinator_dies, {at: 25s, fault: {link: hv3/s1, down: true, for: 10s}}" --json run.json
-causes_are 'requests without an answer' cause 'None( None)*'
+causes_are 'requests without an answer' cause 'fault2 None' # The first wait ends before there is a new coordinator.
 
 # ---- a figure or a time holds for all that its sentence names ----
 ask run lone.yaml '{at: 2s, fault: {machine: hv1, crash: true}}, {at: 4s, fault: {machine: hv2, crash: true}}'
