@@ -48,6 +48,16 @@ endif
 # Trying make's own rules on every source and header would take two seconds.
 MAKEFLAGS += --no-print-directory --no-builtin-rules
 
+# These goals start another make, or change what a build reads or writes. Beside another goal they would race with it
+# for the same files. So the goals are then made in the order given, each by a make of its own that uses all jobs.
+LONE_GOALS := clean deps format guests run window web check test test-% matrix plants mutants golden fuzz timings site simulator deb
+ifneq ($(and $(word 2,$(MAKECMDGOALS)),$(filter $(LONE_GOALS),$(MAKECMDGOALS))),)
+.NOTPARALLEL:
+.PHONY: $(MAKECMDGOALS)
+$(sort $(MAKECMDGOALS)):
+	@$(MAKE) $@
+else
+
 LIBS    := -lyaml -ljansson -lpcap -luv -lmd -lcsv -lminizip -lexpat -lz -lm
 
 # The parts of the build. Each may use the variables of those before it.
@@ -115,3 +125,5 @@ help:                                       ## this list
 
 # The headers that each object was compiled from.
 -include $(wildcard $B/headers/*.d) $(LIB_OBJECTS:.o=.d) $(HOT_OBJECTS:.o=.d) $(COUNTING:.o=.d) $(PLANTED_OBJECTS:.o=.d) $(CLI_OBJECTS:.o=.d) $(WINDOW_OBJECTS:.o=.d) $(TEST_SOURCES:%.c=$B/%.d)
+
+endif # LONE_GOALS

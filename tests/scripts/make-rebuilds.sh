@@ -52,6 +52,25 @@ builds 'a module went away' 0 2 EXTRA_CFLAGS="-DNAME='\"x y\"'"
 ar t build/liborrery.a >"$scratch/out"
 [[ $(cat "$scratch/out") == one.o ]] || fail "the archive holds $(tr '\n' ' ' <"$scratch/out")"
 
+# Goals that start a make of their own, or take the build away, do not run beside other goals.
+cat >scripts/deps.sh <<'END'
+#!/bin/sh
+[ -e build/orrery ] && [ -e build/liborrery.a ] || echo 'set up too early'
+END
+chmod +x scripts/deps.sh
+expect_exit 0 make clean
+expect_exit 0 make -j8 V=files all window
+made 'too early' 0 'all and window'
+made ' CC ' 2 'all and window'
+made ' LINK ' 1 'all and window'
+expect_exit 2 make no-such-goal clean
+[[ -e build/orrery ]] || fail 'make went on after a goal had failed'
+while read -r goal; do
+    expect_exit 0 make -n MAKE=: all "$goal"
+    expect_said ": all"
+done < <(awk -F: '/^[a-z][a-z-]*:/ { goal = $1 } /^\t.*\$\((MAKE|renew_simulator)\)/ && goal != "" { print goal }' \
+    "$root"/{Makefile,scripts/make/*.mk,packaging/install.mk} | sort -u)
+
 # The hot folders are optimised as one for the program, and only when one of their files has changed.
 mkdir sim/kernel
 printf '#!/bin/sh\nexec "$@"\n' >scripts/count-branches.sh
