@@ -146,6 +146,9 @@ static bool reaches_cds(const struct situation *s, uint32_t vm, uint32_t node)
     const struct scenario_parts *cds = &s->vms[vm].at_site->cds;
     for (uint32_t i = 0; i < cds->count; i++) {
         const struct scenario_part cd = cds->items[i];
+        if (cd.kind == SCENARIO_NODE) {
+            continue; /* It counts as a device. */
+        }
         const bool is_reached = scenario_is_place(cd)
                                     ? storage_obstacle(s, node, cd) == SKIP_NONE
                                     : spare_connects(&s->spare, node_part(node), cd);

@@ -9,8 +9,27 @@
 #include "language/storage/scenario_places.h"
 #include "language/vms/scenario_vms.h"
 
+/* Returns the first node other than `node` that has a CD of the VM on its own drive, or SIM_NONE. */
+static uint32_t other_holder_of_cd(const struct scenario_vm *vm, uint32_t node)
+{
+    for (uint32_t i = 0; i < vm->cds.count; i++) {
+        if (vm->cds.items[i].kind == SCENARIO_NODE && vm->cds.items[i].index != node) {
+            return vm->cds.items[i].index;
+        }
+    }
+    return SIM_NONE;
+}
+
+bool start_rules_has_local_cd(const struct scenario_vm *vm)
+{
+    return other_holder_of_cd(vm, SIM_NONE) != SIM_NONE;
+}
+
 bool start_rules_has_devices(const struct scenario_vm *vm, uint32_t node)
 {
+    if (other_holder_of_cd(vm, node) != SIM_NONE) {
+        return false;
+    }
     for (uint32_t i = 0; i < vm->devices_on.count; i++) {
         if (vm->devices_on.items[i].index == node) {
             return true;
@@ -38,7 +57,8 @@ bool start_rules_reaches_cds(const struct scenario *scenario, const struct scena
                              uint32_t node)
 {
     for (uint32_t i = 0; i < vm->cds.count; i++) {
-        if (!reaches_cd(scenario, vm->cds.items[i], node)) {
+        if (vm->cds.items[i].kind != SCENARIO_NODE &&
+            !reaches_cd(scenario, vm->cds.items[i], node)) {
             return false;
         }
     }
@@ -57,7 +77,12 @@ void start_rules_check(const struct scenario *scenario, struct diagnostics *diag
         }
 
         const char *node = scenario->nodes[vm->node].name;
-        if (!start_rules_has_devices(vm, vm->node)) {
+        const uint32_t holder = other_holder_of_cd(vm, vm->node);
+        if (holder != SIM_NONE) {
+            diagnostics_error(diagnostics, loader_place(vm->source, "cds"),
+                              "'%s' runs on '%s', which cannot open a CD on the drive of '%s'",
+                              vm->name, node, scenario->nodes[holder].name);
+        } else if (!start_rules_has_devices(vm, vm->node)) {
             diagnostics_error(
                 diagnostics, loader_place(vm->source, "devices-on"),
                 "'%s' runs on '%s', which lacks its devices; set its `node` to one of these",

@@ -236,12 +236,14 @@ static const struct schema_key vm_keys[] = {
     {.name = "cds",
      AT(scenario_vm, cds),
      .type = SCHEMA_PART_LIST,
-     .parts = PART(SCENARIO_SHARE) | PART(SCENARIO_VOLUME) | PART(SCENARIO_CLIENT),
+     .parts =
+         PART(SCENARIO_SHARE) | PART(SCENARIO_VOLUME) | PART(SCENARIO_CLIENT) | PART(SCENARIO_NODE),
      .derived = "none",
      .safe = SCHEMA_WRITTEN,
      .meaning = "The shares or shared volumes that hold the images in its CD drives. A client "
                 "stands for a server without disks of VMs. The VM starts on a node, or migrates "
-                "there, only if they answer that node."},
+                "there, only if they answer that node. A node stands for an image on its own "
+                "drive, which no other node has."},
     {.name = "devices-on",
      AT(scenario_vm, devices_on),
      .type = SCHEMA_PART_LIST,

@@ -13,6 +13,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/start_rules.h"
 #include "language/scenario_assumptions.h"
 #include "language/time_of_day.h"
 #include "language/timeline/item.h"
@@ -124,8 +125,8 @@ static bool is_undecided(const struct vm_survey *survey, const char *property, s
                           : figure.below != EXPRESSION_NO_ESTIMATE && figure.below > length - SIM_S;
 }
 
-/* Returns why a VM has `migration: none`. An import notes that in an assumption. */
-static const char *reason_against_migration(const struct scenario *scenario, uint32_t vm)
+/* Returns why the key `name` ties a VM to its host. An import notes that in an assumption. */
+static const char *reason_of_tie(const struct scenario *scenario, uint32_t vm, const char *name)
 {
     for (uint32_t i = 0; i < scenario->assumption_count; i++) {
         const struct scenario_assumption *assumption = &scenario->assumptions[i];
@@ -133,7 +134,7 @@ static const char *reason_against_migration(const struct scenario *scenario, uin
             const struct assumption_case *one = &assumption->cases[k];
             const struct yaml_node *key = yaml_tree_get(one->source, "key");
             if (one->note != NULL && key != NULL && key->kind == YAML_NODE_SCALAR &&
-                strcmp(key->text, "migration") == 0 &&
+                strcmp(key->text, name) == 0 &&
                 fault_has_part(&one->parts, (struct scenario_part){SCENARIO_VM, vm})) {
                 return one->note;
             }
@@ -148,9 +149,11 @@ static const char *reason_of_stay(const struct maintenance_window *window, uint3
 {
     const struct scenario *scenario = window->result->scenario;
     if (recorded != NULL && scenario->vms[vm].migration != SCENARIO_MIGRATES_NEVER) {
-        return recorded;
+        const bool names_cd =
+            window->words == WINDOW_PLAIN_WORDS && start_rules_has_local_cd(&scenario->vms[vm]);
+        return names_cd ? reason_of_tie(scenario, vm, "cds") : recorded;
     }
-    return window->words == WINDOW_PLAIN_WORDS ? reason_against_migration(scenario, vm)
+    return window->words == WINDOW_PLAIN_WORDS ? reason_of_tie(scenario, vm, "migration")
                                                : "it has `migration: none`";
 }
 

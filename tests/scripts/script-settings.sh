@@ -57,6 +57,17 @@ expect_untold 'switched on|a clock that began|--verbose adds'
 expect_exit 0 "$orrery" script "$data/cluster.yaml" window.ps1 --on hv3
 expect_said 'a clock that began at 00:00, and the script began at 22:00'
 
+# A script sees the local ISO of an imported VM, which keeps the VM on its host until it is ejected.
+expect_exit 0 "$orrery" import "$root/tests/data/import/firm/north.json" -o north.yaml
+cat >eject.ps1 <<'END'
+try { Move-ClusterVirtualMachineRole label HV1 -ErrorAction Stop } catch { 'refused with the ISO' }
+Get-VM -ComputerName HV2 | Get-VMDvdDrive | Where-Object Path -like 'C:\ISO\*' | Set-VMDvdDrive -Path $null
+"moved to $((Move-ClusterVirtualMachineRole label HV1 -ErrorAction Stop).OwnerNode)"
+try { Move-ClusterVirtualMachineRole cad HV1 -ErrorAction Stop } catch { 'refused with the device' }
+END
+expect_exit 0 "$orrery" script north.yaml eject.ps1
+expect_said 'refused with the ISO' && expect_said 'moved to HV1' && expect_said 'refused with the device'
+
 # What the model cannot do is a need, and never an error of the script.
 cat >needs.ps1 <<'END'
 (Get-ClusterGroup 'Cluster Group').Priority = 1000

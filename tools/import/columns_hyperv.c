@@ -41,7 +41,7 @@ const struct column_rule hyperv_vm_columns[] = {
     MAPPED("ReplicationMode", FIELD_REPLICATION, "`replica`; a VM that is a replica is left out"),
     MAPPED("Path|ConfigurationLocation", FIELD_PATH, "The volume of its disk, in a table"),
     EXPORTED("HardDrives;NetworkAdapters", "`disks` and `nics`; in a table these are guesses"),
-    EXPORTED("DVDDrives", "An image on a shared volume is one of the `cds`. An image or drive of the host, like an assigned device or a GPU partition, gives `migration: none`. In a table this is marked"),
+    EXPORTED("DVDDrives", "An image on a shared volume or on the host is one of the `cds`. An assigned device or a GPU partition gives `migration: none`. In a table this is marked"),
     CHOICE("AutomaticStartAction", "StartIfRunning", "", "Nothing=starts-with-node: false;Start=always-starts: true"),
     CHOICE("AutomaticStopAction", "Save", "stop-action", "TurnOff=turn-off;ShutDown=shut-down"),
     MARKED(TOPIC_START, "AutomaticStartDelay", "0", "it starts at once here"),

@@ -241,10 +241,15 @@ struct inventory_disk {
     struct inventory_volume *volume; /* NULL if the disk is in the host's local storage. */
 };
 
-/* What serves the images of CDs: a storage with disks of VMs, the QDevice's machine, or else a
- * machine of its own. */
+/* What serves the images of CDs: a storage with disks of VMs, the QDevice's machine, the VM's
+ * host, or else a machine of its own. */
 struct inventory_cd_server {
-    enum { INVENTORY_CD_ON_SHARE, INVENTORY_CD_ON_WITNESS, INVENTORY_CD_ON_CLIENT } kind;
+    enum {
+        INVENTORY_CD_ON_SHARE,
+        INVENTORY_CD_ON_WITNESS,
+        INVENTORY_CD_ON_HOST,
+        INVENTORY_CD_ON_CLIENT
+    } kind;
     const char *storage;            /* The name of the storage. */
     struct inventory_volume *share; /* Only on a share. */
     const char *key;                /* This and the networks are only for a client. */

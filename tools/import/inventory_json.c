@@ -416,6 +416,7 @@ static void read_devices(const struct entry *entry, struct inventory_vm *vm)
         return;
     }
 
+    bool has_local_dvd = false;
     for (uint32_t i = 0; i < dvds.count; i++) {
         const char *path = dvds.items[i];
         const char *volume = inventory_volume_in(inventory, path);
@@ -428,10 +429,15 @@ static void read_devices(const struct entry *entry, struct inventory_vm *vm)
             inventory_note_key(inventory, &vm->part, TOPIC_DEVICES, "cds",
                                "its DVD %s; every host can open that file here", path);
         } else {
-            tie_to_host(inventory, vm,
-                        arena_print(&inventory->arena, "the DVD %.200s of its host", path));
-            vm->needs_its_host = true;
+            inventory_note_key(inventory, &vm->part, TOPIC_UNMOVABLE, "cds",
+                               "the DVD %.200s of its host bars its migration and failover", path);
+            has_local_dvd = true;
         }
+    }
+    if (has_local_dvd) {
+        struct inventory_cd_server *host = arena_alloc(&inventory->arena, sizeof *host);
+        host->kind = INVENTORY_CD_ON_HOST;
+        inventory_append(inventory, &vm->cd_servers, host);
     }
     if (has_device) {
         tie_to_host(inventory, vm, "an assigned device");
@@ -441,9 +447,8 @@ static void read_devices(const struct entry *entry, struct inventory_vm *vm)
         tie_to_host(inventory, vm, "a GPU partition");
     }
     if (vm->needs_its_host) {
-        inventory_note_key(
-            inventory, &vm->part, TOPIC_UNMOVABLE, "devices-on",
-            "no other host has that file or device, so `devices-on` bars a failover");
+        inventory_note_key(inventory, &vm->part, TOPIC_UNMOVABLE, "devices-on",
+                           "no other host has that device, so `devices-on` bars a failover");
     }
 }
 

@@ -421,6 +421,8 @@ static void print_cds(FILE *out, const struct inventory_vm *vm)
             print_place(out, server->share);
         } else if (server->kind == INVENTORY_CD_ON_WITNESS) {
             fputs(vm->host->cluster->share_key, out);
+        } else if (server->kind == INVENTORY_CD_ON_HOST) {
+            fputs(vm->host->part.key, out);
         } else {
             fputs(server->key, out);
         }

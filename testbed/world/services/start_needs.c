@@ -43,7 +43,7 @@ static struct vms_cd describe_cd(struct world *world, struct scenario_part part)
 /* Returns for each node whether it has the VM's devices, or NULL if the VM needs none. */
 static const bool *list_device_hosts(struct world *world, const struct scenario_vm *vm)
 {
-    if (vm->devices_on.count == 0) {
+    if (vm->devices_on.count == 0 && !start_rules_has_local_cd(vm)) {
         return NULL;
     }
     bool *has_devices = arena_alloc(&world->arena, world->scenario->node_count * sizeof(bool));
@@ -96,8 +96,11 @@ const struct vms_needs *start_needs_of(struct world *world, const struct scenari
         disks[i] = vm->disks[i].name;
     }
     struct vms_cd *cds = arena_alloc(&world->arena, vm->cds.count * sizeof *cds);
+    uint32_t cd_count = 0;
     for (uint32_t i = 0; i < vm->cds.count; i++) {
-        cds[i] = describe_cd(world, vm->cds.items[i]);
+        if (vm->cds.items[i].kind != SCENARIO_NODE) {
+            cds[cd_count++] = describe_cd(world, vm->cds.items[i]);
+        }
     }
 
     struct vms_needs *needs = arena_alloc(&world->arena, sizeof *needs);
@@ -105,7 +108,7 @@ const struct vms_needs *start_needs_of(struct world *world, const struct scenari
         .disks = disks,
         .disk_count = vm->disk_count,
         .cds = cds,
-        .cd_count = vm->cds.count,
+        .cd_count = cd_count,
         .has_devices = list_device_hosts(world, vm),
         .has_processor = has_processor,
         .member_count = is_ha_resource ? scenario->clusters[vm->cluster].nodes.count : 0,

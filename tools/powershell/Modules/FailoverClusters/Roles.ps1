@@ -30,7 +30,7 @@ function Move-Group([Management.Automation.PSCmdlet] $Cmdlet, [ClusterGroup] $Gr
     elseif ($Group.Move) { 'it is moving already' }
     elseif ($Type -eq 'Live' -and $Group.State -eq 'Online' -and $Group.Part.Text('migration') -eq 'quick') { 'it moves only by quick migration' }
     elseif ($owners -and $owners -notcontains $targets[0].Part.Key) { "$($targets[0]) is no possible owner" }
-    elseif ($isNamed -and $Group.State -eq 'Online' -and -not $Group.IsCoreGroup -and ($hosts = $Group.Part.Texts('devices-on')) -and $hosts -notcontains $targets[0].Part.Key) {
+    elseif ($isNamed -and $Group.State -eq 'Online' -and -not $Group.IsCoreGroup -and -not [Microsoft.HyperV.PowerShell.DvdDrive]::HasDevices($targets[0].Part, $Group.Part)) {
         "$($targets[0]) lacks its devices or its local ISO image"
     }
     elseif ($targets[0] -eq $Group.OwnerNode) { if ($Type -eq 'Live') { "it is on $($targets[0]) already" } else { return $Group } }

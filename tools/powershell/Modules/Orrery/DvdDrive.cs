@@ -11,8 +11,8 @@ namespace Microsoft.HyperV.PowerShell;
 
 public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
 {
-    /// The image in a drive. `Place` is one of the VM's `cds`, and `Host` the node that has a local image.
-    sealed record Image(string Path, string Place = null, string Host = null);
+    /// The image in a drive. `Place` is one of the VM's `cds`.
+    sealed record Image(string Path, string Place);
     static readonly Dictionary<Part, SortedDictionary<int, Image>> all = [];
 
     static SortedDictionary<int, Image> ImagesOf(Part vm)
@@ -23,7 +23,7 @@ public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
     }
 
     static string FolderOf(string place) => World.Get(place)?.Kind == "volumes" ? ClusterSharedVolumeInfo.PathOf(place)
-        : place.Contains('/') ? @"\\" + place.Replace('/', '\\') : $@"\\{place}\iso";
+        : World.Get(place)?.Kind == "nodes" ? @"C:\ISO" : place.Contains('/') ? @"\\" + place.Replace('/', '\\') : $@"\\{place}\iso";
 
     static Image ImageAt(VirtualMachine vm, string path)
     {
@@ -32,7 +32,7 @@ public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
             return new(path, World.Volumes.FirstOrDefault(volume => volume.Cluster == vm.Host.Cluster && World.Same(volume.Key.Split('/')[1], onVolume.Groups[1].Value))?.Key
                 ?? throw new ClusterException($"the path '{path}' does not exist"));
         if (Regex.Match(path, @"^\\\\([^\\]+)\\([^\\]+)") is not { Success: true } onShare)
-            return new(path, Host: vm.Host.Key);
+            return new(path, vm.Host.Key);
         Part server = World.Named([.. World.Clients, .. World.Arrays], onShare.Groups[1].Value) ?? throw Needs.Add($"the file server of {path} is not in the scenario");
         return new(path, server.Kind == "clients" ? server.Key : $"{server.Key}/{onShare.Groups[2].Value}");
     }
@@ -40,10 +40,15 @@ public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
     /// Returns the drives of a VM. A VM that is tied to its node gets a note, because the scenario does not tell why it is.
     public static DvdDrive[] Of(VirtualMachine vm, bool warns = false)
     {
-        if (warns && (vm.Part.Text("migration") == "none" || (vm.Part.Texts("devices-on").Length > 0 && ImagesOf(vm.Part).Values.All(image => image?.Host == null))))
-            Needs.Assume($"{vm} cannot move freely in the scenario; if a local ISO image is the reason, no DVD drive shows it, and the script cannot eject it");
+        if (warns && (vm.Part.Text("migration") == "none" || vm.Part.Texts("devices-on").Length > 0))
+            Needs.Assume($"{vm} cannot move freely in the scenario; if a local ISO image is the reason, name its node in `cds` instead, so that a DVD drive shows it");
         return [.. ImagesOf(vm.Part).Keys.Select(slot => new DvdDrive(vm, slot))];
     }
+
+    /// Returns whether a node has the devices of a VM and its local images.
+    public static bool HasDevices(Part node, Part vm) =>
+        (vm.Texts("devices-on").Length == 0 || vm.Texts("devices-on").Contains(node.Key)) &&
+        vm.Texts("cds").All(place => place == node.Key || World.Get(place)?.Kind != "nodes");
 
     /// Returns a drive that the VM does not have until Insert is called.
     public static DvdDrive Next(VirtualMachine vm) => new(vm, Enumerable.Range(0, 64).First(slot => !ImagesOf(vm.Part).ContainsKey(slot)));
@@ -54,7 +59,6 @@ public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
         if (Replica.ActiveSite(VM.Part) != 0)
             Session.Lack(cmdlet, $"changing the DVD drives of {VM}, which has failed over to its replica, is not simulated");
         var images = new SortedDictionary<int, Image>(ImagesOf(VM.Part));
-        bool wasLocal = images.Values.Any(image => image?.Host != null);
         try
         {
             images[slot] = path == "" ? null : ImageAt(VM, path);
@@ -65,12 +69,7 @@ public sealed class DvdDrive(VirtualMachine vm, int slot) : VMObject(vm)
             return false;
         }
 
-        string[] hosts = [.. images.Values.Select(image => image?.Host).OfType<string>().Distinct()];
         var settings = new Hashtable { ["Cds"] = images.Values.Select(image => image?.Place).OfType<string>().Distinct().ToArray() };
-        if (hosts.Length > 0 && !wasLocal && VM.Part.Texts("devices-on").Length > 0)
-            Session.Lack(cmdlet, $"a local image is not simulated for {VM}, which needs other devices");
-        if (hosts.Length > 0 || wasLocal)
-            settings["DevicesOn"] = hosts;
         if (!Settings.Change(cmdlet, "VM", VM.Part, settings, path == "" ? $"ejecting the DVD of {VM}" : $"inserting a DVD into {VM}"))
             return false;
         if (removes)

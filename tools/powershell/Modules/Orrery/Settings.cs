@@ -149,7 +149,6 @@ public static class Settings
         Row("VM", "CheckpointType", WriteCheckpointType);
         Row("VM", "VSS", c => c.Set("backup-service", c.Flag));
         Row("VM", "Cds", c => c.Set("cds", c.Texts));
-        Row("VM", "DevicesOn", c => c.Set("devices-on", c.Texts));
         Row("VM", "Notes AutomaticStartDelay AutomaticCheckpointsEnabled Reserve Maximum RelativeWeight ExposeVirtualizationExtensions " +
             "CompatibilityForOlderOperatingSystemsEnabled", WithoutEffect);
 
