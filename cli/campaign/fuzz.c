@@ -17,6 +17,7 @@
 #include "search/fuzz/fuzz_output.h"
 #include "search/fuzz/plans/budget.h"
 #include "sim/basics.h"
+#include "tools/flaky/always_failing.h"
 #include "tools/flaky/shrink_pauses.h"
 
 #include <inttypes.h>
@@ -366,9 +367,33 @@ static bool have_judged_commands(struct fuzz *fuzz)
     return true;
 }
 
+/* Loads the scenario again with `always-fails` if tests fail without pauses. The cells of `vary` would
+ * need different values, and get none. Returns false after a message. */
+static bool allow_for_failing_tests(struct fuzz_arguments *a, struct arena *arena)
+{
+    struct fuzz *fuzz = &a->fuzz;
+    if (fuzz->subjects->next != NULL) {
+        return true;
+    }
+    struct trial_runner runner = fuzz->runner;
+    runner.cpu_limit = fuzz->options.cpu_limit;
+    const uint32_t count = always_failing_find(runner, &fuzz->subjects->sketch, arena,
+                                               a->set + fuzz->options.load.set_count);
+    if (count == 0) {
+        return true;
+    }
+
+    fuzz_close(fuzz);
+    *fuzz = (struct fuzz){.options = fuzz->options, .runner = fuzz->runner};
+    fuzz->options.load.set_count += count;
+    return fuzz_load(fuzz, &a->files);
+}
+
 static int parse_and_search(int argc, char **argv, bool only_pauses)
 {
-    struct fuzz_arguments a = {.set = (const char **)checked_calloc((size_t)argc, sizeof *a.set)};
+    struct arena arena = {0};
+    struct fuzz_arguments a = {.set = (const char **)checked_calloc(
+                                   (size_t)argc + TRIAL_FAILING_SUITES_MAX, sizeof *a.set)};
     a.fuzz.runner = (struct trial_runner){.signal = &stopped_by};
     a.fuzz.options = (struct fuzz_options){
         .rules = {.seed = 1,
@@ -393,7 +418,8 @@ static int parse_and_search(int argc, char **argv, bool only_pauses)
         (!a.fuzz.options.has_players || player_output_is_built())) {
         scenario_files_sort(&a.files);
         if (script_fuzz_open(&a.script, &a.fuzz.runner) && fuzz_load(&a.fuzz, &a.files) &&
-            (!only_pauses || have_judged_commands(&a.fuzz)) &&
+            (!only_pauses ||
+             (have_judged_commands(&a.fuzz) && allow_for_failing_tests(&a, &arena))) &&
             (a.resume == NULL || fuzz_results_resume(&a.results, &a.fuzz, a.resume))) {
             status = a.plan > 0 ? print_plan(&a) : search(&a);
         }
@@ -404,6 +430,7 @@ static int parse_and_search(int argc, char **argv, bool only_pauses)
     fuzz_results_close(&a.results);
     scenario_files_free(&a.files);
     free((void *)a.set);
+    arena_close(&arena);
     return status;
 }
 

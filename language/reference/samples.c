@@ -429,6 +429,7 @@ static const struct {
     {"timeline.add-disk", "disk: 2, size: null"},
     {"timeline.exec", "user: redis"},
     {"timeline.exec", "results: [{pattern: /tmp/junit.xml}], judged: true"},
+    {"timeline.exec", "always-fails: {tests: 1, status: 2}, judged: true"},
     {"timeline.exec", "repairs: true, timeout: 1min"},
     {"timeline.workload", "first: first_fill"},
     {"timeline.workload", "open: redis-cli -h db"},

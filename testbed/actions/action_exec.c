@@ -43,6 +43,32 @@ static const struct schema_map result_map = {
     .meaning = "Files in which a command reports its tests.",
 };
 
+static const struct schema_key usual_keys[] = {
+    {.name = "tests",
+     AT(usual_failures, tests),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .min = 1,
+     .max = INT32_MAX,
+     .required = true,
+     .meaning = "How many tests fail in every run."},
+    {.name = "status",
+     AT(usual_failures, status),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_COUNT,
+     .max = UINT8_MAX,
+     .required = true,
+     .meaning = "The command's exit status if no other test fails."},
+};
+
+static const struct schema_map usual_map = {
+    .name = "timeline.exec.always-fails",
+    .undrawn = UNDRAWN_GUEST,
+    .bytes = sizeof(struct usual_failures),
+    KEYS(usual_keys),
+    .meaning = "What a suite with broken tests does in every run.",
+};
+
 static const struct schema_key exec_keys[] = {
     {.name = "vm",
      AT(scenario_exec, vms),
@@ -91,12 +117,21 @@ static const struct schema_key exec_keys[] = {
      .after = "judged",
      .meaning = "The files to fetch after the command, if it has written them. Those with JUnit "
                 "XML are judged, and so is TAP in files named `*.tap`."},
+    {.name = "always-fails",
+     AT(exec_arguments, always_fails),
+     .type = SCHEMA_MAP,
+     .map = &usual_map,
+     .after = "judged",
+     .meaning =
+         "Without this key, a test that has failed explains any exit status. With it, another "
+         "status than 0 and the given one is a failure of its own, unless more tests have "
+         "failed. `orrery flaky` sets it by itself."},
 };
 
 static const struct schema_map exec_map = {
     .name = "timeline.exec",
     .undrawn = UNDRAWN_GUEST,
-    .bytes = sizeof(struct scenario_exec),
+    .bytes = sizeof(struct exec_arguments),
     KEYS(exec_keys),
     .meaning = "Runs a command in a guest, as soon as that has booted. It ends with the command, "
                "or when the VM goes off under it.",

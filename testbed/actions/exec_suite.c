@@ -173,6 +173,19 @@ static void say_claim(const struct suite *suite, const char *test, const char *c
                       agent_clean(text.bytes, text.length, message), true, failure);
 }
 
+/* Returns whether the tests that have failed explain the command's exit status (J2). */
+static bool tests_explain_status(const struct suite *suite)
+{
+    const struct exec_arguments *arguments = timeline_arguments(suite->item);
+    const struct usual_failures *usual = &arguments->always_fails;
+    const int64_t failed = (int64_t)suite_report_count(&suite->report, SUITE_FAILED);
+    if (failed == 0 || guest_signal_name(suite->command->status) != NULL) {
+        return false;
+    }
+    return usual->source == NULL || failed > usual->tests ||
+           suite->command->status == usual->status;
+}
+
 /* Records the assertions of J2. */
 static void judge_command(const struct suite *suite)
 {
@@ -190,8 +203,7 @@ static void judge_command(const struct suite *suite)
 
     if (command->status == 0) {
         say_claim(suite, NULL, TEST_STATUS_CLAIM, NULL);
-    } else if (suite_report_count(&suite->report, SUITE_FAILED) == 0 ||
-               guest_signal_name(command->status) != NULL) {
+    } else if (!tests_explain_status(suite)) {
         const char *reason = problem != NULL ? problem : last_line;
         report_add(&details, "status %" PRIu32 "%s%s", command->status,
                    reason[0] != '\0' ? ": " : "", reason);

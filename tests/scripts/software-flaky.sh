@@ -36,6 +36,12 @@ gcc -O1 -static -pthread -DFIXED -o counts "$source"
 flaky 0 --runs 30 -- ./counts
 flaky 1 --build false -- ./counts
 
+# Nor does it hide a flaky test that shows only in the exit status.
+flaky 5 --runs 100 --fail-fast --neighbours 0 -- sh -c 'echo not ok 1 broken; (echo hi >/tmp/x) & sleep 0.05; test -s /tmp/x'
+expect_said 'has 1 failed test and exits with status 0'
+expect_said "'broken passes' was false"
+expect_said "'tests exits with status 0' was false"
+
 # Several pauses add up to miss this deadline, in simulated time. The finding joins them.
 # shellcheck disable=SC2016 # the guest expands it
 flaky 5 --runs 100 --fail-fast --neighbours 0 -- sh -c 'start=$(date +%s%N); ls /; [ $(($(date +%s%N) - start)) -lt 990000000 ]'

@@ -35,6 +35,16 @@ judge 0 'exit 3' --set timeline.tests.exec.judged=false
 judge 0 'echo 1..1; echo ok 1 reads'
 judge 5 'echo 1..2; echo ok 1 reads; echo not ok 2 writes' && expect_said "'writes passes' was false"
 judge 5 'echo 1..2; echo ok 1 reads' && expect_said 'tests planned: 2, reported: 1'
+# A test that always fails explains only the usual status.
+usual=(--set 'timeline.tests.exec.always-fails={tests: 1, status: 1}')
+for command in 'echo not ok 1 a; exit 2' 'echo ok 1 a; exit 1'; do
+    judge 5 "$command" "${usual[@]}"
+    grep -q 'FAILED  *tests exits with status 0' out || fail "the tests explain the status of: $command"
+done
+for command in 'echo not ok 1 a; exit 1' 'echo not ok 1 a; echo not ok 2 b; exit 2'; do
+    judge 5 "$command" "${usual[@]}"
+    ! grep -q 'FAILED  *tests exits with status 0' out || fail "the tests do not explain the status of: $command"
+done
 judge 4 'echo 1..0' && expect_said 'it ran no test'
 judge 4 "echo 'ok 1 # SKIP'" && expect_said 'it skipped all its tests'
 

@@ -33,6 +33,13 @@
 
 #include <signal.h>
 
+#define TRIAL_FAILING_SUITES_MAX 8U
+
+/* A judged command that has exited, and in which tests have failed. */
+struct failing_suite {
+    uint32_t item, tests, status;
+};
+
 struct trial_verdict {
     int status; /* enum command_status */
     uint32_t signal_count;
@@ -68,6 +75,8 @@ struct trial_verdict {
     uint32_t skip_reasons;           /* A bit set of the skip reasons that the oracles used. */
     struct server_takeover takeover; /* Set only by a draft with `watches_takeover`. */
     struct servers_window window; /* Set only by a run without faults whose guests boot images. */
+    struct failing_suite failing_suites[TRIAL_FAILING_SUITES_MAX]; /* Likewise. */
+    uint32_t failing_suite_count;
 };
 
 /* The result of one variant. The pointers are borrowed, and `signals`, `sightings` and `points` point to

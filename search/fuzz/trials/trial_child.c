@@ -355,6 +355,18 @@ static void write_profile(const struct variant *variant, FILE *out)
     fputc(0, out);
 }
 
+static void list_failing_suites(const struct run_result *result, struct trial_verdict *verdict)
+{
+    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+        const struct judge_command *command = judge_command(result->judge, i);
+        if (command != NULL && command->has_suite && command->has_exited &&
+            command->suite.failed > 0 && verdict->failing_suite_count < TRIAL_FAILING_SUITES_MAX) {
+            verdict->failing_suites[verdict->failing_suite_count++] = (struct failing_suite){
+                i, (uint32_t)command->suite.failed, (uint32_t)command->exit.status};
+        }
+    }
+}
+
 /* Writes the `extra` part of the run summary, in the layout described at the top of this file. */
 static void write_verdict(const struct run_result *result, void *context, FILE *out)
 {
@@ -384,6 +396,7 @@ static void write_verdict(const struct run_result *result, void *context, FILE *
         verdict.window.leaders =
             leader_watch_leaders(variant->leader_watch, result, verdict.window.begin);
         walk_survey(&verdict.window, result, variant->leader_watch, variant->agents);
+        list_failing_suites(result, &verdict);
     } else if (variant->draft != NULL) {
         verdict.takeover = leader_watch_takeover(variant->leader_watch, result,
                                                  &child->batch->plans->rules->servers.leaders,
