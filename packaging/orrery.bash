@@ -61,7 +61,7 @@ _orrery() {
             --neighbours --script --may-fail --on --start --limit --reboot-time --verbose --help'
         ;;
     flaky)
-        options='--debian --oci --build --results --exclude --timeout --randomize-addresses --cpu-time --runs --fail-fast --seed --jobs
+        options='--debian --oci --build --results --exclude --timeout --randomize-addresses --no-tap --cpu-time --runs --fail-fast --seed --jobs
             --cpu-limit --set --artifacts --neighbours --junit --json --help'
         ;;
     merge) options='--junit --json --html --baseline --write-baseline --strict --verbose --help' ;;

@@ -42,6 +42,7 @@ enum {
     OPTION_EXCLUDE,
     OPTION_TIMEOUT,
     OPTION_RANDOMIZE,
+    OPTION_NO_TAP,
     /* These are passed on to the search. */
     OPTION_CPU_TIME,
     OPTION_RUNS,
@@ -68,6 +69,7 @@ static const struct argp_option options[] = {
      "it hangs if it needs more simulated time, without the pauses; default: 10min", 0},
     {"randomize-addresses", OPTION_RANDOMIZE, NULL, 0, "give its programs random addresses (ASLR)",
      0},
+    {"no-tap", OPTION_NO_TAP, NULL, 0, "do not read its output as TAP", 0},
     {NULL, 0, NULL, 0, "Search, as for orrery fuzz:", 2},
     {"cpu-time", OPTION_CPU_TIME, "T", 0,
      "search for this much CPU time; shrinking takes extra time; default: " DEFAULT_CPU_TIME, 0},
@@ -135,6 +137,8 @@ static void parse_project_option(int key, char *arg, struct argp_state *state)
         a->project.timeout_ns = command_line_time(state, "timeout", arg);
     } else if (key == OPTION_RANDOMIZE) {
         a->project.randomizes_addresses = true;
+    } else if (key == OPTION_NO_TAP) {
+        a->project.ignores_tap = true;
     } else {
         append(&a->arena, key == OPTION_RESULTS ? &a->results : &a->exclusions, arg);
     }

@@ -430,6 +430,7 @@ static const struct {
     {"timeline.exec", "user: redis"},
     {"timeline.exec", "results: [{pattern: /tmp/junit.xml}], judged: true"},
     {"timeline.exec", "always-fails: {tests: 1, status: 2}, judged: true"},
+    {"timeline.exec", "tap: false, judged: true"},
     {"timeline.exec", "repairs: true, timeout: 1min"},
     {"timeline.workload", "first: first_fill"},
     {"timeline.workload", "open: redis-cli -h db"},

@@ -3,6 +3,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/servers/judge_templates.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "report/servers/report_services.h"
 #include "report/summary/name_list.h"
@@ -101,6 +102,7 @@ const char *report_template_failure(const struct judge *judge, const char *messa
          each = each->next) {
         if (each->has_failed && strstr(message, each->message) != NULL &&
             (strstr(each->message, TEST_STATUS_CLAIM) != NULL ||
+             strstr(each->message, SCENARIO_REPORTS_CLAIM) != NULL ||
              strcmp(each->message, TEST_RUNS_CLAIM) == 0)) {
             return each->details;
         }

@@ -117,6 +117,13 @@ static const struct schema_key exec_keys[] = {
      .after = "judged",
      .meaning = "The files to fetch after the command, if it has written them. Those with JUnit "
                 "XML are judged, and so is TAP in files named `*.tap`."},
+    {.name = "tap",
+     AT(exec_arguments, reads_tap),
+     .type = SCHEMA_FLAG,
+     .default_text = "true",
+     .after = "judged",
+     .meaning = "Whether lines of its output such as `1..5` and `not ok` are read as TAP. Its "
+                "`results` are judged either way."},
     {.name = "always-fails",
      AT(exec_arguments, always_fails),
      .type = SCHEMA_MAP,

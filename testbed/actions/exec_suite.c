@@ -117,15 +117,30 @@ static bool read_files(struct suite *suite, const struct agent_job *fetch)
     return true;
 }
 
-/* Fills the report from the output and the files, and sets `doubt`. */
-static void read_suite(struct suite *suite, const struct agent_job *fetch)
+/* Reads the TAP in a command's output. Without any test, nothing tells a suite that has died after its
+ * plan from a program that prints such a line, so the problem then says how to turn the reading off. */
+static void read_output(struct suite_report *report, const struct agent_job *command)
 {
-    const struct scenario_exec *exec = timeline_arguments(suite->item);
-    const struct agent_job *command = suite->command;
-    struct suite_report *report = &suite->report;
     suite_report_read_tap(report, command->output, command->output_length);
     if (command->is_cut) {
         report->problem = NULL;
+    } else if (report->problem != NULL && report->count == 0) {
+        report->problem = arena_print(&report->arena,
+                                      "%s (the output was read as TAP; `tap: false`, or --no-tap "
+                                      "of `orrery flaky`, turns that off)",
+                                      report->problem);
+    }
+}
+
+/* Fills the report from the output and the files, and sets `doubt`. */
+static void read_suite(struct suite *suite, const struct agent_job *fetch)
+{
+    const struct exec_arguments *arguments = timeline_arguments(suite->item);
+    const struct scenario_exec *exec = &arguments->exec;
+    const struct agent_job *command = suite->command;
+    struct suite_report *report = &suite->report;
+    if (arguments->reads_tap) {
+        read_output(report, command);
     }
     const bool has_whole_files = read_files(suite, fetch);
     suite_report_finish(report);

@@ -25,6 +25,7 @@ struct usual_failures {
 struct exec_arguments {
     struct scenario_exec exec;
     struct usual_failures always_fails;
+    bool reads_tap; /* The output may have TAP. */
 };
 
 /* Prepares a job that has not been queued, so that it first notes which result files exist (J3). */

@@ -26,6 +26,8 @@ for _ in 1 2; do
 done
 [[ $(<../mine) == mine && $(<out/flaky.yaml) == *"make 'a b'"* ]] || fail 'a file was replaced'
 
+expect_exit 2 "$orrery" flaky --oci ../empty.tar --artifacts out --no-tap -- true && expect_said 'tap: false'
+
 # Permissions do not bind root, so it runs these commands as another user of a namespace.
 user=()
 ((EUID != 0)) || user=(unshare --user --map-user=1000)

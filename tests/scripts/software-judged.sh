@@ -35,6 +35,11 @@ judge 0 'exit 3' --set timeline.tests.exec.judged=false
 judge 0 'echo 1..1; echo ok 1 reads'
 judge 5 'echo 1..2; echo ok 1 reads; echo not ok 2 writes' && expect_said "'writes passes' was false"
 judge 5 'echo 1..2; echo ok 1 reads' && expect_said 'tests planned: 2, reported: 1'
+# A plan without tests fails, but may be no TAP at all.
+judge 5 'echo 1..5' && expect_said 'tests planned: 5, reported: 0'
+expect_exit 5 "$orrery" flaky it.yaml --runs 1 --set 'timeline.tests.exec.run=echo 1..5' && expect_said 'was read as TAP'
+judge 0 'echo 1..5; echo not ok' --set timeline.tests.exec.tap=false
+judge 5 'echo 1..5; false' --set timeline.tests.exec.tap=false
 # A test that always fails explains only the usual status.
 usual=(--set 'timeline.tests.exec.always-fails={tests: 1, status: 1}')
 for command in 'echo not ok 1 a; exit 2' 'echo ok 1 a; exit 1'; do

@@ -232,6 +232,9 @@ static void print_timeline(const struct writer *writer, FILE *out)
     fprintf(out, "    exec: {vm: box, run: %s, judged: true, timeout: %s",
             statement_quote(arena, command),
             quantity_print(QUANTITY_TIME, request->timeout_ns, timeout));
+    if (request->ignores_tap) {
+        fputs(", tap: false", out);
+    }
     if (request->results[0] != NULL) {
         fputs(", results: ", out);
         print_list(arena, out, GUEST_FOLDER "/", request->results);

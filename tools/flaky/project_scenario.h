@@ -19,6 +19,7 @@ struct project_request {
     const char *const *outputs; /* Paths of other files that the search writes. */
     sim_time timeout_ns;
     bool randomizes_addresses;
+    bool ignores_tap; /* The output of the command is not read as TAP. */
 };
 
 struct project_scenario {
