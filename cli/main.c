@@ -101,17 +101,16 @@ static void print_help(FILE *out)
         fprintf(out, "  %-8s %s\n", commands[i].name, commands[i].meaning);
     }
 
-    fputs(
-        "\n"
-        "A scenario is a YAML file that describes the cluster, a timeline and the\n"
-        "expected results:\n"
-        "  orrery run scenarios/live-migration.yaml\n\n"
-        "'orrery COMMAND --help' explains a command, and 'orrery docs KEY' a key of scenarios.\n"
-        "'orrery --version' prints the version.\n\n"
-        "Exit status: 0 passed, 1 an expectation failed, 2 wrong input or usage, 3 a\n"
-        "defect of Orrery, 4 unknown, 5 an oracle failed, 130 or 143 stopped by a\n"
-        "signal.\n",
-        out);
+    fputs("\n"
+          "A scenario is a YAML file that describes the cluster, a timeline and the\n"
+          "expected results:\n"
+          "  orrery run scenarios/live-migration.yaml\n\n"
+          "'orrery COMMAND --help' explains a command, and 'orrery docs KEY' a key of scenarios.\n"
+          "'orrery --version' prints the version.\n\n"
+          "Exit status: 0 passed, 1 an expectation failed, 2 wrong input or usage, 3 a\n"
+          "defect of Orrery, 4 unknown, 5 an oracle failed, 130 or 143 stopped by a\n"
+          "signal.\n",
+          out);
 }
 
 static int unknown_command(const char *name)
