@@ -4,6 +4,7 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/servers/crash_signs.h"
 #include "checks/judge/servers/judge_servers.h"
+#include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 

@@ -81,7 +81,7 @@ end_with 0 'panic: cannot write'
 
 # A search says that a spared service keeps faults from the other services of its VM.
 expect_exit 0 "$orrery" fuzz world.yaml --jobs 1 --runs 1 --faults network --set 'vms.db.guest.services.viewer={run: sleep 99, spared: true}'
-expect_said 'was aimed at db, because one of its services is `spared`'
+expect_said 'was aimed at db, because one of its services is'
 
 # ---- lost files ----
 

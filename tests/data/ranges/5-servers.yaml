@@ -18,6 +18,7 @@ timeline:
   - {at: 200ms, burst: {workload: t, commands: [{after: 1ms, run: anytime_a}]}}
   - {when: db.ready, exec: {vm: db, run: print 42}, as: e}
   - {when: e.end, exec: {vm: db, run: print 1, timeout: 1s, repairs: true}}
+  - {when: e.end, exec: {vm: db, run: print 1, judged: true, tap: true, always-fails: {tests: 1, status: 2}}}
   - {at: 300ms, fault: {machine: db, stutter: 5ms, for: 100ms}}
   - {at: 300ms, fault: {machine: db, preempt: 5ms, for: 100ms}}
   - {at: 400ms, fault: {machine: db, preempt: 5ms, for: 100ms, pauses: [{thread: 2, site: 7, nth: 2, steps: 100, for: 1ms}]}}
