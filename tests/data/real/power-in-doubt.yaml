@@ -8,6 +8,7 @@ vms:
   db: {cluster: c, node: n2, memory: 256KiB}
 timeline:
   - {at: 2s, fault: {machine: [n1, n3], freeze: true, for: 1s}}
-  - {at: 2200ms, power: {machine: db, do: power-off}}
+  - {at: 2200ms, power: {machine: db, do: power-off}, as: order}
   - {at: 2600ms, fault: {machine: n2, crash: true}}
-end: {at: 3500ms}
+end: {when: order.end, at-most: 2min}
+expect: [order.outcome == succeeded]
