@@ -1,5 +1,6 @@
 #include "language/word_advice.h"
 
+#include "language/hosts/versions.h"
 #include "language/other_words.h"
 
 #include <ctype.h>
@@ -216,6 +217,17 @@ static struct key_advice advise_other_level(struct arena *arena, const struct sc
                                inner.top};
 }
 
+/* Returns the row of the setting that has this name in Windows, or NULL. */
+static const struct version_row *find_windows_setting(const char *word)
+{
+    for (const struct version_row *row = version_rows; row->key != NULL; row++) {
+        if (row->property != NULL && strcasecmp(row->property, word) == 0) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
 struct key_advice word_advice_for_key(struct arena *arena, const struct schema_map *map,
                                       const char *word)
 {
@@ -249,6 +261,12 @@ struct key_advice word_advice_for_key(struct arena *arena, const struct schema_m
     if (advice.text != NULL) {
         return advice;
     }
+    const struct version_row *setting = find_windows_setting(word);
+    if (setting != NULL) {
+        advice.text = arena_print(arena, "that setting of Windows is '%s' in '%s'", setting->key,
+                                  setting->part);
+        return advice;
+    }
     if (are_few(&described) && schema_key_count(map) > LIST_WORDS_MAX) {
         advice.text = arena_print(arena, "%s 'orrery docs %s' lists all keys",
                                   question(arena, &described), topic_of(arena, map));
@@ -259,6 +277,15 @@ struct key_advice word_advice_for_key(struct arena *arena, const struct schema_m
 }
 
 /* ---- properties ---- */
+
+/* Returns whether the word is the name without its middle, as `io.p50` is `io.latency.p50`. */
+static bool lacks_middle_of(const char *word, const char *name)
+{
+    const char *dot = strchr(word, '.');
+    const char *last_dot = strrchr(name, '.');
+    return dot != NULL && last_dot != NULL && strcmp(dot, last_dot) == 0 &&
+           strncmp(word, name, (size_t)(dot - word) + 1) == 0;
+}
 
 /* Returns whether the word is the start or the end of a name with dots or hyphens, as `rtt` is of
  * `rtt.max`, and `saved` of `bytes-saved`. */
@@ -292,7 +319,7 @@ const char *word_advice_for_property(struct arena *arena, uint64_t class_bit, co
         if (other_words_mean_property(word, row)) {
             add_word(&usual, row->name);
         }
-        if (is_piece_of(word, row->name)) {
+        if (is_piece_of(word, row->name) || lacks_middle_of(word, row->name)) {
             add_word(&pieces, row->name);
         }
         if (describes(row->meaning, word)) {

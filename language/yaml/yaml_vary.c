@@ -31,6 +31,7 @@ struct taking {
     bool judging;
     bool is_row; /* Values of cells in step are read, which may repeat. */
     bool ranges; /* `vary` is done, and `ranges` is or was read */
+    bool has_refused_name; /* A name had an error, so its uses get no second one. */
 };
 
 static const char *key_of(const struct taking *taking)
@@ -97,6 +98,7 @@ static struct yaml_vary_name *add_name(struct taking *taking, const struct yaml_
     char quoted[DIAGNOSTICS_QUOTE_BYTES];
     diagnostics_quote(node->key, quoted);
     if (node->key_refused) {
+        taking->has_refused_name = true;
         return NULL;
     }
     size_t length = yaml_piece_name_length(node->key);
@@ -326,7 +328,7 @@ static bool check_text(struct taking *taking, const char *text, struct source_pl
         if (piece == YAML_PIECE_BROKEN) {
             diagnostics_error(taking->diagnostics, place,
                               "'${' without a name and '}' behind it ('$$' is a dollar)");
-        } else if (piece == YAML_PIECE_NAME && name == NULL) {
+        } else if (piece == YAML_PIECE_NAME && name == NULL && !taking->has_refused_name) {
             report_unvaried(taking, start, length, place);
         }
         if (name != NULL) {
