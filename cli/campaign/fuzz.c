@@ -139,6 +139,7 @@ static uint64_t parse_count(struct argp_state *state, const char *option, const 
 static uint32_t parse_family(struct argp_state *state, const char *word)
 {
     char hint[DIAGNOSTICS_QUOTE_BYTES];
+    struct report_text families = {0};
     struct nearest_word nearest;
     nearest_word_init(&nearest, word);
     for (uint32_t i = 0; i < FAMILIES; i++) {
@@ -146,13 +147,15 @@ static uint32_t parse_family(struct argp_state *state, const char *word)
             return 1U << i;
         }
         nearest_word_offer(&nearest, catalog_family_names[i]);
+        report_add(&families, "%s%s", i == 0 ? "; the families are " : ", ",
+                   catalog_family_names[i]);
     }
     if (strcmp(word, "default") == 0) {
         return FAMILIES_DEFAULT;
     }
     if (strcmp(word, "all") != 0) {
         argp_error(state, "--faults: there is no family '%s'%s", word,
-                   nearest_word_hint(&nearest, hint));
+                   nearest.best != NULL ? nearest_word_hint(&nearest, hint) : families.bytes);
     }
     return FAMILIES_ALL;
 }

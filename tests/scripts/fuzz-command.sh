@@ -137,6 +137,7 @@ done <<'CASES'
 2|move.yaml typo.yaml --for 1h|typo.yaml:2:1
 2|missing.yaml|missing.yaml
 2|move.yaml --faults netwrok|did you mean
+2|move.yaml --faults storage|the families are
 2|move.yaml --runs 0|must be at least 1
 2|move.yaml --max-faults 65|must be at most 64
 2|move.yaml --shard 3/2|there is no 3
