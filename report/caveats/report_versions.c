@@ -138,6 +138,12 @@ static void explain_detection(struct decisions *all, const struct outage *outage
         return;
     }
 
+    /* No setting of the detection shortens the downtime of a VM that has found no node. */
+    if (outage->ended == SIM_NEVER && outage->part_ended[OUTAGE_FENCING] != 0 &&
+        outage->part_ended[OUTAGE_PLACEMENT] == 0) {
+        return;
+    }
+
     if (period > 0 && waited >= cluster->node_isolation_ns && length >= period && !has_own_period) {
         decided(all, "isolation", index, "%s of %s's downtime is", report_time(period, figure),
                 name);

@@ -61,6 +61,20 @@ denies '`isolation`'
 expect_exit 0 "$orrery" run clinic.yaml --set end.at=6min --set 'timeline=[{at: 10s, fault: {machine: hv1, crash: true, for: 5min}}]'
 says '4 min of db'\''s downtime is `isolation`'
 
+# It blames no default of the detection for the downtime of a VM that no node has room for.
+cat >no-room.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {hv1: {memory: 8GiB, nics: [lan]}, hv2..hv3: {memory: 2GiB, nics: [lan]}}
+clusters: {prod: {nodes: hv*}}
+vms: {db: {cluster: prod, node: hv1, memory: 4GiB}}
+timeline: [{at: 10s, fault: {machine: hv1, crash: true}}]
+end: {at: 1min}
+END
+expect_exit 0 "$orrery" run no-room.yaml
+denies '`heartbeat.threshold`'
+expect_exit 0 "$orrery" run no-room.yaml --set vms.db.memory=1GiB
+says '`heartbeat.threshold`'
+
 # A patch moves coordinators in order, and names a VM that it does not bring back.
 cat >patch.yaml <<'END'
 extends: clinic.yaml
