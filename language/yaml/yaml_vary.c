@@ -29,8 +29,8 @@ struct taking {
     struct yaml_vary *vary;
     const struct yaml_node *expect; /* what expectations alone use is told apart */
     bool judging;
-    bool is_row; /* Values of cells in step are read, which may repeat. */
-    bool ranges; /* `vary` is done, and `ranges` is or was read */
+    bool is_row;           /* Values of cells in step are read, which may repeat. */
+    bool ranges;           /* `vary` is done, and `ranges` is or was read */
     bool has_refused_name; /* A name had an error, so its uses get no second one. */
 };
 
