@@ -1,5 +1,6 @@
 #include "base/shell_word.h"
 
+#include "base/arena.h"
 #include "base/utf8.h"
 #include "sim/assert.h"
 
@@ -80,4 +81,45 @@ const char *shell_word(const char *word, char out[SHELL_WORD_BYTES])
 const char *shell_word_of_path(const char *path, char out[SHELL_WORD_BYTES])
 {
     return text_of(shell_word_put_path, path, out);
+}
+
+/* ---- PowerShell ---- */
+
+/* Returns the length of the single quote at which the text begins, or 0. PowerShell also ends a string
+ * at the typographic marks U+2018 to U+201B. */
+static size_t quote_length(const char *text)
+{
+    if (text[0] == '\'') {
+        return 1;
+    }
+    const bool is_typographic = strncmp(text, "\xE2\x80", 2) == 0 &&
+                                (unsigned char)text[2] >= 0x98 && (unsigned char)text[2] <= 0x9B;
+    return is_typographic ? 3 : 0;
+}
+
+/* Writes each quote twice, and a backtick before each of the characters `escaped`. */
+static const char *powershell_string(struct arena *arena, const char *text, const char *escaped)
+{
+    char *word = arena_alloc(arena, (2 * strlen(text)) + sizeof "''");
+    char *end = word;
+    *end++ = '\'';
+    for (; *text != '\0'; text++) {
+        end = mempcpy(end, text, quote_length(text));
+        if (strchr(escaped, *text) != NULL) {
+            *end++ = '`';
+        }
+        *end++ = *text;
+    }
+    *end = '\'';
+    return word;
+}
+
+const char *shell_word_powershell(struct arena *arena, const char *text)
+{
+    return powershell_string(arena, text, "");
+}
+
+const char *shell_word_powershell_exact(struct arena *arena, const char *name)
+{
+    return powershell_string(arena, name, "*?[]`");
 }

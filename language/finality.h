@@ -29,6 +29,7 @@
     ROW(OPEN_VACANT, "while there is no holder or coordinator") \
     ROW(OPEN_OVERDUE, "while a cycle is overdue") \
     ROW(OPEN_RESYNCING, "during a comparison") \
+    ROW(OPEN_SPLIT, "while the VM runs at two sites") \
     ROW(OPEN_MERGING, "during a merge") \
     ROW(OPEN_UNREPAIRED, "while the mirror lacks a copy") \
     ROW(OPEN_LACKING_PAGES, "while a post-copy lacks pages, unless the file expects its failure") \

@@ -39,6 +39,11 @@ struct scenario_part scenario_find(const struct scenario *scenario, const char *
     return entry == NULL ? (struct scenario_part){SCENARIO_NO_PART, SIM_NONE} : entry->part;
 }
 
+bool scenario_vm_is_locked(const struct scenario_vm *vm)
+{
+    return vm->lock != NULL && strcmp(vm->lock, "none") != 0;
+}
+
 uint32_t scenario_next_listed(const struct scenario *scenario, uint32_t item)
 {
     item++;
@@ -47,6 +52,9 @@ uint32_t scenario_next_listed(const struct scenario *scenario, uint32_t item)
     }
     while (item < scenario->item_count && scenario->timeline[item].of_checkup) {
         item += timeline_step_count(scenario);
+    }
+    while (item < scenario->item_count && scenario->timeline[item].of_plan) {
+        item++;
     }
     return item;
 }
@@ -397,7 +405,7 @@ void scenario_check(const struct scenario *scenario)
         SIM_ASSERT(item->trigger != SCENARIO_AT || item->at_ns >= 0);
         SIM_ASSERT(!item->of_drain || i == scenario->timeline[item->drain].action.drain.first_move +
                                                item->action.migrate.vm);
-        SIM_ASSERT((item->of_drain || item->of_checkup) ==
+        SIM_ASSERT((item->of_drain || item->of_checkup || item->of_plan) ==
                    (item->trigger == SCENARIO_TRIGGER_UNSET));
         SIM_ASSERT(!scenario_action_moves_many(item->kind) || item->action.drain.to.count > 0);
     }

@@ -81,6 +81,7 @@ struct scenario {
     const char *name;
     const char *window_start; /* a time of day (base/clock_time.h), or NULL */
     const char *window_date;  /* a date (base/calendar.h), or NULL */
+    const char *exported;     /* When the real system was read (state.h), or NULL. */
     int64_t time_of_day_ns;   /* as written; read it with time_of_day.h */
     sim_time start_time_ns;   /* Derived: the time of day at which the run starts. */
     const char *organisation; /* may be NULL */
@@ -144,6 +145,8 @@ struct scenario {
     uint32_t first_lent;      /* the first item that it was lent; of a lender, that it has lent */
     struct scenario_item *written; /* the timeline as the file has it */
     uint32_t written_count;
+    /* So many items at the start of `written` and of `timeline` have `of_state` set. */
+    uint32_t state_item_count;
     struct scenario_sweep sweep;
     struct scenario_policy policy;
     struct scenario_thresholds thresholds;

@@ -47,6 +47,13 @@ enum schema_type {
 /* Which values of a size are rounded down to whole pages. The rules refuse what is left over. */
 enum schema_rounding { SCHEMA_EXACT, SCHEMA_ROUND_FRACTIONS, SCHEMA_ROUND_ALL };
 
+/* What a time such as '22:00' means as the value of a key (language/time_of_day.h). */
+enum schema_clock {
+    SCHEMA_NO_CLOCK,    /* It is refused, because the key is a duration. */
+    SCHEMA_TIME_OF_DAY, /* The time since midnight. */
+    SCHEMA_INSTANT,     /* The time from the start of the run until its clock first shows that. */
+};
+
 struct schema_choice {
     const char *word; /* NULL ends the list */
     int value;
@@ -71,6 +78,7 @@ struct schema_key {
     enum quantity_kind unit;
     int64_t min, max; /* of a quantity, both inclusive; both 0: 0 or more (any for drift) */
     enum schema_rounding rounding;
+    enum schema_clock clock;
     size_t offset;
     size_t count_offset;
     const char *default_text; /* NULL: none */

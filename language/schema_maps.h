@@ -14,6 +14,7 @@
  *     schema_clusters.c   failover clusters and their shared volumes
  *     schema_ha.c         the HA manager of Proxmox VE
  *     schema_replica.c    replicas of VMs
+ *     schema_state.c      the state in which parts begin
  *     schema_timeline.c   items; what each action takes is in testbed/actions/
  *     schema_faults.c     faults
  *     schema_policy.c     policies of migrations, compression
@@ -41,6 +42,7 @@
 #define UNDRAWN_SERVERS "It concerns guests with an image, for which the search has its own faults."
 #define UNDRAWN_TRAFFIC "It is traffic of clients, which node software does not see."
 #define UNDRAWN_WIRE    "Node software sees only the delay and loss that follow, which faults draw."
+#define UNDRAWN_STATE   "It is a state of a real system, which faults and orders draw too."
 
 #define LABEL(type_name)                                                                           \
     {                                                                                              \
@@ -67,6 +69,8 @@
     (PART(SCENARIO_DISK) | PART(SCENARIO_LUN) | PART(SCENARIO_VOLUME) | PART(SCENARIO_SHARE))
 #define ANY_POWERED (ANY_MACHINE | PART(SCENARIO_SAN) | PART(SCENARIO_CONTROLLER))
 #define YEAR        (8760 * HOURS) /* longer than any run, and far from the end of sim_time */
+
+#define STATE_AGE_MAX (30 * YEAR)
 
 /* The maps that the folder `servers` defines, besides those of its actions. */
 #define SERVER_MAPS(ROW) \
@@ -105,6 +109,11 @@ extern const struct schema_choice transport_choices[];         /* schema_machine
 extern const struct schema_map schema_policy, schema_compress; /* schema_policy.c */
 
 extern const struct schema_map schema_dirty, schema_writer_phase; /* schema_workload.c */
+
+/* schema_state.c */
+extern const struct schema_map schema_down_link, schema_store, schema_space, schema_old_snapshot;
+extern const struct schema_choice schema_node_states[], schema_healths[], schema_redirections[],
+    schema_replica_states[];
 
 /* The words of the key `procedure`, which clusters, drains and patches have. */
 extern const struct schema_choice schema_procedures[];

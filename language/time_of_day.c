@@ -5,7 +5,10 @@
 #include "language/loader.h"
 #include "language/timeline/action.h"
 #include "language/timeline/scenario_timeline.h"
+#include "language/yaml/yaml_tree.h"
 #include "sim/basics.h"
+
+#include <string.h>
 
 static sim_time within_day(sim_time time)
 {
@@ -14,17 +17,54 @@ static sim_time within_day(sim_time time)
 
 static bool is_given_as_time(const struct scenario *scenario)
 {
-    return time_of_day_is_shared(scenario) && scenario->time_of_day_ns != TIME_OF_DAY_OF_WINDOW;
+    return scenario->time_of_day_ns != QUANTITY_ABSENT &&
+           scenario->time_of_day_ns != TIME_OF_DAY_OF_WINDOW;
 }
 
-bool time_of_day_is_shared(const struct scenario *scenario)
+bool time_of_day_is_set(const struct scenario *scenario)
 {
-    return scenario->time_of_day_ns != QUANTITY_ABSENT;
+    return is_given_as_time(scenario) || scenario->window_start != NULL;
 }
 
-sim_time time_of_day_of_hosts(const struct scenario *scenario)
+sim_time time_of_day_first_instant(const struct scenario *scenario, sim_time clock_ns)
 {
-    return time_of_day_is_shared(scenario) ? scenario->start_time_ns : 0;
+    return within_day(clock_ns - scenario->start_time_ns);
+}
+
+void time_of_day_pin(struct arena *arena, struct yaml_node *root, const struct scenario *scenario)
+{
+    if (scenario->window_start == NULL) {
+        return;
+    }
+
+    char text[QUANTITY_TEXT_BYTES];
+    struct yaml_node *value = arena_alloc(arena, sizeof *value);
+    *value = (struct yaml_node){
+        .kind = YAML_NODE_SCALAR,
+        .text =
+            arena_print(arena, "%s", quantity_print(QUANTITY_TIME, scenario->start_time_ns, text))};
+    value->length = (uint32_t)strlen(value->text);
+    yaml_tree_put(root, "time-of-day", (struct source_place){0}, value);
+}
+
+static bool has_time_of_day(const struct scenario_item *item)
+{
+    const struct yaml_node *at = yaml_tree_get(item->source, "at");
+    return at != NULL && at->kind == YAML_NODE_SCALAR && clock_time_parse(at->text) >= 0;
+}
+
+/* Returns the `at` of the first patch, drain or shutdown, or 0 if the run starts with its window. */
+static sim_time first_maintenance(const struct scenario *scenario)
+{
+    sim_time first = SIM_NEVER;
+    for (uint32_t i = 0; i < scenario->written_count; i++) {
+        const struct scenario_item *item = &scenario->written[i];
+        if (item->trigger == SCENARIO_AT &&
+            action_has(item, ACTION_PAUSES_NODE | ACTION_SHUTS_DOWN)) {
+            first = min_i64(first, has_time_of_day(item) ? 0 : max_i64(item->at_ns, 0));
+        }
+    }
+    return first != SIM_NEVER ? first : 0;
 }
 
 sim_time time_of_day_window_begin(const struct scenario *scenario)
@@ -32,19 +72,9 @@ sim_time time_of_day_window_begin(const struct scenario *scenario)
     if (scenario->window_start == NULL) {
         return 0;
     }
-    if (is_given_as_time(scenario)) {
-        return within_day(clock_time_parse(scenario->window_start) - scenario->time_of_day_ns);
-    }
-
-    sim_time first = SIM_NEVER;
-    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        if (item->trigger == SCENARIO_AT &&
-            action_has(item, ACTION_PAUSES_NODE | ACTION_SHUTS_DOWN)) {
-            first = min_i64(first, item->at_ns);
-        }
-    }
-    return first != SIM_NEVER ? first : 0;
+    return is_given_as_time(scenario)
+               ? within_day(clock_time_parse(scenario->window_start) - scenario->time_of_day_ns)
+               : first_maintenance(scenario);
 }
 
 int64_t time_of_day_first_day(const struct scenario *scenario)
@@ -70,7 +100,7 @@ void time_of_day_decide(struct scenario *scenario, struct diagnostics *diagnosti
                           "'window-date' needs a year, a month and a day, as in '2027-03-09'");
     }
 
-    scenario->start_time_ns = within_day(
-        is_given_as_time(scenario) ? scenario->time_of_day_ns
-                                   : window_start - max_i64(time_of_day_window_begin(scenario), 0));
+    scenario->start_time_ns =
+        within_day(is_given_as_time(scenario) ? scenario->time_of_day_ns
+                                              : window_start - time_of_day_window_begin(scenario));
 }

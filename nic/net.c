@@ -1,8 +1,10 @@
 #include "nic/net.h"
 
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 void net_init(struct net *net, struct sim *sim, struct recorder *recorder, struct page_pool *pages)
 {
@@ -110,9 +112,26 @@ uint64_t net_blamed_echo(const struct net *net, struct ip4 asked, uint16_t ident
     return blamed(net, echo_key(asked, identifier, sequence), since);
 }
 
+/* Returns whether all frames meet the same fate as one that is lost for this reason. */
+static bool is_blockade(const char *reason)
+{
+    static const char *const reasons[] = {"down", NET_LOST_WHILE_OFF, "hang", "partition",
+                                          "unbound"};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        if (strcmp(reason, reasons[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void net_lose_frame(struct net *net, uint32_t origin, uint64_t cause, const char *reason,
                     struct frame *frame)
 {
+    if (cause != 0) {
+        net_hold_frame(net, frame, cause, is_blockade(reason) ? HOLD_FULLY : HOLD_PARTLY,
+                       sim_now(net->sim));
+    }
     net_blame(net, frame, net_record_frame(net, NET_FRAME_LOST, origin, cause, reason, frame));
     net_free_frame(net, frame);
 }

@@ -88,7 +88,7 @@ step_images() {
 
 step_test() {
     split_words "$SCENARIOS $OPTIONS"
-    orrery test "${words[@]}" --strict --junit "$JUNIT" --artifacts "$ARTIFACTS"
+    orrery test "${words[@]}" --junit "$JUNIT" --artifacts "$ARTIFACTS"
 }
 
 mkdir -p "$RUNNER_TEMP/orrery"

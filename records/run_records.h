@@ -79,7 +79,7 @@
          FIELD(drain, NUMBER) FIELD(node, NUMBER) FIELD(from, NUMBER),                             \
          "A drain chose the node that a VM moves to.", .text = "VM")                               \
     KIND(RUN_DRAIN_STAYS, drain_stays, "drain.stays", FIELD(drain, NUMBER) FIELD(memory, BYTES),   \
-         "A VM that a drain cannot move anywhere.", .text = "why")                                 \
+         "A VM that a drain or a shutdown cannot move anywhere.", .text = "why")                   \
     KIND(RUN_WATCHDOG, machine_watchdog, "machine.watchdog", /* no fields */,                      \
          "The lease of a node has ended, and its watchdog resets it.")                             \
     KIND(RUN_ENDS, run_ends, "run.ends", FIELD(events, COUNT),                                     \
@@ -224,7 +224,13 @@
          "This VM takes only so much memory, because its node overcommits.", .detail = true)       \
     KIND(RUN_JUDGED_CAVEAT, judged_caveat, "judged.caveat", /* no fields */,                       \
          "A caveat that the scenario does not accept. The gravest comes first.",                   \
-         .text = "clause", .detail = true)
+         .text = "clause", .detail = true)                                                         \
+    KIND(RUN_RECOVERY_VM, recovery_vm, "recovery.vm",                                              \
+         FIELD(vm, NUMBER) FIELD(outcome, NUMBER) FIELD(step, NUMBER) FIELD(node, NUMBER)          \
+         FIELD(down, NS) FIELD(up, NS),                                                            \
+         "A VM of a recovery plan has this outcome so far. It stopped `down` ago, or -1, and has " \
+         "run for `up`.",                                                                          \
+         .text = "why it failed")
 /* clang-format on */
 
 enum run_record { RECORD_CONSTANTS(RUN_RECORD_LIST) RUN_RECORDS };

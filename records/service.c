@@ -82,11 +82,16 @@ struct lack_record lack_record_of(const struct lack_record *record, struct lack_
         }
     }
 
-    uint32_t count = 0;
-    while (first + count < record->count &&
-           compare_subjects(record->items[first + count].subject, subject) == 0) {
-        count++;
+    uint32_t after = first;
+    for (uint32_t end = record->count; after < end;) {
+        const uint32_t middle = after + ((end - after) / 2);
+        if (compare_subjects(record->items[middle].subject, subject) == 0) {
+            after = middle + 1;
+        } else {
+            end = middle;
+        }
     }
+    const uint32_t count = after - first;
     return (struct lack_record){.items = count > 0 ? &record->items[first] : NULL, .count = count};
 }
 

@@ -8,7 +8,8 @@
  *      are the gaps of records/reachability.h.
  *  S3. Intervals may overlap: a VM that is down can also lack its disks.
  *  S4. A loss that happens in an instant has an interval without length, and an amount.
- *  S5. An interval's cause is what made it begin. What came later and prolonged it is a second cause. */
+ *  S5. An interval's cause is what made it begin. What came later and prolonged it is a second cause.
+ *      Both are recorded, and an interval without a chain of records has no item (docs/internals/causes.md). */
 #ifndef ORRERY_RECORDS_SERVICE_H
 #define ORRERY_RECORDS_SERVICE_H
 
@@ -37,6 +38,7 @@
     ROW(BY_MAINTENANCE,        LACK_RUNNING,      "the maintenance of its volume") \
     ROW(BY_OTHER_ORDER,        LACK_RUNNING,      "an order for another part") \
     ROW(BY_FAILED_FAILOVER,    LACK_RUNNING,      "a planned failover that did not finish") \
+    ROW(BY_FAILED_ORDER,       LACK_RUNNING,      "an order that did not go as planned") \
     ROW(BY_SWITCHING_OFF,      LACK_RUNNING,      "a stop by an order or by its guest") \
     ROW(BY_FAILED_START,       LACK_RUNNING,      "a start that never came") \
     ROW(BY_NO_HOLDER,          LACK_RUNNING,      "no holder") \

@@ -6,6 +6,7 @@
 #include "checks/verdict/caveat.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/state.h"
 #include "language/timeline/action.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
@@ -15,6 +16,7 @@
 #include "report/caveats/report_caveats.h"
 #include "report/caveats/report_versions.h"
 #include "report/caveats/scale_note.h"
+#include "report/caveats/settling.h"
 #include "report/report_plug.h"
 #include "report/report_private.h"
 #include "report/report_script.h"
@@ -30,6 +32,7 @@
 
 /* Verdicts of expectations stand in one column where the texts are not longer than this. */
 #define EXPECT_COLUMNS 60u
+#define BLEMISHES_TOLD 8U
 #define DEFAULTS_TOLD  3u
 #define EXPECT_INDENT  8u /* behind "expect" */
 
@@ -105,6 +108,22 @@ static void print_suggestions(FILE *out, const struct suggestions *suggestions)
     for (uint32_t i = 0; i < suggestions->count; i++) { /* indented as in a scenario */
         terminal_print(out, "  - %s\n", suggestions->conditions[i].bytes);
     }
+}
+
+static void print_settling(FILE *out, const struct run_result *result)
+{
+    struct settling settling = settling_open(result);
+    for (uint32_t i = 0; i < settling.count; i++) {
+        const struct settling_line *line = &settling.lines[i];
+        const char *heading = settling_heading(&settling, i);
+        if (heading != NULL) {
+            fprintf(out, "%-*s", EXPECT_INDENT, i == 0 ? "settle" : "");
+            report_wrap(out, EXPECT_INDENT, EXPECT_INDENT, heading);
+        }
+        terminal_print(out, "%*s%s%s%s\n", EXPECT_INDENT + 2, "", line->text,
+                       line->place[0] != '\0' ? "    # in " : "", line->place);
+    }
+    settling_close(&settling);
 }
 
 /* ---- rounds ------------------------------------------------------------------------------------------------------------------------- */
@@ -386,16 +405,20 @@ size_t report_headline(const struct run_result *result, char *out, size_t capaci
     struct account account;
     struct report_text text = {0};
     account_open(&account, result, true);
-    report_add(&text, "%s%s: %s", report_verdict_word(result->verdict),
-               scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "",
-               opening_lead(&account));
+    report_add(&text, "%s%s: ", report_verdict_word(result->verdict),
+               scale_note_of(result->scenario).divisor > 1 ? " (scaled)" : "");
+    if (caveats_object(&result->results)) {
+        report_add(&text, "%s; ", settling_reason(result).bytes);
+    }
+    report_add(&text, "%s", opening_lead(&account));
     account_close(&account);
 
     /* The gravest caveat gets at least half of the room. */
     struct report_text caveat = {0};
     report_add(&caveat, "; caveat: ");
-    const bool has_caveat =
-        report_caveats_lead(&result->results) && caveats_describe(&caveat, &result->results, 1) > 0;
+    const bool has_caveat = !caveats_object(&result->results) &&
+                            report_caveats_lead(&result->results) &&
+                            caveats_describe(&caveat, &result->results, 1) > 0;
     copy_shortened(out, has_caveat ? capacity / 2 : capacity, text.bytes);
     if (!has_caveat) {
         return 0;
@@ -491,6 +514,19 @@ static void print_commands(const struct text_page *page)
     }
 }
 
+static void print_state(FILE *out, const struct run_result *result)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const char *state =
+        state_at_start(&arena, result->scenario, result->verbose ? UINT32_MAX : BLEMISHES_TOLD);
+    if (state != NULL) {
+        fputc('\n', out);
+        report_wrap(out, 0, 2, state);
+    }
+    arena_close(&arena);
+}
+
 bool report_print(FILE *out, const struct run_result *result, bool color)
 {
     const struct text_page page = {.out = out, .color = color, .result = result};
@@ -499,6 +535,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     const struct opening opening = opening_of(&account);
 
     print_opening(page, &opening);
+    print_state(out, result);
     text_tables_print(out, result, true);
     if (opening.details.count > 0) {
         fputc('\n', out);
@@ -519,6 +556,7 @@ bool report_print(FILE *out, const struct run_result *result, bool color)
     print_expectations(&page);
     print_early_end(&page);
     print_suggestions(out, &account.suggestions);
+    print_settling(out, result);
     const char *caveats = opening.model.count > 0 ? opening.model.texts[0] : NULL;
     print_omitted(&page, account.omitted, model_notes_print(out, result, caveats));
     print_commands(&page);

@@ -123,7 +123,8 @@ static const struct report_field basic_fields[] = {
      NULL, true},
     {"verdict", FIELD_VERDICT, "of the run", NULL, false},
     {"failed_by", FIELD_TEXT,
-     "`oracle`, `expectation`, `script`, or in the artifacts of a test `tolerance`; empty where "
+     "`oracle`, `expectation`, `script`, `harm`, or in the artifacts of a test `tolerance`; empty "
+     "where "
      "nothing failed",
      NULL, false},
     {"run_hash", FIELD_TEXT, "16 hexadecimal digits: equal for equal runs", NULL, false},
@@ -170,6 +171,11 @@ static const struct report_field *document_fields(void)
 
 /* ---- documents of several runs ---------------------------------------------------------------------------------------------------------- */
 
+static const struct report_field figure_fields[] = {
+    {"text", FIELD_TEXT, "as the table prints it; `-` if the cell has none", NULL, false},
+    {"open", FIELD_FLAG, "whether it is only a lower bound", NULL, false},
+    {0},
+};
 static const struct report_field cell_fields[] = {
     {"cell", FIELD_TEXT, "as `--cell` takes it", NULL, false},
     {"values", FIELD_WORDS, "the values of the variables", NULL, false},
@@ -179,6 +185,7 @@ static const struct report_field cell_fields[] = {
     {"repeat", FIELD_OBJECT, "how to repeat the run", repeat_fields, false},
     REPORT_CAVEATS_FIELD,
     {"shown", FIELD_METRICS, "its values for `columns`", NULL, false},
+    {"figures", FIELD_OBJECTS, "one for each of `columns`", figure_fields, true},
     {"report", FIELD_REPORT, "the document of its run, or of its sweep", NULL, true},
     {0},
 };
@@ -187,6 +194,7 @@ static const struct report_field table_fields[] = {
     {"orrery", FIELD_TEXT, "version of the program", NULL, false},
     {"scenario", FIELD_TEXT, "the file, as it was given", NULL, false},
     {"columns", FIELD_TEXTS, "the metrics and expressions in the table", NULL, false},
+    {"headings", FIELD_TEXTS, "the heading of each of `columns`", NULL, true},
     {"best", FIELD_TEXT_OR_NULL, "the cell that is marked; null where none is", NULL, false},
     SCALED_FIELD,
     {"cells", FIELD_OBJECTS, "in the order of the table", cell_fields, false},
@@ -220,6 +228,7 @@ static const struct report_field sweep_fields[] = {
     SCALED_FIELD,
     SCALE_NOTE_DECIDER_FIELD,
     {"verdict", FIELD_VERDICT, "of all runs", NULL, false},
+    {"headline", FIELD_TEXT, "the first line of the report", NULL, true},
     {"run_hash", FIELD_TEXT, "of the points and their run hashes, in order", NULL, false},
     {"results", FIELD_OBJECTS,
      "what the verdict follows from: the run without the fault, and each group",
@@ -238,7 +247,8 @@ static const struct report_field suite_run_fields[] = {
      false},
     {"status", FIELD_INTEGER, "exit status, as of `orrery run`", NULL, false},
     {"failed_by", FIELD_TEXT,
-     "`oracle`, `expectation`, `tolerance` or `service`; empty where nothing failed", NULL, false},
+     "`oracle`, `expectation`, `harm`, `tolerance` or `service`; empty where nothing failed", NULL,
+     false},
     {"message", FIELD_TEXT, "the first error; empty if there was none", NULL, false},
     {"results", FIELD_OBJECTS, "those of its results that kept it from passing, or are known",
      report_result_fields, true},
@@ -372,6 +382,7 @@ static const char *const type_words[] = {
     [FIELD_VERDICT] = "`pass` `fail` `unknown`",
     [FIELD_OUTCOME_LIMIT] = "one of the [limits](#limits)",
     [FIELD_TEXTS] = "list of texts",
+    [FIELD_INTEGERS] = "list of integers",
     [FIELD_METRICS] = "see [Metrics](#metrics)",
     [FIELD_OBJECT] = "object",
     [FIELD_OBJECTS] = "list",
@@ -508,6 +519,8 @@ static json_t *field_schema(const struct report_field *field)
         return words_schema(limits, REPORT_LIMITS);
     case FIELD_TEXTS:
         return json_pack("{s:s,s:{s:s}}", "type", "array", "items", "type", "string");
+    case FIELD_INTEGERS:
+        return json_pack("{s:s,s:{s:s}}", "type", "array", "items", "type", "integer");
     case FIELD_METRICS:
         return json_pack("{s:s,s:{s:[s,s]}}", "type", "object", "additionalProperties", "type",
                          "integer", "string");

@@ -2,6 +2,7 @@
 #include "report/report_results.h"
 
 #include "report/caveats/report_caveats.h"
+#include "report/caveats/settling.h"
 
 #include <jansson.h>
 
@@ -93,6 +94,7 @@ static void add_json(json_t *document, const struct run_result *result)
 {
     json_object_set_new(document, "results", verdict_list_json(&result->results));
     report_caveats_json(document, &result->results);
+    settling_json(document, result);
 }
 
 const struct report_field report_result_fields[] = {
@@ -112,6 +114,9 @@ const struct report_field report_result_fields[] = {
 static const struct report_field fields[] = {
     {"results", FIELD_OBJECTS, "what the verdict follows from", report_result_fields, true},
     REPORT_CAVEATS_FIELD,
+    {"settle", FIELD_OBJECTS,
+     "if a harm or a gap has decided the verdict: the lines of a scenario that would settle it",
+     settling_fields, true},
     {0},
 };
 

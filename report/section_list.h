@@ -9,6 +9,7 @@
 #define SECTIONS(ROW, SERVER_ROW) \
     ROW(window) \
     ROW(since) \
+    ROW(recovery) \
     ROW(down) \
     ROW(gaps) \
     ROW(lacks) \
@@ -23,6 +24,7 @@
     ROW(networks) \
     ROW(range) \
     ROW(patch) \
+    ROW(refusals) \
     ROW(groups) \
     ROW(owners) \
     ROW(cluster) \

@@ -17,6 +17,7 @@ enum report_field_type {
     FIELD_VERDICT,
     FIELD_OUTCOME_LIMIT,
     FIELD_TEXTS,
+    FIELD_INTEGERS,
     FIELD_METRICS,
     FIELD_OBJECT,
     FIELD_OBJECTS,

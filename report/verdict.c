@@ -17,23 +17,29 @@ uint32_t run_result_missed_call(const struct run_result *result)
     return SIM_NONE;
 }
 
-void run_result_conclude(struct run_result *result)
+static struct run_evidence evidence_of(const struct run_result *result)
 {
-    caveats_weigh(&result->results, result->scenario, false);
-    result->verdict = verdict_of(&result->results);
-    result->failed_by = result->verdict == RUN_FAIL
-                            ? verdict_kind_words[verdict_decider(&result->results)->kind]
-                            : "";
-}
-
-void run_result_decide(struct run_result *result)
-{
-    const struct run_evidence evidence = {
+    return (struct run_evidence){
         .scenario = result->scenario,
         .judge = result->judge,
         .oracles = result->oracles,
         .ending = result->ending,
     };
+}
+
+void run_result_conclude(struct run_result *result)
+{
+    const struct run_evidence evidence = evidence_of(result);
+    run_caveats_weigh(&result->results, &evidence);
+    result->verdict = verdict_of(&result->results);
+    result->failed_by = result->verdict == RUN_FAIL
+                            ? caveat_failure_word(verdict_decider(&result->results)->kind)
+                            : "";
+}
+
+void run_result_decide(struct run_result *result)
+{
+    const struct run_evidence evidence = evidence_of(result);
     verdict_list_close(&result->results);
     run_results_gather(&result->results, &evidence);
     run_caveats_add(&result->results, &evidence, result->run_hash);

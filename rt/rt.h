@@ -193,6 +193,83 @@ static inline void rt_record(struct rt *rt, const struct rt_record_kind *kind,
     rt->node->record(rt, kind, values, text);
 }
 
+/* ---- causes ----
+ * A time-out says only that nothing came. These calls name what was awaited, so that a side which keeps
+ * causes can find the fault that held it (docs/internals/causes.md). They return nothing, cost nothing
+ * and change nothing that node software can see. Streams and disks name themselves. */
+
+static inline struct rt_thing rt_named(const char *node, const char *name, uint32_t aspect)
+{
+    return (struct rt_thing){.node = node, .name = name, .aspect = aspect};
+}
+static inline struct rt_thing rt_lease_of(const char *node)
+{
+    return rt_named(NULL, node, RT_ASPECT_LEASE);
+}
+static inline struct rt_thing rt_disks_of(const char *vm)
+{
+    return rt_named(NULL, vm, RT_ASPECT_DISKS);
+}
+static inline struct rt_thing rt_peer(uint32_t ip4)
+{
+    return (struct rt_thing){.peer_ip4 = ip4};
+}
+static inline struct rt_thing rt_reply_on(struct rt_stream *stream)
+{
+    return (struct rt_thing){.stream = stream};
+}
+static inline struct rt_thing rt_nothing(void)
+{
+    return (struct rt_thing){.name = NULL};
+}
+/* From now on, what holds this task up holds `thing` up. */
+static inline void rt_serves(struct rt *rt, struct rt_thing thing)
+{
+    if (rt->causes != NULL) {
+        rt->causes->serves(rt, &thing);
+    }
+}
+/* The task's next wait is for `thing`. */
+static inline void rt_awaits(struct rt *rt, struct rt_thing thing)
+{
+    if (rt->causes != NULL) {
+        rt->causes->awaits(rt, &thing);
+    }
+}
+/* The task has missed `thing` for so long. Its next records, and its next wait, follow from what held
+ * that. Of several things that it misses between two waits, the one that was lost last counts. */
+static inline void rt_misses(struct rt *rt, struct rt_thing thing, rt_time for_ns)
+{
+    if (rt->causes != NULL) {
+        rt->causes->misses(rt, &thing, for_ns);
+    }
+}
+/* The same for what an order with this word has taken away. It yields to any fault. */
+static inline void rt_misses_by_order(struct rt *rt, const char *word)
+{
+    rt_misses(rt, rt_named(NULL, word, RT_ASPECT_ORDER), 0);
+}
+/* `thing` is out of service because of what the task has missed, until rt_regains. */
+static inline void rt_lacks(struct rt *rt, struct rt_thing thing)
+{
+    if (rt->causes != NULL) {
+        rt->causes->lacks(rt, &thing);
+    }
+}
+/* `thing` has no task, and waits behind `ahead`, until rt_regains. */
+static inline void rt_queues(struct rt *rt, struct rt_thing thing, struct rt_thing ahead)
+{
+    if (rt->causes != NULL) {
+        rt->causes->queues(rt, &thing, &ahead);
+    }
+}
+static inline void rt_regains(struct rt *rt, struct rt_thing thing)
+{
+    if (rt->causes != NULL) {
+        rt->causes->regains(rt, &thing);
+    }
+}
+
 /* ---- streams --------------------------------------------------------------------------------------------------------------- */
 
 /* Accepts connections on a port of one address (ip4 0: all). IN_USE, UNREACHABLE. */

@@ -380,6 +380,37 @@ struct rt_copy_table {
     rt_time (*struck_at)(struct rt *rt);
     void (*data)(struct rt *, bool);
 };
+/* What a task awaits or serves (rt.h, "causes"). Members that are 0 or NULL do not count. */
+struct rt_thing {
+    const char *node; /* whose thing it is; NULL for one that all nodes share */
+    const char *name;
+    uint32_t aspect; /* enum rt_aspect */
+    uint32_t peer_ip4;
+    struct rt_stream *stream;
+};
+enum rt_aspect {
+    RT_ASPECT_ITSELF,  /* of a drive: its requests */
+    RT_ASPECT_ORDER,   /* of the word of an action: an order of that kind is under way */
+    RT_ASPECT_DISKS,   /* of a VM: its requests, and the opening of its disks */
+    RT_ASPECT_REPLICA, /* of a VM: what its site sends */
+    RT_ASPECT_LEASE,   /* of a node */
+    RT_ASPECT_PATH,    /* of a volume: a node's path to its medium */
+    RT_ASPECT_ACCESS,  /* of a volume: a node's way for requests */
+    RT_ASPECT_LINK,    /* of a volume: a node's link to the coordinator */
+    RT_ASPECT_SESSION, /* of a volume: a node's sessions with the primaries of Ceph */
+    RT_ASPECT_SERVICE, /* of a volume: what its coordinator does for others */
+    RT_ASPECT_COPIES,  /* of a volume: enough copies to be online */
+    RT_ASPECT_LUN /* of an iSCSI target: the commands of the LUN with the number 0, and so on */
+};
+struct rt_cause_table {
+    void (*awaits)(struct rt *, const struct rt_thing *);
+    void (*serves)(struct rt *, const struct rt_thing *);
+    void (*misses)(struct rt *, const struct rt_thing *, rt_time);
+    void (*lacks)(struct rt *, const struct rt_thing *);
+    void (*regains)(struct rt *, const struct rt_thing *);
+    void (*queues)(struct rt *, const struct rt_thing *, const struct rt_thing *);
+};
+
 struct rt {
     const struct rt_node_table *node;
     const struct rt_stream_table *streams;
@@ -393,6 +424,7 @@ struct rt {
     const struct rt_copy_table *copies;   /* NULL except in a scaled run */
     uint32_t copy_depth;                  /* see rt_copy_depth */
     const struct rt_paging_table *paging; /* rt/paging.h; NULL on a side without demand paging */
+    const struct rt_cause_table *causes;  /* NULL on a side that keeps no causes */
 };
 
 #endif

@@ -102,7 +102,7 @@ print_output() { # COMMAND LAST_LINE_SHOWN FENCE
     [[ $3 == console ]] || folder=.
     (cd "$folder" && PATH=$scratch/prefix/bin:$PATH bash -c "$1") >"$scratch/output" 2>&1 </dev/null
     # Lines of progress depend on the speed of the machine.
-    sed -i -E '/^orrery: ([0-9]+%: |at this pace |this run will fail: )/d' "$scratch/output"
+    sed -i -E '/^orrery: ([0-9]+%: |(.* )?[0-9.]+ s simulated|at this pace |this run will fail: )/d' "$scratch/output"
     sed -i -E "s,$scratch/prefix/(bin/../)?share/orrery/,,g" "$scratch/output"
     if [[ $2 == ... ]]; then
         sed '/^$/,$d' "$scratch/output"

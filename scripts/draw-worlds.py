@@ -49,6 +49,7 @@ class World:
         self.parts: dict[str, Map] = {key: {} for key in ("networks", "sans", "file-servers", "nodes", "clients", "clusters", "vms")}
         self.timeline: list[Map] = []
         self.stopped: set[str] = set()  # VMs that an order may leave off or paused
+        self.parted: set[str] = set()  # VMs that fail over to a replica which lacks one of their disks
         self.version = self.one(*VERSIONS) if self.chance(40) else None
         for name in ("lan", "san1", "san2"):
             self.parts["networks"][name] = {"rate": self.one("1Gbit/s", "100Mbit/s"), "delay": self.one("5us", "500us", "5ms")}
@@ -153,7 +154,7 @@ class World:
         places = home.places if home.is_cluster else [*home.places, "local", "local", "local"]
         place = self.one(*places)
         disks = [{"size": self.one("2MiB", "4MiB"), "as": self.one(*FORMATS), "bus": "scsi" if number else self.one("ide", "scsi"),
-                  "place": place if self.chance(70) else self.one(*places), **self.some(used=["256KiB"])}
+                  "place": place if self.chance(70) else self.one(*places), "used": "0B", **self.some(used=["256KiB"])}
                  for number in range(self.one(1, 2, 2, 3))]
         if disks[0]["place"] in home.volumes + home.shares and self.chance(20):
             disks[0] = {"size": "4MiB", "place": disks[0]["place"], "parent": "gold/base.vhd"}
@@ -272,6 +273,8 @@ class World:
             story = self.one(*self.stories(vm, name))()
             if re.search(r"power|restore|planned|resize|pause", flow(story)):
                 self.stopped.add(vm)
+            if "planned" in flow(story) and any(disk.get("replicate") is False for disk in self.parts["vms"][vm]["disks"]):
+                self.parted.add(vm)
             if "evict" in story[0] and self.sites[0].has_pool:  # if the join fails, the only current copy may stay away
                 self.stopped.update(self.parts["vms"])
             for step, order in enumerate(story):
@@ -284,7 +287,8 @@ class World:
     def expectations(self) -> Iterator[str]:
         """Yields expectations for the properties that no oracle checks."""
         for name, vm in self.parts["vms"].items():
-            yield f"{name}.ledger.damaged == 0"
+            # A guest that an order has left off cannot read its records.
+            yield f"{name}.ledger.damaged == 0" + (f" or {name}.state != running" if name in self.stopped else "")
             if name not in self.stopped:
                 is_kept = "cluster" in vm and not self.is_tight and ("replica" not in vm or self.sites[1].is_cluster)
                 yield f"{name}.state == running" if is_kept else f"{name}.state != paused"
@@ -297,7 +301,10 @@ class World:
         for key, part in self.parts.items():
             lines += [f"{key}:", *(f"  {name}: {flow(each)}" for name, each in part.items())] if part else []
         lines += ["timeline:", *(f"  - {flow(item)}" for item in self.timeline)]
-        lines += [f"end: {{at: {self.end_ms + 15000}ms}}", "expect:"]
+        # Random orders collide, and some of them leave a VM off, as does a node without room.
+        off = self.parts["vms"] if self.is_tight else self.stopped
+        accepted = ["failed-order", *(f"still-down/{vm}" for vm in sorted(off)), *(f"lost-storage/{vm}" for vm in sorted(self.parted))]
+        lines += [f"accept: [{', '.join(accepted)}]", f"end: {{at: {self.end_ms + 15000}ms}}", "expect:"]
         return lines + [f"  - {condition}" for condition in self.expectations()]
 
 

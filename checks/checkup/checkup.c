@@ -13,6 +13,7 @@
 #include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/rules/cpu_rules.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
@@ -100,9 +101,9 @@ static bool awaits_ceph(const struct situation *s, uint32_t vm)
         }
 
         const struct judge_volume *volume = judge_volume(s->judge, disk->on.index);
-        uint32_t served = 0;
+        member_set served = 0;
         for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
-            served |= (uint32_t)(volume->access[member].state == CSV_DIRECT) << member;
+            served |= (member_set)(volume->access[member].state == CSV_DIRECT) << member;
         }
         if ((served & s->clusters[s->scenario->volumes[disk->on.index]->cluster].members) == 0) {
             return true;
@@ -172,12 +173,16 @@ static void resume_receiver_if_needed(struct checkup *c, const struct requiremen
 /* ---- test orders (K2) ---- */
 
 /* Returns whether the processors let a guest that runs on one node migrate to another. */
-static bool suits_processor(const struct scenario_guest *guest, const struct scenario_node *from,
-                            const struct scenario_node *to)
+static bool suits_processor(const struct scenario *scenario, const struct scenario_vm *vm,
+                            const struct scenario_node *from, const struct scenario_node *to)
 {
-    return guest->cpu_type != SCENARIO_TYPE_HOST
-               ? cpu_table_node_has_type(to, guest->cpu_type)
-               : cpu_table_refuses_vm(from->cpu, to->cpu, guest->compatible) == NULL;
+    if (cpu_rules_keeps_maker(scenario, vm) &&
+        cpu_table_refuses_vm(from->cpu, to->cpu, true) != NULL) {
+        return false;
+    }
+    return vm->guest.cpu_type != SCENARIO_TYPE_HOST
+               ? cpu_table_node_has_type(to, vm->guest.cpu_type)
+               : cpu_table_refuses_vm(from->cpu, to->cpu, vm->guest.compatible) == NULL;
 }
 
 /* Returns whether one of the migration's networks can carry it from the VM's current node. */
@@ -219,7 +224,7 @@ static bool is_migration_possible(const struct situation *s, const struct scenar
     if (vm->skip_reason != SKIP_NONE || situation_obstacle_on(s, move->vm, vm->node) != SKIP_NONE) {
         return false;
     }
-    if (!suits_processor(&vm->at_site->guest, &scenario->nodes[vm->node],
+    if (!suits_processor(scenario, vm->at_site, &scenario->nodes[vm->node],
                          &scenario->nodes[move->to])) {
         return false;
     }
@@ -442,6 +447,9 @@ static bool advance(struct checkup *c, const struct situation *s, struct checkup
         }
     }
 
+    if (s->now < judge_volumes_retry_due(c->judge)) {
+        c->timer_started_at = s->now;
+    }
     if (s->disturbed_at > c->timer_started_at) {
         c->timer_started_at = s->disturbed_at;
         c->fewest_pending = UINT32_MAX;

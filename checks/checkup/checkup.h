@@ -16,7 +16,7 @@
  *      Likewise it resumes a node if a replica stands still at a site with only paused nodes.
  *  K4. The time limit is derived from the scenario's timers. It restarts with each fault, with
  *      each order that does not come from a checkup, and whenever the number of unmet
- *      requirements reaches a new low.
+ *      requirements reaches a new low. It does not run while a failed volume awaits its retry.
  *  K5. A requirement is skipped only if it does not hold and a skip reason (skip_reasons.h) applies
  *      to that very requirement.
  *  K6. With `unharmed`, a bystander (a VM that needs no part that is down) must not have stopped

@@ -31,8 +31,8 @@ bool redundancy_are_mirrors_online(const struct situation *s,
 
 /* What a pool has left for a rebuild. Each set has a bit for each member or fault domain. */
 struct reserve {
-    uint32_t members_with_room, domains_with_room;
-    uint32_t members_to_rebuild;
+    member_set members_with_room, domains_with_room;
+    member_set members_to_rebuild;
     uint64_t bytes_to_rebuild;
     bool awaits_retirement;
     bool awaits_drive; /* A drive with data is out of use, and is expected back. */
@@ -60,8 +60,8 @@ static struct reserve reserve_of(const struct situation *s, uint32_t cluster,
     const struct pool_layout *layout = s->scenario->clusters[cluster].pool.layout;
     const uint64_t slab_bytes =
         layout->slab_sectors * POOL_SECTOR_BYTES * (uint64_t)s->scenario->divisor;
-    const uint32_t members = spare_pool_members(&s->spare, &s->scenario->clusters[cluster],
-                                                s->clusters[cluster].members);
+    const member_set members = spare_pool_members(&s->spare, &s->scenario->clusters[cluster],
+                                                  s->clusters[cluster].members);
     struct reserve reserve = {0};
     for (uint32_t i = 0; i < layout->drive_count; i++) {
         if (drive_set_has(barred, i)) {
@@ -73,10 +73,10 @@ static struct reserve reserve_of(const struct situation *s, uint32_t cluster,
         const enum pool_drive_state state = judge_drive_state(s->judge, disk.index);
         if ((members >> drive->member & 1U) != 0 && spare_is_up(&s->spare, disk)) {
             bool has_room = state != POOL_DRIVE_NOT_ADDED && allocated < drive->slots * slab_bytes;
-            reserve.members_with_room |= (uint32_t)has_room << drive->member;
-            reserve.domains_with_room |= (uint32_t)has_room << drive->domain;
+            reserve.members_with_room |= (member_set)has_room << drive->member;
+            reserve.domains_with_room |= (member_set)has_room << drive->domain;
         } else if (allocated > 0 && is_given_up(s, cluster, drive->member, disk.index)) {
-            reserve.members_to_rebuild |= 1U << drive->member;
+            reserve.members_to_rebuild |= member_set_of(drive->member);
             reserve.bytes_to_rebuild += allocated / (uint64_t)s->scenario->divisor;
             reserve.awaits_retirement |= state != POOL_DRIVE_RETIRED;
         } else if (allocated > 0) {
@@ -96,7 +96,7 @@ static bool has_room(const struct situation *s, uint32_t cluster, uint32_t volum
     }
     const struct reserve reserve = reserve_of(s, cluster, &mirror->barred);
     return (reserve.members_to_rebuild & ~reserve.members_with_room) == 0 ||
-           (uint32_t)__builtin_popcount(reserve.domains_with_room) >= mirror->copies;
+           member_set_size(reserve.domains_with_room) >= mirror->copies;
 }
 
 /* Requires that the mirrors of a pool that has lost drives become healthy while there is room.

@@ -20,7 +20,6 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "language/storage/scenario_storage.h"
-#include "language/time_of_day.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "sim/basics.h"
@@ -239,9 +238,13 @@ static enum skip_reason vm_skip_reason(const struct situation *s, uint32_t vm)
 }
 
 /* Returns the skip reason for an order that has not ended, or SKIP_NONE. */
-static enum skip_reason order_skip_reason(const struct situation *s,
-                                          const struct scenario_item *item)
+static enum skip_reason order_skip_reason(const struct situation *s, uint32_t index)
 {
+    const struct scenario_item *item = &s->scenario->timeline[index];
+    if (item->kind == SCENARIO_SHUT_DOWN && judge_item(s->judge, index)->stay_count > 0) {
+        return SKIP_HELD_BACK; /* Proxmox VE waits without a limit for a VM that cannot migrate. */
+    }
+
     uint32_t vm = item_named_vm(item);
     if (vm == SIM_NONE) {
         enum skip_reason reason = SKIP_NONE;
@@ -285,7 +288,7 @@ void requirements_check_orders(struct requirements *r)
         const struct scenario_item *item = &s->scenario->timeline[i];
         bool has_ended = judge_item(s->judge, i)->ended_at != SIM_NEVER;
         if (is_started_order(s, i) && !count_if_met(r, has_ended)) {
-            enum skip_reason reason = first_reason(order_skip_reason(s, item), s->skip_reason);
+            enum skip_reason reason = first_reason(order_skip_reason(s, i), s->skip_reason);
             requirements_note_unmet(r, reason, extra_ns, "the %s '%s' does not end",
                                     action_of(item)->word, item->name);
         }
@@ -543,7 +546,7 @@ static bool is_window_open(const struct situation *s, const struct scenario_resy
                            uint32_t node)
 {
     const sim_time error_ns = clock_error(s, node);
-    const sim_time from = time_of_day_of_hosts(s->scenario) + s->disturbed_at +
+    const sim_time from = s->scenario->start_time_ns + s->disturbed_at +
                           s->scenario->nodes[node].clock.offset_ns - error_ns;
     const sim_time elapsed_ns = (((from - window->from_ns) % SIM_DAY) + SIM_DAY) % SIM_DAY;
     return window->for_ns >= SIM_DAY ||

@@ -602,7 +602,7 @@ static bool lacks_domain_controller(const struct situation *s,
 /* Returns whether the cluster has remaining members, and exactly these nodes report quorum. */
 static bool has_observed_quorum(const struct situation *s, uint32_t cluster)
 {
-    uint32_t members = s->clusters[cluster].members;
+    member_set members = s->clusters[cluster].members;
     for (uint32_t i = 0; i < s->scenario->clusters[cluster].nodes.count; i++) {
         bool is_member = (members >> i & 1U) != 0;
         if (judge_cluster(s->judge, cluster)->members[i].quorum != is_member) {
@@ -613,12 +613,12 @@ static bool has_observed_quorum(const struct situation *s, uint32_t cluster)
 }
 
 /* Returns the bit set of the cluster's nodes that stay members during their quarantine. */
-static uint32_t members_in_quarantine(const struct situation *s, uint32_t cluster)
+static member_set members_in_quarantine(const struct situation *s, uint32_t cluster)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < s->scenario->clusters[cluster].nodes.count; i++) {
         if (judge_cluster(s->judge, cluster)->members[i].up_in_quarantine) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;

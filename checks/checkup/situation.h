@@ -22,7 +22,7 @@ struct situation_vm {
 };
 
 struct situation_cluster {
-    uint32_t members;        /* A bit set of the remaining members (spare_members). */
+    member_set members;      /* The remaining members (spare_members). */
     bool membership_changed; /* A node was evicted or has joined. */
     bool keeps_quorum;       /* Quorum is guaranteed despite the parts that are down. */
     bool works;              /* Quorum is guaranteed, or the members have it in fact. */

@@ -45,14 +45,15 @@ uint32_t checkup_step_of_node(const struct scenario *scenario, uint32_t item, ui
 static struct scenario_item power_step(const struct scenario_item *checkup, uint32_t vm,
                                        enum scenario_power_verb verb)
 {
-    return (struct scenario_item){.source = checkup->source,
-                                  .named = true,
-                                  .nth = 1,
-                                  .repetition = 1,
-                                  .repetitions = 1,
-                                  .kind = SCENARIO_POWER,
-                                  .of_checkup = true,
-                                  .action.power = {checkup->source, {SCENARIO_VM, vm}, verb}};
+    return (struct scenario_item){
+        .source = checkup->source,
+        .named = true,
+        .nth = 1,
+        .repetition = 1,
+        .repetitions = 1,
+        .kind = SCENARIO_POWER,
+        .of_checkup = true,
+        .action.power = {.source = checkup->source, .machine = {SCENARIO_VM, vm}, .verb = verb}};
 }
 
 /* Turns `step` into a migration of the VM to the node, with a policy that converges. */

@@ -66,7 +66,9 @@ static void add_initial_vm(struct ordered *ordered, const struct scenario_vm *vm
         begins_as(ordered, (struct subject){ASPECT_SNAPSHOT, index, EACH_INDEX}, 0);
     }
     if (vm->replica.site_count > 0) {
-        begins_as(ordered, (struct subject){ASPECT_REPLICA_PAUSED, index, AT_SENDER}, 0);
+        if (!scenario_state_is_stopped(vm->replica.state)) {
+            begins_as(ordered, (struct subject){ASPECT_REPLICA_PAUSED, index, AT_SENDER}, 0);
+        }
         begins_as(ordered, (struct subject){ASPECT_REPLICA_PAUSED, index, AT_RECEIVER}, 0);
     }
 }
@@ -76,7 +78,8 @@ static void add_initial_cluster(struct ordered *ordered, const struct scenario *
 {
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const uint32_t node = cluster->nodes.items[i].index;
-        begins_as(ordered, (struct subject){ASPECT_NODE_PAUSED, node, 0}, 0);
+        begins_as(ordered, (struct subject){ASPECT_NODE_PAUSED, node, 0},
+                  scenario->nodes[node].state == SCENARIO_NODE_PAUSED);
         begins_as(ordered, (struct subject){ASPECT_NODE_EVICTED, node, 0},
                   scenario_lists_node(&cluster->joins_later, node));
     }

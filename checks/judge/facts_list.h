@@ -7,6 +7,7 @@
 
 /* clang-format off */
 #define FACTS(ROW, SERVER_ROW) \
+    ROW(causes) /* The rows below ask it for the root of a record. */ \
     ROW(sharing) \
     ROW(carried) \
     ROW(disks) \
@@ -21,16 +22,19 @@
     ROW(initiators) \
     ROW(cluster) \
     ROW(replica) \
+    ROW(recovery) \
     ROW(user) \
     ROW(layouts) \
     ROW(snapshots) \
     ROW(memory) \
     ROW(owners) \
     ROW(patch) \
+    ROW(refusals) \
     ROW(proxmox) \
     ROW(backups) \
     ROW(health) \
     ROW(unrest) \
+    ROW(outlook) \
     SERVER_ROW(resources) \
     SERVER_ROW(reported) \
     SERVER_ROW(copies) \

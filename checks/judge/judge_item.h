@@ -31,7 +31,7 @@ struct judge_item {
     uint32_t released;    /* The number of machines whose freeze was ended by something else. */
     sim_time released_at; /* When the first machine was released. */
     bool is_freezing;
-    struct judge_stay *stays; /* For a drain: the VMs that stayed on the node. */
+    struct judge_stay *stays; /* For a drain or a shutdown: the VMs that stayed on the node. */
     uint32_t stay_count;
     /* The ids of the first and last record that began the fault. */
     uint64_t fault_first, fault_last;

@@ -4,6 +4,7 @@
  * There are two sources. The state of the hardware shows, for example, that all paths to an array were
  * down, even if the VM was idle. The VM's requests show stalls and errors. */
 #include "base/quantity.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_disks.h"
@@ -24,16 +25,30 @@
 
 /* ---- storage that is out of service, whether or not a request meets it ---- */
 
+/* What adds losses to a list, and since when it has been in force. */
+struct loser {
+    struct storage_losses *losses;
+    uint32_t item;
+    sim_time since;
+};
+
 static void add_loss(void *context, struct scenario_part part)
 {
-    struct storage_losses *losses = context;
+    const struct loser *loser = context;
+    struct storage_losses *losses = loser->losses;
     if (losses->count == losses->capacity) {
         losses->capacity = (2 * losses->capacity) + 4;
-        struct spare_loss *larger =
-            checked_realloc(losses->items, losses->capacity * sizeof *larger);
-        losses->items = larger;
+        losses->items = checked_realloc(losses->items, losses->capacity * sizeof *losses->items);
+        losses->causes = checked_realloc(losses->causes, losses->capacity * sizeof *losses->causes);
     }
-    losses->items[losses->count++] = (struct spare_loss){.part = part};
+
+    uint32_t at = losses->count++;
+    for (; at > 0 && losses->items[at - 1].at > loser->since; at--) {
+        losses->items[at] = losses->items[at - 1];
+        losses->causes[at] = losses->causes[at - 1];
+    }
+    losses->items[at] = (struct spare_loss){.part = part, .at = loser->since};
+    losses->causes[at] = loser->item;
 }
 
 /* Returns whether the fault takes a disk, a link or a switch out of service. Machines count by their
@@ -58,16 +73,11 @@ static void add_stopped_machines(const struct judge *judge, struct storage_losse
         const struct scenario_part machine = {kind, i};
         if (value_named(judge, machine, "state").known &&
             !value_is_word(judge, machine, "state", "running")) {
-            add_loss(losses, machine);
+            const struct strikes blows = judge_strikes(judge, STRIKE_POWER, machine, 0, SIM_NEVER);
+            const struct strike last =
+                blows.count > 0 ? blows.items[blows.count - 1] : (struct strike){.item = SIM_NONE};
+            add_loss(&(struct loser){losses, last.item, last.at}, machine);
         }
-    }
-}
-
-void disks_add_losses(const struct scenario *scenario, const struct scenario_fault *fault,
-                      struct storage_losses *losses)
-{
-    if (takes_part_down(scenario, fault)) {
-        spare_each_lost_part(fault, add_loss, losses);
     }
 }
 
@@ -79,8 +89,10 @@ void disks_find_losses(const struct judge *judge, struct storage_losses *losses)
     for (uint32_t i = 0; i < faults.count; i++) {
         const struct scenario_fault *fault = &scenario->timeline[faults.items[i]].action.fault;
         const struct judge_item *facts = judge_item(judge, faults.items[i]);
-        if (facts->started_at != SIM_NEVER && facts->ended_at == SIM_NEVER) {
-            disks_add_losses(scenario, fault, losses);
+        if (facts->started_at != SIM_NEVER && facts->ended_at == SIM_NEVER &&
+            takes_part_down(scenario, fault)) {
+            spare_each_lost_part(fault, add_loss,
+                                 &(struct loser){losses, faults.items[i], facts->started_at});
         }
     }
 
@@ -113,28 +125,10 @@ static bool is_cut_off_from_ceph(const struct spare *spare, struct scenario_part
         return false;
     }
     const struct scenario_cluster *cluster = &scenario->clusters[index];
-    const uint32_t served =
-        spare_pool_members(spare, cluster, UINT32_MAX >> (32 - cluster->nodes.count));
+    const member_set served =
+        spare_pool_members(spare, cluster, member_set_below(cluster->nodes.count));
     return scenario_volume_is_on_ceph(scenario->volumes[place.index]) && served != 0 &&
            (served >> scenario_member_of(cluster, node) & 1) == 0;
-}
-
-bool disks_cut_off_coordinator(const struct scenario *scenario, const struct storage_losses *losses,
-                               struct lack_awaited awaited)
-{
-    const struct spare spare = {
-        .scenario = scenario, .losses = losses->items, .count = losses->count};
-    const struct scenario_part node = {SCENARIO_NODE, awaited.last_coordinator};
-    const struct scenario_part server =
-        scenario_place(scenario, (struct scenario_part){SCENARIO_VOLUME, awaited.volume}).server;
-    if (server.kind == SCENARIO_SAN && !spare_connects(&spare, node, server)) {
-        return true;
-    }
-
-    const struct scenario_cluster *cluster =
-        &scenario->clusters[scenario->volumes[awaited.volume]->cluster];
-    const uint32_t members = spare_members(&spare, cluster);
-    return members != 0 && (members >> scenario_member_of(cluster, node.index) & 1) == 0;
 }
 
 /* Returns why the node cannot use the storage that holds this disk, or BY_NOTHING if it can. */
@@ -172,15 +166,40 @@ static const struct judge_failover *failover_of(const struct judge *judge, uint3
     return replica != NULL ? replica->failover : NULL;
 }
 
+/* Returns the cause of the loss that took the node's last way to the disk: the first with which the
+ * earlier ones suffice. */
+static uint32_t taker_of(const struct judge *judge, const struct storage_losses *losses,
+                         const struct scenario_vm_disk *disk, uint32_t node)
+{
+    struct spare spare = {.scenario = judge_scenario(judge), .losses = losses->items, .count = 1};
+    while (spare.count < losses->count &&
+           reason_of_place(judge, &spare, disk, node) == BY_NOTHING) {
+        spare.count++;
+    }
+    return losses->causes[spare.count - 1];
+}
+
+/* Returns what has taken a volume offline: the root of the last record of its health. */
+static uint32_t taker_of_volume(const struct judge *judge, uint32_t volume)
+{
+    const sim_time since = judge_mirror(judge, volume)->since;
+    return judge_last_strike(judge, STRIKE_AILS, (struct scenario_part){SCENARIO_VOLUME, volume},
+                             since, since);
+}
+
+static bool is_on(const struct judge_vm *vm)
+{
+    return vm->state == JUDGE_VM_RUNNING || vm->state == JUDGE_VM_PAUSED ||
+           vm->state == JUDGE_VM_FROZEN;
+}
+
 /* After a failover to its replica, a VM no longer uses the places that the judge knows of. */
-struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
-                                    uint32_t vm)
+static struct lack_state state_of_places(const struct judge *judge,
+                                         const struct storage_losses *losses, uint32_t vm)
 {
     const struct scenario *scenario = judge_scenario(judge);
-    const struct judge_vm *own = judge_vm(judge, vm);
-    const bool is_on = own->state == JUDGE_VM_RUNNING || own->state == JUDGE_VM_PAUSED ||
-                       own->state == JUDGE_VM_FROZEN;
-    if (!is_on || own->node == SIM_NONE || failover_of(judge, vm) != NULL) {
+    const uint32_t node = judge_vm(judge, vm)->node;
+    if (node == SIM_NONE || failover_of(judge, vm) != NULL) {
         return (struct lack_state){.reason = BY_NOTHING};
     }
 
@@ -188,19 +207,38 @@ struct lack_state disks_state_of_vm(const struct judge *judge, const struct stor
         .scenario = scenario, .losses = losses->items, .count = losses->count};
     for (uint32_t i = 0; i < scenario->vms[vm].disk_count; i++) {
         const struct scenario_vm_disk *disk = judge_disk_location(judge, vm, i);
-        const enum lack_reason reason = reason_of_place(judge, &spare, disk, own->node);
+        const enum lack_reason reason = reason_of_place(judge, &spare, disk, node);
         if (reason != BY_NOTHING && judge_disk_is_attached(judge, vm, i)) {
             return (struct lack_state){.reason = reason,
-                                       .part = scenario_part_name(scenario, disk->on)};
+                                       .part = scenario_part_name(scenario, disk->on),
+                                       .item = reason == BY_OFFLINE_VOLUME
+                                                   ? taker_of_volume(judge, disk->on.index)
+                                                   : taker_of(judge, losses, disk, node)};
         }
     }
     return (struct lack_state){.reason = BY_NOTHING};
 }
 
+struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
+                                    uint32_t vm)
+{
+    return is_on(judge_vm(judge, vm)) ? state_of_places(judge, losses, vm)
+                                      : (struct lack_state){.reason = BY_NOTHING};
+}
+
+struct lack_state disks_state_of_idle_vm(const struct judge *judge,
+                                         const struct storage_losses *losses, uint32_t vm)
+{
+    return !is_on(judge_vm(judge, vm)) ? state_of_places(judge, losses, vm)
+                                       : (struct lack_state){.reason = BY_NOTHING};
+}
+
 struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volume)
 {
-    const bool is_offline = judge_mirror(judge, volume)->health >= POOL_NO_COPY;
-    return (struct lack_state){.reason = is_offline ? BY_OFFLINE_VOLUME : BY_NOTHING};
+    if (judge_mirror(judge, volume)->health < POOL_NO_COPY) {
+        return (struct lack_state){.reason = BY_NOTHING};
+    }
+    return (struct lack_state){.reason = BY_OFFLINE_VOLUME, .item = taker_of_volume(judge, volume)};
 }
 
 /* ---- what requests have met ---- */
@@ -247,7 +285,7 @@ static void add_requests(struct lack_record *record, const struct judge *judge, 
     }
 }
 
-/* Adds an interval if a failover to the replica has left behind a disk that has data and is not
+/* Adds an interval if a failover to the replica has left behind a disk that is not
  * replicated. Lost writes would not show this, because they leave out the data from before the run. */
 static void add_left_disk(struct lack_record *record, const struct judge *judge, uint32_t vm)
 {
@@ -260,7 +298,7 @@ static void add_left_disk(struct lack_record *record, const struct judge *judge,
     }
 
     for (uint32_t i = 0; i < own->disk_count; i++) {
-        if (!own->disks[i].replicate && own->disks[i].used_bytes > 0) {
+        if (!own->disks[i].replicate && own->disks[i].attached) {
             struct lack_interval left = lack_interval_of(
                 judge, lack_subject_vm(vm), BY_DISK_LEFT_BEHIND, failover->began, SIM_NEVER);
             left.part = scenario_part_name(scenario, own->disks[i].on);

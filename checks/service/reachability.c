@@ -118,12 +118,12 @@ static bool loses_most_pings(const struct scenario_fault *fault)
     return one_way > 0 && answered < QUANTITY_WHOLE_PPB / 2;
 }
 
-bool reachability_find_lossy_links(const struct judge *judge, bool *is_lossy)
+bool reachability_find_lossy_links(const struct judge *judge, uint32_t *lossy_by)
 {
     const struct scenario *scenario = judge_scenario(judge);
     const struct judge_items faults = judge_items_of(judge, SCENARIO_FAULT);
     bool has_any = false;
-    memset(is_lossy, 0, scenario->link_count * sizeof *is_lossy);
+    memset(lossy_by, 0, scenario->link_count * sizeof *lossy_by);
     for (uint32_t i = 0; i < faults.count; i++) {
         const struct scenario_fault *fault = &scenario->timeline[faults.items[i]].action.fault;
         const struct judge_item *facts = judge_item(judge, faults.items[i]);
@@ -133,7 +133,7 @@ bool reachability_find_lossy_links(const struct judge *judge, bool *is_lossy)
         }
         for (uint32_t k = 0; k < fault->links.count; k++) {
             if (fault->links.items[k].kind == SCENARIO_LINK) {
-                is_lossy[fault->links.items[k].index] = true;
+                lossy_by[fault->links.items[k].index] = faults.items[i] + 1;
                 has_any = true;
             }
         }
@@ -143,7 +143,8 @@ bool reachability_find_lossy_links(const struct judge *judge, bool *is_lossy)
 
 /* A network counts if all links of the node's team are lossy. Software without clients talks to other
  * guests, and its workload judges that. */
-struct lack_state reachability_state(const struct judge *judge, const bool *is_lossy, uint32_t vm)
+struct lack_state reachability_state(const struct judge *judge, const uint32_t *lossy_by,
+                                     uint32_t vm)
 {
     const struct scenario *scenario = judge_scenario(judge);
     const struct judge_vm *own = judge_vm(judge, vm);
@@ -159,11 +160,12 @@ struct lack_state reachability_state(const struct judge *judge, const bool *is_l
         bool are_all_lossy = first != SIM_NONE;
         for (uint32_t k = first;
              k < scenario->link_count && (k == first || scenario->links[k].member > 0); k++) {
-            are_all_lossy &= is_lossy[k];
+            are_all_lossy &= lossy_by[k] != 0;
         }
         if (are_all_lossy && (there->guest.image == NULL || has_client(scenario, there))) {
             return (struct lack_state){.reason = BY_LOSSY_LINK,
-                                       .network = scenario->networks[there->nics.items[i]].name};
+                                       .network = scenario->networks[there->nics.items[i]].name,
+                                       .item = lossy_by[first] - 1};
         }
     }
     return (struct lack_state){.reason = BY_NOTHING};

@@ -4,6 +4,7 @@
 
 #include "checks/checks_plug.h"
 #include "checks/judge/facts.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_private.h"
 #include "checks/service/service_private.h"
 #include "cluster/disks/disks_records.h"
@@ -23,6 +24,7 @@ extern const struct facts facts_service;
 /* The states that are followed, each for all subjects of one kind. */
 enum watch {
     WATCH_STORAGE,
+    WATCH_IDLE_STORAGE, /* Its intervals are no lacks. */
     WATCH_LINKS,
     WATCH_MEMORY,
     WATCH_SERVICES,
@@ -35,16 +37,18 @@ static const enum lack_subject_kind subjects_of[WATCHES] = {
     [WATCH_STORAGE] = SUBJECT_VM,      [WATCH_MEMORY] = SUBJECT_VM,
     [WATCH_SERVICES] = SUBJECT_VM,     [WATCH_VOLUME] = SUBJECT_VOLUME,
     [WATCH_HOLDER] = SUBJECT_RESOURCE, [WATCH_LINKS] = SUBJECT_VM,
+    [WATCH_IDLE_STORAGE] = SUBJECT_VM,
 };
 
 struct state {
     struct judge *judge;
-    struct lack_record intervals; /* In the order of their starts. */
+    struct lack_record intervals;   /* In the order of their starts. */
+    struct lack_record idle_losses; /* Those of WATCH_IDLE_STORAGE. */
     /* For each watch and subject: 1 + the index of the interval that lasts, or 0. */
     uint32_t *lasting[WATCHES];
     uint32_t lasting_count[WATCHES];
     struct storage_losses losses;
-    bool *is_lossy; /* For each link. */
+    uint32_t *lossy_by; /* For each link. */
     bool has_lossy_link;
     struct cpu_shortages shortages;
     bool **was_off; /* For each fault of machines that has begun, and each of those machines. */
@@ -87,8 +91,10 @@ static struct lack_state present_state(const struct state *state, enum watch wat
     switch (watch) {
     case WATCH_STORAGE:
         return disks_state_of_vm(state->judge, &state->losses, index);
+    case WATCH_IDLE_STORAGE:
+        return disks_state_of_idle_vm(state->judge, &state->losses, index);
     case WATCH_LINKS:
-        return state->has_lossy_link ? reachability_state(state->judge, state->is_lossy, index)
+        return state->has_lossy_link ? reachability_state(state->judge, state->lossy_by, index)
                                      : (struct lack_state){.reason = BY_NOTHING};
     case WATCH_MEMORY:
         return work_state(state->judge, index);
@@ -105,27 +111,37 @@ static struct lack_state present_state(const struct state *state, enum watch wat
     return running_state_of_resource(state->judge, index);
 }
 
-/* Begins or ends the interval of one subject. An interval keeps its first reason. */
+/* Begins or ends the interval of one subject. An interval keeps its first reason and cause. Another
+ * cause that takes over is its second. */
 static void look(struct state *state, enum watch watch, uint32_t index)
 {
     const struct lack_state present = present_state(state, watch, index);
     const sim_time now = judge_now(state->judge);
     uint32_t *lasting = &state->lasting[watch][index];
+    struct lack_record *intervals =
+        watch == WATCH_IDLE_STORAGE ? &state->idle_losses : &state->intervals;
     if (*lasting == 0 && present.reason != BY_NOTHING) {
         const struct lack_subject subject = {subjects_of[watch], index};
         struct lack_interval begun =
             lack_interval_of(state->judge, subject, present.reason, now, SIM_NEVER);
         begun.part = present.part;
         begun.network = present.network;
+        begun.cause.item = watch == WATCH_SERVICES || watch == WATCH_HOLDER
+                               ? judge_present_root(state->judge)
+                               : present.item;
         begun.node = subject.kind == SUBJECT_VM ? judge_vm(state->judge, index)->node : SIM_NONE;
-        lack_record_add(&state->intervals, begun);
-        *lasting = state->intervals.count;
+        lack_record_add(intervals, begun);
+        *lasting = intervals->count;
         state->lasting_count[watch]++;
     } else if (*lasting != 0 && present.reason == BY_NOTHING) {
-        state->intervals.items[*lasting - 1].until = now;
-        state->intervals.items[*lasting - 1].has_ended = true;
+        intervals->items[*lasting - 1].until = now;
+        intervals->items[*lasting - 1].has_ended = true;
         *lasting = 0;
         state->lasting_count[watch]--;
+    } else if (*lasting != 0 && watch == WATCH_STORAGE && present.item != SIM_NONE &&
+               present.item != intervals->items[*lasting - 1].cause.item) {
+        intervals->items[*lasting - 1].prolonged =
+            (struct lack_cause){.reason = present.reason, .item = present.item};
     }
 }
 
@@ -144,8 +160,9 @@ static void take_storage(void *context, const struct record *record)
     struct state *state = context;
     (void)record;
     if (state->losses.count > 0 || state->lasting_count[WATCH_VOLUME] > 0 ||
-        state->lasting_count[WATCH_STORAGE] > 0) {
+        state->lasting_count[WATCH_STORAGE] > 0 || state->lasting_count[WATCH_IDLE_STORAGE] > 0) {
         look_at_all(state, WATCH_STORAGE);
+        look_at_all(state, WATCH_IDLE_STORAGE);
     }
 }
 
@@ -157,7 +174,7 @@ static void take_item(void *context, const struct record *record)
         judge_scenario(state->judge)->timeline[item.index].kind == SCENARIO_FAULT) {
         disks_find_losses(state->judge, &state->losses);
         take_storage(state, record);
-        state->has_lossy_link = reachability_find_lossy_links(state->judge, state->is_lossy);
+        state->has_lossy_link = reachability_find_lossy_links(state->judge, state->lossy_by);
         look_at_all(state, WATCH_LINKS);
     }
 }
@@ -216,6 +233,7 @@ static void take_vm(void *context, const struct record *record)
     const struct scenario_part vm = judge_part_of(state->judge, record->origin);
     if (vm.kind == SCENARIO_VM) {
         look(state, WATCH_STORAGE, vm.index);
+        look(state, WATCH_IDLE_STORAGE, vm.index);
         look(state, WATCH_LINKS, vm.index);
         look(state, WATCH_MEMORY, vm.index);
         look(state, WATCH_SERVICES, vm.index);
@@ -261,7 +279,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     for (enum watch watch = 0; watch < WATCHES; watch++) {
         state->lasting[watch] = arena_alloc(arena, subject_count(judge, watch) * sizeof(uint32_t));
     }
-    state->is_lossy = arena_alloc(arena, (scenario->link_count + 1) * sizeof(bool));
+    state->lossy_by = arena_alloc(arena, (scenario->link_count + 1) * sizeof(uint32_t));
     state->shortages.latest = arena_alloc(arena, scenario->vm_count * sizeof(struct cpu_shortage));
 
     /* Readings get no records of detail. */
@@ -283,6 +301,8 @@ static void close_state(void *context)
     lack_record_close(&state->shortages.earlier);
     lack_record_close(&state->shortages.stolen);
     free(state->losses.items);
+    free(state->losses.causes);
+    lack_record_close(&state->idle_losses);
 }
 
 static const struct property_row rows[] = {{0}};
@@ -293,11 +313,11 @@ const struct facts facts_service = {
 /* ---- the whole record ---- */
 
 /* Adds the intervals that were followed. The plug `add_lacks` tells which services are down at present. */
-static void add_followed(struct lack_record *record, const struct judge *judge)
+static void add_followed(struct lack_record *record, const struct judge *judge,
+                         const struct lack_record *followed)
 {
-    const struct state *state = judge_facts(judge, &facts_service);
-    for (uint32_t i = 0; i < state->intervals.count; i++) {
-        struct lack_interval each = state->intervals.items[i];
+    for (uint32_t i = 0; i < followed->count; i++) {
+        struct lack_interval each = followed->items[i];
         if (!each.has_ended) {
             each.until = judge_now(judge);
         }
@@ -310,8 +330,9 @@ static void add_followed(struct lack_record *record, const struct judge *judge)
 
 struct lack_record run_service_record(const struct judge *judge)
 {
+    const struct state *state = judge_facts(judge, &facts_service);
     struct lack_record record = {0};
-    add_followed(&record, judge);
+    add_followed(&record, judge, &state->intervals);
     running_add(&record, judge);
     disks_add(&record, judge);
     reachability_add(&record, judge);
@@ -321,9 +342,11 @@ struct lack_record run_service_record(const struct judge *judge)
     data_add(&record, judge);
     lack_record_sort(&record);
 
-    const struct state *state = judge_facts(judge, &facts_service);
     work_add(&record, judge, &state->shortages);
-    causes_find(&record, judge);
+    struct lack_record idle_losses = {0};
+    add_followed(&idle_losses, judge, &state->idle_losses);
+    causes_find(&record, judge, &idle_losses);
+    lack_record_close(&idle_losses);
     if (judge_scenario(judge)->has_servers) {
         checks_plug()->find_causes(&record, judge);
     }

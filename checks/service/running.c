@@ -1,6 +1,7 @@
 /* checks/service/running.c - when VMs did not run, and when resources had no holder. */
 #include "checks/checks_plug.h"
 #include "checks/judge/cluster/judge_groups.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_pcs.h"
@@ -24,18 +25,11 @@ static bool follows_fault(const struct judge *judge, sim_time at)
     return false;
 }
 
-/* Returns whether a fault of the VM itself has begun the outage. */
+/* Returns whether a fault has begun the outage. */
 static bool is_crash_by_fault(const struct judge *judge, const struct outage *outage)
 {
-    const struct scenario *scenario = judge_scenario(judge);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind == SCENARIO_FAULT && item_target_vm(item) == outage->vm &&
-            judge_action_start(judge, i) == outage->began) {
-            return true;
-        }
-    }
-    return false;
+    const uint32_t root = judge_outage_root(judge, outage);
+    return root != SIM_NONE && judge_scenario(judge)->timeline[root].kind == SCENARIO_FAULT;
 }
 
 bool run_service_is_intended(const struct judge *judge, const struct outage *outage)
@@ -156,7 +150,24 @@ static enum lack_reason reason_of(const struct judge *judge, const struct outage
     if (is_of_failed_failover(judge, outage)) {
         return BY_FAILED_FAILOVER;
     }
-    return run_service_is_intended(judge, outage) ? BY_SWITCHING_OFF : reasons[outage->cause];
+    if (!run_service_is_intended(judge, outage)) {
+        return reasons[outage->cause];
+    }
+    return judge_outage_mishap(judge, outage) != SIM_NONE ? BY_FAILED_ORDER : BY_SWITCHING_OFF;
+}
+
+/* Returns what has kept the order behind an outage from going as planned. */
+static struct lack_cause cause_of_mishap(const struct judge *judge, const struct outage *outage)
+{
+    const uint32_t item = judge_outage_mishap(judge, outage);
+    const struct strikes blows =
+        judge_strikes(judge, STRIKE_POWER, (struct scenario_part){SCENARIO_NODE, outage->from},
+                      outage->stopped, outage->ended);
+    if (blows.count == 0 || blows.items[0].item != item) {
+        return (struct lack_cause){.reason = BY_FAILED_ORDER, .item = item};
+    }
+    return (struct lack_cause){.reason = blows.items[0].is_freeze ? BY_HOST_FROZEN : BY_HOST_OFF,
+                               .item = item};
 }
 
 static void add_downtimes(struct lack_record *record, const struct judge *judge)
@@ -165,6 +176,10 @@ static void add_downtimes(struct lack_record *record, const struct judge *judge)
         struct lack_interval down = lack_interval_of(judge, lack_subject_vm(o->vm),
                                                      reason_of(judge, o), o->began, o->ended);
         down.node = o->from;
+        down.cause.item = judge_outage_root(judge, o);
+        if (down.cause.reason == BY_FAILED_ORDER) {
+            down.prolonged = cause_of_mishap(judge, o);
+        }
         down.part = volume_in_maintenance(judge, o);
         down.has_restarted = o->restarted;
         down.outage = o;

@@ -17,6 +17,7 @@
 struct lack_state {
     enum lack_reason reason; /* BY_NOTHING if nothing is lacking. */
     const char *part, *network;
+    uint32_t item; /* The fault or order that holds the subject in this state, or SIM_NONE. */
 };
 
 /* Returns an interval whose amount is its length. `until` is SIM_NEVER if the lack lasts. */
@@ -36,7 +37,8 @@ struct lack_state running_state_of_resource(const struct judge *judge, uint32_t 
 
 /* The disks, links, switches, arrays and controllers that are out of service. */
 struct storage_losses {
-    struct spare_loss *items;
+    struct spare_loss *items; /* In the order in which they began. */
+    uint32_t *causes;         /* For each, its item or SIM_NONE. */
     uint32_t count, capacity;
 };
 
@@ -47,26 +49,24 @@ struct vacancy {
 };
 
 void disks_add(struct lack_record *record, const struct judge *judge);
-/* Adds the disks, links and switches that the fault takes out of service. */
-void disks_add_losses(const struct scenario *scenario, const struct scenario_fault *fault,
-                      struct storage_losses *losses);
 /* Replaces the losses by the present ones. */
 void disks_find_losses(const struct judge *judge, struct storage_losses *losses);
 struct lack_state disks_state_of_vm(const struct judge *judge, const struct storage_losses *losses,
                                     uint32_t vm);
+/* The same for a VM that is not on, and so lacks nothing but could not start. */
+struct lack_state disks_state_of_idle_vm(const struct judge *judge,
+                                         const struct storage_losses *losses, uint32_t vm);
 struct lack_state disks_state_of_volume(const struct judge *judge, uint32_t volume);
-/* Returns whether the losses keep the last coordinator from its array or from its cluster. */
-bool disks_cut_off_coordinator(const struct scenario *scenario, const struct storage_losses *losses,
-                               struct lack_awaited awaited);
 /* Returns the vacancy of a volume that fills at least half of a wait. */
 struct vacancy disks_find_vacancy(const struct judge *judge, uint32_t volume, sim_time from,
                                   sim_time until);
 
 void reachability_add(struct lack_record *record, const struct judge *judge);
-/* Sets a flag for each link on which a fault in force loses most pings, but not all. Returns whether
- * there is such a link. */
-bool reachability_find_lossy_links(const struct judge *judge, bool *is_lossy);
-struct lack_state reachability_state(const struct judge *judge, const bool *is_lossy, uint32_t vm);
+/* Notes for each link 1 + the fault in force that loses most of its pings, but not all, or else 0.
+ * Returns whether there is such a link. */
+bool reachability_find_lossy_links(const struct judge *judge, uint32_t *lossy_by);
+struct lack_state reachability_state(const struct judge *judge, const uint32_t *lossy_by,
+                                     uint32_t vm);
 
 /* An unbroken series of long waits of one guest for CPU time (vm/guest/cpu_waits.h). */
 struct cpu_shortage {
@@ -91,7 +91,10 @@ struct lack_state work_state(const struct judge *judge, uint32_t vm);
 
 void data_add(struct lack_record *record, const struct judge *judge);
 
-/* Completes the cause of each interval of a sorted record. */
-void causes_find(struct lack_record *record, const struct judge *judge);
+/* Completes the causes of a sorted record. `idle_losses` has the intervals of disks_state_of_idle_vm. */
+void causes_find(struct lack_record *record, const struct judge *judge,
+                 const struct lack_record *idle_losses);
+/* Marks the intervals of one subject that are just their fault. */
+void excuses_find(const struct judge *judge, const struct lack_record *own);
 
 #endif

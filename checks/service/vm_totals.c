@@ -1,10 +1,9 @@
 /* checks/service/vm_totals.c - sums up the harm to VMs. */
 #include "checks/service/vm_totals.h"
 
-#include "checks/judge/facts.h"
-#include "checks/judge/values.h"
-#include "checks/service/run_service.h"
+#include "language/scenario.h"
 #include "language/vms/scenario_vms.h"
+#include "records/service.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 
@@ -24,8 +23,6 @@ static const struct {
     [TOTAL_FAILED_REQUESTS] = {"had ", "had ", SUM, "", "failed disk request",
                                "failed disk requests"},
     [TOTAL_STALLS] = {"had no disk for ", "had no disk for up to ", LONGEST_TIME, "", NULL, NULL},
-    [TOTAL_SLOW_REQUESTS] = {"had a disk request that took ", "had disk requests that took up to ",
-                             LONGEST_TIME, "", NULL, NULL},
     [TOTAL_CRITICAL_REPLICAS] = {"has a replica", "have replicas", NO_FIGURE, " in critical health",
                                  NULL, NULL},
     [TOTAL_WARNED_REPLICAS] = {"has a replica that needs", "have replicas that need", NO_FIGURE,
@@ -81,23 +78,6 @@ struct vm_total vm_total_of(const struct lack_record *record, enum vm_total_kind
     for (uint32_t i = 0; i < record->count; i++) {
         if (vm_total_kind_of(&record->items[i]) == kind) {
             count(&total, record->items[i].subject.index, record->items[i].amount);
-        }
-    }
-    return total;
-}
-
-struct vm_total vm_total_of_run(const struct judge *judge, enum vm_total_kind kind)
-{
-    struct lack_record record = run_service_record(judge);
-    struct vm_total total = vm_total_of(&record, kind);
-    lack_record_close(&record);
-
-    for (uint32_t vm = 0; kind == TOTAL_SLOW_REQUESTS && vm < judge_scenario(judge)->vm_count;
-         vm++) {
-        const struct expression_value slowest =
-            value_named(judge, (struct scenario_part){SCENARIO_VM, vm}, "io.latency.max");
-        if (slowest.known && slowest.number >= LACK_NOTABLE_NS) {
-            count(&total, vm, slowest.number);
         }
     }
     return total;

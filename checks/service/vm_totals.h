@@ -7,12 +7,11 @@
 
 #include "base/report_text.h"
 
-struct judge;
 struct lack_interval;
 struct lack_record;
 struct scenario;
 
-/* The worst kind comes first. */
+/* Each kind has a clause of its own. The order means nothing; records/harm.h ranks harm. */
 enum vm_total_kind {
     TOTAL_NONE,
     TOTAL_LOST_WRITES,
@@ -22,7 +21,6 @@ enum vm_total_kind {
     TOTAL_PAUSED,       /* VMs were paused for at least a second, and resumed. */
     TOTAL_FAILED_REQUESTS,
     TOTAL_STALLS,
-    TOTAL_SLOW_REQUESTS,
     TOTAL_CRITICAL_REPLICAS,
     TOTAL_WARNED_REPLICAS,
     TOTAL_KINDS
@@ -40,9 +38,6 @@ struct vm_total {
 enum vm_total_kind vm_total_kind_of(const struct lack_interval *lack);
 /* Returns a total over the intervals of a sorted record. */
 struct vm_total vm_total_of(const struct lack_record *record, enum vm_total_kind kind);
-/* Returns a total over the whole run. Unlike vm_total_of, it also counts slow requests, which the
- * record of service does not list. */
-struct vm_total vm_total_of_run(const struct judge *judge, enum vm_total_kind kind);
 /* Appends a clause such as "9 VMs were still down at the end". The count must not be 0. */
 void vm_total_add(struct report_text *text, const struct scenario *scenario,
                   const struct vm_total *total);

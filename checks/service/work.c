@@ -6,6 +6,7 @@
  * anew with each boot, so each boot is accounted for separately. */
 #include "checks/judge/cluster/judge_memory.h"
 #include "checks/judge/cluster/judge_postcopy.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_guests.h"
 #include "checks/service/service_private.h"
 #include "language/timeline/scenario_timeline.h"
@@ -17,7 +18,8 @@ struct lack_state work_state(const struct judge *judge, uint32_t vm)
     const struct judge_memory *memory =
         judge_memory(judge, (struct scenario_part){SCENARIO_VM, vm});
     const bool is_paging = memory->lacking.holds || memory->paged.holds;
-    return (struct lack_state){.reason = is_paging ? BY_PAGING : BY_NOTHING};
+    return (struct lack_state){.reason = is_paging ? BY_PAGING : BY_NOTHING,
+                               .item = judge_present_root(judge)};
 }
 
 static void add_if_starved(struct lack_record *record, const struct judge *judge, uint32_t vm,

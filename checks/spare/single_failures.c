@@ -116,7 +116,8 @@ static bool are_equivalent_hosts(const struct scenario *scenario, struct scenari
     bool share_site = scenario_site_holding(scenario, a) == scenario_site_holding(scenario, b);
     bool are_equipped_alike = one->memory_bytes == other->memory_bytes &&
                               one->nics.count == other->nics.count &&
-                              one->disk_count == other->disk_count;
+                              one->disk_count == other->disk_count && one->state == other->state &&
+                              one->down_link_count + other->down_link_count == 0;
     return share_cluster && share_site && are_equipped_alike && !has_pinned_vm(scenario, a.index) &&
            !has_pinned_vm(scenario, b.index);
 }
@@ -167,7 +168,8 @@ bool single_failure_covers(const struct scenario *scenario, const struct single_
     if (a->part.kind == SCENARIO_DISK) {
         const struct scenario_disk *one = scenario->disks[a->part.index],
                                    *other = scenario->disks[b->part.index];
-        return one->is_pooled && other->is_pooled &&
+        return one->is_pooled && other->is_pooled && one->model == other->model &&
+               one->size_bytes == other->size_bytes &&
                scenario->nodes[one->machine.index].cluster ==
                    scenario->nodes[other->machine.index].cluster;
     }

@@ -20,7 +20,7 @@ struct single_failure *single_failures(const struct scenario *scenario, struct a
 /* Returns whether both failures are of the same kind, that is, have the same noun and verb. */
 bool single_failures_are_alike(const struct single_failure *a, const struct single_failure *b);
 /* Returns whether testing failure `a` also covers failure `b`. They must be of the same kind,
- * and affect either drives of one pool, or cables on one network of equivalent hosts in one
+ * and affect either like drives of one pool, or cables on one network of equivalent hosts in one
  * cluster and site. For cables, the VMs behind `a` must use everything that the VMs behind `b`
  * use. No host covers another host, because a host's VMs decide how long their restart takes. */
 bool single_failure_covers(const struct scenario *scenario, const struct single_failure *a,

@@ -359,42 +359,38 @@ static bool reaches(const struct spare *spare, struct scenario_part node, struct
 
 /* ---- votes ---- */
 
-static uint32_t set_size(uint32_t set)
-{
-    return (uint32_t)__builtin_popcount(set);
-}
-
 /* Returns the set of all nodes of the cluster. Bit i of a set stands for its i-th node. */
-static uint32_t all_nodes(const struct scenario_cluster *cluster)
+static member_set all_nodes(const struct scenario_cluster *cluster)
 {
-    return (1U << cluster->nodes.count) - 1;
+    return member_set_below(cluster->nodes.count);
 }
 
-static uint32_t node_set(const struct scenario_cluster *cluster, const struct scenario_parts *nodes)
+static member_set node_set(const struct scenario_cluster *cluster,
+                           const struct scenario_parts *nodes)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < nodes->count; i++) {
-        set |= 1U << scenario_member_of(cluster, nodes->items[i].index);
+        set |= member_set_of(scenario_member_of(cluster, nodes->items[i].index));
     }
     return set;
 }
 
 /* Returns the set of nodes that `member` can exchange heartbeats with. The set includes the
  * member itself, unless it is down or has no network left. */
-static uint32_t heartbeat_peers(const struct spare *spare, const struct scenario_cluster *cluster,
-                                uint32_t member)
+static member_set heartbeat_peers(const struct spare *spare, const struct scenario_cluster *cluster,
+                                  uint32_t member)
 {
     const struct scenario_part *nodes = cluster->nodes.items;
     if (cluster->nodes.count == 1 && spare_is_up(spare, nodes[0])) {
         return all_nodes(cluster); /* A single node needs no network. */
     }
-    uint32_t peers = 0;
+    member_set peers = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         for (uint32_t k = 0; k < cluster->network_count; k++) {
             const struct scenario_cluster_network *network = &cluster->networks[k];
             if (network->role != SCENARIO_ROLE_NONE &&
                 spare_connects_over(spare, nodes[member], nodes[i], network->network)) {
-                peers |= 1U << i;
+                peers |= member_set_of(i);
                 break;
             }
         }
@@ -402,12 +398,13 @@ static uint32_t heartbeat_peers(const struct spare *spare, const struct scenario
     return peers;
 }
 
-uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster)
+member_set spare_members(const struct spare *spare, const struct scenario_cluster *cluster)
 {
-    uint32_t peers[MEMBERS_MAX] = {0}, largest = 0;
+    member_set peers[MEMBERS_MAX] = {0};
+    member_set largest = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         peers[i] = heartbeat_peers(spare, cluster, i);
-        if (set_size(peers[i]) > set_size(largest)) {
+        if (member_set_size(peers[i]) > member_set_size(largest)) {
             largest = peers[i];
         }
     }
@@ -420,20 +417,20 @@ uint32_t spare_members(const struct spare *spare, const struct scenario_cluster 
 }
 
 /* Returns the set of the cluster's nodes that can reach its witness. */
-static uint32_t nodes_reaching_witness(const struct spare *spare,
-                                       const struct scenario_cluster *cluster)
+static member_set nodes_reaching_witness(const struct spare *spare,
+                                         const struct scenario_cluster *cluster)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         if (reaches(spare, cluster->nodes.items[i], cluster->witness)) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;
 }
 
 struct votes {
-    uint32_t nodes; /* A bit set of the nodes that have a vote. */
+    member_set nodes; /* A bit set of the nodes that have a vote. */
     bool has_witness;
 };
 
@@ -448,12 +445,12 @@ static bool relies_on_witness(const struct spare *spare, const struct scenario_c
 
 /* Returns whether `members` keep quorum with exactly half of the votes, because the nodes that
  * are set to lose ties are all on the other side. */
-static bool wins_tie(const struct scenario_cluster *cluster, uint32_t members, struct votes votes)
+static bool wins_tie(const struct scenario_cluster *cluster, member_set members, struct votes votes)
 {
     if (cluster->quorum != SCENARIO_QUORUM_DYNAMIC || votes.has_witness) {
         return false;
     }
-    uint32_t losers = node_set(cluster, &cluster->loses_ties);
+    member_set losers = node_set(cluster, &cluster->loses_ties);
     return (losers & votes.nodes) != 0 && (losers & members) == 0;
 }
 
@@ -461,14 +458,14 @@ static bool wins_tie(const struct scenario_cluster *cluster, uint32_t members, s
 static bool has_majority(const struct spare *spare, const struct scenario_cluster *cluster,
                          struct votes votes)
 {
-    uint32_t members = spare_members(spare, cluster);
+    member_set members = spare_members(spare, cluster);
     /* A node that is cut off but still reaches the witness may win the witness's vote. */
     bool holds_witness =
         votes.has_witness && members != 0 && nodes_reaching_witness(spare, cluster) == members;
     if (cluster->quorum == SCENARIO_QUORUM_DISK_ONLY) {
         return holds_witness;
     }
-    uint32_t held = set_size(members & votes.nodes), total = set_size(votes.nodes);
+    uint32_t held = member_set_size(members & votes.nodes), total = member_set_size(votes.nodes);
     const uint32_t witness_votes = 1 + ha_rules_extra_votes(cluster);
     if (votes.has_witness) {
         total += witness_votes;
@@ -534,7 +531,7 @@ static sim_time next_loss_time(const struct spare *spare, sim_time after)
 }
 
 bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster,
-                        uint32_t quarantined)
+                        member_set quarantined)
 {
     const bool has_fixed_votes =
         cluster->quorum == SCENARIO_QUORUM_STATIC || cluster->quorum == SCENARIO_QUORUM_DISK_ONLY;
@@ -564,16 +561,17 @@ bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster
 
 /* ---- storage ---- */
 
-uint32_t spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
-                            uint32_t members)
+member_set spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
+                              member_set members)
 {
     const struct scenario_ceph *ceph = &cluster->pool.ceph;
-    uint32_t connected = 0;
+    member_set connected = 0;
     if (!scenario_pool_is_ceph(&cluster->pool)) {
         return members;
     }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
-        connected |= (uint32_t)has_working_link(spare, cluster->nodes.items[i], ceph->network) << i;
+        connected |= (member_set)has_working_link(spare, cluster->nodes.items[i], ceph->network)
+                     << i;
     }
     /* A watchdog may reset a node that is no member, and its monitor with it. */
     return ceph_is_quorum(ceph->monitor_set, members & connected) ? members & connected : 0;
@@ -581,15 +579,16 @@ uint32_t spare_pool_members(const struct spare *spare, const struct scenario_clu
 
 /* Adds the number of unavailable pool drives to `*drives`, and returns the set of nodes that own
  * such a drive. */
-static uint32_t count_lost_drives(const struct spare *spare, const struct scenario_cluster *cluster,
-                                  uint32_t members, uint32_t *drives)
+static member_set count_lost_drives(const struct spare *spare,
+                                    const struct scenario_cluster *cluster, member_set members,
+                                    uint32_t *drives)
 {
-    uint32_t degraded_nodes = 0;
+    member_set degraded_nodes = 0;
     members = spare_pool_members(spare, cluster, members);
     for (uint32_t i = 0; i < cluster->pool.disks.count; i++) {
         const struct scenario_part drive = cluster->pool.disks.items[i];
         uint32_t node = spare->scenario->disks[drive.index]->machine.index;
-        uint32_t member = 1U << scenario_member_of(cluster, node);
+        member_set member = member_set_of(scenario_member_of(cluster, node));
         if ((members & member) == 0 || !spare_is_up(spare, drive)) {
             degraded_nodes |= member;
             ++*drives;
@@ -601,30 +600,32 @@ static uint32_t count_lost_drives(const struct spare *spare, const struct scenar
 /* Returns whether a mirror keeps a copy of all data and at least half of its drives, when the
  * nodes in `degraded_nodes` have lost drives. Drives that join the pool later are not relied on. */
 static bool is_mirror_available(const struct pool_layout *layout, uint32_t copies,
-                                uint32_t degraded_nodes, uint32_t lost_drives)
+                                member_set degraded_nodes, uint32_t lost_drives)
 {
-    uint32_t drives = 0, degraded_domains = 0;
+    uint32_t drives = 0;
+    member_set degraded_domains = 0;
     for (uint32_t i = 0; i < layout->drive_count; i++) {
         if (layout->drives[i].joins == POOL_FROM_START) {
             drives++;
         }
         if ((degraded_nodes >> layout->drives[i].member & 1U) != 0) {
-            degraded_domains |= 1U << layout->drives[i].domain;
+            degraded_domains |= member_set_of(layout->drives[i].domain);
         }
     }
-    bool keeps_a_copy = set_size(degraded_nodes) < copies || set_size(degraded_domains) == 1;
+    bool keeps_a_copy =
+        member_set_size(degraded_nodes) < copies || member_set_size(degraded_domains) == 1;
     return keeps_a_copy && 2 * lost_drives <= drives;
 }
 
 uint32_t spare_nodes_without_drive(const struct spare *spare,
-                                   const struct scenario_cluster *cluster, uint32_t members)
+                                   const struct scenario_cluster *cluster, member_set members)
 {
     uint32_t drives = 0;
-    return set_size(count_lost_drives(spare, cluster, members, &drives));
+    return member_set_size(count_lost_drives(spare, cluster, members, &drives));
 }
 
 bool spare_can_access(const struct spare *spare, uint32_t node, struct scenario_part place,
-                      uint32_t members)
+                      member_set members)
 {
     if (place.kind != SCENARIO_VOLUME) {
         return reaches(spare, make_part(SCENARIO_NODE, node), place);
@@ -633,13 +634,14 @@ bool spare_can_access(const struct spare *spare, uint32_t node, struct scenario_
     const struct scenario_cluster *cluster = &spare->scenario->clusters[volume->cluster];
     if (volume->lun == SIM_NONE) {
         uint32_t drives = 0;
-        uint32_t degraded_nodes = count_lost_drives(spare, cluster, members, &drives);
+        member_set degraded_nodes = count_lost_drives(spare, cluster, members, &drives);
         if (scenario_volume_is_on_ceph(volume)) {
             const uint32_t member = scenario_member_of(cluster, node);
-            const uint32_t own = member != SIM_NONE ? 1U << member : 0;
+            const member_set own = member != SIM_NONE ? member_set_of(member) : 0;
             return (spare_pool_members(spare, cluster, members) & own) != 0 &&
-                   (drives == 0 || (spare->had_recovered &&
-                                    set_size(degraded_nodes) + volume->min_size <= volume->copies));
+                   (drives == 0 ||
+                    (spare->had_recovered &&
+                     member_set_size(degraded_nodes) + volume->min_size <= volume->copies));
         }
         return drives == 0 || (spare->had_recovered &&
                                is_mirror_available(cluster->pool.layout, (uint32_t)volume->copies,

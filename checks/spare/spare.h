@@ -17,6 +17,7 @@
 #ifndef ORRERY_CHECKS_SPARE_H
 #define ORRERY_CHECKS_SPARE_H
 
+#include "cluster/base/member_set.h"
 #include "language/scenario.h"
 
 #define SPARE_STARTUP_NS (5 * SIM_S) /* A world without faults is fully formed after this time. */
@@ -77,11 +78,11 @@ bool spare_uses_place(const struct scenario *scenario, uint32_t vm, struct scena
 bool spare_share_a_lun(const struct scenario *scenario, uint32_t a, uint32_t b);
 /* Returns the cluster's remaining members (P2) as a bit set over `cluster->nodes`, or 0 if the
  * membership is ambiguous. */
-uint32_t spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
+member_set spare_members(const struct spare *spare, const struct scenario_cluster *cluster);
 /* Returns whether the cluster is guaranteed to have quorum despite the losses (P3). `quarantined`
  * is the bit set of the nodes that are members but in quarantine, which may cost them their votes. */
 bool spare_keeps_quorum(const struct spare *spare, const struct scenario_cluster *cluster,
-                        uint32_t quarantined);
+                        member_set quarantined);
 /* Returns whether the cluster's VMs keep their memory while the cluster elects a new leader. */
 bool spare_outlasts_election(const struct scenario_cluster *cluster);
 /* Returns the cluster whose quorum the VM needs on `node`, or SIM_NONE. A VM outside the cluster
@@ -93,15 +94,15 @@ sim_time spare_removal_time(const struct scenario_cluster *cluster);
 /* Returns whether the node can access the storage place, directly or through one of the
  * `members` of its cluster. */
 bool spare_can_access(const struct spare *spare, uint32_t node, struct scenario_part place,
-                      uint32_t members);
+                      member_set members);
 /* Returns those of the `members` that can use the cluster's pool. In Ceph they have to reach most
  * monitors. */
-uint32_t spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
-                            uint32_t members);
+member_set spare_pool_members(const struct spare *spare, const struct scenario_cluster *cluster,
+                              member_set members);
 /* Returns how many nodes of the cluster have a pool drive that is unavailable, because the drive
  * is down or its node is not in `members`. */
 uint32_t spare_nodes_without_drive(const struct spare *spare,
-                                   const struct scenario_cluster *cluster, uint32_t members);
+                                   const struct scenario_cluster *cluster, member_set members);
 
 /* Returns whether a cluster restarts the VM when its guest hangs. */
 bool spare_is_guest_monitored(const struct scenario_vm *vm);

@@ -7,6 +7,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "language/storage/scenario_storage.h"
@@ -51,20 +52,27 @@ static sim_time add_pause_limit(sim_time wait_ns, sim_time pause_limit_ns)
 }
 
 /* Returns how long the VM can wait for the storage place before it gets an error or is stopped,
- * or SIM_NEVER. Volumes and SMB shares pause a VM instead of failing its requests. */
+ * or SIM_NEVER. Outside Proxmox VE, volumes and SMB shares pause a VM instead of failing its
+ * requests. */
 static sim_time storage_timeout(const struct scenario *scenario, const struct scenario_vm *vm,
                                 uint32_t node, struct scenario_part place)
 {
-    if (place.kind == SCENARIO_VOLUME) {
+    const bool fails = proxmox_rules_fail_requests(scenario, node, place);
+    if (place.kind == SCENARIO_VOLUME && !fails) {
         const struct scenario_volume *volume = scenario->volumes[place.index];
         return add_pause_limit(volume->pause_after_ns, volume->pause_limit_ns);
     }
     if (place.kind != SCENARIO_SHARE) {
-        return scenario->nodes[node].disk_timeout_ns;
+        const struct scenario_node *host = &scenario->nodes[node];
+        const bool is_removed =
+            place.kind == SCENARIO_LUN && host->lun_removal_ns > 0 &&
+            scenario_is_multipath(&scenario->sans[scenario->luns[place.index]->san]);
+        return is_removed ? min_i64(host->disk_timeout_ns, host->lun_removal_ns)
+                          : host->disk_timeout_ns;
     }
     const struct scenario_file_share *share = scenario->shares[place.index];
-    if (share->protocol != SCENARIO_SMB) {
-        return share->mount == SCENARIO_MOUNT_SOFT ? share->timeout_ns : SIM_NEVER;
+    if (fails || share->protocol != SCENARIO_SMB) {
+        return fails || share->mount == SCENARIO_MOUNT_SOFT ? share->timeout_ns : SIM_NEVER;
     }
     sim_time limit_ns =
         vm->cluster != SIM_NONE ? scenario->clusters[vm->cluster].share_pause_limit_ns : 0;

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/verdict/caveat.h"
 #include "language/expression/expectation_reads.h"
+#include "language/hosts/scenario_clusters.h"
 #include "language/scale/scale.h"
 #include "language/scenario_assumptions.h"
 #include "language/timeline/fault_parts.h"
@@ -26,7 +27,8 @@ enum activity {
     USED_DISKS = 1 << 5,
     HAD_TRAFFIC = 1 << 6,
     ASKED_LOAD = 1 << 7,
-    GREW = 1 << 8, /* A VM asked for other memory. */
+    GREW = 1 << 8,    /* A VM asked for other memory. */
+    PATCHED = 1 << 9, /* A patch has begun that has the `reboot` of its cluster. */
 };
 
 static const struct {
@@ -41,6 +43,7 @@ static const struct {
     [AFFECTS_FAILOVER] = {LOST_PART, false},
     [AFFECTS_PATHS] = {LOST_PATH | HAD_TRAFFIC, false},
     [AFFECTS_STORAGE] = {LOST_PATH | USED_DISKS, false},
+    [AFFECTS_PATCHES] = {PATCHED, false},
     [AFFECTS_SPEED] = {MOVED | USED_DISKS | HAD_TRAFFIC, true},
     [AFFECTS_BOOTS] = {STOPPED, true},
     [AFFECTS_LOAD] = {HAD_TRAFFIC | ASKED_LOAD, false},
@@ -122,6 +125,10 @@ static void survey_item(struct survey *survey, const struct judge *judge, uint32
                         survey);
     } else if (item->kind == SCENARIO_POWER) {
         item_each_part(item, mark_broken, survey);
+    } else if (item->kind == SCENARIO_PATCH &&
+               item_quantity(item, "reboot") ==
+                   survey->scenario->clusters[item_index(item, "cluster")].reboot_ns) {
+        mark(survey, SIM_NONE, PATCHED);
     }
 
     const struct judge_item *facts = judge_item(judge, index);
@@ -171,7 +178,7 @@ static struct survey survey_run(const struct scenario *scenario, const struct ju
     struct survey survey = {scenario, scenario->standby_count > 0 ? RAN | USED_DISKS : RAN,
                             checked_calloc(scenario->vm_count + 1, sizeof *survey.vms)};
 
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count; i++) {
         if (judge_action_start(judge, i) != SIM_NEVER) {
             survey_item(&survey, judge, i);
         }

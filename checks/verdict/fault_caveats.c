@@ -115,7 +115,7 @@ void fault_caveats_add_idle(struct verdict_list *list, const struct run_evidence
     const struct scenario_item *own = &scenario->timeline[item];
     const struct scenario_fault *fault = own->kind == SCENARIO_FAULT ? &own->action.fault : NULL;
     const bool is_of_machine = fault == NULL || fault->target == SCENARIO_FAULT_MACHINE;
-    if (own->repetition != 1 || is_swept(scenario, item) ||
+    if (own->repetition != 1 || own->of_state || is_swept(scenario, item) ||
         (!is_of_machine && !judge_sees_wires(run->judge))) {
         return;
     }

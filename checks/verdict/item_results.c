@@ -156,7 +156,8 @@ static struct started find_started(const struct run_evidence *run)
 {
     const struct scenario *scenario = run->scenario;
     struct started started = {0};
-    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count;
+         i = scenario_next_listed(scenario, i)) {
         if (judge_action_start(run->judge, i) != SIM_NEVER) {
             const enum verdict_kind kind = kind_of(&scenario->timeline[i]);
             started.fault |= kind == VERDICT_FAULT;

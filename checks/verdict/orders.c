@@ -11,7 +11,7 @@ bool order_has_begun(const struct judge *judge, uint32_t item)
 {
     const struct scenario_item *own = &judge_scenario(judge)->timeline[item];
     return judge_action_start(judge, item) != SIM_NEVER && item_is_order(own) && !own->of_drain &&
-           !own->of_checkup && item_role_of(own) != ITEM_BREAKS;
+           !own->of_checkup && !own->of_plan && item_role_of(own) != ITEM_BREAKS;
 }
 
 bool order_is_timed(const struct scenario_item *item)
@@ -46,6 +46,14 @@ void order_add_name(struct report_text *text, const struct scenario *scenario, u
     } else {
         report_add(text, "%s (%s)", own->name, action_of(own)->word);
     }
+}
+
+void order_add_failure(struct report_text *text, const struct judge *judge, uint32_t item)
+{
+    const struct judge_item *facts = judge_item(judge, item);
+    const char *ending = facts->outcome == OUTCOME_REFUSED ? "was refused" : "failed";
+    order_add_name(text, judge_scenario(judge), item);
+    report_add(text, " %s", facts->ended_at == SIM_NEVER ? "did not end" : ending);
 }
 
 bool order_is_maintenance(const struct scenario_item *item)

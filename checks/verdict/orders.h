@@ -19,6 +19,8 @@ bool order_has_begun(const struct judge *judge, uint32_t item);
 bool order_has_failed(const struct judge *judge, uint32_t item);
 /* Appends the name of an order, such as "the drain of node1". */
 void order_add_name(struct report_text *text, const struct scenario *scenario, uint32_t item);
+/* Appends the clause for an order that has failed, such as "the drain of node1 was refused". */
+void order_add_failure(struct report_text *text, const struct judge *judge, uint32_t item);
 /* Returns whether the run has a maintenance window: a patch has begun, or two drains in a cluster and
  * a return, or any maintenance in a scenario with `window-start`. */
 bool orders_have_window(const struct judge *judge);

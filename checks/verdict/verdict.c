@@ -2,7 +2,7 @@
 #include "checks/verdict/verdict.h"
 
 #include "base/json_output.h"
-#include "language/caveat_kinds.h"
+#include "checks/verdict/caveat.h"
 #include "sim/basics.h"
 
 #include <stdlib.h>
@@ -68,7 +68,9 @@ bool verdict_is_obstacle(const struct verdict_result *result)
 static bool outranks(const struct verdict_result *a, const struct verdict_result *b)
 {
     if (a->kind == VERDICT_CAVEAT && b->kind == VERDICT_CAVEAT) {
-        return caveat_kind_of(a->name) < caveat_kind_of(b->name);
+        return caveat_class_of(a) != caveat_class_of(b)
+                   ? caveat_class_of(a) < caveat_class_of(b)
+                   : caveat_kind_of(a->name) < caveat_kind_of(b->name);
     }
     return a->state != b->state ? a->state == VERDICT_FAILED : a->kind < b->kind;
 }
@@ -121,7 +123,9 @@ void verdict_describe(struct report_text *text, const struct verdict_result *res
     if (result->kind == VERDICT_CAVEAT) {
         predicate = result->state == VERDICT_KNOWN ? "is accepted" : "is not accepted";
     }
-    report_add(text, "the %s%s%s %s%s%s", verdict_kind_words[result->kind],
+    report_add(text, "the %s%s%s %s%s%s",
+               result->state == VERDICT_FAILED ? caveat_failure_word(result->kind)
+                                               : verdict_kind_words[result->kind],
                result->name[0] != '\0' ? " " : "", result->name, predicate,
                result->reason[0] != '\0' ? ": " : "", result->reason);
 }

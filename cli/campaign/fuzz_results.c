@@ -35,7 +35,7 @@ static const struct argp_option options[] = {
     {"require-assertions", OPTION_REQUIRE_ASSERTIONS, NULL, 0,
      "fail if no plan met a `sometimes` of the guests, or reached a `reachable` or an `always`", 0},
     {"strict", OPTION_STRICT, NULL, 0,
-     "make a PASS with a caveat UNKNOWN, unless the scenario accepts it", 0},
+     "make a PASS with a remark UNKNOWN, unless the scenario accepts it", 0},
     {"verbose", OPTION_VERBOSE, NULL, 0,
      "also print the counts of faults, and where the CPU time of guests went", 0},
     {0},

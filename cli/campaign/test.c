@@ -67,7 +67,7 @@ static const struct argp_option options[] = {
     {"wall-limit", OPTION_WALL_LIMIT, "T", 0,
      "the same for elapsed time, which depends on the load of the machine", 0},
     {"strict", OPTION_STRICT, NULL, 0,
-     "make a PASS UNKNOWN if it has a caveat that its scenario does not accept", 0},
+     "make a PASS UNKNOWN if it has a remark that its scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
     {"tap", OPTION_TAP, NULL, 0, "print TAP version 13 instead of the usual lines", 0},
     {"junit", OPTION_JUNIT, "OUT", 0, "write JUnit XML", 0},

@@ -22,10 +22,10 @@ struct check_arguments {
     const char **set;
     uint32_t set_count;
     const char *cell;
-    bool resolved;
+    bool resolved, json;
 };
 
-enum { OPTION_RESOLVED = 'r', OPTION_SET = 's', OPTION_CELL = 'c' };
+enum { OPTION_RESOLVED = 'r', OPTION_SET = 's', OPTION_CELL = 'c', OPTION_JSON = 'j' };
 
 static const struct argp_option options[] = {
     {.name = "resolved",
@@ -39,6 +39,9 @@ static const struct argp_option options[] = {
      .key = OPTION_CELL,
      .arg = "NAME=VALUE,...",
      .doc = "with `vary`: the cell to print"},
+    {.name = "json",
+     .key = OPTION_JSON,
+     .doc = "print the numbers of its cells and VMs, and whether it has a sweep, as JSON"},
     {0}};
 
 static error_t parse_option(int key, char *arg, struct argp_state *state)
@@ -47,6 +50,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     switch (key) {
     case OPTION_RESOLVED:
         arguments->resolved = true;
+        return 0;
+    case OPTION_JSON:
+        arguments->json = true;
         return 0;
     case OPTION_SET:
         arguments->set[arguments->set_count++] = arg;
@@ -64,6 +70,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
     case ARGP_KEY_END:
         if (arguments->file == NULL) {
             argp_error(state, "which scenario, or recording?");
+        }
+        if (arguments->json && arguments->resolved) {
+            argp_error(state, "--json and --resolved both print to standard output; choose one");
         }
         return 0;
     default:
@@ -91,7 +100,8 @@ static void print_right(const char *file, const struct scenario *scenario)
         {"node", "nodes", scenario->node_count},
         {"client", "clients", scenario->client_count},
         {"VM", "VMs", scenario->vm_count},
-        {"item on the timeline", "items on the timeline", scenario->written_count},
+        {"item on the timeline", "items on the timeline",
+         scenario->written_count - scenario->state_item_count},
         {"expectation", "expectations", scenario->expect_count},
     };
     terminal_print(stdout, "%s: right: ", file);
@@ -105,8 +115,16 @@ static void print_right(const char *file, const struct scenario *scenario)
     }
 }
 
-static int print_scenario(const struct check_arguments *arguments, const struct scenario *scenario)
+/* `cell_count` is 0 for a scenario that does not vary. */
+static int print_scenario(const struct check_arguments *arguments, const struct scenario *scenario,
+                          uint32_t cell_count)
 {
+    if (arguments->json) {
+        printf("{\"schema\": 1, \"cells\": %u, \"vms\": %u, \"sweeps\": %s}\n",
+               (unsigned)cell_count, (unsigned)scenario->vm_count,
+               sweep_command_wanted(scenario) ? "true" : "false");
+        return COMMAND_HELD;
+    }
     if (!arguments->resolved) {
         print_right(arguments->file, scenario);
         return COMMAND_HELD;
@@ -166,7 +184,7 @@ static int check_recording(const struct check_arguments *arguments,
         return COMMAND_WRONG_INPUT;
     }
     int status = can_be_scaled(input.scenario) && files_are_good(&input)
-                     ? print_scenario(arguments, input.scenario)
+                     ? print_scenario(arguments, input.scenario, 0)
                      : COMMAND_WRONG_INPUT;
     run_input_close(&input);
     return status;
@@ -196,8 +214,9 @@ static int print_cell(const struct check_arguments *arguments, struct scenario_c
         terminal_print(stdout, "# %s%s\n", chosen > 1 ? "the first of the cells: " : "",
                        scenario_cell_text(cells, first));
     }
-    int status = print_scenario(arguments, scenario);
-    if (!arguments->resolved && scenario_cells_name_count(cells) > 0) {
+    int status =
+        print_scenario(arguments, scenario, scenario_cells_name_count(cells) > 0 ? count : 0);
+    if (!arguments->resolved && !arguments->json && scenario_cells_name_count(cells) > 0) {
         terminal_print(stdout, "  %u %s, %s%s\n", (unsigned)count, count == 1 ? "cell" : "cells",
                        chosen > 1 ? "the first is " : "this is ", scenario_cell_text(cells, first));
     }

@@ -487,7 +487,9 @@ static bool write_imported(struct files *files, const char *set_aside,
     terminal_print(stdout, "wrote %s with %u host%s and %u VM%s\n", file->path, result->host_count,
                    result->host_count == 1 ? "" : "s", result->vm_count,
                    result->vm_count == 1 ? "" : "s");
-    if (before != NULL && changes_print(&files->arena, before, after) == 0) {
+    if (before != NULL &&
+        changes_print(&files->arena, (struct changes_side){file->unedited, before},
+                      (struct changes_side){result->scenario, after}) == 0) {
         terminal_print(stdout, "nothing has changed since the last import\n");
     }
     return true;
@@ -546,7 +548,7 @@ static int write_all(struct files *files, bool force)
     if (!loads(own->path, set_aside[0] != '\0')) {
         return COMMAND_FAILED;
     }
-    terminal_print(stdout, "next: correct the guesses in %s, and run '%s validate' on it\n",
+    terminal_print(stdout, "next: correct the guesses in %s, and run '%s assess' on it\n",
                    own->path, program_name());
     return COMMAND_HELD;
 }

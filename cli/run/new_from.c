@@ -20,11 +20,15 @@
 #include "cli/run/question_file.h"
 #include "cli/run/scenario_file.h"
 #include "servers/compose/compose.h"
+#include "sim/assert.h"
 #include "tools/import/import.h"
 #include "tools/tools_plug.h"
 
 #define TOTAL_BYTES_MAX    ((size_t)256 << 20)
 #define PROXMOX_FILES_MAX  16384u
+#define TASK_FILES_MAX     65536u
+#define TASK_FOLDERS_DEEP  7u /* enough for FOLDER/NODE/var/log/pve/tasks/X */
+#define INDEX_PEEK_BYTES   4096u
 #define WARNINGS_SHOWN     10u
 #define QUESTION_BYTES_MAX ((size_t)4 << 20)
 
@@ -82,8 +86,8 @@ const struct argp new_from_parser = {.options = options, .parser = parse_option}
 
 struct inputs {
     struct arena arena;
-    struct import_file *files; /* There is room for NEW_FROM_FILES_MAX and PROXMOX_FILES_MAX. */
-    uint32_t count, proxmox_count;
+    struct import_file *files; /* There is room for the limits of all three kinds. */
+    uint32_t count, proxmox_count, task_count;
     size_t total_bytes;
     const char *output;
 };
@@ -111,20 +115,24 @@ static bool add_file(struct inputs *inputs, const char *path, const char *inner)
     if (has_size) {
         inputs->total_bytes += (size_t)status.st_size;
     }
-    const uint32_t most = inner != NULL ? PROXMOX_FILES_MAX : NEW_FROM_FILES_MAX;
-    const uint32_t count =
-        inner != NULL ? inputs->proxmox_count : inputs->count - inputs->proxmox_count;
+    const bool is_task = import_task_file_named(path) != IMPORT_TASK_NONE;
+    uint32_t most = NEW_FROM_FILES_MAX;
+    uint32_t count = inputs->count - inputs->proxmox_count - inputs->task_count;
+    if (is_task) {
+        most = TASK_FILES_MAX;
+        count = inputs->task_count;
+    } else if (inner != NULL) {
+        most = PROXMOX_FILES_MAX;
+        count = inputs->proxmox_count;
+    }
     if (count == most || inputs->total_bytes > TOTAL_BYTES_MAX) {
         terminal_complain("%s: an import reads at most %u files and %zu MiB", path, most,
                           TOTAL_BYTES_MAX >> 20);
         return false;
     }
-    if (is_same_file(path, inputs->output)) {
-        terminal_complain("%s: the scenario would replace its own inventory", path);
-        return false;
-    }
     inputs->files[inputs->count++] = (struct import_file){.name = path, .inner = inner};
     inputs->proxmox_count += inner != NULL;
+    inputs->task_count += is_task;
     return true;
 }
 
@@ -182,10 +190,60 @@ static bool add_proxmox_files(struct inputs *inputs, const char *folder, const c
     return is_added;
 }
 
-/* Adds a file, the files of a copy of /etc/pve, or else all CSV files of a folder to the inputs. */
+/* Returns whether a file with the name of an index lists tasks. Other programs use that name too. */
+static bool lists_tasks(const char *path)
+{
+    char start[INDEX_PEEK_BYTES];
+    FILE *file = fopen(path, "rb");
+    if (file == NULL) {
+        return true; /* read_file reports the error. */
+    }
+    const size_t length = fread(start, 1, sizeof start, file);
+    (void)fclose(file);
+    return length == 0 || memmem(start, length, "UPID:", strlen("UPID:")) != NULL;
+}
+
+/* The folder `priv` of /etc/pve holds its secrets. */
+static int may_hold_tasks(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.' && strcmp(entry->d_name, "priv") != 0;
+}
+
+/* Adds the indexes and logs of tasks in a folder, and in `depth` levels below it. It follows no link,
+ * and opens no log that an import has no use for. */
+static bool add_task_files(struct inputs *inputs, const char *folder, uint32_t depth)
+{
+    struct dirent **entries = NULL;
+    const int count = scandir(folder, &entries, may_hold_tasks, versionsort);
+    bool is_added = true;
+    for (int i = 0; i < count; i++) {
+        const char *path = arena_print(&inputs->arena, "%s/%s", folder, entries[i]->d_name);
+        const enum import_task_file kind = import_task_file_named(path);
+        struct stat status;
+        free(entries[i]);
+        if (!is_added || lstat(path, &status) != 0) {
+            continue;
+        }
+        if (S_ISDIR(status.st_mode) && depth > 0) {
+            is_added = add_task_files(inputs, path, depth - 1);
+        } else if (S_ISREG(status.st_mode) &&
+                   (kind == IMPORT_TASK_LOG || (kind == IMPORT_TASK_INDEX && lists_tasks(path)))) {
+            is_added = add_file(inputs, path, NULL);
+        }
+    }
+    free((void *)entries);
+    return is_added;
+}
+
+/* Adds a file, the files of a copy of /etc/pve, or else all CSV files of a folder to the inputs. Any
+ * folder may also hold task logs. */
 static bool add_path(struct inputs *inputs, const char *path)
 {
     const uint32_t before = inputs->proxmox_count;
+    const uint32_t tasks_before = inputs->task_count;
+    if (strcmp(path, "-") != 0 && !add_task_files(inputs, path, TASK_FOLDERS_DEEP)) {
+        return false;
+    }
     for (const char *const *each = import_proxmox_files; *each != NULL && *path != '\0'; each++) {
         if (!add_proxmox_files(inputs, path, *each)) {
             return false;
@@ -204,11 +262,11 @@ static bool add_path(struct inputs *inputs, const char *path)
         return add_file(inputs, path, NULL);
     }
 
-    bool read = count > 0;
-    if (count == 0) {
-        terminal_complain(
-            "%s: the folder has no file *.csv, and is no copy of /etc/pve; name a workbook itself",
-            path);
+    bool read = count > 0 || inputs->task_count > tasks_before;
+    if (!read) {
+        terminal_complain("%s: the folder has no file *.csv, and is no copy of /etc/pve or of "
+                          "/var/log/pve/tasks; name a workbook itself",
+                          path);
     }
     for (int i = 0; i < count; i++) {
         read =
@@ -297,7 +355,7 @@ static bool write_files(const struct import_result *result, const char *output, 
             return false;
         }
     }
-    terminal_print(stdout, "next: correct what it marks as a guess, and run '%s validate' on it\n",
+    terminal_print(stdout, "next: correct what it marks as a guess, and run '%s assess' on it\n",
                    program_name());
     return true;
 }
@@ -349,6 +407,13 @@ static bool is_compose_file(const char *name, const char *bytes)
 /* Converts the input files to a scenario and writes it. Returns the exit status. */
 static int write_scenario(struct inputs *inputs, const struct new_from *from, bool force)
 {
+    for (uint32_t i = 0; i < inputs->count; i++) {
+        if (is_same_file(inputs->files[i].name, inputs->output)) {
+            terminal_complain("%s: the scenario would replace its own inventory",
+                              inputs->files[i].name);
+            return COMMAND_WRONG_INPUT;
+        }
+    }
     if (from->cluster == NULL && inputs->proxmox_count == 0 &&
         is_compose_file(inputs->files->name, inputs->files->bytes)) {
         return write_composed(inputs, from, force) ? COMMAND_HELD : COMMAND_WRONG_INPUT;
@@ -373,24 +438,58 @@ static int write_scenario(struct inputs *inputs, const struct new_from *from, bo
     return status;
 }
 
+/* Reads the files of the paths. Returns false after a message. Close the inputs in any case. */
+static bool open_inputs(struct inputs *inputs, const struct new_from *from)
+{
+    bool done = true;
+    arena_init(&inputs->arena);
+    inputs->files =
+        arena_alloc(&inputs->arena, (NEW_FROM_FILES_MAX + PROXMOX_FILES_MAX + TASK_FILES_MAX) *
+                                        sizeof *inputs->files);
+    for (uint32_t i = 0; i < from->count && done; i++) {
+        done = add_path(inputs, from->paths[i]);
+    }
+    for (uint32_t i = 0; i < inputs->count && done; i++) {
+        done = read_file(&inputs->files[i]);
+    }
+    return done;
+}
+
+static void close_inputs(struct inputs *inputs)
+{
+    for (uint32_t i = 0; i < inputs->count; i++) {
+        free((void *)inputs->files[i].bytes);
+    }
+    arena_close(&inputs->arena);
+}
+
 int new_from_write(const struct new_from *from, const char *output, bool force)
 {
     struct inputs inputs = {0};
-    bool done = true;
-    arena_init(&inputs.arena);
-    inputs.files =
-        arena_alloc(&inputs.arena, (NEW_FROM_FILES_MAX + PROXMOX_FILES_MAX) * sizeof *inputs.files);
-    inputs.output = output != NULL ? output : output_for(&inputs.arena, from->paths[0]);
-    for (uint32_t i = 0; i < from->count && done; i++) {
-        done = add_path(&inputs, from->paths[i]);
+    int status = COMMAND_WRONG_INPUT;
+    if (open_inputs(&inputs, from)) {
+        inputs.output = output != NULL ? output : output_for(&inputs.arena, from->paths[0]);
+        status = write_scenario(&inputs, from, force);
     }
-    for (uint32_t i = 0; i < inputs.count && done; i++) {
-        done = read_file(&inputs.files[i]);
-    }
-    const int status = done ? write_scenario(&inputs, from, force) : COMMAND_WRONG_INPUT;
-    for (uint32_t i = 0; i < inputs.count; i++) {
-        free((void *)inputs.files[i].bytes);
-    }
-    arena_close(&inputs.arena);
+    close_inputs(&inputs);
     return status;
+}
+
+char *new_from_import(const struct new_from *from)
+{
+    struct inputs inputs = {0};
+    char *text = NULL;
+    if (open_inputs(&inputs, from)) {
+        struct import_result result =
+            import_scenario(inputs.files, inputs.count, from->cluster, NULL);
+        if (result.error != NULL) {
+            terminal_complain("%s", result.error);
+        } else {
+            text = strdup(result.scenario);
+            SIM_ASSERT(text != NULL);
+        }
+        import_close(&result);
+    }
+    close_inputs(&inputs);
+    return text;
 }

@@ -29,5 +29,8 @@ void new_from_add_path(struct new_from *from, struct argp_state *state, char *pa
 /* Imports the files, writes the scenario, and returns the exit status. Without `output`, the
  * scenario is named after the first path. */
 [[nodiscard]] int new_from_write(const struct new_from *from, const char *output, bool force);
+/* Imports an inventory in memory. Returns its scenario, which the caller frees, or NULL after a
+ * message. */
+[[nodiscard]] char *new_from_import(const struct new_from *from);
 
 #endif

@@ -109,7 +109,7 @@ static const struct argp_option options[] = {
     {"jobs", OPTION_JOBS, "N", 0,
      "run N cells, or N runs of a sweep, at once; default: as many as there are processors", 0},
     {"strict", OPTION_STRICT, NULL, 0,
-     "make a PASS UNKNOWN if it has a caveat that the scenario does not accept", 0},
+     "make a PASS UNKNOWN if it has a remark that the scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output:", 2},
     {"json", OPTION_JSON, "OUT", 0,
      "write the report and all metrics as JSON; - for standard output", 0},

@@ -23,6 +23,7 @@
 #include "search/campaign/sweep_command.h"
 #include "search/campaign/sweep_shares.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/world/services/service_crash.h"
 
 #include <errno.h>
@@ -40,7 +41,6 @@ struct cell {
     int64_t seed;
     struct cell_value *values; /* NULL where it did not come to its end */
     uint32_t value_count;
-    uint32_t read_count; /* with the expected figures, also where the table leaves them out */
     struct sweep_shares shares; /* of a cell that sweeps */
     char *message;              /* NULL where all held */
     struct verdict_list caveats;
@@ -92,18 +92,65 @@ static const struct cell_value *value_in(const struct table *table, const struct
     return NULL;
 }
 
-static void add_columns_of(struct table *table, const struct cell *cell)
+static void add_column(struct table *table, const struct cell_value *value)
 {
-    for (uint32_t i = 0; i < cell->value_count; i++) {
-        uint32_t column = 0;
-        while (column < table->value_count &&
-               strcmp(cell->values[i].metric, table->columns[column].metric) != 0) {
-            column++;
-        }
-        if (column == table->value_count && column < CELL_COLUMNS_MAX) {
-            table->columns[table->value_count++] = cell->values[i];
+    uint32_t at = 0;
+    while (at < table->value_count && strcmp(value->metric, table->columns[at].metric) != 0) {
+        at++;
+    }
+    if (at < table->value_count || at == CELL_COLUMNS_MAX) {
+        return;
+    }
+
+    for (; at > 0 && value->source == CELL_HARM && table->columns[at - 1].source == CELL_HARM &&
+           harm_compare(value->harm, table->columns[at - 1].harm) < 0;
+         at--) {
+        table->columns[at] = table->columns[at - 1];
+    }
+    table->columns[at] = *value;
+    table->value_count++;
+}
+
+/* Gives the table a column for each value of any cell, from the sources up to `last`. */
+static void find_columns(struct table *table, enum cell_source last)
+{
+    for (enum cell_source source = CELL_OWN; source <= last; source++) {
+        for (uint32_t row = 0; row < table->options->count; row++) {
+            const struct cell *cell = &table->cells[row];
+            for (uint32_t i = 0; i < cell->value_count; i++) {
+                if (cell->values[i].source == source) {
+                    add_column(table, &cell->values[i]);
+                }
+            }
         }
     }
+}
+
+/* Returns the cell's total of a harm at or behind the value `*at`, and steps over it. Returns NULL
+ * after the last. */
+static const struct cell_value *next_harm(const struct cell *cell, uint32_t *at)
+{
+    while (*at < cell->value_count) {
+        const struct cell_value *value = &cell->values[(*at)++];
+        if (value->harm.kind != HARM_KIND_NONE) {
+            return value;
+        }
+    }
+    return NULL;
+}
+
+/* Compares two cells by the first total of harm in which they read differently, as harm_compare does. */
+static int compare_harms(const struct cell *a, const struct cell *b)
+{
+    uint32_t i = 0, k = 0;
+    const struct cell_value *x = next_harm(a, &i), *y = next_harm(b, &k);
+    while (x != NULL && y != NULL && strcmp(x->metric, y->metric) == 0 &&
+           strcmp(x->text, y->text) == 0) {
+        x = next_harm(a, &i);
+        y = next_harm(b, &k);
+    }
+    const struct harm_size none = {0};
+    return harm_compare(x != NULL ? x->harm : none, y != NULL ? y->harm : none);
 }
 
 /* ---- outputs of single runs (C4) ---------------------------------------------------------------------------------------------------- */
@@ -258,14 +305,8 @@ static void take(struct cell *cell, struct table *table, const struct job_end *e
         cell->seed = summary.seed;
         scale_note_join(&table->scale, summary.scale);
         memcpy(cell->hash, summary.hash, sizeof cell->hash);
-        cell->values = calloc(CELL_COLUMNS_MAX, sizeof *cell->values);
-        SIM_ASSERT(cell->values != NULL);
-        cell->read_count = cell_columns_read(summary.extra, summary.extra_length, cell->values);
-        while (cell->value_count < cell->read_count &&
-               (table->options->shows_expected || !cell->values[cell->value_count].is_expected)) {
-            cell->value_count++;
-        }
-        add_columns_of(table, cell);
+        cell->values = checked_calloc(summary.extra_length + 1, 1);
+        cell->value_count = cell_columns_read(summary.extra, summary.extra_length, cell->values);
         cell->caveats = run_summary_caveats(&summary);
         cell->message = summary.message[0] != 0 ? strdup(summary.message) : NULL;
         cell->report =
@@ -376,6 +417,18 @@ static bool is_better(const struct cell_value *value, const struct cell_value *o
     return wants_largest ? number > other_number : number < other_number;
 }
 
+/* Returns whether another cell that passes has less harm. */
+static bool has_more_harm(const struct table *table, const struct cell *cell)
+{
+    for (const struct cell *other = table->cells; other < table->cells + table->options->count;
+         other++) {
+        if (other->done && other->status == COMMAND_HELD && compare_harms(cell, other) < 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* C2 */
 static void find_best(struct table *table)
 {
@@ -386,7 +439,7 @@ static void find_best(struct table *table)
         const struct cell *cell = &table->cells[row];
         const struct cell_value *value = value_in(table, cell, column);
         if (!cell->done || cell->status != COMMAND_HELD || value == NULL || !value->known ||
-            value->is_unranked) {
+            value->is_unranked || (value->is_by_default && has_more_harm(table, cell))) {
             continue;
         }
         bool largest = table->columns[column].best > 0;
@@ -491,7 +544,7 @@ static void print_repeats(const struct table *table, FILE *out)
     }
 }
 
-/* Returns whether both cells pass, and have open caveats of the same names. */
+/* Returns whether both cells pass, and have the same harms and open caveats of the same names. */
 static bool have_same_caveats(const struct cell *a, const struct cell *b)
 {
     const struct verdict_result *x = caveats_next(&a->caveats, NULL);
@@ -500,7 +553,8 @@ static bool have_same_caveats(const struct cell *a, const struct cell *b)
         x = caveats_next(&a->caveats, x);
         y = caveats_next(&b->caveats, y);
     }
-    return x == NULL && y == NULL && a->status == COMMAND_HELD && b->status == COMMAND_HELD;
+    return x == NULL && y == NULL && a->status == COMMAND_HELD && b->status == COMMAND_HELD &&
+           compare_harms(a, b) == 0;
 }
 
 /* Prints the caveats of a cell that passes, unless an earlier cell has the same. */
@@ -532,14 +586,14 @@ static bool are_all_alike(const struct table *table)
     const struct cell *first = table->cells;
     bool has_time = false;
     for (const struct cell *cell = first + 1; cell < first + table->options->count; cell++) {
-        if (cell->status != COMMAND_HELD || first->status != COMMAND_HELD ||
-            cell->value_count != first->value_count) {
+        if (cell->status != COMMAND_HELD || first->status != COMMAND_HELD) {
             return false;
         }
-        for (uint32_t i = 0; i < cell->value_count; i++) {
-            const struct cell_value *value = &cell->values[i];
-            if (value->number != first->values[i].number ||
-                strcmp(value->text, first->values[i].text) != 0) {
+        for (uint32_t i = 0; i < table->value_count; i++) {
+            const struct cell_value *value = value_in(table, cell, i);
+            const struct cell_value *other = value_in(table, first, i);
+            if (value == NULL || other == NULL || value->number != other->number ||
+                strcmp(value->text, other->text) != 0) {
                 return false;
             }
             has_time |= value->known && value->number > 0 && strstr(value->metric, "_ns") != NULL;
@@ -643,9 +697,14 @@ static json_t *cell_json(const struct table *table, uint32_t row)
         put(values, scenario_cells_name(options->cells, i),
             json_output_text(scenario_cell_value(options->cells, options->chosen[row], i)));
     }
-    for (uint32_t i = 0; i < cell->value_count; i++) {
-        const struct cell_value *value = &cell->values[i];
-        if (value->known) {
+    json_t *figures = json_array();
+    for (uint32_t i = 0; i < table->value_count; i++) {
+        const struct cell_value *value = value_in(table, cell, i);
+        json_array_append_new(figures,
+                              json_pack("{s:o, s:b}", "text",
+                                        json_output_text(value != NULL ? value->text : "-"), "open",
+                                        value != NULL && value->is_open));
+        if (value != NULL && value->known) {
             put(shown, value->metric,
                 value->is_word ? json_output_text(value->text) : json_integer(value->number));
         }
@@ -658,6 +717,7 @@ static json_t *cell_json(const struct table *table, uint32_t row)
     put(object, "repeat", json_pack("{s:s}", "command", repeat));
     report_caveats_json(object, &cell->caveats);
     put(object, "shown", shown);
+    put(object, "figures", figures);
     if (cell->report != NULL) {
         put(object, "report", json_incref(cell->report));
     }
@@ -669,8 +729,10 @@ static bool print_json(const void *context, FILE *out)
 {
     const struct table *table = context;
     json_t *document = json_object(), *cells = json_array(), *columns = json_array();
+    json_t *headings = json_array();
     for (uint32_t i = 0; i < table->value_count; i++) {
         json_array_append_new(columns, json_output_text(table->columns[i].metric));
+        json_array_append_new(headings, json_output_text(table->columns[i].heading));
     }
     for (uint32_t row = 0; row < table->options->count; row++) {
         json_array_append_new(cells, cell_json(table, row));
@@ -679,6 +741,7 @@ static bool print_json(const void *context, FILE *out)
     put(document, "orrery", json_output_text(ORRERY_VERSION));
     put(document, "scenario", json_output_text(table->options->file));
     put(document, "columns", columns);
+    put(document, "headings", headings);
     put(document, "best",
         table->best != SIM_NONE ? json_output_text(text_of(table, table->best)) : json_null());
     scale_note_json(document, table->scale, NULL);
@@ -716,10 +779,7 @@ static struct cells_page_row page_row(const struct table *table, uint32_t row, s
 static bool write_page(struct table *table)
 {
     const struct run_cells_options *options = table->options;
-    for (uint32_t row = 0; row < options->count; row++) {
-        table->cells[row].value_count = table->cells[row].read_count;
-        add_columns_of(table, &table->cells[row]);
-    }
+    find_columns(table, CELL_EXPECTED);
     struct arena arena = {0};
     struct cells_page_row *rows = arena_alloc(&arena, options->count * sizeof *rows);
     for (uint32_t row = 0; row < options->count; row++) {
@@ -757,6 +817,7 @@ static int conclude(struct table *table, int signal_number)
             status = command_worse(status, table->cells[row].status);
         }
     }
+    find_columns(table, options->shows_expected ? CELL_EXPECTED : CELL_HARM);
     find_best(table);
     bool good = options->json == NULL || output_write(options->json, print_json, table);
     good = (options->csv == NULL || output_write(options->csv, print_csv, table)) && good;

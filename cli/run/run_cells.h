@@ -6,7 +6,8 @@
  *
  *  C1. Rows are in the order of the cells, whichever ended first.
  *  C2. The best cell is marked: the one with the least (or the most, if the scenario's `best` says so) of a column among those that passed,
- *      the first of equal ones. Without `best` and `report`, the shortest downtime.
+ *      the first of equal ones. Without `best` and `report`, it is the cell with the least harm, and
+ *      of those the one with the shortest downtime of its migrations. An order must not have failed in it.
  *      A column is there where any cell has it. Of a cell that sweeps the columns say at how many points what came of it.
  *  C3. Below it stand the commands that repeat what did not pass; where all did, one to go by.
  *  C4. Outputs of single runs get the cell into their names: OUT.orr becomes OUT-CELL.orr, a folder of captures gets a folder for each.

@@ -14,6 +14,7 @@
 #include "language/load/cells.h"
 #include "language/load/scenario_tree.h"
 #include "search/campaign/output_write.h"
+#include "search/validate/since.h"
 #include "search/validate/validation.h"
 #include "testbed/run/run_input.h"
 
@@ -21,7 +22,7 @@ struct validate_arguments {
     struct validation_options options;
     struct arena arena;
     const char **set;
-    const char *cell, *json, *html;
+    const char *cell, *json, *html, *since;
     struct command_line_scale scale;
     bool strict, quiet, verbose;
 };
@@ -36,6 +37,7 @@ enum {
     OPTION_JSON,
     OPTION_HTML,
     OPTION_JOBS,
+    OPTION_SINCE,
     OPTION_VERBOSE,
     OPTION_STRICT
 };
@@ -50,6 +52,7 @@ static const struct argp_option options[] = {
      0},
     {"json", OPTION_JSON, "OUT", 0, "write the report as JSON; - is standard output", 0},
     {"html", OPTION_HTML, "OUT", 0, "write the report as a web page", 0},
+    {"since", OPTION_SINCE, "JSON", 0, "begin with what has changed since an earlier --json", 0},
     {"strict", OPTION_STRICT, NULL, 0, "exit with 1 after a warning, too", 0},
     {"jobs", OPTION_JOBS, "N", 0,
      "try N single failures at once; default: as many as there are processors", 0},
@@ -107,6 +110,9 @@ static error_t parse_option(int key, char *arg, struct argp_state *state)
         return 0;
     case OPTION_HTML:
         arguments->html = arg;
+        return 0;
+    case OPTION_SINCE:
+        arguments->since = arg;
         return 0;
     case OPTION_STRICT:
         arguments->strict = true;
@@ -285,13 +291,34 @@ static int validate_file(const struct validate_arguments *arguments)
     return status;
 }
 
+/* Returns the JSON of an earlier validation, or NULL after a complaint. */
+static json_t *read_earlier(const char *path)
+{
+    json_error_t error;
+    json_t *document = json_load_file(path, 0, &error);
+    if (document == NULL && error.line > 0) {
+        terminal_complain("--since %s:%d: it is not JSON", path, error.line);
+    } else if (document == NULL) {
+        terminal_complain("--since %s: it cannot be read", path);
+    } else if (!since_is_validation(document)) {
+        terminal_complain("--since %s: `validate --json` has not written it", path);
+        json_decref(document);
+        return NULL;
+    }
+    return document;
+}
+
 int cmd_validate(int argc, char **argv)
 {
     struct validate_arguments arguments = {0};
     arena_init(&arguments.arena);
     arguments.set = (const char **)arena_alloc(&arguments.arena, (size_t)argc * sizeof(char *));
     bool good = command_parse(&parser, argc, argv, &arguments) == 0 && outputs_are_good(&arguments);
+    json_t *earlier = good && arguments.since != NULL ? read_earlier(arguments.since) : NULL;
+    arguments.options.since = earlier;
+    good = good && (arguments.since == NULL || earlier != NULL);
     int status = good ? validate_file(&arguments) : COMMAND_WRONG_INPUT;
+    json_decref(earlier);
     arena_close(&arguments.arena);
     return status;
 }

@@ -33,7 +33,7 @@ static const struct argp_option shared_options[] = {
     {NULL, 0, NULL, 0, "The scenario:", 1},
     {"cell", OPTION_CELL, "NAME=VALUE,...", 0, "with `vary`: the cell to run", 0},
     {"strict", OPTION_STRICT, NULL, 0,
-     "make a PASS UNKNOWN if it has a caveat that the scenario does not accept", 0},
+     "make a PASS UNKNOWN if it has a remark that the scenario does not accept", 0},
     {NULL, 0, NULL, 0, "Output, at the end:", 3},
     {"save", OPTION_SAVE, "OUT", 0, "write a scenario that repeats the run", 0},
     {"json", OPTION_JSON, "OUT", 0, "write the report and all metrics as JSON", 0},

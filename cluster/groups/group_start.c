@@ -5,6 +5,9 @@
  *
  *     a start fails ──► restarts on this node ──► the next node, likewise ──► GROUP_FAILED
  *
+ * A relocation is a migration, so it fails on a node that has no copy of the VM's disks. The VM makes
+ * its remaining attempts there.
+ *
  * The owner counts its own restarts. The key "failed-starts/NAME" holds a format byte and a
  * `struct failed_starts`, by which the next owner goes on.
  *
@@ -18,14 +21,15 @@
 #include "rt/basics.h"
 
 #define FORMAT      1U
-#define VALUE_BYTES 25U
+#define FORMAT_WIDE 2U /* Its set of members has 64 bits, and not 32. */
+#define VALUE_BYTES 29U
 #define VALID_NS    RT_S /* For so long a start may rely on the last test. */
 
 /* The nodes that have used up their restarts. A node counts again if no other was left to try. */
 struct failed_starts {
     uint64_t epoch, power_version; /* Those of the group at the last failure. */
     uint32_t count;
-    uint32_t members; /* A bit for each of the nodes. */
+    member_set members; /* A bit for each of the nodes. */
 };
 
 /* ---- the database ---- */
@@ -51,10 +55,10 @@ static struct failed_starts read_failures(const struct group *group)
     const uint8_t format = decode_u8(&in);
     const uint64_t epoch = decode_u64(&in);
     const uint64_t power_version = decode_u64(&in);
-    if (format == FORMAT && power_version == current.power_version &&
+    if ((format == FORMAT || format == FORMAT_WIDE) && power_version == current.power_version &&
         (epoch == current.epoch || group->entry.reason == REASON_START_FAILED)) {
         current.count = decode_u32(&in);
-        current.members = decode_u32(&in);
+        current.members = format == FORMAT_WIDE ? decode_u64(&in) : decode_u32(&in);
     }
     return current;
 }
@@ -66,11 +70,16 @@ RT_BLOCKS static bool commit_failures(const struct group *group, const struct gr
     char key[DB_KEY_BYTES];
     uint8_t bytes[VALUE_BYTES];
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
-    encode_u8(&out, FORMAT);
+    const bool is_wide = failures->members > UINT32_MAX;
+    encode_u8(&out, is_wide ? FORMAT_WIDE : FORMAT);
     encode_u64(&out, failures->epoch);
     encode_u64(&out, failures->power_version);
     encode_u32(&out, failures->count);
-    encode_u32(&out, failures->members);
+    if (is_wide) {
+        encode_u64(&out, failures->members);
+    } else {
+        encode_u32(&out, (uint32_t)failures->members);
+    }
 
     struct transaction transaction = {.groups = group->groups};
     transaction_put(&transaction, group, entry);
@@ -99,7 +108,7 @@ RT_BLOCKS static bool pause_start(const struct group *group, rt_time pause_ns)
 }
 
 /* Returns the member to which the HA manager relocates the VM, or MEMBER_NONE. */
-static uint32_t choose_untried(const struct group *group, uint32_t failed_on)
+static uint32_t choose_untried(const struct group *group, member_set failed_on)
 {
     struct placement *placement = groups_placement(group->groups);
     if (placement == NULL) {
@@ -114,12 +123,9 @@ static uint32_t choose_untried(const struct group *group, uint32_t failed_on)
     return member;
 }
 
-/* A real guest runs on when it loses its storage. So the start after such a loss is not one that
- * the HA manager would count. */
 bool group_counts_failed_starts(const struct group *group)
 {
-    return group->groups->settings->ha.is_on && group->entry.state == GROUP_ONLINE &&
-           group->entry.reason != REASON_STORAGE_LOST;
+    return group->groups->settings->ha.is_on && group->entry.state == GROUP_ONLINE;
 }
 
 void group_count_failed_start(struct group *group)
@@ -137,7 +143,7 @@ void group_count_failed_start(struct group *group)
     struct failed_starts failures = read_failures(group);
     struct group_entry entry = group->entry;
     failures.count++;
-    failures.members |= 1U << entry.owner;
+    failures.members |= member_set_of(entry.owner);
     if (failures.count > limits->relocations_max) {
         RT_REACHED("an HA resource ends in the state error");
         entry.state = GROUP_FAILED;
@@ -148,7 +154,8 @@ void group_count_failed_start(struct group *group)
         return;
     }
 
-    const uint32_t member = choose_untried(group, failures.members);
+    const bool lacks_disks = group->settings->obstacles[entry.owner] == OBSTACLE_STORAGE;
+    const uint32_t member = lacks_disks ? MEMBER_NONE : choose_untried(group, failures.members);
     if (member != MEMBER_NONE) {
         RT_REACHED("the HA manager relocates a VM that does not start");
         bundle_leave(group, member, REASON_START_FAILED);
@@ -163,7 +170,7 @@ static void leave_if_cut_off(struct group *group)
     if (placement == NULL) {
         return;
     }
-    const uint32_t cut_off = placement->groups[group_index(group)].cut_off;
+    const member_set cut_off = placement->groups[group_index(group)].cut_off;
     rt_free(groups->rt, placement);
     if ((cut_off >> groups->status.self & 1U) == 0 || !bundle_is_down(group)) {
         return;
@@ -191,7 +198,7 @@ static void leave_for_cd(struct group *group)
                                               .from = groups->status.self,
                                               .favourite = MEMBER_NONE,
                                               .excluded = placement->groups[index].cut_off |
-                                                          1U << groups->status.self,
+                                                          member_set_of(groups->status.self),
                                               .walks = true};
     const uint32_t member = placement_choose(placement, &request);
     rt_free(groups->rt, placement);

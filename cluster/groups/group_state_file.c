@@ -24,7 +24,7 @@ bool group_lacks_state_file(const struct group *group)
             reason == REASON_ADMINISTRATOR);
 }
 
-/* Only a lack of space delays the start. Any other failure is the volume's, and affects the VM
+/* Only a lack of space delays the start, or fails that of an HA resource. Any other failure is the volume's, and affects the VM
  * as it would without a state file. */
 void group_hold_state_file(struct group *group)
 {
@@ -33,8 +33,14 @@ void group_hold_state_file(struct group *group)
     enum rt_error err = storage_hold_saved_file(
         groups->with.storage, own->name, own->state_file_bytes, rt_now(groups->rt) + RETRY_NS);
     group->state_file = err == RT_NO_SPACE ? STATE_FILE_GONE : STATE_FILE_HELD;
-    if (err == RT_NO_SPACE) {
-        group_record_wait(group, REASON(NO_SPACE, "its volume has no room for its state file"));
+    if (err != RT_NO_SPACE) {
+        return;
+    }
+
+    group_record_wait(group, REASON(NO_SPACE, "its volume has no room for its state file"));
+    if (group_counts_failed_starts(group)) {
+        group_count_failed_start(group);
+    } else {
         groups_sleep(groups, RT_S);
     }
 }

@@ -7,6 +7,7 @@
 #include "cluster/base/format.h"
 #include "cluster/storage/place.h"
 #include "cluster/storage/storage_moves.h"
+#include "cluster/storage/storage_starts.h"
 #include "cluster/vms/vms_boots.h"
 #include "cluster/vms/vms_copies.h"
 #include "rt/basics.h"
@@ -312,6 +313,17 @@ RT_BLOCKS static void close_migration(struct group *group)
 
 /* ---- starting ---- */
 
+/* Returns how long the node tries to get the VM's disks. Proxmox VE does not wait for an array that
+ * gives no answer (vms_needs.h). */
+RT_BLOCKS static rt_time time_for_disks(const struct group *group)
+{
+    const struct group_settings *own = group->settings;
+    const bool lacks_array = group_counts_failed_starts(group) && own->lun_volume != NULL &&
+                             storage_check_disk(group->groups->with.storage, own->lun_volume,
+                                                false) == STORAGE_NO_SERVER;
+    return (lacks_array ? STORAGE_ANSWER_NS : GROUPS_DISK_NS / 2) + own->mount_ns;
+}
+
 /* Acquires the VM's disks for this node. If that fails, waits a moment and then gives up the VM's
  * whole LUN group, or follows the rules of the HA manager. */
 RT_BLOCKS static void take_disks(struct group *group)
@@ -328,7 +340,8 @@ RT_BLOCKS static void take_disks(struct group *group)
         RT_SOMETIMES(own->mount_ns > 0, "a new owner takes the LUN of a VM");
         group->disks_in_transit = group->holds_luns = true;
         group->disks_incarnation = group->entry.incarnation;
-        err = storage_arrive(storage, own->name, in(group, GROUPS_DISK_NS / 2 + own->mount_ns));
+        const rt_time limit_ns = time_for_disks(group);
+        err = storage_arrive(storage, own->name, in(group, limit_ns));
         group->disks_in_transit = false;
     }
 
@@ -402,6 +415,11 @@ void group_fail_start(struct group *group, const char *why)
 {
     group->cannot_start = true;
     group_record_wait(group, why);
+    if (group_counts_failed_starts(group)) {
+        group_count_failed_start(group);
+        return;
+    }
+
     groups_sleep(group->groups, 2 * RT_S);
     if (group_is_mine(group) && bundle_is_down(group)) {
         bundle_leave(group, MEMBER_NONE, group->entry.reason);
@@ -476,11 +494,6 @@ RT_BLOCKS static void boot_vm(struct group *group)
         if (group_is_mine(group) && entry.epoch == group->boot_epoch) {
             (void)group_commit(group, &entry);
         }
-    } else if (err == RT_MEDIUM && group_counts_failed_starts(group)) {
-        RT_REACHED("an HA resource has no usable copy of its disks");
-        group->cannot_start = true;
-        group_record_wait(group, why);
-        group_count_failed_start(group);
     } else if (err != RT_OK && err != RT_CANCELLED && err != RT_DENIED) {
         group_fail_start(group, why);
     }

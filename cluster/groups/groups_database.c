@@ -124,7 +124,7 @@ static void on_hosts(void *context, const char *changed)
         const struct db_object *object = db_get(groups->db, host_key(member, key));
         host->version = object != NULL ? object->version : 0;
         if (object == NULL || !host_entry_decode(object->bytes, object->length, &host->entry)) {
-            host->entry = (struct host_entry){0};
+            host->entry = (struct host_entry){.paused = groups->settings->begins_paused[member]};
         }
     }
     groups_note_availability(groups);
@@ -194,7 +194,7 @@ void groups_note_availability(struct groups *groups)
         rt_time *since = &groups->hosts[member].available_since;
         struct member_info info = groups_member(groups, member);
         if (info.in_view && info.state == MEMBER_IN) {
-            groups->met |= UINT32_C(1) << member;
+            groups->met |= member_set_of(member);
             groups->has_met_survivor |= info.has_run_on;
         }
         if (unavailable(groups, member) != OBSTACLE_NONE) {
@@ -328,7 +328,7 @@ void transaction_put(struct transaction *transaction, const struct group *group,
         .length = GROUP_ENTRY_BYTES,
     };
     if (entry->owner != MEMBER_NONE && !RT_PLANTED(proposal_without_epoch)) {
-        transaction->owners |= 1u << entry->owner;
+        transaction->owners |= member_set_of(entry->owner);
     }
 }
 

@@ -263,6 +263,7 @@ static void place(struct pass *pass, struct group *group)
         .from = entry->owner != MEMBER_NONE ? entry->owner : entry->peer,
         .favourite = entry->moving ? entry->peer : old_owner,
         .volume_site = group_volume_site(group),
+        .recovers = entry->owner != MEMBER_NONE,
         /* A VM that fails by itself tries every node in turn. */
         .walks = reason == REASON_VM_FAILED || reason == REASON_STORAGE_LOST ||
                  (reason == REASON_OWNER_LOST && group->preferred.count > 0),
@@ -286,12 +287,18 @@ static void place(struct pass *pass, struct group *group)
         group->unplaced_since = rt_now(pass->groups->rt);
     }
     if (pass->placement->groups[request.group].online) {
+        const uint32_t told = group->told_wait;
         placement_explain(pass->placement, &request, nodes);
         group_record_wait(group, format_text(why, sizeof why,
                                              placement_lacks_memory(pass->placement, &request)
                                                  ? REASON(NO_MEMORY, "no node is suitable: %s")
                                                  : REASON(NO_TARGET, "no node is suitable: %s"),
                                              nodes));
+        if (group->told_wait != told) {
+            group_record(group, GROUPS_REFUSED,
+                         RECORD_VALUES(group_refused, .obstacles = placement_obstacles(
+                                                          pass->placement, &request)));
+        }
     }
 }
 

@@ -30,9 +30,9 @@ void group_ha_note_move(struct transaction *transaction, const struct group *gro
     const bool evades = from != MEMBER_NONE && groups_is_stopping(group->groups, from);
     struct placement_group before = {.member = MEMBER_NONE};
     group_ha_picture(group, &before);
-    const bool stays_away =
-        (before.home & ~(1U << to)) != 0 && (from == MEMBER_NONE || before.home != 1U << from);
-    const uint32_t home = stays_away ? (uint32_t)__builtin_ctz(before.home) : NO_HOME;
+    const bool stays_away = (before.home & ~member_set_of(to)) != 0 &&
+                            (from == MEMBER_NONE || before.home != member_set_of(from));
+    const uint32_t home = stays_away ? member_set_first(before.home) : NO_HOME;
     note->bytes[0] = FORMAT;
     note->bytes[1] = (uint8_t)(evades ? from : home);
     transaction_add(transaction,
@@ -46,10 +46,10 @@ void group_ha_picture(const struct group *group, struct placement_group *out)
     const struct db_object *moved = db_get(group->groups->db, key_of(group, key));
     if (moved != NULL && moved->length == 2 && moved->bytes[0] == FORMAT) {
         out->moved_at = moved->version;
-        out->home = moved->bytes[1] < MEMBERS_MAX ? 1U << moved->bytes[1] : 0;
+        out->home = moved->bytes[1] < MEMBERS_MAX ? member_set_of(moved->bytes[1]) : 0;
     }
     if (out->member != MEMBER_NONE) {
-        out->also_on = group->entry.moving ? 1U << group->entry.peer : 0;
+        out->also_on = group->entry.moving ? member_set_of(group->entry.peer) : 0;
         out->bound_for = group_is_mine(group) ? group->bound_for : 0;
     }
 }
@@ -60,12 +60,17 @@ void groups_note_overfill(struct groups *groups, const struct placement *placeme
     struct group *group = &groups->all[request->group];
     const uint32_t member = placement_ha_overfilled(placement, request);
     if (member != MEMBER_NONE && (group->told_overfills >> member & 1) == 0) {
-        group->told_overfills |= 1U << member;
+        group->told_overfills |= member_set_of(member);
         group_record(group, GROUPS_OVERFILLS, RECORD_VALUES(group_overfills, .to = member));
     }
 }
 
 /* ---- rounds ---- */
+
+rt_time groups_round_ns(const struct groups *groups)
+{
+    return groups->settings->ha.round_ns;
+}
 
 static bool is_in_flux(const struct group *group)
 {
@@ -123,7 +128,7 @@ RT_BLOCKS static void move(struct rt *rt, void *context)
     struct group *group = context;
     struct groups *groups = group->groups;
     if (group->bound_for != 0 && group_is_mine(group) && !bundle_is_busy(group) &&
-        !bundle_migrate(group, (uint32_t)__builtin_ctz(group->bound_for), group->ha_reason)) {
+        !bundle_migrate(group, member_set_first(group->bound_for), group->ha_reason)) {
         group->move_not_before = rt_now(rt) + (ROUNDS_RESTED * groups->settings->ha.round_ns);
     }
     group->bound_for = 0;
@@ -163,7 +168,7 @@ static void run_round(struct groups *groups)
                                 ? better_member(&groups->all[index], placement)
                                 : MEMBER_NONE;
         if (to != MEMBER_NONE) {
-            plan->bound_for = 1U << to;
+            plan->bound_for = member_set_of(to);
             placement->members[to].free_pages -= placement_brings(placement, index);
             planned[count++] = index;
         }
@@ -185,7 +190,7 @@ RT_BLOCKS static void forget_homes(struct groups *groups)
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         struct placement_group seen = {.member = MEMBER_NONE};
         group_ha_picture(&groups->all[i], &seen);
-        if (seen.home == 1U << self && group_is_mine(&groups->all[i])) {
+        if (seen.home == member_set_of(self) && group_is_mine(&groups->all[i])) {
             const struct db_change change = {DB_REMOVE, key_of(&groups->all[i], key), seen.moved_at,
                                              NULL, 0};
             (void)!db_commit(groups->db, &change, 1, rt_now(groups->rt) + RT_S);
@@ -199,6 +204,9 @@ void groups_ha_enforce(struct rt *rt, void *context)
     (void)rt;
     for (;;) {
         groups_sleep(groups, groups->settings->ha.round_ns);
+        if (groups_have_lease(groups)) {
+            groups_ha_note_round(groups);
+        }
         if (groups_have_lease(groups) && db_next(groups->db, GROUPS_ORDER_PREFIX, "") == NULL) {
             run_round(groups);
             forget_homes(groups);

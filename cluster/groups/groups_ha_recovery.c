@@ -12,7 +12,17 @@
  * and makes its remaining attempts on the last of them. In the state `error` it does not fail
  * over.
  *
- * The watchdog resets a silent node five heartbeat intervals after the cluster's `isolation`. */
+ * A member that is back from a crash before it is fenced keeps its VMs. It cannot take over its old
+ * lock, so they start only when that has expired. The age of a lock is not stored, so it counts from
+ * the boot after all members have been off.
+ *
+ * The watchdog resets a silent node five heartbeat intervals after the cluster's `isolation`, if the
+ * node's resource manager is active. That begins when a resource is to run there, and ends
+ * IDLE_ROUNDS after the last resource has left, whether on or off. A master closes its watchdog when
+ * it loses quorum, so it is reset for being the master only if it hangs.
+ *
+ * Sources: `work` in LRM.pm and CRM.pm, and get_pve_lock in Env/PVE2.pm, of pve-ha-manager;
+ * memdb_lock_expired of pve-cluster. */
 #include "cluster/groups/groups_parts.h"
 
 #include "cluster/base/format.h"
@@ -21,6 +31,7 @@
 
 /* No manager has run if this node has lacked quorum for more than so many leases. */
 #define LAPSE_LEASES 3
+#define IDLE_ROUNDS  60U
 
 void groups_ha_note_members(struct groups *groups)
 {
@@ -35,6 +46,9 @@ void groups_ha_note_members(struct groups *groups)
     /* The first member counts as the master even if it was lost before the first election. */
     const bool is_first_lease = groups->ha.leased_at == 0 && !groups->has_rebooted;
     const uint32_t master = groups->ha.master;
+    const rt_time lock_ns = groups->settings->ha.lock_ns;
+    const rt_time lapsed_at =
+        groups->ha.leased_at != 0 ? groups->ha.leased_at : now - rt_uptime(groups->rt);
     groups->ha.leased_at = now;
     if (begins || groups->ha.master == MEMBER_NONE ||
         groups_member(groups, groups->ha.master).state != MEMBER_IN) {
@@ -50,18 +64,48 @@ void groups_ha_note_members(struct groups *groups)
             *absence = (struct absence){.since = now,
                                         .until = is_seen ? now : RT_FOREVER,
                                         .was_master = is_first_lease && member == 0 &&
-                                                      info.state == MEMBER_IN && !is_seen};
+                                                      info.state == MEMBER_IN && !is_seen,
+                                        .locked_until = lapsed_at + lock_ns};
         } else if (!is_seen && absence->until != RT_FOREVER) {
+            /* A member that has rebooted is seen for a moment, in which it renews no lock. */
+            const bool has_renewed = now - absence->until > lease_ns;
+            const rt_time locked_until = absence->locked_until;
             *absence = (struct absence){.since = info.in_view ? now : now - lease_ns,
                                         .until = RT_FOREVER,
                                         .was_master = !info.in_view && member == groups->ha.master,
                                         .handed_over = info.in_view && member == master};
+            absence->locked_until = has_renewed ? absence->since + lock_ns : locked_until;
         } else if (is_seen && absence->until == RT_FOREVER) {
             absence->until = now;
         }
     }
 
     vms_hold_starts(groups->with.vms, false);
+}
+
+void groups_ha_note_round(struct groups *groups)
+{
+    bool has_resource = false;
+    for (uint32_t i = 0; i < groups->settings->count; i++) {
+        const struct group *group = &groups->all[i];
+        has_resource |= group->entry.owner == groups->status.self;
+        groups->ha.is_active |= group_is_mine(group) && group->entry.state == GROUP_ONLINE;
+    }
+
+    if (has_resource || !groups->ha.is_active) {
+        groups->ha.idle_rounds = 0;
+    } else if (++groups->ha.idle_rounds > IDLE_ROUNDS) {
+        RT_REACHED("a resource manager becomes idle");
+        groups->ha.is_active = false;
+    }
+    groups_set_watchdog(groups);
+}
+
+bool groups_ha_is_watched(const struct groups *groups)
+{
+    const bool is_master = groups->ha.master == groups->status.self && groups_have_lease(groups);
+    return groups->settings->ha.is_on && groups->settings->count > 0 &&
+           groups->parking == PARKING_NONE && (groups->ha.is_active || is_master);
 }
 
 /* Returns whether the VM was off when its owner left in order. */
@@ -148,6 +192,14 @@ static const char *explain_wait(const struct group *group, const char *owner,
                        owner);
 }
 
+/* Returns whether the VM waits for the lock that its owner, which is back, held before a crash. */
+static bool awaits_old_lock(const struct group *group)
+{
+    const struct groups *groups = group->groups;
+    return group->entry.state == GROUP_ONLINE &&
+           rt_now(groups->rt) < groups->hosts[group->entry.owner].absence.locked_until;
+}
+
 bool group_ha_waits(struct group *group, const struct member_info *owner)
 {
     const bool is_back = owner->state == MEMBER_IN;
@@ -155,6 +207,14 @@ bool group_ha_waits(struct group *group, const struct member_info *owner)
     if (owner->is_evicted || owner->state == MEMBER_ABSENT) {
         return false;
     }
+    if (is_back && !group_ha_owner_was_fenced(group) && awaits_old_lock(group)) {
+        RT_REACHED("a node that is back waits for its old lock");
+        group_record_wait(group, format_text(why, sizeof why,
+                                             REASON(NOT_FENCED, "the old lock of %s has to expire"),
+                                             owner->name));
+        return true;
+    }
+
     const bool waits = is_frozen(group) ? !is_back
                                         : (!is_back || group_ha_owner_was_fenced(group)) &&
                                               rt_now(group->groups->rt) < recovery_at(group);

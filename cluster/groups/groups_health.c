@@ -33,14 +33,14 @@ void groups_check_lease(struct groups *groups)
     }
 }
 
-/* A node without VMs has nothing to stop, and is not reset. */
+/* A node without VMs has nothing to stop, and is reset only by the rules of Proxmox VE. */
 void groups_set_watchdog(const struct groups *groups)
 {
     const struct groups_watchdog *watchdog = &groups->with.watchdog;
     if (groups->settings->without_quorum == WITHOUT_QUORUM_RESET && watchdog->set != NULL) {
         rt_time left_ns = groups->lease_until - rt_uptime(groups->rt);
-        watchdog->set(watchdog->context,
-                      groups->residents == NULL ? RT_FOREVER : (left_ns > 0 ? left_ns : 0));
+        const bool is_armed = groups->residents != NULL || groups_ha_is_watched(groups);
+        watchdog->set(watchdog->context, is_armed ? max_i64(left_ns, 0) : RT_FOREVER);
     }
 }
 

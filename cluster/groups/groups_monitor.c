@@ -84,6 +84,7 @@ RT_BLOCKS static void probe_lun(struct rt *rt, void *context)
     struct groups *groups = group->groups;
     rt_time deadline = rt_now(rt) + GROUPS_DISK_NS;
     uint64_t epoch = group->entry.epoch;
+    rt_serves(rt, rt_disks_of(group->settings->name));
     while (groups_owns(groups, group->settings->name) && group->entry.epoch == epoch &&
            !bundle_is_busy(group)) {
         if (rt_now(rt) >= deadline) {
@@ -125,31 +126,32 @@ static bool is_time_to_fail_back(const struct group *group)
 /* Returns the set of members to fail back to: those that the group prefers to this node and that
  * have come back since the group arrived. So a VM that an administrator has moved stays where it
  * was put. */
-static uint32_t failback_targets(const struct group *group)
+static member_set failback_targets(const struct group *group)
 {
     const struct groups *groups = group->groups;
     const struct group_settings *own = group->settings;
-    uint32_t targets = 0;
+    member_set targets = 0;
     for (uint32_t i = 0;
          i < group->preferred.count && group->preferred.members[i] != groups->status.self; i++) {
         rt_time since = groups->hosts[group->preferred.members[i]].available_since;
         if (since > group->owned_since && rt_now(groups->rt) - since >= own->failback_ns) {
-            targets |= 1u << group->preferred.members[i];
+            targets |= member_set_of(group->preferred.members[i]);
         }
     }
     return targets != 0 && is_time_to_fail_back(group) ? targets : 0;
 }
 
-uint32_t group_volume_site(const struct group *group)
+member_set group_volume_site(const struct group *group)
 {
     const struct groups *groups = group->groups;
     const struct groups_volumes *volumes = &groups->with.volumes;
     uint32_t coordinator = groups->settings->follow_volume_ns > 0 && volumes->coordinator != NULL
                                ? volumes->coordinator(volumes->context, group->settings->name)
                                : MEMBER_NONE;
-    uint32_t site = 0;
+    member_set site = 0;
     for (uint32_t i = 0; i < groups->status.count && coordinator < groups->status.count; i++) {
-        site |= (uint32_t)(groups->settings->sites[i] == groups->settings->sites[coordinator]) << i;
+        site |= (member_set)(groups->settings->sites[i] == groups->settings->sites[coordinator])
+                << i;
     }
     return site;
 }
@@ -157,10 +159,11 @@ uint32_t group_volume_site(const struct group *group)
 /* Returns the set of members at the site of the VM's volume, once the VM has been at another
  * site for long enough. A VM leaves a preferred owner only for another preferred owner, or
  * failback would bring it back. */
-static uint32_t volume_targets(struct group *group)
+static member_set volume_targets(struct group *group)
 {
     const struct groups *groups = group->groups;
-    uint32_t site = group_volume_site(group), preferred = 0, self = 1u << groups->status.self;
+    member_set site = group_volume_site(group);
+    member_set preferred = 0, self = member_set_of(groups->status.self);
     rt_time now = rt_now(groups->rt);
     if (site == 0 || (site & self) != 0) {
         group->astray_since = 0;
@@ -170,7 +173,7 @@ static uint32_t volume_targets(struct group *group)
         group->astray_since = now;
     }
     for (uint32_t i = 0; i < group->preferred.count; i++) {
-        preferred |= 1u << group->preferred.members[i];
+        preferred |= member_set_of(group->preferred.members[i]);
     }
     site &= (preferred & self) != 0 ? preferred : site;
     return now - group->astray_since >= groups->settings->follow_volume_ns ? site : 0;
@@ -190,14 +193,14 @@ static bool waits_for_storage(const struct group *group)
 }
 
 /* Returns the set of members that the group should move to, and sets `reason`. */
-static uint32_t targets_of(struct group *group, bool checks_networks, enum group_reason *reason)
+static member_set targets_of(struct group *group, bool checks_networks, enum group_reason *reason)
 {
     bool is_cut_off = checks_networks && group_lost_network(group) != NULL;
     if (is_cut_off || in_quarantine(group->groups)) {
         *reason = is_cut_off ? REASON_NETWORK_LOST : REASON_QUARANTINE;
-        return UINT32_MAX;
+        return MEMBER_SET_ALL;
     }
-    uint32_t preferred = failback_targets(group);
+    member_set preferred = failback_targets(group);
     *reason = preferred != 0 ? REASON_FAILBACK : REASON_VOLUME_SITE;
     return preferred != 0 ? preferred : volume_targets(group);
 }
@@ -209,7 +212,7 @@ RT_BLOCKS static void move_if_due(struct group *group, bool checks_networks)
     char why[PLACEMENT_WHY_BYTES];
     struct rt *rt = group->groups->rt;
     enum group_reason reason;
-    uint32_t targets = targets_of(group, checks_networks, &reason);
+    member_set targets = targets_of(group, checks_networks, &reason);
     if (targets == 0 || rt_now(rt) < group->move_not_before || waits_for_storage(group)) {
         return;
     }
@@ -220,7 +223,7 @@ RT_BLOCKS static void move_if_due(struct group *group, bool checks_networks)
             return;
         }
         (void)bundle_migrate(group, to, reason);
-        targets &= ~(1u << to);
+        targets &= ~member_set_of(to);
     }
 }
 

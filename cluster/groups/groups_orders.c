@@ -3,6 +3,7 @@
 
 #include "cluster/base/format.h"
 #include "cluster/migration/migration_service.h"
+#include "cluster/vms/vms_backup_jobs.h"
 #include "rt/basics.h"
 #include "rt/reason.h"
 
@@ -34,7 +35,7 @@ void groups_record_pause(const struct groups *groups, uint32_t member, bool paus
 
 /* ---- moves ---- */
 
-uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrates,
+uint32_t bundle_choose(const struct group *first, member_set excluded, bool migrates,
                        char why[PLACEMENT_WHY_BYTES])
 {
     const struct groups *groups = first->groups;
@@ -43,7 +44,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         .group = group_index(first),
         .from = groups->status.self,
         .favourite = MEMBER_NONE,
-        .excluded = excluded | 1u << groups->status.self,
+        .excluded = excluded | member_set_of(groups->status.self),
         .migrates = migrates,
         .volume_site = group_volume_site(first),
     };
@@ -71,6 +72,12 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
         char nodes[PLACEMENT_WHY_BYTES];
         placement_explain(placement, &request, nodes);
         format_reason(why, PLACEMENT_WHY_BYTES, CAUSE_NO_TARGET, nodes);
+        const uint32_t obstacles = placement_obstacles(placement, &request);
+        if (obstacles != 0) {
+            group_record(
+                &groups->all[request.group], GROUPS_REFUSED,
+                RECORD_VALUES(group_refused, .obstacles = obstacles, .migrates = migrates));
+        }
     }
 
     rt_free(groups->rt, placement);
@@ -80,7 +87,7 @@ uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrat
 bool bundle_refuses(const struct group *first, uint32_t member, bool migrates,
                     char why[PLACEMENT_WHY_BYTES])
 {
-    return bundle_choose(first, ~(1u << member), migrates, why) == MEMBER_NONE;
+    return bundle_choose(first, ~member_set_of(member), migrates, why) == MEMBER_NONE;
 }
 
 /* Returns whether the VM is migrating to this node. The target owns the VM before it has the
@@ -108,9 +115,12 @@ RT_BLOCKS static struct group *own_group(struct groups *groups, const char *vm,
     rt_time deadline = rt_now(groups->rt) + groups->settings->lease_ns;
     while (group == NULL || !group_is_mine(group) || !groups_have_lease(groups)) {
         if (!groups_wait(groups, deadline)) {
+            const bool awaits_lock = groups->settings->ha.is_on && group != NULL &&
+                                     group->entry.owner == groups->status.self;
             format_text(why, PLACEMENT_WHY_BYTES,
-                        groups_have_lease(groups) ? REASON(VM_LOST, "%s no longer owns the VM")
-                                                  : REASON(NO_QUORUM, "%s has no quorum"),
+                        !groups_have_lease(groups) ? REASON(NO_QUORUM, "%s has no quorum")
+                        : awaits_lock ? REASON(NOT_FENCED, "the old lock of %s has to expire")
+                                      : REASON(VM_LOST, "%s no longer owns the VM"),
                         rt_id(groups->rt));
             return NULL;
         }
@@ -132,7 +142,7 @@ bool groups_move(struct groups *groups, const char *vm, uint32_t member,
         format_text(why, PLACEMENT_WHY_BYTES, REASON(OVERTAKEN, "the VM has moved meanwhile"));
         return false;
     }
-    member = bundle_choose(group, member == MEMBER_NONE ? 0 : ~(1u << member), false, why);
+    member = bundle_choose(group, member == MEMBER_NONE ? 0 : ~member_set_of(member), false, why);
     if (member != MEMBER_NONE) {
         bundle_leave(group, member, REASON_ADMINISTRATOR);
     }
@@ -162,6 +172,7 @@ static void order_migration(struct group *group, uint32_t to, enum group_reason 
         .priority = group->settings->priority,
         .quick = quick || group->settings->migrates_only_quick,
         .queue_when_busy = true,
+        .lock_retry_ns = groups_round_ns(groups),
         .announcement = group->settings->announcement,
         .cause = &group->move_cause,
     };
@@ -207,7 +218,7 @@ RT_BLOCKS static bool migrate(struct group *first, uint32_t to, enum group_reaso
         bundle_leave(first, to, reason);
         return true;
     }
-    first->bound_for = 1u << to;
+    first->bound_for = member_set_of(to);
     for (struct group *group = first; group != NULL; group = bundle_next(first, group)) {
         if (group->vm != NULL) {
             order_migration(group, to, reason, quick || running > 1, terms);
@@ -232,7 +243,8 @@ RT_BLOCKS static bool migrate_to_any(struct group *group, uint32_t to,
                                      char why[PLACEMENT_WHY_BYTES])
 {
     char obstacles[PLACEMENT_WHY_BYTES], sentence[PLACEMENT_WHY_BYTES];
-    for (uint32_t tried = 0; to != MEMBER_NONE; to = bundle_choose(group, tried, true, obstacles)) {
+    for (member_set tried = 0; to != MEMBER_NONE;
+         to = bundle_choose(group, tried, true, obstacles)) {
         if (bundle_migrate(group, to, REASON_ADMINISTRATOR)) {
             return true;
         }
@@ -243,7 +255,7 @@ RT_BLOCKS static bool migrate_to_any(struct group *group, uint32_t to,
             !groups_have_lease(group->groups)) {
             return false;
         }
-        tried |= 1u << to;
+        tried |= member_set_of(to);
     }
     return false;
 }
@@ -253,6 +265,10 @@ bool groups_migrate(struct groups *groups, const char *vm, char why[PLACEMENT_WH
     struct group *group = own_group(groups, vm, why);
     uint32_t to = group != NULL ? bundle_choose(group, 0, true, why) : MEMBER_NONE;
     if (to == MEMBER_NONE) {
+        return false;
+    }
+    if (vms_meet_lock(group->record) > 0) { /* vms_backup_jobs.h J3 */
+        format_text(why, PLACEMENT_WHY_BYTES, VMS_LOCKED);
         return false;
     }
     bool runs = group->vm != NULL || arrives(group);
@@ -310,7 +326,7 @@ void groups_migrate_to(struct groups *groups, const char *vm, uint32_t member, b
  * and then by name. */
 struct evacuation {
     struct groups *groups;
-    uint32_t excluded;
+    member_set excluded;
     enum group_reason reason;
     bool saves_all;
     const struct evacuation_terms *terms; /* may be NULL */
@@ -325,7 +341,7 @@ RT_BLOCKS static bool evacuate_bundle(const struct evacuation *evacuation, struc
     const struct group_settings *own = group->settings;
     char why[PLACEMENT_WHY_BYTES];
     const struct evacuation_terms *terms = evacuation->terms;
-    uint32_t excluded = evacuation->excluded;
+    member_set excluded = evacuation->excluded;
     excluded |= terms != NULL && group_is_mine(group) ? terms->tried(terms->context, own->name) : 0;
     bool quick = moves_quickly(group, evacuation->saves_all);
     migration_service_await(group->groups->with.migration, own->name);
@@ -338,7 +354,7 @@ RT_BLOCKS static bool evacuate_bundle(const struct evacuation *evacuation, struc
             return group->vm == NULL;
         }
         (void)migrate(group, to, evacuation->reason, quick, terms);
-        excluded |= 1u << to;
+        excluded |= member_set_of(to);
     }
     return true;
 }
@@ -399,7 +415,8 @@ RT_BLOCKS static void await_departures(struct groups *groups)
     }
 }
 
-bool groups_evacuate(struct groups *groups, uint32_t excluded, const struct evacuation_terms *terms)
+bool groups_evacuate(struct groups *groups, member_set excluded,
+                     const struct evacuation_terms *terms)
 {
     bool is_empty = evacuate((struct evacuation){
         .groups = groups, .excluded = excluded, .reason = REASON_DRAIN, .terms = terms});
@@ -474,7 +491,7 @@ static bool is_quiet(const struct groups *groups)
     return true;
 }
 
-void groups_keep_vms_on(struct groups *groups, uint32_t members)
+void groups_keep_vms_on(struct groups *groups, member_set members)
 {
     groups->keeping_members = members;
 }
@@ -492,7 +509,36 @@ bool groups_has_pending_start(const struct groups *groups)
     return false;
 }
 
-bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
+/* Tells the listener why each VM that runs here has not left. */
+static void tell_stays(const struct groups *groups, const struct shutdown_listener *listener)
+{
+    char why[PLACEMENT_WHY_BYTES];
+    for (const struct group *group = groups->residents; group != NULL;
+         group = group->next_resident) {
+        if (group->entry.state == GROUP_ONLINE && !group->leave.wanted) {
+            const bool has_target = bundle_choose(group, 0, true, why) != MEMBER_NONE;
+            listener->stays(listener->context, group->settings->number,
+                            has_target ? REASON(STALLED, "its migration has failed") : why);
+        }
+    }
+}
+
+/* Migrates the VMs of a node that shuts down. The HA manager tries again in each round.
+ * Source: the state `maintenance` in LRM.pm of pve-ha-manager. */
+RT_BLOCKS static void evacuate_for_shutdown(struct groups *groups, enum groups_shutdown how,
+                                            const struct shutdown_listener *listener)
+{
+    const struct evacuation evacuation = {
+        .groups = groups, .reason = REASON_HOST_SHUT_DOWN, .saves_all = how == SHUTDOWN_SAVE};
+    while (!evacuate(evacuation) && groups->settings->ha.is_on && listener != NULL) {
+        RT_REACHED("a shutdown waits for a VM that cannot migrate");
+        tell_stays(groups, listener);
+        groups_sleep(groups, groups->settings->ha.round_ns);
+    }
+}
+
+bool groups_shut_down(struct groups *groups, enum groups_shutdown how,
+                      const struct shutdown_listener *listener)
 {
     const bool is_patched = (groups->keeping_members >> groups->status.self & 1U) != 0;
     const bool keeps_vms = groups->settings->ha.is_on || is_patched;
@@ -502,8 +548,7 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
     }
 
     if (how == SHUTDOWN_MIGRATE || how == SHUTDOWN_SAVE) {
-        (void)evacuate((struct evacuation){
-            .groups = groups, .reason = REASON_HOST_SHUT_DOWN, .saves_all = how == SHUTDOWN_SAVE});
+        evacuate_for_shutdown(groups, how, listener);
     }
 
     groups->parks_here = keeps_vms || how == SHUTDOWN_WAIT || how == SHUTDOWN_CLUSTER;
@@ -516,6 +561,7 @@ bool groups_shut_down(struct groups *groups, enum groups_shutdown how)
 
     groups->parking = how == SHUTDOWN_CLUSTER ? PARKING_CLUSTER : PARKING_NODE;
     groups->expects_stops = how == SHUTDOWN_CLUSTER;
+    groups_set_watchdog(groups);
     groups_wake_all(groups);
 
     rt_time announced_by = rt_now(groups->rt) + ANNOUNCE_NS;

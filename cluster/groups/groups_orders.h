@@ -56,6 +56,8 @@ void groups_note_overfill(struct groups *groups, const struct placement *placeme
 uint32_t groups_index(const struct groups *groups, const char *vm);
 /* Returns the owner of the group with this index, or MEMBER_NONE. */
 uint32_t groups_owner_at(const struct groups *groups, uint32_t index);
+/* Returns the length of a round of the HA manager, or 0 if the cluster has none. */
+rt_time groups_round_ns(const struct groups *groups);
 /* Whether this node is a member with quorum. */
 bool groups_have_lease(const struct groups *groups);
 
@@ -89,27 +91,34 @@ struct migration_order;
 /* What an administrator's order adds to the cluster's own rules for an evacuation. */
 struct evacuation_terms {
     /* Returns the set of members that are not to be tried again for the VM. */
-    uint32_t (*tried)(void *context, const char *vm);
+    member_set (*tried)(void *context, const char *vm);
     /* May change a migration to `member` before it begins. */
     void (*amend)(void *context, uint32_t member, struct migration_order *order);
     void *context;
 };
 /* Migrates this node's VMs to members that are not excluded, the highest priority first, and tries
  * the next member if one fails. Returns whether none is left. `terms` may be NULL. */
-RT_BLOCKS bool groups_evacuate(struct groups *groups, uint32_t excluded,
+RT_BLOCKS bool groups_evacuate(struct groups *groups, member_set excluded,
                                const struct evacuation_terms *terms);
 /* After groups_evacuate has returned false, returns the cause (rt/reason.h) for which a VM stayed. */
 uint32_t groups_cause_of_stay(const struct groups *groups);
 
 /* Sets the members whose shutdown keeps the VMs that cannot migrate. These VMs wait for such a
  * member as long as it is paused. The set is not stored, so each node has to be told. */
-void groups_keep_vms_on(struct groups *groups, uint32_t members);
+void groups_keep_vms_on(struct groups *groups, member_set members);
 /* Returns whether a VM that belongs to this node should run, and has yet to boot. */
 bool groups_has_pending_start(const struct groups *groups);
 
-/* Moves or stops the node's VMs before it loses its power.
+/* Hears in each round of the HA manager why a VM, given by its number, holds up a shutdown. */
+struct shutdown_listener {
+    void (*stays)(void *context, uint32_t vm, const char *why);
+    void *context;
+};
+/* Moves or stops the node's VMs before it loses its power. With a `listener`, SHUTDOWN_MIGRATE under
+ * the HA manager stops no VM, and waits without a limit until each has left or was stopped.
  * False if that could not be done in order, as without quorum. */
-RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how);
+RT_BLOCKS bool groups_shut_down(struct groups *groups, enum groups_shutdown how,
+                                const struct shutdown_listener *listener);
 /* Leaves the cluster after groups_shut_down. Returns whether that was done in order. */
 RT_BLOCKS bool groups_leave(struct groups *groups);
 /* Returns whether the member has announced its shutdown in its present incarnation. */

@@ -123,9 +123,9 @@ struct group {
     rt_time move_not_before;
     uint32_t move_cause;  /* why the cluster's last migration of the VM from here failed, or 0 */
     rt_time astray_since; /* since when the VM has been outside its volume's site, or 0 */
-    uint32_t bound_for;   /* the bit of the member to which this node is moving the VM, or 0 */
+    member_set bound_for; /* the bit of the member to which this node is moving the VM, or 0 */
     enum group_reason ha_reason; /* why groups_ha_moves.c moves it */
-    uint32_t told_overfills;     /* a bit for each member that GROUPS_OVERFILLS has named */
+    member_set told_overfills;   /* a bit for each member that GROUPS_OVERFILLS has named */
     rt_time owned_since;
     rt_time busy_ns;       /* the VM's busy time at the start of the balancing period */
     bool probing;          /* its LUN is being read */
@@ -148,7 +148,7 @@ struct groups {
      * run since the cluster began. */
     rt_time started_at;
     bool has_rebooted;
-    uint32_t met;          /* a bit for each member seen IN and in view since this node booted */
+    member_set met;        /* a bit for each member seen IN and in view since this node booted */
     bool has_met_survivor; /* a member in `met` has been running since before that boot */
     struct group *all;
     struct group *residents; /* the list of groups with an instance here */
@@ -159,8 +159,9 @@ struct groups {
         /* The last time that the member was not IN and in view; `until` is RT_FOREVER meanwhile. */
         struct absence {
             rt_time since, until;
-            bool was_master;  /* It fell silent with the master's lock. */
-            bool handed_over; /* It was the master, and left while in view. */
+            bool was_master;      /* It fell silent with the master's lock. */
+            bool handed_over;     /* It was the master, and left while in view. */
+            rt_time locked_until; /* When its lock expires, unless it has left in order. */
         } absence;
     } hosts[MEMBERS_MAX];
     struct {
@@ -168,20 +169,22 @@ struct groups {
         uint32_t master;
         uint32_t moves; /* the tasks of groups_ha_moves.c that move a VM */
         bool freezes;   /* for the host entry of this node's shutdown */
+        bool is_active; /* This node's resource manager holds its lock and feeds the watchdog. */
+        uint32_t idle_rounds; /* The rounds since the last resource has left this node. */
     } ha;
     struct {
         uint64_t incarnation;
         rt_time known_from; /* until then a missing connection may be a login in progress */
     } reach;
     bool awaits_domain;
-    uint32_t booting;          /* the number of VMs that are booting */
-    uint32_t saving;           /* the number of VMs that are being saved */
-    bool parks_saved;          /* this shutdown saves the VMs that it stops */
-    bool expects_stops;        /* other members may be about to announce their shutdown */
-    bool parks_here;           /* this shutdown keeps the VMs for this node's return */
-    uint32_t keeping_members;  /* the set of groups_keep_vms_on */
-    rt_time networks_check_at; /* when protected networks are next checked */
-    bool lacks_worker;         /* a group has work, and there was no memory for its task */
+    uint32_t booting;           /* the number of VMs that are booting */
+    uint32_t saving;            /* the number of VMs that are being saved */
+    bool parks_saved;           /* this shutdown saves the VMs that it stops */
+    bool expects_stops;         /* other members may be about to announce their shutdown */
+    bool parks_here;            /* this shutdown keeps the VMs for this node's return */
+    member_set keeping_members; /* the set of groups_keep_vms_on */
+    rt_time networks_check_at;  /* when protected networks are next checked */
+    bool lacks_worker;          /* a group has work, and there was no memory for its task */
     enum groups_parking { PARKING_NONE, PARKING_NODE, PARKING_CLUSTER } parking;
     int64_t spare_seen;    /* free pages when foreign VMs were last counted */
     uint64_t foreign_seen; /* the foreign pages found by that count */
@@ -262,7 +265,7 @@ struct transaction {
     struct groups *groups;
     struct transaction_space *space;
     uint32_t count;
-    uint32_t owners; /* a bit for each member that has to stay as it is */
+    member_set owners; /* a bit for each member that has to stay as it is */
     bool failed;
 };
 #define TRANSACTION_BATCH 32u /* beyond so many changes, add no further bundle */
@@ -305,7 +308,7 @@ void group_wake(struct group *group);
 /* Settles and closes the disks of a VM that has no instance here. */
 RT_BLOCKS void group_close_disks(struct group *group);
 /* Records that this node cannot start the VM. After a delay, lets another node try, unless other
- * VMs of the bundle are on. */
+ * VMs of the bundle are on. The HA manager counts the failure instead (group_start.c). */
 RT_BLOCKS void group_fail_start(struct group *group, const char *why);
 /* Asks the workers to stop the bundle's VMs and give them to `to`, or for MEMBER_NONE to the
  * leader's choice. */
@@ -325,7 +328,7 @@ void groups_keep_layouts(struct groups *groups);
 void groups_arbitrate(struct groups *groups);
 /* Returns the member that placement_choose picks for the bundle to move to, or MEMBER_NONE with
  * the reason in `why`. */
-uint32_t bundle_choose(const struct group *first, uint32_t excluded, bool migrates,
+uint32_t bundle_choose(const struct group *first, member_set excluded, bool migrates,
                        char why[PLACEMENT_WHY_BYTES]);
 /* Returns true, with reason and remedy in `why`, if the bundle cannot go to `member`. */
 bool bundle_refuses(const struct group *first, uint32_t member, bool migrates,
@@ -336,7 +339,7 @@ RT_BLOCKS bool bundle_migrate(struct group *first, uint32_t to, enum group_reaso
 const char *group_lost_network(const struct group *group);
 /* Returns the set of members at the site of the VM's volume, for a placement_request. Returns 0
  * if the VM follows no volume. */
-uint32_t group_volume_site(const struct group *group);
+member_set group_volume_site(const struct group *group);
 RT_BLOCKS void groups_monitor(struct rt *rt, void *context);
 RT_BLOCKS void groups_balance(struct rt *rt, void *context);
 
@@ -394,6 +397,10 @@ void groups_ha_note_members(struct groups *groups);
 bool group_ha_waits(struct group *group, const struct member_info *owner);
 /* Returns whether an orphan's owner was away for so long that it has no claim to the VM. */
 bool group_ha_owner_was_fenced(const struct group *group);
+/* Lets this node's resource manager become active or idle. Call it once a round, with a lease. */
+void groups_ha_note_round(struct groups *groups);
+/* Returns whether the watchdog guards this node although no HA resource runs here. */
+bool groups_ha_is_watched(const struct groups *groups);
 
 /* ---- groups_ha_moves.c ---- */
 

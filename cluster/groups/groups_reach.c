@@ -38,7 +38,7 @@ void groups_picture_reach(const struct groups *groups, uint32_t member, struct p
     }
     for (uint32_t i = 0; i < groups->settings->count; i++) {
         uint32_t bits = object->bytes[BITS_AT + i / CHAR_BIT];
-        placement->groups[i].cut_off |= (bits >> i % CHAR_BIT & 1U) << member;
+        placement->groups[i].cut_off |= (member_set)(bits >> i % CHAR_BIT & 1U) << member;
     }
 }
 

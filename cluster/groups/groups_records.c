@@ -1,5 +1,6 @@
 /* cluster/groups/groups_records.c - the table of records, and reasons in words. */
 #include "cluster/groups/groups_records.h"
+#include "cluster/groups/groups_settings.h"
 
 const char *const group_reason_words[GROUP_REASONS + 1] = {
     [REASON_FIRST_START] = "the cluster started",
@@ -22,6 +23,26 @@ const char *const group_reason_words[GROUP_REASONS + 1] = {
     [REASON_HA_RULE] = "an HA rule asked for it",
     [REASON_NODE_RETURNED] = "its node was back from a shutdown",
     [REASON_START_FAILED] = "its start had failed on another node",
+};
+
+const char *const obstacle_names[] = {
+    [OBSTACLE_NONE] = "none",
+    [OBSTACLE_NOT_POSSIBLE] = "possible-owners",
+    [OBSTACLE_NETWORK] = "network",
+    [OBSTACLE_STORAGE] = "storage",
+    [OBSTACLE_PROCESSOR] = "processor",
+    [OBSTACLE_ABSENT] = "no-member",
+    [OBSTACLE_DOWN] = "down",
+    [OBSTACLE_STOPPING] = "shutting-down",
+    [OBSTACLE_PAUSED] = "paused",
+    [OBSTACLE_QUARANTINED] = "quarantined",
+    [OBSTACLE_ANTI_AFFINITY] = "anti-affinity",
+    [OBSTACLE_RIVAL] = "negative-affinity",
+    [OBSTACLE_STRICT_RULE] = "strict-rule",
+    [OBSTACLE_DEVICES] = "devices",
+    [OBSTACLE_NO_MIGRATION] = "no-migration",
+    [OBSTACLE_MEMORY] = "memory",
+    NULL,
 };
 
 __extension__ const struct rt_record_kind groups_record_kinds[GROUPS_RECORDS] = {

@@ -33,6 +33,9 @@ enum group_reason {
 };
 /* For each reason, a clause that can follow "because". The array ends with NULL. */
 extern const char *const group_reason_words[GROUP_REASONS + 1];
+/* The name of each constant of `enum obstacle` (groups_settings.h), whose numbers stand in recordings.
+ * The array ends with NULL. */
+extern const char *const obstacle_names[];
 
 /* clang-format off */
 #define GROUPS_RECORD_LIST(KIND, FIELD)                                                            \
@@ -79,7 +82,11 @@ extern const char *const group_reason_words[GROUP_REASONS + 1];
     KIND(GROUPS_OVERFILLS, group_overfills, "group.overfills",                                     \
          FIELD(vm, NUMBER) FIELD(to, NUMBER),                                                      \
          "Proxmox VE would have given the VM to this member, which lacks the memory for it.",      \
-         .text = "VM")
+         .text = "VM")                                                                             \
+    KIND(GROUPS_REFUSED, group_refused, "group.refused",                                           \
+         FIELD(vm, NUMBER) FIELD(obstacles, NUMBER) FIELD(migrates, FLAG),                         \
+         "No member can start the VM, or take it by a migration. The set has a bit for each "      \
+         "kind of obstacle that some member has.", .text = "VM")
 /* clang-format on */
 
 enum groups_record { RECORD_CONSTANTS(GROUPS_RECORD_LIST) GROUPS_RECORDS };

@@ -106,7 +106,7 @@ bool group_save(struct group *group, enum group_reason reason)
 static bool suits_this_node(const struct group *group)
 {
     const struct groups_settings *settings = group->groups->settings;
-    const uint32_t *takers =
+    const member_set *takers =
         group->settings->any_generation ? settings->same_maker : settings->compatible;
     return group->entry.ticket >> ID_ERA_SHIFT == era_of(group) && /* S3 */
            (group->settings->any_processor ||

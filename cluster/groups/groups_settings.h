@@ -54,7 +54,8 @@ struct ha_resource {
     const uint32_t *rivals;          /* the groups in negative affinity with it */
     uint32_t rival_count;
     bool fails_back;
-    bool is_disabled; /* while it is off, it stays with an owner that has failed */
+    bool is_disabled;   /* while it is off, it stays with an owner that has failed */
+    bool is_replicated; /* its disks are local, and only two members have a copy */
     /* How often a failed start is repeated on each node, and on how many further nodes. */
     uint32_t restarts_max, relocations_max;
 };
@@ -162,10 +163,11 @@ struct groups_settings {
     /* each member's concurrent moves in an evacuation; 0 counts as 1 */
     uint32_t moves_at_once[MEMBERS_MAX];
     /* By the member on which a VM booted: a bit for each member whose processor can take it over. */
-    uint32_t compatible[MEMBERS_MAX];
-    uint32_t same_maker[MEMBERS_MAX]; /* like `compatible`, for a VM with `any_generation` */
-    uint32_t sites[MEMBERS_MAX];      /* the number of each member's site */
-    uint32_t elsewhere;               /* a bit for each member that is not at the preferred site */
+    member_set compatible[MEMBERS_MAX];
+    member_set same_maker[MEMBERS_MAX]; /* like `compatible`, for a VM with `any_generation` */
+    uint32_t sites[MEMBERS_MAX];        /* the number of each member's site */
+    member_set elsewhere;            /* a bit for each member that is not at the preferred site */
+    bool begins_paused[MEMBERS_MAX]; /* It holds until the database has an entry for the member. */
     /* the policy for migrations that the cluster starts by itself */
     struct migration_policy policy;
     struct balance_settings balance;

@@ -43,7 +43,6 @@ static const struct {
                          "have too little free memory"},
 };
 
-#define FREE_WORD " free" /* It ends each clause about a lack of memory. */
 static const char more[] = ", and so on";
 
 int64_t placement_footprint(uint64_t pages)
@@ -155,6 +154,18 @@ static const struct group_settings *find_unmovable(const struct placement *place
     return NULL;
 }
 
+/* Returns whether the HA manager learns of the VM's obstacle on the member only by a failed start. */
+static bool is_unnoticed(const struct placement *placement, const struct placement_request *request,
+                         const struct group_settings *own, uint32_t member)
+{
+    if (!placement->settings->ha.is_on || request->migrates) {
+        return false;
+    }
+    const bool lacks_copy = own->obstacles[member] == OBSTACLE_STORAGE && own->ha.is_replicated;
+    return own->obstacles[member] == OBSTACLE_PROCESSOR ||
+           (lacks_copy && request->recovers); /* H7 */
+}
+
 enum obstacle placement_obstacle(const struct placement *placement,
                                  const struct placement_request *request, uint32_t member)
 {
@@ -166,12 +177,10 @@ enum obstacle placement_obstacle(const struct placement *placement,
     do {
         const struct group_settings *own = settings_of(placement, group);
         uint32_t booted_on = placement->groups[group].booted_on;
-        uint32_t compatible = own->any_generation ? placement->settings->same_maker[booted_on]
-                                                  : placement->settings->compatible[booted_on];
-        /* The HA manager learns of an unfit processor only by a failed start. */
-        const bool is_unnoticed = own->obstacles[member] == OBSTACLE_PROCESSOR &&
-                                  placement->settings->ha.is_on && !request->migrates;
-        if (own->obstacles[member] != OBSTACLE_NONE && !is_unnoticed) {
+        member_set compatible = own->any_generation ? placement->settings->same_maker[booted_on]
+                                                    : placement->settings->compatible[booted_on];
+        if (own->obstacles[member] != OBSTACLE_NONE &&
+            !is_unnoticed(placement, request, own, member)) {
             return own->obstacles[member];
         }
         if (request->migrates && placement->groups[group].online && !own->any_processor &&
@@ -293,9 +302,10 @@ static uint32_t best_candidate(const struct placement *placement,
 }
 
 /* Returns the set of members that are cut off from the storage of any group in the bundle. */
-static uint32_t cut_off_members(const struct placement *placement, uint32_t first)
+static member_set cut_off_members(const struct placement *placement, uint32_t first)
 {
-    uint32_t members = 0, group = first;
+    member_set members = 0;
+    uint32_t group = first;
     do {
         members |= placement->groups[group].cut_off;
         group = settings_of(placement, group)->next_in_bundle;
@@ -313,8 +323,9 @@ uint32_t placement_choose(const struct placement *placement,
 
     const uint32_t member = placement->groups[request->group].member;
     const bool may_stay = request->may_stay && member != MEMBER_NONE;
-    const uint32_t present = may_stay && !RT_PLANTED(ha_flees_lost_storage) ? 1U << member : 0;
-    const uint32_t cut_off = cut_off_members(placement, request->group) & ~present;
+    const member_set present =
+        may_stay && !RT_PLANTED(ha_flees_lost_storage) ? member_set_of(member) : 0;
+    const member_set cut_off = cut_off_members(placement, request->group) & ~present;
     if (best == MEMBER_NONE || best == request->favourite || (cut_off >> best & 1) == 0) {
         return best;
     }
@@ -359,13 +370,12 @@ static bool describe(const struct placement *placement, const struct placement_r
     char size[FORMAT_SIZE_BYTES];
     format_size(size, (uint64_t)pages * RT_PAGE_BYTES, placement->settings->scale);
     if (is_counted && obstacle == OBSTACLE_MEMORY) {
-        format_text(out, PLACEMENT_WHY_BYTES, "%u nodes have at most %s" FREE_WORD, barred.count,
-                    size);
+        format_text(out, PLACEMENT_WHY_BYTES, "%u nodes have at most %s free", barred.count, size);
     } else if (is_counted) {
         format_text(out, PLACEMENT_WHY_BYTES, "%u nodes %s", barred.count,
                     obstacles[obstacle].of_many);
     } else if (obstacle == OBSTACLE_MEMORY) {
-        format_text(out, PLACEMENT_WHY_BYTES, "%s has only %s" FREE_WORD, node->name, size);
+        format_text(out, PLACEMENT_WHY_BYTES, "%s has only %s free", node->name, size);
     } else {
         format_text(out, PLACEMENT_WHY_BYTES, "%s %s", node->name, obstacles[obstacle].text);
     }
@@ -399,16 +409,23 @@ void placement_explain(const struct placement *placement, const struct placement
         }
         length += strlen(format_text(why + length, PLACEMENT_WHY_BYTES - length, "%s%s",
                                      length > 0 ? ", " : "", clause));
-        if (request->excluded == ~(1u << member)) {
+        if (request->excluded == ~member_set_of(member)) {
             format_text(why + length, PLACEMENT_WHY_BYTES - length, "; %s",
                         obstacles[obstacle].remedy);
         }
     }
 }
 
-bool placement_may_blame_memory(const char *why)
+uint32_t placement_obstacles(const struct placement *placement,
+                             const struct placement_request *request)
 {
-    return strstr(why, FREE_WORD) != NULL || strstr(why, more) != NULL;
+    uint32_t set = 0;
+    for (uint32_t member = 0; member < placement->member_count; member++) {
+        if (!is_excluded(request, member)) {
+            set |= 1U << placement_obstacle(placement, request, member);
+        }
+    }
+    return set & ~(1U << OBSTACLE_NONE);
 }
 
 bool placement_lacks_memory(const struct placement *placement,
@@ -474,7 +491,7 @@ static bool make_room(const struct placement *placement, uint32_t group, struct 
 bool placement_preempt(const struct placement *placement, const struct placement_request *request,
                        struct preemption *out)
 {
-    const uint32_t cut_off = cut_off_members(placement, request->group);
+    const member_set cut_off = cut_off_members(placement, request->group);
     bool found = false;
     for (uint32_t member = 0; member < placement->member_count; member++) {
         if ((cut_off >> member & 1) != 0) {

@@ -27,6 +27,8 @@
  *  H5. Its present member, if it may stay. A VM that does not fail back stays on any candidate,
  *      unless it has to follow a partner.
  *  H6. The fewest active VMs, which count at both ends of a migration; then the name.
+ *  H7. A recovery pays no heed to the copies of a replication job, so it may choose a member on which
+ *      the VM cannot start. Any other move goes to a member with a copy.
  *
  * In Proxmox VE, resources are placed in the order of their `sid`. A rule of one VM binds all
  * VMs that share a positive affinity with it. A migration that would break a strict or a
@@ -60,7 +62,7 @@ struct placement {
     struct placement_group {
         uint32_t member; /* the owner, or MEMBER_NONE */
         uint32_t booted_on;
-        uint32_t cut_off; /* a bit for each member that does not reach its storage now (P7) */
+        member_set cut_off; /* a bit for each member that does not reach its storage now (P7) */
         const struct preferred_owners *preferred;
         bool online; /* the VM should run, and so needs memory */
         /* For a running VM with dynamic memory, the pages that it has and the pages that cannot
@@ -68,7 +70,7 @@ struct placement {
         uint64_t assigned_pages, committed_pages;
         /* For H1 to H6. The first three are sets of at most one member: the other end of its
          * migration, the target of a move that is known or planned, and the member of H4. */
-        uint32_t also_on, bound_for, home;
+        member_set also_on, bound_for, home;
         uint64_t moved_at; /* grows with each move in the cluster; 0: never moved */
         bool was_assigned; /* this plan has moved it, so it is active even if it is off */
     } groups[];
@@ -77,13 +79,15 @@ struct placement {
 struct placement_request {
     uint32_t group;
     uint32_t from, favourite; /* the members meant by P2 and P1, or MEMBER_NONE */
-    uint32_t excluded;        /* a bit for each member that is out of the question */
+    member_set excluded;      /* a bit for each member that is out of the question */
     bool walks;               /* take the next member after `from` in the list of P4 */
     bool migrates;            /* the VM keeps running, so the processor has to be compatible */
-    uint32_t volume_site; /* the set of members at the volume's site (P5); 0: no volume to follow */
+    member_set
+        volume_site;      /* the set of members at the volume's site (P5); 0: no volume to follow */
     bool may_stay;        /* H5 */
+    bool recovers;        /* the VM's owner is lost (H7) */
     bool overcommits;     /* for placement_ha_choose: a lack of memory is no obstacle */
-    uint32_t failed_on;   /* the set of members on which the start has failed (H2) */
+    member_set failed_on; /* the set of members on which the start has failed (H2) */
 };
 
 /* The memory that a host gives to a VM of so many pages: large pages, and tables for them. */
@@ -108,8 +112,9 @@ uint32_t placement_choose(const struct placement *placement,
  * was asked for, the remedy follows. */
 void placement_explain(const struct placement *placement, const struct placement_request *request,
                        char why[PLACEMENT_WHY_BYTES]);
-/* Returns whether a text of placement_explain names a lack of memory, or is cut short and so may. */
-bool placement_may_blame_memory(const char *why);
+/* Returns the same as a set, with a bit for each obstacle that some member has. */
+uint32_t placement_obstacles(const struct placement *placement,
+                             const struct placement_request *request);
 /* Whether some member is no candidate only for its lack of memory. */
 bool placement_lacks_memory(const struct placement *placement,
                             const struct placement_request *request);
@@ -125,7 +130,7 @@ void placement_assign(struct placement *placement, uint32_t group, uint32_t memb
 uint32_t placement_ha_choose(const struct placement *placement,
                              const struct placement_request *request);
 /* Returns the set of members on which a rival of the group is active. */
-uint32_t placement_ha_rivals(const struct placement *placement, uint32_t group);
+member_set placement_ha_rivals(const struct placement *placement, uint32_t group);
 /* Returns the member of the one among the group and its partners that was moved last, or
  * MEMBER_NONE. */
 uint32_t placement_ha_leading_member(const struct placement *placement, uint32_t group);

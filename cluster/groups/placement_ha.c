@@ -11,23 +11,18 @@ static const struct ha_resource *resource_of(const struct placement *placement, 
     return &placement->settings->groups[group].ha;
 }
 
-static uint32_t set_of_member(uint32_t member)
-{
-    return member != MEMBER_NONE ? 1U << member : 0;
-}
-
 /* Returns the set of members on which the group counts as an active resource. */
-static uint32_t active_on(const struct placement_group *group)
+static member_set active_on(const struct placement_group *group)
 {
     return group->online || group->was_assigned
-               ? set_of_member(group->member) | group->also_on | group->bound_for
+               ? member_set_of(group->member) | group->also_on | group->bound_for
                : 0;
 }
 
-uint32_t placement_ha_rivals(const struct placement *placement, uint32_t group)
+member_set placement_ha_rivals(const struct placement *placement, uint32_t group)
 {
     const struct ha_resource *own = resource_of(placement, group);
-    uint32_t members = 0;
+    member_set members = 0;
     for (uint32_t i = 0; i < own->rival_count; i++) {
         members |= active_on(&placement->groups[own->rivals[i]]);
     }
@@ -67,7 +62,7 @@ static bool comes_first(const struct placement *placement, uint32_t a, uint32_t 
 
 /* Returns the member of `candidates` to which the group's partners draw it, or MEMBER_NONE. */
 static uint32_t member_of_partners(const struct placement *placement, uint32_t group,
-                                   uint32_t candidates)
+                                   member_set candidates)
 {
     const uint32_t leader = leader_of(placement, group);
     uint32_t best = MEMBER_NONE;
@@ -77,7 +72,7 @@ static uint32_t member_of_partners(const struct placement *placement, uint32_t g
         for (uint32_t i = 0; i < placement->settings->count && (candidates >> member & 1) != 0;
              i++) {
             const struct placement_group *other = &placement->groups[i];
-            const uint32_t on = other->bound_for != 0 ? other->bound_for : active_on(other);
+            const member_set on = other->bound_for != 0 ? other->bound_for : active_on(other);
             if (i != group && are_partners(placement, group, i) && (on >> member & 1) != 0) {
                 weight += other->bound_for != 0 || i == leader ? WEIGHT_OF_LEADER : 1;
             }
@@ -90,7 +85,7 @@ static uint32_t member_of_partners(const struct placement *placement, uint32_t g
     return best;
 }
 
-static uint32_t least_used(const struct placement *placement, uint32_t candidates)
+static uint32_t least_used(const struct placement *placement, member_set candidates)
 {
     uint32_t best = MEMBER_NONE;
     uint32_t fewest = UINT32_MAX;
@@ -100,7 +95,7 @@ static uint32_t least_used(const struct placement *placement, uint32_t candidate
         }
         uint32_t count = 0;
         for (uint32_t i = 0; i < placement->settings->count; i++) {
-            count += active_on(&placement->groups[i]) >> member & 1;
+            count += member_set_has(active_on(&placement->groups[i]), member);
         }
         if (count < fewest || (count == fewest && comes_first(placement, member, best))) {
             best = member;
@@ -111,27 +106,27 @@ static uint32_t least_used(const struct placement *placement, uint32_t candidate
 }
 
 /* Returns the set of members that could take the group if it had no rivals. */
-static uint32_t usable_members(const struct placement *placement,
-                               const struct placement_request *request)
+static member_set usable_members(const struct placement *placement,
+                                 const struct placement_request *request)
 {
-    uint32_t usable = 0;
+    member_set usable = 0;
     for (uint32_t member = 0; member < placement->member_count; member++) {
         const enum obstacle obstacle = placement_obstacle(placement, request, member);
         if (obstacle == OBSTACLE_NONE || obstacle == OBSTACLE_RIVAL ||
             (obstacle == OBSTACLE_MEMORY && request->overcommits)) {
-            usable |= 1U << member;
+            usable |= member_set_of(member);
         }
     }
     return usable & ~request->excluded;
 }
 
-static uint32_t of_top_priority(const struct ha_resource *own, uint32_t members)
+static member_set of_top_priority(const struct ha_resource *own, member_set members)
 {
-    uint32_t top = 0;
+    member_set top = 0;
     int32_t highest = INT32_MIN;
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
         if ((members >> member & 1) != 0 && own->priorities[member] >= highest) {
-            top = (own->priorities[member] == highest ? top : 0) | 1U << member;
+            top = (own->priorities[member] == highest ? top : 0) | member_set_of(member);
             highest = own->priorities[member];
         }
     }
@@ -140,23 +135,24 @@ static uint32_t of_top_priority(const struct ha_resource *own, uint32_t members)
 
 /* Chooses among `usable` by H2 to H6. */
 static uint32_t choose_among(const struct placement *placement,
-                             const struct placement_request *request, uint32_t usable)
+                             const struct placement_request *request, member_set usable)
 {
     const uint32_t group = request->group;
     const struct ha_resource *own = resource_of(placement, group);
     const uint32_t present = request->may_stay ? placement->groups[group].member : MEMBER_NONE;
     const uint32_t leading =
         request->may_stay ? placement_ha_leading_member(placement, group) : MEMBER_NONE;
-    const uint32_t allowed = usable & ~placement_ha_rivals(placement, group) & ~request->failed_on;
-    const uint32_t candidates = RT_PLANTED(ha_recovery_ignores_priority) && !request->may_stay
-                                    ? allowed
-                                    : of_top_priority(own, usable) & allowed;
+    const member_set allowed =
+        usable & ~placement_ha_rivals(placement, group) & ~request->failed_on;
+    const member_set candidates = RT_PLANTED(ha_recovery_ignores_priority) && !request->may_stay
+                                      ? allowed
+                                      : of_top_priority(own, usable) & allowed;
     const bool fails_back =
         (own->fails_back && !RT_PLANTED(ha_never_fails_back)) || RT_PLANTED(ha_always_fails_back);
-    if (request->may_stay && !fails_back && (allowed & set_of_member(present)) != 0) {
-        return (allowed & set_of_member(leading)) != 0 ? leading : present;
+    if (request->may_stay && !fails_back && (allowed & member_set_of(present)) != 0) {
+        return (allowed & member_set_of(leading)) != 0 ? leading : present;
     }
-    uint32_t member = (candidates & set_of_member(leading)) != 0 ? leading : MEMBER_NONE;
+    uint32_t member = (candidates & member_set_of(leading)) != 0 ? leading : MEMBER_NONE;
     if (member == MEMBER_NONE && own->together != 0) {
         member = member_of_partners(placement, group, candidates);
     }
@@ -164,17 +160,17 @@ static uint32_t choose_among(const struct placement *placement,
         return member;
     }
     if ((candidates & placement->groups[group].home) != 0) {
-        return (uint32_t)__builtin_ctz(placement->groups[group].home);
+        return member_set_first(placement->groups[group].home);
     }
-    return (candidates & set_of_member(present)) != 0 ? present : least_used(placement, candidates);
+    return (candidates & member_set_of(present)) != 0 ? present : least_used(placement, candidates);
 }
 
 uint32_t placement_ha_choose(const struct placement *placement,
                              const struct placement_request *request)
 {
-    const uint32_t usable = usable_members(placement, request);
-    const uint32_t from = set_of_member(request->from);
-    if ((usable & set_of_member(request->favourite)) != 0) {
+    const member_set usable = usable_members(placement, request);
+    const member_set from = member_set_of(request->from);
+    if ((usable & member_set_of(request->favourite)) != 0) {
         return request->favourite; /* H1 */
     }
     const uint32_t other = choose_among(placement, request, usable & ~from);

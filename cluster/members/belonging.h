@@ -6,7 +6,7 @@
 
 /* Tells a node which members have run VMs since before the cluster formed. As a leader, it admits
  * them even if it never hears them, so that their loss takes the usual course. */
-void members_presume_up(struct members *members, uint32_t set);
+void members_presume_up(struct members *members, member_set set);
 /* Returns whether the cluster would have no voter left without `member`. */
 bool members_has_last_vote(const struct members *members, uint32_t member);
 /* Adds or evicts a member, in one transaction with two other changes. Returns DENIED if the

@@ -181,7 +181,7 @@ static const struct db_change *decode_change(struct decoder *in, struct parsed_c
 
 void db_encode_batch(struct encoder *out, struct db_batch batch)
 {
-    encode_u8(out, (uint8_t)batch.member);
+    raft_peer_encode(out, batch.member);
     encode_u64(out, batch.number);
 }
 
@@ -196,14 +196,14 @@ void db_encode_transaction(struct encoder *out, const struct db_change *changes,
 bool db_check_batch(struct decoder in, struct db_batch *out)
 {
     struct parsed_change parsed;
-    out->member = decode_u8(&in);
+    out->member = raft_peer_decode(&in);
     out->number = decode_u64(&in);
     for (uint32_t i = 0; i < DB_BATCH_TRANSACTIONS_MAX && in.at < in.length; i++) {
         for (uint32_t left = decode_u16(&in); left > 0 && !in.failed; left--) {
             decode_change(&in, &parsed);
         }
     }
-    return decode_finished(&in) && out->member <= DB_FROM_LEADER;
+    return decode_finished(&in);
 }
 
 /* Allocates all that the transactions may need: a list with an item for each PUT. */
@@ -302,12 +302,43 @@ bool db_apply(struct database *db, uint64_t index, struct decoder in)
 
 /* ---- snapshots: the sessions, then a PUT for each object with its version ---- */
 
-static void encode_state(const struct database *db, struct encoder *out)
+/* In the wide format (member_set.h S2) this byte, which is no operation, and the sessions of the other
+ * members follow those of the narrow one. */
+#define MORE_SESSIONS UINT8_MAX
+
+static void encode_sessions(const struct database *db, struct encoder *out)
 {
-    for (uint32_t i = 0; i < RAFT_NODES_MAX; i++) {
+    uint32_t count = MEMBERS_NARROW;
+    for (uint32_t i = MEMBERS_NARROW; i < MEMBERS_MAX; i++) {
+        count = db->sessions[i].number != 0 ? MEMBERS_MAX : count;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (i == MEMBERS_NARROW) {
+            encode_u8(out, MORE_SESSIONS);
+        }
         encode_u64(out, db->sessions[i].number);
         encode_u64(out, db->sessions[i].succeeded);
     }
+}
+
+static void decode_sessions(struct database *db, struct decoder *in)
+{
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        if (i == MEMBERS_NARROW) {
+            struct decoder ahead = *in;
+            if (decode_u8(&ahead) != MORE_SESSIONS) {
+                return;
+            }
+            *in = ahead;
+        }
+        db->sessions[i].number = decode_u64(in);
+        db->sessions[i].succeeded = decode_u64(in);
+    }
+}
+
+static void encode_state(const struct database *db, struct encoder *out)
+{
+    encode_sessions(db, out);
     for (uint32_t i = 0; i < db->count; i++) {
         const struct db_object *object = &db->items[i]->object;
         encode_change(out, &(struct db_change){DB_PUT, object->key, object->version, object->bytes,
@@ -334,10 +365,7 @@ bool db_snapshot(const struct database *db, struct raft_buffer *out)
 static bool decode_state(struct database *db, struct decoder in)
 {
     struct parsed_change parsed;
-    for (uint32_t i = 0; i < RAFT_NODES_MAX; i++) {
-        db->sessions[i].number = decode_u64(&in);
-        db->sessions[i].succeeded = decode_u64(&in);
-    }
+    decode_sessions(db, &in);
     while (!decode_finished(&in)) {
         const struct db_change *change = decode_change(&in, &parsed);
         struct db_item *item = change->operation == DB_PUT && reserve(db, 1)

@@ -20,7 +20,7 @@
 #define DB_BATCH_HEADER_BYTES     9u
 #define DB_BATCH_TRANSACTIONS_MAX 64u
 /* The `member` of a batch that the leader has put directly into its own log, and never repeats. */
-#define DB_FROM_LEADER RAFT_NODES_MAX
+#define DB_FROM_LEADER RAFT_WITNESS /* which proposes nothing itself */
 
 struct db_batch {
     uint32_t member;

@@ -17,8 +17,6 @@
 
 #define BITS_AT 8u
 
-_Static_assert(MEMBERS_MAX == FENCE_MEMBERS_MAX, "each member has keys");
-
 /* ---- LUNs that are left ---- */
 
 static const char *unfenced_key(uint32_t member, char key[DB_KEY_BYTES])
@@ -66,7 +64,7 @@ void fencing_load(struct members *m)
 {
     m->unfenced = 0;
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
-        m->unfenced |= unfenced_object(m, i) != NULL ? set_of(i) : 0;
+        m->unfenced |= unfenced_object(m, i) != NULL ? member_set_of(i) : 0;
     }
     if (m->storage != NULL) {
         fence_set_unfenced(m->storage, m->unfenced);
@@ -79,7 +77,8 @@ void fencing_record(struct members *m)
 {
     bool leads = supervisor_leads(m);
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
-        const struct db_object *object = set_has(m->unfenced, i) ? unfenced_object(m, i) : NULL;
+        const struct db_object *object =
+            member_set_has(m->unfenced, i) ? unfenced_object(m, i) : NULL;
         uint64_t version = object != NULL ? object->version : 0;
         if (leads && version != m->peers[i].recorded_unfenced) {
             const char *first = "";
@@ -188,11 +187,11 @@ static bool may_fence(const struct members *m)
            raft_log_get(&raft->log, raft->commit).term == raft->term;
 }
 
-static uint32_t expired_members(const struct members *m)
+static member_set expired_members(const struct members *m)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
-        set |= m->peers[i].entry.phase == PHASE_EXPIRED ? set_of(i) : 0;
+        set |= m->peers[i].entry.phase == PHASE_EXPIRED ? member_set_of(i) : 0;
     }
     return set;
 }
@@ -253,7 +252,7 @@ RT_BLOCKS static enum rt_error fence_one(struct members *m, uint32_t member,
 /* Fences all members whose leases have expired, and commits that in one transaction, so that
  * after a power cut the nodes come in together. `failed` is the set of members whose failed
  * fencing is already recorded. */
-RT_BLOCKS static enum rt_error fence_expired(struct members *m, uint32_t *failed)
+RT_BLOCKS static enum rt_error fence_expired(struct members *m, member_set *failed)
 {
     struct verdict verdict = {.reach = m->storage != NULL ? m->settings->lun_count : 0};
     enum rt_error err = RT_OK;
@@ -263,9 +262,9 @@ RT_BLOCKS static enum rt_error fence_expired(struct members *m, uint32_t *failed
             continue;
         }
         err = fence_one(m, i, &verdict);
-        if ((err != RT_OK || verdict.left[i] != NULL) && !set_has(*failed, i) &&
+        if ((err != RT_OK || verdict.left[i] != NULL) && !member_set_has(*failed, i) &&
             m->peers[i].entry.phase == PHASE_EXPIRED) {
-            *failed |= set_of(i);
+            *failed |= member_set_of(i);
             members_record(m, CLUSTER_FENCE_FAILED,
                            RECORD_VALUES(cluster_fence_failed, .member = i),
                            m->settings->nodes[i].name);
@@ -311,11 +310,11 @@ RT_BLOCKS static void run_catching_up(struct rt *rt, void *context)
 void fencing_run(struct rt *rt, void *context)
 {
     struct members *m = context;
-    uint32_t failed = 0;
+    member_set failed = 0;
     rt_time help_at = RT_FOREVER;
     for (enum rt_error err = RT_OK; err != RT_CANCELLED;) {
         rt_time now = rt_now(rt);
-        uint32_t expired = RT_PLANTED(no_fencing) ? 0 : expired_members(m);
+        member_set expired = RT_PLANTED(no_fencing) ? 0 : expired_members(m);
         failed &= expired;
         if (has_keys_left(m) && m->storage != NULL && !m->catches_up) {
             m->catches_up = spawn_detached(rt, "cluster-catch-up", run_catching_up, m);

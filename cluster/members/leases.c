@@ -257,6 +257,11 @@ static void set_quorum(struct members *m, bool quorum, rt_time now)
 {
     struct lease *lease = &m->lease;
     if (lease->quorum != quorum) {
+        if (!quorum) {
+            missing_explain_lease(m);
+        } else if (!m->settings->is_monitors) {
+            rt_regains(m->rt, rt_lease_of(rt_id(m->rt)));
+        }
         lease->quorum = quorum;
         m->has_changed = true;
         members_record(m, CLUSTER_QUORUM,
@@ -327,10 +332,20 @@ void leases_turn(struct members *m)
         accept_offer(m, now);
     }
     if (!lease->quorum) {
+        /* The fault that took the quorum may end before the isolation does, while another lasts. */
+        const rt_time left_ns = lease->quorum_until + m->settings->isolation_ns - now;
+        if (lease->incarnation != 0 && left_ns > 0 && left_ns <= 2 * m->interval_ns) {
+            missing_explain_lease(m);
+        }
         return;
     }
 
     rt_time overdue_at = lease->quorum_until - m->lease_ns + m->interval_ns * 3 / 2;
+    if (now >= overdue_at) {
+        missing_explain_lease(m);
+    } else if (lease->overdue && !m->settings->is_monitors) {
+        rt_regains(m->rt, rt_lease_of(rt_id(m->rt)));
+    }
     if (lease->overdue != (now >= overdue_at)) {
         lease->overdue = !lease->overdue;
         members_record(m, CLUSTER_LEASE,

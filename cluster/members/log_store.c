@@ -15,7 +15,7 @@
 #define LOG_PREFIX "log/"
 #define KEY_BYTES  64u
 #define VOTE_BYTES 12u
-#define BASE_BYTES 25u
+#define BASE_BYTES (21u + RAFT_SET_BYTES_MAX) /* at most */
 
 static const char *key_in(char key[KEY_BYTES], const char *folder, const char *name)
 {
@@ -72,16 +72,20 @@ static enum rt_error load_snapshot(struct rt *rt, struct log_store *store, struc
 {
     char key[KEY_BYTES];
     uint8_t bytes[BASE_BYTES];
-    enum rt_error err = get_exact(rt, key_in(key, store->folder, BASE_KEY), bytes, sizeof bytes);
+    struct decoder in = {.bytes = bytes};
+    enum rt_error err =
+        rt_store_get(rt, key_in(key, store->folder, BASE_KEY), bytes, sizeof bytes, &in.length);
     if (err != RT_OK) {
         return err == RT_NOT_FOUND ? RT_OK : err;
     }
-    struct decoder in = {.bytes = bytes, .length = sizeof bytes};
     struct raft_position base = {.term = decode_u64(&in)};
     base.index = decode_u64(&in);
-    uint32_t voters = decode_u32(&in);
+    raft_set voters = raft_set_decode(&in);
     uint32_t total = decode_u32(&in);
     store->slot = decode_u8(&in);
+    if (!decode_finished(&in)) {
+        return RT_INVALID;
+    }
     struct raft_buffer state = {.bytes = log->memory.alloc(log->memory.context, total),
                                 .capacity = total};
     err = state.bytes == NULL ? RT_NO_MEMORY : RT_OK;
@@ -99,7 +103,7 @@ static enum rt_error load_snapshot(struct rt *rt, struct log_store *store, struc
 
 static enum rt_error load_entries(struct rt *rt, const char *folder, struct raft_log *log)
 {
-    uint32_t capacity = RAFT_ENTRY_HEADER_BYTES + RAFT_ENTRY_BYTES_MAX;
+    uint32_t capacity = RAFT_ENTRY_HEADER_BYTES_MAX + RAFT_ENTRY_BYTES_MAX;
     uint8_t *bytes = rt_alloc(rt, capacity);
     enum rt_error err = bytes == NULL ? RT_NO_MEMORY : RT_OK;
     for (uint64_t index = log->base.index + 1; err == RT_OK; index++) {
@@ -187,11 +191,11 @@ RT_BLOCKS static enum rt_error save_snapshot(struct rt *rt, struct log_store *st
     struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
     encode_u64(&out, log->base.term);
     encode_u64(&out, log->base.index);
-    encode_u32(&out, log->base_voters);
+    raft_set_encode(&out, log->base_voters);
     encode_u32(&out, log->snapshot.length);
     encode_u8(&out, (uint8_t)slot);
     enum rt_error err =
-        rt_store_put(rt, key_in(key, store->folder, BASE_KEY), bytes, sizeof bytes, RT_FOREVER);
+        rt_store_put(rt, key_in(key, store->folder, BASE_KEY), bytes, out.length, RT_FOREVER);
     if (err == RT_OK) {
         store->slot = slot;
         store->base = log->base.index;

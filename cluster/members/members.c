@@ -266,6 +266,7 @@ static void init_raft(struct members *m)
         .seed = rt_draw(m->rt, "cluster.election", m->boot),
         .memory = {allocate, release, m->rt},
         .extra_votes = m->settings->extra_votes,
+        .node_count = m->settings->node_count,
     };
     raft_init(&m->raft, &options, rt_uptime(m->rt));
     roster_load(m);
@@ -399,7 +400,7 @@ struct members *members_start(struct rt *rt, const struct members_settings *sett
                     settings->nodes[i].name);
     }
     for (uint32_t i = 0; i < settings->network_count; i++) {
-        m->networks_used |= settings->networks[i].role != NETWORK_ROLE_NONE ? set_of(i) : 0;
+        m->networks_used |= settings->networks[i].role != NETWORK_ROLE_NONE ? network_bit(i) : 0;
     }
 
     init_raft(m);

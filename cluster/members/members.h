@@ -48,9 +48,9 @@
 #ifndef ORRERY_CLUSTER_MEMBERS_MEMBERS_H
 #define ORRERY_CLUSTER_MEMBERS_MEMBERS_H
 
+#include "cluster/base/member_set.h"
 #include "cluster/members/database.h"
 
-#define MEMBERS_MAX          16u
 #define MEMBERS_NETWORKS_MAX 8u
 #define MEMBER_NONE          UINT32_MAX
 
@@ -145,7 +145,8 @@ void members_set_running(struct members *members, bool runs);
 RT_CHECKED bool members_prevent_quorum(struct members *members);
 /* Starts the cluster from this node's copy of the database without a majority, and returns when all
  * others are fenced and this node has a lease. WRONG_STATE: it has quorum. DENIED: it is no member,
- * or quorum was forced 127 times. UNREACHABLE: its service is dead. TIMED_OUT, CANCELLED. */
+ * or quorum was forced 127 times, or 31 times in a wide cluster (member_set.h S2).
+ * UNREACHABLE: its service is dead. TIMED_OUT, CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error members_force_quorum(struct members *members, rt_time deadline);
 /* Sets whether this node sends and accepts the cluster's messages on a network, until it next
  * starts. Returns NOT_FOUND if the network is not the cluster's, or the node has no NIC there. */

@@ -23,8 +23,6 @@
 
 #include <string.h>
 
-_Static_assert(MEMBERS_MAX == RAFT_NODES_MAX, "a member's number is its number in Raft");
-
 /* The object "member/NAME" of the database. */
 struct roster_entry {
     uint64_t version;
@@ -133,11 +131,11 @@ struct members {
     struct {
         bool stopped, only_joins;
     } service;
-    uint32_t unfenced; /* the members that have an object under UNFENCED_PREFIX */
-    bool catches_up;   /* a task is working on unfenced LUNs and on revocations */
-    uint64_t admitted; /* the incarnation whose keys this node uses on LUNs */
+    member_set unfenced; /* the members that have an object under UNFENCED_PREFIX */
+    bool catches_up;     /* a task is working on unfenced LUNs and on revocations */
+    uint64_t admitted;   /* the incarnation whose keys this node uses on LUNs */
     uint64_t first_incarnation;
-    uint32_t presumed_up; /* the set of members_presume_up */
+    member_set presumed_up; /* the set of members_presume_up */
 
     struct rt_condition work;
     rt_time wake_at;
@@ -151,8 +149,9 @@ struct members {
     } announced;
 
     rt_time time_offset_ns; /* from rt_uptime to cluster time */
-    uint32_t networks_used, view;
-    uint32_t newcomers; /* members that get a heartbeat out of turn */
+    uint32_t networks_used;
+    member_set view;
+    member_set newcomers; /* members that get a heartbeat out of turn */
     rt_time heartbeat_at, view_check_at, measured_at, busy_ns;
 
     /* The state of a leader during one term. */
@@ -160,7 +159,7 @@ struct members {
         uint64_t term;
         uint64_t awaited; /* the index of the last decision; the next waits until it is applied */
         rt_time attentive_since, looked_at;
-        uint32_t recorded_voters;
+        raft_set recorded_voters;
         bool recorded_forced, witness_recorded, witness_online;
     } leadership;
 
@@ -183,6 +182,17 @@ static inline void members_record(const struct members *m, uint32_t kind, const 
 static inline uint16_t members_port(const struct members *m)
 {
     return m->settings->is_monitors ? MONITORS_PORT : MEMBERS_PORT;
+}
+
+/* Returns the set of one network. */
+static inline uint32_t network_bit(uint32_t network)
+{
+    return 1U << network;
+}
+
+static inline bool has_network(uint32_t networks, uint32_t network)
+{
+    return (networks & network_bit(network)) != 0;
 }
 
 static inline bool phase_is_in(enum member_phase phase)
@@ -263,7 +273,7 @@ RT_CHECKED RT_BLOCKS enum rt_error roster_commit(struct members *m, uint32_t mem
                                                  const struct roster_entry *entry,
                                                  rt_time deadline);
 /* The nodes that belong to the cluster, and the witness. */
-uint32_t roster_members(const struct members *m);
+raft_set roster_members(const struct members *m);
 
 /* leases.c */
 void leases_take_sample(struct members *m, const struct members_datagram *reply);
@@ -319,5 +329,8 @@ RT_BLOCKS void revocations_serve(struct members *m);
 RT_BLOCKS bool witness_disk_start(struct members *m);
 void witness_disk_send(struct witness_disk *disk, const struct raft_message *request);
 void witness_disk_turn(struct witness_disk *disk);
+
+/* Names the votes for lack of which this node's lease is not renewed, and marks the lease (missing.c). */
+void missing_explain_lease(const struct members *m);
 
 #endif

@@ -2,6 +2,7 @@
 #ifndef ORRERY_CLUSTER_MEMBERS_MEMBERS_RECORDS_H
 #define ORRERY_CLUSTER_MEMBERS_MEMBERS_RECORDS_H
 
+#include "cluster/base/member_set.h"
 #include "rt/record_list.h"
 #include "rt/rt.h"
 
@@ -10,7 +11,8 @@
     KIND(CLUSTER_STARTED, cluster_started, "cluster.started",                                      \
          FIELD(member, NUMBER) FIELD(boot, COUNT) FIELD(nodes, COUNT) FIELD(lease, NS),            \
          "The cluster service of a node has started. In other records a set of members has bit "   \
-         "N for member N, and bit 16 for the witness.", .text = "cluster")                         \
+         "N for member N. With up to 16 `nodes`, bit 16 stands for the witness.",                  \
+         .text = "cluster")                                                                        \
     KIND(CLUSTER_NETWORK, cluster_network, "cluster.network",                                      \
          FIELD(network, NUMBER) FIELD(role, NUMBER) FIELD(metric, COUNT) FIELD(used, FLAG),        \
          "Whether a node uses a network for the cluster.", .text = "network")                      \
@@ -29,7 +31,7 @@
          "A node knows of another leader, or of none.", .text = "leader")                          \
     KIND(CLUSTER_VOTES, cluster_votes, "cluster.votes",                                            \
          FIELD(voters, NUMBER) FIELD(count, COUNT) FIELD(forced, FLAG) FIELD(term, NUMBER),        \
-         "The leader has committed a set of voters.")                                              \
+         "The leader has committed a set of voters. `count` includes the witness's votes.")        \
     KIND(CLUSTER_WITNESS, cluster_witness, "cluster.witness", FIELD(online, FLAG),                 \
          "The leader has lost the witness, or reaches it.", .text = "witness")                     \
     KIND(CLUSTER_ADOPTED, cluster_adopted, "cluster.adopted",                                      \
@@ -84,6 +86,20 @@
 enum members_record { RECORD_CONSTANTS(MEMBERS_RECORD_LIST) MEMBERS_RECORDS };
 RECORD_STRUCTS(MEMBERS_RECORD_LIST)
 extern const struct rt_record_kind members_record_kinds[MEMBERS_RECORDS];
+
+/* Returns the nodes among the voters that a record of a cluster with `nodes` nodes names. */
+static inline member_set recorded_voting_nodes(int64_t voters, uint32_t nodes)
+{
+    return (member_set)voters & member_set_below(members_width(nodes));
+}
+
+/* Returns whether the witness is among these voters. In a wide cluster only the `count` of their
+ * votes shows that. */
+static inline bool recorded_voting_witness(int64_t voters, uint32_t nodes, int64_t count)
+{
+    return nodes <= MEMBERS_NARROW ? member_set_has((member_set)voters, MEMBERS_NARROW)
+                                   : count > member_set_size((member_set)voters);
+}
 
 /* The states of members.h in finer steps. The numbers are stored and recorded. */
 enum member_phase {

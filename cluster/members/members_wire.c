@@ -87,7 +87,11 @@ static void encode_raft(struct encoder *out, const struct raft_message *message)
     encode_u64(out, message->serial);
     encode_u64(out, (uint64_t)message->sent_at);
     encode_u64(out, (uint64_t)message->overdue_ns);
-    encode_u32(out, message->voters);
+    if (message->type == RAFT_SNAPSHOT) {
+        raft_set_encode(out, message->voters);
+    } else {
+        encode_u32(out, message->reach);
+    }
     encode_u32(out, message->offset);
     encode_u32(out, message->total);
     encode_bytes(out, message->bytes, message->length);
@@ -96,8 +100,8 @@ static void encode_raft(struct encoder *out, const struct raft_message *message)
 static bool has_valid_data(const struct raft_message *message)
 {
     if (message->type == RAFT_SNAPSHOT) {
-        return message->voters != 0 && message->voters < set_of(RAFT_PEERS) &&
-               message->length > 0 && (uint64_t)message->offset + message->length <= message->total;
+        return message->voters != 0 && message->length > 0 &&
+               (uint64_t)message->offset + message->length <= message->total;
     }
     struct decoder entries = {.bytes = message->bytes, .length = message->length};
     for (struct raft_entry entry;
@@ -122,7 +126,8 @@ static void decode_raft(struct decoder *in, struct raft_message *out)
     out->serial = decode_number(in);
     out->sent_at = (rt_time)decode_number(in);
     out->overdue_ns = (rt_time)decode_number(in);
-    out->voters = decode_u32(in);
+    out->voters = out->type == RAFT_SNAPSHOT ? raft_set_decode(in) : 0;
+    out->reach = out->type == RAFT_SNAPSHOT ? 0 : decode_u32(in);
     out->offset = decode_u32(in);
     out->total = decode_u32(in);
     out->length = in->length - in->at;
@@ -137,8 +142,8 @@ uint32_t members_wire_encode(struct rt *rt, const struct members_datagram *datag
     struct encoder out = {.bytes = bytes, .capacity = MEMBERS_DATAGRAM_BYTES_MAX};
     encode_u8(&out, MEMBERS_WIRE_VERSION);
     encode_u8(&out, (uint8_t)datagram->kind);
-    encode_u8(&out, (uint8_t)datagram->from);
-    encode_u8(&out, (uint8_t)datagram->to);
+    raft_peer_encode(&out, datagram->from);
+    raft_peer_encode(&out, datagram->to);
     encode_u32(&out, datagram->cluster);
     encode_u32(&out, datagram->boot);
     encode_u64(&out, (uint64_t)datagram->stamp);
@@ -175,13 +180,12 @@ enum refusal members_wire_decode(struct rt *rt, const uint8_t *bytes, uint32_t l
         return REFUSAL_VERSION;
     }
     uint8_t kind = decode_u8(&body);
-    out->from = decode_u8(&body);
-    out->to = decode_u8(&body);
+    out->from = raft_peer_decode(&body);
+    out->to = raft_peer_decode(&body);
     out->cluster = decode_u32(&body);
     out->boot = decode_u32(&body);
     out->stamp = (rt_time)decode_number(&body);
-    if (body.failed || kind >= DATAGRAM_KINDS || out->from >= RAFT_PEERS || out->to >= RAFT_PEERS ||
-        out->from == out->to) {
+    if (body.failed || kind >= DATAGRAM_KINDS || out->from == out->to) {
         return REFUSAL_MALFORMED;
     }
 

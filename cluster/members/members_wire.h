@@ -2,7 +2,8 @@
  *
  *     version 1 | kind 1 | from 1 | to 1 | cluster 4 | boot 4 | stamp 8 | body | CRC32C 4
  *
- * All fields are big-endian. */
+ * All fields are big-endian. Peers and sets of them are written as raft_log.h says. A node that knows
+ * only the narrow formats refuses the wide ones as malformed. */
 #ifndef ORRERY_CLUSTER_MEMBERS_MEMBERS_WIRE_H
 #define ORRERY_CLUSTER_MEMBERS_MEMBERS_WIRE_H
 

@@ -72,7 +72,7 @@ static void mark_welcome(struct roster_entry *entry)
 /* Returns the first voter other than `member`, or MEMBER_NONE. */
 static uint32_t other_voter(const struct members *m, uint32_t member)
 {
-    uint32_t others = roster_members(m) & ~set_of(member);
+    raft_set others = roster_members(m) & ~set_of(member);
     if (m->settings->quorum != QUORUM_DISK_ONLY) {
         others = votes_configured(m->settings, others);
     }

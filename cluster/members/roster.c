@@ -2,6 +2,7 @@
 #include "cluster/members/members_private.h"
 
 #include "cluster/base/format.h"
+#include "cluster/members/missing.h"
 #include "cluster/storage/lun_keys.h"
 #include "rt/basics.h"
 
@@ -67,7 +68,7 @@ static struct roster_entry after_forced_quorum(const struct roster_entry *old, u
 void roster_load(struct members *m)
 {
     uint64_t generation = raft_generation(m->db.applied);
-    uint32_t departing = 0;
+    raft_set departing = 0;
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
         struct roster_entry *entry = &m->peers[i].entry;
         const struct db_object *object = db_get(&m->db, m->peers[i].key);
@@ -81,7 +82,7 @@ void roster_load(struct members *m)
         }
         if (raft_generation(entry->version) < generation) {
             *entry = after_forced_quorum(entry, generation);
-            entry->belongs |= i == generation % MEMBERS_MAX; /* this member forced the quorum */
+            entry->belongs |= i == raft_forced_by(&m->raft, generation);
         }
         departing |= entry->phase == PHASE_OUT ? set_of(i) : 0;
     }
@@ -90,9 +91,9 @@ void roster_load(struct members *m)
     m->has_changed = true;
 }
 
-uint32_t roster_members(const struct members *m)
+raft_set roster_members(const struct members *m)
 {
-    uint32_t set = m->settings->witness.kind != WITNESS_NONE ? set_of(RAFT_WITNESS) : 0;
+    raft_set set = m->settings->witness.kind != WITNESS_NONE ? set_of(RAFT_WITNESS) : 0;
     for (uint32_t i = 0; i < m->settings->node_count; i++) {
         set |= m->peers[i].entry.belongs ? set_of(i) : 0;
     }
@@ -113,6 +114,9 @@ void roster_record(struct members *m)
             char text[DB_KEY_BYTES];
             format_text(text, sizeof text, "%s %s", m->settings->nodes[i].name,
                         member_phase_name(entry->phase));
+            if (entry->reason == OUT_SILENT || entry->phase == PHASE_ISOLATED) {
+                members_miss(m, i);
+            }
             members_record(m, CLUSTER_MEMBER,
                            RECORD_VALUES(cluster_member, .member = i, .state = entry->phase,
                                          .reason = entry->reason,

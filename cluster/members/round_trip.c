@@ -8,7 +8,7 @@ rt_time members_round_trip_ns(const struct members *members)
 {
     const struct raft *raft = &members->raft;
     rt_time longest_ns = raft->role == RAFT_FOLLOWER ? members->lease.round_trip_ns : 0;
-    uint32_t asked = raft->role == RAFT_LEADER ? raft_responsive(raft) & raft_voters(raft) : 0;
+    raft_set asked = raft->role == RAFT_LEADER ? raft_responsive(raft) & raft_voters(raft) : 0;
     for (uint32_t i = 0; i < members->settings->node_count; i++) {
         const struct clock_sample *sample = &members->peers[i].supervision.latest;
         longest_ns = max_i64(longest_ns, set_has(asked, i) ? sample->before - sample->after : 0);

@@ -39,6 +39,13 @@ void members_set_running(struct members *members, bool runs)
         close_connections(members);
     }
     members->service.stopped = !runs;
+    const struct rt_thing service = rt_named(rt_id(members->rt), "cluster", RT_ASPECT_SERVICE);
+    if (runs) {
+        rt_regains(members->rt, service);
+    } else {
+        rt_lacks(members->rt, service);
+        rt_lacks(members->rt, rt_lease_of(rt_id(members->rt)));
+    }
     lease->offered.boot = 0;
     lease->quorum_until = min_i64(lease->quorum_until, rt_uptime(members->rt));
     record_state(members);

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#define INBOX_MAX 256u
+#define INBOX_ITEMS_PER_MEMBER 16u
 
 void transport_send(struct members *m, struct members_datagram *datagram, bool everywhere)
 {
@@ -29,7 +29,7 @@ void transport_send(struct members *m, struct members_datagram *datagram, bool e
     const struct rt_slice slice = {.bytes = m->outgoing,
                                    .length = members_wire_encode(m->rt, datagram, m->outgoing)};
     for (uint32_t i = 0; i < MEMBERS_NETWORKS_MAX; i++) {
-        if (set_has(networks, i) && ip4[i] != 0) {
+        if (has_network(networks, i) && ip4[i] != 0) {
             /* A failure to send is treated like any other loss of a datagram. */
             struct rt_address to = {ip4[i], to_witness ? MEMBERS_SHARE_PORT : members_port(m)};
             (void)!rt_send(m->rt, m->socket, to, &slice, 1);
@@ -42,8 +42,8 @@ void transport_enqueue(struct members *m, const struct members_datagram *datagra
     RT_ASSERT(m->rt, datagram->kind == DATAGRAM_RAFT || datagram->kind == DATAGRAM_PROPOSAL);
     bool is_raft = datagram->kind == DATAGRAM_RAFT;
     uint32_t length = is_raft ? datagram->raft.length : datagram->proposal.length;
-    struct inbox_item *item =
-        m->inbox_count < INBOX_MAX ? rt_alloc(m->rt, sizeof *item + length) : NULL;
+    const uint32_t room = INBOX_ITEMS_PER_MEMBER * members_width(m->settings->node_count);
+    struct inbox_item *item = m->inbox_count < room ? rt_alloc(m->rt, sizeof *item + length) : NULL;
     if (item == NULL) {
         return;
     }
@@ -120,7 +120,7 @@ static enum refusal deliver(struct members *m, const struct members_datagram *da
     if (from_node && is_evicted(m, datagram)) {
         return REFUSAL_EVICTED;
     }
-    if (from_node && !set_has(m->networks_used, network)) {
+    if (from_node && !has_network(m->networks_used, network)) {
         return REFUSAL_NONE;
     }
 

@@ -3,16 +3,16 @@
 
 #include "rt/basics.h"
 
-uint32_t votes_founders(const struct members_settings *settings)
+raft_set votes_founders(const struct members_settings *settings)
 {
-    uint32_t set = settings->witness.kind != WITNESS_NONE ? set_of(RAFT_WITNESS) : 0;
+    raft_set set = settings->witness.kind != WITNESS_NONE ? set_of(RAFT_WITNESS) : 0;
     for (uint32_t i = 0; i < settings->node_count; i++) {
         set |= settings->nodes[i].joins_later ? 0 : set_of(i);
     }
     return set;
 }
 
-uint32_t votes_configured(const struct members_settings *settings, uint32_t members)
+raft_set votes_configured(const struct members_settings *settings, raft_set members)
 {
     for (uint32_t i = 0; i < settings->node_count; i++) {
         if (settings->nodes[i].no_vote || settings->quorum == QUORUM_DISK_ONLY) {
@@ -22,14 +22,14 @@ uint32_t votes_configured(const struct members_settings *settings, uint32_t memb
     return members;
 }
 
-uint32_t votes_initial(const struct members_settings *settings)
+raft_set votes_initial(const struct members_settings *settings)
 {
     struct members_settings first = *settings;
     for (uint32_t i = 0; i < first.node_count; i++) {
         first.nodes[i].no_vote ^= first.nodes[i].has_new_weight;
         first.nodes[i].loses_ties ^= first.nodes[i].has_new_rank;
     }
-    uint32_t founders = votes_founders(&first);
+    raft_set founders = votes_founders(&first);
     return votes_wanted(
         &first,
         &(struct electorate){founders, founders, votes_configured(&first, founders), RAFT_NOBODY});
@@ -38,7 +38,7 @@ uint32_t votes_initial(const struct members_settings *settings)
 /* Returns the node that loses its vote to break a tie: preferably a node that the administrator
  * named, else a node without a vote, else the last node that does not lead. */
 static uint32_t tie_loser(const struct members_settings *settings, const struct electorate *now,
-                          uint32_t nodes)
+                          raft_set nodes)
 {
     uint32_t loser = 0;
     uint32_t highest = 0;
@@ -59,11 +59,11 @@ bool votes_are_dynamic(const struct members_settings *settings)
     return settings->quorum == QUORUM_DYNAMIC || settings->quorum == QUORUM_DYNAMIC_NODES;
 }
 
-uint32_t votes_wanted(const struct members_settings *settings, const struct electorate *now)
+raft_set votes_wanted(const struct members_settings *settings, const struct electorate *now)
 {
-    uint32_t configured = votes_configured(settings, now->members);
-    uint32_t witness = now->alive & set_of(RAFT_WITNESS);
-    uint32_t nodes = configured & now->alive & ~witness;
+    raft_set configured = votes_configured(settings, now->members);
+    raft_set witness = now->alive & set_of(RAFT_WITNESS);
+    raft_set nodes = configured & now->alive & ~witness;
     if (!votes_are_dynamic(settings)) {
         return configured;
     }
@@ -71,7 +71,7 @@ uint32_t votes_wanted(const struct members_settings *settings, const struct elec
         return now->voters;
     }
     if (settings->quorum == QUORUM_DYNAMIC_NODES) {
-        uint32_t voters = nodes | (configured & set_of(RAFT_WITNESS));
+        raft_set voters = nodes | (configured & set_of(RAFT_WITNESS));
         if (set_size(voters) > 2) {
             return voters;
         }
@@ -86,19 +86,19 @@ uint32_t votes_wanted(const struct members_settings *settings, const struct elec
     return pair ? now->voters : nodes;
 }
 
-uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering, uint32_t steady)
+uint32_t votes_next_change(raft_set voters, raft_set wanted, raft_set answering, raft_set steady)
 {
-    uint32_t additions = wanted & ~voters;
-    uint32_t removals = voters & ~wanted;
-    const uint32_t in_order[] = {additions & answering & steady,
+    raft_set additions = wanted & ~voters;
+    raft_set removals = voters & ~wanted;
+    const raft_set in_order[] = {additions & answering & steady,
                                  additions & answering,
                                  removals & ~answering,
                                  removals & ~steady,
                                  removals,
                                  additions};
     for (size_t i = 0; i < ARRAY_LENGTH(in_order); i++) {
-        for (uint32_t left = in_order[i]; left != 0; left &= left - 1) {
-            uint32_t peer = (uint32_t)__builtin_ctz(left);
+        for (raft_set left = in_order[i]; left != 0; left &= left - 1) {
+            uint32_t peer = set_first(left);
             if (set_is_majority(answering, voters ^ set_of(peer))) {
                 RT_REQUIRE(voters != set_of(peer));
                 return peer;

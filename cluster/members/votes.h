@@ -21,24 +21,24 @@
 #include "cluster/members/raft/raft_log.h"
 
 struct electorate {
-    uint32_t members; /* the nodes that belong to the cluster, and the witness if there is one */
-    uint32_t alive;   /* the members that take part */
-    uint32_t voters;  /* the present voters */
+    raft_set members; /* the nodes that belong to the cluster, and the witness if there is one */
+    raft_set alive;   /* the members that take part */
+    raft_set voters;  /* the present voters */
     uint32_t leader;
 };
 
 /* Returns the set of members of a new cluster, including the witness. */
-uint32_t votes_founders(const struct members_settings *settings);
+raft_set votes_founders(const struct members_settings *settings);
 /* Returns the set of voters of a new cluster. */
-uint32_t votes_initial(const struct members_settings *settings);
+raft_set votes_initial(const struct members_settings *settings);
 /* Those of `members` that have a vote by the settings. */
-uint32_t votes_configured(const struct members_settings *settings, uint32_t members);
-uint32_t votes_wanted(const struct members_settings *settings, const struct electorate *now);
+raft_set votes_configured(const struct members_settings *settings, raft_set members);
+raft_set votes_wanted(const struct members_settings *settings, const struct electorate *now);
 /* Returns the peer whose vote to give or take next on the way to `wanted`, such that `answering`
  * stays a majority, or RAFT_NOBODY if there is no such step. Peers in `steady` get their votes
  * first and lose them last: of two voters both are needed, and a node that has just come back is
  * the most likely to fail again. */
-uint32_t votes_next_change(uint32_t voters, uint32_t wanted, uint32_t answering, uint32_t steady);
+uint32_t votes_next_change(raft_set voters, raft_set wanted, raft_set answering, raft_set steady);
 
 /* Whether members that are down lose their votes. */
 bool votes_are_dynamic(const struct members_settings *settings);

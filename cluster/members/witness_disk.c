@@ -16,6 +16,7 @@
 
 #include "cluster/base/slices.h"
 #include "cluster/base/tasks.h"
+#include "cluster/members/missing.h"
 #include "cluster/storage/lun_fence.h"
 #include "cluster/storage/lun_ownership.h"
 #include "rt/wire_bytes.h"
@@ -277,6 +278,7 @@ RT_BLOCKS static void carry_out(struct witness_disk *disk, struct raft_message r
 RT_BLOCKS static void run(struct rt *rt, void *context)
 {
     struct witness_disk *disk = context;
+    rt_serves(rt, missing_disk_witness(rt));
     while (disk->request.type != RAFT_NO_MESSAGE ||
            rt_wait(rt, &disk->asked, RT_FOREVER) == RT_OK) { /* idle until it is asked */
         struct raft_message request = disk->request;

@@ -698,6 +698,9 @@ void migration_source_end(struct rt *rt, struct migration_source *m)
 {
     const int64_t values[] = {(int64_t)m->order.request, m->outcome == OUTCOME_SUCCEEDED,
                               (int64_t)m->id, m->outcome, reason_cause(m->why)};
+    if (reason_cause(m->why) == CAUSE_STORAGE_TIMEOUT) {
+        rt_misses(rt, rt_disks_of(m->order.vm), m->order.policy.disk_wait_ns);
+    }
     rt_record(rt, &migration_record_kinds[MIGRATION_ENDED], values, m->why);
     if (m->order.cause != NULL) {
         *m->order.cause = reason_cause(m->why);
@@ -749,11 +752,20 @@ RT_BLOCKS static enum rt_error attempt(struct migration_source *m)
     return err == RT_IN_USE && (m->paused || m->given) ? RT_DENIED : err;
 }
 
-/* Waits while a backup job has locked the VM, as whoever is refused would try again. */
+/* Refuses a VM that a backup job has locked, or waits for the first retry after the lock. */
 RT_BLOCKS static enum rt_error await_backup(struct migration_source *m)
 {
-    const rt_time until = vms_meet_lock(vms_find(m->service->settings.vms, m->order.vm));
-    return until > 0 ? migration_source_take_time(m, until) : RT_OK;
+    const rt_time left_ns = vms_meet_lock(vms_find(m->service->settings.vms, m->order.vm));
+    const rt_time retry_ns = m->order.lock_retry_ns;
+    if (left_ns == 0) {
+        return RT_OK;
+    }
+    if (retry_ns == 0) {
+        migration_source_result(m, OUTCOME_REFUSED, "refused: ", VMS_LOCKED);
+        return RT_DENIED;
+    }
+    const rt_time wait_ns = (left_ns + retry_ns - 1) / retry_ns * retry_ns;
+    return migration_source_take_time(m, rt_now(m->service->rt) + wait_ns);
 }
 
 RT_BLOCKS static enum rt_error attempt_in_turn(struct migration_source *m)

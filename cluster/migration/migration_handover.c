@@ -131,7 +131,9 @@ enum rt_error migration_source_release_disks(struct migration_source *m)
     /* After the commit point the target goes on without this node. */
     struct storage_service *storage = m->service->settings.storage;
     if (storage != NULL && !RT_PLANTED(disks_not_settled)) {
+        rt_serves(m->service->rt, rt_disks_of(m->order.vm));
         err = storage_settle(storage, m->order.vm, disk_deadline(m));
+        rt_serves(m->service->rt, rt_nothing());
     }
     if (err != RT_OK) {
         migration_source_why(m, REASON(STORAGE_OFFLINE, "its disks could not be flushed: "),

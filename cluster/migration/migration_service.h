@@ -74,6 +74,8 @@ struct migration_order {
     /* migration_service_run returns once the target has been silent for a minute after the commit
      * point. The hand-over stays open (H2). */
     bool leaves_doubt;
+    /* How often a VM that a backup job has locked is tried again. With 0 the order is refused. */
+    rt_time lock_retry_ns;
     /* For layout_relocate, if the disks move too; else NULL. Borrowed until the order has ended. */
     const uint16_t *locations;
     struct rt_announcement announcement; /* of the VM, at the target */

@@ -99,7 +99,10 @@ RT_BLOCKS static bool reaches_disks(struct rt *rt, struct migration_incoming *in
         return true;
     }
     rt_time deadline = answer_deadline(rt, incoming);
-    if (storage_reach(storage, incoming->entry.vm, deadline) != RT_OK) {
+    rt_serves(incoming->service->rt, rt_disks_of(incoming->entry.vm));
+    const enum rt_error reached = storage_reach(storage, incoming->entry.vm, deadline);
+    rt_serves(incoming->service->rt, rt_nothing());
+    if (reached != RT_OK) {
         RT_REACHED("a target does not reach the disks of a VM");
         return false;
     }

@@ -38,12 +38,22 @@ static bool is_stopping(void *groups, uint32_t member)
     return groups != NULL && groups_is_stopping(groups, member);
 }
 
+static void record_stay(void *context, uint32_t vm, const char *why)
+{
+    const struct job *job = context;
+    orders_record_stay(job->orders, job->order.id, vm, 0, why);
+}
+
 const char *job_shut_down(struct job *job)
 {
     const struct orders_services *with = &job->orders->with;
+    const struct shutdown_listener own = {record_stay, job};
+    /* A patch has decided what becomes of the VMs that its drain has left. */
+    const struct shutdown_listener *listener = job->order.kind == ORDER_PATCH ? NULL : &own;
     vms_stop_host(with->vms);
-    bool is_done = !job->order.leaves_cluster ||
-                   (with->groups != NULL && groups_shut_down(with->groups, job->order.how));
+    bool is_done =
+        !job->order.leaves_cluster ||
+        (with->groups != NULL && groups_shut_down(with->groups, job->order.how, listener));
     if (job->order.leaves_cluster && job->order.how == SHUTDOWN_CLUSTER && with->pool != NULL) {
         pool_stop(with->pool, is_stopping, with->groups);
     }
@@ -172,10 +182,12 @@ void orders_record_drop(const struct orders *orders, uint64_t id, bool is_in_dou
               why);
 }
 
-void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, const char *why)
+void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, uint32_t obstacles,
+                        const char *why)
 {
     rt_record(orders->rt, &orders_record_kinds[ORDERS_STAYS],
-              RECORD_VALUES(order_stays, .order = (int64_t)id, .vm = vm), why);
+              RECORD_VALUES(order_stays, .order = (int64_t)id, .vm = vm, .obstacles = obstacles),
+              why);
 }
 
 /* ---- jobs: their tasks are never cancelled ---- */

@@ -37,6 +37,19 @@ void job_reset_bulk_move(const struct job *job, struct order_move *move, bool re
     move->state = returns ? MOVE_WAITING : MOVE_SKIPPED;
 }
 
+/* Returns the obstacle that a refusal of `describe_bulk` stands for. */
+static enum obstacle obstacle_of(const char *refusal)
+{
+    switch (reason_cause(refusal)) {
+    case CAUSE_UNREACHABLE:
+        return OBSTACLE_NETWORK;
+    case CAUSE_INCOMPATIBLE:
+        return OBSTACLE_PROCESSOR;
+    default:
+        return OBSTACLE_STORAGE;
+    }
+}
+
 /* Gives the move the suitable member with the most free memory, or records why the guest stays. */
 static void choose_target(const struct job *job, struct placement *picture, struct order_move *move)
 {
@@ -46,6 +59,7 @@ static void choose_target(const struct job *job, struct placement *picture, stru
     const char *obstacle = vms_migration_obstacle(vm_of(job, move), false);
     const char *why =
         obstacle != NULL ? obstacle : "no other node is in service and has the memory";
+    uint32_t obstacles = obstacle != NULL ? 1U << OBSTACLE_NO_MIGRATION : 0;
     struct placement_member *best = NULL;
 
     for (uint32_t i = 0; obstacle == NULL && i < picture->member_count; i++) {
@@ -53,12 +67,17 @@ static void choose_target(const struct job *job, struct placement *picture, stru
         const uint16_t host = orders->settings->members[i];
         struct migration_order order;
         if (member->unavailable != OBSTACLE_NONE || member->free_pages < pages) {
+            if (host != job->order.host) {
+                obstacles |= 1U << (member->unavailable != OBSTACLE_NONE ? member->unavailable
+                                                                         : OBSTACLE_MEMORY);
+            }
             continue;
         }
         const char *refusal =
             orders->with.describe_bulk(orders->with.context, move->vm, host, &order);
         if (refusal != NULL) {
             why = refusal;
+            obstacles |= 1U << obstacle_of(refusal);
         } else if (best == NULL || member->free_pages > best->free_pages) {
             best = member;
             move->target = host;
@@ -70,7 +89,7 @@ static void choose_target(const struct job *job, struct placement *picture, stru
     if (best != NULL) {
         best->free_pages -= pages;
     } else {
-        orders_record_stay(job->orders, job->order.id, move->vm, reason_sentence(why));
+        orders_record_stay(job->orders, job->order.id, move->vm, obstacles, reason_sentence(why));
     }
 }
 

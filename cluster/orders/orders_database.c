@@ -536,7 +536,7 @@ void job_end_in_cluster(struct job *job, enum order_outcome result, const char *
     }
     for (uint32_t i = 0; i < order->move_count && !job->has_planned; i++) {
         if (order->moves[i].state == MOVE_STAYS) {
-            orders_record_stay(job->orders, order->id, order->moves[i].vm,
+            orders_record_stay(job->orders, order->id, order->moves[i].vm, 0,
                                REASON(NO_TARGET, "no node could take it"));
         }
     }

@@ -93,6 +93,7 @@ RT_BLOCKS static const char *migrate(const struct job *job, const struct order_m
                           ? REASON(NOT_FOUND, "refused: the VM was not running")
                           : with->describe(with->context, job->order.first_request + move->vm,
                                            move->target, &order);
+    order.lock_retry_ns = job->order.in_cluster ? groups_round_ns(with->groups) : 0;
     struct detour detour = {.job = job, .move = *move, .planned = move->target};
     const struct migration_fallback fallback = {next_target, &detour};
     if (why == NULL &&

@@ -52,7 +52,7 @@ struct job {
     rt_time changed_at;  /* the order's last change, from which its deadline counts (O9) */
     bool is_at_work, has_result; /* for a change: its operation runs here; its result is reported */
     uint32_t phase;              /* for a patch, the host and phase that `moves` belongs to */
-    uint32_t told_resumed;       /* for a patch, a bit for each host whose refill this node began */
+    member_set told_resumed;     /* for a patch, a bit for each host whose refill this node began */
     const char *told_obstacle;
     char why[ORDER_WHY_BYTES]; /* room for a reason that is not constant */
     uint32_t tasks;            /* the number of other tasks that use the job, such as its moves */
@@ -140,7 +140,8 @@ void orders_record_end(const struct orders *orders, uint64_t id, enum order_outc
 void orders_record_drop(const struct orders *orders, uint64_t id, bool is_in_doubt,
                         const char *why);
 /* Records that the order leaves a VM on its node. */
-void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, const char *why);
+void orders_record_stay(const struct orders *orders, uint64_t id, uint32_t vm, uint32_t obstacles,
+                        const char *why);
 
 /* ---- orders_database.c ---- */
 

@@ -10,7 +10,7 @@
  * entry: the host does what only it can do, and the leader does the rest.
  *
  * With `unmovable: shut-down`, the patch waits for the VM to boot before it goes on, for at most
- * `reboot` plus `rejoin`. If the node crashes before the VM has stopped, or does not come back
+ * the `reboot-timeout`. If the node crashes before the VM has stopped, or does not come back
  * in time, the usual rules for a lost or absent node apply. If the node was paused before its
  * turn, the VM runs on and the node fails, because a paused node would not start the VM again. A
  * VM outside the cluster or with `ha: ignored` starts again even without `starts-with-node`,
@@ -79,7 +79,7 @@ RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
         job_idle(job);
         return false;
     }
-    order->excluded = drains ? 0 : ~(1U << member_of(job));
+    order->excluded = drains ? 0 : ~member_set_of(member_of(job));
     for (uint32_t i = 0; i < order->move_count; i++) {
         struct order_move *move = &order->moves[i];
         const bool refills = !drains && order->patch.refills && !order->patch.was_paused;
@@ -95,7 +95,7 @@ RT_BLOCKS static bool begin_moves(struct job *job, enum patch_phase phase)
     /* A pause that was there before is the administrator's, who may have ended it meanwhile. */
     bool is_made =
         !drains && order->patch.was_paused ? job_write(job) : job_write_with_pause(job, drains);
-    job->told_resumed |= (uint32_t)(is_made && !drains) << order->patch.at;
+    job->told_resumed |= is_made && !drains ? member_set_of(order->patch.at) : 0;
     return is_made;
 }
 
@@ -116,7 +116,7 @@ RT_BLOCKS static void fail_host(struct job *job, const char *why)
     struct patch_state *patch = &job->order.patch;
     uint32_t at = patch->at;
     patch->cause = patch->failed == 0 ? (uint8_t)reason_cause(why) : patch->cause;
-    patch->failed |= (uint16_t)(1U << at);
+    patch->failed |= member_set_of(at);
     if (patch->phase == PATCH_BEFORE_DRAIN ? next_host(job) : begin_moves(job, PATCH_REFILLING)) {
         record_step(job, at, PATCH_FAILED, why);
     }
@@ -297,7 +297,7 @@ RT_BLOCKS static void rebooting(struct job *job)
         if (restarts_lone_vms(&job->order)) {
             vms_start_noted(orders->with.vms);
         }
-        patch->patched |= (uint16_t)(1U << patch->at);
+        patch->patched |= member_set_of(patch->at);
         if (begin_moves(job, PATCH_REFILLING)) {
             record_step(job, patch->at, PATCH_REFILLS, NULL);
         }
@@ -421,7 +421,7 @@ void job_patch(struct job *job)
     while (job_read_with_lease(job)) {
         bool is_over = patch_is_over(job->orders, patch);
         const bool keeps_vms = may_stop_vms(patch) && patch->phase == PATCH_REBOOTING;
-        groups_keep_vms_on(job->orders->with.groups, keeps_vms ? 1U << member_of(job) : 0);
+        groups_keep_vms_on(job->orders->with.groups, keeps_vms ? member_set_of(member_of(job)) : 0);
         if (is_over && orders_status(job->orders).leads) {
             end_patch(job);
         } else if (is_over || !follow_phase(job)) {

@@ -43,10 +43,15 @@ static bool follows_another(const struct job *job, const struct order_move *move
     return other < move;
 }
 
+struct refusal {
+    uint32_t obstacles;
+    char why[PLACEMENT_WHY_BYTES];
+};
+
 /* Chooses a member for the move's VM and assigns the VM to it in `picture`. Returns the member,
- * or MEMBER_NONE with the reason in `why`. */
+ * or MEMBER_NONE and a refusal. */
 static uint32_t place(const struct job *job, struct placement *picture,
-                      const struct order_move *move, char why[PLACEMENT_WHY_BYTES])
+                      const struct order_move *move, struct refusal *refusal)
 {
     uint32_t group = group_of(job, move);
     const struct placement_request request = {
@@ -59,7 +64,8 @@ static uint32_t place(const struct job *job, struct placement *picture,
     uint32_t member = placement_choose(picture, &request);
     groups_note_overfill(job->orders->with.groups, picture, &request);
     if (member == MEMBER_NONE) {
-        placement_explain(picture, &request, why);
+        placement_explain(picture, &request, refusal->why);
+        refusal->obstacles = placement_obstacles(picture, &request);
     } else {
         placement_assign(picture, group, member);
     }
@@ -94,7 +100,7 @@ static bool stays_away(const struct job *job, struct placement *picture,
                                               .favourite = MEMBER_NONE,
                                               .migrates = true,
                                               .may_stay = true};
-    picture->groups[request.group].home = 1U << host;
+    picture->groups[request.group].home = member_set_of(host);
     return placement_obstacle(picture, &request, host) == OBSTACLE_NONE &&
            placement_ha_choose(picture, &request) != host;
 }
@@ -102,7 +108,7 @@ static bool stays_away(const struct job *job, struct placement *picture,
 void job_plan(struct job *job, struct placement *picture)
 {
     struct order_move *moves = job->order.moves;
-    char why[PLACEMENT_WHY_BYTES];
+    struct refusal refusal;
     for (struct order_move *move = moves; move < moves + job->order.move_count; move++) {
         if (job_is_bulk_move(job, move)) {
             continue;
@@ -116,7 +122,8 @@ void job_plan(struct job *job, struct placement *picture)
         move->state = move->source != HOST_NONE ? MOVE_STAYS : MOVE_SKIPPED;
     }
     for (struct order_move *move = moves; move < moves + job->order.move_count; move++) {
-        uint32_t member = move->state == MOVE_STAYS ? place(job, picture, move, why) : MEMBER_NONE;
+        uint32_t member =
+            move->state == MOVE_STAYS ? place(job, picture, move, &refusal) : MEMBER_NONE;
         if (member != MEMBER_NONE) {
             move->target = job->orders->settings->members[member];
             move->state = MOVE_WAITING;
@@ -127,10 +134,11 @@ void job_plan(struct job *job, struct placement *picture)
 void job_explain_plan(const struct job *job, struct placement *picture)
 {
     const struct order_move *moves = job->order.moves;
-    char why[PLACEMENT_WHY_BYTES];
+    struct refusal refusal;
     for (const struct order_move *move = moves; move < moves + job->order.move_count; move++) {
-        if (move->state != MOVE_SKIPPED && place(job, picture, move, why) == MEMBER_NONE) {
-            orders_record_stay(job->orders, job->order.id, move->vm, why);
+        if (move->state != MOVE_SKIPPED && place(job, picture, move, &refusal) == MEMBER_NONE) {
+            orders_record_stay(job->orders, job->order.id, move->vm, refusal.obstacles,
+                               refusal.why);
         }
     }
 }
@@ -139,7 +147,7 @@ struct drain_rest job_explain_rest(const struct job *job, char *out, size_t capa
 {
     const struct order_move *moves = job->order.moves;
     struct placement *picture = job_picture(job);
-    char why[PLACEMENT_WHY_BYTES];
+    struct refusal refusal;
     struct drain_rest rest = {0};
     if (picture == NULL) {
         return rest;
@@ -148,14 +156,14 @@ struct drain_rest job_explain_rest(const struct job *job, char *out, size_t capa
         if (job_is_bulk_move(job, &moves[i]) || source_of(job, picture, &moves[i]) == HOST_NONE) {
             continue;
         }
-        if (place(job, picture, &moves[i], why) != MEMBER_NONE) {
+        if (place(job, picture, &moves[i], &refusal) != MEMBER_NONE) {
             rest.movable++;
             continue;
         }
-        orders_record_stay(job->orders, job->order.id, moves[i].vm, why);
+        orders_record_stay(job->orders, job->order.id, moves[i].vm, refusal.obstacles, refusal.why);
         if (rest.unmovable++ == 0) {
             format_text(out, capacity, REASON(NO_TARGET, "%s could not move away, because %s"),
-                        job->orders->settings->vms[moves[i].vm].name, why);
+                        job->orders->settings->vms[moves[i].vm].name, refusal.why);
         }
     }
     rt_free(job->orders->rt, picture);

@@ -23,8 +23,10 @@
          FIELD(order, NUMBER) FIELD(vm, NUMBER) FIELD(source, NUMBER) FIELD(target, NUMBER)        \
          FIELD(outcome, NUMBER) FIELD(cause, NUMBER),                                              \
          "Such a migration cannot begin, or its source was lost or stood still.", .text = "why")   \
-    KIND(ORDERS_STAYS, order_stays, "order.stays", FIELD(order, NUMBER) FIELD(vm, NUMBER),         \
-         "The cluster finds no target for a VM of an order.", .text = "why")                       \
+    KIND(ORDERS_STAYS, order_stays, "order.stays",                                                 \
+         FIELD(order, NUMBER) FIELD(vm, NUMBER) FIELD(obstacles, NUMBER),                          \
+         "The cluster finds no target for a VM of an order. The set is as in `group.refused`, "    \
+         "and empty if the node that made the plan was lost.", .text = "why")                      \
     KIND(ORDERS_ENDS, order_ends, "order.ends",                                                    \
          FIELD(order, NUMBER) FIELD(result, NUMBER) FIELD(cause, NUMBER),                          \
          "An order has ended. Its migrations have results of their own.", .text = "why")           \

@@ -29,7 +29,7 @@ static bool describe_limited(const struct job *job, uint32_t vm, uint16_t host,
            out->time_limit_ns > 0;
 }
 
-static uint32_t tried(void *context, const char *vm)
+static member_set tried(void *context, const char *vm)
 {
     const struct job *job = context;
     const uint32_t number = number_of(job, vm);
@@ -38,7 +38,7 @@ static uint32_t tried(void *context, const char *vm)
         const struct order_move *move = &job->order.moves[i];
         if (move->vm == number && move->state == MOVE_OVER &&
             describe_limited(job, number, move->target, &limited)) {
-            return 1U << orders_member_of(job->orders, move->target);
+            return member_set_of(orders_member_of(job->orders, move->target));
         }
     }
     return 0;

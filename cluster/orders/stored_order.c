@@ -12,12 +12,41 @@
 /* For an order with `follows_windows` or `retries_max`. It adds the former, and in a patch the
  * retries and a byte for `risks_quorum`. */
 #define FORMAT_RETRIES 6U
+/* For an order that names a member beyond the narrow ones (member_set.h S2). It has the fields of
+ * FORMAT_RETRIES, with room for all members. */
+#define FORMAT_WIDE 7U
 
 enum { FLAG_REFILLS = 1, FLAG_HEEDLESS = 2 }; /* the flags of a patch */
 
+static uint32_t width_of(uint8_t format)
+{
+    return format == FORMAT_WIDE ? MEMBERS_MAX : MEMBERS_NARROW;
+}
+
+/* Writes a set of indexes in a patch's hosts. */
+static void encode_places(struct encoder *out, uint8_t format, member_set set)
+{
+    if (format == FORMAT_WIDE) {
+        encode_u64(out, set);
+    } else {
+        encode_u16(out, (uint16_t)set);
+    }
+}
+
+static member_set decode_places(struct decoder *in, uint8_t format)
+{
+    return format == FORMAT_WIDE ? decode_u64(in) : decode_u16(in);
+}
+
+/* The narrow formats keep 32 bits of `excluded`. The highest stands for all further members. */
+static member_set widened(uint32_t excluded)
+{
+    return excluded >> 31 != 0 ? ~member_set_below(32) | excluded : excluded;
+}
+
 static void encode_patch(const struct patch_state *patch, uint8_t format, struct encoder *out)
 {
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < width_of(format); i++) {
         encode_u16(out, patch->hosts[i]);
     }
     encode_u8(out, patch->count);
@@ -29,8 +58,8 @@ static void encode_patch(const struct patch_state *patch, uint8_t format, struct
     encode_u8(out, patch->at);
     encode_u8(out, (uint8_t)patch->phase);
     encode_u8(out, patch->was_paused);
-    encode_u16(out, patch->patched);
-    encode_u16(out, patch->failed);
+    encode_places(out, format, patch->patched);
+    encode_places(out, format, patch->failed);
     if (format >= FORMAT_CAUSE) {
         encode_u8(out, patch->cause);
     }
@@ -46,10 +75,10 @@ static void encode_patch(const struct patch_state *patch, uint8_t format, struct
 
 static void decode_patch(struct decoder *in, uint8_t format, struct patch_state *out)
 {
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < width_of(format); i++) {
         out->hosts[i] = decode_u16(in);
     }
-    out->count = (uint8_t)decode_below(in, MEMBERS_MAX + 1);
+    out->count = (uint8_t)decode_below(in, width_of(format) + 1);
     out->failed_max = decode_u8(in);
     const uint32_t flags = decode_below(in, 2 * FLAG_HEEDLESS);
     out->refills = (flags & FLAG_REFILLS) != 0;
@@ -60,8 +89,8 @@ static void decode_patch(struct decoder *in, uint8_t format, struct patch_state 
     out->at = (uint8_t)decode_below(in, out->count + 1U);
     out->phase = (enum patch_phase)decode_below(in, out->at < out->count ? PATCH_PHASES : 1);
     out->was_paused = decode_below(in, 2) != 0;
-    out->patched = decode_u16(in);
-    out->failed = decode_u16(in);
+    out->patched = decode_places(in, format);
+    out->failed = decode_places(in, format);
     out->stops_unmovable = format == FORMAT_STOPS;
     out->cause = format >= FORMAT_CAUSE ? (uint8_t)decode_below(in, CAUSES) : CAUSE_NONE;
     out->risks_quorum = format == FORMAT_RISKS;
@@ -136,8 +165,23 @@ static bool hands_over(const struct stored_order *order)
     return order->kind == ORDER_FAIL_OVER || order->kind == ORDER_MOVE_VM;
 }
 
+static bool is_wide(const struct stored_order *order)
+{
+    for (uint32_t i = MEMBERS_NARROW; i < MEMBERS_MAX; i++) {
+        if (order->incarnations[i] != 0) {
+            return true;
+        }
+    }
+    return order->finisher >= MEMBERS_NARROW ||
+           order->excluded != widened((uint32_t)order->excluded) ||
+           (order->kind == ORDER_PATCH && order->patch.count > MEMBERS_NARROW);
+}
+
 static uint8_t format_of(const struct stored_order *order)
 {
+    if (is_wide(order)) {
+        return FORMAT_WIDE;
+    }
     if (order->follows_windows || (order->kind == ORDER_PATCH && order->patch.retries_max > 0)) {
         return FORMAT_RETRIES;
     }
@@ -162,10 +206,14 @@ void stored_order_encode(const struct stored_order *order, struct encoder *out)
     encode_u8(out, (uint8_t)order->how);
     encode_u32(out, order->first_request);
     encode_u32(out, order->parallel);
-    encode_u32(out, order->excluded);
+    if (format == FORMAT_WIDE) {
+        encode_u64(out, order->excluded);
+    } else {
+        encode_u32(out, (uint32_t)order->excluded);
+    }
     encode_u8(out, order->moves_the_rest);
     encode_u8(out, (uint8_t)order->finisher);
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < width_of(format); i++) {
         encode_u64(out, order->incarnations[i]);
     }
     encode_u64(out, (uint64_t)order->limit_ns);
@@ -215,10 +263,10 @@ bool stored_order_decode(struct decoder *in, struct stored_order *out)
     out->how = (enum groups_shutdown)decode_below(in, SHUTDOWN_CLUSTER + 1);
     out->first_request = decode_u32(in);
     out->parallel = decode_u32(in);
-    out->excluded = decode_u32(in);
+    out->excluded = format == FORMAT_WIDE ? decode_u64(in) : widened(decode_u32(in));
     out->moves_the_rest = decode_below(in, 2) != 0;
     out->finisher = decode_below(in, MEMBERS_MAX);
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < width_of(format); i++) {
         out->incarnations[i] = decode_u64(in);
     }
     out->limit_ns = (rt_time)decode_u64(in);

@@ -82,10 +82,10 @@ struct patch_state {
     /* The remaining fields are the patch's progress. */
     uint8_t at; /* the place of the order's `host` in `hosts`; `count` after the last */
     enum patch_phase phase;
-    uint8_t retries;          /* how often the drain of the current host has been repeated */
-    bool was_paused;          /* the current host was paused before its turn, and stays paused */
-    uint16_t patched, failed; /* a bit for each index in `hosts` */
-    uint8_t cause;            /* why the first of the failed hosts failed (rt/reason.h) */
+    uint8_t retries;            /* how often the drain of the current host has been repeated */
+    bool was_paused;            /* the current host was paused before its turn, and stays paused */
+    member_set patched, failed; /* a bit for each index in `hosts` */
+    uint8_t cause;              /* why the first of the failed hosts failed (rt/reason.h) */
 };
 
 struct stored_change {
@@ -147,7 +147,7 @@ struct stored_order {
     /* ---- for a drain or a return ---- */
     uint32_t first_request; /* a migration's request number is this plus the VM's number */
     uint32_t parallel;      /* the most moves at once; 0: as many as the hosts allow */
-    uint32_t excluded;      /* a bit for each member that is no target */
+    member_set excluded;    /* a bit for each member that is no target */
     bool moves_the_rest;    /* a drained member then migrates what it still has, as it sees fit */
     uint32_t move_count;
     struct order_move *moves; /* in the order in which they should begin */

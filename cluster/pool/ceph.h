@@ -79,21 +79,11 @@ struct pool_service;
 struct ceph_settings {
     uint32_t ip4[MEMBERS_MAX]; /* Each member's address on Ceph's network. */
     uint32_t member_count;
-    uint32_t monitors; /* A bit for each member that has a monitor. */
+    member_set monitors; /* A bit for each member that has a monitor. */
     rt_time grace_ns;
     uint32_t reporters;
     bool patch_sets_noout;
 };
-
-/* Returns the size of a bit set. Node software may not call the compiler's library for that. */
-static inline uint32_t ceph_set_size(uint32_t set)
-{
-    uint32_t size = 0;
-    for (; set != 0; set >>= 1) {
-        size += set & 1U;
-    }
-    return size;
-}
 
 /* Returns how long a host is silent before it is marked down, if so many hosts report it (R9). */
 static inline rt_time ceph_time_until_down(rt_time grace_ns, int64_t needed, int64_t reporters)
@@ -103,9 +93,9 @@ static inline rt_time ceph_time_until_down(rt_time grace_ns, int64_t needed, int
 }
 
 /* Returns whether a bit set of members has most of the `monitors`. */
-static inline bool ceph_is_quorum(uint32_t monitors, uint32_t members)
+static inline bool ceph_is_quorum(member_set monitors, member_set members)
 {
-    return 2 * ceph_set_size(monitors & members) > ceph_set_size(monitors);
+    return 2 * member_set_size(monitors & members) > member_set_size(monitors);
 }
 
 /* The functions below accept any pool, or NULL. They do nothing unless it is Ceph. */

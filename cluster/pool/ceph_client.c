@@ -43,6 +43,14 @@ static void end_call(struct rt *rt, struct ceph_call *call, enum rt_error error)
 static void break_link(struct pool_volume *stripe)
 {
     struct ceph_link *link = &stripe->ceph->link;
+    if (link->epoch != 0) {
+        struct rt *rt = stripe->service->rt;
+        ceph_miss_hosts(stripe->service);
+        rt_misses(rt,
+                  rt_reply_on(link->lanes.is_open ? csv_first_lane(&link->lanes)->stream : NULL),
+                  RT_S);
+        rt_lacks(rt, ceph_session_thing(stripe));
+    }
     if (link->lanes.is_open) {
         csv_lanes_close(&link->lanes);
     }
@@ -85,6 +93,9 @@ static bool begin_session(struct pool_volume *stripe, uint64_t epoch)
     }
     stripe->ceph->link.epoch = epoch;
     (stripe - pool_shape_of(stripe)->stripe)->ceph->attachments++;
+    if (ceph_client_key(stripe - pool_shape_of(stripe)->stripe) != 0) {
+        rt_regains(stripe->service->rt, ceph_session_thing(stripe));
+    }
     tell_volume(stripe);
     return true;
 }
@@ -203,6 +214,7 @@ RT_BLOCKS static enum rt_error call_primary(struct pool_volume *stripe, struct c
 
     enum rt_error err = csv_send(rt, csv_first_lane(&link->lanes), message, deadline);
     while (err == RT_OK && !call.is_over) {
+        rt_awaits(rt, rt_reply_on(csv_first_lane(&link->lanes)->stream));
         err = rt_wait(rt, &call.ended, deadline);
     }
     if (!call.is_over) {

@@ -49,9 +49,9 @@ void ceph_paths(const struct pool_service *service, uint32_t member, struct path
 
 static bool hears_monitors(const struct pool_service *service)
 {
-    uint32_t heard = 0;
+    member_set heard = 0;
     for (uint32_t i = 0; i < service->settings->ceph->member_count; i++) {
-        heard |= (uint32_t)pool_hears(service, i) << i;
+        heard |= (member_set)pool_hears(service, i) << i;
     }
     return ceph_is_quorum(service->settings->ceph->monitors, heard) ||
            RT_PLANTED(ceph_ignores_monitors);
@@ -63,6 +63,7 @@ static void publish(struct pool_service *service)
     struct ceph_view *view = &service->ceph;
     const bool had_monitors = view->has_monitors;
     view->has_monitors = hears_monitors(service);
+    ceph_miss_hosts(service);
     if (view->has_monitors != had_monitors) {
         view->monitors_since = rt_now(service->rt);
         view->is_cut_off = had_monitors;
@@ -90,12 +91,12 @@ static bool silence_hosts(struct pool_service *service, rt_time limit)
 /* Returns how many hosts have OSDs and are up, and so report the silent hosts (R9). */
 static uint32_t count_reporters(const struct pool_service *service)
 {
-    uint32_t hosts = 0;
+    member_set hosts = 0;
     for (uint32_t i = 0; i < service->layout->drive_count; i++) {
         const uint32_t member = service->layout->drives[i].member;
-        hosts |= (uint32_t)(pool_has_drive(service, i) && pool_hears(service, member)) << member;
+        hosts |= (member_set)(pool_has_drive(service, i) && pool_hears(service, member)) << member;
     }
-    return ceph_set_size(hosts);
+    return member_set_size(hosts);
 }
 
 /* Advances the states of the hosts that are not heard. */
@@ -140,8 +141,8 @@ void ceph_load_down(struct pool_service *service)
         return;
     }
     view->down_version = object->version;
-    view->marked_down =
-        decode_u32(&(struct decoder){.bytes = object->bytes, .length = object->length});
+    struct decoder in = {.bytes = object->bytes, .length = object->length};
+    view->marked_down = in.length == sizeof(member_set) ? decode_u64(&in) : decode_u32(&in);
 
     bool has_changed = false;
     for (uint32_t i = 0; i < service->settings->ceph->member_count; i++) {
@@ -157,23 +158,28 @@ void ceph_load_down(struct pool_service *service)
     }
 }
 
-uint32_t ceph_down_hosts(const struct pool_service *service)
+member_set ceph_down_hosts(const struct pool_service *service)
 {
-    uint32_t down = 0;
+    member_set down = 0;
     for (uint32_t i = 0; i < service->settings->ceph->member_count; i++) {
         const bool stays = ceph_is_silent(service, i) && (service->ceph.marked_down >> i & 1) != 0;
-        down |= (uint32_t)(stays || ceph_is_gone(service, i)) << i;
+        down |= (member_set)(stays || ceph_is_gone(service, i)) << i;
     }
     return down;
 }
 
 enum rt_error ceph_commit_down(struct pool_service *service)
 {
-    uint8_t bytes[sizeof(uint32_t)];
-    encode_u32(&(struct encoder){.bytes = bytes, .capacity = sizeof bytes},
-               ceph_down_hosts(service));
+    const member_set down = ceph_down_hosts(service);
+    uint8_t bytes[sizeof down];
+    struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
+    if (down > UINT32_MAX) { /* Its length tells the wide format. */
+        encode_u64(&out, down);
+    } else {
+        encode_u32(&out, (uint32_t)down);
+    }
     const struct db_change change = {DB_PUT, DOWN_KEY, service->ceph.down_version, bytes,
-                                     sizeof bytes};
+                                     out.length};
     return db_commit(pool_database(service), &change, 1, rt_now(service->rt) + POOL_STEP_NS);
 }
 

@@ -8,7 +8,8 @@
 #include "cluster/volumes/csv_medium.h"
 #include "rt/basics.h"
 
-#define BLOCKLIST_VERSION 1U
+#define BLOCKLIST_NARROW  1U /* the versions of the format (member_set.h S2) */
+#define BLOCKLIST_WIDE    2U
 #define BLOCKLIST_BYTES   (9U + (8 * MEMBERS_MAX))
 #define PATIENCE_NS       (30 * RT_S) /* Then a coordinator gives up a request, and its epoch. */
 
@@ -32,10 +33,11 @@ void ceph_load_blocklist(struct pool_volume *volume)
     const uint8_t version = decode_u8(&in);
     blocked->version = object->version;
     blocked->epoch = decode_u64(&in);
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < (version == BLOCKLIST_WIDE ? MEMBERS_MAX : MEMBERS_NARROW); i++) {
         blocked->incarnations[i] = decode_u64(&in);
     }
-    RT_ASSERT(volume->service->rt, version == BLOCKLIST_VERSION && decode_finished(&in));
+    RT_ASSERT(volume->service->rt,
+              (version == BLOCKLIST_NARROW || version == BLOCKLIST_WIDE) && decode_finished(&in));
 }
 
 /* Adds the fenced members and the coordinators before `epoch` to a copy of the blocklist. Returns
@@ -61,14 +63,15 @@ RT_BLOCKS static enum rt_error commit_blocklist(const struct pool_volume *volume
 {
     char key[DB_KEY_BYTES];
     uint8_t bytes[BLOCKLIST_BYTES];
+    const uint32_t width = members_width(volume->service->settings->ceph->member_count);
     enum rt_error err = RT_WRONG_STATE;
     while (err == RT_WRONG_STATE) {
         struct ceph_blocklist next;
         const bool has_changed = extend(volume, epoch, &next);
         struct encoder out = {.bytes = bytes, .capacity = sizeof bytes};
-        encode_u8(&out, BLOCKLIST_VERSION);
+        encode_u8(&out, width == MEMBERS_NARROW ? BLOCKLIST_NARROW : BLOCKLIST_WIDE);
         encode_u64(&out, next.epoch);
-        for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        for (uint32_t i = 0; i < width; i++) {
             encode_u64(&out, next.incarnations[i]);
         }
         const struct db_change put = {DB_PUT, key_of(volume, key), next.version, bytes, out.length},
@@ -141,6 +144,7 @@ RT_BLOCKS static enum rt_error try_to_run(struct pool_volume *volume,
     const uint64_t epoch = volume->ceph->volume_epoch, key = ceph_client_key(volume);
     struct ceph_blocklist next;
     if (key == 0) {
+        rt_misses(volume->service->rt, ceph_session_thing(volume), 0);
         (void)ceph_wait(volume->service, deadline);
         return RT_RESET;
     }

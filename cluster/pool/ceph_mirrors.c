@@ -23,6 +23,7 @@ bool ceph_await_hosts(struct mirrored *mirror)
 {
     bool goes_on = true;
     while (goes_on && pool_is_ceph(mirror->service) && has_silent_host(mirror)) {
+        ceph_miss_hosts(mirror->service);
         /* The wait ends with the grace, or with the epoch if there are no monitors. */
         goes_on = mirrored_wait(mirror, &mirror->changed, RT_FOREVER);
     }

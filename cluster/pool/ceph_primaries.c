@@ -96,18 +96,18 @@ RT_BLOCKS static enum rt_error commit_role(const struct pool_volume *stripe, str
 /* ---- the leader of the monitors ---- */
 
 /* Returns a bit for each member that has one of the drives, and is not gone. */
-static uint32_t hosts_of(const struct pool_service *service, const struct drive_set *drives)
+static member_set hosts_of(const struct pool_service *service, const struct drive_set *drives)
 {
-    uint32_t hosts = 0;
+    member_set hosts = 0;
     for (uint32_t i = 0; i < service->layout->drive_count; i++) {
         const uint32_t member = service->layout->drives[i].member;
-        hosts |= (uint32_t)(drive_set_has(drives, i) && !ceph_is_gone(service, member)) << member;
+        hosts |= (member_set)(drive_set_has(drives, i) && !ceph_is_gone(service, member)) << member;
     }
     return hosts;
 }
 
 /* Returns the first of the `hosts` that is heard, from the stripe's home on, or MEMBER_NONE. */
-static uint32_t first_heard(const struct pool_volume *stripe, uint32_t hosts)
+static uint32_t first_heard(const struct pool_volume *stripe, member_set hosts)
 {
     const uint32_t count = stripe->service->settings->ceph->member_count;
     for (uint32_t turn = 0; turn < count; turn++) {
@@ -127,7 +127,7 @@ static uint32_t wanted_owner(const struct pool_volume *stripe)
     const struct drive_set unused =
                                drive_set_without(stripe->entry.holders, &stripe->entry.attached),
                            in_use = drive_set_without(stripe->entry.holders, &unused);
-    const uint32_t fit = hosts_of(service, &in_use);
+    const member_set fit = hosts_of(service, &in_use);
 
     uint32_t next = first_heard(stripe, fit);
     if (next != pool_shape_of(stripe)->home && (fit >> owner & 1) != 0) {

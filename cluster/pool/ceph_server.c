@@ -128,6 +128,7 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
                                  .sector = job->request.sector,
                                  .sectors = job->request.sectors,
                                  .slices = job->request.data};
+    rt_serves(rt, rt_reply_on(session->channel->stream));
     const enum rt_error err = run(session, &job->request, &io);
     job->request.data = io.slices;
 

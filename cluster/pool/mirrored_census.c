@@ -147,6 +147,7 @@ void census_record(struct mirrored *mirror, const struct census *census)
         struct drive_link *link = &mirror->links[i];
         states[i] = state_of(link);
         if (states[i] != link->recorded) {
+            mirrored_name_missed(mirror);
             const struct mirror_drive_fields fields = {
                 .number = mirror->shape->volume,
                 .epoch = (int64_t)mirror->epoch,
@@ -161,6 +162,7 @@ void census_record(struct mirrored *mirror, const struct census *census)
         }
     }
     if (differs) {
+        mirrored_name_missed(mirror);
         const struct mirror_health_fields fields = {
             .number = mirror->shape->volume,
             .epoch = (int64_t)mirror->epoch,

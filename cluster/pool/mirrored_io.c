@@ -96,6 +96,7 @@ bool mirrored_put(struct mirrored *mirror, const struct rt_disk_request *request
         for (uint32_t i = 0; i < count; i++) {
             if ((*reached >> i & 1) == 0 && mirrored_is_current(mirror, targets[i].drive)) {
                 link_miss(&mirror->links[targets[i].drive]);
+                link_name_missed(&mirror->links[targets[i].drive]);
                 lacks_current = true;
             }
         }
@@ -113,6 +114,7 @@ bool mirrored_miss(struct mirrored *mirror, uint64_t sector, uint32_t copies)
     for (uint32_t i = 0; i < mirror->shape->copies; i++) {
         if ((copies >> i & 1) != 0) {
             link_miss(&mirror->links[mirrored_copies(mirror, sector)[i].drive]);
+            link_name_missed(&mirror->links[mirrored_copies(mirror, sector)[i].drive]);
         }
     }
     return mirrored_wait(mirror, &mirror->changed, RT_FOREVER); /* also ends with the epoch */
@@ -229,7 +231,7 @@ RT_BLOCKS static bool write_claimed(struct mirrored *mirror, const struct rt_dis
         marks_set_owed(mirror, region, marks_owed(mirror, region) | missed);
     }
 
-    if (!ceph_is_enough(mirror, ceph_set_size(reached))) {
+    if (!ceph_is_enough(mirror, member_set_size(reached))) {
         mirrored_fail(mirror);
         return false;
     }

@@ -91,6 +91,9 @@ void link_reroute(struct drive_link *link)
 void link_show(struct drive_link *link)
 {
     bool may_be_dropped = link->state == LINK_DOWN || link->is_missed || link->rests;
+    if (may_be_dropped) {
+        link_name_missed(link);
+    }
     mirrored_show(link->mirror,
                   (struct pool_sight){.what = may_be_dropped ? POOL_MISSES : POOL_REACHES,
                                       .drive = link->drive});
@@ -173,6 +176,11 @@ void link_post(struct drive_link *link, struct drive_call *call, struct rt_disk_
 enum rt_error link_await(struct drive_call *call)
 {
     while (!call->is_over) {
+        struct rt_thing drive = link_drive_thing(call->link);
+        drive.stream = call->lane != PATH_NONE
+                           ? call->link->session->lanes.each[call->lane].channel.stream
+                           : NULL;
+        rt_awaits(call->link->mirror->rt, drive);
         if (is_unsent(call)) {
             /* The deadline starts again once, because the caller may have been waiting for
              * another drive meanwhile. */
@@ -193,6 +201,7 @@ enum rt_error link_run(struct drive_link *link, struct rt_disk_request *request)
 {
     struct drive_call call;
     link_post(link, &call, request);
+    /* NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape): an ended call has left its link */
     return link_await(&call);
 }
 

@@ -323,6 +323,23 @@ RT_BLOCKS static enum rt_error keep_up(struct mirrored *mirror, rt_time *next_lo
     return tend_work(mirror, next_look);
 }
 
+/* Waits for a change. Until the mirror serves, the drives that are not ready hold its volume up. */
+RT_BLOCKS static void await_change(struct mirrored *mirror, rt_time deadline)
+{
+    struct rt *rt = mirror->rt;
+    if (!mirror->is_serving) {
+        rt_serves(rt, rt_named(NULL, mirror->shape->name, RT_ASPECT_COPIES));
+        mirrored_name_missed(mirror);
+        for (uint32_t i = 0; i < mirror->layout->drive_count; i++) {
+            if (mirror->shape->held[i] > 0 && mirror->links[i].state != LINK_READY) {
+                rt_misses(rt, link_drive_thing(&mirror->links[i]), 0);
+            }
+        }
+    }
+    (void)mirrored_wait(mirror, &mirror->changed, deadline);
+    rt_serves(rt, rt_nothing());
+}
+
 /* Keeps the mirror's database entry in line with the state of its drives. Ends the epoch if there
  * is a later one, or after PATIENCE_NS without success. */
 RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
@@ -339,7 +356,7 @@ RT_BLOCKS static void keeper_task(struct rt *rt, void *context)
             (void)wait_for_memory(rt);
         } else {
             if (seen == mirror->changes) {
-                (void)mirrored_wait(mirror, &mirror->changed, next_look);
+                await_change(mirror, next_look);
             }
             heard_at = mirror->has_open_drop ? heard_at : rt_now(rt);
         }

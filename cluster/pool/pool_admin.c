@@ -32,7 +32,7 @@ void pool_load_orders(struct pool_service *service)
 static bool is_one_domain_out(const struct pool_service *service, const struct drive_set *drives)
 {
     const struct pool_layout *layout = service->layout;
-    uint32_t domains = 0;
+    member_set domains = 0;
     for (uint32_t drive = 0; drive < layout->drive_count; drive++) {
         bool is_out = drive_set_has(drives, drive) || drive_set_has(&service->resting, drive);
         for (uint32_t i = 0; i < layout->mirror_count; i++) {
@@ -41,7 +41,7 @@ static bool is_one_domain_out(const struct pool_service *service, const struct d
                       (!drive_set_has(&entry->attached, drive) ||
                        !pool_hears(service, layout->drives[drive].member));
         }
-        domains |= (uint32_t)is_out << layout->drives[drive].domain;
+        domains |= (member_set)is_out << layout->drives[drive].domain;
     }
     return (domains & (domains - 1)) == 0;
 }

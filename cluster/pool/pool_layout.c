@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#define NODES_MAX      16U
 #define TURNS_PER_SLAB 3U                           /* only affects how ties are broken */
 #define LABEL_MAGIC    UINT64_C(0x4f525259504f4f4c) /* "ORRYPOOL" */
 #define LABEL_VERSION  1U
@@ -207,7 +206,7 @@ struct room {
 
 struct domain {
     struct room room;
-    uint32_t nodes; /* a bit for each node in the domain */
+    member_set nodes; /* a bit for each node in the domain */
 };
 
 struct node {
@@ -221,8 +220,8 @@ struct node {
 struct dealer {
     struct pool_layout *layout;
     const struct pool_mirror *first; /* the volume's first stripe */
-    struct node nodes[NODES_MAX];
-    struct domain domains[NODES_MAX];
+    struct node nodes[MEMBERS_MAX];
+    struct domain domains[MEMBERS_MAX];
     uint32_t node_count;
     uint32_t copies[POOL_DRIVES_MAX]; /* those of the volume so far, on each drive */
 };
@@ -324,12 +323,13 @@ static bool place_slab(struct dealer *dealer, struct pool_mirror *mirror, uint64
     struct node *nodes = dealer->nodes;
     const uint32_t count = dealer->node_count;
     const uint64_t number = (slab * (mirror->last_stripe + 1)) + mirror->stripe; /* in its volume */
-    uint32_t taken = 0, served = 0; /* nodes with a copy; nodes whose domain has had its turn */
+    member_set taken = 0;
+    member_set served = 0; /* nodes with a copy; nodes whose domain has had its turn */
     for (uint32_t copy = 0; copy < mirror->copies; copy++) {
         const uint64_t turn =
             (((mirror->volume * POOL_SLABS_MAX) + number) * TURNS_PER_SLAB) + copy;
         uint32_t best = count;
-        served = served == (1U << count) - 1 ? 0 : served;
+        served = served == member_set_below(count) ? 0 : served;
         for (uint32_t n = 0, i = first_of(turn, count); n < count; n++) {
             if (((taken | served) >> i & 1) == 0 && nodes[i].room.free_slots > 0 &&
                 (best == count || is_emptier_node(dealer->layout, &nodes[i], &nodes[best]))) {
@@ -344,7 +344,7 @@ static bool place_slab(struct dealer *dealer, struct pool_mirror *mirror, uint64
         if (best == count) {
             return false;
         }
-        taken |= 1U << best;
+        taken |= member_set_of(best);
         served |= nodes[best].domain->nodes;
         struct pool_copy place = take_slot(dealer, &nodes[best], turn);
         mirror->table[(slab * mirror->copies) + copy] = place;
@@ -366,7 +366,7 @@ static void find_nodes(struct dealer *dealer)
         if (node == NULL || drives[i].member != drives[node->first_drive].member) {
             node = &dealer->nodes[dealer->node_count];
             *node = (struct node){.first_drive = i, .domain = &dealer->domains[drives[i].domain]};
-            node->domain->nodes |= 1U << dealer->node_count;
+            node->domain->nodes |= member_set_of(dealer->node_count);
             dealer->node_count++;
         }
         node->drive_count = i + 1 - node->first_drive;

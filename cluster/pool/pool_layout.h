@@ -11,6 +11,7 @@
 #define ORRERY_CLUSTER_POOL_POOL_LAYOUT_H
 
 #include "cluster/base/codec.h"
+#include "cluster/base/member_set.h"
 #include "rt/rt.h"
 
 #define POOL_SECTOR_BYTES     512U

@@ -315,8 +315,8 @@ struct ceph_view {
     rt_time monitors_since;        /* when `has_monitors` last changed */
     rt_time leaves_until;
     bool has_noout;
-    uint32_t marked_down;  /* the hosts that are down according to the monitors' database */
-    uint64_t down_version; /* the version of that object */
+    member_set marked_down; /* the hosts that are down according to the monitors' database */
+    uint64_t down_version;  /* the version of that object */
     struct db_watch db_watch;
     struct members_watch members_watch;
     struct rt_condition changed; /* signalled by ceph_changed */
@@ -660,7 +660,7 @@ void ceph_paths(const struct pool_service *service, uint32_t member, struct path
 /* Reads `marked_down`. A node that has booted takes it over for the hosts that it has not heard. */
 void ceph_load_down(struct pool_service *service);
 /* Returns what `marked_down` should be, as far as this node knows. */
-uint32_t ceph_down_hosts(const struct pool_service *service);
+member_set ceph_down_hosts(const struct pool_service *service);
 /* For the leader: commits ceph_down_hosts. Returns the errors of db_commit. */
 RT_CHECKED RT_BLOCKS enum rt_error ceph_commit_down(struct pool_service *service);
 /* Returns whether the member is down or is shutting down. */
@@ -730,5 +730,16 @@ bool ceph_has_min_size(const struct mirrored *mirror);
 struct drive_set ceph_out_elsewhere(const struct mirrored *mirror);
 /* Returns whether the OSD may be marked out now (ceph.h R5). */
 bool ceph_may_mark_out(const struct mirrored *mirror, uint32_t drive);
+
+/* ---- pool_missing.c ---- */
+
+/* These call rt_misses: for the hosts of Ceph that are not heard, for what keeps one link from being
+ * ready, and for all such links of a mirror. */
+void ceph_miss_hosts(const struct pool_service *service);
+void link_name_missed(const struct drive_link *link);
+void mirrored_name_missed(const struct mirrored *mirror);
+struct rt_thing link_drive_thing(const struct drive_link *link);
+/* Returns this node's sessions with the primaries of the stripe's volume. */
+struct rt_thing ceph_session_thing(const struct pool_volume *stripe);
 
 #endif

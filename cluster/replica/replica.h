@@ -151,6 +151,9 @@ struct replica_vm {
         uint64_t rate_bps;
         const char *media; /* a volume that opens while the carried disk is at this site */
         uint64_t media_pages;
+        /* With REPLICA_SEED_DONE, replication may have stopped after that cut. It then waits to be
+         * resumed, and may have failed or lost its log. */
+        bool is_stopped, has_failed, lacks_log;
     } first;
     /* A resynchronisation starts by itself within `length_ns` from `opens` on the wall clock, and
      * from the same time on each other day. */

@@ -212,6 +212,10 @@ static void begin_anew(struct site *site)
     if (site->vm->site == 0) {
         site->state.role = SITE_PRIMARY;
         site_sender_aim(site, 1, cut);
+        site->state.out.paused = site->vm->first.is_stopped;
+        if (site->vm->first.lacks_log) {
+            site->state.out.phase = SITE_UNTRACKED;
+        }
         return;
     }
     site->state.in.from = site->vm->site - 1;

@@ -450,5 +450,7 @@ bool site_host_has_started(const struct relation *relation, uint32_t request);
 RT_BLOCKS const char *site_host_start(const struct relation *relation);
 /* Stops the VM, and waits until its writes have ended. In a cluster that closes the site. */
 RT_CHECKED RT_BLOCKS bool site_host_stop(struct relation *relation, enum vms_power how);
+/* Returns the name under which the sender's attempts are held (rt/rt.h, "causes"). */
+struct rt_thing site_sending_thing(const struct site *site);
 
 #endif

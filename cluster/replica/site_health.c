@@ -17,6 +17,14 @@ static bool is_refused(const struct site *site)
            (status != 0 && status != REPLICA_HTTP_OTHER_NODE && status != REPLICA_HTTP_GARBLED);
 }
 
+/* Returns whether replication had failed before the site began, and has not been resumed. */
+static bool is_still_failed(const struct site *site)
+{
+    const struct site_sending *out = &site->state.out;
+    return site->vm->first.has_failed && site->vm->site == 0 && out->paused &&
+           out->base == REPLICA_FIRST_CUT;
+}
+
 enum replica_state site_state_of(const struct site *site)
 {
     const struct site_state *state = &site->state;
@@ -32,6 +40,9 @@ enum replica_state site_state_of(const struct site *site)
     }
     if (out->phase == SITE_UNTRACKED && out->has_copied) {
         return REPLICA_STATE_RESYNC_REQUIRED;
+    }
+    if (is_still_failed(site)) {
+        return REPLICA_STATE_ERROR;
     }
     bool resyncs = out->phase == SITE_COPYING && out->has_copied;
     if (out->paused || site->sender.refusal == REPLICA_HTTP_PAUSED) {
@@ -51,6 +62,9 @@ static const char *why_critical(const struct site *site)
     const struct site_sending *out = &site->state.out;
     if (site->sender.halt[0] != 0) {
         return site->sender.halt;
+    }
+    if (is_still_failed(site)) {
+        return "replication has stopped with an error";
     }
     if (site->sender.trouble[0] != 0) {
         return site->sender.trouble;
@@ -86,6 +100,11 @@ static const char *why_warning(const struct site *site, enum replica_state state
                : NULL;
 }
 
+struct rt_thing site_sending_thing(const struct site *site)
+{
+    return rt_named(rt_id(site->rt), site->vm->name, RT_ASPECT_REPLICA);
+}
+
 /* Records the state and health of replication if they or their reason have changed, or if `always`.
  * Records nothing for a replica that sends to no site, or if this node may not act for the site. */
 static void report(struct site *site, bool always, bool missed)
@@ -108,6 +127,9 @@ static void report(struct site *site, bool always, bool missed)
     uint32_t summary = 1U | (uint32_t)extended << 1 | own->out.to << 2 | (uint32_t)health << 4 |
                        (uint32_t)state << 6;
     if (always || summary != site->sender.said || strcmp(why, site->sender.said_why) != 0) {
+        if (site->sender.trouble[0] != 0 || site->sender.is_late) {
+            rt_misses(site->rt, site_sending_thing(site), SITE_RETRY_NS);
+        }
         site_say(site, REPLICA_STATUS, why,
                  RECORD_VALUES(replica_status, .to = own->out.to, .extended = extended,
                                .state = state, .health = health, .pending = site_log_bytes(site),

@@ -205,6 +205,11 @@ RT_BLOCKS static enum rt_error send(void *context, enum vms_copy_stage stage, rt
         return err; /* A replica has no writes of its own. */
     }
 
+    const struct site_sending *out = &relation->site->state.out;
+    if (out->paused || (!out->has_copied && relation->site->vm->first.at > 0)) {
+        return RT_UNREACHABLE; /* The job has stood still from the start, so no cut will come. */
+    }
+
     struct site *site = site_ref(relation->site);
     if (stage == VMS_COPY_LAST) {
         site->job.awaited = 0;

@@ -562,7 +562,9 @@ void site_sender(struct site *site)
         } else if (is_due) {
             struct site_call call;
             site->sender.prompt = false;
+            rt_serves(rt, site_sending_thing(site));
             enum rt_error err = attempt(site, &call);
+            rt_serves(rt, rt_nothing());
             site_call_end(&call);
             give_turn_up(site);
             rest = judge_attempt(&call, err, rest);

@@ -18,6 +18,10 @@ void mount_record(const struct mount *mount, enum shares_record kind, int64_t va
 RT_BLOCKS static void pause_vm(struct hold *hold, struct vms_vm *vm)
 {
     struct rt_vm *instance = vms_instance(vm);
+    if (hold->paused == NULL) {
+        rt_misses(hold->mount->rt, hold->lacks_room ? rt_nothing() : rt_disks_of(hold->disk->vm),
+                  rt_now(hold->mount->rt) - hold->since);
+    }
     if (hold->paused == NULL && (vms_pauses(vm) & VMS_FOR_STORAGE) == 0 &&
         vms_pause(vm, instance, VMS_FOR_VOLUME) == RT_OK) {
         hold->paused = instance;
@@ -110,6 +114,9 @@ enum rt_error hold_back_off(struct hold *hold)
     struct rt *rt = hold->mount->rt;
     rt_time pause_ns = BACK_OFF_NS + (rt_now(rt) - hold->since) / 4;
     rt_time until = rt_now(rt) + (pause_ns < RT_S ? pause_ns : RT_S);
+    if (!hold->lacks_room) {
+        share_client_miss(hold->mount->client, hold->since);
+    }
     enum rt_error err =
         rt_sleep_until(rt, until < hold->wait.deadline ? until : hold->wait.deadline);
     return err != RT_OK                        ? err

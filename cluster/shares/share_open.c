@@ -195,6 +195,12 @@ RT_BLOCKS static enum rt_error resume(struct hold *hold)
         file->is_lost = mount->settings->pause_limit_ns == 0 && !is_lone(hold) && vm != NULL &&
                         vms_instance(vm) != NULL;
         mount->has_lost_vms |= file->is_lost;
+        if (file->is_lost) {
+            /* An idle VM has no request that could lead from its stop to the fault. */
+            rt_misses(mount->rt, share_client_former_session(mount->client), 0);
+            rt_lacks(mount->rt, rt_disks_of(file->vm));
+            rt_regains(mount->rt, rt_disks_of(file->vm));
+        }
     }
     return RT_OK;
 }

@@ -75,7 +75,7 @@ struct share_settings {
     uint32_t portal_count, controllers;
     /* Each network's rank (S8, cluster/base/paths.h), or NULL to use one network at a time. */
     const uint32_t *ranks;
-    bool is_soft;       /* NFS: a request fails after `timeout_ns` */
+    bool is_soft;       /* a request fails after `timeout_ns`, and its VM is not paused */
     rt_time timeout_ns; /* On SMB, the wait after which a request's VM is paused. */
     /* The further wait until the VM is given up. If 0, a lost handle also gives it up. */
     rt_time pause_limit_ns;

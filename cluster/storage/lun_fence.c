@@ -48,7 +48,7 @@ void fence_admit(struct storage_service *service, struct fence_identity self)
     struct rt *rt = service->rt;
     RT_ASSERT(rt, service->host.authority.confirm != NULL);
     RT_ASSERT(rt, self.incarnation != 0 && self.incarnation >> FENCE_INCARNATION_BITS == 0);
-    RT_ASSERT(rt, self.member < FENCE_MEMBERS_MAX); /* F1 */
+    RT_ASSERT(rt, self.member < MEMBERS_MAX); /* F1 */
 
     service->host.fenced = 0;
     if (self.incarnation == service->host.self.incarnation) {
@@ -109,19 +109,18 @@ enum rt_error fence_member(struct storage_service *service, const char *name,
 
 /* ---- LUNs that were out of reach ---- */
 
-void fence_set_unfenced(struct storage_service *service, uint32_t members)
+void fence_set_unfenced(struct storage_service *service, member_set members)
 {
-    RT_ASSERT(service->rt, members >> FENCE_MEMBERS_MAX == 0);
     service->host.unfenced = members;
 }
 
 static bool is_behind_any(const struct lun *lun)
 {
     uint32_t member = 0;
-    while (member < FENCE_MEMBERS_MAX && !lun_is_behind(lun, member)) {
+    while (member < MEMBERS_MAX && !lun_is_behind(lun, member)) {
         member++;
     }
-    return member < FENCE_MEMBERS_MAX;
+    return member < MEMBERS_MAX;
 }
 
 RT_BLOCKS static void catch_up(struct rt *rt, void *context)

@@ -43,7 +43,7 @@ RT_CHECKED RT_BLOCKS enum rt_error fence_member(struct storage_service *service,
 
 /* Sets the bit mask of the members for which the authority's `unfenced` callback must be
  * consulted. */
-void fence_set_unfenced(struct storage_service *service, uint32_t members);
+void fence_set_unfenced(struct storage_service *service, member_set members);
 /* Starts a task for each LUN that has missed a fence, unless one is running. The task makes one
  * attempt to apply the fence. */
 void fence_catch_up(struct storage_service *service);

@@ -3,17 +3,23 @@
  *     63        59 58    48 47                        20 19            0
  *     │ member + 1 │  era  │   incarnation within the era  │    count    │
  *
+ * The members from MEMBERS_NARROW on have the wide format (member_set.h S2). Four of them share each of
+ * the next values of the first field, and the two highest bits of the incarnation's field tell which
+ * it is.
+ *
  * The keys of one member grow with time. Nodes outside of clusters have 0 in the first field. */
 #ifndef ORRERY_CLUSTER_STORAGE_LUN_KEYS_H
 #define ORRERY_CLUSTER_STORAGE_LUN_KEYS_H
 
+#include "cluster/base/member_set.h"
 #include "rt/rt.h"
 
 /* An incarnation's bits from this position up are its era. Each forced quorum begins a new era. */
 #define FENCE_ERA_SHIFT        28u
 #define FENCE_INCARNATION_BITS 39u
 #define FENCE_COUNT_BITS       20u
-#define FENCE_MEMBERS_MAX      16u
+#define FENCE_SHARERS          4u
+#define FENCE_SHARER_SHIFT     (FENCE_ERA_SHIFT - 2)
 #define FENCE_COUNT_MAX        ((1u << FENCE_COUNT_BITS) - 1)
 
 struct fence_identity {
@@ -39,18 +45,30 @@ struct fence_authority {
 
 static inline uint64_t fence_key(struct fence_identity who, uint32_t count)
 {
-    uint64_t owner = (uint64_t)(who.member + 1) << FENCE_INCARNATION_BITS | who.incarnation;
+    uint64_t field = who.member + 1, incarnation = who.incarnation;
+    if (who.member >= MEMBERS_NARROW) {
+        field = MEMBERS_NARROW + 1 + ((who.member - MEMBERS_NARROW) / FENCE_SHARERS);
+        incarnation |= (uint64_t)(who.member % FENCE_SHARERS) << FENCE_SHARER_SHIFT;
+    }
+    uint64_t owner = field << FENCE_INCARNATION_BITS | incarnation;
     return owner << FENCE_COUNT_BITS | count;
 }
 
 static inline uint32_t fence_key_member(uint64_t key)
 {
-    return (uint32_t)(key >> (FENCE_INCARNATION_BITS + FENCE_COUNT_BITS)) - 1;
+    const uint32_t field = (uint32_t)(key >> (FENCE_INCARNATION_BITS + FENCE_COUNT_BITS));
+    if (field <= MEMBERS_NARROW) {
+        return field - 1;
+    }
+    return MEMBERS_NARROW + ((field - MEMBERS_NARROW - 1) * FENCE_SHARERS) +
+           (uint32_t)((key >> (FENCE_SHARER_SHIFT + FENCE_COUNT_BITS)) % FENCE_SHARERS);
 }
 
 static inline uint64_t fence_key_incarnation(uint64_t key)
 {
-    return key >> FENCE_COUNT_BITS & ((UINT64_C(1) << FENCE_INCARNATION_BITS) - 1);
+    const bool is_wide = key >> (FENCE_INCARNATION_BITS + FENCE_COUNT_BITS) > MEMBERS_NARROW;
+    const uint64_t sharer = is_wide ? (uint64_t)(FENCE_SHARERS - 1) << FENCE_SHARER_SHIFT : 0;
+    return key >> FENCE_COUNT_BITS & ((UINT64_C(1) << FENCE_INCARNATION_BITS) - 1) & ~sharer;
 }
 
 /* Whether `key` is `last`, or an earlier key of the same member. */

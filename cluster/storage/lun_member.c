@@ -269,11 +269,11 @@ bool lun_is_behind(const struct lun *lun, uint32_t member)
     return unfenced_of(lun, member) > lun->caught_up[member];
 }
 
-/* Returns the first member whose fence the LUN has missed, or FENCE_MEMBERS_MAX. */
+/* Returns the first member whose fence the LUN has missed, or MEMBERS_MAX. */
 static uint32_t first_behind(const struct lun *lun)
 {
     uint32_t member = 0;
-    while (member < FENCE_MEMBERS_MAX && !lun_is_behind(lun, member)) {
+    while (member < MEMBERS_MAX && !lun_is_behind(lun, member)) {
         member++;
     }
     return member;
@@ -283,7 +283,7 @@ static uint32_t first_behind(const struct lun *lun)
  * preemption. */
 enum rt_error lun_catch_up(struct rt *rt, struct lun *lun, rt_time deadline)
 {
-    for (uint32_t member; (member = first_behind(lun)) < FENCE_MEMBERS_MAX;) {
+    for (uint32_t member; (member = first_behind(lun)) < MEMBERS_MAX;) {
         const struct fence_identity victim = {member, unfenced_of(lun, member)};
         enum rt_error err = lun_preempt(rt, lun, fence_key(victim, FENCE_COUNT_MAX), deadline);
         if (err != RT_OK) {
@@ -313,9 +313,9 @@ enum rt_error lun_send(struct rt *rt, struct lun *lun, uint64_t key,
     if (err != RT_OK) {
         return err;
     }
-    RT_ASSERT(rt, fence_key_incarnation(key) == lun->host->self.incarnation);          /* F1 */
-    RT_ASSERT(rt, !lun->registering);                                                  /* F2 */
-    RT_ASSERT(rt, lun->host->unfenced == 0 || first_behind(lun) == FENCE_MEMBERS_MAX); /* F5 */
+    RT_ASSERT(rt, fence_key_incarnation(key) == lun->host->self.incarnation);    /* F1 */
+    RT_ASSERT(rt, !lun->registering);                                            /* F2 */
+    RT_ASSERT(rt, lun->host->unfenced == 0 || first_behind(lun) == MEMBERS_MAX); /* F5 */
     lun->running++;
     err = iscsi_disk_run(rt, lun->disk, request, deadline);
     RT_ASSERT(rt, lun->running > 0);

@@ -2,6 +2,7 @@
 
 #include "cluster/storage/lun_parts.h"
 #include "cluster/storage/storage_records.h"
+#include "rt/basics.h"
 
 #define RETRY_NS INT64_C(1000000000)
 
@@ -43,6 +44,28 @@ void lun_lose(struct rt *rt, struct lun *lun)
 
 /* ---- the login ---------------------------------------------------------------------------------------------------------------- */
 
+/* Removes the LUN each time that it has had no path for too long, until the task is cancelled. */
+RT_BLOCKS static void watch_for_removal(struct rt *rt, struct lun *lun)
+{
+    enum rt_error err = RT_OK;
+    while (err == RT_OK && iscsi_disk_await_reachable(rt, lun->disk, false, RT_FOREVER) == RT_OK) {
+        err =
+            iscsi_disk_await_reachable(rt, lun->disk, true, rt_now(rt) + lun->settings->removal_ns);
+        if (err == RT_TIMED_OUT) {
+            RT_REACHED("a LUN without a path is removed");
+            lun->is_removed = true;
+            iscsi_disk_abandon(rt, lun->disk);
+            err = iscsi_disk_await_reachable(rt, lun->disk, true, RT_FOREVER);
+            lun->is_removed = false;
+        }
+    }
+}
+
+bool lun_awaits_removal(const struct lun *lun)
+{
+    return lun->settings->removal_ns > 0 && lun->disk != NULL && !lun->is_removed;
+}
+
 RT_BLOCKS static void log_in(struct rt *rt, void *context)
 {
     struct lun *lun = context;
@@ -65,6 +88,9 @@ RT_BLOCKS static void log_in(struct rt *rt, void *context)
     }
     lun->disk = disk;
     rt_signal_all(rt, &lun->changed);
+    if (disk != NULL && lun->settings->removal_ns > 0) {
+        watch_for_removal(rt, lun);
+    }
 }
 
 static const struct lun_protocol *protocol_of(const struct lun_settings *settings)
@@ -237,6 +263,18 @@ enum rt_error lun_give(struct rt *rt, struct lun *lun, const struct lun_record *
 
 /* ---- requests ---------------------------------------------------------------------------------------------------------------------- */
 
+/* Runs a request by the LUN's protocol. A removed LUN fails it after a moment, so that a caller which
+ * tries again does not spin. */
+RT_BLOCKS static enum rt_error run_unless_removed(struct rt *rt, struct lun *lun,
+                                                  struct rt_disk_request *request, rt_time deadline)
+{
+    if (lun->is_removed) {
+        deadline = min_i64(deadline, rt_now(rt) + RT_S);
+    }
+    const enum rt_error err = lun->protocol->run(rt, lun, request, deadline);
+    return err == RT_RESET && lun->is_removed ? RT_TIMED_OUT : err;
+}
+
 enum rt_error lun_run(struct rt *rt, struct lun *lun, struct rt_disk_request *request,
                       rt_time deadline)
 {
@@ -244,10 +282,10 @@ enum rt_error lun_run(struct rt *rt, struct lun *lun, struct rt_disk_request *re
         return RT_DENIED;
     }
     if (lun->protocol->is_for_members) { /* lun_send counts them, for a shared volume too */
-        return lun->protocol->run(rt, lun, request, deadline);
+        return run_unless_removed(rt, lun, request, deadline);
     }
     lun->running++;
-    enum rt_error err = lun->protocol->run(rt, lun, request, deadline);
+    enum rt_error err = run_unless_removed(rt, lun, request, deadline);
     RT_ASSERT(rt, lun->running > 0);
     lun->running--;
     if (err == RT_DENIED) {

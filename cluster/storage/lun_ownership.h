@@ -45,6 +45,9 @@ struct lun_settings {
     uint32_t
         number; /* among the LUNs of its cluster; LUN_OF_OTHERS if the node is no member of that */
     rt_time mount_ns, unmount_ns;
+    /* If not 0, the LUN is *removed* when it has had no path for so long, until one is back.
+     * Spec: Microsoft, "Configuring MPIO Timers", PDORemovePeriod. */
+    rt_time removal_ns;
     bool keeps_reservations; /* through a loss of power */
     /* Of a LUN with one owner outside of a cluster. */
     uint32_t first_owner; /* as `key`; 0: at first nothing lives on it */
@@ -58,8 +61,8 @@ struct lun_host {
     struct iscsi_pool sessions;
     struct fence_identity self; /* its incarnation is 0 until a cluster admits the node */
     struct fence_authority authority;
-    uint64_t fenced;   /* an incarnation that the authority has refused */
-    uint32_t unfenced; /* a bit for each member that some LUN has not fenced yet */
+    uint64_t fenced;     /* an incarnation that the authority has refused */
+    member_set unfenced; /* a bit for each member that some LUN has not fenced yet */
     bool has_rebooted;
 };
 
@@ -108,7 +111,9 @@ RT_CHECKED RT_BLOCKS enum rt_error lun_give(struct rt *rt, struct lun *lun,
                                             const struct lun_record *parting, rt_time deadline);
 /* Another node has taken the LUN. */
 void lun_lose(struct rt *rt, struct lun *lun);
-/* As iscsi_disk_run. DENIED where this node is not the owner. */
+/* Returns whether the LUN is logged in, and its `removal_ns` still lets requests wait for a path. */
+bool lun_awaits_removal(const struct lun *lun);
+/* As iscsi_disk_run. DENIED where this node is not the owner, and TIMED_OUT while the LUN is removed. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_run(struct rt *rt, struct lun *lun,
                                            struct rt_disk_request *request, rt_time deadline);
 /* Reads without being the owner: what another node has written there. Waits for the login. */

@@ -30,6 +30,7 @@ struct lun {
     struct iscsi_disk *disk; /* NULL before the login */
     struct rt_task *login;
     uint32_t running; /* The number of requests in progress. */
+    bool is_removed;  /* It has had no path for its `removal_ns`. */
     struct rt_condition changed;
     struct lun_permit *permits; /* This node's permits on the LUN. */
     /* The node's registration key. A member's key is 0 unless registered and confirmed. */
@@ -40,7 +41,7 @@ struct lun {
     bool registering;
     /* For each member, the last incarnation whose missed fence this node has applied
      * (lun_fence.h F5). */
-    uint64_t caught_up[FENCE_MEMBERS_MAX];
+    uint64_t caught_up[MEMBERS_MAX];
     bool catching_up; /* A task is applying missed fences. */
 };
 

@@ -31,6 +31,7 @@ struct source {
     struct lun_owner *owner;   /* NULL unless it is a LUN with one owner outside of a cluster */
     uint32_t workers, waiters; /* the waiters are workers whose requests wait for room */
     struct storage_job *first_job, *last_job; /* that wait for a worker */
+    const char *served;                       /* the VM of the request that a worker took last */
     struct scsi_medium medium;                /* of a disk */
     bool marked;                              /* while VMs are looked for that lie there */
 };

@@ -223,11 +223,14 @@ RT_BLOCKS static enum rt_error carry_out(struct storage_service *service,
         do_late(service, job->volume, io);
     }
     const struct storage_volume *settings = job->volume->settings;
+    job->source->served = settings->vm;
+    rt_serves(service->rt, rt_disks_of(settings->vm));
     enum rt_error err = storage_run_for_guest(job->volume, job->request, job->deadline);
     if (err == RT_NO_SPACE &&
         (service->openers[settings->kind] != NULL || service->room_waiter != NULL)) {
         err = await_room(service, *job, settings);
     }
+    rt_serves(service->rt, rt_nothing());
     return err;
 }
 
@@ -247,6 +250,7 @@ static void enqueue(struct storage_service *service, const struct storage_job *j
     *(source->first_job == NULL ? &source->first_job : &source->last_job->next) = queued;
     source->last_job = queued;
     job->volume->users++;
+    rt_queues(service->rt, rt_disks_of(job->volume->settings->vm), rt_disks_of(source->served));
 }
 
 /* Those that wait for room do not count. */
@@ -262,6 +266,7 @@ RT_BLOCKS static void work_off_queue(struct storage_service *service, struct sou
     while (source->first_job != NULL && count_workers(source) <= service->settings.workers_max) {
         struct storage_job *job = source->first_job;
         source->first_job = job->next;
+        rt_regains(rt, rt_disks_of(job->volume->settings->vm));
         enum rt_error err = volume_of(service, job->request) != job->volume ? RT_NOT_FOUND
                             : job->generation != generation_for(job->volume->vm, source) ? RT_DENIED
                             : rt_now(rt) >= job->deadline ? RT_TIMED_OUT

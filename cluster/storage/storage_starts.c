@@ -33,7 +33,7 @@ RT_BLOCKS static enum storage_answer check_lun(struct rt *rt, struct source *sou
     struct lun *lun = storage_lun(rt, source);
     const bool has_session =
         lun != NULL && lun_await_reachable(rt, lun, true, rt_now(rt) + ATTEMPT_NS) == RT_OK;
-    return has_session ? STORAGE_ANSWERS : STORAGE_BLOCKS;
+    return has_session ? STORAGE_ANSWERS : STORAGE_NO_SERVER;
 }
 
 /* Reads a sector of a local disk. If that fails, a flush tells a bad sector from a dead disk. */

@@ -27,7 +27,7 @@ struct storage_service;
 enum storage_answer {
     STORAGE_ANSWERS,
     STORAGE_BLOCKS,    /* Requests to the storage would wait. */
-    STORAGE_NO_SERVER, /* A file server has not answered for STORAGE_ANSWER_NS. */
+    STORAGE_NO_SERVER, /* A file server or an array does not answer. */
     STORAGE_MISSING,   /* A local disk is dead, or the node has no path to the place at all. */
 };
 

@@ -528,7 +528,9 @@ enum vms_verb {
  * callbacks may block. */
 struct vms_order {
     enum vms_verb verb;
-    rt_time flush_ns; /* How long the guest may take to flush before a restart. */
+    /* How long the guest may take to flush its disks before a restart or a power-off. A power-off
+     * with 0 does not tell the guest. */
+    rt_time flush_ns;
     /* These two are for an authority that `places`. `id` is higher for later orders, equal in
      * the copies that other nodes get, and 0 if absent. `patience_ns` is the timeout for making
      * the order durable, or 0 for none. */

@@ -52,6 +52,7 @@ rt_time vms_meet_lock(const struct vms_vm *vm)
     if (vm == NULL || vm->locked_until <= 0 || vm->locked_until <= rt_now(vm->service->rt)) {
         return 0;
     }
-    vms_record(vm, VMS_RECORD_LOCKED, vm->locked_until - rt_now(vm->service->rt));
-    return vm->locked_until;
+    const rt_time left_ns = vm->locked_until - rt_now(vm->service->rt);
+    vms_record(vm, VMS_RECORD_LOCKED, left_ns);
+    return left_ns;
 }

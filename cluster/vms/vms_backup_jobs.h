@@ -3,12 +3,18 @@
  *  J1. A node carries out one job at a time. It lists its running guests when the job begins, and
  *      locks one after the other. It skips those that have left or are leaving.
  *  J2. Jobs and locks end with the node's power.
+ *  J3. The migration of a locked guest is refused. The HA manager repeats its own migrations in each
+ *      round, and so waits for the lock; an administrator's is not repeated.
  *
- * Source: exec_backup in VZDump.pm of pve-manager. */
+ * Sources: exec_backup in VZDump.pm of pve-manager, `prepare` in QemuMigrate.pm of qemu-server, and
+ * next_state_migrate_relocate in Manager.pm of pve-ha-manager. */
 #ifndef ORRERY_CLUSTER_VMS_VMS_BACKUP_JOBS_H
 #define ORRERY_CLUSTER_VMS_VMS_BACKUP_JOBS_H
 
 #include "cluster/vms/vms.h"
+#include "rt/reason.h"
+
+#define VMS_LOCKED REASON(BUSY, "a backup job has locked the VM")
 
 /* One start of a job. */
 struct backup_start {
@@ -25,8 +31,8 @@ struct backup_timetable {
 
 /* Begins to follow the timetable, which is borrowed for as long as the node runs. */
 void vms_start_backup_jobs(struct backup_timetable *timetable);
-/* Returns when the lock of the VM ends, and records that a migration waits for it. Returns 0 if
- * `vm` is NULL or is not locked. */
+/* Returns for how much longer the VM is locked, and records that a migration has met the lock.
+ * Returns 0 if `vm` is NULL or is not locked. */
 rt_time vms_meet_lock(const struct vms_vm *vm);
 
 #endif

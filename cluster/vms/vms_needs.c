@@ -88,6 +88,11 @@ struct vms_lack vms_check_needs(struct vms_vm *vm, rt_time began)
     if (needs == NULL) {
         return (struct vms_lack){0};
     }
+    if (needs->has_copy != NULL && !needs->has_copy[vm->service->settings->host]) {
+        RT_REACHED("a start lacks the copy of a replication job");
+        return (struct vms_lack){REASON(INCOMPLETE, "its node has no copy of its disks"),
+                                 .fails_start = true};
+    }
     if (!has_devices(vm)) {
         RT_REACHED("a start lacks a device");
         return (struct vms_lack){REASON(NOT_FOUND, "its node lacks one of its devices"),

@@ -9,13 +9,13 @@
  *      fails it after a time-out.
  *  N3. A node leaves its own VM off after a failed start. For a cluster, see group_start.c.
  *  N4. The target of a migration refuses a VM whose disks, CDs or devices it lacks.
- *  N5. The HA manager of Proxmox VE places a VM without regard to processors or to the fences on
- *      its LUNs. So the start of an HA resource tests those too.
+ *  N5. The HA manager of Proxmox VE places a VM without regard to processors, to the copies of a
+ *      replication job, or to the fences on its LUNs. So the start of an HA resource tests those too.
  *
- * The time-out is 10 s for a file server. For other storage it is 30 s, or a second for each GiB
- * of memory if that is longer, plus 5 s for each NIC. It is the same for containers. Proxmox VE
- * allows more with PCI devices or huge pages, and Orrery does not. A lack of memory is no failed
- * start.
+ * Under Proxmox VE the time-out is 10 s for a file server or an array that does not answer. For other
+ * storage it is 30 s, or a second for each GiB of memory if that is longer, plus 5 s for each NIC. It
+ * is the same for containers. Proxmox VE allows more with PCI devices or huge pages, and Orrery does
+ * not.
  *
  * A dead local disk fails the start (N2) only under Proxmox VE, or with `starts-without-disk:
  * false`.
@@ -50,10 +50,11 @@ struct vms_needs {
     uint32_t cd_count;
     const bool *has_devices;   /* By the number of the host. NULL if the VM needs no device. */
     const bool *has_processor; /* Likewise. NULL if no start has to test the processor. */
+    const bool *has_copy;      /* Likewise. NULL unless a job replicates the VM's disks. */
     uint32_t member_count;     /* A start waits for the fences of so many members (N5). */
     bool checks_local_disks;
     rt_time timeout_ns;        /* How long a start waits for storage that blocks. */
-    rt_time server_timeout_ns; /* How long a start waits for a file server. */
+    rt_time server_timeout_ns; /* How long a start waits for a file server or an array. */
 };
 
 struct vms_lack {

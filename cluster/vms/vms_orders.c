@@ -162,6 +162,21 @@ RT_BLOCKS static struct ending restart(struct vms_vm *vm, struct vms_order *orde
     return failed_if(why != NULL ? REASON(STALLED, "the VM did not boot again") : NULL);
 }
 
+/* Turns the VM off, after its guest has flushed its disks if the order asks for that. A guest without
+ * an agent cannot be told. */
+RT_BLOCKS static struct ending shut_down(struct vms_vm *vm, struct vms_order *order)
+{
+    struct rt *rt = vm->service->rt;
+    struct rt_vm *instance = vm->instance;
+    if (order->flush_ns > 0 && vms_state(vm) == VMS_RUNNING) {
+        enum rt_error err = rt_vm_quiesce(rt, instance, true, rt_now(rt) + order->flush_ns);
+        if (err == RT_TIMED_OUT || err == RT_MEDIUM) {
+            return failed_if(REASON(GUEST, "the guest did not shut down"));
+        }
+    }
+    return power_off(vm, order);
+}
+
 /* ---- pauses ---- */
 
 /* Pauses the VM for an administrator. This is refused once a migration has paused the VM, since
@@ -203,7 +218,7 @@ static const struct {
     const char *doing;
 } verbs[] = {
     [VMS_ORDER_ON] = {power_on, VMS_POWER_ON, REASON(BUSY, "the VM is being switched on")},
-    [VMS_ORDER_OFF] = {power_off, VMS_POWER_OFF, REASON(SWITCHED_OFF, "the VM was switched off")},
+    [VMS_ORDER_OFF] = {shut_down, VMS_POWER_OFF, REASON(SWITCHED_OFF, "the VM was switched off")},
     [VMS_ORDER_RESTART] = {restart, VMS_RESTART, REASON(BUSY, "the VM is being restarted")},
     [VMS_ORDER_PAUSE] = {pause_vm, VMS_PAUSE, REASON(BUSY, "the VM is being paused")},
     [VMS_ORDER_RESUME] = {resume_vm, VMS_PAUSE, REASON(BUSY, "the VM is being resumed")},
@@ -260,7 +275,8 @@ static bool stays_on(struct vms_vm *vm)
 
 static bool has_to_wait(const struct vms_vm *vm, const struct vms_order *order)
 {
-    if (vms_has_to_wait(&order->operation) || order->verb == VMS_ORDER_RESTART) {
+    if (vms_has_to_wait(&order->operation) || order->verb == VMS_ORDER_RESTART ||
+        order->flush_ns > 0) {
         return true;
     }
     if (order->verb == VMS_ORDER_ON) {

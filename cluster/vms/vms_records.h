@@ -24,7 +24,7 @@
          "A host that boots does not start a VM: it lacks its storage, or its entry is damaged.",  \
          .text = "VM")                                                                             \
     KIND(VMS_RECORD_LOCKED, owner_locked, "owner.locked", FIELD(left, NS),                         \
-         "A migration waits, because a backup job locks its VM for so much longer.", .text = "VM")
+         "A migration cannot begin: a backup job locks its VM for so much longer.", .text = "VM")
 /* clang-format on */
 
 enum vms_record { RECORD_CONSTANTS(VMS_RECORD_LIST) VMS_RECORDS };

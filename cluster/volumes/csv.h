@@ -27,6 +27,9 @@
  *  C8. A request that is given up, because its VM was turned off, may still land. The node says so
  *      (storage_is_in_doubt) until its key is replaced or preempted, or its link has ended.
  *  C9. A member that leaves in order first gives its volumes to members that stay (csv_hand_over).
+ * C10. With `retry_ns`, a volume *fails* when it is offline and no member has a path to its LUN. No
+ *      member then uses it until the leader finds a path at one of its attempts, or it is moved.
+ *      Spec: Microsoft, KB 947712 and "RetryPeriodOnFailure".
  *
  * That only one node at a time writes to a VM's files is the business of cluster/groups.
  * csv_parts.h lists the files of this folder.
@@ -70,11 +73,14 @@ struct csv_volume_settings {
     bool writes_through;        /* all writes have FUA */
     bool has_unmanaged_vms;     /* VMs that the cluster does not manage may use it, too. */
     rt_time pause_after_ns;     /* How long a request is held before its VM is paused (C6). */
+    /* If not 0, no VM is paused for a volume that is out of reach, and its request fails after so long. */
+    rt_time fail_after_ns;
     /* What a change of the coordinator takes on the old and on the new one, beyond their I/O. */
     rt_time unmount_ns, mount_ns;
     /* The further time until VMs are given up. With RT_FOREVER, only VMs with a waiting request
      * are paused. */
     rt_time pause_limit_ns;
+    rt_time retry_ns; /* The interval at which a failed volume is tried; with 0 it never fails. */
     /* Below this much free space, VMs whose disks can grow are paused. */
     uint64_t pause_below_bytes;
     /* Only an administrator resumes a VM that was paused for lack of space. */
@@ -86,7 +92,7 @@ struct csv_volume_settings {
     bool backup_redirects;
     bool backup_saves;      /* A backup saves the VMs that it cannot ask to quiesce. */
     bool gives_up_for_good; /* VMs that are given up after `pause_limit_ns` stay off. */
-    uint32_t first_site;    /* a bit for each member at which its VMs begin; see `site_of` */
+    member_set first_site;  /* a bit for each member at which its VMs begin; see `site_of` */
     const struct csv_parent *parents;
     uint32_t parent_count;
 };
@@ -100,7 +106,8 @@ struct csv_settings {
     bool keeps_coordinators;   /* Coordinator roles are not rebalanced. */
     /* Sets of members; all 0 if sites do not matter. A volume is kept at the preferred site, else at
      * the site of its coordinator, while a member there can take it. */
-    uint32_t site_of[MEMBERS_MAX], preferred_site;
+    member_set site_of[MEMBERS_MAX];
+    member_set preferred_site;
 };
 
 struct csv_service;
@@ -128,6 +135,7 @@ enum csv_mode {
     CSV_MODE_REDIRECTED = 1,
     CSV_MODE_MAINTENANCE = 2,
     CSV_MODE_NEARLY_FULL = 4, /* set by the coordinator according to `pause_below_bytes` */
+    CSV_MODE_FAILED = 8,      /* set by the leader (C10) */
 };
 /* Switches a mode of the volume on or off. Returns WRONG_STATE if another change of the volume
  * came first. That may have been a later order, so the caller decides whether to try again. */

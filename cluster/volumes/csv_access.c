@@ -9,6 +9,7 @@
  * or by the coordinator, which preempts the key. A redirected one is ended by a new link or
  * epoch. */
 #include "cluster/base/requests.h"
+#include "cluster/storage/storage_service.h"
 #include "cluster/volumes/csv_parts.h"
 #include "rt/basics.h"
 
@@ -25,6 +26,11 @@ static void set_path(struct csv_volume *volume, enum csv_path path)
         return;
     }
     volume->path = path;
+    if (path == CSV_PATH_LOST) {
+        rt_lacks(volume->rt, csv_own_thing(volume, RT_ASPECT_PATH));
+    } else {
+        rt_regains(volume->rt, csv_own_thing(volume, RT_ASPECT_PATH));
+    }
     if (path == CSV_PATH_LOST && volume->lun != NULL) {
         lun_give_up(volume->rt, volume->lun);
     }
@@ -122,6 +128,11 @@ static void publish(struct csv_volume *volume, enum csv_state state, enum csv_re
     if (event != CSV_NO_EVENT) {
         access->reported_trouble = event != CSV_EVENT_RESUMED;
     }
+    if (state == CSV_PAUSED || state == CSV_OFFLINE) {
+        csv_miss_volume(volume);
+    } else if (reason == CSV_NO_PATH) {
+        rt_misses(volume->rt, csv_own_thing(volume, RT_ASPECT_PATH), 0);
+    }
     record_carried(volume);
     csv_record(volume, CSV_RECORD_ACCESS, NULL,
                RECORD_VALUES(volume_access, .state = state, .reason = reason, .event = event,
@@ -144,6 +155,9 @@ static void set_way(struct csv_volume *volume, enum csv_state way)
         RT_ASSERT(volume->rt, way == CSV_PAUSED || access->way == CSV_PAUSED); /* C3 */
         RT_ASSERT(volume->rt, way == CSV_PAUSED || access->running == 0);      /* C3 */
         volume->access.way = way;
+        if (way != CSV_PAUSED) {
+            rt_regains(volume->rt, csv_own_thing(volume, RT_ASPECT_ACCESS));
+        }
         volume->access.last_open = way != CSV_PAUSED ? way : access->last_open;
         volume->access.changes += way != CSV_PAUSED;
         volume->access.paused_at = rt_now(volume->rt);
@@ -165,6 +179,10 @@ static struct wanted_access wanted_access_of(const struct csv_volume *volume)
     if ((role->modes & CSV_MODE_MAINTENANCE) != 0 &&
         (volume->is_vacated || !volume->settings->maintenance_stops)) {
         return (struct wanted_access){CSV_MAINTENANCE, CSV_ADMINISTRATOR};
+    }
+    if (csv_has_failed(role)) {
+        return (struct wanted_access){CSV_PAUSED,
+                                      volume->path == CSV_PATH_UP ? CSV_FAILED : CSV_NO_PATH};
     }
     if (volume->path != CSV_PATH_UP && csv_is_on_lun(volume)) {
         return (struct wanted_access){CSV_REDIRECTED, CSV_NO_PATH};
@@ -486,6 +504,9 @@ RT_BLOCKS static enum rt_error send_on_way(struct csv_hold *hold, struct rt_disk
         RT_SOMETIMES(!direct, "a redirected request is in doubt");
         access->direct_in_doubt |= direct;
         access->redirected_in_doubt |= !direct;
+        rt_misses(volume->rt, rt_disks_of(hold->file->disk != NULL ? hold->file->disk->vm : NULL),
+                  RT_S);
+        rt_lacks(volume->rt, csv_own_thing(volume, RT_ASPECT_ACCESS));
         set_way(volume, CSV_PAUSED);
     }
 

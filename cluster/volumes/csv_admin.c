@@ -25,6 +25,7 @@ enum rt_error csv_move(struct csv_service *service, uint32_t number, uint32_t me
             return RT_IN_USE;
         }
         next.owner = member;
+        next.modes &= (uint8_t)~CSV_MODE_FAILED;
         next.chosen_for = csv_topology(service);
         err = csv_role_commit(volume, &next, deadline);
     }

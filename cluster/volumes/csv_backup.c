@@ -24,7 +24,7 @@ struct csv_copy {
     struct backup_copy chunks;
     struct csv_coordinator *coordinator;
     uint64_t serial;
-    uint32_t frozen; /* A bit for each member that has reported its VMs frozen. */
+    member_set frozen; /* A bit for each member that has reported its VMs frozen. */
     int64_t vms, quiesced;
     uint64_t known_from[MEMBERS_MAX]; /* Each member's csv_changes_known_from, or 0. */
 };
@@ -140,7 +140,7 @@ void csv_backup_frozen(struct csv_session *session, const struct csv_message *re
     struct csv_copy *copy = session->coordinator->backup;
     if (copy != NULL && copy->serial == request->serial &&
         (copy->frozen >> session->member & 1) == 0) {
-        copy->frozen |= 1u << session->member;
+        copy->frozen |= member_set_of(session->member);
         copy->vms += (int64_t)request->vms;
         copy->quiesced += (int64_t)request->quiesced;
         csv_changed(session->coordinator->volume);

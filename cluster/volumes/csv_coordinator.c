@@ -23,6 +23,9 @@
 enum rt_error csv_coordinator_wait(struct csv_coordinator *coordinator, rt_time deadline)
 {
     struct csv_volume *volume = coordinator->volume;
+    if (volume->role.backup != CSV_NO_BACKUP) {
+        rt_misses_by_order(volume->rt, "backup");
+    }
     return coordinator->stopping ? RT_RESET : rt_wait(volume->rt, &volume->changed, deadline);
 }
 

@@ -25,15 +25,30 @@ static enum rt_error check_wanted(const struct csv_hold *hold)
     return is_gone || storage_is_closing(service->storage, file->disk) ? RT_CANCELLED : RT_OK;
 }
 
+/* Returns whether the volume cannot serve the request for a reason that is no failure of a path. */
+static bool is_closed(const struct csv_hold *hold, enum csv_reason reason)
+{
+    return reason == CSV_VOLUME_FULL || reason == CSV_LUN_FULL ||
+           hold->volume->access.state == CSV_MAINTENANCE;
+}
+
+static bool is_time_to_fail(const struct csv_hold *hold, enum csv_reason reason)
+{
+    const rt_time limit_ns = hold->volume->settings->fail_after_ns;
+    return limit_ns > 0 && hold->file != NULL && hold->deadline == RT_FOREVER &&
+           hold->pause.instance == NULL && !is_closed(hold, reason) &&
+           rt_now(hold->volume->rt) - hold->since >= limit_ns;
+}
+
 static bool is_time_to_pause(const struct csv_hold *hold, enum csv_reason reason)
 {
     const struct csv_volume *volume = hold->volume;
     if (hold->file == NULL || hold->deadline != RT_FOREVER || hold->pause.instance != NULL) {
         return false;
     }
-    return reason == CSV_VOLUME_FULL || reason == CSV_LUN_FULL ||
-           volume->access.state == CSV_MAINTENANCE ||
-           rt_now(volume->rt) - hold->since >= volume->settings->pause_after_ns;
+    return is_closed(hold, reason) ||
+           (volume->settings->fail_after_ns == 0 &&
+            rt_now(volume->rt) - hold->since >= volume->settings->pause_after_ns);
 }
 
 RT_BLOCKS static void pause_vm(struct csv_hold *hold, enum csv_reason reason)
@@ -62,12 +77,18 @@ enum rt_error csv_hold_wait(struct csv_hold *hold, struct rt_condition *conditio
         hold->waited = true;
         hold->since = rt_now(rt);
     }
+    const bool is_full = reason == CSV_VOLUME_FULL || reason == CSV_LUN_FULL;
+    if (condition == &hold->volume->changed && !is_full) {
+        csv_miss_volume(hold->volume);
+    }
     enum rt_error err = rt_wait(rt, condition, csv_within(rt, RT_S, hold->deadline));
     if (err == RT_CANCELLED || (err == RT_OK && condition != &hold->volume->changed)) {
         return err;
     }
-    err = rt_now(rt) >= hold->deadline ? RT_TIMED_OUT : check_wanted(hold);
+    const bool is_late = rt_now(rt) >= hold->deadline || is_time_to_fail(hold, reason);
+    err = is_late ? RT_TIMED_OUT : check_wanted(hold);
     if (err == RT_OK && is_time_to_pause(hold, reason)) {
+        rt_misses(rt, is_full ? rt_nothing() : rt_disks_of(hold->file->disk->vm), RT_S);
         pause_vm(hold, reason);
     }
     return err;

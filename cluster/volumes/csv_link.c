@@ -23,6 +23,10 @@ void csv_link_break(struct csv_volume *volume)
 {
     struct csv_link *link = &volume->link;
     bool was_up = link->up;
+    if (was_up) {
+        csv_miss_coordinator(volume);
+        rt_lacks(volume->rt, csv_own_thing(volume, RT_ASPECT_LINK));
+    }
     link->up = false;
     csv_lanes_close(&link->lanes);
     for (struct csv_call *call = link->calls; call != NULL; call = call->next) {
@@ -100,6 +104,7 @@ RT_BLOCKS static bool run_local(struct csv_volume *volume, struct csv_message *a
         return false;
     }
     link->up = is_current(volume);
+    rt_regains(volume->rt, csv_own_thing(volume, RT_ASPECT_LINK));
     csv_changed(volume);
     enum rt_error err = RT_OK;
     while (link->up && !link->local->closed && err == RT_OK) {
@@ -154,6 +159,7 @@ RT_BLOCKS static bool run_remote(struct csv_volume *volume, const struct csv_mes
     csv_message_release(rt, &reply);
     if (attached) {
         link->up = true;
+        rt_regains(rt, csv_own_thing(volume, RT_ASPECT_LINK));
         csv_changed(volume);
     }
     /* Receive replies until the link is broken, which closes the channel. */
@@ -283,6 +289,9 @@ enum rt_error csv_call_once(struct csv_hold *hold, struct csv_message *request,
     rt_time overdue = call_deadline(volume);
     enum rt_error err = submit(volume, request, &call) ? RT_OK : RT_RESET;
     while (err == RT_OK && !call.answered && request->op != CSV_CLOSE) {
+        struct rt_thing service = csv_service_thing(volume);
+        service.stream = call.lane != PATH_NONE ? link->lanes.each[call.lane].channel.stream : NULL;
+        rt_awaits(volume->rt, service);
         err = link->up && rt_now(volume->rt) < overdue
                   ? csv_hold_wait(hold, &call.ended, CSV_NO_COORDINATOR)
                   : RT_RESET;

@@ -103,6 +103,7 @@ struct csv_volume {
     struct lun *lun; /* The LUN for direct I/O, or NULL if this node sees none. */
     enum csv_path path;
     struct csv_role role;
+    rt_time retry_at; /* When this node, if it leads, tries the failed volume again (C10). */
     struct csv_link link;
     uint32_t served_by; /* The coordinator of the last link that was up, or MEMBER_NONE. */
     struct csv_access access;
@@ -144,6 +145,11 @@ struct csv_service {
 static inline bool csv_is_being_vacated(const struct csv_volume *volume)
 {
     return (volume->role.modes & CSV_MODE_MAINTENANCE) != 0 && volume->settings->maintenance_stops;
+}
+
+static inline bool csv_has_failed(const struct csv_role *role)
+{
+    return (role->modes & CSV_MODE_FAILED) != 0;
 }
 
 static inline rt_time csv_within(struct rt *rt, rt_time duration_ns, rt_time deadline)
@@ -337,5 +343,16 @@ RT_CHECKED RT_BLOCKS enum rt_error csv_await_room(void *service, const struct st
 
 /* ---- csv_freeze.c ---- */
 RT_BLOCKS void csv_freeze_task(struct rt *rt, void *volume);
+
+/* ---- csv_missing.c ---- */
+
+/* Returns an aspect of the volume on this node. */
+struct rt_thing csv_own_thing(const struct csv_volume *volume, enum rt_aspect aspect);
+/* Returns what the volume's coordinator does for the members. */
+struct rt_thing csv_service_thing(const struct csv_volume *volume);
+/* Names the member of the link as missed, and what keeps it from coordinating. */
+void csv_miss_coordinator(const struct csv_volume *volume);
+/* Names all that this node lacks of the volume at present. */
+void csv_miss_volume(const struct csv_volume *volume);
 
 #endif

@@ -33,6 +33,7 @@ enum csv_reason {
     CSV_SLOW_REQUESTS,
     CSV_NO_OSDS,
     CSV_FILE_SYSTEM,
+    CSV_FAILED,
     CSV_REASONS
 };
 

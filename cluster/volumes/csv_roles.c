@@ -47,6 +47,10 @@ bool csv_role_load(struct csv_volume *volume)
         role.backup_serial = decode_u64(&in);
         RT_ASSERT(volume->rt, decode_finished(&in));
     }
+    /* A node that has just started finds the failure already there, and tries at once. */
+    if (csv_has_failed(&role) && !csv_has_failed(&volume->role) && volume->role.version != 0) {
+        volume->retry_at = rt_now(volume->rt) + volume->settings->retry_ns;
+    }
     volume->role = role;
     return true;
 }
@@ -236,7 +240,7 @@ static uint32_t load_of(const struct csv_service *service, uint32_t member)
 static uint32_t cost_of(const struct csv_volume *volume, uint32_t member)
 {
     const struct csv_settings *settings = volume->service->settings;
-    uint32_t site = settings->preferred_site;
+    member_set site = settings->preferred_site;
     if (site == 0) {
         site = volume->role.owner < MEMBERS_MAX ? settings->site_of[volume->role.owner]
                                                 : volume->settings->first_site;
@@ -326,6 +330,59 @@ RT_BLOCKS static enum rt_error balance(struct csv_service *service, uint64_t top
     return best != NULL ? reassign(best) : RT_OK;
 }
 
+/* ---- failed volumes (C10) ------------------------------------------------------------------- */
+
+static bool is_reached_by_any(const struct csv_volume *volume)
+{
+    bool is_reached = false;
+    for (uint32_t member = 0; member < volume->service->member_count; member++) {
+        is_reached |= csv_reaches_lun(volume, member);
+    }
+    return is_reached;
+}
+
+/* Fails a volume that nobody reaches, or tries a failed one if that is due. Returns when to look again. */
+RT_BLOCKS static rt_time tend_failure(struct csv_volume *volume)
+{
+    struct rt *rt = volume->rt;
+    const bool is_reached = is_reached_by_any(volume);
+    if (!csv_has_failed(&volume->role)) {
+        if (is_reached) {
+            return RT_FOREVER;
+        }
+        if (volume->access.state != CSV_OFFLINE ||
+            (volume->lun != NULL && lun_awaits_removal(volume->lun))) {
+            return rt_now(rt) + RT_S;
+        }
+        RT_REACHED("a volume fails");
+    } else if (rt_now(rt) < volume->retry_at) {
+        return volume->retry_at;
+    } else if (!is_reached) {
+        volume->retry_at = rt_now(rt) + volume->settings->retry_ns;
+        return volume->retry_at;
+    }
+
+    struct csv_role next = volume->role;
+    next.modes ^= CSV_MODE_FAILED;
+    (void)!csv_role_commit(volume, &next, rt_now(rt) + CSV_STEP_NS);
+    return rt_now(rt) + RT_S; /* The next look repeats a commit that has failed. */
+}
+
+/* Tends all volumes that can fail, and returns when to look again. */
+RT_BLOCKS static rt_time tend_failures(struct csv_service *service)
+{
+    rt_time next = RT_FOREVER;
+    for (uint32_t i = 0; i < service->volume_count; i++) {
+        struct csv_volume *volume = &service->volumes[i];
+        if (volume->settings->retry_ns > 0 && csv_is_on_lun(volume)) {
+            next = min_i64(next, tend_failure(volume));
+        }
+    }
+    return next;
+}
+
+/* ---- the task ------------------------------------------------------------------------------- */
+
 void csv_roles_wake(struct csv_service *service)
 {
     service->roles_stale = true;
@@ -359,11 +416,13 @@ void csv_roles_task(struct rt *rt, void *context)
             err = balance(service, topology);
         }
 
+        const rt_time look_at = err == RT_OK && status.leads ? tend_failures(service) : RT_FOREVER;
+
         if (!service->roles_stale) {
             bool is_done = err == RT_OK && stable_ns >= BALANCE_AFTER_NS &&
                            (!status.quorum || in_touch_ns >= FORM_NS);
-            err = rt_wait(rt, &service->roles_changed,
-                          is_done ? RT_FOREVER : rt_now(rt) + CSV_RETRY_NS);
+            err =
+                rt_wait(rt, &service->roles_changed, is_done ? look_at : rt_now(rt) + CSV_RETRY_NS);
         }
     }
 }

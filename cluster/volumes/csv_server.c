@@ -265,10 +265,12 @@ RT_BLOCKS static void run_job(struct rt *rt, void *context)
     struct csv_session *session = job->session;
     struct csv_volume *volume = session->coordinator->volume;
     struct csv_message reply;
+    rt_serves(rt, csv_service_thing(volume));
     if (csv_session_serve(session, &job->request, &reply) && job->request.op != CSV_CLOSE) {
         if (session->member == volume->service->self) {
             csv_link_deliver(volume, &reply);
         } else {
+            rt_serves(rt, rt_nothing());
             /* A failure closes the stream, whose reader then ends the session. */
             (void)!csv_send(rt, job->lane, &reply, rt_now(rt) + CSV_IO_NS);
             csv_message_release(rt, &reply);

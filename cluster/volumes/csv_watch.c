@@ -131,6 +131,11 @@ RT_BLOCKS static void pause_vm(struct watched *watched, struct csv_volume *volum
     enum csv_reason lost = volume->service->is_isolated ? CSV_NO_QUORUM : volume->access.reason;
     enum csv_reason reason = volume == watched->lost ? lost : CSV_VOLUME_FULL;
     struct rt_vm *instance = vms_instance(watched->vm);
+    if (volume == watched->lost) {
+        csv_miss_volume(volume);
+    } else {
+        rt_misses(volume->rt, rt_nothing(), 0);
+    }
     if ((vms_pauses(watched->vm) & (VMS_FOR_VOLUME | VMS_FOR_MIGRATION)) == 0 &&
         vms_pause(watched->vm, instance, VMS_FOR_STORAGE) == RT_OK) {
         watched->pause = (struct csv_pause){instance, VMS_FOR_STORAGE, reason, rt_now(volume->rt)};

@@ -36,6 +36,7 @@
 #define MODEL_FILE_BYTES (UINT64_C(1) << 20)
 #define MODEL_VM_BYTES   (UINT64_C(128) << 20) /* with many VMs, a group of inodes for each */
 #define FILE_EXTRA_BYTES (UINT64_C(256) << 20) /* ample for tables, logs and spare room */
+#define OTHER_FILE_BYTES_MAX (UINT64_C(1) << 40)
 #define WHY_BYTES        (2 * VOLUME_IMAGE_WHY_BYTES)
 
 struct use {
@@ -438,6 +439,27 @@ static bool add_state_files(struct maker *maker)
     return true;
 }
 
+/* Makes files that take up what the VMs leave beyond the volume's `free`. */
+static bool add_other_data(struct maker *maker)
+{
+    const struct scenario_space *space = &maker->volume->free;
+    for (uint32_t number = 1; space->source != NULL && !maker->in_miniature; number++) {
+        const uint64_t free_bytes = volume_image_free_bytes(&maker->image);
+        const uint64_t kept_bytes = (uint64_t)space->bytes + METADATA_BYTES;
+        if (free_bytes < kept_bytes + METADATA_BYTES) {
+            break;
+        }
+        char path[sizeof VOLUME_OTHER_DATA_PREFIX "4294967295"];
+        (void)snprintf(path, sizeof path, VOLUME_OTHER_DATA_PREFIX "%u", number);
+        const uint64_t bytes = min_u64(free_bytes - kept_bytes, OTHER_FILE_BYTES_MAX);
+        if (!volume_image_has(&maker->image, path) &&
+            !volume_image_add_file(&maker->image, path, bytes)) {
+            return refuse(maker, maker->volume->source, "free", "%s", maker->image.why);
+        }
+    }
+    return true;
+}
+
 static void add_parent(struct maker *maker, const struct lodger *lodger, const char *path)
 {
     struct volume_parent *parent = checked_malloc(sizeof *parent + strlen(path) + 1);
@@ -543,7 +565,7 @@ static bool make_volume_of(struct maker *maker, struct memory_disk *disk, uint64
     }
     ok = ok && check_move_targets(maker) && for_each_disk(maker, look_in_image) &&
          for_each_disk(maker, add_fixed) && for_each_disk(maker, add_growing) &&
-         add_state_files(maker) && for_each_disk(maker, list_parents);
+         add_state_files(maker) && add_other_data(maker) && for_each_disk(maker, list_parents);
     volume_image_close(&maker->image);
     forget_uses(maker);
     return ok;

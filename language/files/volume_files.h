@@ -11,6 +11,8 @@
 #include "vm/guest/virtual_disk.h"
 
 #define VOLUME_IMAGE_DATA_BYTES_MAX ((size_t)8 << 30)
+/* Files whose names begin so only stand for the space that a volume's `free` leaves unexplained. */
+#define VOLUME_OTHER_DATA_PREFIX "other-data-"
 
 /* A VHD that a disk of a VM descends from. */
 struct volume_parent {

@@ -8,6 +8,7 @@
 #include "language/hosts/scenario_ha.h"
 #include "language/hosts/scenario_policy.h"
 #include "language/hosts/scenario_version.h"
+#include "language/scenario_state.h"
 
 /* The folder in which every node shows the volumes, each under its given name. */
 #define SCENARIO_VOLUME_ROOT "C:\\ClusterStorage\\"
@@ -25,6 +26,7 @@ struct scenario_volume {
     int64_t pause_after_ns;
     int64_t unmount_ns, mount_ns; /* What a change of the coordinator takes, beyond its I/O. */
     int64_t pause_limit_ns;       /* QUANTITY_ABSENT if there is no limit. */
+    int64_t retry_ns;             /* The interval at which a failed volume is tried, or 0. */
     int64_t pause_below_bytes;
     enum { SCENARIO_RESUMES, SCENARIO_STAYS_PAUSED } after_full;
     enum { SCENARIO_STARTS_AGAIN, SCENARIO_STAYS_OFF } after_limit;
@@ -34,6 +36,8 @@ struct scenario_volume {
     const char *image;   /* NULL if the volume has no image. */
     int64_t size_bytes;  /* QUANTITY_ABSENT means the size of the image or the LUN. */
     bool blank;
+    struct scenario_space free;
+    enum scenario_redirection redirected_by; /* It counts only without `has_direct_io`. */
     /* The loader derives the fields below. */
     const char *name; /* The full name, such as "office/Volume1". */
     uint32_t cluster;
@@ -53,7 +57,7 @@ struct scenario_ceph {
     const struct yaml_node *source; /* NULL unless the pool is Ceph. */
     uint32_t network;
     struct scenario_parts monitors;
-    uint32_t monitor_set; /* Derived: a bit for each member that has a monitor. */
+    member_set monitor_set; /* Derived: a bit for each member that has a monitor. */
     int64_t grace_ns;
     int64_t reporters;
     /* Derived: how long a host that fails alone is silent, and one that fails with others at most. */
@@ -139,6 +143,7 @@ struct scenario_cluster {
     struct scenario_label label;
     struct scenario_parts nodes; /* a member's number is its position here */
     const char *witness_name;
+    enum scenario_health witness_state;
     enum scenario_version version;
     enum scenario_quorum quorum;
     struct scenario_heartbeat heartbeat;
@@ -160,6 +165,7 @@ struct scenario_cluster {
     struct scenario_balance balance;
     struct scenario_ha_manager ha;
     bool migrates_in_bulk;
+    int64_t reboot_ns;                       /* How long a patch keeps each node away. */
     int procedure;                           /* enum procedure */
     struct scenario_backup_job *backup_jobs; /* language/storage/backup_jobs.h */
     uint32_t backup_job_count;
@@ -169,8 +175,9 @@ struct scenario_cluster {
     struct scenario_cluster_network *networks;
     uint32_t network_count;
     /* The loader derives the fields below. */
-    struct scenario_part witness; /* a LUN, a client, or SCENARIO_NO_PART */
-    uint32_t first_volume;        /* An index into scenario.volumes. */
+    /* A LUN, a share or a client. It is SCENARIO_NO_PART also if the witness of Windows has failed. */
+    struct scenario_part witness;
+    uint32_t first_volume; /* An index into scenario.volumes. */
     bool is_multichannel;
 };
 

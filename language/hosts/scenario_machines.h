@@ -6,6 +6,7 @@
 
 #include "language/hosts/scenario_version.h"
 #include "language/scenario_parts.h"
+#include "language/scenario_state.h"
 
 struct scenario_disk; /* scenario_storage.h */
 
@@ -119,11 +120,17 @@ struct scenario_node {
     struct scenario_node_replica replica;
     enum scenario_version version; /* Defaults to the version of the node's cluster. */
     int64_t disk_timeout_ns;
+    int64_t lun_removal_ns; /* How long a LUN may lack all of several paths; 0 for no limit. */
     struct scenario_disk *disks;
     uint32_t disk_count;
     uint32_t cluster;   /* Derived: the node's cluster, or SIM_NONE. */
     const char *rack;   /* NULL if the node names no rack. */
     int64_t copy_depth; /* QUANTITY_ABSENT if not given. */
+    enum scenario_node_state state;
+    struct scenario_down_link *down_links;
+    uint32_t down_link_count;
+    struct scenario_store *stores;
+    uint32_t store_count;
 };
 
 struct scenario_client {

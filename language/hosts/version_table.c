@@ -152,8 +152,18 @@ static const struct version_source maintenance = {
     "Savill on maintenance mode",
     "http://windowsitpro.com/windows/"
     "q-whats-difference-between-redirected-access-and-maintenance-mode-cluster-shared-volume-csv"};
+static const struct version_source updating = {
+    "Cluster-Aware Updating", "https://learn.microsoft.com/windows-server/failover-clustering/"
+                              "cluster-aware-updating-options"};
+static const struct version_source mpio = {
+    "MPIO timers", "https://learn.microsoft.com/previous-versions/windows/it-pro/"
+                   "windows-server-2008-R2-and-2008/ee619749(v=ws.10)"};
+static const struct version_source pve_manager = {"Proxmox VE's manager",
+                                                  "https://github.com/proxmox/pve-manager"};
 static const struct version_source ha_manager = {"Proxmox VE",
                                                  "https://github.com/proxmox/pve-ha-manager"};
+static const struct version_source task_logs = {
+    "task logs of Proxmox VE", "../concepts/accuracy.md#the-task-logs-of-proxmox-ve"};
 
 /* Each row lists its defaults in this order: without a version, 2008 R2, 2012, 2012 R2, 2016,
  * 2019, 2022, 2025, Proxmox VE. */
@@ -296,6 +306,22 @@ const struct version_row version_rows[] = {
      .source = &failed_volume,
      .test = "storage-outage"},
     {"clusters",
+     "volumes.retry-after",
+     "RetryPeriodOnFailure",
+     {NULL, "1h", "1h", "1h", "10min", "10min", "10min", "15min"},
+     .source = &retry,
+     .also = &failed_volume,
+     .ours = "that the first restarts have failed after `pause-after`, and the 10 min, which a "
+             "cluster of 2022 reports in the tests of Prometheus' exporter for Windows",
+     .test = "volume-retry"},
+    {"nodes",
+     "lun-removal",
+     "PDORemovePeriod",
+     {NULL, "20s", "20s", "20s", "20s", "20s", "20s", "20s"},
+     .source = &mpio,
+     .ours = "that the LUN is back with its first path",
+     .test = "lun-removal"},
+    {"clusters",
      "volumes.pause-below",
      NULL,
      {NULL, "200MB", "200MB", "200MB", "0B", "0B", "0B", "0B"},
@@ -343,6 +369,13 @@ const struct version_row version_rows[] = {
      .test = "volume-site"},
     /* ---- shutdown, drain and migration ---- */
     {"clusters",
+     "procedure",
+     NULL,
+     {NULL, "windows", "windows", "windows", "windows", "windows", "windows", "windows"},
+     .source = &updating,
+     .ours = "the same in 2008-r2, which has no Cluster-Aware Updating",
+     .test = "procedure"},
+    {"clusters",
      "on-shutdown",
      "DrainOnShutdown",
      {NULL, "save", "save", "migrate", "migrate", "migrate", "migrate", "migrate"},
@@ -364,8 +397,9 @@ const struct version_row version_rows[] = {
     {"vms",
      "stop-action",
      "AutomaticStopAction",
-     {NULL, "save", "save", "save", "save", "save", "save", "save"},
+     {NULL, "save", "save", "save", "save", "save", "save", "save", "shut-down"},
      .source = &automatic,
+     .also = &pve_manager,
      .test = "host-shuts-down"},
     {"clusters",
      "failover.live-from",
@@ -434,8 +468,9 @@ const struct version_row version_rows[] = {
     {"nodes",
      "migration.setup",
      NULL,
-     {NULL, "2600ms", "2600ms", "2600ms", "2600ms", "2600ms", "2600ms", "2600ms"},
+     {NULL, "2600ms", "2600ms", "2600ms", "2600ms", "2600ms", "2600ms", "2600ms", "4s"},
      .source = &finn,
+     .also = &task_logs,
      .test = "migration"},
     {"nodes",
      "migration.switch-over",
@@ -447,8 +482,9 @@ const struct version_row version_rows[] = {
     {"nodes",
      "migration.clean-up",
      NULL,
-     {NULL, "100ms", "100ms", "100ms", "100ms", "100ms", "100ms", "100ms"},
+     {NULL, "100ms", "100ms", "100ms", "100ms", "100ms", "100ms", "100ms", "3s"},
      .source = &finn,
+     .also = &task_logs,
      .test = "migration"},
     {"nodes",
      "migration.spacing",
@@ -566,6 +602,12 @@ const struct version_row version_rows[] = {
      .source = &balancing,
      .test = "balance"},
     /* ---- memory ---- */
+    {"nodes",
+     "overcommit",
+     NULL,
+     {[SCENARIO_VERSION_PROXMOX] = "true"},
+     .source = &ha_manager,
+     .test = "proxmox-overcommits"},
     {"nodes",
      "reserve.size",
      "MemoryReserve",

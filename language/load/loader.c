@@ -8,6 +8,7 @@
 #include "language/expression/expression.h"
 #include "language/language_plug.h"
 #include "language/load/loader_private.h"
+#include "language/load/state_items.h"
 #include "language/part_names.h"
 #include "language/rules/policy_rules.h"
 #include "language/scale/scale.h"
@@ -531,6 +532,9 @@ static void fill_map(struct loader *loader, const struct schema_map *map,
             loader->is_in_hardware = key->type == SCHEMA_PARTS && key->parts != UINT32_C(1)
                                                                                     << SCENARIO_VM;
         }
+        if (map == &schema_scenario && key->offset == offsetof(struct scenario, written)) {
+            value = state_items_prepend(loader->scenario, value);
+        }
         if (!key->next && !second) {
             fill_key(loader, map, key, node, value, out);
         }
@@ -558,6 +562,7 @@ bool loader_load(struct scenario *scenario, const struct yaml_node *root,
         }
     }
     if (!diagnostics_gave_up(diagnostics)) {
+        loader_set_clock(&loader);
         timeline_expand(scenario, diagnostics);
     }
     if (diagnostics_gave_up(diagnostics)) {

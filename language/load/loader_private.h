@@ -4,6 +4,7 @@
  *     loader_keys.c     which keys a map has: unknown ones, missing ones, alternatives
  *     loader_values.c   single values: quantities, words, paths, conditions, and names to be looked up
  *     loader_ranges.c   ranges and lists as values: which name is whose, and how many items they make
+ *     loader_clock.c    times of day as values, and the instants that they stand for
  *     loader_names.c    the names that were read, once all are known; links
  *
  * For those files alone. */
@@ -54,6 +55,7 @@ struct loader {
     struct diagnostics *diagnostics;
     struct loader_reference *references, **last_reference;
     struct loader_condition *conditions, **last_condition;
+    struct loader_instant *instants; /* The values of `at` that are times of day. */
     uint32_t values;
     struct loader_turn turn;
     struct loader_siblings siblings;
@@ -68,6 +70,14 @@ struct loader {
             diagnostics_error((loader)->diagnostics, place, __VA_ARGS__);                          \
         }                                                                                          \
     } while (0)
+
+/* ---- loader_clock.c ---- */
+
+/* Reads the value of a key that takes a time of day. Returns false if it is not written as one. */
+bool loader_fill_clock(struct loader *loader, const struct schema_key *key,
+                       const struct yaml_node *node, int64_t *out);
+/* Sets the scenario's clock, and then each instant that is written as a time of day. */
+void loader_set_clock(struct loader *loader);
 
 /* ---- loader.c ---- */
 

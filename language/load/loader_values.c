@@ -38,6 +38,9 @@ static void fill_quantity(struct loader *loader, const struct schema_key *key,
         *out = key->choices->value; /* a quantity has one word at most */
         return;
     }
+    if (loader_fill_clock(loader, key, node, out)) {
+        return;
+    }
     if (!quantity_parse(key->unit, node->text, &value, error)) {
         if (key->choices != NULL) {
             snprintf(error, sizeof error, "is neither %s nor '%s'", quantity_kind_name(key->unit),

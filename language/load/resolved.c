@@ -11,6 +11,7 @@
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/versions.h"
 #include "language/schema.h"
+#include "language/schema_maps.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
@@ -31,6 +32,12 @@ static const void *member_of(const struct schema_key *key, const void *object)
 static uint32_t count_of(const struct schema_key *key, const void *object)
 {
     return *(const uint32_t *)(const void *)((const char *)object + key->count_offset);
+}
+
+/* Returns the first item of a list that the file has. The faults of a state stand for other keys. */
+static uint32_t first_printed(const struct schema_key *key, const void *object)
+{
+    return key->map == &schema_item ? ((const struct scenario *)object)->state_item_count : 0;
 }
 
 /* ---- whether a key is there ---------------------------------------------------------------------------------------- */
@@ -67,7 +74,7 @@ static bool has_value(const struct schema_key *key, const void *object)
         return *(const struct expression *const *)member != NULL;
     case SCHEMA_MAP_LIST:
     case SCHEMA_PARTS:
-        return count_of(key, object) > 0;
+        return count_of(key, object) > first_printed(key, object);
     case SCHEMA_MAP:
         return !key->map->source_marks || *(const struct yaml_node *const *)member != NULL;
     default:
@@ -344,7 +351,7 @@ static void print_list(struct printer *printer, const struct schema_key *key, co
                        uint32_t indent)
 {
     const char *items = *(const char *const *)member_of(key, object);
-    for (uint32_t i = 0; i < count_of(key, object); i++) {
+    for (uint32_t i = first_printed(key, object); i < count_of(key, object); i++) {
         const void *item = items + i * key->map->bytes;
         const struct schema_key *shorthand = shorthand_of(key->map, item);
         fprintf(printer->out, "%*s- ", (int)(indent * 2), "");
@@ -426,14 +433,26 @@ static void print_key(struct printer *printer, const struct schema_key *key, con
     }
 }
 
+/* A lock overrules `migration`. The text keeps the given value, which holds again without the lock. */
+static void print_overruled(struct printer *printer, const struct schema_key *key,
+                            const struct scenario_vm *vm, uint32_t indent)
+{
+    const struct yaml_node *given = yaml_tree_get(vm->source, key->name);
+    start_line(printer, indent);
+    fprintf(printer->out, "%s: %s\n", key->name, given != NULL ? given->text : key->default_text);
+}
+
 static void print_map(struct printer *printer, const struct schema_map *map, const void *object,
                       uint32_t indent)
 {
     for (uint32_t i = 0; i < schema_key_count(map); i++) {
         const struct schema_key *key = schema_key_at(map, i);
-        if (resolved_has(map, key, object) ||
-            (printer->shows_versions &&
-             is_filled_by_windows(printer->scenario, map, key, object))) {
+        if (map == &schema_vm && strcmp(key->name, "migration") == 0 &&
+            scenario_vm_is_locked(object)) {
+            print_overruled(printer, key, object, indent);
+        } else if (resolved_has(map, key, object) ||
+                   (printer->shows_versions &&
+                    is_filled_by_windows(printer->scenario, map, key, object))) {
             print_key(printer, key, object, indent);
         }
     }

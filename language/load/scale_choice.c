@@ -76,7 +76,7 @@ int64_t scale_at_most(const struct scenario *scenario, int64_t most)
 /* Returns the estimated processor time up to which the scenario runs at full size. */
 static int64_t exact_ms_max(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count; i++) {
         if (scenario->timeline[i].kind == SCENARIO_FAULT) {
             return FAULTY_MS;
         }

@@ -214,6 +214,10 @@ static void assign(struct assignment *assignment, struct yaml_node *root, const 
     if (yaml_tree_get(node, last) == NULL && stands_in_range(assignment, node, last)) {
         return;
     }
+    if (yaml_tree_is_null(assignment->value) && strcmp(assignment->value->text, "null") == 0 &&
+        yaml_tree_remove(node, last) != NULL) {
+        return;
+    }
     yaml_tree_put(node, last, assignment->place, assignment->value);
 }
 

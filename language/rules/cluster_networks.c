@@ -176,15 +176,16 @@ static bool has_common_network(const struct scenario *scenario,
 }
 
 /* Returns a mask of the members on the networks that share the number of the network at `first`. */
-static uint32_t members_numbered_as(const struct scenario *scenario,
-                                    const struct scenario_cluster *cluster, uint32_t first)
+static member_set members_numbered_as(const struct scenario *scenario,
+                                      const struct scenario_cluster *cluster, uint32_t first)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = first; i < cluster->network_count; i++) {
         for (uint32_t k = 0; k < cluster->nodes.count && cluster->networks[i].numbered_as == first;
              k++) {
-            set |= (uint32_t)is_on(scenario, cluster->nodes.items[k], cluster->networks[i].network)
-                   << k % MEMBERS_MAX;
+            set |=
+                (member_set)is_on(scenario, cluster->nodes.items[k], cluster->networks[i].network)
+                << k % MEMBERS_MAX;
         }
     }
     return set;
@@ -201,8 +202,8 @@ static uint32_t number_networks(const struct scenario *scenario, struct scenario
         used += users_of(scenario, cluster, i) > 0;
     }
     for (uint32_t i = 0; i < cluster->network_count && used > MEMBERS_NETWORKS_MAX; i++) {
-        const uint32_t own = members_numbered_as(scenario, cluster, i);
-        const bool is_cable = is_used(&all[i]) && __builtin_popcount(own) == 2 &&
+        const member_set own = members_numbered_as(scenario, cluster, i);
+        const bool is_cable = is_used(&all[i]) && member_set_size(own) == 2 &&
                               members_on(scenario, cluster, all[i].network) == 2;
         for (uint32_t first = 0; is_cable && first < all[i].numbered_as; first++) {
             if (all[first].numbered_as == first && is_used(&all[first]) &&

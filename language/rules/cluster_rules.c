@@ -109,6 +109,10 @@ static void decide_witness(const struct scenario *scenario, struct scenario_clus
                 scenario_part_name(scenario, cluster->nodes.items[i]), cluster->witness_name);
         }
     }
+    /* Windows takes the vote of a failed witness away. A QDevice keeps its votes (state_items.h). */
+    if (cluster->witness_state == SCENARIO_FAILED && cluster->version != SCENARIO_VERSION_PROXMOX) {
+        cluster->witness = (struct scenario_part){SCENARIO_NO_PART, SIM_NONE};
+    }
 }
 
 /* ---- where VMs start ---- */

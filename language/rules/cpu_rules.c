@@ -1,6 +1,7 @@
 #include "language/rules/cpu_rules.h"
 
 #include "language/hosts/cpu_table.h"
+#include "language/hosts/versions.h"
 #include "language/language_plug.h"
 #include "language/loader.h"
 
@@ -10,6 +11,11 @@ const char *cpu_rules_lacks(const struct scenario_guest *guest, const struct sce
         return language_plug()->cpu_lacks(guest, node);
     }
     return cpu_table_node_has_type(node, guest->cpu_type) ? NULL : "features of its `cpu-type`";
+}
+
+bool cpu_rules_keeps_maker(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    return scenario_has_fixed_cpu(&vm->guest) && version_is_hyper_v(version_of_vm(scenario, vm));
 }
 
 /* Checks that a guest with a `cpu-type` is a model, and begins on a node that has the type. */

@@ -71,6 +71,9 @@ int64_t group_rules_dislike(const struct scenario *scenario, const struct scenar
     if (!is_possible(vm, node) || !ha_rules_allow(vm, node)) {
         return INT64_MAX - 1;
     }
+    if (scenario->nodes[node].state != SCENARIO_NODE_UP) {
+        return INT64_MAX - 2;
+    }
     if (vm->ha.rank > 0) {
         return ha_rules_dislike(scenario, vm, node);
     }

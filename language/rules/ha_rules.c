@@ -293,7 +293,7 @@ static void check_feasible(const struct relating *r, const struct scenario_ha_ru
 {
     const struct scenario_parts *nodes = &r->scenario->clusters[r->cluster].nodes;
     const struct source_place place = loader_place(rule->source, "resources");
-    uint32_t listed = 0;
+    member_set listed = 0;
     uint32_t bound = 0;
 
     for (uint32_t i = 0; i < rule->resources.count; i++) {
@@ -313,11 +313,11 @@ static void check_feasible(const struct relating *r, const struct scenario_ha_ru
                 return;
             }
             seen = priority;
-            listed |= 1U << k;
+            listed |= member_set_of(k);
         }
     }
 
-    if (rule->affinity == SCENARIO_HA_NEGATIVE && (uint32_t)__builtin_popcount(listed) < bound) {
+    if (rule->affinity == SCENARIO_HA_NEGATIVE && member_set_size(listed) < bound) {
         diagnostics_error(r->diagnostics, place,
                           "the rules with `nodes` leave too few nodes to keep these resources "
                           "apart; Proxmox VE would disable the rules");
@@ -394,6 +394,7 @@ static void check_cluster(const struct scenario *scenario, const struct scenario
                           struct diagnostics *diagnostics)
 {
     static const char use_rules[] = "use `ha.rules`";
+    static const char runs_on[] = "a guest runs on without its storage";
     const struct scenario_placement *placement = &cluster->placement;
     const bool has_witness = cluster->witness.kind != SCENARIO_NO_PART;
     const uint32_t voters = cluster->nodes.count - cluster->no_vote.count;
@@ -404,6 +405,8 @@ static void check_cluster(const struct scenario *scenario, const struct scenario
          "its votes are static"},
         {cluster->balance.mode != BALANCE_OFF, cluster->source, "balance",
          "Orrery has only its basic scheduler"},
+        {cluster->share_pause_limit_ns != QUANTITY_ABSENT, cluster->source, "share-pause-limit",
+         runs_on},
         {cluster->quarantine.threshold > 0, cluster->source, "quarantine", "leave it out"},
         {cluster->preferred_site != SIM_NONE, cluster->source, "preferred-site", use_rules},
         {has_witness && cluster->witness.kind != SCENARIO_CLIENT, cluster->source, "witness",
@@ -422,6 +425,12 @@ static void check_cluster(const struct scenario *scenario, const struct scenario
     };
 
     refuse(rows, ARRAY_LENGTH(rows), diagnostics);
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        const struct scenario_volume *volume = &cluster->volumes[i];
+        refuse(&(struct refusal){volume->pause_limit_ns != QUANTITY_ABSENT, volume->source,
+                                 "pause-limit", runs_on},
+               1, diagnostics);
+    }
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
         const struct scenario_node *node = &scenario->nodes[cluster->nodes.items[i].index];
         refuse(&(struct refusal){node->version != cluster->version, node->source, "version",

@@ -41,7 +41,7 @@ static void check_settings(const struct scenario_replica *replica, struct diagno
     }
 
     if (replica->first_copy.by == REPLICA_BY_MEDIA || replica->first_copy.by == REPLICA_BY_BACKUP ||
-        replica->first_copy.at_ns > 0) {
+        (replica->first_copy.at_ns > 0 && replica->state != SCENARIO_REPLICA_NO_COPY)) {
         diagnostics_error(diagnostics, loader_place(site->source, "first-copy"),
                           "first-copy: a replication job sends it at once, unless it is `done`");
     }

@@ -79,7 +79,7 @@ static void check_domains(const struct scenario *scenario, const struct scenario
     const struct scenario_pool *pool = &cluster->pool;
     const struct source_place place = loader_place(pool->source, "fault-domain");
     const bool by_rack = pool->fault_domain == SCENARIO_DOMAIN_RACK;
-    uint32_t domains = 0;
+    member_set domains = 0;
     for (uint32_t i = 0; i < pool->disks.count; i++) {
         const uint32_t disk = pool->disks.items[i].index,
                        member = member_with(cluster, scenario->disks[disk]);
@@ -90,10 +90,10 @@ static void check_domains(const struct scenario *scenario, const struct scenario
                               by_rack ? "give it a `rack`" : "put it into one of the `sites`");
             return;
         }
-        domains |= (uint32_t)!lists(&pool->added_later, disk)
+        domains |= (member_set)!lists(&pool->added_later, disk)
                    << domain_of(scenario, cluster, member) % MEMBERS_MAX;
     }
-    if (__builtin_popcount(domains) == 1) {
+    if (member_set_size(domains) == 1) {
         diagnostics_error(diagnostics, place,
                           "fault-domain: all drives that the pool begins with are in one %s",
                           by_rack ? "rack" : "site");
@@ -107,7 +107,7 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
 {
     const struct scenario_pool *pool = &cluster->pool;
     const struct source_place place = loader_place(pool->source, "disks");
-    uint32_t members = 0;
+    member_set members = 0;
     if (pool->disks.count > POOL_DRIVES_MAX) {
         diagnostics_error(diagnostics, place, "disks: these are %u drives; a pool has at most %u",
                           pool->disks.count, POOL_DRIVES_MAX);
@@ -132,7 +132,7 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
 
         disk->is_pooled = true;
         disk->taken_bytes = disk->size_bytes;
-        members |= (uint32_t)!lists(&pool->added_later, pool->disks.items[i].index)
+        members |= (member_set)!lists(&pool->added_later, pool->disks.items[i].index)
                    << member % MEMBERS_MAX;
     }
 
@@ -144,7 +144,7 @@ static uint32_t take_drives(const struct scenario *scenario, const struct scenar
             break;
         }
     }
-    return (uint32_t)__builtin_popcount(members);
+    return member_set_size(members);
 }
 
 /* Checks that a mirror has a pool, a `size`, and no more copies than the `nodes` that have pooled
@@ -174,14 +174,15 @@ static void check_mirror(const struct scenario_cluster *cluster, struct scenario
 /* ---- Ceph ---- */
 
 /* Returns a bit for each member with one of the `disks` that is in the pool from the start. */
-static uint32_t hosts_with(const struct scenario *scenario, const struct scenario_cluster *cluster,
-                           const struct scenario_parts *disks)
+static member_set hosts_with(const struct scenario *scenario,
+                             const struct scenario_cluster *cluster,
+                             const struct scenario_parts *disks)
 {
-    uint32_t hosts = 0;
+    member_set hosts = 0;
     for (uint32_t i = 0; i < disks->count; i++) {
         const uint32_t member = member_with(cluster, scenario->disks[disks->items[i].index]);
         if (member < MEMBERS_MAX && !lists(&cluster->pool.added_later, disks->items[i].index)) {
-            hosts |= 1U << member;
+            hosts |= member_set_of(member);
         }
     }
     return hosts;
@@ -189,11 +190,11 @@ static uint32_t hosts_with(const struct scenario *scenario, const struct scenari
 
 /* Derives how long hosts stay silent (ceph.h R9). Ceph works only with a quorum of monitors, so at
  * least those of them that have OSDs report. */
-static void derive_silences(struct scenario_ceph *ceph, uint32_t osd_hosts)
+static void derive_silences(struct scenario_ceph *ceph, member_set osd_hosts)
 {
-    const int64_t others = (int64_t)ceph_set_size(osd_hosts) - 1;
-    const int64_t quorum = (ceph_set_size(ceph->monitor_set) / 2) + 1;
-    const int64_t fewest = quorum - ceph_set_size(ceph->monitor_set & ~osd_hosts);
+    const int64_t others = (int64_t)member_set_size(osd_hosts) - 1;
+    const int64_t quorum = (member_set_size(ceph->monitor_set) / 2) + 1;
+    const int64_t fewest = quorum - member_set_size(ceph->monitor_set & ~osd_hosts);
     ceph->silence_ns = ceph_time_until_down(ceph->grace_ns, ceph->reporters, others);
     ceph->longest_silence_ns =
         ceph_time_until_down(ceph->grace_ns, ceph->reporters, min_i64(fewest, others));
@@ -223,11 +224,11 @@ static void complete_ceph(const struct scenario *scenario, struct scenario_clust
                                     cluster->name);
             break;
         }
-        ceph->monitor_set |= 1U << member % MEMBERS_MAX;
+        ceph->monitor_set |= member_set_of(member);
     }
     if (ceph->monitors.count == 0) {
         const uint32_t nodes = cluster->nodes.count;
-        ceph->monitor_set = (1U << (nodes < CEPH_MONITORS ? nodes : CEPH_MONITORS)) - 1;
+        ceph->monitor_set = member_set_below((nodes < CEPH_MONITORS ? nodes : CEPH_MONITORS));
     }
 
     derive_silences(ceph, hosts_with(scenario, cluster, &cluster->pool.disks));
@@ -283,7 +284,7 @@ static void check_own_disks(const struct scenario *scenario, const struct scenar
             return;
         }
     }
-    const uint32_t hosts = ceph_set_size(hosts_with(scenario, cluster, &volume->disks));
+    const uint32_t hosts = member_set_size(hosts_with(scenario, cluster, &volume->disks));
     if (hosts < volume->copies) {
         diagnostics_error(diagnostics, place,
                           "disks: %d copies need as many nodes, and these drives are in %u",
@@ -334,12 +335,12 @@ static struct drive_set barred_drives(const struct scenario *scenario,
 }
 
 /* Returns a bit for each member that has drives for the mirror from the start. */
-static uint32_t first_hosts(const struct pool_layout *layout, const struct pool_mirror *mirror)
+static member_set first_hosts(const struct pool_layout *layout, const struct pool_mirror *mirror)
 {
-    uint32_t hosts = 0;
+    member_set hosts = 0;
     for (uint32_t i = 0; i < layout->drive_count; i++) {
         if (layout->drives[i].joins == POOL_FROM_START && !drive_set_has(&mirror->barred, i)) {
-            hosts |= 1U << layout->drives[i].member;
+            hosts |= member_set_of(layout->drives[i].member);
         }
     }
     return hosts;
@@ -350,9 +351,9 @@ static void add_stripes(struct scenario *scenario, const struct scenario_cluster
                         struct pool_layout *layout, const struct pool_mirror *whole)
 {
     const uint64_t slabs = pool_slab_count(layout, whole);
-    uint32_t homes = scenario_pool_is_ceph(&cluster->pool) ? first_hosts(layout, whole) : 0;
+    member_set homes = scenario_pool_is_ceph(&cluster->pool) ? first_hosts(layout, whole) : 0;
     const int64_t room = min_i64((int64_t)slabs, POOL_MIRRORS_MAX / cluster->volume_count);
-    const uint32_t count = (uint32_t)max_i64(1, min_i64(__builtin_popcount(homes), room));
+    const uint32_t count = (uint32_t)max_i64(1, min_i64(member_set_size(homes), room));
 
     for (uint32_t i = 0; i < count; i++, homes &= homes - 1) {
         struct pool_mirror *mirror = &layout->mirrors[layout->mirror_count++];
@@ -360,7 +361,7 @@ static void add_stripes(struct scenario *scenario, const struct scenario_cluster
         *mirror = *whole;
         mirror->stripe = i;
         mirror->last_stripe = count - 1;
-        mirror->home = homes != 0 ? (uint32_t)__builtin_ctz(homes) : 0;
+        mirror->home = homes != 0 ? member_set_first(homes) : 0;
         mirror->sectors = (slabs - 1) % count == i
                               ? whole->sectors - ((slabs - own) * layout->slab_sectors)
                               : own * layout->slab_sectors;

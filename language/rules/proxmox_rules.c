@@ -3,12 +3,29 @@
 #include "language/loader.h"
 #include "language/rules/ha_rules.h"
 #include "language/storage/backup_jobs.h"
+#include "language/storage/scenario_shares.h"
+#include "language/yaml/yaml_tree.h"
+
+#include <string.h>
 
 bool proxmox_rules_move_in_bulk(const struct scenario *scenario, uint32_t vm, uint32_t node)
 {
     const uint32_t cluster = scenario->nodes[node].cluster;
     return cluster != SIM_NONE && scenario->clusters[cluster].migrates_in_bulk &&
            scenario->vms[vm].cluster == SIM_NONE;
+}
+
+bool proxmox_rules_fail_requests(const struct scenario *scenario, uint32_t node,
+                                 struct scenario_part place)
+{
+    if (scenario->nodes[node].version != SCENARIO_VERSION_PROXMOX) {
+        return false;
+    }
+    if (place.kind == SCENARIO_SHARE) {
+        return scenario->shares[place.index]->protocol == SCENARIO_SMB;
+    }
+    return place.kind == SCENARIO_VOLUME &&
+           !scenario_volume_is_on_ceph(scenario->volumes[place.index]);
 }
 
 static void check_cluster(struct scenario *scenario, uint32_t index,
@@ -43,6 +60,21 @@ static void check_cluster(struct scenario *scenario, uint32_t index,
     }
 }
 
+/* What keeps an HA resource from migrating is a device of its node. Unless the scenario lists the
+ * nodes that have it, no other node is known to. A mere lock is no device. */
+static void decide_devices(struct scenario *scenario, struct scenario_vm *vm)
+{
+    const struct yaml_node *given = yaml_tree_get(vm->source, "migration");
+    if (vm->ha.rank == 0 || vm->migration != SCENARIO_MIGRATES_NEVER || vm->node == SIM_NONE ||
+        yaml_tree_get(vm->source, "devices-on") != NULL ||
+        (scenario_vm_is_locked(vm) && (given == NULL || strcmp(given->text, "none") != 0))) {
+        return;
+    }
+    struct scenario_part *own = arena_alloc(&scenario->arena, sizeof *own);
+    *own = (struct scenario_part){SCENARIO_NODE, vm->node};
+    vm->devices_on = (struct scenario_parts){.items = own, .count = 1};
+}
+
 void proxmox_rules_apply(struct scenario *scenario, struct diagnostics *diagnostics)
 {
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
@@ -50,7 +82,8 @@ void proxmox_rules_apply(struct scenario *scenario, struct diagnostics *diagnost
     }
 
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
-        const struct scenario_vm *vm = &scenario->vms[i];
+        struct scenario_vm *vm = &scenario->vms[i];
+        decide_devices(scenario, vm);
         if (vm->migration == SCENARIO_MIGRATES_BY_RESTART && vm->node != SIM_NONE &&
             (!ha_rules_govern(scenario, vm->node) || vm->guest.machine != SCENARIO_MODEL ||
              vm->dynamic.source != NULL)) {

@@ -27,12 +27,12 @@
 #include "language/rules/replica_rules.h"
 #include "language/rules/share_rules.h"
 #include "language/rules/snapshot_rules.h"
+#include "language/rules/state_rules.h"
 #include "language/rules/storage_rules.h"
 #include "language/rules/timeline_rules.h"
 #include "language/rules/volume_rules.h"
 #include "language/rules/workload_rules.h"
 #include "language/storage/scenario_storage.h"
-#include "language/time_of_day.h"
 #include "language/timeline/action.h"
 #include "language/user_services.h"
 #include "language/vms/scenario_replay.h"
@@ -471,7 +471,7 @@ static void check_bursts(const struct scenario *scenario, struct diagnostics *di
         if (san->first_burst_bytes <= 0) {
             continue;
         }
-        bool other_ways = san->controllers > 1 || san->portals.count > 1;
+        bool other_ways = scenario_is_multipath(san);
         for (uint32_t lun = 0; lun < san->lun_count; lun++) {
             other_ways = other_ways || san->luns[lun].shared || san->luns[lun].cluster != SIM_NONE;
         }
@@ -492,11 +492,11 @@ void scenario_rules_apply(struct scenario *scenario, const struct scenario *full
                           struct diagnostics *diagnostics)
 {
     uint64_t reports = diagnostics_reports(diagnostics);
-    time_of_day_decide(scenario, diagnostics);
     part_labels_apply(scenario, diagnostics);
     if (scenario->has_servers) {
         language_plug()->complete_images(scenario, diagnostics);
     }
+    state_rules_decide(scenario, diagnostics);
     layout_rules_create(scenario, diagnostics);
     snapshot_rules_want_imported(scenario);
     memory_rules_apply(scenario, diagnostics);
@@ -523,6 +523,7 @@ void scenario_rules_apply(struct scenario *scenario, const struct scenario *full
     }
     group_rules_apply(scenario, diagnostics);
     qos_rules_apply(scenario, diagnostics);
+    state_rules_check(scenario, diagnostics);
     check_bursts(scenario, diagnostics);
     timeline_rules_apply(scenario, diagnostics);
     job_rules_check_orders(scenario, diagnostics);

@@ -15,6 +15,7 @@
 #include "language/schema.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
+#include "language/timeline/recovery_plan.h"
 #include "language/timeline/timeline_expand.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
@@ -43,8 +44,11 @@ bool timeline_may_relocate(const struct scenario *scenario, uint32_t vm, sim_tim
     bool may = scenario->vms[vm].cluster != SIM_NONE;
     for (uint32_t i = 0; i < scenario->item_count && !may; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
-        may = action_of(item)->relocated_vm != NULL && action_of(item)->relocated_vm(item) == vm &&
-              (item->trigger != SCENARIO_AT || item->at_ns <= by);
+        const bool is_subject = item->kind == SCENARIO_RECOVER
+                                    ? recovery_has_replica(scenario, vm)
+                                    : action_of(item)->relocated_vm != NULL &&
+                                          action_of(item)->relocated_vm(item) == vm;
+        may = is_subject && (item->trigger != SCENARIO_AT || item->at_ns <= by);
     }
     return may;
 }

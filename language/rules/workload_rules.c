@@ -2,7 +2,6 @@
 #include "language/rules/workload_rules.h"
 
 #include "language/loader.h"
-#include "language/time_of_day.h"
 #include "language/vms/working_set.h"
 #include "sim/basics.h"
 #include "sim/pages/page.h"
@@ -42,7 +41,7 @@ static struct timed_phase decide_phase(const struct scenario *scenario,
         /* Yesterday's phase may last into the run. */
         phase.start_ns =
             written->daily_ns - SIM_DAY -
-            (given(guest->time_of_day_ns) ? guest->time_of_day_ns : time_of_day_of_hosts(scenario));
+            (given(guest->time_of_day_ns) ? guest->time_of_day_ns : scenario->start_time_ns);
         phase.period_ns = SIM_DAY;
     }
     if (phase.period_ns > 0 && phase.length_ns > phase.period_ns) {

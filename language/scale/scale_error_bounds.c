@@ -39,7 +39,7 @@ static bool may_break_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind == SCENARIO_FAULT && !item->of_checkup &&
+        if (item->kind == SCENARIO_FAULT && !item->of_checkup && !item->of_state &&
             breaks_connections(&item->action.fault)) {
             return true;
         }

@@ -121,7 +121,8 @@ static bool has_zipf_writers(const struct scenario *scenario)
 const char *scale_evidence_lacks(const struct scale_evidence *evidence,
                                  const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count;
+         i = scenario_next_listed(scenario, i)) {
         const char *word = unlisted_word(evidence, &scenario->timeline[i]);
         if (word != NULL) {
             return word;

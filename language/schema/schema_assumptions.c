@@ -52,6 +52,8 @@ static const struct schema_choice effect_choices[] = {
     {"storage", AFFECTS_STORAGE,
      "runs with such a fault, with orders that work on disks, with replicas, or with expectations "
      "about disks"},
+    {"patches", AFFECTS_PATCHES,
+     "how long a patch takes: runs with a patch that has the `reboot` of its cluster"},
     {"speed", AFFECTS_SPEED, "how long transfers take: runs with moves, traffic or work on disks"},
     {"boots", AFFECTS_BOOTS, "runs in which the VM is stopped or restarts"},
     {"load", AFFECTS_LOAD, "runs with traffic, or with expectations about processors"},

@@ -25,8 +25,8 @@ static const struct schema_choice maintenance_choices[] = {
 
 const struct schema_choice schema_procedures[] = {
     {"orrery", PROCEDURE_ORRERY,
-     "a drain moves all VMs and waits for backups; a patch goes by name, and stops at a failed "
-     "node"},
+     "a drain moves all VMs, and waits for the backup of a volume, though not for one of single "
+     "VMs; a patch goes by name, and stops at a failed node"},
     {"windows", PROCEDURE_WINDOWS,
      "a drain moves only the cluster's roles and waits for no backup; a patch follows "
      "Cluster-Aware Updating"},
@@ -136,7 +136,9 @@ static const struct schema_key volume_keys[] = {
      .default_text = "20s",
      .safe = "3s",
      .meaning = "How long a request waits for the volume before its VM is paused and the node "
-                "reports the volume as offline. Ceph has no such limit by default."},
+                "reports the volume as offline. Ceph has no such limit by default. On another "
+                "volume of Proxmox VE the VM runs on, and the request fails after the node's "
+                "`disk-timeout`."},
     {.name = "pause-limit",
      AT(scenario_volume, pause_limit_ns),
      .type = SCHEMA_QUANTITY,
@@ -154,6 +156,16 @@ static const struct schema_key volume_keys[] = {
      .safe = SCHEMA_ANY,
      .safe_beside = "pause-limit",
      .meaning = "What a VM does that was turned off by `pause-limit`."},
+    {.name = "retry-after",
+     AT(scenario_volume, retry_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .max = YEAR,
+     .default_text = "0s",
+     .undrawn = "It follows from `version`, and acts only after an outage of a minute.",
+     .meaning = "A volume has failed when it is offline and no node has a path to its LUN. The "
+                "cluster then tries it only at this interval, or at a `move-volume`. With `0s` it "
+                "returns with the first path."},
     {.name = "pause-below",
      AT(scenario_volume, pause_below_bytes),
      .type = SCHEMA_QUANTITY,
@@ -185,6 +197,20 @@ static const struct schema_key volume_keys[] = {
      .undrawn = "The action `redirect` draws the same paths.",
      .meaning = "Whether nodes other than the coordinator may reach its LUN themselves. With ReFS "
                 "they may not, and their I/O is always redirected."},
+    {.name = "redirected-by",
+     AT(scenario_volume, redirected_by),
+     .type = SCHEMA_CHOICE,
+     .choices = schema_redirections,
+     .default_text = "unknown",
+     .undrawn = UNDRAWN_NAME,
+     .meaning = "The reason for `direct-io: false`, which decides the remedy that reports give."},
+    {.name = "free",
+     AT(scenario_volume, free),
+     .type = SCHEMA_MAP,
+     .map = &schema_space,
+     .derived = "what the files of VMs leave",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "Its free space at the start."},
     {.name = "backup-redirects",
      AT(scenario_volume, backup_redirects),
      .type = SCHEMA_FLAG,
@@ -569,7 +595,7 @@ static const struct schema_key cluster_keys[] = {
      .type = SCHEMA_PART_LIST,
      .parts = PART(SCENARIO_NODE),
      .required = true,
-     .meaning = "Its nodes, at most 16, by name; `*` stands for any letters."},
+     .meaning = "Its nodes, at most 64, by name; `*` stands for any letters."},
     {.name = "witness",
      AT(scenario_cluster, witness_name),
      .type = SCHEMA_TEXT,
@@ -579,6 +605,14 @@ static const struct schema_key cluster_keys[] = {
      .meaning =
          "One more vote: a LUN is a disk witness, a share or a client is a file-share witness. In "
          "Proxmox VE a client is the QDevice."},
+    {.name = "witness-state",
+     AT(scenario_cluster, witness_state),
+     .type = SCHEMA_CHOICE,
+     .choices = schema_healths,
+     .default_text = "ok",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "The state of the witness. Windows counts its votes without one that has failed. "
+                "Under Proxmox VE the QDevice's machine is off, and its votes are missing."},
     {.name = "version",
      AT(scenario_cluster, version),
      .type = SCHEMA_CHOICE,
@@ -705,6 +739,16 @@ static const struct schema_key cluster_keys[] = {
      .default_text = "orrery",
      .safe = SCHEMA_WRITTEN,
      .meaning = "How its nodes are drained and patched."},
+    {.name = "reboot",
+     AT(scenario_cluster, reboot_ns),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_TIME,
+     .min = SIM_MS,
+     .max = YEAR,
+     .default_text = "5min",
+     .safe = SCHEMA_WRITTEN,
+     .meaning = "How long each node is away in a `patch`, to install its updates and boot, unless "
+                "the patch has a `reboot` of its own."},
     {.name = "bulk-migrate",
      AT(scenario_cluster, migrates_in_bulk),
      .type = SCHEMA_FLAG,

@@ -98,6 +98,7 @@ static void print_value(const struct page *page, const struct schema_key *key)
             fprintf(out, ", %s to %s", quantity_print(key->unit, key->min, low),
                     quantity_print(key->unit, key->max, high));
         }
+        fputs(key->clock != SCHEMA_NO_CLOCK ? ", or a time of day such as `'22:00'`" : "", out);
         break;
     case SCHEMA_CHOICE:
         for (const struct schema_choice *choice = key->choices; choice->word != NULL; choice++) {

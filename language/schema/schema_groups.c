@@ -151,6 +151,7 @@ static const struct schema_key failover_keys[] = {
      .meaning = "It migrates back once a preferred owner has been up again for so long."},
     {.name = "failback-from",
      AT(scenario_failover, failback_from_ns),
+     .clock = SCHEMA_TIME_OF_DAY,
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = 24 * QUANTITY_HOUR_NS,

@@ -60,7 +60,8 @@ static const struct schema_choice shutdown_policies[] = {
     {"freeze", SHUTDOWN_WAIT, "they shut down, and wait for the node however long it is away"},
     {"failover", SHUTDOWN_FAIL_OVER,
      "they shut down, and boot elsewhere unless the node is back within 70 to 80 s"},
-    {"migrate", SHUTDOWN_MIGRATE, "they migrate, and return when the node is back"},
+    {"migrate", SHUTDOWN_MIGRATE,
+     "they migrate, and return when the node is back; the shutdown waits for one that cannot"},
     {0}};
 
 static const struct schema_key manager_keys[] = {
@@ -231,6 +232,7 @@ const struct schema_map schema_backup_job = {
     .name = "clusters.NAME.backup-jobs",
     .bytes = sizeof(struct scenario_backup_job),
     KEYS(job_keys),
-    .meaning = "A job of vzdump. Each node locks its running guests in turn, and a migration waits "
-               "for that lock. No data is copied. Jobs run only in a scenario with `window-start`.",
+    .meaning = "A job of vzdump. Each node locks its running guests in turn. The migration of a "
+               "locked guest is refused, and only the HA manager tries it again. No data is "
+               "copied. Jobs run only in a scenario with `window-start` or `time-of-day`.",
 };

@@ -91,6 +91,10 @@ static json_t *quantity_schema(const struct schema_key *key)
         return typed("number");
     }
     SIM_ASSERT(patterns[key->unit] != NULL);
+    if (key->clock != SCHEMA_NO_CLOCK) {
+        return any_of(with_pattern(patterns[key->unit]),
+                      with_pattern("^([01]?[0-9]|2[0-3]):[0-5][0-9]$"));
+    }
     return with_pattern(patterns[key->unit]);
 }
 

@@ -107,10 +107,12 @@ const char schema_prose_syntax[] =
     "`--set PATH=VALUE` replaces one value before the scenario is checked, or adds it.\n"
     "The path may lead into a short form, such as `networks.lan.rate` into `lan: 1Gbit/s`.\n"
     "If that adds a new part, a warning names the nearest existing one.\n"
+    "The value `null` removes the key, so that its default applies.\n"
     "\n"
     "| Example | Selects |\n"
     "|---|---|\n"
     "| `--set vms.web.memory=2GiB` | a key of a part |\n"
+    "| `--set vms.web.cds=null` | a key, to remove it |\n"
     "| `--set timeline.move.at=3s` | a timeline item by its `as` |\n"
     "| `--set timeline.0.ping.every=1s` | a list item by its index, from 0 |\n";
 
@@ -298,7 +300,7 @@ const char *const schema_prose_limits[] = {
     "| | networks, hosts, clients or VMs | 16,384 of each |",
     ("| | the sum of the `maximum` of all VMs with dynamic memory, where no VM counts for more "
      "than the largest host's memory | 64 TiB |"),
-    "| | hosts in a cluster; networks of a cluster or machine | 16; 8 |",
+    "| | hosts in a cluster; networks of a cluster or machine | 64; 8 |",
     "| | shared volumes of a cluster; length of a file's path on a volume | 256; 255 bytes |",
     "| | WAN lines (`lines`); switches of a network | 64; 8 |",
     "| | drives of a pool, or OSDs of Ceph | 512 |",

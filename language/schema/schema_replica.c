@@ -46,6 +46,7 @@ static const struct schema_key first_copy_keys[] = {
      .meaning = "How it gets there."},
     {.name = "at",
      AT(scenario_first_copy, at_ns),
+     .clock = SCHEMA_INSTANT,
      TIME,
      .max = YEAR,
      .default_text = "0s",
@@ -102,11 +103,12 @@ static const struct schema_key resync_keys[] = {
      .meaning = "How it starts."},
     {.name = "from",
      AT(scenario_resync, from_ns),
+     .clock = SCHEMA_TIME_OF_DAY,
      TIME,
      .max = 24 * HOURS,
      .default_text = "0s",
      .safe = "20s",
-     .meaning = "The time of day at which the window opens. The run starts at `time-of-day`."},
+     .meaning = "The time of day at which the window opens."},
     {.name = "for",
      AT(scenario_resync, for_ns),
      TIME,
@@ -268,6 +270,44 @@ static const struct schema_key replica_keys[] = {
      .type = SCHEMA_MAP,
      .map = &journal_map,
      .meaning = "The space that replication needs besides the disks."},
+    {.name = "state",
+     AT(scenario_replica, state),
+     .type = SCHEMA_CHOICE,
+     .choices = schema_replica_states,
+     .default_text = "auto",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "Its state at the start."},
+    {.name = "age",
+     AT(scenario_replica, age_ns),
+     TIME,
+     .max = STATE_AGE_MAX,
+     .default_text = "0s",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "How old the copy is at the start. A failover loses that time too, unless a cycle "
+                "has ended before."},
+    {.name = "pending",
+     AT(scenario_replica, pending_bytes),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_SIZE,
+     .max = 4096 * TIB,
+     .default_text = "0B",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "The changes of that time. They count as lost, but a run does not send them."},
+    {.name = "changes",
+     AT(scenario_replica, changes_bps),
+     .type = SCHEMA_QUANTITY,
+     .unit = QUANTITY_RATE,
+     .max = INT64_C(1000000000000),
+     .derived = "what the guest's loads write",
+     .undrawn = "It changes only `orrery validate`.",
+     .meaning = "The measured rate at which the replicated disks change. `orrery validate` "
+                "compares it with the lines."},
+    {.name = "job",
+     AT(scenario_replica, job),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .undrawn = UNDRAWN_NAME,
+     .meaning = "The job's ID under Proxmox VE, such as `100-0`, for the commands in remedies."},
     {.name = "extend",
      AT(scenario_replica, third),
      .type = SCHEMA_MAP,
@@ -302,7 +342,8 @@ const struct schema_map schema_replica = {
         "You can add, remove and move the disks of a replicated VM only while the VM "
         "is at its original site.\n\n"
         "Under Proxmox VE, a guest has only one job, and "
-        "runs only on the job's two hosts. Without a complete copy, its starts fail. "
+        "runs only on the job's two hosts. The HA manager may recover it on another host, "
+        "where its starts fail, as they do without a complete copy. "
         "When a failed host returns, the job overwrites the guest's disks there, "
         "which destroys the writes that were never sent. An import assumes that first "
         "copies are complete, and turns a schedule into its longest gap, so `mon..fri "
@@ -310,9 +351,9 @@ const struct schema_map schema_replica = {
         "Under Proxmox VE, all disks of a replicated guest have to be local, and all have to be "
         "replicated. Orrery refuses snapshots, disk changes and the order `replicate` "
         "for such a guest.\n\n"
-        "If you power on a guest of Proxmox VE that is in the state `error` for lack of a copy, "
-        "Orrery's HA manager moves it back to the host that has its disks. In a real "
-        "cluster, you first have to move the guest's configuration file there. In "
+        "If the HA manager has recovered a guest on a host without a copy, move the guest to one "
+        "of the job's hosts with `fail-over`, and power it on. In a real cluster, you move the "
+        "guest's configuration file instead. In "
         "Orrery, the replication jobs of one host run at the same time, whereas "
         "`pvesr` runs them one after the other.",
     .example = "networks: {line: 10Mbit/s}\n"

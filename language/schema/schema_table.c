@@ -23,6 +23,7 @@ static const struct schema_choice after_last_choices[] = {
 static const struct schema_key end_keys[] = {
     {.name = "at",
      AT(scenario_end, at_ns),
+     .clock = SCHEMA_INSTANT,
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .min = 1,
@@ -449,8 +450,8 @@ static const struct schema_map best_map = {
                "`best: min move.downtime`.\n\n"
                "So that a broken cell cannot win, `best` ignores a cell in which an order "
                "failed, or in which the measurement was still going on at the end or stopped "
-               "too early. A cell with the caveat `still-down`, `lost-storage` or "
-               "`split-brain` ranks behind all others. For a replica, `best` compares the "
+               "too early. A cell that ends with a VM down, without its storage or "
+               "at two sites ranks behind all others. For a replica, `best` compares the "
                "lost writes and the replica's age at the worst moment between two updates, "
                "which the table shows as `(at worst 5 min)`.",
 };
@@ -468,8 +469,8 @@ static const struct schema_map accept_map = {
     .bytes = sizeof(struct scenario_word),
     KEYS(accept_keys),
     .shorthand = "caveat",
-    .meaning = "A caveat that you know of. It no longer stands beside the verdict, and `strict` "
-               "allows it. `orrery docs caveats` lists the kinds.\n\n"
+    .meaning = "A caveat that you know of. It no longer stands beside the verdict, and does not "
+               "change it, whatever its class. `orrery docs caveats` lists the kinds.\n\n"
                "Orrery gives no caveat for the obvious effect of a fault that you wrote. For "
                "example, if you cut the power of a standalone host for a second, its VMs are "
                "of course down for that second, so the report merely mentions the outage. "
@@ -513,17 +514,23 @@ static const struct schema_key scenario_keys[] = {
     {.name = "window-start",
      AT(scenario, window_start),
      .type = SCHEMA_TEXT,
-     .derived = "'00:00'",
-     .undrawn = "It changes only the report, and when backup jobs run.",
-     .meaning = "The time of day at which the maintenance begins, such as `'22:00'`. It gives the "
-                "page of a patch night its clock times, `backup-jobs` their starts and scripts "
-                "their time. The hosts follow it with `time-of-day: window-start`."},
+     .derived = "none",
+     .undrawn = "It only shifts daily windows and backup jobs, whose own keys are drawn.",
+     .meaning = "The time of day at which the maintenance begins, such as `'22:00'`. It sets the "
+                "scenario's clock, unless `time-of-day` does."},
     {.name = "window-date",
      AT(scenario, window_date),
      .type = SCHEMA_TEXT,
      .derived = "none",
      .undrawn = "It changes only the report, and which backup jobs run.",
      .meaning = "The day on which the maintenance begins, such as `'2027-03-09'`."},
+    {.name = "exported",
+     AT(scenario, exported),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .undrawn = UNDRAWN_NAME,
+     .meaning = "When the real system was read, such as `'2027-02-02 10:00'`. Reports say so, and "
+                "two such times give the rate at which a volume fills."},
     {.name = "organisation",
      AT(scenario, organisation),
      .type = SCHEMA_TEXT,
@@ -540,14 +547,16 @@ static const struct schema_key scenario_keys[] = {
      .meaning = "The random seed. The same file and seed always give the same run."},
     {.name = "time-of-day",
      AT(scenario, time_of_day_ns),
+     .clock = SCHEMA_TIME_OF_DAY,
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = SIM_DAY,
      .choices = time_of_day_choices,
-     .derived = "midnight for hosts and guests",
+     .derived = "what follows from `window-start`, or else midnight",
      .undrawn = "It only shifts daily windows, whose own keys are drawn.",
-     .meaning = "The time of day at which the run starts, for the report, scripts, `daily` phases, "
-                "and the hosts' windows for resynchronisation and failback."},
+     .meaning = "The time of day at which the run starts. The report, scripts, `daily` phases, "
+                "backup jobs and the hosts' windows for resynchronisation and failback share this "
+                "clock."},
     {.name = "ties",
      AT(scenario, ties),
      .type = SCHEMA_CHOICE,
@@ -708,7 +717,7 @@ static const struct schema_key scenario_keys[] = {
      .type = SCHEMA_FLAG,
      .derived = "false",
      .undrawn = UNDRAWN_HARNESS,
-     .meaning = "Makes a PASS UNKNOWN if it has a caveat that `accept` does not name. The option "
+     .meaning = "Makes a PASS UNKNOWN if it has a remark that `accept` does not name. The option "
                 "`--strict` sets it."},
     {.name = "accept",
      LIST_AT(scenario, accept, accept_count),

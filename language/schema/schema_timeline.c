@@ -19,13 +19,15 @@ static const struct schema_group item_groups[] = {
 static const struct schema_key item_keys[] = {
     {.name = "at",
      AT(scenario_item, at_ns),
+     .clock = SCHEMA_INSTANT,
      .type = SCHEMA_QUANTITY,
      .unit = QUANTITY_TIME,
      .max = YEAR,
      .group = 1,
      .group_value = SCENARIO_AT,
      .safe = SCHEMA_WRITTEN,
-     .meaning = "Starts at this time."},
+     .meaning = "Starts this long after the start of the run. A time of day means the first such "
+                "time of the run, and needs `window-start` or `time-of-day`."},
     {.name = "when",
      AT(scenario_item, when),
      .type = SCHEMA_CONDITION,
@@ -136,8 +138,8 @@ static const struct schema_key last_keys[] = {
      .meaning =
          "How an order ends if nothing hinders it, which the oracle `orders` then requires. "
          "Only the items after the last one with this key can hinder it, such as the "
-         "faults of `orrery fuzz`. A fault at a `call` may have `any`: it is then only a caveat "
-         "if the call never comes."},
+         "faults of `orrery fuzz`. A fault at a `call` may have `any`: the run can then pass "
+         "although the call never comes."},
     {.name = "sweep", .type = SCHEMA_TEXT, .next = true},
 };
 

@@ -125,6 +125,12 @@ static const struct schema_key snapshots_keys[] = {
      .default_text = "true",
      .safe = SCHEMA_ANY,
      .meaning = "The VM can be exported while it runs."},
+    {.name = "existing",
+     LIST_AT(scenario_snapshots, existing, existing_count),
+     .type = SCHEMA_MAP_LIST,
+     .map = &schema_old_snapshot,
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "The checkpoints that the real VM has."},
 };
 
 static const struct schema_map snapshots_map = {
@@ -189,6 +195,28 @@ static const struct schema_key vm_keys[] = {
      .safe = SCHEMA_WRITTEN,
      .meaning =
          "Whether it runs at the start. If not, it takes no memory until `power` turns it on."},
+    {.name = "state",
+     AT(scenario_vm, state),
+     .type = SCHEMA_CHOICE,
+     .choices = schema_healths,
+     .default_text = "ok",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "The state of its role. A VM that has failed is off at the start, whatever "
+                "`running` says."},
+    {.name = "lock",
+     AT(scenario_vm, lock),
+     .type = SCHEMA_TEXT,
+     .derived = "`none`",
+     .undrawn = UNDRAWN_STATE,
+     .meaning = "The lock that a task of Proxmox VE has left on it, such as `backup`. A locked "
+                "guest cannot migrate, whatever `migration` says."},
+    {.name = "known-as",
+     AT(scenario_vm, sid),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .undrawn = UNDRAWN_NAME,
+     .meaning = "Its ID under Proxmox VE, such as `'vm:100'` or `'ct:101'`, for the commands in "
+                "remedies."},
     {.name = "starts-with-node",
      AT(scenario_vm, starts_with_node),
      .type = SCHEMA_FLAG,
@@ -248,7 +276,7 @@ static const struct schema_key vm_keys[] = {
      AT(scenario_vm, devices_on),
      .type = SCHEMA_PART_LIST,
      .parts = PART(SCENARIO_NODE),
-     .derived = "it needs no device",
+     .derived = "it needs no device; for an HA resource with `migration: none`, its `node`",
      .safe = SCHEMA_WRITTEN,
      .meaning = "The nodes that have the devices and local files that it needs, such as a PCI card "
                 "or a local CD image. On other nodes its start fails."},

@@ -128,7 +128,7 @@ const struct schema_map schema_dirty = {
                "    node: node1\n"
                "    memory: 4GiB\n"
                "    guest:\n"
-               "      time-of-day: 7h 55min\n"
+               "      time-of-day: '7:55'\n"
                "      dirty:\n"
                "        rate: 5MB/s\n"
                "        working-set: 1GiB\n"

@@ -153,6 +153,7 @@ struct scenario_volume scenario_file_system(const struct scenario *scenario,
                                     .has_direct_io = true,
                                     .given = share->given,
                                     .label = share->label,
+                                    .free = share->free,
                                     .name = share->name,
                                     .tracks_changes = share->tracks_changes,
                                     .size_bytes = QUANTITY_ABSENT};

@@ -9,8 +9,7 @@
 #ifndef ORRERY_LANGUAGE_SCENARIO_REPLICA_H
 #define ORRERY_LANGUAGE_SCENARIO_REPLICA_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "language/scenario_state.h"
 
 #define SCENARIO_SITES_MAX 3u
 
@@ -63,12 +62,24 @@ struct scenario_replica {
     struct scenario_first_copy first_copy;
     struct scenario_resync resync;
     struct scenario_journal journal;
+    enum scenario_replica_state state;
+    int64_t age_ns, pending_bytes; /* Read the age with scenario_replica_age_ns. */
+    int64_t changes_bps;           /* QUANTITY_ABSENT if it has not been measured. */
+    const char *job;               /* May be NULL. */
     /* The loader derives the fields below. Except for `site`, they are equal in a VM and its
      * standbys. */
     uint32_t site_count; /* 0 if the VM is not replicated. */
     uint32_t site;
     uint32_t site_vms[SCENARIO_SITES_MAX];
 };
+
+/* Returns how old the replica is at the start. */
+static inline int64_t scenario_replica_age_ns(const struct scenario_replica *replica)
+{
+    const bool is_old =
+        replica->state == SCENARIO_REPLICA_BEHIND || scenario_state_is_stopped(replica->state);
+    return is_old ? replica->age_ns : 0;
+}
 
 /* Returns the settings with which a site receives changes. After a failover, the first site uses
  * the settings of the second. */

@@ -18,6 +18,7 @@ struct scenario_file_share {
     bool is_continuous;
     enum { SCENARIO_MOUNT_HARD, SCENARIO_MOUNT_SOFT } mount;
     int64_t timeout_ns;
+    struct scenario_space free;
     struct scenario_parts vms; /* The guests that mount it in place of the nodes. */
     /* The loader derives the fields below. */
     const char *name;    /* The full name, such as "filer/vms". */

@@ -103,6 +103,12 @@ static inline int64_t scenario_path_wait(const struct scenario_san *san)
     return san->link_down_ns != QUANTITY_ABSENT ? san->link_down_ns : san->path_timeout_ns;
 }
 
+/* Returns whether a node can have several paths to the array. */
+static inline bool scenario_is_multipath(const struct scenario_san *san)
+{
+    return san->controllers > 1 || san->portals.count > 1;
+}
+
 /* Returns the key that sets the time of scenario_path_wait. */
 static inline const char *scenario_path_wait_key(const struct scenario_san *san)
 {

@@ -75,7 +75,8 @@
     ACTION(set_migration, SCENARIO_SET_MIGRATION, ORDER) \
     SERVER_ACTION(reseed, SCENARIO_RESEED, EVENT) \
     ACTION(post_copy, SCENARIO_POST_COPY, ORDER) \
-    ACTION(configure, SCENARIO_CONFIGURE, ORDER)
+    ACTION(configure, SCENARIO_CONFIGURE, ORDER) \
+    ACTION(recover, SCENARIO_RECOVER, ORDER)
 
 #define ACTION_CONSTANT(name, kind, result) kind,
 

@@ -24,12 +24,6 @@ bool procedure_is_of_windows(const struct scenario *scenario, const struct scena
            PROCEDURE_WINDOWS;
 }
 
-/* Microsoft gives about a third, and does not say how that is rounded. */
-uint32_t procedure_failed_max_of_windows(uint32_t node_count)
-{
-    return node_count / 3;
-}
-
 uint32_t procedure_failed_max(const struct scenario *scenario, const struct scenario_item *patch)
 {
     const int64_t given = item_quantity(patch, "max-failed");
@@ -37,8 +31,8 @@ uint32_t procedure_failed_max(const struct scenario *scenario, const struct scen
         return (uint32_t)given;
     }
     const uint32_t node_count = scenario->clusters[item_index(patch, "cluster")].nodes.count;
-    return procedure_is_of_windows(scenario, patch) ? procedure_failed_max_of_windows(node_count)
-                                                    : 0;
+    /* Microsoft gives about a third, and does not say how that is rounded. */
+    return procedure_is_of_windows(scenario, patch) ? node_count / 3 : 0;
 }
 
 uint32_t procedure_retries(const struct scenario *scenario, const struct scenario_item *patch)

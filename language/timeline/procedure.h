@@ -1,4 +1,5 @@
-/* language/timeline/procedure.h - whose procedure a drain or a patch follows: the key `procedure`.
+/* language/timeline/procedure.h - whose procedure a drain or a patch follows: the key `procedure`,
+ * whose default follows from the cluster's `version`.
  *
  * Spec: Microsoft, "Cluster-Aware Updating advanced options and updating run profiles" and
  * "Cluster-Aware Updating: Frequently Asked Questions". */
@@ -15,8 +16,6 @@ enum procedure { PROCEDURE_OF_CLUSTER, PROCEDURE_ORRERY, PROCEDURE_WINDOWS };
 /* Returns whether the item is a drain or a patch that follows Windows. A drain that takes local
  * disks along does not, because it is meant for VMs that are no roles. */
 bool procedure_is_of_windows(const struct scenario *scenario, const struct scenario_item *item);
-/* Returns the default of MaxFailedNodes for a cluster of that size. */
-uint32_t procedure_failed_max_of_windows(uint32_t node_count);
 /* Returns how many nodes of a patch may fail before it stops. */
 uint32_t procedure_failed_max(const struct scenario *scenario, const struct scenario_item *patch);
 /* Returns how often a patch repeats a drain that has failed. */

@@ -151,6 +151,8 @@ struct scenario_power {
     const struct yaml_node *source;
     struct scenario_part machine;
     enum scenario_power_verb verb;
+    /* Only a recovery plan sets it: the time that a guest has to flush its disks before it is off. */
+    int64_t flush_ns;
 };
 
 struct scenario_force_resume {
@@ -229,6 +231,10 @@ struct scenario_item {
     enum stated_outcome outcome;
     /* The item is an order that a checkup may give. Such items follow all others. */
     bool of_checkup;
+    bool of_plan; /* The item is a step of a `recover`, which may fire it (recovery_plan.h). */
+    /* The item is a fault that stands for a key, such as a link of `down-links`
+     * (language/load/state_items.h). */
+    bool of_state;
     bool of_drain;  /* The item is part of a drain, which fires it. */
     uint32_t drain; /* The timeline index of the drain, if `of_drain` is set. */
     union {

@@ -5,6 +5,7 @@
 #include "language/loader.h"
 #include "language/part_names.h"
 #include "language/timeline/action.h"
+#include "language/timeline/recovery_plan.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
 
@@ -63,7 +64,8 @@ static void name_written(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->written_count; i++) {
         struct scenario_item *item = &scenario->written[i];
         SIM_ASSERT(item->kind < SCENARIO_ACTIONS_MAX);
-        ordinals[item->kind]++;
+        item->of_state = i < scenario->state_item_count;
+        ordinals[item->kind] += item->of_state ? 0 : 1;
         item->named = item->name != NULL;
         if (!item->named) {
             item->name = arena_print(&scenario->arena, "%s%u", scenario_action_word(item->kind),
@@ -133,6 +135,9 @@ uint32_t timeline_step_count(const struct scenario *scenario)
 static uint64_t steps_of(const struct scenario *scenario, const struct scenario_item *written,
                          uint64_t repetitions)
 {
+    if (written->kind == SCENARIO_RECOVER) {
+        return repetitions * recovery_step_count(scenario);
+    }
     return action_of(written)->add_steps != NULL ? repetitions * timeline_step_count(scenario) : 0;
 }
 
@@ -147,8 +152,10 @@ static void add_items(struct scenario *scenario, const struct scenario_item *wri
     for (uint32_t i = 0; i < moves; i++) {
         scenario->timeline[scenario->item_count++].of_drain = true;
     }
-    for (uint64_t i = 0; i < steps_of(scenario, written, repetitions); i++) {
-        scenario->timeline[scenario->item_count++].of_checkup = true;
+    for (uint64_t left = steps_of(scenario, written, repetitions); left > 0; left--) {
+        struct scenario_item *step = &scenario->timeline[scenario->item_count++];
+        step->of_plan = written->kind == SCENARIO_RECOVER;
+        step->of_checkup = !step->of_plan;
     }
 }
 
@@ -172,9 +179,10 @@ void timeline_expand(struct scenario *scenario, struct diagnostics *diagnostics)
         steps += steps_of(scenario, item, repetitions[i]);
         if (steps > TIMELINE_MOVES_MAX) {
             diagnostics_error(diagnostics, item->source->place,
-                              "more checkups than a timeline with %u VMs may have (%u)",
+                              "more %s than a timeline with %u VMs may have (%u)",
+                              item->kind == SCENARIO_RECOVER ? "recoveries" : "checkups",
                               scenario->vm_count,
-                              TIMELINE_MOVES_MAX / timeline_step_count(scenario));
+                              (uint32_t)(TIMELINE_MOVES_MAX / steps_of(scenario, item, 1)));
             diagnostics_give_up(diagnostics);
             return;
         }

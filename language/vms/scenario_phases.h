@@ -22,20 +22,20 @@ struct scenario_phases {
     struct phases decided;
 };
 
-#define SCHEMA_PHASE_TIME(word, member, least, most, absent, words)                                \
+#define SCHEMA_PHASE_TIME(word, member, least, most, reading, absent, words)                       \
     {                                                                                              \
         .name = (word), AT(scenario_phase, member), .type = SCHEMA_QUANTITY,                       \
-        .unit = QUANTITY_TIME, .min = (least), .max = (most), .derived = (absent),                 \
-        .meaning = (words)                                                                         \
+        .unit = QUANTITY_TIME, .min = (least), .max = (most), .clock = (reading),                  \
+        .derived = (absent), .meaning = (words)                                                    \
     }
 #define SCHEMA_PHASE_TIMES                                                                         \
-    SCHEMA_PHASE_TIME("at", at_ns, 0, YEAR, "the start of the run", "When the phase begins."),     \
-        SCHEMA_PHASE_TIME("for", for_ns, SIM_MS, YEAR, "until the run ends",                       \
+    SCHEMA_PHASE_TIME("at", at_ns, 0, YEAR, SCHEMA_INSTANT, "the start of the run",                \
+                      "When the phase begins."),                                                   \
+        SCHEMA_PHASE_TIME("for", for_ns, SIM_MS, YEAR, SCHEMA_NO_CLOCK, "until the run ends",      \
                           "How long it lasts."),                                                   \
-        SCHEMA_PHASE_TIME("every", every_ns, SIM_MS, YEAR, "once",                                 \
+        SCHEMA_PHASE_TIME("every", every_ns, SIM_MS, YEAR, SCHEMA_NO_CLOCK, "once",                \
                           "Repeats it with this period."),                                         \
-        SCHEMA_PHASE_TIME("daily", daily_ns, 0, SIM_DAY, "none",                                   \
-                          "Time of day at which it begins each day, such as `8h 30min`. Replaces " \
-                          "`at` and `every`.")
+        SCHEMA_PHASE_TIME("daily", daily_ns, 0, SIM_DAY, SCHEMA_TIME_OF_DAY, "none",               \
+                          "Time of day at which it begins each day. Replaces `at` and `every`.")
 
 #endif

@@ -335,6 +335,8 @@ struct scenario_snapshots {
     const struct yaml_node *source;
     enum { SCENARIO_STANDARD, SCENARIO_PRODUCTION } type;
     bool live_merge, live_export;
+    struct scenario_old_snapshot *existing;
+    uint32_t existing_count;
 };
 
 struct scenario_vm {
@@ -344,6 +346,9 @@ struct scenario_vm {
     uint32_t node;    /* The node on which the VM starts. */
     uint32_t cluster; /* The cluster that keeps the VM running, or SIM_NONE. */
     bool running;     /* The VM runs at the start. */
+    enum scenario_health state;
+    const char *lock; /* Read it with scenario_vm_is_locked. */
+    const char *sid;  /* May be NULL. */
     bool starts_with_node;
     bool always_starts; /* It starts with its node even if it was off. */
     int stop_action;    /* enum vms_stop_action */
@@ -392,6 +397,8 @@ struct scenario_vm {
     /* Derived: the area for saved state, which is usable only if it is placed. */
     struct scenario_vm_disk saved;
 };
+
+bool scenario_vm_is_locked(const struct scenario_vm *vm);
 
 /* Returns the space that the file `saved` reserves on a shared volume while the VM is on, or 0
  * if it reserves none. */

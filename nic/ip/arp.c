@@ -1,8 +1,12 @@
 /* Neighbours: RFC 826, with the announcements of RFC 5227 section 3. */
 #include "nic/ip/ip_stack_private.h"
 
+#include "nic/ip/arp.h"
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
+
+#include <string.h>
 
 #include <stdlib.h>
 
@@ -85,7 +89,13 @@ static void arp_lose_first(struct ip_stack *stack, struct arp_entry *entry, cons
     }
     /* It never got its addresses and its seal, which the record's length is taken from. */
     frame->wire_bytes = frame_header_bytes(frame) + frame->payload_bytes;
-    net_lose_frame(stack->net, stack->origin, 0, reason, frame);
+    uint64_t cause = 0;
+    if (strcmp(reason, ARP_UNRESOLVED_TEXT) == 0) {
+        cause =
+            net_why_unresolved(stack->net, stack->interfaces[entry->interface].options.address,
+                               entry->address, sim_now(stack->net->sim) - ARP_TRIES * ARP_RETRY_NS);
+    }
+    net_lose_frame(stack->net, stack->origin, cause, reason, frame);
 }
 
 static void arp_remove(struct ip_stack *stack, uint32_t number, const char *reason)
@@ -130,7 +140,7 @@ static uint32_t arp_take_place(struct ip_stack *stack)
                 oldest = i;
             }
         }
-        arp_remove(stack, oldest, "arp");
+        arp_remove(stack, oldest, ARP_UNRESOLVED_TEXT);
     }
     if (arp->free != SIM_NONE) {
         uint32_t number = arp->free;
@@ -212,7 +222,7 @@ static void arp_entry_expired(struct ip_stack *stack, uint32_t number)
         entry->tries = 0;
     }
     if (entry->tries == ARP_TRIES) {
-        arp_remove(stack, number, "arp");
+        arp_remove(stack, number, ARP_UNRESOLVED_TEXT);
         arp_tell_of_change(stack, entry);
         return;
     }
@@ -260,7 +270,7 @@ void arp_output(struct ip_stack *stack, struct ip_interface *interface, struct f
         return;
     }
     if (entry->pending_count == ARP_PENDING) {
-        arp_lose_first(stack, entry, "arp");
+        arp_lose_first(stack, entry, ARP_UNRESOLVED_TEXT);
     }
     frame->next = NULL;
     if (entry->pending_count == 0) {

@@ -3,6 +3,7 @@
 #include "nic/frame_bytes.h"
 #include "nic/link/link_private.h"
 #include "nic/link/undivided.h"
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
 #include "sim/kernel/tally.h"
@@ -143,6 +144,14 @@ static bool link_place_comes_free(const struct link *link, const struct frame *f
     return bytes <= link->queue_bytes_max;
 }
 
+/* Marks the time that a frame loses to a fault of the rate or of the delay. */
+static __attribute__((noinline)) void link_hold(const struct link *link, const struct frame *frame)
+{
+    net_hold_frame(link->net, frame, link->rate_cause, HOLD_PARTLY, frame->end);
+    net_hold_frame(link->net, frame, link->delay_cause, HOLD_PARTLY,
+                   sim_now(link->net->sim) + link->added_delay_ns);
+}
+
 /* Puts a frame at the end of the FIFO; it starts at `start`. */
 static inline __attribute__((always_inline)) void link_append(struct link *link,
                                                               struct frame *frame, sim_time start)
@@ -154,6 +163,9 @@ static inline __attribute__((always_inline)) void link_append(struct link *link,
     frame->next = NULL;
     link->pace.busy_until = frame->end;
     link->statistics.busy_ns += sending_ns;
+    if (SIM_UNLIKELY((link->rate_cause | link->delay_cause) != 0)) {
+        link_hold(link, frame);
+    }
     if (link->first != NULL) {
         if (SIM_UNLIKELY(frame->arrival < link->last->arrival)) {
             frame->arrival = link->last->arrival; /* L1: a shorter delay does not overtake */
@@ -414,6 +426,9 @@ static __attribute__((noinline)) void link_suffer(struct link *link, struct fram
     struct link_fate fate = link_faults_decide(faults, link->arrivals, frame);
     if (fate.lost != NULL) {
         link_show(link, frame, false);
+        if (link_faults_block(faults, frame)) {
+            net_hold_frame(link->net, frame, fate.cause, HOLD_FULLY, sim_now(link->net->sim));
+        }
         link_lose(link, fate.cause, fate.lost, frame);
     } else {
         struct frame *copy = fate.twice ? link_faults_copy(faults, frame) : NULL;
@@ -633,6 +648,10 @@ void link_set_rate(struct link *link, uint64_t rate_bps, uint64_t cause)
     if (rate_bps == link_rate(link)) {
         return;
     }
+    if (link->sound_rate_bps == 0) {
+        link->sound_rate_bps = link_rate(link);
+    }
+    link->rate_cause = rate_bps <= link->sound_rate_bps / 2 ? cause : 0;
     if (link->undivided != NULL) {
         link->undivided->rate_bps = rate_bps;
         link->undivided->taken = 0;
@@ -648,6 +667,8 @@ void link_set_delay(struct link *link, sim_time delay_ns, uint64_t cause)
     if (delay_ns == link->delay_ns) {
         return;
     }
+    link->added_delay_ns += delay_ns - link->delay_ns;
+    link->delay_cause = link->added_delay_ns >= HOLD_LEAST_NS ? cause : 0;
     link->delay_ns = delay_ns;
     link_retime(link, false);
     link_record_state(link, cause);

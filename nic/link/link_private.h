@@ -69,6 +69,9 @@ struct link {
     /* Faults and taps. */
     sim_time rate_since; /* When the rate last changed. */
     uint64_t down_cause, queue_cause;
+    uint64_t rate_cause, delay_cause; /* Each is 0 unless a fault holds frames up markedly. */
+    uint64_t sound_rate_bps;          /* Without a fault; 0 until the first change. */
+    sim_time added_delay_ns;
     uint64_t queue_peak_before; /* The queue peak up to the time when it was last taken. */
     struct chance entry; /* The random draw for how long frames take to enter the queue (L5). */
     uint64_t arrivals;   /* The number of fault opportunities, counted even without a fault. */

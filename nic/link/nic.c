@@ -2,6 +2,7 @@
 
 #include "nic/link/egress.h"
 #include "nic/link/vlans.h"
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 #include "nic/trains.h"
 
@@ -198,6 +199,9 @@ static void nic_hold(struct nic *nic, struct frame *frame)
         net_lose_frame(nic->net, nic->origin, nic->ring_cause != 0 ? nic->ring_cause : stopped,
                        "ring", frame);
         return;
+    }
+    if (nic->stalled) {
+        net_hold_frame(nic->net, frame, nic->ring_cause, HOLD_FULLY, sim_now(nic->net->sim));
     }
     if (stopped != 0) {
         net_blame(nic->net, frame, stopped);

@@ -1,5 +1,6 @@
 #include "nic/link/switch_fault.h"
 
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 
 #include <stdlib.h>
@@ -203,6 +204,10 @@ bool switch_faults_send(struct switch_faults *faults, uint32_t in, uint32_t out,
             net_lose_frame(faults->net, faults->origin, rule->pair.cause,
                            rule->pair.cut ? "partition" : "loss", frame);
             return false;
+        }
+        if (rule->pair.delay_ns >= HOLD_LEAST_NS) {
+            net_hold_frame(faults->net, frame, rule->pair.cause, HOLD_PARTLY,
+                           sim_now(faults->net->sim) + rule->pair.delay_ns);
         }
         delay_ns += rule->pair.delay_ns;
         rule->delayed += rule->pair.delay_ns > 0 ? 1 : 0;

@@ -14,23 +14,6 @@
 #define LOOKS         8    /* at a stream's progress in the time of its patience */
 #define BURST_SLICES  128u /* handed to TCP, or taken from it, in one call */
 
-struct rt_stream {
-    struct rt_side *side;
-    struct tcp_connection *connection; /* NULL before it exists and after it ended */
-    struct rope left;                  /* what had arrived when it ended (B3), ... */
-    uint64_t left_cause;               /* ... and why */
-    struct task_queue readers, writers;
-    struct train_reader *stand_in; /* for the only task that is inside a call, or NULL */
-    uint64_t wanted;               /* bytes that the reader waits for */
-    uint32_t waiters;              /* tasks inside a call that blocks on this */
-    sim_time patience;             /* 0: none (rt_set_patience) */
-    bool connected, finished, ended, closing;
-    enum tcp_end why;
-    uint16_t port;          /* that it was connected to, or accepted on */
-    struct rt_stream *next; /* in the listener's queue */
-    struct rt_stream *all_next, **all_link;
-};
-
 struct rt_listener {
     struct rt_side *side;
     struct rt_listener *all_next;
@@ -144,6 +127,9 @@ static enum rt_error fail(const struct rt_stream *stream, enum rt_error error)
     } else if (stream->connection != NULL && error == RT_TIMED_OUT) {
         sim_because_also(sim, tcp_last_timeout(stream->connection));
     }
+    if (error != RT_CANCELLED && error != RT_CLOSED) {
+        rt_causes_miss_stream(stream);
+    }
     return error;
 }
 
@@ -218,6 +204,7 @@ static struct tcp_accept_result on_accept(void *context, struct tcp_connection *
         return (struct tcp_accept_result){NULL, NULL};
     }
     stream->connection = connection;
+    rt_causes_know_stream(stream);
     tcp_expect(connection, TCP_EXPECT_NOTHING);
     stream->connected = true;
     stream->port = listener->local.port;
@@ -354,9 +341,10 @@ static enum rt_error streams_connect(struct rt *rt, struct rt_address peer, rt_t
         streams_close(rt, stream);
         return err == IP_NO_MEMORY ? RT_NO_MEMORY : RT_UNREACHABLE;
     }
+    rt_causes_know_stream(stream);
     enum task_wake wake = TASK_SIGNALLED;
     while (!stream->connected && !stream->ended && wake == TASK_SIGNALLED) {
-        wake = task_wait(&stream->writers, deadline);
+        wake = rt_causes_wait_on(stream, &stream->writers, deadline);
     }
     if (stream->connected && !stream->ended && wake == TASK_SIGNALLED) {
         *out = stream;
@@ -421,7 +409,7 @@ static SIM_INLINE enum task_wake wait_patiently(struct rt_stream *stream, struct
     for (;;) {
         struct tcp_statistics tcp;
         if (stream->patience == 0 || stream->connection == NULL) {
-            return task_wait(queue, deadline);
+            return rt_causes_wait_on(stream, queue, deadline);
         }
         sim_time now = machine_now(stream->side->machine);
         tcp_statistics(stream->connection, &tcp);
@@ -435,7 +423,7 @@ static SIM_INLINE enum task_wake wait_patiently(struct rt_stream *stream, struct
         }
         sim_time look = now + between_looks(stream);
         look = look < limit ? look : limit;
-        enum task_wake wake = task_wait(queue, look < deadline ? look : deadline);
+        enum task_wake wake = rt_causes_wait_on(stream, queue, look < deadline ? look : deadline);
         if (wake != TASK_TIMED_OUT || stream->closing || stream->ended || look >= deadline) {
             return wake;
         }
@@ -930,6 +918,7 @@ void rt_streams_attach(struct rt_side *side, struct ip_stack *stack)
     streams->stack = stack;
     side->streams = streams;
     side->rt.streams = &stream_table;
+    side->rt.causes = &rt_causes_table;
     machine_watch(side->machine, on_machine, side);
 }
 
@@ -945,6 +934,7 @@ void rt_streams_detach(struct rt_side *side)
 {
     machine_unwatch(side->machine, on_machine, side);
     forget_all(side);
+    side->rt.causes = NULL;
     free(side->streams);
     side->streams = NULL;
 }

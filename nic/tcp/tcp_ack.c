@@ -1,6 +1,7 @@
 #include "nic/tcp/tcp_private.h"
 
 #include "nic/net_records.h"
+#include "sim/kernel/holds.h"
 
 /* ---- acknowledged data leaves ------------------------------------------------------------------------------------------ */
 
@@ -40,6 +41,9 @@ void tcp_acknowledged(struct tcp_connection *c, uint64_t ack)
     }
     if (SIM_UNLIKELY(c->send.bytes >= c->train_backlog_bytes && ack >= c->train_try_at)) {
         trains_apply(c);
+    }
+    if (SIM_UNLIKELY(c->retries > 0)) {
+        holds_end(holds_of(c->layer->net->sim), tcp_hold_key(c), 0);
     }
     c->retries = 0;
     tcp_rearm(c);

@@ -1,5 +1,6 @@
 #include "nic/tcp/tcp_fault.h"
 
+#include "nic/net_holds.h"
 #include "nic/tcp/tcp_private.h"
 
 #define MATCHES_MAX 64u
@@ -77,6 +78,7 @@ static struct frame *make_reset(struct tcp_layer *layer, const struct tcp_connec
         frame->tcp.acknowledgment = (uint32_t)c->snd_start + (reset == TCP_FAULT_BLIND);
     }
     frame->cause = sim_cause(layer->net->sim);
+    net_hold_connection(layer->net, frame, frame->cause);
     frame_seal(layer->net->frames, frame);
     return frame;
 }

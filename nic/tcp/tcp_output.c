@@ -1,5 +1,6 @@
 #include "nic/tcp/tcp_private.h"
 
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 
 #include <stdlib.h>
@@ -522,6 +523,7 @@ void tcp_refuse(struct tcp_layer *layer, const struct frame *arrived)
     frame->cause = sim_cause(layer->net->sim);
     if (frame->cause == 0 && (in->flags & TCP_SYN) == 0) {
         frame->cause = machine_crash_cause(layer->machine); /* there was a connection once */
+        net_hold_connection(layer->net, frame, frame->cause);
     }
     (void)ip_stack_send(layer->stack, frame);
 }

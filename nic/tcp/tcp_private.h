@@ -405,6 +405,8 @@ void tcp_enter_time_wait(struct tcp_connection *c);
 void tcp_slow_set(struct tcp_connection *c, enum tcp_slow bit, bool on);
 /* What kept the answer to SND.UNA away since `since`: the record that says so, or 0. */
 uint64_t tcp_blamed(const struct tcp_connection *c, sim_time since);
+/* Returns the key of the connection in sim/kernel/holds.h. */
+uint64_t tcp_hold_key(const struct tcp_connection *c);
 /* What the peer's user takes from SND.UNA on comes because of a record: it was sent again. */
 void tcp_sent_again(struct tcp_connection *c, uint64_t cause);
 int64_t tcp_record_sequence(uint64_t sequence);

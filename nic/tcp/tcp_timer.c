@@ -1,5 +1,6 @@
 #include "nic/tcp/tcp_private.h"
 
+#include "nic/net_holds.h"
 #include "nic/net_records.h"
 #include "sim/kernel/tally.h"
 
@@ -79,13 +80,34 @@ void tcp_flight_begins(struct tcp_connection *c)
     }
 }
 
+/* Marks the connection for the time that it has waited, and for its next wait (nic/net_holds.h, N3). */
+static uint64_t hold_connection(const struct tcp_connection *c, sim_time waited)
+{
+    const struct net *net = c->layer->net;
+    const sim_time now = sim_now(net->sim);
+    struct hold hold = net_culprit(net, (struct ip4){(uint32_t)c->addresses},
+                                   (struct ip4){(uint32_t)(c->addresses >> 32)}, now - 2 * waited);
+    hold.from = now - waited;
+    hold.until = now + 2 * waited;
+    holds_add(holds_of(net->sim), tcp_hold_key(c), hold);
+    return hold.cause;
+}
+
+uint64_t tcp_hold_key(const struct tcp_connection *c)
+{
+    return hold_key_of_connection((uint32_t)c->addresses, (uint16_t)c->ports,
+                                  (uint32_t)(c->addresses >> 32), (uint16_t)(c->ports >> 16));
+}
+
 static void record_timeout(struct tcp_connection *c)
 {
     struct net *net = c->layer->net;
     c->timeouts++;
     sim_time waited = tcp_rto_backed_off(c);
+    const uint64_t lost = tcp_blamed(c, sim_now(net->sim) - waited);
+    const uint64_t culprit = hold_connection(c, waited);
     c->last_timeout = RECORD(net->recorder, net->record_base + NET_TCP_TIMEOUT, c->layer->origin,
-                             tcp_blamed(c, sim_now(net->sim) - waited), "", (int64_t)c->flow,
+                             lost != 0 ? lost : culprit, "", (int64_t)c->flow,
                              tcp_record_sequence(c->snd_una), (int64_t)waited, (int64_t)c->backoff);
     tcp_sent_again(c, c->last_timeout);
 }

@@ -45,6 +45,7 @@ const struct record_words cluster_rows[] = {
      STEP(STEP_ORDINARY, "{part} finds the lease of {text} expired")},
     {"group.moves", "will migrate {text}", ORDINARY},
     {"group.offline", "leaves {text} {failed?failed|off}", STEP(STEP_MAJOR, NULL)},
+    {"group.refused", "finds no node for {text}", ORDINARY},
     {"group.overfills", "passes over a node that lacks the memory for {text}", ORDINARY},
     {"group.owned", "owns {text} in epoch {epoch}",
      STEP(STEP_MAJOR, "{part} becomes the owner of {text}")},

@@ -27,6 +27,7 @@ const struct record_words run_rows[] = {
     {"node.guests", NULL, ROUTINE},
     {"node.totals", NULL, ROUTINE},
     {"processor.changed", NULL, ROUTINE},
+    {"recovery.vm", NULL, ROUTINE},
     {"run.ends", "{text}", STEP(STEP_ROUTINE, "The run ends: {text}")},
     {"run.leaks", NULL, ROUTINE},
     {0},

@@ -43,6 +43,7 @@ const char *const volume_reason_words[] = {
     [CSV_SLOW_REQUESTS] = "slow requests on the old way",
     [CSV_NO_OSDS] = "missing OSDs or monitors",
     [CSV_FILE_SYSTEM] = "its file system has no direct I/O",
+    [CSV_FAILED] = "a failed volume that the cluster has yet to try again",
     NULL,
 };
 
@@ -104,6 +105,8 @@ static const struct value_words rows[] = {
     {"owner.stops", "action", WORDS("", "shut down", "save")},
     {"patch.step", "step",
      WORDS("waits", "drains", "reboots", "refills", "patched", "failed", "skipped")},
+    {"recovery.vm", "outcome",
+     WORDS("waits", "starts", "is back", "has failed", "has timed out", "is left alone")},
     {"guest.fence-request", "action", WORDS("off", "reboot", "on", "status", "monitor")},
     {"guest.fences", "action", WORDS("off", "reboot", "on")},
     {"guest.fences", "result", WORDS("done", "failed", "is off", "no such target", "pretended")},

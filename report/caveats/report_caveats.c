@@ -25,7 +25,7 @@ struct report_text report_caveats_sentence(const struct verdict_list *list, uint
     struct report_text text = {0};
     if (verdict_of(list) == RUN_PASS) {
         report_add(&text, "although ");
-    } else if (caveats_decide(list)) {
+    } else if (caveats_decide(list) && !caveats_object(list)) {
         report_add(&text, "no check failed, but `strict` allows no caveat: ");
     } else {
         report_add(&text, "%s: ", count == 1 ? "caveat" : "caveats");
@@ -34,8 +34,7 @@ struct report_text report_caveats_sentence(const struct verdict_list *list, uint
     return text;
 }
 
-/* Appends a name as an element of a list in YAML's flow style. */
-static void add_entry(struct report_text *text, const char *name)
+void report_caveats_add_entry(struct report_text *text, const char *name)
 {
     if (strpbrk(name, " ,:#?[]{}'\"$") == NULL) {
         report_add(text, "%s", name);
@@ -61,7 +60,7 @@ struct report_text report_caveats_acceptance(const struct verdict_list *list)
         const char *comma = previous != NULL ? ", " : "";
         if (!by_kind) {
             report_add(&text, "%s", comma);
-            add_entry(&text, each->name);
+            report_caveats_add_entry(&text, each->name);
         } else if (previous == NULL ||
                    caveat_kind_of(previous->name) != caveat_kind_of(each->name)) {
             report_add(&text, "%s%.*s", comma, (int)strcspn(each->name, "/"), each->name);
@@ -75,8 +74,9 @@ struct report_text report_caveats_acceptance(const struct verdict_list *list)
 
 static json_t *caveat_json(const struct verdict_result *caveat)
 {
-    return json_pack("{s:o, s:s%, s:o, s:o, s:b}", "name", json_output_text(caveat->name), "kind",
-                     caveat->name, strcspn(caveat->name, "/"), "subject",
+    return json_pack("{s:o, s:s%, s:s, s:o, s:o, s:b}", "name", json_output_text(caveat->name),
+                     "kind", caveat->name, strcspn(caveat->name, "/"), "class",
+                     caveat_class_words[caveat_class_of(caveat)], "subject",
                      json_output_text(caveat_subject(caveat)), "text",
                      json_output_text(caveat->reason), "accepted", !caveat_is_open(caveat));
 }
@@ -99,6 +99,10 @@ void report_caveats_json(json_t *object, const struct verdict_list *list)
 const struct report_field report_caveat_fields[] = {
     {"name", FIELD_TEXT, "as `accept` takes it", NULL, false},
     {"kind", FIELD_TEXT, "its word in [the table](caveats.md)", NULL, false},
+    {"class", FIELD_TEXT,
+     "how it counts here unless it is accepted: `harm` gives FAIL, `gap` UNKNOWN, and `remark` "
+     "changes no verdict without `strict`",
+     NULL, true},
     {"subject", FIELD_TEXT, "what it concerns; empty for the whole or for several parts", NULL,
      false},
     {"text", FIELD_TEXT, "the same for people; its wording may change", NULL, false},

@@ -8,12 +8,14 @@
 /* So many caveats are named beside a verdict. The others are counted. */
 #define REPORT_CAVEATS_TOLD 3U
 
-/* Returns whether the verdict is PASS, or would be without `strict`. The caveats then stand before
+/* Returns whether the verdict is PASS, or a caveat has decided it. The caveats then stand before
  * all other sentences. */
 bool report_caveats_lead(const struct verdict_list *list);
 /* Returns the sentence with the `most` gravest open caveats, such as "although db was down for
  * 12 s". It is empty if none is open. */
 struct report_text report_caveats_sentence(const struct verdict_list *list, uint32_t most);
+/* Appends a name as an element of a list in YAML's flow style. */
+void report_caveats_add_entry(struct report_text *text, const char *name);
 /* Returns the line of a scenario that accepts all open caveats, such as "accept: [outage/db]". */
 struct report_text report_caveats_acceptance(const struct verdict_list *list);
 

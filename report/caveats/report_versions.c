@@ -508,6 +508,11 @@ static void gather(const struct run_result *result, struct decisions *all)
     }
 
     for (uint32_t i = 0; i < scenario->volume_count; i++) {
+        if (judge_volume(result->judge, i)->has_awaited_retry) {
+            decided(all, "volumes.retry-after", scenario->volumes[i]->cluster,
+                    "%s stayed offline after its LUN was back because of",
+                    scenario->volumes[i]->name);
+        }
         explain_backup(all, i);
         explain_repair(all, i);
     }

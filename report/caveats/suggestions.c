@@ -47,8 +47,7 @@ static uint32_t open_harms(const struct uncovered *uncovered, uint32_t vm)
     return harms;
 }
 
-/* Appends a round limit that is at least `least_ns`. */
-static void add_time_limit(struct report_text *text, sim_time least_ns)
+void suggestions_add_time_limit(struct report_text *text, sim_time least_ns)
 {
     static const int steps[] = {1, 2, 3, 5, 10, 15, 20, 30, 45};
     static const struct {
@@ -151,7 +150,7 @@ static void add_suggestion(const struct uncovered *uncovered, const struct kind 
     if (kind->is_count) {
         report_add(condition, "<= %lld", (long long)max_i64(value, worst_case));
     } else {
-        add_time_limit(condition, max_i64(value + (value / 4), worst_case + 1));
+        suggestions_add_time_limit(condition, max_i64(value + (value / 4), worst_case + 1));
     }
     report_add(condition, "%s", is_pattern ? ")" : "");
 }

@@ -8,6 +8,7 @@
 #define ORRERY_REPORT_SUGGESTIONS_H
 
 #include "base/report_text.h"
+#include "sim/types.h"
 
 #define SUGGESTIONS_MAX 7U
 
@@ -21,5 +22,7 @@ struct suggestions {
 
 /* Adds conditions for the harm that the scenario does not accept to a zeroed struct. */
 void suggestions_find(const struct uncovered *uncovered, struct suggestions *out);
+/* Appends a round limit that is at least `least_ns`, such as "< 30s". */
+void suggestions_add_time_limit(struct report_text *text, sim_time least_ns);
 
 #endif

@@ -15,7 +15,6 @@
 #include "language/rules/fault_rules.h"
 #include "language/rules/start_rules.h"
 #include "language/scenario_assumptions.h"
-#include "language/time_of_day.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
@@ -557,11 +556,7 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
     const struct scenario *scenario = result->scenario;
     const struct order_total work = order_total_of_maintenance(result);
     *window = (struct maintenance_window){
-        .words = words,
-        .result = result,
-        .from = work.from,
-        .until = work.until,
-        .clock = scenario->window_start != NULL ? clock_time_parse(scenario->window_start) : 0};
+        .words = words, .result = result, .from = work.from, .until = work.until};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         if (order_has_begun(result->judge, i) && order_total_includes(result, &work, i)) {
             add_order(window, i);
@@ -569,9 +564,7 @@ bool window_open(struct maintenance_window *window, const struct run_result *res
     }
     add_lock_waits(window);
     extend_to_recovery(window);
-    if (time_of_day_is_shared(scenario)) {
-        window->clock = (scenario->start_time_ns + window->from) % SIM_DAY;
-    }
+    window->clock = (scenario->start_time_ns + window->from) % SIM_DAY;
     add_interruptions(window);
     for (uint32_t i = 0; history != NULL && i < history->cluster_count; i++) {
         const struct history_cluster *cluster = &history->clusters[i];

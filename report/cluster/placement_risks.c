@@ -18,12 +18,13 @@
 struct placed_vm {
     uint32_t index, site_vm; /* In the scenario. */
     const struct scenario_vm *rules;
-    uint32_t possible; /* The hosts on which it can ever run. */
+    member_set possible; /* The hosts on which it can ever run. */
     bool may_have_rival;
     sim_time at_risk_since; /* SIM_NEVER while it is safe. */
     const char *why;        /* What barred the other hosts at that time. */
     /* These describe the present instant. `host` is empty if the VM does not run in the cluster. */
-    uint32_t host, rivals;
+    member_set host;
+    member_set rivals;
     int64_t bytes;
     bool is_at_risk;
 };
@@ -34,14 +35,14 @@ struct survey {
     const struct history *history;
     const struct history_cluster *cluster;
     struct placed_vm *vms; /* As the history numbers them. */
-    uint32_t in_service;
+    member_set in_service;
     int64_t free_bytes[SET_BITS];
 };
 
 /* Returns the scenario's index of the first host of a set that is not empty. */
-static uint32_t node_of_first(const struct survey *survey, uint32_t set)
+static uint32_t node_of_first(const struct survey *survey, member_set set)
 {
-    return survey->cluster->members[__builtin_ctz(set)].machine;
+    return survey->cluster->members[member_set_first(set)].machine;
 }
 
 /* Notes the rules of a VM. Returns whether they can ever bar it from a host. */
@@ -49,7 +50,7 @@ static bool read_rules(const struct survey *survey, uint32_t number)
 {
     const struct scenario *scenario = survey->scenario;
     const struct scenario_part part = scenario_find(scenario, survey->history->vms[number].name);
-    const uint32_t all = survey->cluster->present;
+    const member_set all = survey->cluster->present;
     struct placed_vm *vm = &survey->vms[number];
     vm->index = part.index;
     vm->possible = all;
@@ -59,7 +60,7 @@ static bool read_rules(const struct survey *survey, uint32_t number)
     vm->site_vm = scenario_site_vm_on(scenario, part.index, node_of_first(survey, all));
     vm->rules = scenario_site_vm(scenario, vm->site_vm);
     vm->may_have_rival = vm->rules->ha.has_rival || vm->rules->failover.anti_affinity != NULL;
-    for (uint32_t set = all; set != 0 && vm->rules->cluster != SIM_NONE; set &= set - 1) {
+    for (member_set set = all; set != 0 && vm->rules->cluster != SIM_NONE; set &= set - 1) {
         const uint32_t node = node_of_first(survey, set);
         if (group_rules_obstacle(scenario, vm->site_vm, node) != OBSTACLE_NONE ||
             !start_rules_has_devices(vm->rules, node)) {
@@ -86,10 +87,10 @@ static void look_at(struct survey *survey, sim_time at)
     const struct history *history = survey->history;
     const struct history_cluster *cluster = survey->cluster;
     survey->in_service = 0;
-    for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
-        const int i = __builtin_ctz(set);
+    for (member_set set = cluster->present; set != 0; set &= set - 1) {
+        const uint32_t i = member_set_first(set);
         survey->free_bytes[i] = (int64_t)spare_memory_of_member(history, &cluster->members[i], at);
-        survey->in_service |= (uint32_t)(survey->free_bytes[i] > 0) << i;
+        survey->in_service |= (member_set)(survey->free_bytes[i] > 0) << i;
     }
     for (uint32_t i = 0; i < history->vm_count; i++) {
         struct placed_vm *vm = &survey->vms[i];
@@ -98,10 +99,10 @@ static void look_at(struct survey *survey, sim_time at)
         vm->is_at_risk = false;
         if (stay != SIM_NONE && cluster_of_vm(history, i, at) == cluster) {
             vm->bytes = (int64_t)spare_memory_of_vm(&history->vms[i], at);
-            for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
+            for (member_set set = cluster->present; set != 0; set &= set - 1) {
                 if (node_of_first(survey, set) == history->vms[i].stays[stay].machine) {
                     vm->host = set & -set;
-                    survey->free_bytes[__builtin_ctz(set)] -= vm->bytes;
+                    survey->free_bytes[member_set_first(set)] -= vm->bytes;
                 }
             }
         }
@@ -125,12 +126,12 @@ static void find_rivals(const struct survey *survey)
 
 /* Returns the other hosts in service that the VM's rules allow. Proxmox VE takes only those of the
  * highest priority, even if all of them have rivals (H2 of cluster/groups/placement.h). */
-static uint32_t allowed_hosts(const struct survey *survey, const struct placed_vm *vm)
+static member_set allowed_hosts(const struct survey *survey, const struct placed_vm *vm)
 {
-    const uint32_t candidates = survey->in_service & vm->possible & ~vm->host;
-    uint32_t best = 0;
+    const member_set candidates = survey->in_service & vm->possible & ~vm->host;
+    member_set best = 0;
     int32_t highest = INT32_MIN;
-    for (uint32_t set = candidates; set != 0 && vm->rivals != 0; set &= set - 1) {
+    for (member_set set = candidates; set != 0 && vm->rivals != 0; set &= set - 1) {
         const int32_t priority = ha_rules_priority(vm->rules, node_of_first(survey, set));
         if (priority >= highest) {
             best = (priority == highest ? best : 0) | (set & -set);
@@ -141,11 +142,11 @@ static uint32_t allowed_hosts(const struct survey *survey, const struct placed_v
 }
 
 /* Takes memory from the host of the set that has most. Returns false if none has enough. */
-static bool take_room(struct survey *survey, uint32_t set, int64_t bytes)
+static bool take_room(struct survey *survey, member_set set, int64_t bytes)
 {
     int64_t *most = NULL;
     for (; set != 0; set &= set - 1) {
-        int64_t *each = &survey->free_bytes[__builtin_ctz(set)];
+        int64_t *each = &survey->free_bytes[member_set_first(set)];
         if (most == NULL || *each > *most) {
             most = each;
         }
@@ -158,11 +159,11 @@ static bool take_room(struct survey *survey, uint32_t set, int64_t bytes)
 }
 
 /* Marks the VMs that a crash of `host` would keep down (R2, R3). It works on a copy of the survey. */
-static void try_crash(struct survey survey, uint32_t host)
+static void try_crash(struct survey survey, member_set host)
 {
-    for (int count = 0; count < __builtin_popcount(survey.in_service & ~host); count++) {
+    for (uint32_t count = 0; count < member_set_size(survey.in_service & ~host); count++) {
         for (struct placed_vm *vm = survey.vms; vm < survey.vms + survey.history->vm_count; vm++) {
-            if (vm->host == host && __builtin_popcount(allowed_hosts(&survey, vm)) == count) {
+            if (vm->host == host && member_set_size(allowed_hosts(&survey, vm)) == count) {
                 vm->is_at_risk = !take_room(&survey, allowed_hosts(&survey, vm), vm->bytes);
             }
         }
@@ -171,7 +172,7 @@ static void try_crash(struct survey survey, uint32_t host)
 
 /* Returns the words for what keeps a VM at risk from another host. */
 static const char *obstacle_at(const struct survey *survey, const struct placed_vm *vm,
-                               uint32_t host)
+                               member_set host)
 {
     static const char *const words[] = {[OBSTACLE_NOT_POSSIBLE] = "barred by its rules",
                                         [OBSTACLE_NETWORK] = "without its networks",
@@ -198,11 +199,11 @@ static const char *explain(struct arena *arena, const struct survey *survey,
                            const struct placed_vm *vm)
 {
     const char *text = "";
-    for (uint32_t left = survey->cluster->present & ~vm->host; left != 0;) {
+    for (member_set left = survey->cluster->present & ~vm->host; left != 0;) {
         const char *obstacle = obstacle_at(survey, vm, left & -left);
         const char *before = *text != '\0' ? "; " : "";
         uint32_t count = 0;
-        for (uint32_t set = left; set != 0; set &= set - 1) {
+        for (member_set set = left; set != 0; set &= set - 1) {
             if (strcmp(obstacle_at(survey, vm, set & -set), obstacle) == 0) {
                 text = arena_print(arena, "%s%s%s", text, count > 0 ? ", " : before,
                                    survey->scenario->nodes[node_of_first(survey, set)].label.shown);
@@ -256,7 +257,7 @@ void placement_risks_each(const struct judge *judge, const struct history *histo
         goes_on = at < history->end;
         look_at(&survey, at);
         find_rivals(&survey);
-        for (uint32_t set = cluster->present; set != 0 && goes_on; set &= set - 1) {
+        for (member_set set = cluster->present; set != 0 && goes_on; set &= set - 1) {
             try_crash(survey, set & -set);
         }
         for (struct placed_vm *vm = survey.vms; vm < survey.vms + history->vm_count; vm++) {

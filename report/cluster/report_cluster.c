@@ -58,7 +58,7 @@ static const char *name_of(const struct subject *subject, int64_t member)
 }
 
 /* Appends a set of voters, such as "node1, node2 and the witness" or "9 nodes and the witness". */
-static void add_set(struct report_text *text, const struct subject *subject, uint32_t set)
+static void add_set(struct report_text *text, const struct subject *subject, raft_set set)
 {
     uint32_t nodes = set_size(set & ~set_of(RAFT_WITNESS));
     if (nodes > SET_NAMES_TOLD) {
@@ -73,7 +73,7 @@ static void add_set(struct report_text *text, const struct subject *subject, uin
         } else if (left == 1) {
             separator = " and ";
         }
-        report_add(text, "%s%s", name_of(subject, __builtin_ctz(set)), separator);
+        report_add(text, "%s%s", name_of(subject, set_first(set)), separator);
     }
 }
 
@@ -140,7 +140,7 @@ static void add_span(struct report_text *text, const struct subject *subject,
 static void tell_quorum(struct report_text *text, const struct subject *subject,
                         const struct cluster_event *event)
 {
-    uint32_t voters = event->voters;
+    raft_set voters = event->voters;
     if (event->said.quorum.has != 0) {
         return;
     }
@@ -528,11 +528,14 @@ static void add_entry(struct report_text *text, const struct subject *subject,
         break;
     case CLUSTER_ELECTED:
         report_add(text, "%s is elected by ", name_of(subject, event->member));
-        add_set(text, subject, (uint32_t)event->said.elected.votes);
+        add_set(text, subject,
+                judge_recorded_voters(event->said.elected.votes, subject->cluster->nodes.count, 0));
         break;
     case CLUSTER_VOTES:
         report_add(text, "votes: ");
-        add_set(text, subject, (uint32_t)event->said.votes.voters);
+        add_set(text, subject,
+                judge_recorded_voters(event->said.votes.voters, subject->cluster->nodes.count,
+                                      event->said.votes.count));
         break;
     case CLUSTER_MEMBER:
         if (event->said.member.state != PHASE_EXPIRED || event->is_removal) {

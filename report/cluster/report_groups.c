@@ -468,7 +468,7 @@ static json_t *outage_json(const struct run_result *result, const struct lack_in
 {
     const struct scenario *scenario = result->scenario;
     const struct outage *outage = down->outage;
-    struct harm_cause cause = harm_cause_of_stop(scenario, outage);
+    struct harm_cause cause = harm_cause_of_downtime(result, down);
     cause.part = cause.part != NULL ? "the node" : NULL;
     json_t *object =
         json_pack("{s:s, s:s, s:s?, s:I, s:I, s:s, s:s, s:s?}", "vm",

@@ -152,7 +152,6 @@ static void tell_problem(const struct teller *teller, size_t row)
 
     teller_say_as(teller, &text,
                   (struct sentence_traits){.harm = problems[row].harm, .size = count});
-    teller_count_in(teller, problems[row].harm == HARM_STILL_DOWN ? TOTAL_STILL_DOWN : TOTAL_NONE);
     for (uint32_t vm = 0; vm < teller->scenario->vm_count; vm++) {
         if (problems[row].how_much(teller->judge, of_vm(teller->judge, vm)) > 0) {
             (vm == worst ? teller_explain_by_gist : teller_explain)(

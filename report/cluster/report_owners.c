@@ -65,7 +65,7 @@ static void tell_left_off(const struct teller *teller, uint32_t index)
     teller_explain_by_gist(teller, name, "state");
 }
 
-/* Reports the longest wait of a migration of the VM for a backup job, if there was one. */
+/* Reports the longest lock of a backup job that a migration of the VM has met, if there was one. */
 static void tell_lock(const struct teller *teller, uint32_t index)
 {
     const char *name = teller->scenario->vms[index].label.shown;

@@ -12,6 +12,7 @@
 #include "report/caveats/report_validated.h"
 #include "report/caveats/report_versions.h"
 #include "report/caveats/scale_note.h"
+#include "report/caveats/settling.h"
 #include "report/cluster/maintenance_window.h"
 #include "report/html/report_html_private.h"
 #include "report/report_plug.h"
@@ -289,6 +290,26 @@ static void print_suggestions(FILE *out, const struct suggestions *suggestions)
     fputs("</code></pre>\n", out);
 }
 
+static void print_settling(FILE *out, const struct run_result *result)
+{
+    struct settling settling = settling_open(result);
+    for (uint32_t i = 0; i < settling.count; i++) {
+        const struct settling_line *line = &settling.lines[i];
+        const char *heading = settling_heading(&settling, i);
+        if (heading != NULL) {
+            fputs(i > 0 ? "</code></pre>\n<p>And " : "<p>To settle that, ", out);
+            html_text(out, heading);
+            fputs("</p>\n<pre><code>", out);
+        }
+        fputs(heading == NULL ? "\n" : "", out);
+        xml_print(out, line->text);
+        fputs(line->place[0] != '\0' ? "    # in " : "", out);
+        xml_print(out, line->place);
+    }
+    fputs(settling.count > 0 ? "</code></pre>\n" : "", out);
+    settling_close(&settling);
+}
+
 /* The page may be passed on without the warnings of the terminal. */
 static void print_stray_networks(FILE *out, const struct scenario *scenario)
 {
@@ -322,7 +343,9 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     const struct suggestions *suggestions = &account.suggestions;
     enum truth truth = truth_of(page->result);
     const struct verdict_list *results = &page->result->results;
-    const bool has_caveats = report_caveats_lead(results) && caveats_next(results, NULL) != NULL;
+    const bool has_caveats = report_caveats_lead(results) && !caveats_object(results) &&
+                             caveats_next(results, NULL) != NULL;
+    const bool is_harmed = truth == TRUTH_FALSE && caveats_decide(results);
     const bool is_qualified =
         truth == TRUTH_TRUE && (has_caveats || order_count_unmoved(page->result) > 0);
     account_open(&account, page->result, true);
@@ -332,7 +355,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
             has_caveats ? ": no expectation failed, but there are caveats" : "");
     fputs("<p class=\"lead\">", page->out);
     const struct report_text headline =
-        window != NULL ? window_headline(window) : account_headline(&account);
+        window != NULL && !is_harmed ? window_headline(window) : account_headline(&account);
     html_text(page->out, headline.bytes);
     fputs("</p>\n", page->out);
     if (window != NULL) {
@@ -340,6 +363,7 @@ static uint32_t print_verdict(const struct html_page *page, const struct mainten
     } else {
         print_caveats(page->out, results);
     }
+    print_settling(page->out, page->result);
     print_stray_networks(page->out, page->result->scenario);
     print_finding(page);
     print_oracles(page);

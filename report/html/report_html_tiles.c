@@ -201,7 +201,7 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         const bool is_drain = scenario_action_moves_many(item->kind);
-        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup ||
+        if ((!is_drain && action_of(item)->subject == NULL) || item->of_checkup || item->of_plan ||
             order_total_includes(page->result, &job, i)) {
             continue;
         }
@@ -210,7 +210,8 @@ static void print_longest_order(const struct html_page *page, sim_time down_ns)
         const struct expression_value took = report_value(page->result, part, "duration");
         const struct expression_value outcome = report_value(page->result, part, "outcome");
         if (!took.known || took.number <= longest ||
-            (item->kind == SCENARIO_FAIL_OVER && took.number < down_ns)) {
+            ((item->kind == SCENARIO_FAIL_OVER || item->kind == SCENARIO_RECOVER) &&
+             took.number < down_ns)) {
             continue;
         }
 

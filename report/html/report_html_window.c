@@ -175,7 +175,7 @@ static void print_backup_jobs(FILE *out, const struct scenario *scenario,
         report_add(
             &line, "It starts at %s, and locks each guest for %s. %s", job->schedule_text,
             report_time(job->vm_ns, figure),
-            scenario->window_start != NULL
+            time_of_day_is_set(scenario)
                 ? "A guest that moves while it waits for its turn gets no backup."
                 : "The rehearsal leaves it out, because the scenario has no `window-start`.");
         fputs(i == 0 ? "<ul>" : "", out);
@@ -222,9 +222,7 @@ static void print_origin(const struct html_page *page)
             break;
         }
     }
-    if (result->scenario->window_start == NULL &&
-        (!time_of_day_is_shared(result->scenario) ||
-         result->scenario->time_of_day_ns == TIME_OF_DAY_OF_WINDOW)) {
+    if (!time_of_day_is_set(result->scenario)) {
         report_add(&text, " They count from 00:00, because the scenario has no `window-start`.");
     }
     fputs("<p class=\"caption\">", page->out);
@@ -405,7 +403,8 @@ static void print_caveats(FILE *out, const struct run_result *result)
     const struct verdict_list *results = &result->results;
     uint32_t count = 0;
     for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
-        const bool is_premise = kind >= CAVEAT_LEFT_OUT || kind == CAVEAT_OPTIMISTIC_LIMIT;
+        const bool is_premise = kind >= CAVEAT_LEFT_OUT || kind == CAVEAT_OPTIMISTIC_LIMIT ||
+                                kind == CAVEAT_MISSING_INPUT;
         for (uint32_t i = 0; is_premise && i < results->count; i++) {
             const struct verdict_result *each = &results->items[i];
             if (each->kind == VERDICT_CAVEAT && caveat_kind_of(each->name) == kind) {

@@ -1,9 +1,11 @@
 /* Why a migration went as it did: the rule that ended its rounds, what the last rounds were good for, and what was full. */
 #include "checks/judge/cluster/judge_precopy.h"
 #include "checks/judge/estimates/migration_range.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_index.h"
 #include "checks/service/run_service.h"
 #include "cluster/migration/migration_policy.h"
+#include "language/hosts/scenario_networks.h"
 #include "language/storage/scenario_places.h"
 #include "report/migration/why_causes.h"
 #include "sim/assert.h"
@@ -336,34 +338,80 @@ static void add_timeouts(const struct why_facts *facts, struct report_text *text
     }
 }
 
-static bool concerns(const struct why_facts *facts, const struct scenario_fault *fault)
+/* Returns what held the VM's disks when the migration gave up waiting for them, or SIM_NONE. */
+static uint32_t holder_of_disks(const struct why_facts *facts)
+{
+    const struct judge *judge = facts->result->judge;
+    if (!facts->m->ended || facts->m->completed ||
+        judge_result(judge, facts->item).cause != CAUSE_STORAGE_TIMEOUT) {
+        return SIM_NONE;
+    }
+
+    uint32_t holder = judge_last_strike(judge, STRIKE_TRAFFIC,
+                                        (struct scenario_part){SCENARIO_ACTION, facts->item},
+                                        facts->m->started, facts->end);
+    struct lack_record record = run_service_record(judge);
+    for (uint32_t i = 0; i < record.count && holder == SIM_NONE; i++) {
+        const struct lack_interval *stall = &record.items[i];
+        if (stall->cause.reason == BY_STALL && stall->subject.kind == SUBJECT_VM &&
+            stall->subject.index == facts->migrate->vm && stall->from < facts->end &&
+            stall->until >= facts->end) {
+            holder = stall->cause.item;
+        }
+    }
+    lack_record_close(&record);
+    return holder;
+}
+
+/* Returns whether a fault has slowed one of the migration's machines or links. That leaves no record
+ * to follow, so the sentence only says when the fault began. */
+static bool has_slowed(const struct why_facts *facts, uint32_t index)
 {
     const struct scenario *scenario = facts->result->scenario;
+    const struct scenario_fault *fault = &scenario->timeline[index].action.fault;
     const struct scenario_part parts[] = {{SCENARIO_NODE, facts->m->from_node},
                                           {SCENARIO_NODE, facts->m->to_node},
                                           {SCENARIO_VM, facts->migrate->vm}};
-    for (uint32_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        if (fault_concerns_machine(scenario, fault, parts[i])) {
+    const char *how = NULL;
+    if (!fault_is(fault, FAULT_SLOWS) ||
+        judge_action_start(facts->result->judge, index) >= facts->end ||
+        judge_action_end(facts->result->judge, index, &how) <= facts->m->started) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        const uint32_t link = scenario_link_find(scenario, parts[i], facts->m->network);
+        if (fault_has_part(&fault->machines, parts[i]) ||
+            (link != SIM_NONE && fault_concerns_link(scenario, fault, link))) {
             return true;
         }
     }
     return false;
 }
 
-/* Whether a fault acted on its nodes or links while it was under way. One that begins as a migration ends may have ended it, unless that
- * succeeded; one that is over as it begins did nothing to it: hosts that are patched in turn would have every restart in every reason. */
+static bool has_struck(const struct why_facts *facts, enum strike_kind kind,
+                       struct scenario_part part, uint32_t index)
+{
+    const sim_time until = facts->end - (facts->m->completed ? 1 : 0);
+    const struct strikes strikes =
+        judge_strikes(facts->result->judge, kind, part, facts->m->started, until);
+    for (uint32_t i = 0; i < strikes.count; i++) {
+        if (strikes.items[i].item == index) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a fault is the root of a time-out, a failure or a node's stop, or has slowed it. */
 static bool met(const struct why_facts *facts, uint32_t index)
 {
-    const struct scenario_item *item = &facts->result->scenario->timeline[index];
-    const char *how = NULL;
-    sim_time began = judge_action_start(facts->result->judge, index);
-    if (began == SIM_NEVER) {
-        return false;
-    }
-    bool before_its_end = began < facts->end || (began == facts->end && !facts->m->completed);
-    bool after_its_start = began >= facts->m->started ||
-                           judge_action_end(facts->result->judge, index, &how) > facts->m->started;
-    return before_its_end && after_its_start && concerns(facts, &item->action.fault);
+    return has_struck(facts, STRIKE_TRAFFIC, (struct scenario_part){SCENARIO_ACTION, facts->item},
+                      index) ||
+           has_struck(facts, STRIKE_POWER,
+                      (struct scenario_part){SCENARIO_NODE, facts->m->from_node}, index) ||
+           has_struck(facts, STRIKE_POWER, (struct scenario_part){SCENARIO_NODE, facts->m->to_node},
+                      index) ||
+           holder_of_disks(facts) == index || has_slowed(facts, index);
 }
 
 /* The step that it met it in. */
@@ -429,7 +477,7 @@ static void add_disk_timeouts(const struct why_facts *facts, struct report_text 
     const struct period wait = {facts->end > limit ? facts->end - limit : 0, facts->end};
     const uint32_t nodes[] = {facts->m->from_node, facts->m->to_node};
     const struct scenario_vm *vm = &scenario->vms[facts->migrate->vm];
-    const struct fault_log log = fault_log_of_judge(facts->result->judge);
+    const struct fault_log log = fault_log_of_judge(facts->result->judge, holder_of_disks(facts));
     enum struck_paths paths = STRUCK_NO_PATH;
     uint32_t array = SIM_NONE;
     uint32_t coordinator = SIM_NONE;

@@ -1,4 +1,4 @@
-/* report/storage/fault_log.c - finds the faults that cut a machine off, or struck its paths to storage. */
+/* report/storage/fault_log.c - the links and the paths that the cause of a wait has struck. */
 #include "report/storage/fault_log.h"
 
 #include "checks/judge/facts.h"
@@ -17,55 +17,58 @@ static struct period period_by_judge(const void *judge, uint32_t item)
     return (struct period){judge_action_start(judge, item), judge_action_end(judge, item, &how)};
 }
 
-struct fault_log fault_log_of_judge(const struct judge *judge)
+struct fault_log fault_log_of_judge(const struct judge *judge, uint32_t root)
 {
-    return (struct fault_log){judge_scenario(judge), period_by_judge, judge};
+    return (struct fault_log){judge_scenario(judge), period_by_judge, judge, root};
 }
 
 /* ---- machines that are cut off ---- */
 
-/* Returns a fault that kept a link down for at least half of `wait`, or NULL. */
-static const struct scenario_fault *fault_that_downed(const struct fault_log *log, uint32_t link,
-                                                      struct period wait)
+/* Returns whether an item kept a link down for at least half of `wait`. */
+static bool has_downed(const struct fault_log *log, uint32_t item, uint32_t link,
+                       struct period wait)
 {
     const struct scenario_part part = {SCENARIO_LINK, link};
+    const struct scenario_fault *fault = &log->scenario->timeline[item].action.fault;
+    if (log->scenario->timeline[item].kind != SCENARIO_FAULT ||
+        !(fault_has_part(&fault->cut, part) ||
+          (fault->value[FAULT_DOWN] != QUANTITY_ABSENT && fault_has_part(&fault->links, part)))) {
+        return false;
+    }
+    const struct period down = log->period_of(log->context, item);
+    /* The item of a crash without `for` ends at once, and its harm stays. */
+    const sim_time until = down.until > down.from ? min_i64(down.until, wait.until) : wait.until;
+    return down.from < wait.until &&
+           until - max_i64(down.from, wait.from) >= (wait.until - wait.from) / 2;
+}
+
+static bool was_down(const struct fault_log *log, uint32_t link, struct period wait)
+{
     for (uint32_t i = 0; i < log->scenario->item_count; i++) {
-        const struct scenario_item *item = &log->scenario->timeline[i];
-        const struct scenario_fault *fault = &item->action.fault;
-        if (item->kind != SCENARIO_FAULT ||
-            !(fault_has_part(&fault->cut, part) || (fault->value[FAULT_DOWN] != QUANTITY_ABSENT &&
-                                                    fault_has_part(&fault->links, part)))) {
-            continue;
-        }
-        const struct period down = log->period_of(log->context, i);
-        /* The item of a crash without `for` ends at once, and its harm stays. */
-        const sim_time until =
-            down.until > down.from ? min_i64(down.until, wait.until) : wait.until;
-        if (down.from < wait.until &&
-            until - max_i64(down.from, wait.from) >= (wait.until - wait.from) / 2) {
-            return fault;
+        if (has_downed(log, i, link, wait)) {
+            return true;
         }
     }
-    return NULL;
+    return false;
 }
 
 bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log,
                            struct scenario_part machine, uint32_t network, struct period wait)
 {
     const struct scenario *scenario = log->scenario;
-    const struct scenario_fault *fault = NULL;
     const struct scenario_link *link = NULL;
     uint32_t count = 0;
 
-    for (uint32_t i = 0; i < scenario->link_count; i++) {
+    for (uint32_t i = 0; log->root != SIM_NONE && i < scenario->link_count; i++) {
         const struct scenario_link *each = &scenario->links[i];
         if (each->machine.kind == machine.kind && each->machine.index == machine.index &&
             each->network == network) {
-            fault = fault_that_downed(log, i, wait);
-            if (fault == NULL) {
+            if (!was_down(log, i, wait)) {
                 return false;
             }
-            link = each;
+            if (has_downed(log, log->root, i, wait)) {
+                link = each;
+            }
             count++;
         }
     }
@@ -73,6 +76,7 @@ bool fault_log_add_cut_off(struct report_text *text, const struct fault_log *log
         return false;
     }
 
+    const struct scenario_fault *fault = &scenario->timeline[log->root].action.fault;
     if (count > 1) {
         report_add(text, "all its links to %s were down", scenario->networks[network].label.shown);
     } else if (fault->written == SCENARIO_FAULT_SWITCH && link->at_switch != SIM_NONE) {
@@ -111,6 +115,9 @@ static bool strikes(const struct scenario *scenario, const struct scenario_item 
 {
     const struct scenario_fault *fault = &item->action.fault;
     const struct scenario_part node = {SCENARIO_NODE, path.node};
+    if (item->kind != SCENARIO_FAULT && item->kind != SCENARIO_POWER) {
+        return false;
+    }
     if (item->kind == SCENARIO_POWER) {
         return item_role_of(item) != ITEM_HEALS && is_its_array(path, item->action.power.machine);
     }
@@ -146,48 +153,44 @@ static enum struck_paths kind_of(const struct scenario_item *item, uint32_t san)
     return fault->value[FAULT_FAIL_OVER] != QUANTITY_ABSENT ? STRUCK_BY_HANDOVER : STRUCK_ARRAY;
 }
 
-/* Returns the greatest kind of the items that struck the path, or STRUCK_NO_PATH. */
-static enum struck_paths how_struck(const struct fault_log *log, struct path path,
-                                    struct period wait)
+static bool was_struck(const struct fault_log *log, struct path path, struct period wait)
 {
-    enum struck_paths greatest = STRUCK_NO_PATH;
     const struct scenario *scenario = log->scenario;
     const sim_time since = wait.from - scenario_path_wait(&scenario->sans[path.san]);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
-        if (item->kind != SCENARIO_FAULT && item->kind != SCENARIO_POWER) {
-            continue;
-        }
         const struct period struck = log->period_of(log->context, i);
         const bool flaps =
             item->kind == SCENARIO_FAULT && item->action.fault.value[FAULT_FLAP] != QUANTITY_ABSENT;
         if (struck.from < wait.until && (flaps ? struck.until : struck.from) >= since &&
-            strikes(scenario, item, path) && kind_of(item, path.san) > greatest) {
-            greatest = kind_of(item, path.san);
+            strikes(scenario, item, path)) {
+            return true;
         }
     }
-    return greatest;
+    return false;
 }
 
 enum struck_paths fault_log_paths(const struct fault_log *log, uint32_t node, uint32_t san,
                                   struct period wait)
 {
+    if (log->root == SIM_NONE) {
+        return STRUCK_NO_PATH;
+    }
+
+    const struct scenario_item *root = &log->scenario->timeline[log->root];
     const struct scenario_san *array = &log->scenario->sans[san];
-    enum struck_paths of_all = STRUCK_ALL_PATHS;
-    uint32_t struck = 0;
+    bool has_struck = false, is_one_left = false;
     for (uint32_t controller = 0; controller < array->controllers; controller++) {
         for (uint32_t i = 0; i < array->portals.count; i++) {
             const struct path path = {node, san, array->first_controller + controller,
                                       array->portals.items[i]};
-            const enum struck_paths how = how_struck(log, path, wait);
-            struck += how != STRUCK_NO_PATH;
-            if (how < of_all) {
-                of_all = how;
-            }
+            const bool is_by_root = strikes(log->scenario, root, path);
+            has_struck |= is_by_root;
+            is_one_left |= !is_by_root && !was_struck(log, path, wait);
         }
     }
-    if (struck == 0) {
+    if (!has_struck) {
         return STRUCK_NO_PATH;
     }
-    return of_all == STRUCK_NO_PATH ? STRUCK_SOME_PATHS : of_all;
+    return is_one_left ? STRUCK_SOME_PATHS : kind_of(root, san);
 }

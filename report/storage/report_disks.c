@@ -364,7 +364,6 @@ static void tell(const struct teller *teller)
                       (struct sentence_traits){HARM_WAIT, slowest.number, "slowest", name});
         teller_set_gist(teller, name, "had a disk request that took",
                         "had disk requests that took up to", slowest.number, "");
-        teller_count_in(teller, TOTAL_SLOW_REQUESTS);
         teller_explain(teller, name, "io.@(longest-stall|latency.*)");
     }
 }

@@ -167,7 +167,6 @@ static void tell_harm(const struct teller *teller, const struct way *way)
         }
         sentences_set_gist(teller->sentences, one.bytes, NULL);
         sentences_last(teller->sentences)->gist.takes_capital = true;
-        teller_count_in(teller, is_critical ? TOTAL_CRITICAL_REPLICAS : TOTAL_WARNED_REPLICAS);
         harms_claim(teller, (struct lack_subject){SUBJECT_VM, way->vm},
                     is_critical ? BY_CRITICAL_REPLICA : BY_WARNED_REPLICA);
     }
@@ -203,7 +202,6 @@ static void tell_job_failover(const struct teller *teller, uint32_t vm,
     }
     teller_say_as(teller, &text,
                   (struct sentence_traits){HARM_LOST_DATA, failover->lost, "failed over", name});
-    teller_count_in(teller, TOTAL_LOST_WRITES);
     harms_claim(teller, (struct lack_subject){SUBJECT_VM, vm}, BY_LOST_WRITES);
     teller_set_gist(teller, name, "lost", "lost up to", failover->lost, " of writes");
 }

@@ -295,8 +295,10 @@ static bool mark_failed_orders(struct account *account, bool *is_untold)
         }
         is_untold[each->item_index] = false;
         each->is_news = true;
-        each->is_caveat |= has_open_caveat(account, CAVEAT_FAILED_ORDER) &&
-                           !caveat_is_accepted(scenario, CAVEAT_FAILED_ORDER, each->item);
+        each->is_caveat |= (has_open_caveat(account, CAVEAT_FAILED_ORDER) ||
+                            has_open_caveat(account, CAVEAT_DISTURBED_ORDER)) &&
+                           !caveat_is_accepted(scenario, CAVEAT_FAILED_ORDER, each->item) &&
+                           !caveat_is_accepted(scenario, CAVEAT_DISTURBED_ORDER, each->item);
         if (each->traits.harm == HARM_NONE) {
             each->traits.harm = HARM_MISSED_MOVE;
         }
@@ -374,7 +376,9 @@ static void compare_with_caveats(struct account *account)
     const struct run_evidence run = {result->scenario, result->judge, result->oracles,
                                      result->ending};
     struct uncovered uncovered = uncovered_open(&run);
-    suggestions_find(&uncovered, &account->suggestions);
+    if (!caveats_object(&result->results)) {
+        suggestions_find(&uncovered, &account->suggestions);
+    }
     account->is_undisturbed = is_undisturbed(result, &uncovered.record);
     lack_caveats_add(&account->told_caveats, &uncovered);
     const bool tells_orders = mark_failed_orders(account, uncovered.is_failed_order);
@@ -383,7 +387,7 @@ static void compare_with_caveats(struct account *account)
     for (const struct verdict_result *each = caveats_next(&result->results, NULL); each != NULL;
          each = caveats_next(&result->results, each)) {
         const enum caveat_kind kind = caveat_kind_of(each->name);
-        if ((kind == CAVEAT_FAILED_ORDER && tells_orders) ||
+        if (((kind == CAVEAT_FAILED_ORDER || kind == CAVEAT_DISTURBED_ORDER) && tells_orders) ||
             (kind == CAVEAT_FAILED_COMMAND && mark_failed_command(account, caveat_subject(each))) ||
             (kind == CAVEAT_QUORUM_LOSS && mark_lost_quorum(account, caveat_subject(each)))) {
             verdict_add(&account->told_caveats, *each, each->name, each->reason);

@@ -3,6 +3,9 @@
  * report's most important sentence. */
 #include "report/summary/account.h"
 
+#include "checks/service/run_service.h"
+#include "checks/verdict/caveat.h"
+#include "report/caveats/settling.h"
 #include "report/report_script.h"
 #include "report/summary/leading_failure.h"
 #include "report/summary/order_totals.h"
@@ -88,7 +91,9 @@ static struct report_text gist_of(const struct account *account, const struct se
     const enum harm harm = sentence->traits.harm;
     struct report_text text = {0};
     if (sentence->total != TOTAL_NONE) {
-        const struct vm_total total = vm_total_of_run(account->result->judge, sentence->total);
+        struct lack_record record = run_service_record(account->result->judge);
+        const struct vm_total total = vm_total_of(&record, sentence->total);
+        lack_record_close(&record);
         if (total.count > 1) {
             vm_total_add(&text, account->result->scenario, &total);
         }
@@ -122,8 +127,11 @@ struct report_text account_headline(const struct account *account)
     const struct account_line *line = main_line(account);
     const struct sentence *sentence = line->sentence;
     struct report_text text = {0};
-    if (line->heading == HEADING_CAUSE && account->result->verdict == RUN_FAIL &&
-        sentence->traits.harm == HARM_NONE) {
+    if (caveats_object(&account->result->results)) {
+        add_gist(&text, (struct gist){settling_reason(account->result).bytes,
+                                      account->result->verdict == RUN_UNKNOWN});
+    } else if (line->heading == HEADING_CAUSE && account->result->verdict == RUN_FAIL &&
+               sentence->traits.harm == HARM_NONE) {
         /* The gist of a harmless cause might tell of a success. */
         if (sentence->cause_gist.text != NULL) {
             add_gist(&text, sentence->cause_gist);

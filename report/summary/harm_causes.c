@@ -2,6 +2,8 @@
 
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_memory.h"
+#include "checks/judge/judge_causes.h"
+#include "checks/judge/judge_item.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_storage_pauses.h"
 #include "checks/judge/values.h"
@@ -278,7 +280,7 @@ static void add_item_of_stall(struct report_text *text, const struct run_result 
     if (item->kind == SCENARIO_PATCH || item->kind == SCENARIO_BACKUP ||
         item->kind == SCENARIO_MAINTENANCE) {
         report_add(text, ", during the %s", scenario_action_word(item->kind));
-    } else if (item_role_of(item) == ITEM_BREAKS &&
+    } else if (item_acts_as_fault(item) &&
                !(stall->awaited.kind == AWAITED_COORDINATOR && item->kind == SCENARIO_FAULT &&
                  fault_has_part(&item->action.fault.machines, coordinator))) {
         report_add(text, ", because ");
@@ -327,6 +329,34 @@ static bool ran_on_while_cut_off(const struct outage *outage)
     return late_lease_is_lapse(outage) && outage->stopped >= outage->began + LACK_NOTABLE_NS;
 }
 
+struct harm_cause harm_cause_of_downtime(const struct run_result *result,
+                                         const struct lack_interval *down)
+{
+    const struct scenario *scenario = result->scenario;
+    const struct outage *outage = down->outage;
+    const uint32_t stopper = judge_first_strike(result->judge, STRIKE_POWER,
+                                                (struct scenario_part){SCENARIO_NODE, outage->from},
+                                                down->from, down->until);
+    if (outage->cause == OUTAGE_HOST_OFF && stopper != SIM_NONE &&
+        !item_acts_as_fault(&scenario->timeline[stopper])) {
+        return harm_cause_of_reason(scenario, REASON_HOST_SHUT_DOWN, outage->vm, outage->from);
+    }
+
+    /* The usual words say that the order has done its work. */
+    const struct judge_item *order =
+        down->cause.item != SIM_NONE ? judge_item(result->judge, down->cause.item) : NULL;
+    if (order != NULL && (outage->cause == OUTAGE_IMPORT || outage->cause == OUTAGE_SNAPSHOT) &&
+        (order->ended_at == SIM_NEVER || order->outcome != OUTCOME_SUCCEEDED)) {
+        struct harm_cause cause =
+            plain_cause(outage->cause == OUTAGE_IMPORT ? "it was stopped for a restore of its disks"
+                                                       : "it was stopped to apply a snapshot");
+        report_add(&cause.lead, ", which %s",
+                   order->ended_at == SIM_NEVER ? "had not ended when the run did" : "failed");
+        return cause;
+    }
+    return harm_cause_of_stop(scenario, outage);
+}
+
 struct harm_cause harm_cause_of(const struct run_result *result, const struct lack_interval *lack)
 {
     const struct scenario *scenario = result->scenario;
@@ -371,7 +401,7 @@ struct harm_cause harm_cause_of(const struct run_result *result, const struct la
         scenario->vms[lack->subject.index].cluster == SIM_NONE) {
         return plain_cause("of a fault");
     }
-    return harm_cause_of_stop(scenario, lack->outage);
+    return harm_cause_of_downtime(result, lack);
 }
 
 const char *harm_cause_of_many(const struct harm_cause *cause)
@@ -401,10 +431,16 @@ static void add_second_cause(struct report_text *text, const struct run_result *
     if (harm_has_later_stop(down)) {
         struct outage later = *down->outage;
         later.cause = down->prolonged.reason == BY_HOST_OFF ? OUTAGE_HOST_OFF : OUTAGE_HOST_FROZEN;
-        const struct harm_cause stop = harm_cause_of_stop(result->scenario, &later);
+        const bool is_ordered =
+            down->prolonged.item != SIM_NONE &&
+            !item_acts_as_fault(&result->scenario->timeline[down->prolonged.item]);
+        const struct harm_cause stop =
+            is_ordered ? harm_cause_of_reason(result->scenario, REASON_HOST_SHUT_DOWN, later.vm,
+                                              later.from)
+                       : harm_cause_of_stop(result->scenario, &later);
         char at[REPORT_FIGURE_BYTES];
         report_add(text, ", and then %s", harm_cause_text(&stop).bytes);
-        if (down->prolonged.item != SIM_NONE) {
+        if (down->prolonged.item != SIM_NONE && !is_ordered) {
             report_add(
                 text, " at %s",
                 report_when(result, judge_action_start(result->judge, down->prolonged.item), at));
@@ -417,9 +453,8 @@ struct report_text harm_reason_text(const struct run_result *result,
 {
     const bool is_prolonged =
         down->cause.reason == BY_CUT_OFF_HOST || down->cause.reason == BY_PROLONGED_PAUSE;
-    const struct harm_cause cause = is_prolonged
-                                        ? harm_cause_of(result, down)
-                                        : harm_cause_of_stop(result->scenario, down->outage);
+    const struct harm_cause cause =
+        is_prolonged ? harm_cause_of(result, down) : harm_cause_of_downtime(result, down);
     struct report_text text = harm_cause_text(&cause);
     add_second_cause(&text, result, down);
     return text;
@@ -509,28 +544,6 @@ static void add_nodes(struct report_text *text, const struct scenario *scenario,
     free((void *)nodes);
 }
 
-/* Appends the HA resources that cannot migrate, and have restarted on another node. */
-static void add_assumed_devices(struct report_text *text, const struct scenario *scenario,
-                                const struct lack_record *lacks)
-{
-    const char **names = (const char **)checked_calloc(lacks->count, sizeof *names);
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < lacks->count; i++) {
-        const struct outage *outage = lacks->items[i].outage;
-        const struct scenario_vm *vm = &scenario->vms[outage->vm];
-        if (vm->ha.rank > 0 && vm->migration == SCENARIO_MIGRATES_NEVER &&
-            vm->devices_on.count == 0 && outage->restarted && outage->to != outage->from) {
-            names[count++] = vm->label.shown;
-        }
-    }
-    if (count > 0) {
-        report_add(text, ", assuming that the devices of ");
-        (void)name_list_add_few(text, names, count, "VMs");
-        report_add(text, " exist there too");
-    }
-    free((void *)names);
-}
-
 /* Appends the first service of the VM that was ready before this outage, and never after it. */
 static void add_lost_service(struct report_text *text, const struct run_result *result,
                              const struct lack_interval *down, bool is_plural)
@@ -604,6 +617,9 @@ static void add_why_still_down(struct report_text *text, const struct run_result
                    is_plural ? "each is" : "it is", outage->waited);
     } else if (outage->failed && outage->wait_cause != CAUSE_DAMAGED) {
         report_add(text, "; the failover threshold is reached, so the cluster has given up");
+    } else if (worst->cause.reason == BY_FAILED_ORDER &&
+               judge_has_half_replaced_disks(result->judge, outage->vm)) {
+        report_add(text, "; %s off", is_plural ? "they stay" : "it stays");
     } else if (worst->cause.reason == BY_OTHER_ORDER && !outage->left_off &&
                outage->waited == NULL) {
         report_add(text, "; %s off until a 'power' order", is_plural ? "they stay" : "it stays");
@@ -670,7 +686,6 @@ void harm_outcome_add(struct report_text *text, const struct run_result *result,
         if (harm_is_of_cluster(result->scenario, outage) || outage->to != outage->from) {
             report_add(text, "; %s %s on ", is_plural ? "they" : "it", harm_outcome_word(outage));
             add_nodes(text, result->scenario, lacks);
-            add_assumed_devices(text, result->scenario, lacks);
         }
         for (uint32_t i = 0; i < lacks->count; i++) {
             add_lost_service(text, result, &lacks->items[i], is_plural);

@@ -23,6 +23,9 @@ struct harm_cause harm_cause_of_reason(const struct scenario *scenario, enum gro
                                        uint32_t vm, uint32_t node);
 /* Returns what has stopped a VM, even if its downtime had begun earlier. */
 struct harm_cause harm_cause_of_stop(const struct scenario *scenario, const struct outage *outage);
+/* The same with what its causes add: that a host was shut down in order, or that an order failed. */
+struct harm_cause harm_cause_of_downtime(const struct run_result *result,
+                                         const struct lack_interval *down);
 /* Returns what made a downtime or a stall begin. The words for a pause or a stall begin with their
  * own link to the sentence, and may be empty. Others complete "because". */
 struct harm_cause harm_cause_of(const struct run_result *result, const struct lack_interval *lack);

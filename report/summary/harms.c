@@ -6,7 +6,9 @@
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "report/report_private.h"
 #include "report/summary/harm_causes.h"
+#include "report/summary/harm_list.h"
 #include "report/summary/name_list.h"
 #include "sim/basics.h"
 
@@ -19,12 +21,13 @@
 struct harms {
     struct run_evidence run;
     struct uncovered uncovered;
-    bool *is_claimed; /* For each interval of the record. */
+    uint32_t *told_by; /* For each interval of the record: its sentence (H5), or SIM_NONE. */
 };
 
 struct incident {
     struct lack_record lacks; /* In the order of the record. */
     const struct lack_interval *worst;
+    uint32_t sentence;    /* The index of its own sentence, or SIM_NONE. */
     const char *likeness; /* What its intervals have in common, in words. */
     bool is_claimed;
 };
@@ -35,14 +38,17 @@ struct harms *harms_open(const struct run_result *result)
     harms->run =
         (struct run_evidence){result->scenario, result->judge, result->oracles, result->ending};
     harms->uncovered = uncovered_open(&harms->run);
-    harms->is_claimed = checked_calloc((size_t)harms->uncovered.record.count + 1, sizeof(bool));
+    harms->told_by = checked_calloc((size_t)harms->uncovered.record.count + 1, sizeof(uint32_t));
+    for (uint32_t i = 0; i < harms->uncovered.record.count; i++) {
+        harms->told_by[i] = SIM_NONE;
+    }
     return harms;
 }
 
 void harms_close(struct harms *harms)
 {
     uncovered_close(&harms->uncovered);
-    free(harms->is_claimed);
+    free(harms->told_by);
     free(harms);
 }
 
@@ -79,27 +85,20 @@ static bool is_harm(const struct harms *harms, const struct lack_interval *lack)
 
 /* ---- news and caveats (H3) ---- */
 
-/* Returns whether the lack gives a caveat that is not accepted. */
-static bool is_caveat(const struct uncovered *uncovered, const struct lack_interval *lack)
-{
-    const struct scenario *scenario = uncovered->run->scenario;
-    const struct lack_record open = lack_record_of(&uncovered->open, lack->subject);
-    const char *subject = scenario_part_name(scenario, run_service_part(lack->subject));
-    for (uint32_t i = 0; i < open.count; i++) {
-        if (open.items[i].cause.reason == lack->cause.reason && open.items[i].from == lack->from) {
-            return !caveat_is_accepted(scenario, uncovered_caveat_of(lack), subject);
-        }
-    }
-    return false;
-}
-
-/* Marks the last sentence as that of a lack, if the lack is a harm. */
+/* Marks the last sentence as that of a lack. */
 static void mark(const struct teller *teller, const struct lack_interval *lack)
 {
+    struct sentence *last = sentences_last(teller->sentences);
     if (is_harm(teller->harms, lack)) {
-        struct sentence *last = sentences_last(teller->sentences);
-        last->is_news = true;
-        last->is_caveat |= is_caveat(&teller->harms->uncovered, lack);
+        const char *subject = scenario_part_name(teller->scenario, run_service_part(lack->subject));
+        last->is_news = last->is_recorded = true;
+        last->is_caveat |=
+            harm_is_uncovered(&teller->harms->uncovered, lack) &&
+            !caveat_is_accepted(teller->scenario,
+                                uncovered_kind_in_record(&teller->harms->uncovered, lack), subject);
+    }
+    if (last->total == TOTAL_NONE && harm_of_lack(lack) == last->traits.harm) {
+        last->total = vm_total_kind_of(lack);
     }
 }
 
@@ -127,15 +126,29 @@ static void mark_orders(const struct teller *teller)
 
 /* ---- claims (H2) ---- */
 
+/* Returns how far the figure of a sentence is from that of a lack. */
+static int64_t distance(const struct teller *teller, uint32_t sentence,
+                        const struct lack_interval *lack)
+{
+    return llabs(teller->sentences->items[sentence].traits.size - harm_size_of_lack(lack).amount);
+}
+
 static void claim(const struct teller *teller, const struct lack_interval *lack)
 {
-    teller->harms->is_claimed[lack - teller->harms->uncovered.record.items] = true;
+    uint32_t *owner = &teller->harms->told_by[lack - teller->harms->uncovered.record.items];
+    const uint32_t last = teller->sentences->count - 1;
+    if (*owner == SIM_NONE ||
+        (!is_downtime(lack) && distance(teller, last, lack) < distance(teller, *owner, lack))) {
+        *owner = last;
+    }
     mark(teller, lack);
 }
 
 void harms_claim(const struct teller *teller, struct lack_subject subject, enum lack_reason reason)
 {
     const struct lack_record own = lack_record_of(&teller->harms->uncovered.record, subject);
+    /* For the record, a resource without a holder is a harm only at the end. */
+    sentences_last(teller->sentences)->is_recorded |= subject.kind != SUBJECT_RESOURCE;
     for (uint32_t i = 0; i < own.count; i++) {
         if (own.items[i].cause.reason == reason) {
             claim(teller, &own.items[i]);
@@ -146,6 +159,8 @@ void harms_claim(const struct teller *teller, struct lack_subject subject, enum 
 void harms_claim_downtime(const struct teller *teller, uint32_t vm, sim_time length_ns)
 {
     const struct lack_record own = harms_of_vm(teller->harms, vm);
+    struct sentence *last = sentences_last(teller->sentences);
+    last->is_recorded = true;
     for (uint32_t i = 0; i < own.count; i++) {
         const struct lack_interval *each = &own.items[i];
         /* Fence agents time an outage by records of their own. */
@@ -156,8 +171,8 @@ void harms_claim_downtime(const struct teller *teller, uint32_t vm, sim_time len
             continue;
         }
         claim(teller, each);
-        if (each->has_ended && is_harm(teller->harms, each)) {
-            sentences_last(teller->sentences)->downtime_ns = each->amount;
+        if (is_harm(teller->harms, each)) {
+            last->rank = harm_size_of_lack(each);
         }
     }
 }
@@ -226,8 +241,10 @@ static bool belongs_to(const struct incident *incident, const struct lack_interv
     return is_near && strcmp(incident->likeness, likeness) == 0;
 }
 
-/* Groups the intervals that are told, and returns the number of incidents. */
-static uint32_t gather(const struct teller *teller, struct incident *incidents)
+/* Groups the intervals that are told, and returns the number of incidents. `incident_of` gets the
+ * incident of each such interval. */
+static uint32_t gather(const struct teller *teller, struct incident *incidents,
+                       const struct incident **incident_of)
 {
     const struct lack_record *record = &teller->harms->uncovered.record;
     uint32_t count = 0;
@@ -243,12 +260,13 @@ static uint32_t gather(const struct teller *teller, struct incident *incidents)
         }
         if (own == incidents + count) {
             const char *copy = arena_print(&teller->sentences->arena, "%s", likeness.bytes);
-            incidents[count++] =
-                (struct incident){.worst = lack, .likeness = copy, .is_claimed = true};
+            incidents[count++] = (struct incident){
+                .worst = lack, .sentence = SIM_NONE, .likeness = copy, .is_claimed = true};
         }
 
         lack_record_add(&own->lacks, *lack);
-        own->is_claimed &= teller->harms->is_claimed[lack - record->items];
+        incident_of[i] = own;
+        own->is_claimed &= teller->harms->told_by[i] != SIM_NONE;
         if (lack->amount > own->worst->amount) {
             own->worst = lack;
         }
@@ -335,24 +353,6 @@ static uint32_t fault_named_by(const struct scenario *scenario, const struct lac
     return has_one_target ? cause.item : SIM_NONE;
 }
 
-static enum harm harm_of(const struct lack_interval *lack)
-{
-    if (is_downtime(lack)) {
-        return lack->has_ended ? HARM_INTERRUPTION : HARM_STILL_DOWN;
-    }
-    switch (uncovered_caveat_of(lack)) {
-    case CAVEAT_DATA_LOSS:
-    case CAVEAT_SPLIT_BRAIN:
-        return HARM_LOST_DATA;
-    case CAVEAT_STILL_DOWN:
-        return HARM_STILL_DOWN;
-    case CAVEAT_UNPROTECTED:
-        return HARM_UNPROTECTED;
-    default:
-        return HARM_WAIT;
-    }
-}
-
 /* Returns whether some interval of the incident is at least a tenth shorter than the worst. */
 static bool stands_out(const struct incident *incident)
 {
@@ -369,7 +369,7 @@ static void tell_times(const struct teller *teller, const struct incident *incid
     const struct lack_interval *worst = incident->worst;
     const uint32_t count = incident->lacks.count;
     const struct report_text predicate = predicate_of(teller, incident, count > 1);
-    const enum harm harm = harm_of(worst);
+    const enum harm harm = harm_of_lack(worst);
     struct report_text subjects = {0};
     struct report_text text = {0};
     add_subjects(&subjects, teller, incident);
@@ -421,8 +421,9 @@ static void tell_total(const struct teller *teller, const struct incident *incid
     if (total.count > 1) {
         report_add(&text, "; %s had the most", worst);
     }
-    teller_say_as(teller, &text,
-                  (struct sentence_traits){.harm = harm_of(incident->worst), .size = total.sum});
+    teller_say_as(
+        teller, &text,
+        (struct sentence_traits){.harm = harm_of_lack(incident->worst), .size = total.sum});
 
     text.bytes[gist_length] = '\0';
     sentences_set_gist(teller->sentences, text.bytes, NULL);
@@ -451,7 +452,8 @@ static void tell_other(const struct teller *teller, const struct incident *incid
         report_add(&text, "; this is the worst of %u such events", times);
     }
     teller_say_as(teller, &text,
-                  (struct sentence_traits){harm_of(worst), is_downtime(worst) ? 1 : worst->amount,
+                  (struct sentence_traits){harm_of_lack(worst),
+                                           is_downtime(worst) ? 1 : worst->amount,
                                            incident->likeness, name_of(teller, worst)});
     /* The gist may begin with a name. */
     sentences_last(teller->sentences)->gist.takes_capital = false;
@@ -468,7 +470,7 @@ static void tell_incident(const struct teller *teller, const struct incident *in
     } else {
         tell_other(teller, incident);
     }
-    teller_count_in(teller, vm_total_kind_of(worst));
+    sentences_last(teller->sentences)->is_recorded = true;
 
     for (uint32_t i = 0; i < incident->lacks.count; i++) {
         const struct lack_interval *each = &incident->lacks.items[i];
@@ -489,18 +491,45 @@ static void tell_incident(const struct teller *teller, const struct incident *in
 
 void harms_tell(const struct teller *teller)
 {
-    struct incident *incidents =
-        checked_calloc((size_t)teller->harms->uncovered.record.count + 1, sizeof *incidents);
-    const uint32_t count = gather(teller, incidents);
+    const struct lack_record *record = &teller->harms->uncovered.record;
+    struct incident *incidents = checked_calloc((size_t)record->count + 1, sizeof *incidents);
+    const struct incident **incident_of = (const struct incident **)checked_calloc(
+        (size_t)record->count + 1, sizeof(const struct incident *));
+    const uint32_t count = gather(teller, incidents, incident_of);
     for (uint32_t i = 0; i < count; i++) {
         /* The sentences of many failovers are joined, and keep the downtime of only one. */
         const bool are_many_restarts =
             incidents[i].worst->has_restarted && incidents[i].lacks.count >= SENTENCES_JOINED_LEAST;
         if (!incidents[i].is_claimed || are_many_restarts) {
+            incidents[i].sentence = teller->sentences->count;
             tell_incident(teller, &incidents[i]);
         }
         lack_record_close(&incidents[i].lacks);
     }
+
+    for (uint32_t i = 0; i < record->count; i++) {
+        if (!is_harm(teller->harms, &record->items[i])) {
+            teller->harms->told_by[i] = SIM_NONE;
+        } else if (incident_of[i]->sentence != SIM_NONE) {
+            teller->harms->told_by[i] = incident_of[i]->sentence;
+        }
+    }
+    free((void *)incident_of);
     free(incidents);
     mark_orders(teller);
+}
+
+void harms_rank(const struct teller *teller)
+{
+    harm_list_build(teller, &teller->harms->uncovered, teller->harms->told_by);
+}
+
+struct harm_list harms_of_run(const struct run_result *result)
+{
+    struct sentences sentences = {0};
+    report_gather(result, &sentences);
+    const struct harm_list list = sentences.harms;
+    sentences.harms = (struct harm_list){0};
+    sentences_close(&sentences);
+    return list;
 }

@@ -7,7 +7,9 @@
  *      does for its pause. An incident of claimed intervals needs no further sentence.
  *  H3. The sentence of a harm is marked as news, and as a caveat if no expectation covers the harm.
  *  H4. The sentence of a stall is an echo if the VM was down nearly all the while. Only --verbose and
- *      JSON have echoes. */
+ *      JSON have echoes.
+ *  H5. Each harmful interval has one sentence, which is the text of its entry in the list of harms.
+ *      That is the sentence of its incident, or else the claim whose figure is nearest to its own. */
 #ifndef ORRERY_REPORT_HARMS_H
 #define ORRERY_REPORT_HARMS_H
 
@@ -30,5 +32,10 @@ void harms_claim_downtime(const struct teller *teller, uint32_t vm, sim_time len
 
 /* Adds the sentences of the incidents. All sections and items must have added theirs. */
 void harms_tell(const struct teller *teller);
+/* Builds the list of harms (harm_list.h), after the last sentence that can tell one. */
+void harms_rank(const struct teller *teller);
+
+/* Returns the list of a run's harms. The caller closes its arena. */
+struct harm_list harms_of_run(const struct run_result *result);
 
 #endif

@@ -6,6 +6,7 @@
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "report/caveats/report_caveats.h"
+#include "report/caveats/settling.h"
 #include "report/report_private.h"
 #include "report/summary/name_list.h"
 #include "report/summary/report_faults.h"
@@ -107,12 +108,18 @@ static bool is_direct_harm(const struct writer *writer, const struct account_lin
 /* Returns whether the line tells of lost data, a downtime or a wait, and not just of an order's failure. */
 static bool is_loss_of_service(const struct writer *writer, const struct account_line *line)
 {
-    if (!is_direct_harm(writer, line)) {
-        return false;
-    }
-    const enum harm rank = sentence_rank(line->sentence);
-    return rank >= HARM_WAIT && rank != HARM_MISSED_MOVE &&
-           (rank != HARM_STUCK || (line->sentence->is_news && line->sentence->item == NULL));
+    return is_direct_harm(writer, line) && line->sentence->rank.kind >= HARM_KIND_WAIT &&
+           line->sentence->rank.kind != HARM_KIND_FAILED_ORDER &&
+           line->sentence->traits.harm != HARM_STUCK;
+}
+
+/* Returns whether the line tells entries of the list of harms, or a workload that is stuck. */
+static bool is_entry(const struct writer *writer, const struct account_line *line)
+{
+    (void)writer;
+    const struct sentence *own = line->sentence;
+    return own != NULL && (own->entry != SIM_NONE || own->is_sum ||
+                           (own->traits.harm == HARM_STUCK && own->is_news && own->item == NULL));
 }
 
 static bool is_grave(const struct sentence *sentence)
@@ -232,7 +239,7 @@ static void add_names(struct writer *writer, const struct sentence *sentence)
 static enum weight weight_of(const struct writer *writer, const struct account_line *line)
 {
     const struct sentence *sentence = line->sentence;
-    if (is_decisive(writer, line) ||
+    if (is_decisive(writer, line) || sentence->entry == 0 ||
         (is_loss_of_service(writer, line) && !writer->has_worst_harm)) {
         return WEIGHT_FIXED;
     }
@@ -240,7 +247,8 @@ static enum weight weight_of(const struct writer *writer, const struct account_l
         is_result_of_order(writer, line)) {
         return WEIGHT_GREAT;
     }
-    return sentence_rank(sentence) > HARM_NONE || sentence->is_caveat ? WEIGHT_SMALL : WEIGHT_MINOR;
+    return sentence->rank.kind != HARM_KIND_NONE || sentence->is_caveat ? WEIGHT_SMALL
+                                                                        : WEIGHT_MINOR;
 }
 
 /* Returns the short form of a sentence. If there is room in the line, it keeps the fault that the
@@ -334,7 +342,7 @@ static void place_worst_first(struct writer *writer, line_test *test)
 
 static bool has_faults(const struct run_result *result)
 {
-    for (uint32_t i = 0; i < result->scenario->item_count; i++) {
+    for (uint32_t i = result->scenario->state_item_count; i < result->scenario->item_count; i++) {
         if (item_role_of(&result->scenario->timeline[i]) == ITEM_BREAKS &&
             judge_action_start(result->judge, i) != SIM_NEVER) {
             return true;
@@ -469,10 +477,14 @@ static void place_caveats(struct writer *writer)
     const struct verdict_list *all = &writer->result->results;
     struct verdict_list of_run = {0};
     struct verdict_list of_model = {0};
-    const bool is_long = leaves_much_out(all) && !caveats_decide(all);
+    const bool is_strict = caveats_decide(all) && !caveats_object(all);
+    const bool is_long = leaves_much_out(all) && !is_strict;
     for (const struct verdict_result *each = caveats_next(all, NULL); each != NULL;
          each = caveats_next(all, each)) {
-        if (is_about_model(writer, each, is_long) && !caveats_decide(all)) {
+        if (caveats_object(all) && caveat_class_of(each) == caveat_class_of(verdict_decider(all))) {
+            continue; /* The first sentence has it. */
+        }
+        if (is_about_model(writer, each, is_long) && !is_strict) {
             verdict_add(&of_model, *each, each->name, each->reason);
         } else if (!account_tells_caveat(writer->account, each)) {
             verdict_add(&of_run, *each, each->name, each->reason);
@@ -597,6 +609,7 @@ static void write_in_full(struct writer *writer)
 static void write_briefly(struct writer *writer)
 {
     place_in_order(writer, is_decisive);
+    place_worst_first(writer, is_entry);
     place_worst_first(writer, is_loss_of_service);
     place_worst_first(writer, is_caveat);
     place_caveats(writer);
@@ -659,7 +672,9 @@ struct opening opening_of(struct account *account)
 {
     const struct run_result *result = account->result;
     struct writer writer = writer_of(account);
-    if (caveats_decide(&result->results)) {
+    if (caveats_object(&result->results)) {
+        append(&writer, &writer.out.paragraph, "", settling_reason(result).bytes);
+    } else if (caveats_decide(&result->results)) {
         append(&writer, &writer.out.paragraph, "",
                "no check failed, but `strict` allows no caveat; mend each, or add:");
         writer.out.acceptance =

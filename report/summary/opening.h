@@ -4,7 +4,7 @@
  *
  *     PASS  although web was down for 5.07 s from 10 s because node2 lost power; it restarted on node1
  *
- *  O1. What decided the verdict comes first, and then the worst harm, whether or not a limit covers it.
+ *  O1. What decided the verdict comes first, and then the list of harms (records/harm.h).
  *      The results of orders follow. A subject's lesser outages, waits and losses are clauses of the
  *      sentence about its worst.
  *  O2. A caveat that a sentence tells is not told again. A caveat about the model is left to the

@@ -5,6 +5,7 @@
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
 #include "checks/service/run_service.h"
+#include "checks/verdict/caveat.h"
 #include "checks/verdict/caveats/uncovered.h"
 #include "checks/verdict/fault_caveats.h"
 #include "checks/verdict/missing_value.h"
@@ -199,8 +200,9 @@ static void advise_on_lasting_lack(struct report_text *text, const struct run_re
     const struct scenario_vm *vm = &result->scenario->vms[lack->subject.index];
     const struct scenario_part part = run_service_part(lack->subject);
     const bool is_down = lack->lack == LACK_RUNNING;
-    if (is_down && (lack->cause.reason == BY_SWITCHING_OFF ||
-                    value_is_word(result->judge, part, "group", "offline"))) {
+    if (is_down &&
+        (lack->cause.reason == BY_SWITCHING_OFF || lack->cause.reason == BY_FAILED_ORDER ||
+         value_is_word(result->judge, part, "group", "offline"))) {
         report_add(text, "start %s again, or expect `%s.state` instead", vm->label.shown, vm->name);
     } else if (lack->cause.item == SIM_NONE || vm->cluster != SIM_NONE) {
         return; /* A cluster may still move the VM away from the fault. */
@@ -314,7 +316,7 @@ struct remedy remedy_of(const struct run_result *result)
         advise_on_servers, advise_on_items, advise_on_endless_fault, advise_by_kind,
         advise_on_expectations};
     struct remedy remedy = {0};
-    if (result->verdict != RUN_UNKNOWN || result->interrupted) {
+    if (result->verdict != RUN_UNKNOWN || result->interrupted || caveats_decide(&result->results)) {
         return remedy;
     }
 

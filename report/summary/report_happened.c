@@ -10,6 +10,7 @@
 #include "checks/verdict/caveats/lack_caveats.h"
 #include "language/expression/expectation_reads.h"
 #include "language/schema.h"
+#include "language/state.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
 #include "language/timeline/fault_table.h"
@@ -424,7 +425,6 @@ static void tell_retry(const struct teller *teller, uint32_t item)
     if (pause >= SIM_S) {
         teller_set_gist(teller, vm, "was paused for", "were paused for up to", pause,
                         " in a move that failed");
-        teller_count_in(teller, TOTAL_PAUSED);
     }
 }
 
@@ -709,6 +709,9 @@ static void tell_item(const struct teller *teller, uint32_t item)
     if (!began && (i->of_drain || i->of_checkup)) {
         return; /* a VM that it did not move, and said why */
     }
+    if (i->of_plan) {
+        return; /* The plan answers for its steps. */
+    }
     if (!began && (i->trigger == SCENARIO_CALL || i->trigger == SCENARIO_SEGMENT)) {
         struct report_text text = {0};
         report_add_subject(&text, i->name);
@@ -945,6 +948,7 @@ void report_gather(const struct run_result *result, struct sentences *sentences)
                                   last_orders(result, &sentences->arena),
                                   harms_open(result)};
     tell_all(&teller);
+    harms_rank(&teller);
     harms_close(teller.harms);
     if (sentences->count == 0) {
         struct report_text text = {0};
@@ -963,6 +967,10 @@ void report_happened(const struct run_result *result, void (*line)(void *context
 {
     struct sentences sentences = {0};
     report_gather(result, &sentences);
+    const char *state = state_at_start(&sentences.arena, result->scenario, UINT32_MAX);
+    if (state != NULL) {
+        line(context, state);
+    }
     report_script_tell(result, true, line, context);
     sentences_tell(&sentences, line, context);
     report_script_tell(result, false, line, context);

@@ -59,6 +59,7 @@ void sentences_add(struct sentences *all, const struct report_text *text,
                           .gist = {has_gist ? arena_copy(arena, whole, text->gist_length) : whole,
                                    has_gist && text->subject_length == 0},
                           .has_own_figures = has_own_figures,
+                          .entry = SIM_NONE,
                           .began_at = SIM_NEVER,
                           .named_fault = SIM_NONE};
     all->count++;
@@ -111,6 +112,7 @@ void sentences_close(struct sentences *all)
 {
     free(all->items);
     arena_close(&all->arena);
+    arena_close(&all->harms.arena);
 }
 
 /* ---- questions ---- */
@@ -138,36 +140,23 @@ static bool are_alike(const struct sentence *a, const struct sentence *b)
 
 /* ---- sorting ---- */
 
-enum harm sentence_rank(const struct sentence *sentence)
-{
-    if (sentence->is_ordered) {
-        return HARM_UNPROTECTED;
-    }
-    if (sentence->is_brief) {
-        return HARM_WAIT;
-    }
-    if (sentence->downtime_ns > 0 && sentence->traits.harm < HARM_INTERRUPTION) {
-        return HARM_INTERRUPTION;
-    }
-    return sentence->traits.harm > HARM_AT_RISK ? sentence->traits.harm : HARM_NONE;
-}
-
-static int64_t size_of(const struct sentence *sentence)
-{
-    const bool is_downtime =
-        sentence->downtime_ns > 0 && sentence->traits.harm <= HARM_INTERRUPTION;
-    return is_downtime ? sentence->downtime_ns : sentence->traits.size;
-}
-
 static int by_harm(const void *first, const void *second)
 {
     const struct sentence *a = first;
     const struct sentence *b = second;
-    if (sentence_rank(a) != sentence_rank(b)) {
-        return sentence_rank(a) > sentence_rank(b) ? -1 : 1;
+    const bool has_alarm = a->traits.harm > HARM_LOST_DATA || b->traits.harm > HARM_LOST_DATA;
+    if (has_alarm && a->traits.harm != b->traits.harm) {
+        return a->traits.harm > b->traits.harm ? -1 : 1;
     }
-    if (sentence_rank(a) != HARM_NONE && size_of(a) != size_of(b)) {
-        return size_of(a) > size_of(b) ? -1 : 1;
+    if (has_alarm && a->traits.size != b->traits.size) {
+        return a->traits.size > b->traits.size ? -1 : 1;
+    }
+    const int order = harm_compare(a->rank, b->rank);
+    if (order != 0) {
+        return order;
+    }
+    if (a->entry != b->entry) {
+        return a->entry < b->entry ? -1 : 1;
     }
     return a->said < b->said ? -1 : 1;
 }
@@ -346,6 +335,7 @@ static struct sentence join(struct sentences *all, struct likes *likes)
             each->is_joined = each != likes->first;
             joined.is_news |= each->is_news;
             joined.is_caveat |= each->is_caveat;
+            joined.entry = min_u32(joined.entry, each->entry);
         }
     }
 

@@ -1,7 +1,7 @@
 /* report/summary/sentences.h - collects the sentences of a report, sorts them, and joins similar ones.
  *
- *  N1. Sentences are sorted by kind of harm, and within a kind by size, the greatest first.
- *      Sentences without harm keep the order in which they were added.
+ *  N1. Failed checks come first, and the other sentences follow in the order of the list of harms
+ *      (harm_list.h). Sentences without harm keep the order in which they were added.
  *  N2. Joining keeps the text of the greatest sentence, and adds the names or the number of the others. Two sentences
  *      about orders, downtime or lost data stay separate if they have figures of their own.
  *  N3. No sentence is dropped for lack of room.
@@ -13,11 +13,12 @@
 #include "base/arena.h"
 #include "base/report_text.h"
 #include "checks/service/vm_totals.h"
-#include "records/service.h"
+#include "records/harm.h"
 
 /* From so many on, similar sentences are always joined. */
 #define SENTENCES_JOINED_LEAST 3U
 
+/* What a sentence tells. That chooses its heading, and how it is joined and shortened. */
 enum harm {
     HARM_NO_NEWS = -2, /* Nothing went wrong, or another sentence implies this one. */
     HARM_ROUTINE = -1, /* The sentence only repeats the scenario. */
@@ -91,14 +92,17 @@ struct sentence {
     struct gist cause_gist; /* The clause with the value that failed it; may have no text. */
 
     /* What the record of service and the verdict make of it (harms.h). */
-    bool is_news;         /* It belongs in the first paragraph, whatever its harm. */
-    bool is_caveat;       /* It tells of something that gives a caveat. */
-    bool is_echo;         /* Another sentence tells the same harm. */
-    bool is_ordered;      /* The scenario has asked for its downtime, which is therefore no harm. */
-    bool is_brief;        /* Its interruption took less than a second, and ranks among the waits. */
-    sim_time downtime_ns; /* The harmful downtime that it has claimed, or 0. */
-    sim_time began_at;    /* The start of its downtime or stall, or SIM_NEVER. */
-    uint32_t named_fault; /* The fault that it gives as the cause, or SIM_NONE. */
+    bool is_news;     /* It belongs in the first paragraph, whatever its harm. */
+    bool is_caveat;   /* It tells of something that gives a caveat. */
+    bool is_echo;     /* Another sentence tells the same harm. */
+    bool is_ordered;  /* The scenario has asked for its downtime, which is therefore no harm. */
+    bool is_brief;    /* Its interruption took less than a second, and ranks among the waits. */
+    bool is_recorded; /* Its harm, if it is one, is in the record of service. */
+    bool is_sum;      /* It sums up recorded harms that other sentences tell, and precedes these. */
+    uint32_t entry;   /* The worst entry of the list that has this sentence, or SIM_NONE. */
+    struct harm_size rank;
+    sim_time began_at;       /* The start of its downtime or stall, or SIM_NEVER. */
+    uint32_t named_fault;    /* The fault that it gives as the cause, or SIM_NONE. */
     const char *fault_words; /* The words for that fault, which complete "because", or NULL. */
 
     /* Its harm without the subject, such as "had no disk for 5 s", or NULL. */
@@ -114,6 +118,7 @@ struct sentences {
     struct arena arena;
     struct sentence *items;
     uint32_t count, capacity;
+    struct harm_list harms;
     /* The topic and the item of the sentences that are added next. */
     enum sentence_topic topic;
     const char *item;
@@ -142,8 +147,6 @@ struct explanation *sentences_explain(struct sentences *all, const char *name,
  * clause that has the value, if there is one. */
 bool sentence_explains(const struct sentence *sentence, const char *name, const char *property,
                        struct gist *gist);
-/* Returns the harm by which the sentence is sorted. */
-enum harm sentence_rank(const struct sentence *sentence);
 
 /* Sorts the sentences (N1). */
 void sentences_sort(struct sentences *all);

@@ -39,11 +39,6 @@ void teller_set_predicate(const struct teller *teller, const char *predicate)
         arena_print(&teller->sentences->arena, "%s", predicate);
 }
 
-void teller_count_in(const struct teller *teller, enum vm_total_kind total)
-{
-    sentences_last(teller->sentences)->total = total;
-}
-
 void teller_explain(const struct teller *teller, const char *name, const char *properties)
 {
     sentences_explain(teller->sentences, name, properties);

@@ -32,8 +32,6 @@ void teller_say_as(const struct teller *teller, const struct report_text *text,
  * Each predicate is followed by the time `ns` and by `after`. */
 void teller_set_gist(const struct teller *teller, const char *name, const char *of_one,
                      const char *of_many, sim_time ns, const char *after);
-/* Notes that the last sentence tells a part of a total, which a headline then gives instead. */
-void teller_count_in(const struct teller *teller, enum vm_total_kind total);
 /* Sets the clause that stands for the last sentence behind a worse harm of its subject. */
 void teller_set_predicate(const struct teller *teller, const char *predicate);
 /* Notes that the last sentence explains these properties of the part or item `name`. Both strings

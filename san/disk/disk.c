@@ -1,5 +1,6 @@
 #include "san/disk/disk_private.h"
 
+#include "san/disk/disk_holds.h"
 #include "san/disk/disk_records.h"
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
@@ -51,6 +52,9 @@ static bool fails(const struct disk *disk, enum disk_fault fault, struct disk_re
         return false;
     }
     request->cause = active->setting.cause;
+    const sim_time now = sim_now(disk->sim);
+    holds_add(holds_of(disk->sim), disk_hold_key(disk),
+              (struct hold){request->cause, HOLD_FULLY, now, now});
     return true;
 }
 
@@ -337,6 +341,9 @@ static void begin(struct disk_job *job, struct disk_request *request)
                                   : disk_medium_command(&disk->medium, sim_now(disk->sim),
                                                         disk_fault_value(disk, DISK_SLOW)) +
                                         request->late_ns;
+    if (SIM_UNLIKELY(disk->fault_kinds != 0)) {
+        disk_hold_request(disk);
+    }
     disk->jobs_busy++;
     if (!is_valid(disk, request)) {
         request->error = DISK_INVALID;

@@ -1,4 +1,6 @@
+#include "rt/rt.h"
 #include "san/disk/disk_health.h"
+#include "san/disk/disk_holds.h"
 #include "san/disk/disk_private.h"
 
 #include "san/disk/disk_records.h"
@@ -36,11 +38,40 @@ static void settle(struct disk *disk)
     disk_content_remember(&disk->content, disk_has_fault(disk, DISK_STALE_READ));
 }
 
+uint64_t disk_hold_key(const struct disk *disk)
+{
+    return hold_key_of_thing(NULL, sim_origin_path(disk->sim, disk->origin), RT_ASPECT_ITSELF);
+}
+
+void disk_hold_request(const struct disk *disk)
+{
+    const sim_time now = sim_now(disk->sim);
+    for (uint32_t i = 0; i < disk->fault_count; i++) {
+        const struct disk_fault_setting *setting = &disk->faults[i].setting;
+        if (setting->fault == DISK_SLOW && setting->value >= HOLD_LEAST_NS) {
+            holds_add(holds_of(disk->sim), disk_hold_key(disk),
+                      (struct hold){setting->cause, HOLD_PARTLY, now, now + setting->value});
+        }
+    }
+}
+
+/* Marks a disk that a fault stops, or throttles to less than half of its speed. */
+static void hold_disk(const struct disk *disk, const struct disk_fault_setting *setting)
+{
+    if (setting->fault == DISK_STALL) {
+        holds_begin(holds_of(disk->sim), disk_hold_key(disk), setting->cause, HOLD_FULLY);
+    } else if (setting->fault == DISK_THROTTLE &&
+               (uint64_t)setting->value < disk->options.model->write_rate / 2) {
+        holds_begin(holds_of(disk->sim), disk_hold_key(disk), setting->cause, HOLD_PARTLY);
+    }
+}
+
 void disk_begin_fault(struct disk *disk, const struct disk_fault_setting *setting)
 {
     SIM_ASSERT(setting->fault < DISK_FAULTS);
     SIM_ASSERT(setting->value >= 0);
     SIM_ASSERT(setting->fault != DISK_THROTTLE || setting->value > 0);
+    hold_disk(disk, setting);
     if (disk->fault_count == disk->fault_capacity) {
         disk->fault_capacity = disk->fault_capacity == 0 ? 4 : 2 * disk->fault_capacity;
         disk->faults = realloc(disk->faults, disk->fault_capacity * sizeof *disk->faults);
@@ -65,6 +96,9 @@ void disk_end_fault(struct disk *disk, enum disk_fault fault, uint64_t cause)
         }
     }
     disk->fault_count = left;
+    if (fault == DISK_STALL || fault == DISK_THROTTLE) {
+        holds_end(holds_of(disk->sim), disk_hold_key(disk), cause);
+    }
     settle(disk);
     if (stalled && !disk_has_fault(disk, DISK_STALL)) {
         disk_work_resume(disk);

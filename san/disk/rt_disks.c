@@ -1,6 +1,8 @@
 #include "san/disk/rt_disks.h"
 
+#include "san/disk/disk_holds.h"
 #include "sim/assert.h"
+#include "sim/machine/task_holds.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +28,7 @@ struct disks {
 /* What node software has in its hands; in its ledger. */
 struct rt_disk {
     struct rt_disk_place place;
+    uint64_t key; /* See sim/kernel/holds.h. */
 };
 
 static struct disks *disks_of(const struct rt_side *side)
@@ -251,6 +254,10 @@ static void disks_submit(struct rt *rt, struct rt_disk *disk, struct rt_disk_req
     if (asked->op == RT_DISK_WRITE || asked->op == RT_DISK_COMPARE_AND_WRITE) {
         push_slices(side->pages, request, &asked->slices);
     }
+    struct hold_wait *wait = task_next_wait();
+    if (wait != NULL && wait->serves != 0) {
+        hold_keys_add(&wait->awaited, disk->key);
+    }
     disk_submit(disk->place.disk, request);
 }
 
@@ -276,6 +283,7 @@ static enum rt_error disks_open(struct rt *rt, const char *name, struct rt_disk 
         return RT_NO_MEMORY;
     }
     disk->place = disks->places[i];
+    disk->key = disk_hold_key(disk->place.disk);
     disks->open++;
     *out = disk;
     return RT_OK;

@@ -145,6 +145,7 @@ enum rt_error initiator_wait(struct rt *rt, struct iscsi_session *session, rt_ti
         return RT_CANCELLED;
     }
     session->waiting++;
+    rt_awaits(rt, rt_peer(session->options.portals[0].ip4));
     enum rt_error err = rt_wait(rt, &session->changed, deadline);
     session->waiting--;
     return err == RT_OK && session->closing ? RT_CANCELLED : err;

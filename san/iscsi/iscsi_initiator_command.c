@@ -1,5 +1,7 @@
 #include "san/iscsi/iscsi_initiator_parts.h"
 
+#include "san/iscsi/iscsi_awaited.h"
+
 #include <string.h>
 
 /* ---- the request ------------------------------------------------------------------------------------------------------------------------- */
@@ -245,6 +247,14 @@ static void take_reply(struct iscsi_command *command, const struct initiator_tas
     }
 }
 
+void initiator_name_awaited(struct rt *rt, const struct iscsi_session *session,
+                            const struct initiator_task *task)
+{
+    struct rt_thing lun = iscsi_lun_thing_of(session->options.target_name, task->header);
+    lun.stream = task->connection != NULL ? task->connection->stream : NULL;
+    rt_awaits(rt, lun);
+}
+
 /* Sends the command, and its data when the target asks for it, until it has ended. */
 RT_BLOCKS static enum rt_error carry_out(struct rt *rt, struct iscsi_session *session,
                                          struct initiator_task *task, rt_time deadline)
@@ -261,6 +271,7 @@ RT_BLOCKS static enum rt_error carry_out(struct rt *rt, struct iscsi_session *se
             err = send_sequence(rt, task, r2t.transfer_tag, r2t.offset, r2t.offset + r2t.length,
                                 deadline);
         } else {
+            initiator_name_awaited(rt, session, task);
             err = rt_wait(rt, &task->changed, deadline);
         }
     }

@@ -27,6 +27,7 @@ struct initiator_task *initiator_ask(struct rt *rt, struct iscsi_session *sessio
         initiator_put(rt, connection, task->header, &data, task);
     }
     while (*err == RT_OK && task->state != INITIATOR_ENDED) {
+        initiator_name_awaited(rt, session, task);
         *err = rt_wait(rt, &task->changed, deadline);
     }
     if (task->state != INITIATOR_ENDED) {

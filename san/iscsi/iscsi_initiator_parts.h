@@ -250,4 +250,8 @@ void initiator_end_all(struct rt *rt, struct iscsi_session *session, const uint6
 /* Lets the target go on with what lost its connection (7.2.2). */
 RT_BLOCKS void initiator_reassign(struct rt *rt, struct iscsi_session *session);
 
+/* Names the task's LUN and connection as what the next wait is for. */
+void initiator_name_awaited(struct rt *rt, const struct iscsi_session *session,
+                            const struct initiator_task *task);
+
 #endif

@@ -1,8 +1,11 @@
 #include "san/iscsi/iscsi_paths_parts.h"
 
+#include "san/iscsi/iscsi_awaited.h"
+
 #include <string.h>
 
 #define NAP_NS         INT64_C(10000000) /* before a busy unit is asked again */
+#define IN_FLIGHT_NS   INT64_C(1000000000) /* an answer may be so much later than a fault */
 #define ATTENTIONS_MAX 16u               /* unit attentions and the like in a row that are taken */
 
 /* ---- which path ------------------------------------------------------------------------------------------------------------------------------ */
@@ -40,6 +43,24 @@ static struct path *choose(struct rt *rt, struct iscsi_disk *disk)
         disk->last = (uint32_t)(best - disk->paths);
     }
     return best;
+}
+
+static struct rt_thing lun_of(const struct iscsi_disk *disk)
+{
+    return iscsi_lun_thing(disk->options.session.target_name, disk->options.lun);
+}
+
+/* Names the LUN, and the portals of the paths that do not work, as missed since the last answer. That
+ * answer may have been on its way when the fault began. */
+static void miss_paths(struct rt *rt, const struct iscsi_disk *disk)
+{
+    const rt_time for_ns = rt_now(rt) - disk->served_at + IN_FLIGHT_NS;
+    rt_misses(rt, lun_of(disk), IN_FLIGHT_NS);
+    for (uint32_t i = 0; i < disk->path_count; i++) {
+        if (!path_is_ready(rt, &disk->paths[i])) {
+            rt_misses(rt, rt_peer(disk->options.session.portals[i].ip4), for_ns);
+        }
+    }
 }
 
 /* ---- M1 ---------------------------------------------------------------------------------------------------------------------------------------- */
@@ -123,6 +144,7 @@ RT_BLOCKS static enum rt_error settle(struct rt *rt, struct iscsi_disk *disk, rt
         uint64_t broken = broken_ones(rt, disk);
         struct path *by = choose(rt, disk);
         if (disk->settling || broken == 0 || by == NULL) {
+            miss_paths(rt, disk);
             err = rt_wait(rt, &disk->changed, deadline);
             continue;
         }
@@ -326,6 +348,7 @@ RT_BLOCKS static enum rt_error prepare_again(struct rt *rt, struct path *path,
         look_for_lost(rt, path, command);
         return RT_OK;
     case LATER:
+        rt_awaits(rt, lun_of(path->disk));
         return rt_sleep_until(rt, rt_now(rt) + NAP_NS);
     case ELSEWHERE:
         note_standby(rt, path, command);
@@ -359,6 +382,7 @@ RT_BLOCKS static enum rt_error find_path(struct rt *rt, struct iscsi_disk *disk,
         }
         *out = err == RT_OK ? choose(rt, disk) : NULL;
         if (err == RT_OK && *out == NULL) {
+            miss_paths(rt, disk);
             err = rt_wait(rt, &disk->changed, until);
         }
     }
@@ -391,6 +415,7 @@ enum rt_error paths_run(struct rt *rt, struct iscsi_disk *disk, struct iscsi_com
             path_note_round_trip(rt, path, command, sent_at);
             enum verdict verdict = judge(disk, command, &meaning);
             if (verdict == SETTLED || (verdict == AGAIN && attentions++ == ATTENTIONS_MAX)) {
+                disk->served_at = rt_now(rt);
                 return meaning;
             }
             while (command->in.count > had) {
@@ -563,8 +588,14 @@ enum rt_error iscsi_disk_await_reachable(struct rt *rt, struct iscsi_disk *disk,
     enum rt_error err = RT_OK;
     disk->users++;
     while (err == RT_OK && is_reachable(rt, disk) != reachable) {
+        if (reachable) {
+            miss_paths(rt, disk);
+        }
         err = disk->closing ? RT_CANCELLED
                             : rt_wait(rt, reachable ? &disk->found : &disk->lost, deadline);
+    }
+    if (err == RT_TIMED_OUT) {
+        miss_paths(rt, disk);
     }
     disk->users--;
     paths_changed(rt, disk);

@@ -44,7 +44,8 @@ struct path {
 
 struct iscsi_disk {
     struct iscsi_disk_options options;
-    bool known; /* what follows has been asked for */
+    rt_time served_at; /* when a command was last settled */
+    bool known;        /* what follows has been asked for */
     struct rt_disk_info info;
     uint32_t block_bytes, transfer_blocks, unmap_blocks;
     uint64_t same_blocks;                   /* of one WRITE SAME */

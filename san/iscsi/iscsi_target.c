@@ -8,7 +8,7 @@
 #define PORTALS_MAX   64u
 #define LINE_BYTES    512u
 #define BYTES_MAX     (UINT64_C(64) << 20)
-#define SESSIONS_MAX  256u
+#define SESSIONS_MAX  1024u /* 64 hosts with 16 paths each */
 #define ACCEPT_NAP_NS INT64_C(100000000) /* after a connection that could not be taken */
 
 /* ---- what an operator reads -------------------------------------------------------------------------------------------------------------- */

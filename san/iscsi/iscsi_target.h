@@ -52,7 +52,7 @@ struct iscsi_target_options {
         own; /* proves the target to initiators that ask (mutual); user NULL: it cannot */
     uint64_t session_bytes_max;    /* 0: 64 MiB */
     uint32_t session_commands_max; /* 0: 128 */
-    uint32_t sessions_max;         /* 0: 256 */
+    uint32_t sessions_max;         /* 0: 1,024 */
     uint32_t max_burst_bytes;      /* the most it agrees to; 0: 1 MiB */
     uint32_t outstanding_r2ts;     /* the same, for each command; 0: 1 */
     uint8_t error_recovery_level;  /* the highest it agrees to */

@@ -1,5 +1,7 @@
 #include "san/iscsi/iscsi_target_parts.h"
 
+#include "san/iscsi/iscsi_awaited.h"
+
 #include <string.h>
 
 #define LATE_DATA_NS INT64_C(10000000000) /* then a sequence is asked for again (level 1 and 2) */
@@ -335,7 +337,9 @@ void target_command_run(struct rt *rt, struct target_session *session,
     if (here && request->failure != 0) {
         fail_below_scsi(request);
     } else if (here && request->goes_on) {
+        rt_serves(rt, iscsi_lun_thing_of(session->target->options.name, request->header));
         here = execute(rt, session, request);
+        rt_serves(rt, rt_nothing());
         if (RT_PLANTED(never_answered) && iscsi_cmd_sn(request->header) % 64 == 63) {
             return;
         }

@@ -15,7 +15,7 @@
 #define SCSI_SECTOR_BYTES      512u /* of rt_disk_requests */
 #define SCSI_PORTS_MAX         16u
 #define SCSI_TASKS_MAX         4096u /* of one task set */
-#define SCSI_REGISTRATIONS_MAX 256u
+#define SCSI_REGISTRATIONS_MAX 1024u
 #define SCSI_LOST_MAX          64u
 #define SCSI_ANSWER_BYTES      (76u << 10) /* READ FULL STATUS of all registrations is the longest */
 #define SCSI_STORE_TIMEOUT_NS  INT64_C(10000000000)

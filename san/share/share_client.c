@@ -27,7 +27,9 @@ struct share_client *share_client_new(struct rt *rt, const struct share_client_k
 /* Returns how many of the portals the client tries in turn. */
 static uint32_t portals_in_use(const struct share_client *client)
 {
-    return client->is_kept ? client->options->kept_portals : client->options->portal_count;
+    const uint32_t count =
+        client->is_kept ? client->options->kept_portals : client->options->portal_count;
+    return count > 0 ? count : 1; /* There always is one. */
 }
 
 static enum rt_error wait_until(struct rt *rt, struct rt_condition *condition,
@@ -187,6 +189,7 @@ RT_BLOCKS static enum rt_error exchange(struct share_client *client, struct shar
     const rt_time since = rt_now(client->rt);
     enum rt_error err = RT_OK;
     while (client->line.stream != NULL && err == RT_OK && !may_send(client, call)) {
+        rt_awaits(client->rt, rt_reply_on(client->line.stream));
         err = share_wait_on(client->rt, &client->changed, wait);
         watch_server(client, since);
     }
@@ -198,6 +201,7 @@ RT_BLOCKS static enum rt_error exchange(struct share_client *client, struct shar
     client->calls = call;
     send_request(client, call);
     while (!call->is_answered && client->line.stream != NULL && err == RT_OK) {
+        rt_awaits(client->rt, rt_reply_on(client->line.stream));
         err = share_wait_on(client->rt, &call->done, wait);
         if (!call->is_answered) {
             watch_server(client, since);
@@ -205,6 +209,7 @@ RT_BLOCKS static enum rt_error exchange(struct share_client *client, struct shar
     }
     if (call->is_answered) {
         const rt_time took_ns = rt_now(client->rt) - since;
+        client->served_at = client->is_greeted ? rt_now(client->rt) : client->served_at;
         client->round_trip_ns = took_ns < client->round_trip_ns ? took_ns : client->round_trip_ns;
         return RT_OK;
     }
@@ -281,7 +286,8 @@ static void receive_all(struct rt *rt, void *context)
  * back is found soon. Some allow for the longest round trip that a handshake survives (K3). */
 static rt_time connect_timeout_ns(const struct share_client *client)
 {
-    uint32_t round = 1 + client->timeouts / portals_in_use(client);
+    const uint32_t portals = portals_in_use(client);
+    uint32_t round = 1 + (client->timeouts / portals);
     return round % ROUNDS_PER_LONG_WAIT == 0 ? QUIET_NS + PING_NS : CONNECT_NS;
 }
 
@@ -342,6 +348,19 @@ RT_BLOCKS static enum rt_error dial(struct share_client *client, struct share_wa
     return err;
 }
 
+void share_client_miss(const struct share_client *client, rt_time since)
+{
+    for (uint32_t i = 0; i < portals_in_use(client); i++) {
+        rt_misses(client->rt, rt_peer(client->options->portals[i].ip4),
+                  rt_now(client->rt) - since + RT_S);
+    }
+}
+
+struct rt_thing share_client_former_session(const struct share_client *client)
+{
+    return rt_named(client->options->name, client->options->share, RT_ASPECT_SESSION);
+}
+
 enum rt_error share_client_connect(struct share_client *client, struct share_wait *wait)
 {
     struct rt *rt = client->rt;
@@ -349,6 +368,9 @@ enum rt_error share_client_connect(struct share_client *client, struct share_wai
         return RT_OK;
     }
     enum rt_error err = RT_OK;
+    share_client_miss(client, client->served_at);
+    rt_regains(rt, share_client_former_session(client));
+    rt_lacks(rt, share_client_former_session(client));
     if (client->is_connecting || client->is_receiving || client->callers > 0) {
         err = share_wait_on(rt, &client->changed, wait);
     } else if (rt_now(rt) < client->retry_at) {

@@ -74,7 +74,8 @@ struct share_client {
     struct share_line line;
     uint32_t portal;
     bool is_connecting, is_greeted, is_receiving, has_pinged;
-    bool is_kept; /* It has connected to one of the `kept_portals`. */
+    bool is_kept;      /* It has connected to one of the `kept_portals`. */
+    rt_time served_at; /* When a call was last answered after the handshake. */
     uint32_t callers;
     uint32_t timeouts;   /* The attempts to connect that have timed out in a row. */
     uint64_t connection; /* The number of the current connection, from 1. */
@@ -170,5 +171,9 @@ RT_CHECKED enum rt_error share_call_end(struct share_client *client, struct shar
                                         const struct share_reader *answer, enum rt_error err);
 /* Returns the outstanding call with this ID, or NULL. */
 struct share_call *share_call_numbered(const struct share_client *client, uint64_t id);
+/* Names the portals as missed from `since` on (rt/rt.h, "causes"). */
+void share_client_miss(const struct share_client *client, rt_time since);
+/* Returns the name of the session before the last attempt to connect. What ended it holds it for good. */
+struct rt_thing share_client_former_session(const struct share_client *client);
 
 #endif

@@ -79,6 +79,7 @@ static void work(struct rt *rt, void *context)
     struct job *job = context;
     struct share_connection *connection = job->connection;
     if (connection->line.stream != NULL) { /* H2 */
+        rt_serves(rt, rt_reply_on(connection->line.stream));
         connection->server->protocol->serve(connection, &job->message);
     }
     free_job(rt, job);

@@ -6,7 +6,7 @@
 # 5 if an oracle fails; the report's last line repeats a failure. docs/guides/testing/ci.md has the whole list.
 name: the service survives a move
 seed: 1
-strict: true   # a caveat, such as harm that no expectation covers, gives exit status 4
+strict: true   # even a remark, such as an outage that no expectation limits, gives exit status 4
 networks:
   lan:       {rate: 1Gbit/s}
   migration: {rate: 1Gbit/s}

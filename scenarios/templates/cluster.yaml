@@ -2,7 +2,7 @@
 # A failover cluster of three nodes loses one
 #
 # Put in your nodes and VMs, and see whether all VMs come back, and how soon.
-# Then try `freeze: true` in place of the crash, or `version: "2016"` in the cluster.
+# Then try `freeze: true` in place of the crash, or `version: "2016"` in place of `none`.
 name: the cluster survives the loss of a node
 networks: {lan: 1Gbit/s, cluster: 10Gbit/s, storage: 1Gbit/s}
 sans:
@@ -12,7 +12,7 @@ nodes:
 clients:
   alice: {nics: [lan]}
 clusters:
-  office: {nodes: node*, volumes: {Volume1: array/vms}}
+  office: {nodes: node*, volumes: {Volume1: array/vms}, version: none}   # name your product here
 vms:
   db:
     cluster: office

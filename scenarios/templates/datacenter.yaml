@@ -45,7 +45,7 @@ vary:
      items: [{when: writes.acknowledged > 50 and db.replica.age > 3s, fault: {site: main, crash: true}, as: disaster},
              {when: disaster.start, delay: 10s, exec: {vm: standby, run: python3 /datacenter-receiver.py fail-over}, as: recovery},
              {when: recovery.end, exec: {vm: client, run: echo 10.0.2.200 >/run/db-address}}],
-     outcome: db.holder == standby and db.replica.lost < 10s and writes.lost < 100,
+     outcome: db.holder == standby and db.replica.lost < 10s and writes.lost < 100 and web.holders == 0,
      gaps: writes.longest-gap < 20s}
 
   # Pacemaker's default is to stop a VM and to start it on the other host.

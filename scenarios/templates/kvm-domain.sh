@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints libvirt's definition of a guest that runs kvm-guest.py from /srv/guest/initrd.
-# usage: [PROCESSORS=XML] [KERNEL_ARGUMENTS=WORDS] kvm-domain.sh NAME TWO-HEX-DIGITS ADDRESS DISK FORMAT CACHE
+# usage: [PROCESSORS=XML] [KERNEL_ARGUMENTS=WORDS] [MONITOR_PORT=NUMBER] kvm-domain.sh NAME TWO-HEX-DIGITS ADDRESS DISK FORMAT CACHE
 set -eu
 
 name=$1 digits=$2 address=$3 disk=$4 format=$5 cache=$6
@@ -8,6 +8,14 @@ case $disk in
 /dev/*) disk_type=block source=dev ;;
 *) disk_type=file source=file ;;
 esac
+
+monitor=''
+if [ -n "${MONITOR_PORT:-}" ]; then # kvm-monitor.py asks its questions there.
+    monitor="
+  <qemu:commandline xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
+    <qemu:arg value='-qmp'/><qemu:arg value='tcp:0.0.0.0:$MONITOR_PORT,server=on,wait=off'/>
+  </qemu:commandline>"
+fi
 
 cat <<END
 <domain type="kvm">
@@ -38,6 +46,6 @@ cat <<END
     <serial type="file"><source path="/run/$name.log"/></serial>
     <controller type="usb" model="none"/>
     <memballoon model="none"/>
-  </devices>
+  </devices>$monitor
 </domain>
 END

@@ -7,8 +7,10 @@ set -eu
 root=$(mktemp -d)
 mkdir "$root/dev" "$root/proc" "$root/sys"
 cp "$1" "$root/kvm-guest.py"
+wanted='virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net'
 if [ $# -gt 1 ]; then
     cp "$2" "$root"
+    wanted="$wanted msr"
     # That module needs ctypes and mmap, which the package python3-minimal lacks.
     extensions=$(ls /usr/lib/python3.*/lib-dynload/_ctypes.*.so /usr/lib/python3.*/lib-dynload/mmap.*.so)
     # shellcheck disable=SC2046,SC2086
@@ -20,8 +22,8 @@ cd "$root"
 
 # Newer kernels have some of these built in, and compress the others.
 drivers=''
-for driver in virtio_ring virtio virtio_pci_legacy_dev virtio_pci_modern_dev virtio_pci virtio_blk failover net_failover virtio_net; do
-    file=$(find /.orrery/image/root/usr/lib/modules/*/kernel/drivers /.orrery/image/root/usr/lib/modules/*/kernel/net/core -name "$driver.ko*")
+for driver in $wanted; do
+    file=$(cd /.orrery/image/root/usr/lib/modules && find "$PWD"/*/kernel/drivers "$PWD"/*/kernel/net/core "$PWD"/*/kernel/arch -name "$driver.ko*")
     case $file in
     '') continue ;;
     *.xz) ./busybox xzcat "$file" >"$driver.ko" ;;

@@ -18,7 +18,7 @@ sh kvm-pack-guest.sh kvm-guest.py kvm_devices.py >/tmp/guest/initrd
 # With init_on_free, the guest touches all its pages in the boot. Otherwise KVM would mark a page as dirty when the guest
 # first reads it, which would hide that the write of a device was not logged.
 PROCESSORS='<vcpu cpuset="0">1</vcpu><cputune><vcpupin vcpu="0" cpuset="1"/></cputune>' KERNEL_ARGUMENTS='init_on_free=1 all_pages=1 devices=1' \
-    sh kvm-domain.sh guest 01 10.0.1.200 /dev/sda raw CACHE >/tmp/guest/domain.xml
+    MONITOR_PORT=4444 sh kvm-domain.sh guest 01 10.0.1.200 /dev/sda raw CACHE >/tmp/guest/domain.xml
 
 for host in host1 host2; do
     echo "configuring $host"

@@ -4,6 +4,7 @@
 # Two VMs play the hosts, with libvirt. Their guest runs kvm-guest.py, and stores what a client sends it.
 # kvm-set-up.sh configures all of them once. docs/guides/testing/kvm.md shows how to use your own settings.
 #     orrery image kvm.yaml && orrery run kvm.yaml --cell mode=pre-copy
+#     orrery run kvm.yaml --cell mode=pre-copy --vary timeline.move.delay=200ms,203ms,210ms,216ms,227ms,235ms,249ms,258ms
 #     orrery fuzz kvm.yaml --cell mode=unsafe-cache
 name: KVM migrates a guest with $mode
 vary:                                   # Options of `virsh migrate`, the disk's cache, and the pages that a request dirties.
@@ -27,7 +28,8 @@ images:
     debian: [systemd-sysv, dbus, udev, openssh-server, libvirt-daemon-system, libvirt-clients, qemu-system-x86, open-iscsi,
              nfs-kernel-server, iproute2, linux-image-cloud-amd64, tiny-initramfs, python3-minimal]
     modules: [iscsi_tcp, bridge, tun, vhost_net, nfsv4, nfsd]
-    files: [{from: kvm-restart.sh, to: /kvm-restart.sh}, {from: kvm-client.sh, to: /kvm-client.sh}, {from: kvm-check.py, to: /kvm-check.py}]
+    files: [{from: kvm-restart.sh, to: /kvm-restart.sh}, {from: kvm-client.sh, to: /kvm-client.sh}, {from: kvm-check.py, to: /kvm-check.py},
+            {from: kvm-monitor.py, to: /kvm-monitor.py}]
 prepare: {from: client, script: kvm-set-up.sh, files: [kvm-guest.py, kvm_devices.py, kvm-pack-guest.sh, kvm-bridge.sh, kvm-domain.sh]}
 resources:
   guest: {domain: guest, survives: 2min}   # It never runs twice or crashes, and is lost only with its host.
@@ -52,7 +54,8 @@ vms:
     disks: [1GiB]
     guest: {image: host, systemd: true}
 timeline:
-  - when: each(host*.ready) and client.ready
+  - {when: each(host*.ready) and client.ready, as: note, exec: {vm: client, run: python3 -S /kvm-monitor.py note host1}}
+  - when: note.end
     as: writes
     workload:
       vm: client
@@ -78,7 +81,10 @@ timeline:
         exit 1
       timeout: 10min
   - {when: writes.start, as: listen, exec: {vm: client, run: python3 -S /kvm-check.py listen, timeout: 15min}}
-  - {when: move.end, delay: 200ms, as: check, exec: {vm: client, run: python3 -S /kvm-check.py ask}}
+  - when: move.end
+    delay: 200ms
+    as: check
+    exec: {vm: client, run: python3 -S /kvm-check.py ask && python3 -S /kvm-monitor.py compare host2}
 end: {when: writes.end, at-most: 15min, after-failure: 5s}
 expect:
   - writes.lost == 0

@@ -1,20 +1,38 @@
-"""Lets kvm-guest.py compare the registers of the guest's devices with their values at its start.
+"""Lets kvm-guest.py compare the registers of the guest's devices and processors with their values at its start.
 
 The guest does not configure its devices again after its boot, so only a migration can change these registers.
-All ranges of ports and of device memory that Linux lists are read, and the configuration of each PCI device.
+All ranges of ports and of device memory that Linux lists are read, the configuration of each PCI device, and each MSR that answers.
 A register has to keep its value unless EXCEPTIONS has a row for it. If you give the guest a device, you may need a further row.
+
+A register that is lost gets its value after a reset. So the guest first writes other values where Linux has left that one.
 """
 import ctypes
 import mmap
 import os
+import struct
 import time
 
 RANGE_BYTES = 0x180  # So much of each range is read. The last timer of the HPET ends below that.
 WORD_BYTES = 4
 ALL = range(RANGE_BYTES)
-PORTS, MEMORY, CONFIGURATION = "the ports", "the memory", "the PCI configuration"
-PCI_DEVICES = "/sys/bus/pci/devices"
+PORTS, MEMORY, CONFIGURATION, MSRS = "the ports", "the memory", "the PCI configuration", "the MSRs"
+PCI_DEVICES, PROCESSORS = "/sys/bus/pci/devices", "/dev/cpu"
 READ_PORT = bytes.fromhex("89fa ec c3")  # mov edx, edi; in al, dx; ret
+
+MSR_BYTES = 8
+# These ranges are tried: the architectural MSRs, those of KVM, and those of AMD.
+MSR_RANGES = (range(0x900), range(0xD90, 0xDB0), range(0x4B564D00, 0x4B564D20), range(0xC0000080, 0xC0000120),
+              range(0xC0010000, 0xC0010300), range(0xC0011000, 0xC0011040))
+VARIABLE_MTRRS, MTRR_IS_VALID = range(0x200, 0x210), 1 << 11  # Each has a base, and then a mask with that bit.
+MACHINE_CHECK_BANKS = range(0x400, 0x480)  # Each has a control, a status, an address and a further register.
+TSC_AUX, HOST_SAVE_AREA = 0xC0000103, 0xC0010117
+MSR_NAMES = {"APIC_BASE": (0x1B,), "SYSENTER": range(0x174, 0x177), "PAT": (0x277,), "MTRR": range(0x200, 0x300),
+             "machine check": (*range(0x179, 0x17C), *MACHINE_CHECK_BANKS), "x2APIC": range(0x800, 0x900),
+             "KVM's clock": (0x11, 0x12, 0x4B564D00, 0x4B564D01), "KVM's asynchronous faults": (0x4B564D02, 0x4B564D06, 0x4B564D07),
+             "KVM's steal time": (0x4B564D03,), "KVM's end of interrupt": (0x4B564D04,), "EFER": (0xC0000080,),
+             "SYSCALL": range(0xC0000081, 0xC0000085), "TSC_AUX": (TSC_AUX,), "VM_HSAVE_PA": (HOST_SAVE_AREA,)}
+
+PERF_EVENT_OPEN, BREAKPOINT_EVENT, ON_WRITE, BREAKPOINTS = 298, 5, 2, 4
 
 # A device may ask something of its driver, as a NIC does for an announcement. So a change counts only if it lasts.
 READINGS = 2
@@ -45,6 +63,10 @@ EXCEPTIONS = (
     (MEMORY, (HPET,), (HPET_COUNTER, HPET_COUNTER + WORD_BYTES)),
     (PORTS, ("ACPI PM_TMR",), ALL),
     (PORTS, ("ACPI PM1a_EVT_BLK",), (0,)),
+    # These are the TSC and its deadline, the local APIC's interrupts in progress and timer, and the bases of the running thread.
+    (MSRS, ("processor",), (0x10, 0x6E0, 0x80A, *range(0x810, 0x831), 0x838, 0x839, *range(0xC0000100, 0xC0000103))),
+    # QEMU 7.2 does lose DE_CFG, in which Linux asks an AMD processor to let LFENCE serialize.
+    (MSRS, ("processor",), (0xC0011029,)),
 )
 
 
@@ -90,6 +112,43 @@ def map_words(address: int) -> memoryview:
     return memoryview(page)[offset:].cast("I")
 
 
+def read_msr(file: int, msr: int) -> int | None:
+    """Returns None if the processor lacks the MSR."""
+    try:
+        return int.from_bytes(os.pread(file, MSR_BYTES, msr), "little")
+    except OSError:
+        return None
+
+
+def write_unusual_msrs(file: int) -> None:
+    """Gives a value of its own to each MSR that is zero, and whose value has no effect."""
+    spare_mtrrs = [msr for msr in VARIABLE_MTRRS if not (read_msr(file, msr | 1) or 0) & MTRR_IS_VALID]
+    for msr in (*spare_mtrrs, *MACHINE_CHECK_BANKS[2::4], *MACHINE_CHECK_BANKS[3::4], TSC_AUX, HOST_SAVE_AREA):
+        try:
+            if read_msr(file, msr) == 0:
+                # All of them take the address of a page. In TSC_AUX, Linux reads only the lower bits.
+                os.pwrite(file, (msr % 0x1000 * mmap.PAGESIZE).to_bytes(MSR_BYTES, "little"), msr)
+        except OSError:
+            pass  # This model of the processor lets the guest only read it.
+
+
+def write_debug_registers(address: int) -> None:
+    """Sets all hardware breakpoints, and removes them again. Linux leaves their addresses in DR0 to DR3."""
+    events = []
+    for index in range(BREAKPOINTS):
+        attributes = struct.pack("<II44xIQQ", BREAKPOINT_EVENT, 72, ON_WRITE, address + index, 1)  # struct perf_event_attr
+        events.append(ctypes.CDLL(None).syscall(PERF_EVENT_OPEN, attributes, 0, -1, -1, 0))
+    for event in events:
+        os.close(event)
+
+
+def describe_register(space: str, name: str, offset: int) -> str:
+    if space != MSRS:
+        return f"offset {offset:#x} in {space} of {name}"
+    meaning = next((f" ({meaning})" for meaning, msrs in MSR_NAMES.items() if offset in msrs), "")
+    return f"MSR {offset:#x}{meaning} of {name}"
+
+
 class Devices:
     """Remembers the registers and the clocks. Only the creating thread, and threads that it starts later, may read ports."""
 
@@ -108,6 +167,14 @@ class Devices:
             if offsets := [at for at in range(0, size, WORD_BYTES) if is_compared(MEMORY, name, at)]:
                 self.memories.append((f"{name} at {start:#x}", map_words(start), offsets))
 
+        write_debug_registers(code_address)
+        self.processors = []
+        for number in os.listdir(PROCESSORS):
+            name, file = f"processor {number}", os.open(f"{PROCESSORS}/{number}/msr", os.O_RDWR)
+            write_unusual_msrs(file)
+            answering = [msr for msrs in MSR_RANGES for msr in msrs if read_msr(file, msr) is not None]
+            self.processors.append((name, file, [msr for msr in answering if is_compared(MSRS, name, msr)]))
+
         self.registers = self.read_registers()
         self.clocks_read = time.monotonic()
         self.clocks = self.read_clocks()
@@ -118,6 +185,8 @@ class Devices:
             registers.update({(PORTS, name, at): self.read_port(start + at) for at in offsets})
         for name, words, offsets in self.memories:
             registers.update({(MEMORY, name, at): words[at // WORD_BYTES] for at in offsets})
+        for name, msr_file, msrs in self.processors:
+            registers.update({(MSRS, name, msr): read_msr(msr_file, msr) or 0 for msr in msrs})
         for address in os.listdir(PCI_DEVICES):
             name = describe_pci_device(address)
             with open(f"{PCI_DEVICES}/{address}/config", "rb", buffering=0) as file:
@@ -142,9 +211,9 @@ class Devices:
             if not changed:
                 return ""
             time.sleep(DRIVER_SECONDS)
-        space, name, offset = key = changed[0]
+        key = changed[0]
         others = f"; {len(changed) - 1} more changed" if len(changed) > 1 else ""
-        return f"offset {offset:#x} in {space} of {name} changed from {self.registers[key]:#x} to {found[key]:#x}{others}"
+        return f"{describe_register(*key)} changed from {self.registers[key]:#x} to {found[key]:#x}{others}"
 
     def check_clocks(self) -> str:
         passed = time.monotonic() - self.clocks_read

@@ -8,7 +8,9 @@
 #include "language/timeline/scenario_timeline.h"
 #include "report/report_docs.h"
 #include "report/report_private.h"
+#include "report/summary/harms.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 
 #include <string.h>
 
@@ -77,13 +79,13 @@ struct marking {
 /* Marks the text of a figure if this property, which it reads, is only a lower bound. */
 static void mark_open(void *context, struct scenario_part part, const struct property_row *row)
 {
-    static const char mark[] = " (open)";
     const struct marking *marking = context;
     struct cell_value *value = marking->value;
-    if (value->known && !value->is_word && strstr(value->text, mark) == NULL &&
+    if (value->known && !value->is_word && !value->is_open &&
         open_value_is_growing(marking->judge, part, row)) {
         const size_t length = strlen(value->text);
-        (void)snprintf(value->text + length, sizeof value->text - length, "%s", mark);
+        (void)snprintf(value->text + length, sizeof value->text - length, " (open)");
+        value->is_open = true;
     }
 }
 
@@ -95,54 +97,92 @@ static void name(struct cell_value *value, const char *heading, const struct pro
 
 /* ---- the columns where none are named ----------------------------------------------------------------------------------------------- */
 
-/* A property of all migrations together: the largest, or the sum. With one migration it bears its name. */
-static struct cell_value of_migrations(const struct run_result *result, const char *property,
-                                       bool sum, const char *heading)
+typedef bool item_test(enum scenario_action_kind kind);
+
+static bool is_migration(enum scenario_action_kind kind)
+{
+    return scenario_action_moves_one(kind);
+}
+
+static bool is_patch(enum scenario_action_kind kind)
+{
+    return kind == SCENARIO_PATCH;
+}
+
+static bool is_drain_or_patch(enum scenario_action_kind kind)
+{
+    return scenario_action_moves_many(kind) || is_patch(kind);
+}
+
+/* The usual figures, each of all items of some kinds together: the largest value, or the sum. */
+static const struct usual {
+    item_test *test;
+    const char *property;
+    const char *heading; /* With only one such item, the column has the name of its property. */
+    bool is_sum;
+} usual[] = {
+    {is_migration, "downtime", "longest-downtime", false},
+    {is_migration, "total-time", "longest-time", false},
+    {is_migration, "rounds", "all-rounds", true},
+    {is_patch, "longest-pause", "longest-pause", false},
+    {is_patch, "moved", "all-moved", true},
+    {is_drain_or_patch, "duration", "longest-duration", false},
+};
+
+/* Computes a usual figure. Returns false if the scenario has no item for it. */
+static bool of_items(const struct run_result *result, const struct usual *figure,
+                     struct cell_value *value)
 {
     const struct scenario *scenario = result->scenario;
     const struct property_row *row = NULL;
     struct expression_value all = {.known = false};
     uint32_t count = 0, last = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct scenario_part part = {SCENARIO_ACTION, i};
-        if (!scenario_action_moves_one(scenario->timeline[i].kind)) {
+        const struct scenario_part part = {SCENARIO_ACTION, i};
+        if (!figure->test(scenario->timeline[i].kind)) {
             continue;
         }
-        row = property_find(property_class(scenario, part), property);
+        row = property_find(property_class(scenario, part), figure->property);
         SIM_ASSERT(row != NULL);
-        struct expression_value one = judge_value(result->judge, part, row);
+        const struct expression_value one = judge_value(result->judge, part, row);
         if (one.known) {
-            bool first = !all.known;
             all.known = true;
-            all.number = first ? one.number
-                         : sum ? all.number + one.number
-                               : (one.number > all.number ? one.number : all.number);
+            all.number = figure->is_sum ? all.number + one.number : max_i64(all.number, one.number);
         }
         count++;
         last = i;
     }
-    SIM_ASSERT(row != NULL);
-    struct cell_value value = value_of(all, kind_of(row));
+    if (count == 0) {
+        return false;
+    }
+
     char own[96];
-    snprintf(own, sizeof own, "%s.%s", scenario->timeline[last].name, property);
-    name(&value, count == 1 ? own : heading, row);
-    return value;
+    snprintf(own, sizeof own, "%s.%s", scenario->timeline[last].name, figure->property);
+    *value = value_of(all, kind_of(row));
+    name(value, count == 1 ? own : figure->heading, row);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct scenario_part part = {SCENARIO_ACTION, i};
+        if (figure->test(scenario->timeline[i].kind) &&
+            judge_action_start(result->judge, i) != SIM_NEVER) {
+            mark_open(&(struct marking){result->judge, value}, part,
+                      property_find(property_class(scenario, part), figure->property));
+        }
+    }
+    return true;
 }
 
 static uint32_t usual_columns(const struct run_result *result,
-                              struct cell_value values[CELL_COLUMNS_MAX])
+                              struct cell_value values[CELL_VALUES_MAX])
 {
     const struct scenario *scenario = result->scenario;
     static const char *const properties[] = {"lost", "longest-gap"};
-    uint32_t migrations = 0, count = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        migrations += scenario_action_moves_one(scenario->timeline[i].kind);
-    }
-    if (migrations > 0) {
-        values[count] = of_migrations(result, "downtime", false, "longest-downtime");
-        values[count++].best = -1;
-        values[count++] = of_migrations(result, "total-time", false, "longest-time");
-        values[count++] = of_migrations(result, "rounds", true, "all-rounds");
+    uint32_t count = 0;
+    for (size_t i = 0; i < ARRAY_LENGTH(usual); i++) {
+        if (of_items(result, &usual[i], &values[count])) {
+            /* Without `best`, the downtime of the migrations decides between equal harms. */
+            values[count].is_by_default = i == 0;
+            values[count++].best = i == 0 ? -1 : 0;
+        }
     }
     for (uint32_t i = 0; i < scenario->item_count && count == 0; i++) {
         struct scenario_part part = {SCENARIO_ACTION, i};
@@ -158,6 +198,36 @@ static uint32_t usual_columns(const struct run_result *result,
                 name(&values[count++], heading, row);
             }
         }
+    }
+    return count;
+}
+
+/* Adds a value for each kind and unit of the run's harms, the worst first. Returns the number of all. */
+static uint32_t add_harms(const struct harm_list *harms, enum cell_source source, uint32_t count,
+                          struct cell_value values[CELL_VALUES_MAX])
+{
+    for (uint32_t i = 0; i < harms->count; i++) {
+        const struct harm_size size = harms->items[i].size;
+        if (i > 0 && harms->items[i - 1].size.kind == size.kind &&
+            harms->items[i - 1].size.unit == size.unit) {
+            continue;
+        }
+
+        const struct harm_size total = harm_total(harms, size.kind, size.unit);
+        const char *heading = harm_units[size.unit].heading;
+        struct cell_value *value = &values[count++];
+        *value = (struct cell_value){.known = true,
+                                     .is_word = size.unit == HARM_UNIT_NONE,
+                                     .is_open = total.is_open && size.unit == HARM_UNIT_NS,
+                                     .source = source,
+                                     .harm = total,
+                                     .number = total.amount};
+        snprintf(value->text, sizeof value->text, "%.*s", (int)sizeof value->text - 1,
+                 harm_figure(total).bytes);
+        snprintf(value->heading, sizeof value->heading, "%s",
+                 heading != NULL ? heading : harm_kinds[size.kind].heading);
+        snprintf(value->metric, sizeof value->metric, "harms.%s%s%s", harm_kinds[size.kind].word,
+                 value->is_word ? "" : "_", value->is_word ? "" : harm_units[size.unit].word);
     }
     return count;
 }
@@ -196,7 +266,7 @@ static struct cell_value compute(const struct run_result *result, const struct e
 }
 
 static uint32_t named_columns(const struct run_result *result,
-                              struct cell_value values[CELL_COLUMNS_MAX])
+                              struct cell_value values[CELL_VALUES_MAX])
 {
     const struct scenario *scenario = result->scenario;
     _Static_assert(SCENARIO_COLUMNS_MAX < CELL_COLUMNS_MAX, "and one more for the best");
@@ -251,7 +321,7 @@ static void add_expected(struct expected *expected, const struct expression_node
             return;
         }
     }
-    value.is_expected = true;
+    value.source = CELL_EXPECTED;
     expected->values[expected->count++] = value;
 }
 
@@ -269,13 +339,13 @@ static void find_expected(struct expected *expected, const struct expression_nod
 
 /* Adds the figures that are judged at the end of the run, and returns the number of all columns. */
 static uint32_t add_expected_columns(const struct run_result *result, uint32_t count,
-                                     struct cell_value values[CELL_COLUMNS_MAX])
+                                     struct cell_value values[CELL_VALUES_MAX])
 {
     struct expected expected = {.result = result,
                                 .values = values,
                                 .count = count,
                                 .count_max = count + EXPECTED_COLUMNS_MAX};
-    SIM_ASSERT(expected.count_max <= CELL_COLUMNS_MAX);
+    SIM_ASSERT(expected.count_max <= CELL_VALUES_MAX);
     for (uint32_t i = 0; i < result->scenario->expect_count; i++) {
         const struct scenario_expect *expect = &result->scenario->expect[i];
         if (expect->kind == SCENARIO_EXPECT_THAT) {
@@ -305,11 +375,8 @@ static void review_figure(const struct run_result *result, const struct expressi
                                      .oracles = result->oracles,
                                      .ending = result->ending};
     const struct figure_review review = untested_limits_review(&run, figure);
-    value->is_unranked = !open_values_allow_ranking(result->judge, figure) || review.is_premature ||
-                         has_caveat(result, CAVEAT_FAILED_ORDER);
-    value->has_lasting_harm = has_caveat(result, CAVEAT_STILL_DOWN) ||
-                              has_caveat(result, CAVEAT_LOST_STORAGE) ||
-                              has_caveat(result, CAVEAT_SPLIT_BRAIN);
+    value->is_unranked = !open_values_allow_ranking(result->judge, figure) || review.is_premature;
+    value->has_lasting_harm = review.has_lasting_lack || has_caveat(result, CAVEAT_SPLIT_BRAIN);
 
     if (value->known && !value->is_word && review.without_luck != value->number) {
         const struct kind kind = {figure->root->type, figure->root->unit};
@@ -323,7 +390,7 @@ static void review_figure(const struct run_result *result, const struct expressi
 
 /* The column of `best:`, which is added where no other shows the same. How many columns there are then. */
 static uint32_t mark_best(const struct run_result *result, uint32_t count,
-                          struct cell_value values[CELL_COLUMNS_MAX])
+                          struct cell_value values[CELL_VALUES_MAX])
 {
     const struct scenario_best *best = &result->scenario->best;
     uint32_t column = 0;
@@ -335,15 +402,26 @@ static uint32_t mark_best(const struct run_result *result, uint32_t count,
         column++;
     }
     if (column == count) {
-        SIM_ASSERT(count < CELL_COLUMNS_MAX);
+        SIM_ASSERT(count < CELL_VALUES_MAX);
         values[count++] = value;
     }
     for (uint32_t i = 0; i < count; i++) {
         values[i].best = 0;
+        values[i].is_by_default = false;
     }
     values[column].best = best->kind == SCENARIO_BEST_MIN ? -1 : 1;
     review_figure(result, best->of, &values[column]);
     return count;
+}
+
+/* Keeps a cell whose order has failed from being the best. With `best`, an expectation may ask for
+ * that failure. */
+static void unrank_failure(const struct harm_list *harms, struct cell_value *value)
+{
+    for (uint32_t i = 0; i < harms->count; i++) {
+        value->is_unranked |= harms->items[i].size.kind == HARM_KIND_FAILED_ORDER &&
+                              (value->is_by_default || harms->items[i].caveat != NULL);
+    }
 }
 
 /* ---- from child to parent --------------------------------------------------------------------------------------------------------- */
@@ -360,22 +438,29 @@ void cell_columns_count(const char *heading, uint64_t count, FILE *out)
 
 void cell_columns_write(const struct run_result *result, FILE *out)
 {
-    struct cell_value values[CELL_COLUMNS_MAX];
+    struct cell_value values[CELL_VALUES_MAX];
     uint32_t count = result->scenario->report_count > 0 ? named_columns(result, values)
                                                         : usual_columns(result, values);
     count = mark_best(result, count, values);
+
+    struct harm_list harms = harms_of_run(result);
+    for (uint32_t i = 0; i < count; i++) {
+        unrank_failure(&harms, &values[i]);
+    }
+    count = add_harms(&harms, result->scenario->report_count > 0 ? CELL_UNSHOWN : CELL_HARM, count,
+                      values);
+    arena_close(&harms.arena);
     if (result->scenario->report_count == 0) {
         count = add_expected_columns(result, count, values);
     }
     fwrite(values, sizeof values[0], count, out);
 }
 
-uint32_t cell_columns_read(const char *bytes, size_t length,
-                           struct cell_value values[CELL_COLUMNS_MAX])
+uint32_t cell_columns_read(const char *bytes, size_t length, struct cell_value *values)
 {
     size_t count = length / sizeof values[0];
     SIM_ASSERT(length % sizeof values[0] == 0);
-    SIM_ASSERT(count <= CELL_COLUMNS_MAX);
+    SIM_ASSERT(count <= CELL_VALUES_MAX);
     memcpy(values, bytes, length);
     return (uint32_t)count;
 }

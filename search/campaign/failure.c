@@ -6,7 +6,9 @@
 #include "checks/judge/expectations/judge_onset.h"
 #include "checks/judge/storage/judge_data_loss.h"
 #include "checks/oracles/violations.h"
+#include "checks/verdict/caveat.h"
 #include "language/timeline/test_template.h"
+#include "report/caveats/report_caveats.h"
 #include "report/report_script.h"
 #include "search/campaign/campaign_plug.h"
 #include "search/campaign/command_status.h"
@@ -265,6 +267,27 @@ static void add_script(struct failures *list, const struct run_result *result)
     insert(list, list->count, &failure);
 }
 
+/* Adds a harm that no expectation covers. Its signature keeps the subject, so that a baseline which
+ * lists one VM hides no other. */
+static void add_harm(struct failures *list, const struct run_result *result,
+                     const struct verdict_result *harm)
+{
+    const enum caveat_kind kind = caveat_kind_of(harm->name);
+    struct failure failure = {.at = SIM_NEVER,
+                              .status = COMMAND_FAILED,
+                              .is_data_loss =
+                                  kind == CAVEAT_DATA_LOSS || kind == CAVEAT_WRONG_ANSWERS};
+    struct report_text entry = {0};
+    struct report_text text = {0};
+    report_caveats_add_entry(&entry, harm->name);
+    report_add(&text, "%s, which no expectation allows; if that is meant, write `accept: [%s]`",
+               harm->reason, entry.bytes);
+    set_message(&failure, &text);
+    snprintf(failure.signature, sizeof failure.signature, "harm %s", harm->name);
+    attribute(result, VERDICT_CAVEAT, harm->name, ORACLES, &failure);
+    insert(list, list->count, &failure);
+}
+
 /* Adds a failed result of a kind that has no signature of its own. */
 static void add_result(struct failures *list, const struct run_result *result,
                        const struct verdict_result *failed)
@@ -322,8 +345,11 @@ struct failures failures_of(const struct run_result *result)
     }
     for (uint32_t i = 0; i < result->results.count; i++) {
         const struct verdict_result *each = &result->results.items[i];
-        if (each->is_required && each->state == VERDICT_FAILED && each->kind != VERDICT_ORACLE &&
-            each->kind != VERDICT_EXPECTATION && each->kind != VERDICT_SCRIPT) {
+        if (each->kind == VERDICT_CAVEAT && each->state == VERDICT_FAILED) {
+            add_harm(&list, result, each);
+        } else if (each->is_required && each->state == VERDICT_FAILED &&
+                   each->kind != VERDICT_ORACLE && each->kind != VERDICT_EXPECTATION &&
+                   each->kind != VERDICT_SCRIPT) {
             add_result(&list, result, each);
         }
     }

@@ -1,9 +1,11 @@
 #include "search/campaign/run_summary.h"
 
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "report/caveats/scale_note.h"
+#include "report/caveats/settling.h"
 #include "report/report_script.h"
 #include "report/summary/leading_failure.h"
 #include "search/campaign/command_status.h"
@@ -85,7 +87,10 @@ static void say_what_failed(const struct run_result *result, char out[RUN_SUMMAR
             return;
         }
     }
-    if (result->verdict == RUN_FAIL && !add_expectation(result, TRUTH_FALSE, out)) {
+    if (caveats_object(&result->results)) {
+        snprintf(out, RUN_SUMMARY_TEXT_BYTES, "%.*s", (int)RUN_SUMMARY_TEXT_BYTES - 1,
+                 settling_summary(result).bytes);
+    } else if (result->verdict == RUN_FAIL && !add_expectation(result, TRUTH_FALSE, out)) {
         say_decider(result, out);
     } else if (result->verdict == RUN_UNKNOWN && !add_expectation(result, TRUTH_UNKNOWN, out)) {
         const uint32_t missed = run_result_missed_call(result);

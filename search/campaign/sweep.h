@@ -32,6 +32,8 @@ struct sweep_outcome {
     char actual[SWEEP_ACTUAL_BYTES]; /* what was found instead */
     /* The name of the gravest open caveat, or "", and its clause with the number of the others. */
     char caveat[VERDICT_NAME_BYTES], caveat_clause[VERDICT_REASON_BYTES];
+    int32_t caveat_class;  /* The enum caveat_class with which that caveat counts in its run. */
+    bool is_by_harm;       /* A harm has failed the run, and nothing else. */
     bool is_idle;          /* The fault has affected nothing. */
     bool has_value;        /* `actual` is the value of an expectation, and not a clause. */
     bool misses_workloads; /* The fault has met something, but no workload. */

@@ -158,7 +158,7 @@ static void add_result(struct table *table, const struct sweep_outcome *outcome,
     command_results_require(&table->results, result, outcome->status, name.bytes, reason.bytes);
 }
 
-/* Adds each caveat with the first point that had it. `strict` has already weighed it in that run. */
+/* Adds each caveat with the first point that had it. That run has already weighed it. */
 static void add_caveats(struct table *table)
 {
     for (const struct sweep_outcome *each = table->outcomes; each < table->outcomes + table->count;
@@ -172,8 +172,13 @@ static void add_caveats(struct table *table)
             report_add(&clause, "at point %llu ", (unsigned long long)each->point);
         }
         report_add(&clause, "%s", each->caveat_clause);
-        caveat_add(&table->results.list, caveat_kind_of(each->caveat),
-                   slash != NULL ? slash + 1 : "", clause.bytes);
+        struct verdict_list *list = &table->results.list;
+        const uint32_t index = list->count;
+        caveat_add(list, caveat_kind_of(each->caveat), slash != NULL ? slash + 1 : "",
+                   clause.bytes);
+        if (index < list->count) {
+            caveat_enforce(&list->items[index], (enum caveat_class)each->caveat_class);
+        }
     }
 }
 
@@ -308,19 +313,26 @@ static void print_failures(const struct table *table, FILE *out)
     }
 }
 
-static void print_head(const struct table *table, FILE *out)
+static struct report_text headline_of(const struct table *table)
 {
     const struct scenario *scenario = table->command->run->scenario;
     const struct scenario_sweep *sweep = &scenario->sweep;
     static const char *const headlines[] = {
         [RUN_PASS] = "PASS", [RUN_FAIL] = "FAIL", [RUN_UNKNOWN] = "UNKNOWN"};
-    char figure[REPORT_FIGURE_BYTES], held[REPORT_FIGURE_BYTES];
-    terminal_print(out, "%s  %s: %s", headlines[verdict_of(&table->results.list)], scenario->name,
-                   report_plural(points_of(table), "point", "points", figure));
-    terminal_print(out, ", %s", sweep->at);
+    struct report_text text = {0};
+    char figure[REPORT_FIGURE_BYTES];
+    report_add(&text, "%s  %s: %s, %s", headlines[verdict_of(&table->results.list)], scenario->name,
+               report_plural(points_of(table), "point", "points", figure), sweep->at);
     if (sweep->kind == SCENARIO_SWEEP_FRAMES) {
-        fprintf(out, " on %s", scenario_part_name(scenario, sweep->link));
+        report_add(&text, " on %s", scenario_part_name(scenario, sweep->link));
     }
+    return text;
+}
+
+static void print_head(const struct table *table, FILE *out)
+{
+    char held[REPORT_FIGURE_BYTES];
+    terminal_print(out, "%s", headline_of(table).bytes);
     const struct report_text caveats =
         report_caveats_sentence(&table->results.list, REPORT_CAVEATS_TOLD);
     if (caveats.length > 0) {
@@ -400,6 +412,7 @@ static bool print_json(const void *context, FILE *out)
                   table->count > 0 ? word_of(table->outcomes[0].status) : "not run", "groups",
                   groups, "repeat", "command", table->command->repeat);
     SIM_ASSERT(json != NULL);
+    json_object_set_new(json, "headline", json_output_text(headline_of(table).bytes));
     json_object_set_new(json, "results", verdict_list_json(&table->results.list));
     report_caveats_json(json, &table->results.list);
     scale_note_json(json, scale_note_of(scenario), scenario);
@@ -531,6 +544,19 @@ static bool print_columns(const void *context, FILE *out)
     return true;
 }
 
+static const char *failed_by(const struct table *table, int status)
+{
+    if (status != COMMAND_FAILED) {
+        return status == COMMAND_ORACLE ? "oracle" : "";
+    }
+    for (uint64_t i = 0; i < table->count; i++) {
+        if (table->outcomes[i].status == COMMAND_FAILED && !table->outcomes[i].is_by_harm) {
+            return "expectation";
+        }
+    }
+    return "harm";
+}
+
 static void write_summary(const struct table *table, int status, FILE *out)
 {
     struct run_summary summary = {
@@ -549,10 +575,7 @@ static void write_summary(const struct table *table, int status, FILE *out)
         summary.events += table->outcomes[i].events;
         summary.simulated_ns += table->outcomes[i].simulated_ns;
     }
-    snprintf(summary.failed_by, sizeof summary.failed_by, "%s",
-             status == COMMAND_ORACLE   ? "oracle"
-             : status == COMMAND_FAILED ? "expectation"
-                                        : "");
+    snprintf(summary.failed_by, sizeof summary.failed_by, "%s", failed_by(table, status));
     char *report = NULL, *json = NULL;
     char *columns = text_of(table, print_columns, &summary.extra_length);
     if (status != COMMAND_HELD) {

@@ -46,6 +46,7 @@ static void name_caveat(const struct run_result *result, struct sweep_outcome *o
     struct report_text clause = {0};
     if (caveats_describe(&clause, &result->results, 1) > 0) {
         memcpy(out->caveat, caveats_next(&result->results, NULL)->name, sizeof out->caveat);
+        out->caveat_class = (int32_t)caveat_class_of(caveats_next(&result->results, NULL));
         snprintf(out->caveat_clause, sizeof out->caveat_clause, "%.*s",
                  (int)sizeof out->caveat_clause - 1, clause.bytes);
     }
@@ -66,8 +67,14 @@ void sweep_outcome_of(const struct run_result *result, struct sweep_outcome *out
                             checks_plug()->limits_are_missed_by(&run, result->scenario->sweep.item);
 
     const struct verdict_result *decider = verdict_decider(&result->results);
-    if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out) &&
-        !name_expectation(result, TRUTH_UNKNOWN, out) && decider != NULL) {
+    if (caveats_object(&result->results)) {
+        out->is_by_harm = result->verdict == RUN_FAIL;
+        snprintf(out->failed, sizeof out->failed, "%s %s",
+                 caveat_class_words[caveat_class_of(decider)], decider->name);
+        snprintf(out->actual, sizeof out->actual, "%.*s", (int)sizeof out->actual - 1,
+                 decider->reason);
+    } else if (!name_oracle(result, out) && !name_expectation(result, TRUTH_FALSE, out) &&
+               !name_expectation(result, TRUTH_UNKNOWN, out) && decider != NULL) {
         snprintf(out->failed, sizeof out->failed, "%s %s", verdict_kind_words[decider->kind],
                  decider->name);
         snprintf(out->actual, sizeof out->actual, "%.*s", (int)sizeof out->actual - 1,

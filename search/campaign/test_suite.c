@@ -4,6 +4,7 @@
 #include "base/shell_word.h"
 #include "base/terminal.h"
 #include "base/utf8.h"
+#include "checks/verdict/caveat.h"
 #include "language/scale/scale.h"
 #include "search/campaign/artifact_folder.h"
 #include "search/campaign/command_status.h"
@@ -425,7 +426,7 @@ static void take_obstacles(struct test_suite *suite, struct test_run *run,
         const struct failure failure = run_summary_failure(summary, first_new);
         run->message = print_text("%s", failure.message);
         run->status = failure.status;
-        snprintf(run->failed_by, sizeof run->failed_by, "%s", verdict_kind_words[failure.kind]);
+        snprintf(run->failed_by, sizeof run->failed_by, "%s", caveat_failure_word(failure.kind));
     }
 }
 

@@ -22,9 +22,11 @@ void fuzz_caveats_note_written(struct fuzz_subject *subject, const struct trial 
 {
     struct verdict_list caveats = caveats_of(trial);
     for (uint32_t i = 0; i < caveats.count; i++) {
-        /* Plans add the faults and draw the values that the written run lacks. */
+        /* Plans add the faults and draw the values that the written run lacks. A harm is a finding,
+         * and the plans show whether a disturbed order ever succeeds. */
         const enum caveat_kind kind = caveat_kind_of(caveats.items[i].name);
-        if (kind != CAVEAT_UNEXPOSED && kind != CAVEAT_OTHER_CELLS) {
+        if (kind != CAVEAT_UNEXPOSED && kind != CAVEAT_OTHER_CELLS &&
+            kind != CAVEAT_DISTURBED_ORDER && caveats.items[i].state != VERDICT_FAILED) {
             fuzz_premises_add_caveat(&subject->premises, &caveats.items[i]);
         }
     }
@@ -40,7 +42,7 @@ static bool concerns_search(enum caveat_kind kind)
 {
     switch (kind) {
     case CAVEAT_OPTIMISTIC_LIMIT:
-    case CAVEAT_WRONG_ANSWERS:
+    case CAVEAT_MISSING_INPUT:
     case CAVEAT_EXCUSED_CRASH:
     case CAVEAT_EXCUSED_LOSS:
     case CAVEAT_EMPTY_ANSWER:
@@ -233,7 +235,7 @@ static void add_unsuccessful_orders(struct verdict_list *list, const struct cove
         if (each->kind == FEATURE_ORDER && each->plans == 0) {
             struct report_text clause = {0};
             report_add(&clause, "the order %s succeeded in no plan", each->name);
-            caveat_add(list, CAVEAT_UNSUCCESSFUL_ORDER, each->name, clause.bytes);
+            caveat_add(list, CAVEAT_DISTURBED_ORDER, each->name, clause.bytes);
         }
     }
 }
@@ -283,7 +285,7 @@ static const char *list_title(enum caveat_kind kind)
     if (kind == CAVEAT_UNTRIED_FAULTS) {
         return "faults that no plan had";
     }
-    return kind == CAVEAT_UNSUCCESSFUL_ORDER ? "orders that succeeded in no plan" : NULL;
+    return kind == CAVEAT_DISTURBED_ORDER ? "orders that succeeded in no plan" : NULL;
 }
 
 void fuzz_caveats_print(const struct verdict_list *list, FILE *out,
@@ -319,8 +321,8 @@ void fuzz_caveats_print_symptoms(const struct verdict_list *list, FILE *out,
     for (const struct verdict_result *each = caveats_next(list, NULL); each != NULL;
          each = caveats_next(list, each)) {
         const enum caveat_kind kind = caveat_kind_of(each->name);
-        if (kind == CAVEAT_NEEDS_RESTART || kind == CAVEAT_WRONG_ANSWERS ||
-            kind == CAVEAT_EXCUSED_CRASH || kind == CAVEAT_EXCUSED_LOSS) {
+        if (kind == CAVEAT_NEEDS_RESTART || kind == CAVEAT_EXCUSED_CRASH ||
+            kind == CAVEAT_EXCUSED_LOSS) {
             struct report_text line = {0};
             report_add(&line, "caveat: %s", each->reason);
             print(out, line.bytes);

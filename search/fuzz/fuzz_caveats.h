@@ -2,6 +2,8 @@
  * partition" (checks/verdict/caveat.h).
  *
  *  K1. A search has the caveats of the scenario's own run, and caveats about its plans as a whole.
+ *      They are all remarks. A harm or a gap of that run counts through its own result, and wrong answers
+ *      are a finding in any plan (checks/verdict/caveats/run_caveats.h).
  *  K2. From a single plan it takes only the caveats that say how Orrery helped a guest, what a
  *      workload left unchecked, or that a service crashed. The other caveats of a plan mean nothing, because a random fault may
  *      have no effect, and is meant to do harm.

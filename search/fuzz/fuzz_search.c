@@ -417,7 +417,7 @@ static struct trial_verdict measure_window(struct search *search)
     subject->fault_free_seconds = fuzz->runner.cpu_seconds - cpu_before + verdict.spared_seconds;
     fuzz->runner.recovery_ns = subject->rules.recovery_ns;
     if (subject->rules.only_pauses) {
-        verdict.window.begin = MAX(verdict.window.begin, verdict.window.suite.begin);
+        verdict.window.begin = MAX(verdict.window.begin, verdict.window.suite.set_up_at);
     }
     subject->rules.servers = verdict.window;
     server_templates_name_servers(&subject->sketch, &verdict.window);

@@ -148,18 +148,19 @@ static void time_requests(struct lun_probe *probe, void *context)
 {
     struct validator *v = probe->trial->v;
     sim_time *overall_longest_ns = context, longest_ns = 0;
-    uint32_t slow = 0, failed = 0;
+    member_set slow = 0, failed = 0;
     enum rt_error err = RT_OK;
 
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         const struct probe_port *port = &probe->ports[i];
-        for (uint32_t n = 0; n < REQUESTS_PER_NODE && set_has(probe->members & ~failed, i); n++) {
+        for (uint32_t n = 0; n < REQUESTS_PER_NODE && member_set_has(probe->members & ~failed, i);
+             n++) {
             if (lun_probe_one(probe, i, n % 2 == 0 ? PROBE_WRITE : PROBE_READ, i) != RT_OK) {
-                failed |= 1u << i;
+                failed |= member_set_of(i);
                 err = port->error;
             }
             if (port->latency_ns > LATENCY_WARNING_NS) {
-                slow |= 1U << i;
+                slow |= member_set_of(i);
             }
             longest_ns = max_i64(port->latency_ns, longest_ns);
         }
@@ -221,18 +222,18 @@ static sim_time test_writes_without(struct validator *v, uint32_t lun, struct sc
         return 0;
     }
     lun_probe_open(&probe, &trial, lun, v->lun_members[lun]);
-    uint32_t before = lun_probe_all(&probe, probe.members, PROBE_WRITE, 0);
+    member_set before = lun_probe_all(&probe, probe.members, PROBE_WRITE, 0);
     fail_part(&trial, part);
-    uint32_t after = lun_probe_all(&probe, before, PROBE_WRITE, 0);
+    member_set after = lun_probe_all(&probe, before, PROBE_WRITE, 0);
     for (uint32_t i = 0; i < v->nodes.count; i++) {
-        if (set_has(before & ~after, i)) {
+        if (member_set_has(before & ~after, i)) {
             add_finding(v, CHECK_WARNING, member_name(v, i),
                         WORDS(v, "lost access to %s when %s%s failed",
                               v->scenario->sans[v->scenario->luns[lun]->san].name,
                               part.kind == SCENARIO_NETWORK ? "the network " : "",
                               scenario_part_name(v->scenario, part)),
                         remedy);
-        } else if (set_has(after, i) && probe.ports[i].latency_ns > longest_ns) {
+        } else if (member_set_has(after, i) && probe.ports[i].latency_ns > longest_ns) {
             longest_ns = probe.ports[i].latency_ns;
         }
     }

@@ -56,7 +56,8 @@ void check_unused_networks(struct validator *v)
         }
     }
 
-    for (uint32_t i = 0; i < scenario->network_count; i++) {
+    /* A real host may well have a switch that nothing else in its export uses. */
+    for (uint32_t i = 0; i < scenario->network_count && !v->is_imported; i++) {
         if (trial.world->networks[i].next_host < 2 && !trial.world->networks[i].has_vms &&
             scenario->networks[i].router == SIM_NONE) {
             add_finding(v, CHECK_WARNING, scenario->networks[i].name, "connected no two machines",
@@ -197,12 +198,12 @@ static bool is_remote_network(const struct validator *v, uint32_t member, uint32
 }
 
 /* Returns the set of members that have a NIC on the network. */
-static uint32_t members_on(const struct validator *v, uint32_t network)
+static member_set members_on(const struct validator *v, uint32_t network)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         if (scenario_link_find(v->scenario, v->nodes.items[i], network) != SIM_NONE) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;
@@ -213,10 +214,10 @@ static uint32_t members_on(const struct validator *v, uint32_t network)
 static bool has_full_mesh(const struct validator *v)
 {
     for (uint32_t a = 0; a < v->nodes.count; a++) {
-        uint32_t reached = 0;
+        member_set reached = 0;
         for (uint32_t network = 0; network < v->scenario->network_count; network++) {
-            const uint32_t set = members_on(v, network);
-            if (__builtin_popcount(set) == 2 && set_has(set, a)) {
+            const member_set set = members_on(v, network);
+            if (member_set_size(set) == 2 && member_set_has(set, a)) {
                 reached |= set;
             }
         }
@@ -244,12 +245,12 @@ void check_nics(struct validator *v)
     struct report_table *nics = add_listing(v, "nics", nic_headings);
     for (uint32_t network = 0; network < v->scenario->network_count; network++) {
         const char *name = v->scenario->networks[network].name;
-        uint32_t connected = 0;
+        member_set connected = 0;
         for (uint32_t i = 0; i < v->nodes.count; i++) {
             uint32_t link = scenario_link_find(v->scenario, v->nodes.items[i], network);
             if (link != SIM_NONE) {
                 list_nic(&trial, nics, link);
-                connected |= 1u << i;
+                connected |= member_set_of(i);
             }
         }
         if (connected == 0) {
@@ -257,11 +258,11 @@ void check_nics(struct validator *v)
         }
 
         list_network(v, networks, network);
-        if (__builtin_popcount(connected) == 2 && has_full_mesh(v)) {
+        if (state_explains_networks(v) || (member_set_size(connected) == 2 && has_full_mesh(v))) {
             continue;
         }
         for (uint32_t i = 0; i < v->nodes.count; i++) {
-            if (!set_has(connected, i) && !is_remote_network(v, i, network)) {
+            if (!member_set_has(connected, i) && !is_remote_network(v, i, network)) {
                 add_finding(v, CHECK_WARNING, member_name(v, i),
                             WORDS(v, "had no NIC on %s, unlike other nodes", name),
                             WORDS(v, "Add %s to the `nics` of every node.", name));

@@ -22,18 +22,18 @@ static const char *crash_fault(struct validator *v, const char *machine)
 }
 
 /* Returns the bit set of the cluster members whose machines are running. */
-static uint32_t running_members(const struct trial *trial)
+static member_set running_members(const struct trial *trial)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < trial->v->nodes.count; i++) {
         if (machine_runs(trial_node(trial, i)->machine)) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;
 }
 
-uint32_t quorate_members_after(struct validator *v, const char *fault)
+member_set quorate_members_after(struct validator *v, const char *fault)
 {
     struct trial trial;
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_CLUSTER, .action = fault})) {
@@ -43,7 +43,7 @@ uint32_t quorate_members_after(struct validator *v, const char *fault)
     if (trial_quorate_members(&trial) != running_members(&trial)) {
         trial_wait(&trial, trial_recovery_time(v, v->scenario) - trial_regroup_time(v));
     }
-    uint32_t survivors = trial_quorate_members(&trial);
+    member_set survivors = trial_quorate_members(&trial);
     trial_end(&trial);
     return survivors;
 }
@@ -53,7 +53,7 @@ void check_redundancy(struct validator *v)
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
     for (uint32_t i = 0; i < cluster->network_count; i++) {
         const char *name = v->scenario->networks[cluster->networks[i].network].name;
-        uint32_t survivors =
+        member_set survivors =
             quorate_members_after(v, WORDS(v, "fault: {link: '*/%s', down: true}", name));
         if (survivors != all_members(v)) {
             add_finding(
@@ -114,14 +114,14 @@ void check_quorum(struct validator *v)
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         if (quorate_members_after(v, crash_fault(v, member_name(v, i))) == 0) {
-            v->critical_members |= 1u << i;
+            v->critical_members |= member_set_of(i);
             /* A cluster that does not exist yet has had no chance to name a witness. */
             add_finding(v, v->is_proposed ? CHECK_WARNING : CHECK_FAIL, member_name(v, i),
                         "must not fail: after one such crash the cluster had no quorum",
-                        quorum_remedy(cluster));
+                        state_remedy_first(v, true, quorum_remedy(cluster)));
         } else if (!scenario_pool_is_ceph(&cluster->pool) &&
                    has_most_drives(cluster, v->nodes.items[i].index)) {
-            v->critical_members |= 1u << i;
+            v->critical_members |= member_set_of(i);
             add_finding(
                 v, CHECK_FAIL, member_name(v, i),
                 "must not fail: it has most drives of the pool, so all mirrors go offline with it",
@@ -136,7 +136,7 @@ void check_quorum(struct validator *v)
     if (quorate_members_after(v, crash_fault(v, server)) == 0) {
         add_finding(v, CHECK_WARNING, cluster->witness_name,
                     "is a single point of failure: without this witness the cluster had no quorum",
-                    quorum_remedy(cluster));
+                    state_remedy_first(v, true, quorum_remedy(cluster)));
     }
 }
 
@@ -146,7 +146,7 @@ void check_quorum(struct validator *v)
  * no other node are left to check_placement. */
 static bool should_survive(const struct validator *v, uint32_t vm, uint32_t lost)
 {
-    return (v->vm_members[vm] & ~(1u << lost)) != 0 && v->scenario->vms[vm].running &&
+    return (v->vm_members[vm] & ~member_set_of(lost)) != 0 && v->scenario->vms[vm].running &&
            v->scenario->vms[vm].failover.priority != PRIORITY_NO_AUTO_START;
 }
 
@@ -197,7 +197,7 @@ static sim_time time_to_settle(const struct scenario_vm *vm)
 enum down_kind { DOWN_WAITING, DOWN_PREEMPTED, DOWN_SLOW_BOOT, DOWN_KINDS };
 struct losses {
     struct down {
-        uint32_t crashes; /* The set of members after whose crash VMs stayed down. */
+        member_set crashes; /* The set of members after whose crash VMs stayed down. */
         bool *vms;
         bool has_one_reason;
         /* These fields describe the crash that left the most memory down, and the first VM that
@@ -253,13 +253,17 @@ static void check_memory_pressure(struct trial *trial, uint32_t lost)
             v, CHECK_WARNING, member_name(v, lost), lacking,
             WORDS(v, "cannot fail without leaving guests up to %s short of their peak demand",
                   report_size((uint64_t)lacking, figure)),
-            "Add memory or a node, or accept that guests page until the node is back.");
+            state_remedy_first(
+                v, false,
+                "Add memory or a node, or accept that guests page until the node is back."));
     }
 
     if (overfilled_node(trial) != NULL) {
-        add_finding(v, CHECK_FAIL, member_name(v, lost),
-                    WORDS(v, "cannot fail without overfilling %s", overfilled_node(trial)),
-                    "Add memory or a node, or spread the large guests with HA rules.");
+        add_finding(
+            v, CHECK_FAIL, member_name(v, lost),
+            WORDS(v, "cannot fail without overfilling %s", overfilled_node(trial)),
+            state_remedy_first(v, false,
+                               "Add memory or a node, or spread the large guests with HA rules."));
     }
 }
 
@@ -316,7 +320,7 @@ static void record_down_vm(struct losses *losses, const struct trial *trial, uin
     down->has_one_reason = down->crashes == 0 || (down->has_one_reason && down->worst == lost &&
                                                   strcmp(down->why, why) == 0);
     down->vms[vm] = true;
-    down->crashes |= 1U << lost;
+    down->crashes |= member_set_of(lost);
     if (bytes > down->bytes) {
         down->bytes = bytes;
         down->worst = lost;
@@ -328,9 +332,9 @@ static void record_down_vm(struct losses *losses, const struct trial *trial, uin
 static void report_down_vms(struct validator *v, const struct down *down, bool is_low_priority)
 {
     char figure[REPORT_FIGURE_BYTES];
-    const char *after = WORDS(v, "stayed down after %s%s crashed",
-                              __builtin_popcount(down->crashes) > 1 ? "one of " : "",
-                              member_names(v, down->crashes));
+    const char *after =
+        WORDS(v, "stayed down after %s%s crashed",
+              member_set_size(down->crashes) > 1 ? "one of " : "", member_names(v, down->crashes));
     const char *problem =
         down->has_one_reason
             ? WORDS(v, "%s, because %s", after, down->why)
@@ -344,7 +348,7 @@ static void report_down_vms(struct validator *v, const struct down *down, bool i
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         if (down->vms[i]) {
             add_finding(v, is_low_priority ? CHECK_WARNING : CHECK_FAIL, v->scenario->vms[i].name,
-                        problem, remedy);
+                        problem, state_remedy_first(v, false, remedy));
         }
     }
 }
@@ -385,7 +389,7 @@ static sim_time crash_and_wait(struct trial *trial, uint32_t lost)
 struct crashes {
     struct trial trial;
     /* The set of members to crash, and its subset from the first fatal crash on. */
-    uint32_t members, remaining;
+    member_set members, remaining;
     sim_time longest_ns;
 };
 
@@ -394,11 +398,11 @@ struct crashes {
 static int crash_in_child(void *context, uint32_t index, FILE *out)
 {
     struct crashes *crashes = context;
-    uint32_t later = crashes->members;
+    member_set later = crashes->members;
     for (; index > 0; index--) {
         later &= later - 1;
     }
-    const uint32_t lost = (uint32_t)__builtin_ctz(later);
+    const uint32_t lost = member_set_first(later);
     const sim_time longest_ns = crash_and_wait(&crashes->trial, lost);
     if (down_memory_bytes(&crashes->trial, lost) == 0 && overfilled_node(&crashes->trial) == NULL &&
         await_memory_shortfall(&crashes->trial, lost) == 0) {
@@ -419,7 +423,7 @@ static bool collect_crash(void *context, uint32_t index, const struct job_end *e
     (void)fputs(end->said, stderr);
     SIM_ASSERT(end->status == 0);
     if (end->length != sizeof longest_ns ||
-        index != (uint32_t)__builtin_popcount(crashes->members ^ crashes->remaining)) {
+        index != member_set_size(crashes->members ^ crashes->remaining)) {
         return false;
     }
     memcpy(&longest_ns, end->output, sizeof longest_ns);
@@ -434,13 +438,13 @@ static bool collect_crash(void *context, uint32_t index, const struct job_end *e
 
 /* Tries the crash of each of `members` separately, until a crash is fatal: it leaves VMs down or
  * short of memory. */
-static struct crashes crash_each(struct validator *v, uint32_t members,
+static struct crashes crash_each(struct validator *v, member_set members,
                                  const struct trial_growth *growth)
 {
     struct crashes crashes = {.members = members, .remaining = members};
     if (members != 0 && start_cluster(&crashes.trial, v, growth)) {
         trial_run_forked(v, &(struct jobs_options){
-                                .count = (uint32_t)__builtin_popcount(members),
+                                .count = member_set_size(members),
                                 .parallel = 1,
                                 .work = crash_in_child,
                                 .done = collect_crash,
@@ -451,10 +455,11 @@ static struct crashes crash_each(struct validator *v, uint32_t members,
     return crashes;
 }
 
-uint32_t first_fatal_crash(struct validator *v, uint32_t members, const struct trial_growth *growth)
+uint32_t first_fatal_crash(struct validator *v, member_set members,
+                           const struct trial_growth *growth)
 {
-    const uint32_t remaining = crash_each(v, members, growth).remaining;
-    return remaining != 0 ? (uint32_t)__builtin_ctz(remaining) : MEMBER_NONE;
+    const member_set remaining = crash_each(v, members, growth).remaining;
+    return remaining != 0 ? member_set_first(remaining) : MEMBER_NONE;
 }
 
 /* Crashes the member `lost` in a new trial, and records the VMs that stay down or lack memory. */
@@ -504,24 +509,24 @@ static const char *unrestarted_words(struct validator *v)
 
 void check_spare_memory(struct validator *v)
 {
-    uint32_t members = 0;
+    member_set members = 0;
     for (uint32_t member = 0; member < v->nodes.count; member++) {
         for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
             if (v->scenario->vms[i].node == v->nodes.items[member].index &&
                 should_survive(v, i, member)) {
-                members |= 1U << member;
+                members |= member_set_of(member);
             }
         }
     }
     members &= ~v->critical_members;
 
-    v->progress.trial_count = (uint32_t)__builtin_popcount(members);
+    v->progress.trial_count = member_set_size(members);
     const struct crashes crashes = crash_each(v, members, NULL);
     v->progress.trial--; /* The fatal crash is repeated below. */
     struct losses losses = {.longest_ns = crashes.longest_ns};
     /* Only these crashes may produce findings. */
-    for (uint32_t remaining = crashes.remaining; remaining != 0; remaining &= remaining - 1) {
-        fail_over_from(v, &losses, (uint32_t)__builtin_ctz(remaining));
+    for (member_set remaining = crashes.remaining; remaining != 0; remaining &= remaining - 1) {
+        fail_over_from(v, &losses, member_set_first(remaining));
     }
 
     for (uint32_t kind = 0; kind < DOWN_KINDS; kind++) {

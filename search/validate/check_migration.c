@@ -3,6 +3,7 @@
 
 #include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_networks.h"
+#include "language/rules/cpu_rules.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/timeline_rules.h"
 #include "language/vms/scenario_vms.h"
@@ -188,11 +189,13 @@ static void report_older_cpu(struct validator *v, enum scenario_cpu older, const
         const char *words = WORDS(v, "cannot migrate, once %s", direction);
         if (has_type && !cpu_table_has_type(older, vm->guest.cpu_type)) {
             add_finding(v, CHECK_WARNING, vm->name, words,
-                        "Give these guests a `cpu-type` that all processors have.");
+                        "Give these guests a `cpu-type` that all processors have.")
+                ->kind = FINDING_OLDER_PROCESSOR;
         } else if (!has_type && !vm->guest.compatible) {
             add_finding(v, CHECK_WARNING, vm->name, words,
                         "Boot these VMs on the oldest processor, or give their guests "
-                        "`compatible: true`.");
+                        "`compatible: true`.")
+                ->kind = FINDING_OLDER_PROCESSOR;
         }
     }
     if (!has_vms) {
@@ -213,7 +216,7 @@ static bool have_common_types(const struct validator *v, uint32_t from, uint32_t
             vm->migration == SCENARIO_MIGRATES_BY_RESTART) {
             continue;
         }
-        if (vm->guest.cpu_type == SCENARIO_TYPE_HOST ||
+        if (vm->guest.cpu_type == SCENARIO_TYPE_HOST || cpu_rules_keeps_maker(v->scenario, vm) ||
             !cpu_table_node_has_type(&nodes[v->nodes.items[from].index], vm->guest.cpu_type) ||
             !cpu_table_node_has_type(&nodes[v->nodes.items[to].index], vm->guest.cpu_type)) {
             return false;
@@ -225,11 +228,11 @@ static bool have_common_types(const struct validator *v, uint32_t from, uint32_t
 
 void check_processors(struct validator *v)
 {
-    uint32_t members[SCENARIO_CPUS] = {0};
+    member_set members[SCENARIO_CPUS] = {0};
     bool is_given = false;
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         is_given |= has_given_cpu(v, i);
-        members[v->scenario->nodes[v->nodes.items[i].index].cpu] |= 1u << i;
+        members[v->scenario->nodes[v->nodes.items[i].index].cpu] |= member_set_of(i);
     }
 
     for (enum scenario_cpu a = 0; a < SCENARIO_CPUS; a++) {
@@ -241,8 +244,7 @@ void check_processors(struct validator *v)
         for (enum scenario_cpu b = 0; b < SCENARIO_CPUS && members[a] != 0; b++) {
             struct migration_result move;
             if (a == b || members[b] == 0 ||
-                !migrate(v, (uint32_t)__builtin_ctz(members[a]),
-                         (uint32_t)__builtin_ctz(members[b]), &move) ||
+                !migrate(v, member_set_first(members[a]), member_set_first(members[b]), &move) ||
                 move.completed || move.incompatible_cpu == NULL) {
                 continue;
             }
@@ -251,8 +253,8 @@ void check_processors(struct validator *v)
             const char *to = WORDS(v, "%s (%s)", scenario_cpu_word(b), member_names(v, members[b]));
             if (scenario_cpu_is_intel(a) == scenario_cpu_is_intel(b)) {
                 report_older_cpu(v, b, WORDS(v, "%s, to %s", from, to));
-            } else if (have_common_types(v, (uint32_t)__builtin_ctz(members[a]),
-                                         (uint32_t)__builtin_ctz(members[b]))) {
+            } else if (have_common_types(v, member_set_first(members[a]),
+                                         member_set_first(members[b]))) {
                 add_finding(
                     v, CHECK_WARNING, NULL,
                     WORDS(v, "A VM that was %s migrates to %s only by its `cpu-type`", from, to),

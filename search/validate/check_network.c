@@ -81,13 +81,13 @@ static const struct scenario_link *host_link(const struct trial *trial, uint32_t
 
 /* For each member: the set of peers with which it has a given problem. */
 struct pairs {
-    uint32_t peers_of[MEMBERS_MAX];
+    member_set peers_of[MEMBERS_MAX];
 };
 
 static void pairs_add(struct pairs *pairs, uint32_t a, uint32_t b)
 {
-    pairs->peers_of[a] |= 1u << b;
-    pairs->peers_of[b] |= 1u << a;
+    pairs->peers_of[a] |= member_set_of(b);
+    pairs->peers_of[b] |= member_set_of(a);
 }
 
 /* Reports the pairs that have a problem, grouped by member. One bad NIC affects many pairs, so
@@ -98,11 +98,12 @@ static void report_pairs(struct validator *v, struct pairs pairs, enum check_res
     for (;;) {
         uint32_t worst = 0;
         for (uint32_t i = 1; i < v->nodes.count; i++) {
-            if (__builtin_popcount(pairs.peers_of[i]) > __builtin_popcount(pairs.peers_of[worst])) {
+            if (member_set_size(pairs.peers_of[i]) > member_set_size(pairs.peers_of[worst])) {
                 worst = i;
             }
         }
-        uint32_t peers = pairs.peers_of[worst], alike = 0;
+        member_set peers = pairs.peers_of[worst];
+        member_set alike = 0;
         if (peers == 0) {
             return;
         }
@@ -110,18 +111,18 @@ static void report_pairs(struct validator *v, struct pairs pairs, enum check_res
         /* Nodes that have the problem with each other, and with nobody else, are blamed
          * together. */
         for (uint32_t i = 0; i < v->nodes.count; i++) {
-            if ((pairs.peers_of[i] | 1u << i) == (peers | 1u << worst)) {
-                alike |= 1U << i;
+            if ((pairs.peers_of[i] | member_set_of(i)) == (peers | member_set_of(worst))) {
+                alike |= member_set_of(i);
             }
         }
-        bool is_mutual = alike == (peers | 1u << worst);
-        uint32_t blamed = is_mutual ? alike : 1u << worst;
+        bool is_mutual = alike == (peers | member_set_of(worst));
+        member_set blamed = is_mutual ? alike : member_set_of(worst);
 
         const char *problem = WORDS(v, "%s %s on %s", symptom,
                                     is_mutual ? "each other" : member_names(v, peers), network);
         for (uint32_t i = 0; i < v->nodes.count; i++) {
-            pairs.peers_of[i] &= set_has(blamed, i) ? 0 : ~blamed;
-            if (set_has(blamed, i)) {
+            pairs.peers_of[i] &= member_set_has(blamed, i) ? 0 : ~blamed;
+            if (member_set_has(blamed, i)) {
                 add_finding(v, result, member_name(v, i), problem, remedy);
             }
         }

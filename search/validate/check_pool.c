@@ -11,13 +11,14 @@
 #include <string.h>
 
 #define RESERVE_DRIVES_MAX 4U
-#define DOMAINS_MAX        32U
+#define DOMAINS_MAX        MEMBERS_MAX
 
 /* The capacity of a group of drives, in slots. Only drives that the pool has from the start are
  * counted. */
 struct capacity {
     int64_t total, free, largest;
-    uint32_t drives, members;
+    uint32_t drives;
+    member_set members;
 };
 
 static void add_drive(struct capacity *capacity, const struct pool_drive *drive)
@@ -26,7 +27,7 @@ static void add_drive(struct capacity *capacity, const struct pool_drive *drive)
     capacity->free += drive->slots - drive->used_slots;
     capacity->largest = max_i64(drive->slots, capacity->largest);
     capacity->drives++;
-    capacity->members |= 1U << drive->member;
+    capacity->members |= member_set_of(drive->member);
 }
 
 static const struct pool_layout *layout_of(const struct validator *v)
@@ -64,7 +65,8 @@ static void check_rebuilds(struct validator *v, const struct capacity *domains,
             add_finding(v, CHECK_WARNING, drive->name,
                         "could not be rebuilt: the other drives of the same fault domain lack the "
                         "room, and the other domains have their copies",
-                        "Add drives to that fault domain, or make the mirrors smaller.");
+                        "Add drives to that fault domain, or make the mirrors smaller.")
+                ->kind = FINDING_NO_REBUILD;
         }
     }
 }
@@ -99,8 +101,8 @@ static void check_domains(struct validator *v, const struct capacity *overall,
     for (uint32_t by_rack = 0; by_rack < 2 && is_by_node; by_rack++) {
         bool has_separate_pair = false, has_colocated_pair = false;
         for (uint32_t a = 0; a < v->nodes.count; a++) {
-            for (uint32_t b = 0; b < a && set_has(overall->members, a); b++) {
-                if (!set_has(overall->members, b)) {
+            for (uint32_t b = 0; b < a && member_set_has(overall->members, a); b++) {
+                if (!member_set_has(overall->members, b)) {
                     continue;
                 }
                 if (are_apart(v, a, b, by_rack)) {
@@ -144,7 +146,7 @@ void check_pool(struct validator *v)
         return;
     }
 
-    const uint32_t nodes = (uint32_t)__builtin_popcount(overall.members),
+    const uint32_t nodes = member_set_size(overall.members),
                    drives = nodes < RESERVE_DRIVES_MAX ? nodes : RESERVE_DRIVES_MAX;
     const int64_t reserve = slots_to_bytes(v, drives * overall.largest),
                   free = slots_to_bytes(v, overall.free);

@@ -384,7 +384,11 @@ static struct channel traffic_of(const struct scenario *scenario, const struct s
 {
     const struct scenario_vm *vm = original_of(scenario, standby);
     struct channel traffic = {.name = "its `rate`", .rate_bps = vm->replica.rate_bps};
-    if (vm->running) {
+    if (scenario_state_is_stopped(vm->replica.state) || !vm->running) {
+        traffic.changes_bps = 0;
+    } else if (vm->replica.changes_bps != QUANTITY_ABSENT) {
+        traffic.changes_bps = vm->replica.changes_bps;
+    } else {
         traffic.changes_bps = guest_changed_bytes(vm, interval_s(standby), vm->replica.compress) *
                               8 / interval_s(standby);
     }

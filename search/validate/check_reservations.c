@@ -70,9 +70,9 @@ static bool run_script(struct lun_probe *probe, const struct step *script, uint3
     return true;
 }
 
-static uint32_t first_member(uint32_t set)
+static uint32_t first_member(member_set set)
 {
-    return (uint32_t)__builtin_ctz(set);
+    return member_set_first(set);
 }
 
 /* ---- reservations ---- */
@@ -84,7 +84,7 @@ static void preempt_in_turn(struct lun_probe *probe, void *context)
     bool has_passed = run_script(probe, take_disk, owner, owner);
     (void)context;
     for (uint32_t challenger = owner + 1; has_passed && challenger < MEMBERS_MAX; challenger++) {
-        if (set_has(probe->members, challenger)) {
+        if (member_set_has(probe->members, challenger)) {
             has_passed = run_script(probe, take_over, owner, challenger) &&
                          run_script(probe, verify_fencing, owner, challenger);
             owner = challenger;
@@ -102,14 +102,14 @@ static void test_power_cut(struct validator *v, uint32_t lun)
     if (!trial_start(&trial, v, (struct trial_plan){.last_step = STEP_STORAGE})) {
         return;
     }
-    lun_probe_open(&probe, &trial, lun, 1u << owner);
+    lun_probe_open(&probe, &trial, lun, member_set_of(owner));
     if (run_script(&probe, take_disk, owner, owner)) {
         lun_probe_close(&probe);
         world_set_power(trial.world, array, false, 0);
         trial_wait(&trial, SIM_S);
         world_set_power(trial.world, array, true, 0);
         trial_wait(&trial, ARRAY_RESTART_NS);
-        lun_probe_open(&probe, &trial, lun, 1u << owner);
+        lun_probe_open(&probe, &trial, lun, member_set_of(owner));
         if (lun_probe_one(&probe, owner, PROBE_VERIFY_HOLDER, owner) != RT_OK) {
             add_finding(v, CHECK_FAIL, scenario_part_name(v->scenario, array),
                         "lost a reservation in a power cut, after which a fenced node could write",
@@ -135,20 +135,20 @@ void check_reservations(struct validator *v)
 
 /* Lets `members` issue the command at the same time, and returns the winner. Unless exactly one
  * member wins and all members agree on the winner, reports a failure and returns MEMBER_NONE. */
-static uint32_t race(struct lun_probe *probe, uint32_t members, enum lun_command command,
+static uint32_t race(struct lun_probe *probe, member_set members, enum lun_command command,
                      uint32_t holder)
 {
     struct validator *v = probe->trial->v;
-    uint32_t winners = lun_probe_all(probe, members, command, holder);
+    member_set winners = lun_probe_all(probe, members, command, holder);
     /* A preemption succeeds when the old key is gone, whoever removed it. */
     for (uint32_t i = 0; command == PROBE_PREEMPT && i < MEMBERS_MAX; i++) {
-        if (set_has(winners, i) && lun_probe_one(probe, i, PROBE_VERIFY_HOLDER, i) != RT_OK) {
-            winners &= ~(1u << i);
+        if (member_set_has(winners, i) &&
+            lun_probe_one(probe, i, PROBE_VERIFY_HOLDER, i) != RT_OK) {
+            winners &= ~member_set_of(i);
         }
     }
-    if (__builtin_popcount(winners) == 1 &&
-        lun_probe_all(probe, probe->members, PROBE_VERIFY_HOLDER, first_member(winners)) ==
-            probe->members) {
+    if (member_set_size(winners) == 1 && lun_probe_all(probe, probe->members, PROBE_VERIFY_HOLDER,
+                                                       first_member(winners)) == probe->members) {
         return first_member(winners);
     }
     add_finding(
@@ -163,12 +163,12 @@ static uint32_t race(struct lun_probe *probe, uint32_t members, enum lun_command
 static void arbitrate(struct lun_probe *probe, void *context)
 {
     (void)context;
-    uint32_t registered = lun_probe_all(probe, probe->members, PROBE_REGISTER, 0);
+    member_set registered = lun_probe_all(probe, probe->members, PROBE_REGISTER, 0);
     uint32_t owner = race(probe, registered, PROBE_RESERVE, 0);
     if (owner == MEMBER_NONE) {
         return;
     }
-    uint32_t challenger = race(probe, registered & ~(1u << owner), PROBE_PREEMPT, owner);
+    uint32_t challenger = race(probe, registered & ~member_set_of(owner), PROBE_PREEMPT, owner);
     if (challenger != MEMBER_NONE) {
         (void)run_script(probe, verify_fencing, owner, challenger);
     }
@@ -189,9 +189,9 @@ static void crash_in_turn(struct lun_probe *probe, void *context)
     uint32_t owner = first_member(probe->members);
     bool has_passed = run_script(probe, take_disk, owner, owner);
     (void)context;
-    while (has_passed && probe->members != 1u << owner) {
+    while (has_passed && probe->members != member_set_of(owner)) {
         world_set_power(trial->world, trial->v->nodes.items[owner], false, 0);
-        probe->members &= ~(1u << owner);
+        probe->members &= ~member_set_of(owner);
         uint32_t challenger = first_member(probe->members);
         has_passed = run_script(probe, take_over, owner, challenger) &&
                      run_script(probe, verify_data, owner, challenger);

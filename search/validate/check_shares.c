@@ -46,17 +46,17 @@ bool uses_shares(const struct validator *v)
 
 /* Returns the set of members that are on exactly the same networks as `member`. A test from
  * `member` covers all of them. */
-static uint32_t members_with_same_networks(const struct validator *v, uint32_t member)
+static member_set members_with_same_networks(const struct validator *v, uint32_t member)
 {
-    uint32_t set = all_members(v);
+    member_set set = all_members(v);
     for (uint32_t network = 0; network < v->scenario->network_count; network++) {
-        uint32_t connected = 0;
+        member_set connected = 0;
         for (uint32_t i = 0; i < v->nodes.count; i++) {
             if (scenario_link_find(v->scenario, v->nodes.items[i], network) != SIM_NONE) {
-                connected |= 1U << i;
+                connected |= member_set_of(i);
             }
         }
-        set &= set_has(connected, member) ? connected : ~connected;
+        set &= member_set_has(connected, member) ? connected : ~connected;
     }
     return set;
 }
@@ -64,7 +64,7 @@ static uint32_t members_with_same_networks(const struct validator *v, uint32_t m
 struct share_test {
     struct validator *v;
     const struct scenario_file_share *share;
-    uint32_t members;
+    member_set members;
     sim_time longest_ns; /* The longest stall from which the test VM recovered. */
 };
 
@@ -82,7 +82,7 @@ static void test_writes_during(struct share_test *test, struct loss loss)
         .vm = WORDS(v,
                     "cluster: '%s', node: '%s', memory: 8MiB, disks: [{size: 4MiB, place: '%s'}], "
                     "guest: {io: [{rate: 2/s, writes: 100%%}]}",
-                    v->check->cluster, member_name(v, (uint32_t)__builtin_ctz(test->members)),
+                    v->check->cluster, member_name(v, member_set_first(test->members)),
                     test->share->name),
         .action = loss.fault};
 
@@ -179,8 +179,8 @@ void check_shares(struct validator *v)
             continue;
         }
         test.share = v->scenario->shares[i];
-        for (uint32_t left = all_members(v); left != 0; left &= ~test.members) {
-            const uint32_t first = (uint32_t)__builtin_ctz(left);
+        for (member_set left = all_members(v); left != 0; left &= ~test.members) {
+            const uint32_t first = member_set_first(left);
             test.members = members_with_same_networks(v, first);
             /* The check system.placement reports nodes that cannot reach the share. */
             if (scenario_reaches(v->scenario, v->nodes.items[first].index,

@@ -31,7 +31,7 @@ static const char *network_name(const struct validator *v,
 }
 
 /* Returns the names of the members that are not in `survivors`. */
-static const char *lost_member_names(struct validator *v, uint32_t survivors)
+static const char *lost_member_names(struct validator *v, member_set survivors)
 {
     return survivors == 0 ? "all nodes" : member_names(v, all_members(v) & ~survivors);
 }
@@ -81,6 +81,19 @@ static const struct scenario_cluster_network *find_much_better_network(
     return NULL;
 }
 
+static const char *migration_remedy(struct validator *v, const char *network)
+{
+    if (!v->is_imported) {
+        return WORDS(v, "Put %s first in `migration-networks`.", network);
+    }
+    return WORDS(v,
+                 "Allow live migrations on a network that runs over %s, and put it first: in %s.",
+                 network,
+                 v->scenario->nodes[v->nodes.items[0].index].version == SCENARIO_VERSION_PROXMOX
+                     ? "Datacenter, Options, Migration Settings"
+                     : "Failover Cluster Manager, Networks, Live Migration Settings");
+}
+
 void check_network_choice(struct validator *v)
 {
     const struct scenario_cluster *cluster = cluster_of(v);
@@ -112,10 +125,13 @@ void check_network_choice(struct validator *v)
     }
 
     if ((better = find_much_better_network(v, migration)) != NULL) {
-        add_finding(v, CHECK_WARNING, NULL,
-                    WORDS(v, "Migrations take %s, although there is %s", speed_words(v, migration),
-                          speed_words(v, better)),
-                    WORDS(v, "Put %s first in `migration-networks`.", network_name(v, better)));
+        struct finding *finding =
+            add_finding(v, CHECK_WARNING, NULL,
+                        WORDS(v, "Migrations take %s, although there is %s",
+                              speed_words(v, migration), speed_words(v, better)),
+                        migration_remedy(v, network_name(v, better)));
+        finding->kind = FINDING_MIGRATION_NETWORK;
+        finding->instead = WORDS(v, "%s", network_name(v, better));
     }
 }
 
@@ -137,7 +153,7 @@ static bool has_vms(const struct validator *v, uint32_t network)
 static void test_switch_loss(struct validator *v, const char *name, const char *prefix,
                              const char *remedy)
 {
-    uint32_t survivors =
+    member_set survivors =
         quorate_members_after(v, WORDS(v, "fault: {switch: '%s', crash: true}", name));
     if (survivors != all_members(v)) {
         add_finding(
@@ -151,6 +167,12 @@ static void test_switch_loss(struct validator *v, const char *name, const char *
 static const char *switch_remedy(struct validator *v, const struct scenario_network *network,
                                  bool has_teams)
 {
+    if (v->is_imported && !has_teams) {
+        return WORDS(v,
+                     "Give each host a second NIC for %s, in a team, on a second switch. No export "
+                     "has the switches, so their number is a guess.",
+                     network->name);
+    }
     if (network->switches == 1) {
         return WORDS(v, "Give %s `switches: 2`%s.", network->name,
                      has_teams ? "" : " and `team: 2`");
@@ -194,12 +216,12 @@ void check_switches(struct validator *v)
 /* ---- sites and lines ---- */
 
 /* Returns the bit set of the cluster members at the site. */
-static uint32_t members_at(const struct validator *v, uint32_t site)
+static member_set members_at(const struct validator *v, uint32_t site)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         if (scenario_site_holding(v->scenario, v->nodes.items[i]) == site) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;
@@ -307,8 +329,8 @@ static void test_site_loss(struct validator *v, uint32_t site)
     if (members_at(v, site) == 0 && !has_witness) {
         return;
     }
-    uint32_t off_site = all_members(v) & ~members_at(v, site);
-    uint32_t lost =
+    member_set off_site = all_members(v) & ~members_at(v, site);
+    member_set lost =
         off_site & ~quorate_members_after(v, WORDS(v, "fault: {site: '%s', crash: true}", name));
     if (lost != 0) {
         add_finding(
@@ -322,7 +344,7 @@ static void test_site_loss(struct validator *v, uint32_t site)
 /* Takes the line down in a trial, and warns if any node loses quorum. */
 static void test_line_loss(struct validator *v, const struct scenario_line *line)
 {
-    uint32_t survivors =
+    member_set survivors =
         quorate_members_after(v, WORDS(v, "fault: {line: '%s', down: true}", line->name));
     if (survivors != all_members(v)) {
         add_finding(v, CHECK_WARNING, NULL,

@@ -42,29 +42,30 @@ static enum rt_error read_clock(struct rt *rt, void *context)
 }
 
 /* Reads the clocks of all members into `readings`. Returns the set of members that answered. */
-static uint32_t read_clocks(struct trial *trial, struct clock_reading *readings)
+static member_set read_clocks(struct trial *trial, struct clock_reading *readings)
 {
-    uint32_t answered = 0;
+    member_set answered = 0;
     for (uint32_t i = 0; i < trial->v->nodes.count; i++) {
         readings[i].sim = trial->world->sim;
         if (trial_call(trial, i, read_clock, &readings[i]) == RT_OK) {
-            answered |= 1U << i;
+            answered |= member_set_of(i);
         }
     }
     return answered;
 }
 
-static sim_time median_wall_error(const struct clock_reading *readings, uint32_t members)
+static sim_time median_wall_error(const struct clock_reading *readings, member_set members)
 {
     sim_time median = INT64_MAX;
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
-        int not_later = 0;
+        uint32_t not_later = 0;
         for (uint32_t j = 0; j < MEMBERS_MAX; j++) {
-            if (set_has(members, j) && readings[j].wall_error_ns <= readings[i].wall_error_ns) {
+            if (member_set_has(members, j) &&
+                readings[j].wall_error_ns <= readings[i].wall_error_ns) {
                 not_later++;
             }
         }
-        if (2 * not_later >= __builtin_popcount(members) && readings[i].wall_error_ns < median) {
+        if (2 * not_later >= member_set_size(members) && readings[i].wall_error_ns < median) {
             median = readings[i].wall_error_ns;
         }
     }
@@ -81,12 +82,12 @@ void check_clocks(struct validator *v)
     }
 
     sim_time began = trial.now;
-    uint32_t members = read_clocks(&trial, first);
+    member_set members = read_clocks(&trial, first);
     trial_wait(&trial, began + DRIFT_MEASUREMENT_S * SIM_S - trial.now);
     members &= read_clocks(&trial, second);
 
     for (uint32_t i = 0; i < v->nodes.count; i++) {
-        if (!set_has(members, i)) {
+        if (!member_set_has(members, i)) {
             continue;
         }
         sim_time drift_ns = second[i].uptime_error_ns - first[i].uptime_error_ns;
@@ -124,10 +125,10 @@ void check_formation(struct validator *v)
     }
     trial_wait(&trial, trial_action_time(v));
     const struct judge_cluster *facts = judge_cluster(trial.judge, v->cluster);
-    uint32_t members = trial_quorate_members(&trial);
+    member_set members = trial_quorate_members(&trial);
     v->has_formed = members == all_members(v);
     for (uint32_t i = 0; i < v->nodes.count; i++) {
-        if (!set_has(members, i)) {
+        if (!member_set_has(members, i)) {
             add_finding(v, CHECK_FAIL, member_name(v, i),
                         WORDS(v, "had no quorum %s after the start", time_words(v, trial.now)),
                         "Each node needs a working network to the others, with a role other than "
@@ -171,6 +172,13 @@ static void report_volume_headroom(const struct trial *trial,
         /* The trial runs without replicas. */
         const int64_t left_bytes = (int64_t)volume->free_bytes - volume_space.replica_bytes;
         volume_space.free_bytes = max_i64(left_bytes, 0);
+        const struct scenario_space *given = &cluster->volumes[i].free;
+        if (given->source != NULL) {
+            volume_space.free_bytes = given->bytes;
+            if (given->of_bytes > 0) {
+                volume_space.bytes = given->of_bytes;
+            }
+        }
         volume_space.free_ppm = volume_space.free_bytes / (volume_space.bytes / 1000000 + 1);
         if (volume_space.bytes > 0 && volume_space.free_ppm < fullest.free_ppm) {
             fullest = volume_space;
@@ -261,8 +269,13 @@ void check_volumes(struct validator *v)
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_part volume = {SCENARIO_VOLUME, cluster->first_volume + i};
         const char *state = property_word(&trial, volume, "state");
+        const struct blemish *redirection =
+            state_find(v, BLEMISH_REDIRECTED, cluster->volumes[i].name);
         if (cluster->volumes[i].copies != QUANTITY_ABSENT) {
             check_mirror(&trial, volume);
+        } else if (redirection != NULL &&
+                   (strcmp(state, "redirected") == 0 || strcmp(state, "direct") == 0)) {
+            state_add_finding(v, redirection);
         } else if (strcmp(state, "redirected") == 0) {
             add_finding(v, CHECK_WARNING, cluster->volumes[i].name, "needed redirected I/O",
                         "Give every node a working path to the volume's LUN.");
@@ -304,7 +317,7 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
     for (uint32_t i = 0; i < vm->disk_count; i++) {
         const struct scenario_place place = scenario_place_of(v->scenario, &vm->disks[i]);
         /* With redirected I/O, access by any member is enough. */
-        uint32_t access_members = place.holds_files ? all_members(v) : 1u << member;
+        member_set access_members = place.holds_files ? all_members(v) : member_set_of(member);
         if (place.lun != SIM_NONE && (v->lun_members[place.lun] & access_members) == 0) {
             return OBSTACLE_STORAGE;
         }
@@ -318,7 +331,7 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
 /* Reports the nodes on which the VM cannot run. `by_obstacle` holds a set of members for each
  * obstacle. */
 static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
-                             const uint32_t *by_obstacle)
+                             const member_set *by_obstacle)
 {
     static const struct {
         enum obstacle obstacle;
@@ -333,10 +346,12 @@ static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
          "Give the guest `compatible: true`, or an older `cpu`."},
         {OBSTACLE_MEMORY, "for lack of memory", "Give the nodes more `memory` than the VM has."},
     };
-    bool cannot_fail_over = __builtin_popcount(by_obstacle[OBSTACLE_NONE]) < 2;
+    bool cannot_fail_over = member_set_size(by_obstacle[OBSTACLE_NONE]) < 2;
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         bool is_intended = rows[i].obstacle == OBSTACLE_NOT_POSSIBLE;
-        if (by_obstacle[rows[i].obstacle] != 0 && (cannot_fail_over || !is_intended)) {
+        const bool is_told = rows[i].obstacle == OBSTACLE_NETWORK && state_explains_networks(v);
+        if (by_obstacle[rows[i].obstacle] != 0 &&
+            (cannot_fail_over || (!is_intended && !is_told))) {
             add_finding(v, cannot_fail_over && !is_intended ? CHECK_FAIL : CHECK_WARNING, vm->name,
                         WORDS(v, "cannot run on %s %s%s",
                               member_names(v, by_obstacle[rows[i].obstacle]), rows[i].reason,
@@ -350,9 +365,9 @@ static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
 
 /* Warns if the members in `without_devices` leave the VM too few `usable` ones for a failover. */
 static void report_devices(struct validator *v, const struct scenario_vm *vm,
-                           uint32_t without_devices, uint32_t usable)
+                           member_set without_devices, member_set usable)
 {
-    if (without_devices != 0 && __builtin_popcount(usable) < 2) {
+    if (without_devices != 0 && member_set_size(usable) < 2) {
         add_finding(v, CHECK_WARNING, vm->name,
                     WORDS(v, "cannot run on %s for lack of its devices, and so cannot fail over",
                           member_names(v, without_devices)),
@@ -372,14 +387,14 @@ void check_placement(struct validator *v)
     struct report_table *table = add_listing(v, "vms", headings);
     uint32_t *lun_groups = storage_companies(v->scenario);
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
-        uint32_t by_obstacle[OBSTACLE_MEMORY + 1] = {0};
-        uint32_t without_devices = 0;
+        member_set by_obstacle[OBSTACLE_MEMORY + 1] = {0};
+        member_set without_devices = 0;
         for (uint32_t member = 0;
              v->scenario->vms[i].cluster == v->cluster && member < v->nodes.count; member++) {
             if (start_rules_has_devices(&v->scenario->vms[i], v->nodes.items[member].index)) {
-                by_obstacle[obstacle_of(&trial, i, member)] |= 1u << member;
+                by_obstacle[obstacle_of(&trial, i, member)] |= member_set_of(member);
             } else {
-                without_devices |= 1U << member;
+                without_devices |= member_set_of(member);
             }
         }
         v->vm_members[i] = by_obstacle[OBSTACLE_NONE];

@@ -31,6 +31,9 @@ struct validator {
     struct parsed_text file, resolved;
     const char *proposed_nodes;     /* The nodes of the proposed cluster, or NULL. */
     bool has_only_standalone_hosts; /* Neither the file nor --nodes names a cluster. */
+    bool is_imported;
+    bool
+        sees_state; /* The trials of the running check have the state of hosts, links and witnesses. */
     struct scenario *whole; /* The scenario as it would run, or NULL if the file has errors. */
     /* `written` is the whole file, with names resolved but no rule applied. `scenario` contains
      * only the set-up steps that succeed, and is NULL if none does. Parts that exist in both
@@ -46,9 +49,9 @@ struct validator {
     const struct validator *parent;
     struct scenario_parts nodes;
     bool is_proposed, has_formed;
-    uint32_t *lun_members;     /* For each LUN: the set of members that could open it. */
-    uint32_t *vm_members;      /* For each VM: the set of members that can run it. */
-    uint32_t critical_members; /* The set of members whose crash loses quorum. */
+    member_set *lun_members;     /* For each LUN: the set of members that could open it. */
+    member_set *vm_members;      /* For each VM: the set of members that can run it. */
+    member_set critical_members; /* The set of members whose crash loses quorum. */
 };
 
 /* ---- results (validation.c) ---- */
@@ -59,7 +62,7 @@ const char *time_words(struct validator *v, sim_time ns);
 const char *size_words(struct validator *v, int64_t bytes);
 const char *member_name(const struct validator *v, uint32_t member);
 /* Returns the names of a set of members, such as "node1, node2 and node4". */
-const char *member_names(struct validator *v, uint32_t set);
+const char *member_names(struct validator *v, member_set set);
 
 /* Adds a finding to the running check. Findings that differ only in `part`, which may be NULL,
  * are merged, so the verb of `problem` must suit both a singular and a plural subject. */
@@ -89,14 +92,9 @@ static inline bool is_interrupted(const struct validator *v)
     return *v->signal != 0;
 }
 
-static inline bool set_has(uint32_t set, uint32_t member)
+static inline member_set all_members(const struct validator *v)
 {
-    return (set >> member & 1) != 0;
-}
-
-static inline uint32_t all_members(const struct validator *v)
-{
-    return (1u << v->nodes.count) - 1;
+    return member_set_below(v->nodes.count);
 }
 
 /* ---- single points of failure (critical_parts.c) ---- */
@@ -111,6 +109,27 @@ void record_critical_part(struct validator *v, struct scenario_part part, const 
                           struct names vms);
 /* Reports the recorded single points of failure. Call it after the last check. */
 void report_critical_parts(struct validator *v);
+
+/* ---- the state of today (check_state.c) ---- */
+
+/* Sets the validation's `blemishes`, before any check. */
+void state_survey(struct validator *v);
+/* Returns whether check_state has anything to look at. */
+bool state_is_checked(const struct validator *v);
+/* Returns the first blemish of a kind that the part of this name has, or NULL. */
+const struct blemish *state_find(const struct validator *v, enum blemish_kind kind,
+                                 const char *name);
+/* Returns whether check_state has reported a missing switch in the cluster under test. */
+bool state_explains_networks(const struct validator *v);
+/* Returns `remedy`, or the advice to mend the state first if that leaves the cluster short of hosts,
+ * or with `is_of_votes` short of votes. */
+const char *state_remedy_first(struct validator *v, bool is_of_votes, const char *remedy);
+void state_add_finding(struct validator *v, const struct blemish *blemish);
+/* Returns whether the part is a drive or controller of a storage that an import has only guessed. */
+bool state_part_is_guessed(const struct scenario *scenario, struct scenario_part part);
+/* Returns the part's name for a report. A guessed part has no name that the user would know. */
+const char *state_part_shown(const struct scenario *scenario, struct scenario_part part);
+void check_state(struct validator *v);
 
 /* ---- loading (setup.c) ---- */
 
@@ -168,6 +187,9 @@ void check_processors(struct validator *v);
 void check_disks(struct validator *v); /* sets `lun_members` */
 void check_latency(struct validator *v);
 void check_multipath(struct validator *v);
+/* check_plans.c */
+bool has_recovery_plan(const struct scenario *scenario);
+void check_recovery_plans(struct validator *v);
 /* check_pool.c */
 bool uses_pool(const struct validator *v);
 void check_pool(struct validator *v);
@@ -206,14 +228,14 @@ void check_single_failures(struct validator *v);
 /* check_losses.c */
 /* Injects a fault, given in YAML, in a new trial. Returns the set of members that have quorum
  * once the cluster has recovered. */
-uint32_t quorate_members_after(struct validator *v, const char *fault);
+member_set quorate_members_after(struct validator *v, const char *fault);
 void check_redundancy(struct validator *v);
 void check_quorum(struct validator *v); /* sets `critical_members` */
 void check_spare_memory(struct validator *v);
 /* first_fatal_crash returns the first of `members` after whose crash a VM stays down or lacks
  * memory, or MEMBER_NONE. The cluster's load is first increased by `growth`. */
 struct trial_growth;
-uint32_t first_fatal_crash(struct validator *v, uint32_t members,
+uint32_t first_fatal_crash(struct validator *v, member_set members,
                            const struct trial_growth *growth);
 void find_memory_headroom(struct validator *v); /* memory_headroom.c */
 

@@ -42,6 +42,10 @@ void record_critical_part(struct validator *v, struct scenario_part part, const 
     if (is_disk_group) {
         noun = "disk group"; /* An array's disk models many drives and their RAID. */
     }
+    if (part.kind == SCENARIO_DISK && state_part_is_guessed(v->scenario, part)) {
+        noun = is_disk_group ? "guessed storage" : "guessed storage of";
+        name = part_shown(v->scenario, v->scenario->disks[part.index]->machine);
+    }
     struct critical_part **at = &v->validation->failures.critical_parts;
     while (*at != NULL && (strcmp((*at)->name, name) != 0 || strcmp((*at)->noun, noun) != 0)) {
         at = &(*at)->next;
@@ -81,7 +85,8 @@ static const char *part_sentence(struct validator *v, const struct critical_part
         return WORDS(v, "Without the %s %s, %s %s down.", part->noun, part->name,
                      part->vms != NULL ? part->vms : "VMs", part->vm_count == 1 ? "stays" : "stay");
     }
-    return WORDS(v, "Without any one %s of %s, %s down.", part->noun,
+    return WORDS(v, "Without any one %s%s %s, %s down.", part->noun,
+                 strstr(part->noun, " of") != NULL ? "" : " of",
                  names_words(v->validation, group, PART_NAMES_MAX),
                  worst->vm_count > 1 ? WORDS(v, "up to %u VMs stay", worst->vm_count)
                                      : "a VM stays");

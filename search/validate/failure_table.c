@@ -5,6 +5,7 @@
 #include "language/part_labels.h"
 #include "language/scale/scale_error_bounds.h"
 #include "language/vms/scenario_vms.h"
+#include "search/validate/checks.h"
 #include "search/validate/failures.h"
 #include "sim/basics.h"
 
@@ -86,9 +87,9 @@ static const char *listed_name(const struct scenario *scenario, const struct row
                                const struct failure_case *failure_case)
 {
     const struct scenario_part part = failure_case->failure->part;
-    return part_shown(scenario, cable_network(scenario, row) != SIM_NONE
-                                    ? scenario->links[part.index].machine
-                                    : part);
+    return state_part_shown(scenario, cable_network(scenario, row) != SIM_NONE
+                                          ? scenario->links[part.index].machine
+                                          : part);
 }
 
 static bool names_are_equal(struct names a, struct names b)
@@ -277,7 +278,7 @@ static const char *worst_failure_sentence(struct validator *v, const struct row 
     }
     return WORDS(
         v, "The worst failure that VMs recover from is that the %s %s %s: some %s for up to %s%s.",
-        failure->noun, part_shown(v->scenario, failure->part), failure->verb,
+        failure->noun, state_part_shown(v->scenario, failure->part), failure->verb,
         effect_verb(row->effect), time_words(v, row->longest_ns),
         omits_boots ? ", plus the boot of a VM without a `boot-time`" : "");
 }

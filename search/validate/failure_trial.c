@@ -372,7 +372,7 @@ const struct failure_result *failure_trial_try(struct failures *failures,
     if (!failures->is_brief) {
         (void)snprintf(result->violation, sizeof result->violation, "%s", checkup_violation(trial));
         result->has_short_timeout =
-            set_has(judge_health(trial->judge)->skip_reasons, SKIP_SHORT_TIMEOUT);
+            (judge_health(trial->judge)->skip_reasons >> SKIP_SHORT_TIMEOUT & 1U) != 0;
     }
 
     record_starts_by_hand(trial, failed_at, result->vms);

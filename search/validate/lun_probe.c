@@ -97,14 +97,15 @@ RT_BLOCKS static enum rt_error time_command(struct rt *rt, void *context)
     return err;
 }
 
-uint32_t lun_probe_all(struct lun_probe *probe, uint32_t members, enum lun_command command,
-                       uint32_t other)
+member_set lun_probe_all(struct lun_probe *probe, member_set members, enum lun_command command,
+                         uint32_t other)
 {
     struct probe_request requests[MEMBERS_MAX];
     struct trial_job jobs[MEMBERS_MAX];
-    uint32_t count = 0, succeeded = 0;
+    uint32_t count = 0;
+    member_set succeeded = 0;
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
-        if (set_has(members & probe->members, i)) {
+        if (member_set_has(members & probe->members, i)) {
             requests[i] = (struct probe_request){&probe->ports[i], command, i + 1, other + 1};
             jobs[count++] =
                 (struct trial_job){.member = i, .work = time_command, .context = &requests[i]};
@@ -114,7 +115,7 @@ uint32_t lun_probe_all(struct lun_probe *probe, uint32_t members, enum lun_comma
     for (uint32_t i = 0; i < count; i++) {
         probe->ports[jobs[i].member].error = jobs[i].error;
         if (jobs[i].error == RT_OK) {
-            succeeded |= 1U << jobs[i].member;
+            succeeded |= member_set_of(jobs[i].member);
         }
     }
     return succeeded;
@@ -123,7 +124,7 @@ uint32_t lun_probe_all(struct lun_probe *probe, uint32_t members, enum lun_comma
 enum rt_error lun_probe_one(struct lun_probe *probe, uint32_t member, enum lun_command command,
                             uint32_t other)
 {
-    (void)lun_probe_all(probe, 1u << member, command, other);
+    (void)lun_probe_all(probe, member_set_of(member), command, other);
     return probe->ports[member].error;
 }
 
@@ -163,7 +164,7 @@ uint32_t lun_probe_paths(const struct lun_probe *probe, uint32_t member)
     return count;
 }
 
-void lun_probe_open(struct lun_probe *probe, struct trial *trial, uint32_t lun, uint32_t members)
+void lun_probe_open(struct lun_probe *probe, struct trial *trial, uint32_t lun, member_set members)
 {
     *probe =
         (struct lun_probe){.trial = trial, .lun = lun, .name = trial->v->scenario->luns[lun]->name};
@@ -173,10 +174,10 @@ void lun_probe_open(struct lun_probe *probe, struct trial *trial, uint32_t lun, 
     for (uint32_t i = 0; i < trial->v->nodes.count; i++) {
         const struct storage_settings *storage = &trial_node(trial, i)->storage;
         probe->ports[i].error = RT_NOT_FOUND;
-        for (uint32_t j = 0; set_has(members, i) && j < storage->lun_count; j++) {
+        for (uint32_t j = 0; member_set_has(members, i) && j < storage->lun_count; j++) {
             if (strcmp(storage->luns[j].name, probe->name) == 0) {
                 probe->ports[i].options = &storage->luns[j].target;
-                probe->members |= 1u << i;
+                probe->members |= member_set_of(i);
             }
         }
     }
@@ -189,7 +190,7 @@ void lun_probe_close(struct lun_probe *probe)
     (void)lun_probe_all(probe, probe->members, PROBE_CLOSE, 0);
 }
 
-void lun_probe_each(struct validator *v, int members_min,
+void lun_probe_each(struct validator *v, uint32_t members_min,
                     void (*test)(struct lun_probe *probe, void *context), void *context)
 {
     struct trial trial;
@@ -199,7 +200,7 @@ void lun_probe_each(struct validator *v, int members_min,
     }
     for (uint32_t lun = 0; lun < v->scenario->lun_count; lun++) {
         struct lun_probe probe;
-        if (__builtin_popcount(v->lun_members[lun]) < members_min) {
+        if (member_set_size(v->lun_members[lun]) < members_min) {
             continue;
         }
         lun_probe_open(&probe, &trial, lun, v->lun_members[lun]);
@@ -221,11 +222,10 @@ void lun_probe_each(struct validator *v, int members_min,
 uint32_t representative_lun(const struct validator *v, uint32_t san)
 {
     uint32_t best = SIM_NONE;
-    int best_count = 0;
+    uint32_t best_count = 0;
     for (uint32_t i = 0; i < v->scenario->lun_count; i++) {
-        if (v->scenario->luns[i]->san == san &&
-            __builtin_popcount(v->lun_members[i]) > best_count) {
-            best_count = __builtin_popcount(v->lun_members[i]);
+        if (v->scenario->luns[i]->san == san && member_set_size(v->lun_members[i]) > best_count) {
+            best_count = member_set_size(v->lun_members[i]);
             best = i;
         }
     }

@@ -21,7 +21,7 @@ struct lun_probe {
     struct trial *trial;
     uint32_t lun;
     const char *name;
-    uint32_t members; /* The set of members that have the LUN open. */
+    member_set members; /* The set of members that have the LUN open. */
     struct probe_port {
         /* NULL if the LUN is not presented to the member. */
         const struct iscsi_disk_options *options;
@@ -32,12 +32,12 @@ struct lun_probe {
 };
 
 /* Logs in from a set of members, and waits for their paths. */
-void lun_probe_open(struct lun_probe *probe, struct trial *trial, uint32_t lun, uint32_t members);
+void lun_probe_open(struct lun_probe *probe, struct trial *trial, uint32_t lun, member_set members);
 void lun_probe_close(struct lun_probe *probe);
 /* Sends the command from all of `members` at the same instant. Returns the set of members for
  * which it succeeded. */
-uint32_t lun_probe_all(struct lun_probe *probe, uint32_t members, enum lun_command command,
-                       uint32_t other);
+member_set lun_probe_all(struct lun_probe *probe, member_set members, enum lun_command command,
+                         uint32_t other);
 /* Sends the command from one member, and returns the result. */
 enum rt_error lun_probe_one(struct lun_probe *probe, uint32_t member, enum lun_command command,
                             uint32_t other);
@@ -47,7 +47,7 @@ uint32_t lun_probe_paths(const struct lun_probe *probe, uint32_t member);
 const char *lun_probe_words(enum rt_error err);
 
 /* Calls `test` with each LUN that at least `members_min` members can open, all in one trial. */
-void lun_probe_each(struct validator *v, int members_min,
+void lun_probe_each(struct validator *v, uint32_t members_min,
                     void (*test)(struct lun_probe *probe, void *context), void *context);
 /* Returns the array's LUN that the most members can open, which represents the array in tests.
  * Returns SIM_NONE if no member can open any of its LUNs. */

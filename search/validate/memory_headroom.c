@@ -31,7 +31,7 @@ struct search {
 static bool tolerates_crash(struct search *search, int64_t amount, uint32_t lost)
 {
     *search->amount = amount;
-    return first_fatal_crash(search->v, 1U << lost, &search->growth) == MEMBER_NONE;
+    return first_fatal_crash(search->v, member_set_of(lost), &search->growth) == MEMBER_NONE;
 }
 
 /* Returns the largest amount below `failing` that tolerates the crash of the worst member. The
@@ -63,7 +63,8 @@ static int64_t find_headroom(struct search *search, int64_t guess)
     while (headroom > 0) {
         *search->amount = headroom;
         const uint32_t member = first_fatal_crash(
-            v, all_members(v) & ~v->critical_members & ~(1U << search->worst), &search->growth);
+            v, all_members(v) & ~v->critical_members & ~member_set_of(search->worst),
+            &search->growth);
         if (member == MEMBER_NONE) {
             break;
         }
@@ -103,7 +104,7 @@ static struct totals sum_memory(struct validator *v)
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         int64_t bytes = scenario->nodes[v->nodes.items[i].index].memory_bytes;
         totals.spare_bytes += bytes;
-        if (!set_has(v->critical_members, i) && bytes > largest_bytes) {
+        if (!member_set_has(v->critical_members, i) && bytes > largest_bytes) {
             largest_bytes = bytes;
             totals.largest = i;
         }
@@ -152,7 +153,7 @@ void find_memory_headroom(struct validator *v)
     }
     struct search search = {.v = v, .growth = {.is_simplified = true}, .worst = totals.largest};
     search.growth.is_simplified =
-        first_fatal_crash(v, 1U << search.worst, &search.growth) == MEMBER_NONE;
+        first_fatal_crash(v, member_set_of(search.worst), &search.growth) == MEMBER_NONE;
     search.growth.vm_bytes = totals.median_bytes;
     search.amount = &search.growth.added_vms;
     search.limit = max_i64(totals.vm_count, ADDED_VMS_MAX);

@@ -54,12 +54,12 @@ sim_time trial_recovery_time(const struct validator *v, const struct scenario *s
            ha_rules_recovery_wait(&scenario->clusters[v->cluster]);
 }
 
-uint32_t trial_quorate_members(const struct trial *trial)
+member_set trial_quorate_members(const struct trial *trial)
 {
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < trial->v->nodes.count; i++) {
         if (world_has_quorum(trial->world, trial->v->nodes.items[i].index)) {
-            set |= 1U << i;
+            set |= member_set_of(i);
         }
     }
     return set;
@@ -86,6 +86,26 @@ static void shorten_jobs(const struct scenario *scenario, struct arena *arena,
     }
 }
 
+/* Mends the hosts, links and witnesses of a tree, unless the check judges with their state. Replicas
+ * are always in step, because each checkup waits for them. */
+static void mend_state(const struct validator *v, struct yaml_node *root)
+{
+    const struct yaml_node *vms = yaml_tree_get(root, "vms");
+    for (const struct yaml_node *vm = vms != NULL ? vms->first_child : NULL; vm != NULL;
+         vm = vm->next) {
+        struct yaml_node *replica = yaml_tree_get(vm, "replica");
+        if (replica != NULL) {
+            yaml_tree_remove(replica, "state");
+            yaml_tree_remove(replica, "age");
+        }
+    }
+    if (!v->sees_state) {
+        setup_remove_key(root, "nodes", "state");
+        setup_remove_key(root, "nodes", "down-links");
+        setup_remove_key(root, "clusters", "witness-state");
+    }
+}
+
 /* Edits the resolved tree into the scenario that the trial's plan describes. */
 static void derive_scenario(const void *context, struct arena *arena, struct yaml_node *root,
                             struct diagnostics *diagnostics)
@@ -94,6 +114,7 @@ static void derive_scenario(const void *context, struct arena *arena, struct yam
     const struct trial_plan *plan = &derivation->plan;
 
     setup_keep_steps(root, plan->last_step);
+    mend_state(derivation->v, root);
     if (plan->load != TRIAL_IDLE) {
         trial_keep_load(derivation->v, plan->load, arena, root, diagnostics);
     } else {

@@ -68,7 +68,7 @@ sim_time trial_regroup_time(const struct validator *v);
 /* Returns trial_regroup_time plus the longest isolation period of the cluster's VMs. */
 sim_time trial_recovery_time(const struct validator *v, const struct scenario *scenario);
 /* Returns the set of members that have quorum. */
-uint32_t trial_quorate_members(const struct trial *trial);
+member_set trial_quorate_members(const struct trial *trial);
 
 /* A function to run in a task on a member's node. */
 struct trial_job {

@@ -5,6 +5,7 @@
 
 #include "checks/verdict/assumption_caveats.h"
 #include "checks/verdict/caveat.h"
+#include "search/validate/since.h"
 #include "sim/basics.h"
 
 #include <stdlib.h>
@@ -32,9 +33,10 @@ struct check_row {
 
 /* The first FILE_CHECK_COUNT rows check the whole file; the other rows run once for each
  * cluster. */
-#define FILE_CHECK_COUNT 7u
+#define FILE_CHECK_COUNT 8u
 static const struct check_row checks[] = {
     {"setup.steps", check_steps, NEEDS_NOTHING, "set up hosts, storage, cluster and VMs in turn"},
+    {"state.today", check_state, NEEDS_NOTHING, "looked for parts that are faulty today"},
     {"setup.order", check_order, NEEDS_HOSTS, "looked for steps that came too early"},
     {"inventory.unused", check_unused_networks, NEEDS_HOSTS,
      "looked for networks that nobody uses"},
@@ -43,6 +45,8 @@ static const struct check_row checks[] = {
      "added up disks, changes and recovery points"},
     {"replica.line", check_replica_line, NEEDS_REPLICAS,
      "compared the changes with what carries them"},
+    {"replica.plan", check_recovery_plans, NEEDS_REPLICAS,
+     "followed the groups of each recovery plan"},
     {"failures.single", check_single_failures, NEEDS_HOSTS, "let each part fail and come back"},
     {"inventory.nics", check_nics, NEEDS_HOSTS, "compared the NICs of the nodes"},
     {"network.reach", check_reachability, NEEDS_PEERS, ""},
@@ -95,11 +99,11 @@ const char *member_name(const struct validator *v, uint32_t member)
     return scenario_part_name(v->written, v->nodes.items[member]);
 }
 
-const char *member_names(struct validator *v, uint32_t set)
+const char *member_names(struct validator *v, member_set set)
 {
     struct report_text text = {0};
     for (uint32_t i = 0; i < v->nodes.count; i++) {
-        if (set_has(set, i)) {
+        if (member_set_has(set, i)) {
             const char *separator = set >> i > 1 ? ", " : " and ";
             report_add(&text, "%s%s", text.length > 0 ? separator : "", member_name(v, i));
         }
@@ -284,6 +288,11 @@ static uint32_t selected_preconditions(const char *only)
     return preconditions;
 }
 
+static bool has_precondition(uint32_t set, enum precondition precondition)
+{
+    return (set >> precondition & 1U) != 0;
+}
+
 /* Returns whether `only` selects the check, or a check that depends on its results. */
 static bool is_selected(const struct check_row *row, const char *only)
 {
@@ -292,10 +301,11 @@ static bool is_selected(const struct check_row *row, const char *only)
     }
     uint32_t preconditions = selected_preconditions(only);
     if (row->run == check_disks || row->run == check_formation) {
-        return set_has(preconditions, NEEDS_VMS) ||
-               set_has(preconditions, row->run == check_disks ? NEEDS_LUNS : NEEDS_A_QUORUM);
+        return has_precondition(preconditions, NEEDS_VMS) ||
+               has_precondition(preconditions,
+                                row->run == check_disks ? NEEDS_LUNS : NEEDS_A_QUORUM);
     }
-    return set_has(preconditions, NEEDS_VMS) &&
+    return has_precondition(preconditions, NEEDS_VMS) &&
            (row->run == check_quorum || row->run == check_placement);
 }
 
@@ -320,6 +330,8 @@ static bool runs_isolated(const struct check_row *row)
 static void run_trials(struct validator *v, const struct check_row *row)
 {
     struct validator isolated;
+    v->sees_state = row->run == check_single_failures || row->run == check_quorum ||
+                    row->run == check_spare_memory;
     if (runs_isolated(row) && setup_isolate_cluster(v, &isolated)) {
         row->run(&isolated);
         setup_close_isolated(v, &isolated);
@@ -339,11 +351,17 @@ static void mark_interrupted(struct validation *validation, struct check *check)
                               : "interrupted";
 }
 
-/* Returns false for a check of replicas, shares or a pool if there are none to check. */
+/* Returns false for a check of state, replicas, shares or a pool if there are none to check. */
 static bool is_applicable(const struct validator *v, const struct check_row *row)
 {
+    if (row->run == check_recovery_plans) {
+        return has_recovery_plan(v->written);
+    }
     if (row->precondition == NEEDS_REPLICAS) {
         return has_replica(v->written);
+    }
+    if (row->run == check_state) {
+        return state_is_checked(v);
     }
     if (row->run == check_shares) {
         return uses_shares(v);
@@ -536,6 +554,7 @@ struct validation *validation_run(const struct validation_options *options, FILE
     v.progress.step_count =
         FILE_CHECK_COUNT + v.written->cluster_count * (uint32_t)(CHECK_COUNT - FILE_CHECK_COUNT);
     v.validation->scale = scale_of(v.written);
+    state_survey(&v);
     if (has_replica(v.written)) {
         setup_load_replicas(&v);
     }
@@ -549,6 +568,10 @@ struct validation *validation_run(const struct validation_options *options, FILE
 
     report_critical_parts(&v);
     conclude(&v, options);
+    v.validation->state = since_state_json(&v);
+    if (options->since != NULL) {
+        since_compare(&v, options->since);
+    }
     setup_close(&v);
     return v.validation;
 }
@@ -561,6 +584,7 @@ void validation_free(struct validation *validation)
     if (validation->failures.short_table != NULL) {
         report_table_free(validation->failures.short_table);
     }
+    json_decref(validation->state);
     verdict_list_close(&validation->results);
     verdict_list_close(&validation->caveats);
     arena_close(&validation->arena);

@@ -3,7 +3,8 @@
  *     file ──setup.c──► what of it can be set up ──trial.c──► short runs ──check_*.c──► findings
  *
  *  V1. The file's timeline is not run. Only lasting faults and bindings at 0s count, as a part of
- *      the configuration.
+ *      the configuration. The state of hosts, links and witnesses (language/state.h) is reported
+ *      once, and only the checks of single failures, quorum and spare memory run with it.
  *  V2. A set-up step that the loader refuses becomes a finding, and the earlier steps are still
  *      tested.
  *  V3. A check that could not be carried out is never reported as passed.
@@ -22,7 +23,9 @@
 #include "checks/verdict/verdict.h"
 #include "language/scenario.h"
 #include "language/scenario_load.h"
+#include "language/state.h"
 
+#include <jansson.h>
 #include <signal.h>
 
 /* The results of a check, from the best to the worst. SKIPPED means that the check does not
@@ -41,6 +44,14 @@ struct finding_part {
     const char *name;
 };
 
+/* The problems for which search/assess knows a remedy that it can run. */
+enum finding_kind {
+    FINDING_OTHER,
+    FINDING_OLDER_PROCESSOR,   /* The parts are VMs that some node cannot take by a migration. */
+    FINDING_MIGRATION_NETWORK, /* Migrations take a much slower network than `instead`. */
+    FINDING_NO_REBUILD         /* The parts are drives whose data would find no room. */
+};
+
 /* A problem that a check has found. The names in `parts`, followed by `problem`, form a
  * sentence. */
 struct finding {
@@ -48,8 +59,11 @@ struct finding {
     enum check_result result;
     struct finding_part *parts;
     const char *problem, *remedy;
-    const char *detail; /* The loader's messages, or NULL. */
-    int64_t size;       /* The figure in `problem`, which add_worst_finding compares. */
+    const char *detail;            /* The loader's messages, or NULL. */
+    int64_t size;                  /* The figure in `problem`, which add_worst_finding compares. */
+    const struct blemish *blemish; /* The blemish that the finding reports, or NULL. */
+    enum finding_kind kind;
+    const char *instead; /* The name of a part that would serve better, or NULL. */
 };
 
 struct check {
@@ -135,6 +149,10 @@ struct validation {
     struct listing *listings;
     /* The memory headroom of each cluster, followed by the other headroom by kind. */
     struct headroom *headrooms;
+    struct blemishes blemishes;
+    const char *export_words; /* As state_export_words returns it. */
+    json_t *state;            /* What a later validation compares (since.h). */
+    struct names changes;     /* The lines about what has changed; empty without `since`. */
 };
 
 struct validation_progress {
@@ -161,6 +179,7 @@ struct validation_options {
     /* The name of the check or group ("storage") to run, or NULL for all. Checks on which the
      * selected checks depend run too. */
     const char *only;
+    const json_t *since; /* The JSON of an earlier validation, or NULL. */
     /* The progress callback, or NULL. It is called when each check and each trial begins. */
     validation_progress_callback *on_progress;
     void *progress_context;

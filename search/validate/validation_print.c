@@ -2,6 +2,7 @@
 #include "search/validate/validation.h"
 
 #include "base/json_output.h"
+#include "base/terminal.h"
 #include "checks/verdict/caveat.h"
 #include "report/caveats/report_caveats.h"
 #include "report/caveats/scale_note.h"
@@ -16,6 +17,7 @@
 #define PART_NAMES_MAX     8u  /* A finding only counts the parts beyond these. */
 #define INVENTORY_ROWS_MAX 20u /* Longer inventory tables are printed only in verbose output. */
 #define INDENT             6u
+#define CHANGE_INDENT      10u
 
 static const struct {
     const char *word, *label, *style;
@@ -38,6 +40,12 @@ void finding_add_sentence(struct report_text *text, const struct finding *findin
         report_add(text, " and %u more", count - PART_NAMES_MAX);
     }
     report_add(text, "%s%s.", count > 0 ? " " : "", finding->problem);
+}
+
+/* Returns the product's command that mends a finding, or NULL. */
+static const char *command_of(const struct finding *finding)
+{
+    return finding->blemish != NULL ? finding->blemish->command : NULL;
 }
 
 /* Returns the first word of the report. Warnings qualify a PASS. */
@@ -110,6 +118,11 @@ static void each_sentence(const struct validation *validation, FILE *out,
 {
     if (validation->nothing_checked != NULL) {
         print(out, validation->nothing_checked);
+    }
+    if (validation->export_words != NULL) {
+        struct report_text text = {0};
+        report_add(&text, "T%s.", validation->export_words + 1);
+        print(out, text.bytes);
     }
     struct report_text clauses = {0};
     const uint32_t caveats = caveats_describe(&clauses, &validation->caveats, REPORT_CAVEATS_TOLD);
@@ -243,6 +256,9 @@ static void print_finding(FILE *out, const struct check *check, const struct fin
     }
     fprintf(out, "%*s-> ", INDENT, "");
     report_wrap(out, INDENT + 3, INDENT + 3, finding->remedy);
+    if (command_of(finding) != NULL) {
+        terminal_print(out, "%*s%s\n", INDENT + 3, "", command_of(finding));
+    }
 }
 
 static void print_heading(FILE *out, const char *title)
@@ -271,16 +287,29 @@ static uint32_t inventory_rows_max(enum validation_detail detail)
     return detail == VALIDATION_SHORT ? 0 : INVENTORY_ROWS_MAX;
 }
 
+static struct report_text headline_of(const struct validation *validation)
+{
+    struct report_text headline = counts_of(validation);
+    if (validation->failures.lead != NULL) {
+        report_add(&headline, ". %s", validation->failures.lead);
+    }
+    return headline;
+}
+
 bool validation_print(const struct validation *validation, enum validation_detail detail, FILE *out)
 {
     const struct failure_report *failures = &validation->failures;
     const bool is_verbose = detail == VALIDATION_VERBOSE;
-    struct report_text headline = counts_of(validation);
-    if (failures->lead != NULL) {
-        report_add(&headline, ". %s", failures->lead);
-    }
+    const struct report_text headline = headline_of(validation);
     fprintf(out, "%s  ", verdict_word_of(validation));
     report_wrap(out, (uint32_t)strlen(verdict_word_of(validation)) + 2, INDENT, headline.bytes);
+    if (validation->changes.count > 0) {
+        fputc('\n', out);
+        for (uint32_t i = 0; i < validation->changes.count; i++) {
+            report_wrap(out, 0, CHANGE_INDENT, validation->changes.items[i]);
+        }
+        fputc('\n', out);
+    }
     each_sentence(validation, out, print_sentence);
     each_finding(validation, out, print_finding);
     if (failures->table != NULL) {
@@ -340,6 +369,9 @@ static void html_finding(FILE *out, const struct check *check, const struct find
         html_element(out, "pre", finding->detail);
     }
     html_remedy(out, finding->remedy);
+    if (command_of(finding) != NULL) {
+        html_element(out, "pre", command_of(finding));
+    }
     fputs("</section>\n", out);
 }
 
@@ -380,6 +412,9 @@ bool validation_html(const struct validation *validation, FILE *out)
     html_sentence(out, counts.bytes);
     fputs("</div>\n", out);
 
+    for (uint32_t i = 0; i < validation->changes.count; i++) {
+        html_sentence(out, validation->changes.items[i]);
+    }
     each_finding(validation, out, html_finding);
     if (validation->failures.table != NULL) {
         html_heading(out, "Single failures");
@@ -413,6 +448,10 @@ static json_t *json_check(const struct check *check)
                       "problem", json_output_text(text.bytes), "remedy",
                       json_output_text(entry->remedy), "detail",
                       entry->detail != NULL ? json_output_text(entry->detail) : json_null()));
+        if (entry->blemish != NULL) {
+            json_object_set_new(json_array_get(findings, json_array_size(findings) - 1), "blemish",
+                                json_output_text(entry->blemish->key));
+        }
     }
     return json_pack("{ss ss? ss ss so}", "name", check->name, "cluster", check->cluster, "result",
                      results[check->result].word, "summary", check->summary, "findings", findings);
@@ -496,8 +535,19 @@ bool validation_json(const struct validation *validation, FILE *out)
         json_pack("{si so ss so so so}", "schema", 1, "file", json_output_text(validation->file),
                   "result", results[validation->result].word, "checks", checks, "inventory",
                   inventory, "margins", json_headrooms(validation->headrooms));
+    struct report_text headline = {0};
+    report_add(&headline, "%s %s", verdict_word_of(validation), headline_of(validation).bytes);
+    json_object_set_new(document, "headline", json_output_text(headline.bytes));
     json_object_set_new(document, "single_points_of_failure",
                         json_critical_parts(&validation->failures));
+    json_object_set(document, "state", validation->state);
+    if (validation->changes.count > 0) {
+        json_t *changes = json_array();
+        for (uint32_t i = 0; i < validation->changes.count; i++) {
+            json_array_append_new(changes, json_output_text(validation->changes.items[i]));
+        }
+        json_object_set_new(document, "changes", changes);
+    }
     json_object_set_new(document, "results", verdict_list_json(&validation->results));
     report_caveats_json(document, &validation->caveats);
     json_object_set_new(document, "interrupted", json_boolean(validation->was_interrupted));

@@ -1,5 +1,6 @@
 #include "servers/causes/cause_words.h"
 
+#include "checks/verdict/caveat.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
@@ -28,7 +29,8 @@ void server_cause_of(const struct run_result *result, struct server_cause *out)
     const struct server_failure failure = {
         .has_failed = result->verdict == RUN_FAIL,
         .is_expectation = lead.expectation != SIM_NONE ||
-                          strcmp(result->failed_by, verdict_kind_words[VERDICT_EXPECTATION]) == 0,
+                          strcmp(result->failed_by, verdict_kind_words[VERDICT_EXPECTATION]) == 0 ||
+                          (result->verdict == RUN_FAIL && caveats_decide(&result->results)),
         .oracle = lead.oracle,
         .at = lead.at,
         .what = lead.what.bytes};

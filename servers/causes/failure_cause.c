@@ -1,7 +1,9 @@
 #include "servers/causes/failure_cause.h"
 
+#include "language/vms/scenario_images.h"
 #include "language/vms/scenario_vms.h"
 #include "servers/causes/cause_words.h"
+#include "servers/services/judge_services.h"
 #include "sim/basics.h"
 
 #include <stdio.h>
@@ -45,6 +47,24 @@ static void add_to_account(void *failure, enum server_cause_topic topic, const c
     failure_add_to_account(failure, sentence);
 }
 
+/* Tells what a suite has said about the test that is the failure. */
+static void tell_error_of_test(const struct judge *judge, struct failure *failure)
+{
+    for (const struct judge_assertion *each = judge_assertions(judge); each != NULL;
+         each = each->next) {
+        if (!each->has_failed || each->details[0] == '\0' ||
+            strstr(each->message, SCENARIO_PASSES_CLAIM) == NULL) {
+            continue;
+        }
+        struct report_text claim = {0}, sentence = {0};
+        report_add(&claim, ", '%s' was ", each->message);
+        report_add(&sentence, "the test says: %s", each->details);
+        if (strstr(failure->message, claim.bytes) != NULL) {
+            failure_add_to_account(failure, sentence.bytes);
+        }
+    }
+}
+
 void failure_cause_add(const struct run_result *result, enum oracle oracle, struct failure *failure)
 {
     const struct server_failure own = {
@@ -55,6 +75,9 @@ void failure_cause_add(const struct run_result *result, enum oracle oracle, stru
         .what = failure->message};
     struct server_cause cause;
     server_cause_find(result->judge, own, &cause);
+    if (oracle == ORACLE_ASSERTIONS) {
+        tell_error_of_test(result->judge, failure);
+    }
     server_cause_tell(result, &cause, add_to_account, failure);
     list_discarded_files(result, &cause, &failure->discarded);
     failure_sign(failure, failure->signature, cause.key);

@@ -1,4 +1,5 @@
-/* servers/commands/flaky.c - `orrery flaky`: makes a flaky test fail, by pausing its threads.
+/* servers/commands/flaky.c - `orrery flaky`: makes a flaky test fail, by pausing its threads, and by changing its
+ * date and addresses.
  *
  * The command writes a scenario, and hands it to `orrery image` and to the search of `orrery fuzz`. */
 #include "base/terminal.h"
@@ -67,8 +68,8 @@ static const struct argp_option options[] = {
      "do not copy these files, as in '*.key' or /build; may be repeated", 0},
     {"timeout", OPTION_TIMEOUT, "T", 0,
      "it hangs if it needs more simulated time, without the pauses; default: 10min", 0},
-    {"randomize-addresses", OPTION_RANDOMIZE, NULL, 0, "give its programs random addresses (ASLR)",
-     0},
+    {"randomize-addresses", OPTION_RANDOMIZE, NULL, 0,
+     "give its programs random addresses (ASLR) in every run", 0},
     {"no-tap", OPTION_NO_TAP, NULL, 0, "do not read its output as TAP", 0},
     {NULL, 0, NULL, 0, "Search, as for orrery fuzz:", 2},
     {"cpu-time", OPTION_CPU_TIME, "T", 0,
@@ -208,8 +209,9 @@ static const struct argp parser = {
     .doc =
         "Make a flaky test fail, in a way that repeats.\v"
         "It copies the present folder to /project in a guest, and runs COMMAND there: once "
-        "undisturbed, and then again and again while threads pause. FILE is instead a scenario "
-        "with a judged `exec`. See docs/guides/testing/flaky.md.\n\n"
+        "undisturbed, and then again and again while threads pause, or with another date, time of "
+        "day or addresses. FILE is instead a scenario with a judged `exec`. See "
+        "docs/guides/testing/flaky.md.\n\n"
         "Example:\n"
         "  orrery flaky --debian make,gcc,libc6-dev --build make -- make check\n\n"
         "Exit status: 0 nothing was found, 1 an expectation or the build failed, 2 wrong input, "

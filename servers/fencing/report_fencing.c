@@ -98,7 +98,6 @@ static void tell(const struct teller *teller)
             }
             teller_say_as(teller, &text, traits);
             if (traits.harm == HARM_STILL_DOWN) {
-                teller_count_in(teller, TOTAL_STILL_DOWN);
                 harms_claim_downtime(teller, vm, SIM_NEVER);
             } else if (traits.harm == HARM_INTERRUPTION) {
                 harms_claim_downtime(teller, vm, traits.size);

@@ -8,6 +8,7 @@
 #include "search/fuzz/trials/shrink.h"
 #include "search/fuzz/trials/trial_child.h"
 #include "servers/agents/agents.h"
+#include "servers/flaky/circumstances.h"
 #include "servers/flaky/pause_place.h"
 #include "servers/flaky/suite_pauses.h"
 #include "servers/trials/booted.h"
@@ -269,13 +270,9 @@ static void shorten(struct pause_shrinker *s, uint32_t index)
 /* Adds a sentence to the comments of the finding's file, and to the account of its failure if that has room. */
 static void tell(const struct pause_shrinker *s, const char *sentence)
 {
-    char *account = s->result->verdict.failure.account;
-    const size_t used = strlen(account);
     s->result->removal_notes =
         arena_print(&s->sketch->arena, "%s# %s\n", s->result->removal_notes, sentence);
-    if (used + strlen(sentence) + 1 < FAILURE_ACCOUNT_BYTES) {
-        (void)snprintf(account + used, FAILURE_ACCOUNT_BYTES - used, "%s\n", sentence);
-    }
+    failure_add_to_account(&s->result->verdict.failure, sentence);
 }
 
 /* Tells of a pause that has taken place, with its place in the program. */
@@ -325,30 +322,112 @@ static void tell_pauses(struct pause_shrinker *s, bool are_needed, const char *f
     }
 }
 
-/* Removes the fault if the failure needs only the plan's other random numbers. Returns whether it did. */
-static bool remove_fault(struct pause_shrinker *s, const struct yaml_node *item)
+/* Returns the sketch's injected item with this name, or NULL. */
+static struct yaml_node *item_named(const struct sketch *sketch, const char *name)
+{
+    struct yaml_node *item = sketch_injected(sketch);
+    while (item != NULL && strcmp(plan_item_name(item), name) != 0) {
+        item = item->next;
+    }
+    return item;
+}
+
+/* Removes the item with this name if the run fails without it, and returns whether the item is gone. */
+static bool remove_item(struct pause_shrinker *s, const char *name)
 {
     struct sketch without;
     struct sketch *whole = s->sketch;
+    if (item_named(whole, name) == NULL) {
+        return true;
+    }
     sketch_from_text(&without, sketch_text(whole), whole->injected);
-    sketch_remove(&without, suite_pauses_item(&without));
+    sketch_remove(&without, item_named(&without, name));
     s->sketch = &without;
     (void)fails(s);
     s->sketch = whole;
     sketch_close(&without);
 
     if (s->has_failed) {
-        sketch_remove(whole, item);
-        tell(s, "it needs no pause, but only other random numbers");
+        sketch_remove(whole, item_named(whole, name));
     }
     return s->has_failed;
+}
+
+/* ---- circumstances (K4) ---- */
+
+/* Gives the item another command, keeps that if the run has the failure, and returns whether it did. */
+static bool try_command(struct pause_shrinker *s, const struct yaml_node *item, const char *command)
+{
+    struct yaml_node *run = yaml_tree_get(yaml_tree_get(item, "exec"), "run");
+    const struct yaml_node before = *run;
+    run->text = command;
+    run->length = (uint32_t)strlen(command);
+    if (strcmp(command, before.text) == 0 || fails(s)) {
+        return true;
+    }
+    *run = before;
+    return false;
+}
+
+/* Makes the plan's date and time as usual and as round as they can be. Returns words for those that the
+ * failure needs, or NULL. */
+static const char *shrink_clock(struct pause_shrinker *s)
+{
+    static const int64_t units_s[] = {3600, 1800, 60};
+    struct arena *arena = &s->sketch->arena;
+    const struct yaml_node *item = item_named(s->sketch, CIRCUMSTANCES_CLOCK);
+    if (item == NULL) {
+        return NULL;
+    }
+
+    const int64_t usual = circumstances_usual_time(s->sketch, item);
+    const int64_t drawn = circumstances_time_of(item);
+    const bool needs_fraction = !remove_item(s, CIRCUMSTANCES_FRACTION);
+    if (try_command(s, item, circumstances_set_time(arena, usual))) {
+        (void)remove_item(s, CIRCUMSTANCES_CLOCK);
+        return needs_fraction ? "a certain fraction of a second" : NULL;
+    }
+
+    const int64_t usual_second = usual % DAY_SECONDS, second = drawn % DAY_SECONDS;
+    const bool needs_date =
+        !try_command(s, item, circumstances_set_time(arena, usual - usual_second + second));
+    const int64_t day = circumstances_time_of(item) - second;
+    const bool needs_time =
+        !try_command(s, item, circumstances_set_time(arena, day + usual_second));
+    for (size_t i = 0; i < ARRAY_LENGTH(units_s) && needs_time; i++) {
+        if (try_command(s, item,
+                        circumstances_set_time(arena, day + second - (second % units_s[i])))) {
+            break;
+        }
+    }
+    return circumstances_describe(arena, circumstances_time_of(item), needs_date, needs_time);
+}
+
+static void shrink_circumstances(struct pause_shrinker *s)
+{
+    const struct yaml_node *addresses = item_named(s->sketch, CIRCUMSTANCES_ADDRESSES);
+    const bool needs_addresses =
+        addresses != NULL && !try_command(s, addresses, CIRCUMSTANCES_SET_ADDRESSES("0"));
+    if (!needs_addresses) {
+        (void)remove_item(s, CIRCUMSTANCES_ADDRESSES);
+    }
+    const char *clock = shrink_clock(s);
+
+    if (clock != NULL) {
+        tell(s, arena_print(&s->sketch->arena, "it needs %s%s", clock,
+                            needs_addresses ? ", and random addresses (ASLR)" : ""));
+    } else {
+        tell(s, needs_addresses ? "it needs random addresses (ASLR)"
+                                : "it needs no pause, but only other random numbers");
+    }
 }
 
 bool shrink_pauses(struct trial_runner *runner, struct sketch *sketch,
                    const struct fuzz_finding *finding, struct shrink_result *result)
 {
-    struct yaml_node *item = suite_pauses_item(sketch);
-    if (item == NULL || finding->verdict.timed_out) {
+    const struct yaml_node *item = item_named(sketch, SUITE_PAUSES_ITEM);
+    if ((item == NULL && item_named(sketch, CIRCUMSTANCES_CLOCK) == NULL) ||
+        finding->verdict.timed_out) {
         return false;
     }
     *result = (struct shrink_result){.verdict = finding->verdict, .removal_notes = ""};
@@ -358,8 +437,9 @@ bool shrink_pauses(struct trial_runner *runner, struct sketch *sketch,
                                .signature = finding->verdict.failure.signature,
                                .result = result};
     booted_park(runner, sketch, edits_first_start(sketch));
-    if (remove_fault(&s, item)) {
-        result->complete = true;
+    if (remove_item(&s, SUITE_PAUSES_ITEM)) {
+        shrink_circumstances(&s);
+        result->complete = *runner->signal == 0;
         return true;
     }
 

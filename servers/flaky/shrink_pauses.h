@@ -6,7 +6,9 @@
  *  K2. The last pause that is needed is found by bisection. Of those before it, ever smaller parts are
  *      then left out, within a limit on the runs. Pauses that only add up to a delay are joined.
  *  K3. The length of a pause is found by bisection too, to two digits. A pause that is shorter by one
- *      in the second digit has been seen not to fail. A much shorter one may fail all the same. */
+ *      in the second digit has been seen not to fail. A much shorter one may fail all the same.
+ *  K4. A plan of circumstances.h has no pauses. The failure needs a circumstance only if it disappears when
+ *      the same item sets the usual one, so that a mere change of the timing is not blamed on it. */
 #ifndef ORRERY_TOOLS_SHRINK_PAUSES_H
 #define ORRERY_TOOLS_SHRINK_PAUSES_H
 

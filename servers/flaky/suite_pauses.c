@@ -9,12 +9,12 @@
 #include "search/campaign/failure.h"
 #include "search/fuzz/plans/planner.h"
 #include "search/fuzz/plans/strategy.h"
+#include "servers/flaky/circumstances.h"
 #include "sim/basics.h"
 
 #include <string.h>
 #include <sys/param.h>
 
-#define LEAD_NS SIM_MS /* A plan begins so long before the event that it aims at. */
 /* The fault outlasts the undisturbed command by this time, or by so many of its longest pauses (U4). */
 #define LASTING_NS     (3 * SIM_S)
 #define LASTING_PAUSES 1000
@@ -41,7 +41,9 @@ void suite_pauses_measure(struct servers_window *window, const struct judge *jud
         }
     }
     if (suite.end > 0) {
-        suite.begin = max_i64(min_i64(suite.begin, suite.end) - LEAD_NS, window->begin);
+        suite.set_up_at =
+            max_i64(min_i64(suite.begin, suite.end) - CIRCUMSTANCES_LEAD_NS, window->begin);
+        suite.begin = max_i64(min_i64(suite.begin, suite.end) - SUITE_LEAD_NS, window->begin);
         suite.end = max_i64(suite.end, suite.begin);
         window->suite = suite;
     }
@@ -50,15 +52,6 @@ void suite_pauses_measure(struct servers_window *window, const struct judge *jud
 bool suite_pauses_is_test(const struct failure *failure)
 {
     return strstr(failure->message, SCENARIO_PASSES_CLAIM "' ") != NULL;
-}
-
-struct yaml_node *suite_pauses_item(const struct sketch *sketch)
-{
-    struct yaml_node *item = sketch_injected(sketch);
-    while (item != NULL && strcmp(yaml_tree_get(item, "as")->text, SUITE_PAUSES_ITEM) != 0) {
-        item = item->next;
-    }
-    return item;
 }
 
 static void add_plans(void *state, struct server_round *round, uint32_t share)
@@ -70,16 +63,16 @@ static void add_plans(void *state, struct server_round *round, uint32_t share)
     }
     for (uint32_t i = 0; i < share; i++) {
         const uint64_t eighth = round_draw(round, 8);
-        sim_time from = suite->turns[round_draw(round, suite->turn_count)] - LEAD_NS;
+        sim_time from = suite->turns[round_draw(round, suite->turn_count)] - SUITE_LEAD_NS;
         if (eighth == 0) {
             from = suite->begin;
         } else if (eighth == 1) {
             from = max_i64(from, suite->begin);
             from += (sim_time)round_draw(round, (uint64_t)max_i64(suite->end - from, 0));
         } else if (eighth < 5) {
-            from += (sim_time)round_draw(round, (uint64_t)LEAD_NS << round_draw(round, 5));
+            from += (sim_time)round_draw(round, (uint64_t)SUITE_LEAD_NS << round_draw(round, 5));
         }
-        from = max_i64(min_i64(from, suite->end - LEAD_NS), suite->begin);
+        from = max_i64(min_i64(from, suite->end - SUITE_LEAD_NS), suite->begin);
         round_add(round, (struct draft){.parent = round->worlds[false],
                                         .step = DRAFT_FAULTS,
                                         .from = roundup(from, SIM_US),
@@ -117,5 +110,6 @@ static bool add_pauses(struct planner *p, const struct draft *draft)
     return true;
 }
 
-const struct strategy suite_strategy = {
-    .traits = STRATEGY_IS_SYSTEMATIC, .next = add_plans, .add_faults = add_pauses};
+const struct strategy suite_strategy = {.traits = STRATEGY_IS_SYSTEMATIC | STRATEGY_FINDS_FLAKES,
+                                        .next = add_plans,
+                                        .add_faults = add_pauses};

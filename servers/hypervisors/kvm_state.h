@@ -20,8 +20,9 @@
  *  S6. Nothing is compared once the hypervisor has given the arrived guest other general registers, as
  *      in a reset. S2 leaves out a vCPU that begins with a start-up IPI or an SMI.
  *
- * Not compared are CPUID, the rate of the TSC, the state of a guest's own guests, and what KVM's
- * interrupt controllers, timers and other MSRs really hold. A step of the TSC of up to a second
+ * Not compared are CPUID, the rate of the TSC, the state of a guest's own guests, a field that the
+ * source never reads and the processor does not load, and what KVM's interrupt controllers, timers and
+ * other MSRs really hold. report_guest_migrations.c repeats this list. A step of the TSC of up to a second
  * passes if the destination's VM is about as old as the guest: before Linux 6.7, KVM takes such
  * a value for an attempt to synchronize the vCPUs, and keeps its own counter. */
 #ifndef ORRERY_TESTBED_KVM_STATE_H

@@ -39,7 +39,8 @@ static bool shows_console(const struct run_result *result, uint32_t vm)
         return guest->machine == SCENARIO_PC;
     }
     return (pc->line_count > 0 || pc->stopped_at != SIM_NEVER) &&
-           (result->verbose || !report_caveats_lead(&result->results) || has_died(result, vm));
+           (result->verbose || result->verdict == RUN_FAIL ||
+            !report_caveats_lead(&result->results) || has_died(result, vm));
 }
 
 void report_print_consoles(FILE *out, const struct run_result *result)

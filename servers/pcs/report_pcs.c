@@ -32,7 +32,6 @@ static void tell_death(const struct teller *teller, uint32_t vm)
         report_add(&text, ": %s", pc->why);
         teller_say_as(teller, &text, (struct sentence_traits){.harm = HARM_STILL_DOWN, .size = 1});
         teller_explain(teller, teller->scenario->vms[vm].label.shown, PROPERTIES_OF_DOWNTIME);
-        teller_count_in(teller, TOTAL_STILL_DOWN);
         harms_claim_downtime(teller, vm, SIM_NEVER);
     }
 }

@@ -24,17 +24,18 @@ static const struct {
     const struct strategy *strategy;
     uint32_t share;
 } table[] = {
-    {&walk_strategy, 24},      /* One fault alone. */
-    {&shapes_strategy, 0},     /* Sequences of faults that many bugs need. */
-    {&early_cut_strategy, 0},  /* A power cut before the window. */
-    {&targets_strategy, 8},    /* A fault at a call or a segment. */
-    {&storage_strategy, 8},    /* An outage between a guest and its LUN. */
-    {&partition_strategy, 4},  /* A partition, and what follows it. */
-    {&preemption_strategy, 3}, /* Threads that pause. */
-    {&random_strategy, 3},     /* Any faults. */
-    {&pairs_strategy, 6},      /* A fault during another event. */
-    {&suite_strategy, 16},     /* Threads that pause during a judged command. */
-    {&faultless_strategy, 0},  /* Runs that only observe. */
+    {&walk_strategy, 24},         /* One fault alone. */
+    {&shapes_strategy, 0},        /* Sequences of faults that many bugs need. */
+    {&early_cut_strategy, 0},     /* A power cut before the window. */
+    {&targets_strategy, 8},       /* A fault at a call or a segment. */
+    {&storage_strategy, 8},       /* An outage between a guest and its LUN. */
+    {&partition_strategy, 4},     /* A partition, and what follows it. */
+    {&preemption_strategy, 3},    /* Threads that pause. */
+    {&random_strategy, 3},        /* Any faults. */
+    {&pairs_strategy, 6},         /* A fault during another event. */
+    {&suite_strategy, 16},        /* Threads that pause during a judged command. */
+    {&circumstances_strategy, 4}, /* Another date, or other addresses, for that command. */
+    {&faultless_strategy, 0},     /* Runs that only observe. */
 };
 #define STRATEGIES ARRAY_LENGTH(table)
 
@@ -168,7 +169,8 @@ static const struct strategy faultless_strategy = {
 
 static bool takes_part(const struct server_rounds *r, size_t row)
 {
-    return !r->round.rules->only_pauses || table[row].strategy == &suite_strategy;
+    return !r->round.rules->only_pauses ||
+           (table[row].strategy->traits & STRATEGY_FINDS_FLAKES) != 0;
 }
 
 static void give_turn(struct server_rounds *r, size_t row, uint32_t share)

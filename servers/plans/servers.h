@@ -58,6 +58,7 @@ struct template_window {
 struct suite_window {
     uint32_t vm, turn_count;        /* `vm` is where the first of them ran. */
     sim_time begin, end, turns[32]; /* Without turns, the first is 0. */
+    sim_time set_up_at; /* When a plan may change their circumstances, before `begin`. */
 };
 
 /* A server that answers a workload (server_members.h). The workloads of a file count from 0. */

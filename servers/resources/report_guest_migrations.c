@@ -99,8 +99,10 @@ static void show_comparison(struct report_page *page, const char *name,
     if ((comparison->clocks & GUEST_COMPARED_KVMCLOCK) == 0) {
         report_add(&text, "kvmclock, ");
     }
-    report_add(&text, "CPUID, the devices that the hypervisor emulates, or whether KVM's own "
-                      "interrupt controllers and timers hold what it reported and was given.");
+    report_add(&text, "CPUID, the rate of the TSC, the guest's own guests, registers that the "
+                      "hypervisor never read, the devices that it emulates, or whether KVM's own "
+                      "MSRs, interrupt controllers and timers hold what KVM reported and was "
+                      "given. Only the scenario's own checks can notice a loss there.");
     page->paragraph(page, &text);
 }
 

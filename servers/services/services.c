@@ -117,7 +117,9 @@ void services_add(struct lack_record *record, const struct judge *judge)
     }
 }
 
-/* ---- causes ---- */
+/* ---- causes ----
+ * Nothing shows what a real server waits for. So the item is only what acted during the lack, and no
+ * sentence may say "because" of it. */
 
 /* What has kept a service from being ready. */
 struct hindrance {

@@ -49,7 +49,9 @@ static void add_unprobed_return(struct verdict_list *list, const struct run_evid
                        "the limit on `%s.ready` timed only the start of the service %s, which has "
                        "no `ready`",
                        vm->name, program->name);
-            caveat_add(list, CAVEAT_OPTIMISTIC_LIMIT, vm->name, clause.bytes);
+            struct report_text subject = {0};
+            report_add(&subject, "%s/ready", vm->name);
+            caveat_add(list, CAVEAT_MISSING_INPUT, subject.bytes, clause.bytes);
         }
     }
 }

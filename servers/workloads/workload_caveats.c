@@ -39,28 +39,29 @@ static bool is_covered(const struct work *work, const char *property)
 static void add_wrong_answers(const struct work *work)
 {
     const struct judge_workload *facts = work->facts;
+    /* A value that is lost has also vanished, and leaves the later lists stale. */
+    const bool is_lost = facts->set.lost.count > 0;
     const struct {
-        const char *property, *limit, *words;
+        const char *property, *words;
         bool is_found;
     } kinds[] = {
-        {"lost", " == 0", "lost acknowledged values", facts->set.lost.count > 0},
-        {"invented", " == 0", "read values that nobody wrote", facts->set.invented.count > 0},
-        {"duplicated", " == 0", "read duplicates of values", facts->set.duplicated.count > 0},
-        {"vanished", " == 0", "read values that vanished later", facts->set.vanished.count > 0},
-        {"stale", " == 0", "read stale lists", facts->set.stale.count > 0},
-        {"counted", "", "got a wrong count", facts->counter.counts.wrong > 0},
-        {"balanced", "", "got wrong balances", facts->bank.reads.wrong > 0},
-        {"linearizable", "", "is not linearizable",
+        {"lost", "lost acknowledged values", is_lost},
+        {"invented", "read values that nobody wrote", facts->set.invented.count > 0},
+        {"duplicated", "read duplicates of values", facts->set.duplicated.count > 0},
+        {"vanished", "read values that vanished later", facts->set.vanished.count > 0 && !is_lost},
+        {"stale", "read stale lists", facts->set.stale.count > 0 && !is_lost},
+        {"counted", "got a wrong count", facts->counter.counts.wrong > 0},
+        {"balanced", "got wrong balances", facts->bank.reads.wrong > 0},
+        {"linearizable", "is not linearizable",
          facts->registers.verdict == REGISTER_NOT_LINEARIZABLE},
-        {"isolated", "", "is not isolated", facts->transactions.verdict > TXN_ISOLATED},
+        {"isolated", "is not isolated", facts->transactions.verdict > TXN_ISOLATED},
     };
 
     for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         if (kinds[i].is_found && !is_covered(work, kinds[i].property)) {
             struct report_text subject = {0}, clause = {0};
             report_add(&subject, "%s/%s", work->name, kinds[i].property);
-            report_add(&clause, "%s %s (expect `%s.%s%s` to forbid that)", work->name,
-                       kinds[i].words, work->name, kinds[i].property, kinds[i].limit);
+            report_add(&clause, "%s %s", work->name, kinds[i].words);
             caveat_add(work->list, CAVEAT_WRONG_ANSWERS, subject.bytes, clause.bytes);
         }
     }

@@ -14,6 +14,7 @@
 
 #include "sim/assert.h"
 #include "sim/kernel/event_wave.h"
+#include "sim/kernel/holds.h"
 #include "sim/kernel/large_pages.h"
 #include "sim/kernel/origin_table.h"
 #include "sim/kernel/radix_queue.h"
@@ -88,6 +89,7 @@ struct sim {
     struct sim_follower follower;
     void (*tally)(void *context, struct sim_purpose purpose);
     void *tally_context;
+    struct holds *holds;
 };
 
 struct sim_purpose sim_purpose;
@@ -103,8 +105,14 @@ struct sim *sim_new(const struct sim_options *options)
     sim->ties_shuffle = options->ties_shuffle;
     sim->free_record = SIM_NONE;
     sim->running_origin = SIM_NONE;
+    sim->holds = holds_new(sim);
     radix_queue_init(&sim->queue);
     return sim;
+}
+
+struct holds *holds_of(const struct sim *sim)
+{
+    return sim->holds;
 }
 
 void sim_close(struct sim *sim)
@@ -114,6 +122,7 @@ void sim_close(struct sim *sim)
     event_wave_close(&sim->present);
     event_wave_close(&sim->next);
     origin_table_close(&sim->origins);
+    holds_close(sim->holds);
     free(sim->records);
     free(sim);
 }

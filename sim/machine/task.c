@@ -7,6 +7,7 @@
 #include "sim/kernel/tally.h"
 #include "sim/machine/fiber.h"
 #include "sim/machine/fiber_frame.h"
+#include "sim/machine/task_holds.h"
 #include "sim/machine/task_view.h"
 
 /* A cancelled task whose waits all return at once must come to its end; one that does not is a livelock inside an event. */
@@ -74,6 +75,7 @@ struct task {
     const char *service;
     struct task_notes notes;
     struct task_work work;
+    struct hold_wait wait;
     void (*body)(void *context);
     void *context;
     struct fiber *fiber; /* NULL when it has ended */
@@ -400,6 +402,7 @@ void task_pay(void)
 
 static inline enum task_wake task_finish_wait(struct task *task)
 {
+    task_forget_awaited(&task->wait, task->host->sim);
     enum task_progress progress = task->progress;
     task->progress = TASK_NOT_WAITING;
     task_dequeue(task);
@@ -432,6 +435,9 @@ static enum task_wake task_wait_in(struct task_queue *queue, sim_time deadline)
     if (task_turn.debt > 0) {
         core_user_demand_unattended(&task->core, task_take_debt(task));
     }
+    if (task->wait.serves != 0) {
+        hold_wait_begin(holds_of(task->host->sim), &task->wait);
+    }
     machine_timer_arm(&task->timer, deadline);
     task_block(task, TASK_WAITING);
     return task_finish_wait(task);
@@ -451,6 +457,20 @@ void task_look_again(void)
         (void)sim_because(sim, task->cause);
     }
     task->signal = 0;
+}
+
+struct hold_wait *task_next_wait(void)
+{
+    return task_turn.task != NULL ? &task_turn.task->wait : NULL;
+}
+
+void task_follow(struct sim *sim, uint64_t cause)
+{
+    if (task_turn.task != NULL) {
+        task_turn.task->cause = task_turn.task->resumed = cause;
+        task_turn.task->signal = 0;
+    }
+    (void)sim_because(sim, cause);
 }
 
 enum task_wake task_sleep_until(sim_time deadline)
@@ -488,6 +508,7 @@ static inline void task_end_wait(struct task *task, enum task_progress progress)
     uint64_t cause = sim_cause(task->host->sim);
     task->progress = progress;
     task->signal = cause > task->signal ? cause : task->signal;
+    task->wait.waker = task_turn.task != NULL ? task_turn.task->wait.serves : 0;
     task_hand_ticket(task);
     task_dequeue(task);
     if (task->state == TASK_WAITING) {
@@ -646,6 +667,8 @@ struct task *task_spawn(struct task_host *host, const char *name, void (*body)(v
         task_turn.task != NULL && task_turn.task->host == host ? task_turn.task->service : NULL;
     task->notes = (struct task_notes){0};
     task->work = (struct task_work){0};
+    task->wait.serves = 0;
+    task_forget_awaited(&task->wait, task->host->sim);
     task_hand_ticket(task);
     task->body = body;
     task->context = context;
@@ -776,6 +799,7 @@ void task_off_kill(struct task *task, void (*hook)(void *context), void *context
  * of the same host, and leaves that queue in its own turn. */
 static void task_disconnect(struct task *task)
 {
+    task_forget_awaited(&task->wait, task->host->sim);
     task_dequeue(task);
     task->progress = TASK_NOT_WAITING;
     machine_timer_cancel(&task->timer);

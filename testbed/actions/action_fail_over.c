@@ -4,6 +4,7 @@
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/loader.h"
@@ -135,6 +136,11 @@ static void start(struct timeline_item *item)
     const struct fail_over *order = timeline_arguments(item);
     if (order->how != HOW_UNSET) {
         fail_over_sites_start(item);
+    } else if (order->goes_to_copy) {
+        const struct judge_replica *replica = judge_replica(item->timeline->judge, order->vm);
+        const uint32_t copy = scenario->vms[order->vm].replica.site_vms[replica->primary == 0];
+        cluster_order_hand_over(item, ORDER_FAIL_OVER, order->vm,
+                                scenario_site_vm(scenario, copy)->node);
     } else {
         cluster_order_hand_over(item, ORDER_FAIL_OVER, order->vm,
                                 order->to != NULL ? scenario_find(scenario, order->to).index

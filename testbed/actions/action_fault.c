@@ -100,6 +100,10 @@ static void tell_fault(const struct teller *teller, uint32_t item)
         return; /* No injection point was chosen, so no fault was injected. */
     }
 
+    if (i->of_state) {
+        return; /* The line "At the start" has it. */
+    }
+
     if (began == SIM_NEVER) {
         report_add_subject(&text, i->name);
         const char *why = "";

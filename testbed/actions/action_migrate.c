@@ -247,23 +247,26 @@ static void check_processor(const struct scenario *scenario, const struct scenar
                 "'%s' cannot run on '%s': its guest sees %s (%s), which %s lacks%s", vm->name,
                 to->name, lacks, scenario_pc_cpu(&vm->guest), scenario_cpu_word(to->cpu),
                 compatibility_helps(vm->guest, to) ? "; `compatible: true` hides it" : "");
+            return;
         }
+    } else if (!cpu_table_node_has_type(to, vm->guest.cpu_type)) {
+        complaint_about(to)(
+            diagnostics, loader_place(migrate->source, "to"),
+            "'%s' cannot run on '%s', whose processor (%s) lacks its `cpu-type`%s", vm->name,
+            to->name, scenario_cpu_word(to->cpu),
+            to->migration.unfit_target == SCENARIO_UNFIT_REFUSES
+                ? ""
+                : "; to try it in the run, give the node `migration: {unfit-target: refuse}`");
         return;
     }
-    if (vm->guest.cpu_type != SCENARIO_TYPE_HOST) {
-        if (!cpu_table_node_has_type(to, vm->guest.cpu_type)) {
-            complaint_about(to)(
-                diagnostics, loader_place(migrate->source, "to"),
-                "'%s' cannot run on '%s', whose processor (%s) lacks its `cpu-type`%s", vm->name,
-                to->name, scenario_cpu_word(to->cpu),
-                to->migration.unfit_target == SCENARIO_UNFIT_REFUSES
-                    ? ""
-                    : "; to try it in the run, give the node `migration: {unfit-target: refuse}`");
-        }
+
+    const bool is_fixed = scenario_has_fixed_cpu(&vm->guest);
+    if (is_fixed && !cpu_rules_keeps_maker(scenario, vm)) {
         return;
     }
     const struct scenario_node *from = &scenario->nodes[vm->node];
-    const char *refused = cpu_table_refuses_vm(from->cpu, to->cpu, vm->guest.compatible);
+    const char *refused =
+        cpu_table_refuses_vm(from->cpu, to->cpu, vm->guest.compatible || is_fixed);
     /* A VM that is relocated boots again, on the processor of its new node. */
     if (refused != NULL && !timeline_may_relocate(scenario, migrate->vm, SIM_NEVER)) {
         complaint_about(to)(diagnostics, loader_place(migrate->source, "to"),

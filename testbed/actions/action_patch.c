@@ -33,7 +33,7 @@ struct patch {
     const struct yaml_node *source;
     uint32_t cluster;
     struct scenario_indices nodes;
-    int64_t reboot_ns, rejoin_ns, wait_ns, stop_after_ns, failed_max, retries;
+    int64_t reboot_ns, rejoin_ns, reboot_timeout_ns, wait_ns, stop_after_ns, failed_max, retries;
     int procedure; /* enum procedure */
     bool waits_for_repair;
     bool keeps_quorum;
@@ -74,11 +74,15 @@ static const struct schema_key keys[] = {
      .derived = "all its nodes by name; with `procedure: windows`, fewest roles first",
      .safe = SCHEMA_ANY,
      .meaning = "The nodes to patch, in this order."},
-    {TIME_KEY("reboot", reboot_ns, SIM_MS), .default_text = "5min", .safe = "1s|10s",
+    {TIME_KEY("reboot", reboot_ns, SIM_MS), .derived = "that of the cluster", .safe = "1s|10s",
      .meaning = "How long each node is away to install its updates and boot."},
     {TIME_KEY("rejoin", rejoin_ns, SIM_S), .default_text = "15min", .safe = SCHEMA_WRITTEN,
      .meaning =
          "How much longer a node may take to shut down and to rejoin. After that it has failed."},
+    {TIME_KEY("reboot-timeout", reboot_timeout_ns, SIM_S), .derived = "`reboot` plus `rejoin`",
+     .undrawn = "`rejoin` sets the same limit.",
+     .meaning = "How long a node may take in all to shut down, reboot and rejoin, as with "
+                "RebootTimeoutMinutes. It replaces `rejoin`, and may be less than `reboot`."},
     {TIME_KEY("wait", wait_ns, 0), .default_text = "15min", .safe = SCHEMA_WRITTEN,
      .meaning = "How long to wait while a node is down, or the cluster cannot do without it. After "
                 "that the node has failed."},
@@ -140,8 +144,9 @@ static const struct schema_map map = {
     KEYS(keys),
     .shorthand = "cluster",
     .meaning =
-        "Drains, reboots and refills each node of a cluster in turn. With "
-        "`procedure: windows` it follows Cluster-Aware Updating. The cluster carries it out, "
+        "Drains, reboots and refills each node of a cluster in turn. With a `version` of "
+        "Windows Server it follows Cluster-Aware Updating (`procedure: windows`). The cluster "
+        "carries it out, "
         "and moves VMs by its own policy.\n\n"
         "With `procedure: windows`, a node stays paused between the attempts to drain it, "
         "and a VM that is no role of the cluster follows its `stop-action` and "
@@ -164,14 +169,18 @@ static const struct schema_map map = {
         "`--html`.",
 };
 
-/* Rejects an empty `nodes` list and nodes outside the cluster. */
+/* Decides the time of a reboot. Rejects an empty `nodes` list and nodes outside the cluster. */
 static void check(struct scenario *scenario, struct scenario_item *item,
                   struct diagnostics *diagnostics)
 {
-    const struct patch *patch = action_arguments(item);
+    struct patch *patch = (struct patch *)&item->action;
     if (patch->cluster == SIM_NONE) {
         return;
     }
+    if (patch->reboot_ns == QUANTITY_ABSENT) {
+        patch->reboot_ns = scenario->clusters[patch->cluster].reboot_ns;
+    }
+
     const char *cluster = scenario->clusters[patch->cluster].name;
     if (patch->nodes.count == 0 && yaml_tree_get(patch->source, "nodes") != NULL) {
         diagnostics_error(diagnostics, loader_place(patch->source, "nodes"),
@@ -266,7 +275,9 @@ static struct patch_state plan_of(const struct world *world, const struct scenar
         .stops_unmovable = patch->unmovable == UNMOVABLE_SHUTS_DOWN,
         .refills = patch->refill,
         .wait_ns = patch->wait_ns,
-        .reboot_ns = patch->reboot_ns + patch->rejoin_ns,
+        .reboot_ns = patch->reboot_timeout_ns != QUANTITY_ABSENT
+                         ? patch->reboot_timeout_ns
+                         : patch->reboot_ns + patch->rejoin_ns,
         .stop_at = patch->stop_after_ns != QUANTITY_ABSENT ? patch->stop_after_ns : RT_FOREVER};
     for (uint32_t i = 0; i < patch->nodes.count; i++) {
         uint32_t node = patch->nodes.items[i];
@@ -499,26 +510,6 @@ static void tell_left_away(const struct teller *teller, const struct patched_nod
     free((void *)names);
 }
 
-/* Says so if a patch of Windows Server has stopped where Cluster-Aware Updating would go on. */
-static void tell_early_stop(const struct teller *teller, const struct scenario_item *item,
-                            const struct judge_patch *patch)
-{
-    const struct patch *given = action_arguments(item);
-    const struct scenario_cluster *cluster = &teller->scenario->clusters[given->cluster];
-    if (cluster->version >= SCENARIO_VERSION_2012 && cluster->version != SCENARIO_VERSION_PROXMOX &&
-        given->failed_max == QUANTITY_ABSENT && patch->skipped > 0 &&
-        patch->failed > procedure_failed_max(teller->scenario, item) &&
-        patch->failed <= procedure_failed_max_of_windows(cluster->nodes.count)) {
-        struct report_text text = {0};
-        report_add(
-            &text,
-            "Cluster-Aware Updating would go on until more than a third of the nodes have failed");
-        report_end_gist(&text);
-        report_add(&text, "; give %s `procedure: windows` to follow it", cluster->label.shown);
-        teller_say(teller, &text);
-    }
-}
-
 /* Reports the order's outcome, the numbers of patched nodes and migrations, the longest downtime,
  * and details of single nodes. */
 static void tell(const struct teller *teller, uint32_t item)
@@ -564,7 +555,6 @@ static void tell(const struct teller *teller, uint32_t item)
             tell_left_away(teller, node);
         }
     }
-    tell_early_stop(teller, own, &patch);
 }
 
 const struct action action_patch = {

@@ -131,7 +131,7 @@ static void start(struct timeline_item *item)
         timeline_end_as(item, OUTCOME_REFUSED, WORLD_READ_ONLY);
         return;
     }
-    const struct vm_order order = {.cause = item->cause, .item = item};
+    const struct vm_order order = {.flush_ns = power->flush_ns, .cause = item->cause, .item = item};
     item->state = fault_driver_power(item->timeline->faults, power, order);
     if (item->state != NULL) {
         go_on(item);

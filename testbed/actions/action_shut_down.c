@@ -1,10 +1,13 @@
 /* testbed/actions/action_shut_down.c - `shut-down`: the orderly shutdown of a node or of a whole
  * cluster. */
+#include "checks/judge/judge_item.h"
 #include "cluster/groups/groups_settings.h"
 #include "language/hosts/scenario_groups.h"
 #include "language/loader.h"
 #include "language/schema_maps.h"
+#include "language/vms/scenario_vms.h"
 #include "records/run_records.h"
+#include "report/summary/teller.h"
 #include "testbed/actions/order.h"
 #include "testbed/actions/order_effects.h"
 #include "testbed/run/orders/shutdown.h"
@@ -91,6 +94,22 @@ static void subject(struct report_text *text, const struct scenario *scenario,
                scenario_part_name(scenario, order->machine));
 }
 
+/* Reports the order's outcome, and each VM for which the shutdown had to wait. */
+static void tell(const struct teller *teller, uint32_t item)
+{
+    const struct judge_item *facts = judge_item(teller->judge, item);
+    order_tell(teller, item);
+    for (uint32_t i = 0; i < facts->stay_count; i++) {
+        struct report_text text = {0};
+        subject(&text, teller->scenario, &teller->scenario->timeline[item]);
+        report_add(&text, " had to wait for %s, which could not migrate",
+                   teller->scenario->vms[facts->stays[i].vm].label.shown);
+        report_end_gist(&text);
+        report_add(&text, ": %s", facts->stays[i].why);
+        teller_say(teller, &text);
+    }
+}
+
 const struct action action_shut_down = {
     .word = ACTION_SHUT_DOWN,
     .traits =
@@ -102,7 +121,7 @@ const struct action action_shut_down = {
     .start = start,
     .wake = shutdown_go_on,
     .go_on = shutdown_go_on,
-    .tell = order_tell,
+    .tell = tell,
     .subject = subject,
     .effects = &effects_of_shut_down,
 };

@@ -274,7 +274,6 @@ void fail_over_sites_tell(const struct teller *teller, uint32_t item)
     teller_say_as(teller, &text, traits);
     if (traits.harm != HARM_NONE) {
         teller_state_downtime(teller, order->vm, "was down for", downtime);
-        teller_count_in(teller, traits.harm == HARM_LOST_DATA ? TOTAL_LOST_WRITES : TOTAL_DOWN);
         harms_claim(teller, (struct lack_subject){SUBJECT_VM, order->vm}, BY_SECOND_SITE);
     }
     if (traits.harm == HARM_LOST_DATA) {

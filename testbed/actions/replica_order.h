@@ -37,6 +37,8 @@ struct fail_over {
     enum fail_over_how how; /* HOW_UNSET means a failover within a cluster. */
     int64_t point, for_ns;
     bool consistent, reverse;
+    bool
+        goes_to_copy; /* Only a recovery plan sets it: the target has the copy of a replication job. */
 };
 
 /* Validates the keys of a failover between sites. Returns false if the action stays within a

@@ -2,6 +2,7 @@
 #include "testbed/actions/traffic.h"
 
 #include "base/follow_on_errors.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/values.h"
 #include "language/hosts/scenario_networks.h"
@@ -186,11 +187,36 @@ static struct scenario_part machine_of(const struct judge *judge, struct scenari
     return stayed ? (struct scenario_part){SCENARIO_NODE, vm->node} : end;
 }
 
+/* Appends that an end had no link, if a fault that the records of `part` lead to has left it none.
+ * Returns whether it has. */
+static bool add_cut_off(const struct teller *teller, struct report_text *text,
+                        struct report_text *gist, struct traffic_way way, struct period wait,
+                        struct scenario_part part)
+{
+    const struct scenario_part ends[] = {way.from, way.to};
+    const struct strikes strikes =
+        judge_strikes(teller->judge, STRIKE_TRAFFIC, part, wait.from, SIM_NEVER);
+    for (size_t i = 0; i < ARRAY_LENGTH(ends); i++) {
+        const struct scenario_part machine = machine_of(teller->judge, ends[i], wait);
+        for (uint32_t k = 0; k < strikes.count; k++) {
+            const struct fault_log log = fault_log_of_judge(teller->judge, strikes.items[k].item);
+            struct report_text why = {0};
+            if ((k == 0 || strikes.items[k - 1].item != log.root) &&
+                fault_log_add_cut_off(&why, &log, machine, way.over, wait)) {
+                const char *name = teller_part(teller, machine);
+                report_add(text, "; %s%s was cut off: %s", name,
+                           name == teller_part(teller, way.from) ? " itself" : "", why.bytes);
+                report_add(gist, " while %s was cut off", name);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void traffic_say(const struct teller *teller, struct report_text *text, struct traffic_way way,
                  struct period wait)
 {
-    const struct fault_log log = fault_log_of_judge(teller->judge);
-    const struct scenario_part ends[] = {way.from, way.to};
     const char *from = teller_part(teller, way.from);
     const char *item = teller->sentences->item;
     const sim_time gap = judge_ping(teller->judge, teller->sentences->item_index)->longest_gap;
@@ -210,14 +236,10 @@ void traffic_say(const struct teller *teller, struct report_text *text, struct t
 
     report_add(&gist, "%s waited %s for %s", from, report_time(wait.until - wait.from, figure),
                teller_part(teller, way.to));
-    for (size_t i = 0; i < ARRAY_LENGTH(ends); i++) {
-        const struct scenario_part machine = machine_of(teller->judge, ends[i], wait);
-        struct report_text why = {0};
-        if (fault_log_add_cut_off(&why, &log, machine, way.over, wait)) {
-            const char *name = teller_part(teller, machine);
-            report_add(text, "; %s%s was cut off: %s", name, name == from ? " itself" : "",
-                       why.bytes);
-            report_add(&gist, " while %s was cut off", name);
+    const struct scenario_part parts[] = {
+        {SCENARIO_ACTION, teller->sentences->item_index}, way.from, way.to};
+    for (size_t i = 0; i < ARRAY_LENGTH(parts); i++) {
+        if (add_cut_off(teller, text, &gist, way, wait, parts[i])) {
             break;
         }
     }

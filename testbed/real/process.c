@@ -137,6 +137,7 @@ static void replace_calls(struct rt *rt)
     tables.streams.nic_info = nic_info;
     rt->node = &tables.node;
     rt->streams = &tables.streams;
+    rt->causes = NULL;
 }
 
 /* ---- records and orders ---- */

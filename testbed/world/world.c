@@ -8,6 +8,7 @@
 #include "records/power_state.h"
 #include "san/iscsi/iscsi_wire.h"
 #include "sim/assert.h"
+#include "sim/kernel/holds.h"
 #include "testbed/world/bindings.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_groups.h"
@@ -91,18 +92,19 @@ static void look_at_processor(struct world_machine *node, void *data)
 const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t node)
 {
     const struct scenario_node *nodes = world->scenario->nodes;
-    if (scenario_has_fixed_cpu(&world->scenario->vms[vm].guest)) {
-        if (cpu_rules_lacks(&world->scenario->vms[vm].guest, &nodes[node]) == NULL) {
-            return NULL;
-        }
-        const uint32_t first = world->scenario->vms[vm].node;
+    const struct scenario_vm *own = &world->scenario->vms[vm];
+    const bool is_fixed = scenario_has_fixed_cpu(&own->guest);
+    if (is_fixed && cpu_rules_lacks(&own->guest, &nodes[node]) != NULL) {
+        const uint32_t first = own->node;
         const bool is_foreign = first != SIM_NONE && scenario_cpu_is_intel(nodes[first].cpu) !=
                                                          scenario_cpu_is_intel(nodes[node].cpu);
         return is_foreign ? "another processor" : "an older processor";
     }
-    if (world->scenario->vms[vm].migration == SCENARIO_MIGRATES_BY_RESTART) {
+    if ((is_fixed && !cpu_rules_keeps_maker(world->scenario, own)) ||
+        own->migration == SCENARIO_MIGRATES_BY_RESTART) {
         return NULL;
     }
+
     struct processor_question question = {.vm = vm};
     bool is_filled = false;
     uint32_t host = world_find_instance(world, vm, &is_filled);
@@ -111,7 +113,7 @@ const char *world_refuses_vm(const struct world *world, uint32_t vm, uint32_t no
     for (uint32_t i = 0; i < world->scenario->node_count; i++) {
         if (world->nodes[i].vm_host.processor == question.processor) {
             return cpu_table_refuses_vm(nodes[i].cpu, nodes[node].cpu,
-                                        world->scenario->vms[vm].guest.compatible);
+                                        own->guest.compatible || is_fixed);
         }
     }
     return NULL;
@@ -177,12 +179,37 @@ struct ip4 world_address(const struct world *world, struct scenario_part part, u
     return (struct ip4){0};
 }
 
+/* Ends the marks of the record `ended` on a machine's addresses, and begins those of `cause`. Either
+ * may be 0. */
+static void hold_addresses(const struct world_machine *m, uint64_t ended, uint64_t cause)
+{
+    struct holds *holds = holds_of(m->world->sim);
+    for (uint32_t i = 0; i < m->link_count; i++) {
+        const uint64_t key = hold_key_of_address(m->addresses[i].v);
+        if (ended != 0) {
+            holds_end(holds, key, ended);
+        }
+        holds_begin(holds, key, cause, HOLD_FULLY);
+    }
+}
+
 /* What happens to the machine, and with it to others, follows from this record. Returns what it followed from itself. */
 static uint64_t say_state(struct world_machine *m, enum power_state state, uint64_t cause)
 {
     const int64_t values[] = {(int64_t)machine_incarnation(m->machine)};
-    return sim_because(m->world->sim, world_say(m->world, RUN_MACHINE, m->origin, cause, values,
-                                                power_state_word(state)));
+    const uint64_t said =
+        world_say(m->world, RUN_MACHINE, m->origin, cause, values, power_state_word(state));
+    hold_addresses(m, m->stopped_by, power_state_runs(state) ? 0 : said);
+
+    /* Controllers freeze with their array, but have records of their own only for their power. */
+    for (uint32_t i = 0; i < m->world->scenario->controller_count; i++) {
+        const struct world_machine *controller = &m->world->controllers[i];
+        if (controller->machine != NULL && machine_parent(controller->machine) == m->machine) {
+            hold_addresses(controller, m->stopped_by, state == POWER_STATE_FROZEN ? said : 0);
+        }
+    }
+    m->stopped_by = power_state_runs(state) ? 0 : said;
+    return sim_because(m->world->sim, said);
 }
 
 static void tell_stand_in(struct world_machine *m, enum machine_news news)

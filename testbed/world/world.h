@@ -45,6 +45,7 @@ struct world_link {
 
 /* A node, a client, a controller of an array; or an array, which has power alone. */
 struct world_machine {
+    uint64_t stopped_by; /* The record that has marked its addresses (nic/net_holds.h), or 0. */
     struct world *world;
     const char *name;
     uint32_t origin;

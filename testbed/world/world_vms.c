@@ -2,6 +2,7 @@
 
 #include "language/hosts/cpu_table.h"
 #include "language/hosts/scenario_networks.h"
+#include "language/rules/cpu_rules.h"
 #include "language/storage/scenario_boot_disk.h"
 #include "language/vms/scenario_replay.h"
 #include "sim/assert.h"
@@ -98,6 +99,7 @@ static void fill_spec(struct world *world, uint32_t index, struct guest_load **l
     spec->origin = world_origin_of(world, vm->name);
     spec->vcpus = (uint32_t)vm->vcpus;
     spec->hides_features = guest->compatible;
+    spec->keeps_maker = cpu_rules_keeps_maker(world->scenario, vm);
     spec->fit_processors = fit_processors(world->scenario, guest);
     spec->boot_ns = scenario_boot_disk(world->scenario, vm) == NULL ? vm->failover.boot_ns : 0;
     fill_nics(world, spec, vm);

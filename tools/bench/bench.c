@@ -1,6 +1,7 @@
 #include "tools/bench/bench.h"
 
 #include "base/child_process.h"
+#include "checks/verdict/caveat.h"
 #include "language/scenario_load.h"
 #include "servers/cache/state_cache.h"
 #include "sim/assert.h"
@@ -347,6 +348,12 @@ static void measure_plans(const struct bench_row *row, const char *folder,
     }
 }
 
+/* A benchmark measures speed, and may leave VMs down or orders unfinished to do so. */
+static int status_of(const struct run_result *result)
+{
+    return caveats_decide(&result->results) ? 0 : run_result_exit_status(result);
+}
+
 /* The run as `orrery run` makes it, without a report. */
 static void run_scenario(const struct bench_row *row, const struct bench_options *options,
                          struct child_report *report)
@@ -387,7 +394,7 @@ static void run_scenario(const struct bench_row *row, const struct bench_options
             const struct run_result *result = run_result_of(run);
             report->run_hash = result->run_hash;
             report->simulated_ns = result->simulated_ns;
-            report->status = run_result_exit_status(result);
+            report->status = status_of(result);
             snprintf(report->why, sizeof report->why, "%s",
                      report->status != 0 ? result->failed_by : "");
         }
@@ -441,7 +448,7 @@ static void run_storm(uint32_t seed, const struct bench_options *options,
     const struct run_result *result = run_result_of(run);
     report->run_hash ^= result->run_hash;
     report->simulated_ns += result->simulated_ns;
-    if (!finished || run_result_exit_status(result) != 0) {
+    if (!finished || status_of(result) != 0) {
         fail(report, STATUS_DEFECT, result->failed_by);
     }
     run_free(run);

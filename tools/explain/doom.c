@@ -2,6 +2,7 @@
 
 #include "base/report_text.h"
 #include "base/terminal.h"
+#include "checks/verdict/caveat.h"
 #include "language/timeline/scenario_timeline.h"
 #include "search/campaign/checkpoint.h"
 #include "search/campaign/command_status.h"
@@ -92,7 +93,11 @@ static int try_future(void *context, uint32_t index, FILE *out)
                     ? FAILS_ALIKE
                     : FAILS_OTHERWISE);
     }
-    return OUTCOME_STATUS + (run_result_of(run)->verdict == RUN_PASS ? PASSES : UNDECIDED);
+
+    /* The faults that the copy has called off are gaps. */
+    const struct run_result *result = run_result_of(run);
+    const bool passes = result->verdict == RUN_PASS || caveats_decide(&result->results);
+    return OUTCOME_STATUS + (passes ? PASSES : UNDECIDED);
 }
 
 /* Records a copy's outcome, and returns whether more copies are needed. */

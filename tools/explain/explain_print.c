@@ -124,6 +124,10 @@ static void add_heading(struct report_text *text, const struct explained *run)
         report_add(text, "The run was interrupted, so its recording ends early.");
         return;
     }
+    if (history->complete && strcmp(story_verdict(run->story), "FAIL") == 0) {
+        report_add(text, "The run did harm that no expectation allows.");
+        return;
+    }
     for (uint32_t i = 0; i < history->mark_count; i++) {
         if (history->marks[i].verdict == HISTORY_UNKNOWN && !history->marks[i].is_oracle) {
             report_add(text, "The ");

@@ -66,10 +66,28 @@ static struct period period_by_history(const void *context, uint32_t item)
     return (struct period){SIM_NEVER, SIM_NEVER};
 }
 
-/* The run must have its scenario. */
-static struct fault_log fault_log_of(const struct explained *run)
+/* The run must have its scenario. `root` is an action of the history, or SIM_NONE. */
+static struct fault_log fault_log_of(const struct explained *run, uint32_t root)
 {
-    return (struct fault_log){run->scenario, period_by_history, run};
+    struct fault_log log = {run->scenario, period_by_history, run, SIM_NONE};
+    for (uint32_t i = 0; root != SIM_NONE && i < run->scenario->item_count; i++) {
+        if (strcmp(run->history->actions[root].name, run->scenario->timeline[i].name) == 0) {
+            log.root = i;
+        }
+    }
+    return log;
+}
+
+/* Returns whether a record of the part with this path leads to the fault. */
+static bool has_reached(const struct explained *run, const struct history_fault *fault,
+                        const char *path)
+{
+    for (uint32_t i = 0; i < fault->reached_count; i++) {
+        if (strcmp(recording_origin(run->recording, fault->reached[i]), path) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns whether a fault is the only one, or the run went wrong while it lasted or soon after. A
@@ -87,7 +105,6 @@ static bool led_to_failure(const struct explained *run, struct period fault)
 static bool add_cut_off(struct report_text *text, const struct explained *run,
                         const struct scenario_item *item)
 {
-    const struct fault_log log = fault_log_of(run);
     const struct scenario_part client =
         item_part(item, item->kind == SCENARIO_VIDEO ? "to" : "from");
     char length[REPORT_FIGURE_BYTES];
@@ -95,8 +112,12 @@ static bool add_cut_off(struct report_text *text, const struct explained *run,
     for (uint32_t i = 0; i < run->history->fault_count; i++) {
         const struct history_fault *fault = &run->history->faults[i];
         const struct period period = {fault->from, MIN(fault->until, run->history->end)};
+        const struct fault_log log = fault_log_of(run, fault->action);
         struct report_text why = {0};
-        if (client.kind == SCENARIO_CLIENT && led_to_failure(run, period) &&
+        if (client.kind == SCENARIO_CLIENT &&
+            (has_reached(run, fault, item->name) ||
+             has_reached(run, fault, scenario_part_name(run->scenario, client))) &&
+            led_to_failure(run, period) &&
             fault_log_add_cut_off(&why, &log, client, item_index(item, "over"), period)) {
             report_add(text, "%s itself was cut off for %s from %s: %s.",
                        part_shown(run->scenario, client),
@@ -273,7 +294,7 @@ static void read_member(struct search *search, const struct history_cluster *clu
 {
     uint64_t member = (uint64_t)value_of(kind, record, "member");
     int64_t phase = value_of(kind, record, "state");
-    if (member >= HISTORY_MEMBERS_MAX || cluster->members[member].cluster == NULL) {
+    if (member >= MEMBERS_MAX || cluster->members[member].cluster == NULL) {
         return;
     }
 
@@ -446,10 +467,25 @@ static bool may_have_timed_out(const struct scenario *scenario, const struct inc
     return may;
 }
 
-/* Returns whether a fault struck one of several paths of a node to the array during the period. */
-static bool lost_a_path(const struct search *search, uint32_t san)
+/* Returns the action to which the record that ends the VM's wait for a disk leads, or SIM_NONE. */
+static uint32_t root_of_disk_wait(const struct search *search)
 {
-    const struct fault_log log = fault_log_of(search->run);
+    const struct history *history = search->run->history;
+    for (uint32_t i = 0; i < history->event_count; i++) {
+        const struct history_event *event = &history->events[i];
+        if (event->at >= search->incident.until && event->action != SIM_NONE &&
+            event->origin == history->vms[search->incident.vm].origin &&
+            strncmp(recording_kind(history->recording, event->kind)->name, "io.", 3) == 0) {
+            return event->action;
+        }
+    }
+    return SIM_NONE;
+}
+
+/* Returns whether the root struck one of several paths of a node to the array during the period. */
+static bool lost_a_path(const struct search *search, uint32_t root, uint32_t san)
+{
+    const struct fault_log log = fault_log_of(search->run, root);
     const struct period period = {search->incident.from, search->incident.until};
     for (uint32_t node = 0; node < log.scenario->node_count; node++) {
         if (fault_log_paths(&log, node, san, period) == STRUCK_SOME_PATHS) {
@@ -460,19 +496,20 @@ static bool lost_a_path(const struct search *search, uint32_t san)
 }
 
 /* Infers what a disk waited for, unless a recorded wait covers half of the period. Nodes do not
- * record their storage paths. A request is taken to have switched paths if a fault struck one, TCP
+ * record their storage paths. A request is taken to have switched paths if its cause struck one, TCP
  * retransmitted, and it succeeded within a path timeout although no fault ended. */
 static void name_disk_wait(struct search *search)
 {
     const struct incident *incident = &search->incident;
     const struct history *history = search->run->history;
     const struct scenario *scenario = search->run->scenario;
+    const uint32_t root = root_of_disk_wait(search);
     struct wait wait = {0};
 
     for (uint32_t i = 0; scenario != NULL && search->saw_tcp_timeout && i < scenario->array_count;
          i++) {
         if (incident->until - incident->from <= scenario_path_wait(&scenario->sans[i]) + FELT_NS &&
-            lost_a_path(search, i)) {
+            lost_a_path(search, root, i)) {
             begin_wait(search, &wait, incident->from, "for a dead path to ", scenario->sans[i].name,
                        scenario->sans[i].link_down_ns != QUANTITY_ABSENT
                            ? " to time out (`link-down-timeout`)"
@@ -487,7 +524,8 @@ static void name_disk_wait(struct search *search)
 
     for (const struct history_fault *fault = history->faults;
          fault != history->faults + history->fault_count; fault++) {
-        if (fault->until > incident->from && fault->until <= incident->until) {
+        if (root != SIM_NONE && fault->action == root && fault->until > incident->from &&
+            fault->until <= incident->until) {
             wait.what[0] = '\0';
             begin_wait(search, &wait, incident->from, "for the end of the fault on ", fault->where,
                        "");

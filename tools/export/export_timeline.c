@@ -200,6 +200,7 @@ static const struct {
     {"sample.round", draw_nothing},
     {"sample.stream", draw_nothing},
     {"judged.lack", draw_nothing},
+    {"judged.harm", draw_nothing},
 };
 
 static void find_kinds(struct timeline *timeline)

@@ -212,11 +212,13 @@ static void add_all(struct walk *walk)
     }
 
     walk->section = "vms";
-    INVENTORY_EACH(part, vm, parts[INVENTORY_VMS]) {
-        add_notes(walk, vm->key, vm);
-        add_default_guess(walk, vm->key, TOPIC_DIRTY, "dirty");
-        add_default_guess(walk, vm->key, TOPIC_IO, "io");
-        add_default_guess(walk, vm->key, TOPIC_BOOT_TIME, "boot-time");
+    INVENTORY_EACH(vm, vm, parts[INVENTORY_VMS]) {
+        add_notes(walk, vm->part.key, &vm->part);
+        add_default_guess(walk, vm->part.key, TOPIC_DIRTY, "dirty");
+        if (!vm->io.is_measured) {
+            add_default_guess(walk, vm->part.key, TOPIC_IO, "io");
+        }
+        add_default_guess(walk, vm->part.key, TOPIC_BOOT_TIME, "boot-time");
     }
 }
 
@@ -444,6 +446,9 @@ static void write_lines(struct inventory *inventory, struct inventory_list remar
         }
     }
     add_gap_line(inventory, &notes, gaps, EXPORT_NEVER_ASKS);
+    for (uint32_t i = 0; i < inventory->measured.count; i++) {
+        inventory_append(inventory, &notes, inventory->measured.items[i]);
+    }
 
     result->notes = (const char *const *)notes.items;
     result->note_count = notes.count;

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "base/terminal.h"
+#include "language/scenario_load.h"
+#include "language/state_changes.h"
 #include "language/yaml/yaml_flow.h"
 #include "sim/basics.h"
 
@@ -45,10 +47,21 @@ static const struct {
     const char *pattern; /* The pattern of the value's path. */
     const char *words, *noun;
 } readings[] = {
-    {"vms.*.guest.load", "load", "VM"},         {"vms.*.guest.demand.size", "memory demand", "VM"},
-    {"vms.*.used-memory", "used memory", "VM"}, {"vms.*.disks.*.used", "used space", "disk"},
+    {"vms.*.guest.load", "load", "VM"},
+    {"vms.*.guest.demand.size", "memory demand", "VM"},
+    {"vms.*.used-memory", "used memory", "VM"},
+    {"vms.*.disks.*.used", "used space", "disk"},
     {"nodes.*.reserve", "own memory", "host"},
+    {"vms.*.guest.io", "disk load", "VM"},
+    {"vms.*.replica.changes", "traffic", "replica"},
+    {"@(clusters.*.volumes|file-servers.*.shares).*.free?(.*)", "free space", "volume"},
+    {"nodes.*.stores", "free space", "host"},
 };
+
+/* The keys whose changes list_blemishes tells, or that only follow from a state. */
+#define STATE_KEYS \
+    "@(exported|nodes.*.@(state|down-links)|clusters.*.@(witness-state|loses-ties|redirected-by|direct-io)|" \
+    "vms.+([!.]).@(state|lock|known-as|snapshots?(.existing)|replica.@(state|age|pending|job)))"
 
 struct names {
     const char *text;
@@ -87,7 +100,7 @@ static void print_line(struct listing *listing, const char *line)
 
 static bool matches(const char *pattern, const char *path)
 {
-    return fnmatch(pattern, path, 0) == 0;
+    return fnmatch(pattern, path, FNM_EXTMATCH) == 0;
 }
 
 /* Returns whether two values differ in nothing but readings, and counts those in `drifts`. */
@@ -155,7 +168,7 @@ static void list_key(struct listing *listing, const char *path, const struct yam
                      const struct yaml_node *after, uint32_t depth)
 {
     struct arena *arena = listing->arena;
-    if (strcmp(path, "assumptions") == 0) {
+    if (strcmp(path, "assumptions") == 0 || matches(STATE_KEYS, path)) {
         return;
     }
     if (depth == 0 ? is_map(before) || is_map(after) : is_map(before) && is_map(after)) {
@@ -305,10 +318,40 @@ static void list_sums(struct listing *listing)
     }
 }
 
-uint32_t changes_print(struct arena *arena, const struct yaml_node *before,
-                       const struct yaml_node *after)
+static struct scenario *load(const char *text)
 {
+    struct diagnostics *unheard = diagnostics_new();
+    struct scenario *scenario = scenario_load_text("imported", text, strlen(text), NULL, unheard);
+    diagnostics_free(unheard);
+    return scenario;
+}
+
+/* Prints the blemishes that are new, worse or mended. An earlier import that no longer loads counts as
+ * one without any. */
+static void list_blemishes(struct listing *listing, const char *earlier_text, const char *text)
+{
+    struct arena *arena = listing->arena;
+    struct scenario *before = load(earlier_text), *after = load(text);
+    struct earlier_state earlier = {0};
+    if (before != NULL) {
+        earlier = (struct earlier_state){state_blemishes(arena, before), before->exported};
+    }
+    if (after != NULL) {
+        const struct state_changes changes =
+            state_changes_of(arena, earlier, after, state_blemishes(arena, after));
+        for (uint32_t i = 0; i < changes.count; i++) {
+            print_line(listing, state_change_line(arena, changes.items[i]));
+        }
+    }
+    scenario_free(before);
+    scenario_free(after);
+}
+
+uint32_t changes_print(struct arena *arena, struct changes_side earlier, struct changes_side later)
+{
+    const struct yaml_node *before = earlier.root, *after = later.root;
     struct listing listing = {.arena = arena, .after = after};
+    list_blemishes(&listing, earlier.text, later.text);
     list_states(&listing, "new", after, before);
     list_states(&listing, "ended", before, after);
     for (listing.rank = RANK_HARDWARE; listing.rank < RANKS; listing.rank++) {

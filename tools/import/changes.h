@@ -14,11 +14,17 @@
 #include "language/load/lost_parts.h"
 #include "language/yaml/yaml_tree.h"
 
-/* Prints on standard output what has changed, and returns the number of lines. The order is: states
- * that have begun or ended, such as a paused host; changes of hosts, networks and storage; VMs that are
- * removed or added; changed VMs; one line for all moves; and one for the readings that drift. */
-uint32_t changes_print(struct arena *arena, const struct yaml_node *before,
-                       const struct yaml_node *after);
+/* An imported scenario, as a text and as a tree. */
+struct changes_side {
+    const char *text;
+    const struct yaml_node *root;
+};
+
+/* Prints on standard output what has changed, and returns the number of lines. The order is: blemishes
+ * that are new, worse or mended (language/state_changes.h); what is newly left out, or no longer;
+ * changes of hosts, networks and storage; VMs that are removed or added; changed VMs; one line for all
+ * moves; and one for the readings that drift. */
+uint32_t changes_print(struct arena *arena, struct changes_side earlier, struct changes_side later);
 
 struct changes_review {
     struct arena *arena;

@@ -49,7 +49,7 @@ const struct column_rule hyperv_vm_columns[] = {
     MARKED(TOPIC_STORAGE_SETTINGS, "AutomaticCriticalErrorActionTimeout", "30", "the `pause-limit` of its volume decides here"),
     MARKED(TOPIC_STORAGE_SETTINGS, "ParentSnapshotName|ParentCheckpointName", "", "it has no snapshots here, and each disk is one file"),
     MARKED_KEY(TOPIC_DEVICES, "FibreChannelHostBusAdapters", "Microsoft.*;System.*", "migration", "it has no LUNs of its own here"),
-    MARKED(TOPIC_STORAGE_SETTINGS, "ReplicationHealth", "NotApplicable;Normal", "its replica is in step here"),
+    MARKED(TOPIC_REPLICA_HEALTH, "ReplicationHealth", "NotApplicable;Normal", "its replica is in step here"),
     MARKED(TOPIC_PLACEMENT, "SmartPagingFileInUse", "False", "it has all its memory here"),
     NO_BEARING("Status*;OperationalStatus;PrimaryOperationalStatus;SecondaryOperationalStatus;PrimaryStatusDescription;"
                "SecondaryStatusDescription;Uptime;CreationTime;Heartbeat;IntegrationServices*;VMIntegrationService;"
@@ -122,8 +122,9 @@ static const struct column_rule replication[] = {
     CHOICE("AutoResynchronizeEnabled", "True", "replica.resync", "False=manual"),
     MARKED(TOPIC_STORAGE_SETTINGS, "ExcludedDisks", "", "before version 3 all its disks are replicated here"),
     MARKED_KEY(TOPIC_STORAGE_SETTINGS, "VSSSnapshotFrequencyHour", "0", "replica.consistent-every", "`replica.consistent-every` is not set"),
-    NO_BEARING("State;Health;Mode;PrimaryServerName;ReplicaServerPort;AuthenticationType;LastReplicationTime",
-               "Get-VM has the replica's mode and health, and ports change no transfer"),
+    EXPORTED("State;Health;LastReplicationTime", "Of Measure-VMReplication, with its sizes and counts: `state`, `age`, `pending` and `changes` of `replica`"),
+    NO_BEARING("Mode;PrimaryServerName;ReplicaServerPort;AuthenticationType",
+               "Get-VM has the replica's mode, and ports change no transfer"),
     {0},
 };
 
@@ -138,9 +139,10 @@ static const struct column_rule group[] = {
     MARKED_KEY(TOPIC_FAILOVER, "FailbackWindowStart", UNSET, "failover.failback-from", "it may fail back at any time here"),
     MARKED(TOPIC_PLACEMENT, "PreferredSite", "", "all hosts are at one site here"),
     MARKED_KEY(TOPIC_DEVICES, "LockedFromMoving", "0", "migration", NO_DEVICES),
-    NO_BEARING("State;OwnerNode;GroupType;IsCoreGroup;DefaultOwner;PersistentState;StatusInformation;ColdStartSetting;"
+    CHOICE("State", "Online;Offline;PartialOnline;Pending", "state", "Failed=failed"),
+    NO_BEARING("OwnerNode;GroupType;IsCoreGroup;DefaultOwner;PersistentState;StatusInformation;ColdStartSetting;"
                "FailbackWindowEnd",
-               "Get-VM has the state and the host, and FailbackWindowStart stands for the window"),
+               "Get-VM has the host, and FailbackWindowStart stands for the window"),
     {0},
 };
 
@@ -190,16 +192,19 @@ static const struct column_rule vswitch[] = {
 
 static const struct column_rule node[] = {
     EXPORTED("NodeWeight;BuildNumber", "`no-vote` and `version` of the cluster"),
-    MARKED(TOPIC_HOST_STATE, "State", "Up", "the node is up and takes VMs here"),
+    EXPORTED("DynamicWeight", "`loses-ties` of the cluster"),
+    CHOICE("StatusInformation", "Normal;0", "state", "Quarantined=quarantined;Isolated=down"),
+    CHOICE("State", "Up", "state", "Paused=paused;Quarantined=quarantined;Down=down;Joining=down;Isolated=down"),
     MARKED(TOPIC_QUORUM, "FaultDomain", "Node:*;Site:Default-First-Site-Name*;Site:,*;Site:Site *", "all hosts are at one site here"),
-    NO_BEARING("DrainStatus;DrainTarget;DynamicWeight;StatusInformation;MajorVersion;MinorVersion;NodeName",
+    NO_BEARING("DrainStatus;DrainTarget;MajorVersion;MinorVersion;NodeName",
                "They follow from State, NodeWeight and BuildNumber"),
     {0},
 };
 
 static const struct column_rule volume[] = {
-    EXPORTED("OwnerNode;FriendlyVolumeName;Partition", "A volume with its `coordinator`, and the size of its LUN"),
-    MARKED_KEY(TOPIC_STORAGE_SETTINGS, "MaintenanceMode;RedirectedAccess", "False", "direct-io", "the volume has direct I/O here"),
+    EXPORTED("OwnerNode;FriendlyVolumeName;Partition", "A volume with its `coordinator` and `free`, and the size of its LUN"),
+    MARKED(TOPIC_PLACEMENT, "MaintenanceMode", "False", "the volume is in service here"),
+    CHOICE("RedirectedAccess", "False", "redirected-by", "True=request"),
     MARKED(TOPIC_PLACEMENT, "FaultState", "NoFaults", "the volume is in order here"),
     NO_BEARING("State;VolumeOffset;PartitionNumber",
                "FaultState has the state, and offsets change no request"),
@@ -207,7 +212,7 @@ static const struct column_rule volume[] = {
 };
 
 static const struct column_rule volume_state[] = {
-    CHOICE("FileSystemRedirectedIOReason", "NotFileSystemRedirected;UserRequest", "direct-io", "*ReFs*=false;*Filter*=false;*Tiering*=false"),
+    CHOICE("FileSystemRedirectedIOReason", "NotFileSystemRedirected", "redirected-by", "*ReFs*=refs;*Filter*=filter;*Tiering*=tiering;UserRequest=request"),
     MARKED_KEY(TOPIC_STORAGE_SETTINGS, "BlockRedirectedIOReason", "NotBlockRedirected;StorageSpaceNotAttached", "direct-io", "all hosts reach the volume here"),
     {0},
 };

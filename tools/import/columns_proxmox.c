@@ -26,7 +26,8 @@ static const struct column_rule guest[] = {
     READ("serial?;parallel?;virtiofs?;ivshmem;amd-sev;intel-tdx;" NUMBERED("hostpci") ";" NUMBERED("usb"),
          "`migration: none`, unless it is a socket or SPICE"),
     READ(NUMBERED("dev"), "`devices-on` or a note, unless every node has the device"),
-    MARKED(TOPIC_DEVICES, "lock;args;hookscript", "", "nothing hinders a migration here"),
+    READ("lock", "`lock`"),
+    MARKED(TOPIC_DEVICES, "args;hookscript", "", "nothing hinders a migration here"),
     MARKED(TOPIC_PLACEMENT, "balloon;shares;hugepages;keephugepages", "0", "its `used-memory` never changes here"),
     MARKED(TOPIC_SHARES, "cpulimit;cpuunits;numa?", "0", "VMs compete as equals here"),
     MARKED(TOPIC_SHARES, "affinity", "", "it runs on any core here"),
@@ -107,7 +108,7 @@ static const struct column_rule datacenter[] = {
 
 static const struct column_rule datacenter_option[] = {
     READ("shutdown_policy;network;migration;default", "As the key that has the option"),
-    READ_ONE_OF("type", "secure;insecure", "Nothing; the SSH tunnel is not modelled"),
+    READ_ONE_OF("type", "secure;insecure", "Unless it is `insecure`, the speed of migrations is a guess"),
     NO_BEARING("clone;move;restore", "No question of an import does these"),
     {0},
 };
@@ -142,21 +143,22 @@ static const struct column_rule replication[] = {
 static const struct column_rule listed_guest[] = {
     READ("vmid;name;node;status;hastate;template;maxmem;maxcpu;maxdisk", "The VM; its file in /etc/pve goes first"),
     READ("mem;memhost", "`used-memory`"),
-    MARKED(TOPIC_DEVICES, "lock", "", "nothing hinders a migration here"),
+    READ("lock", "`lock`"),
+    READ("diskwrite;uptime", "The bytes that `guest.io` writes"),
     {0},
 };
 
 static const struct column_rule listed_node[] = {
-    READ("node;status;maxmem;maxcpu", "The node, its `memory` and its `cores`"),
+    READ("node;status;maxmem;maxcpu", "The node, its `state`, its `memory` and its `cores`"),
     READ("mem", "`reserve`, which is what its guests do not account for"),
-    MARKED(TOPIC_HOST_STATE, "hastate", "online", "the node takes VMs here"),
+    MARKED(TOPIC_HOST_STATE, "hastate", "online;maintenance", "the node takes VMs here; `maintenance` gives `state: paused`"),
     NO_BEARING("maxdisk;level;cgroup-mode", "They describe the node's own system"),
     {0},
 };
 
 static const struct column_rule listed_storage[] = {
     READ("storage;plugintype;shared;content;maxdisk", "A share and its `size`; storage.cfg goes first"),
-    READ("disk", "On Ceph, the `used` of its disks. A node without local guests gets the rest of a local storage as a disk"),
+    READ("disk", "The `free` of a share, or of a node's `stores`. On Ceph, the `used` of its disks. A node without local guests gets the rest of a local storage as a disk"),
     MARKED(TOPIC_PLACEMENT, "status", "available", "all nodes reach the storage here"),
     READ("node", "Which node has the room of a local storage"),
     {0},

@@ -4,7 +4,7 @@
 
 #include "sim/basics.h"
 
-enum source { READ, READ_SINCE_2, READ_SINCE_3, GUESSED, UNASKED, NO_SETTING };
+enum source { READ, READ_SINCE_2, READ_SINCE_3, READ_SINCE_4, GUESSED, UNASKED, NO_SETTING };
 
 /* The parts that get the note of a row. */
 enum subject { NOBODY, NETWORKS, HOSTS, LONE_HOSTS, CLUSTERS, LUN_VOLUMES, ROLES, REPLICATED_VMS };
@@ -33,11 +33,14 @@ static const struct coverage rows[] = {
     ROW("nodes", "memory cpu cores label migration.max-per-pair migration.max-storage-moves migration.compress migration.transport", READ, "Get-VMHost and Win32_Processor"),
     ROW("nodes", "migration.max-at-once", READ, "MaximumParallelMigrations of Get-Cluster; before version 3 it is a guess"),
     ROW("nodes", "nics", READ, "Get-VMSwitch of each host; before version 3 it is a guess"),
-    ROW("nodes", "reserve.* rack", READ, "RootMemoryReserved and FaultDomain are marked"),
+    ROW("nodes", "reserve.* rack", READ, "From version 4, the memory that Windows uses itself. RootMemoryReserved and FaultDomain are marked"),
+    ROW("nodes", "state", READ, "Get-ClusterNode"),
+    {"nodes", "down-links.*", READ_SINCE_4, "whether cables and paths work", HOSTS, TOPIC_UNASKED_PATHS},
+    {"nodes", "stores.*", READ_SINCE_4, "how full the drives of hosts are", LONE_HOSTS, TOPIC_UNASKED_STORAGE},
     {"nodes", "version", READ_SINCE_3, "the Windows version of hosts outside a cluster", LONE_HOSTS, TOPIC_UNASKED_STORAGE},
     ROW("nodes", "disks.*", GUESSED, "The disks have room for the host's VMs"),
     {"nodes", "migration.bandwidth migration.streams", UNASKED, "the SMB limits of live migrations", HOSTS, TOPIC_UNASKED_SPEED},
-    {"nodes", "disk-timeout replica.max-transfers", UNASKED, "the registry's disk time-out and limit of replica transfers", HOSTS, TOPIC_UNASKED_STORAGE},
+    {"nodes", "disk-timeout lun-removal replica.max-transfers", UNASKED, "the registry's disk time-out and limit of replica transfers", HOSTS, TOPIC_UNASKED_STORAGE},
     ROW("nodes", "overcommit boot-time migration.max-outgoing", NO_SETTING, "They are for other products"),
     ROW("nodes", "paging dirty-log tcp.* clock.* copy-depth migration.when-busy migration.unfit-target migration.compress-rate migration.page-cost "
         "migration.spacing migration.setup migration.switch-over migration.clean-up", NO_SETTING, "They follow from `version` and `cpu`"),
@@ -45,6 +48,7 @@ static const struct coverage rows[] = {
     ROW("clusters", "nodes witness version quorum no-vote isolation heartbeat.interval heartbeat.threshold networks.role migration-networks label", READ, "Get-Cluster, Get-ClusterNode, Get-ClusterQuorum and Get-ClusterNetwork"),
     {"clusters", "quarantine.threshold quarantine.duration loses-ties on-shutdown preferred-site spread-volumes balance.mode balance.above "
      "failover.preemption failover.strict-anti-affinity", READ_SINCE_2, "the settings of Get-Cluster, Get-ClusterGroup, Get-VMHost and Get-VM", CLUSTERS, TOPIC_UNASKED_FAILOVER},
+    {"clusters", "witness-state", READ_SINCE_4, "whether the witness works", CLUSTERS, TOPIC_UNASKED_FAILOVER},
     {"clusters", "failover.live-from", READ_SINCE_3, "which priorities a drain moves live", CLUSTERS, TOPIC_UNASKED_MOVES},
     {"clusters", "failover.start-wait", READ_SINCE_3, "how long a starting cluster waits for its hosts", CLUSTERS, TOPIC_UNASKED_FAILOVER},
     {"clusters", "failover.domain-controllers failover.start-delay", UNASKED, "the domain controllers, and the delays and global sets of the start order", CLUSTERS, TOPIC_UNASKED_FAILOVER},
@@ -52,15 +56,17 @@ static const struct coverage rows[] = {
     {"clusters", "networks.metric multichannel", UNASKED, "the metrics of networks, and SMB Multichannel", CLUSTERS, TOPIC_UNASKED_PATHS},
     ROW("clusters", "pool.* volumes.mirror volumes.size", GUESSED, "The export has only the size of each volume of a pool"),
     ROW("clusters", "bulk-migrate backup-jobs.* ha.* volumes.min-size volumes.disks", NO_SETTING, "They are for Proxmox VE"),
-    ROW("clusters", "procedure", NO_SETTING, "It is `windows`, with the defaults of Cluster-Aware Updating"),
+    ROW("clusters", "procedure", NO_SETTING, "It follows from `version`, with the defaults of Cluster-Aware Updating"),
+    ROW("clusters", "reboot", GUESSED, "The export has no history of the hosts' reboots"),
     ROW("clusters", "joins-later volumes.image volumes.blank", NO_SETTING, "They set up an experiment"),
     ROW("clusters", "when-isolated without-quorum clock-error heartbeat.reports-crash quarantine.keeps-vote policy.* failover.reboot-wait failover.starts-needed "
         "failover.place-by failover.starts-at-once failover.network-check failover.follow-volume balance.gain balance.every balance.window balance.rest "
         "balance.cool-down", NO_SETTING, "They follow from `version`"),
     ROW("clusters", "volumes.lun volumes.coordinator volumes.label", READ, "Get-ClusterSharedVolume"),
     ROW("clusters", "volumes.pause-limit share-pause-limit", READ, "AutomaticCriticalErrorActionTimeout of Get-VM is marked"),
-    {"clusters.volumes", "direct-io", READ_SINCE_3, "whether a volume is redirected, as with ReFS", LUN_VOLUMES, TOPIC_UNASKED_STORAGE},
-    ROW("clusters.volumes", "needs-coordinator unmount-time mount-time write-through pause-after after-limit pause-below after-full maintenance "
+    {"clusters.volumes", "free.*", READ_SINCE_4, "how full volumes are", LUN_VOLUMES, TOPIC_UNASKED_STORAGE},
+    {"clusters.volumes", "direct-io redirected-by", READ_SINCE_3, "whether a volume is redirected, as with ReFS", LUN_VOLUMES, TOPIC_UNASKED_STORAGE},
+    ROW("clusters.volumes", "needs-coordinator unmount-time mount-time write-through pause-after after-limit retry-after pause-below after-full maintenance "
         "backup-redirects backup-saves", NO_SETTING, "They follow from `version` and the array"),
 
     ROW("vms", "node cluster running memory dynamic-memory.* dirty-page-size vcpus nics label starts-with-node always-starts stop-action guest.compatible guest.load guest.demand.* "
@@ -72,13 +78,15 @@ static const struct coverage rows[] = {
     {"vms", "failover.restarts failover.restart-period failover.retry-after failover.heartbeat-timeout failover.offline-action", READ_SINCE_3, "the restart policy and offline action", ROLES, TOPIC_UNASKED_FAILOVER},
     ROW("vms", "replica.to replica.every replica.points replica.compress replica.consistent-every disks.replicate", READ, "Get-VMReplication"),
     ROW("vms", "replica.place replica.as replica.nics.* replica.extend.*", READ, "The export of the site that keeps the replica; otherwise they are guesses. An extended replica is marked"),
-    ROW("vms", "replica.first-copy.*", READ, "The first copy is done, and ReplicationHealth of Get-VM is marked"),
+    ROW("vms", "replica.first-copy.*", READ, "The first copy is done, unless `state` says otherwise"),
+    {"vms", "replica.state replica.age replica.pending replica.changes", READ_SINCE_4, "the age and the traffic of replicas", REPLICATED_VMS, TOPIC_UNASKED_STORAGE},
+    {"vms", "state snapshots.existing.*", READ_SINCE_4, "failed roles, and the age of checkpoints", ROLES, TOPIC_UNASKED_STORAGE},
     {"vms", "replica.resync.*", READ_SINCE_3, "when replicas are resynchronised", REPLICATED_VMS, TOPIC_UNASKED_STORAGE},
     {"vms", "replica.rate replica.over replica.test-network", UNASKED, "the throttling, route and test network of replicas", REPLICATED_VMS, TOPIC_UNASKED_STORAGE},
     {"vms", "qos.*", UNASKED, "the bandwidth limits of VMs", ROLES, TOPIC_UNASKED_SPEED},
     {"vms", "backup-service snapshots.type", UNASKED, "the integration services and the type of checkpoints", ROLES, TOPIC_UNASKED_STORAGE},
-    ROW("vms", "guest.* failover.boot-time disks.class", GUESSED, "No cmdlet tells what a guest does"),
-    ROW("vms", "ha.* used-memory", NO_SETTING, "They are for Proxmox VE"),
+    ROW("vms", "guest.* failover.boot-time disks.class", GUESSED, "No cmdlet tells what a guest does, but Measure-VM and Measure-VMReplication give its `io`"),
+    ROW("vms", "ha.* used-memory lock known-as replica.job", NO_SETTING, "They are for Proxmox VE"),
     ROW("vms", "from.* disks.attached disks.file scsi-controllers", NO_SETTING, "They set up an experiment"),
     ROW("vms", "state-file starts-without-disk when-full online-resize announce.* snapshots.live-merge snapshots.live-export replica.journal.*", NO_SETTING, "They follow from `version`"),
 };
@@ -91,7 +99,8 @@ static bool lacks(const struct inventory_part *part, const struct coverage *row)
 {
     const int64_t version = part->site->version;
     return version > 0 && (row->source == UNASKED || (row->source == READ_SINCE_2 && version < 2) ||
-                           (row->source == READ_SINCE_3 && version < 3));
+                           (row->source == READ_SINCE_3 && version < 3) ||
+                           (row->source == READ_SINCE_4 && version < 4));
 }
 
 static enum inventory_kind kind_of(enum subject subject)
@@ -183,6 +192,7 @@ void export_coverage_print(FILE *out)
     static const char *const sources[] = {[READ] = "read",
                                           [READ_SINCE_2] = "read from version 2",
                                           [READ_SINCE_3] = "read from version 3",
+                                          [READ_SINCE_4] = "read from version 4",
                                           [GUESSED] = "guessed",
                                           [UNASKED] = "not asked",
                                           [NO_SETTING] = "no setting"};

@@ -14,7 +14,7 @@
 #include "tools/import/inventory.h"
 
 /* The version that the script writes. docs/reference/formats.md says what older ones lack. */
-#define EXPORT_VERSION 3
+#define EXPORT_VERSION 4
 
 enum export_gap { EXPORT_IS_OLD, EXPORT_NEVER_ASKS };
 

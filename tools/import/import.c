@@ -14,6 +14,7 @@
 #include "tools/import/columns.h"
 #include "tools/import/earlier_import.h"
 #include "tools/import/inventory.h"
+#include "tools/import/inventory_times.h"
 #include "tools/import/proxmox.h"
 #include "tools/import/proxmox_ceph.h"
 #include "tools/import/questions.h"
@@ -122,7 +123,8 @@ static void read_json(struct inventory *inventory, struct source *source, const 
     } else if (resources != NULL) {
         proxmox->json_file = file;
         proxmox->resources = json_incref(resources);
-    } else if (document != NULL && !proxmox_ceph_keep(inventory, file, document, proxmox)) {
+    } else if (document != NULL && !proxmox_ceph_keep(inventory, file, document, proxmox) &&
+               !proxmox_state_keep(document, proxmox)) {
         source->site = inventory_read_export(inventory, file, document);
     }
     json_decref(document);
@@ -186,13 +188,18 @@ static void read_file(struct inventory *inventory, struct source *source,
     free(text);
 }
 
-static void read_files(struct inventory *inventory, struct source *sources, uint32_t count)
+/* Reads the files into the inventory, except for task logs, which it returns. */
+static struct task_logs read_files(struct inventory *inventory, struct source *sources,
+                                   uint32_t count)
 {
+    struct task_logs logs = {0};
     struct inventory_list tables = {0};
     struct proxmox_sources proxmox = {0};
     bool has_known_table = false;
     for (uint32_t i = 0; i < count && !inventory_failed(inventory); i++) {
-        read_file(inventory, &sources[i], &tables, &proxmox);
+        if (!task_logs_read(inventory, &logs, sources[i].file)) {
+            read_file(inventory, &sources[i], &tables, &proxmox);
+        }
     }
     table_read_all(inventory, tables);
     INVENTORY_EACH(table, table, tables) {
@@ -211,6 +218,7 @@ static void read_files(struct inventory *inventory, struct source *sources, uint
         proxmox_read(inventory, &proxmox);
     }
     json_decref(proxmox.resources);
+    json_decref(proxmox.jobs);
     for (int i = 0; i < PROXMOX_CEPH_KINDS; i++) {
         json_decref(proxmox.ceph[i].json);
     }
@@ -220,6 +228,7 @@ static void read_files(struct inventory *inventory, struct source *sources, uint
                                                             : "there is no VM and no host",
                        count > 1 ? ", nor in the other files" : "");
     }
+    return logs;
 }
 
 /* Sorts the exports by the ranks of their sites, and keeps the order of equal ones. The other files
@@ -244,7 +253,7 @@ static bool sort_exports(struct source *sources, uint32_t count)
 
 /* Reads the files again if the earlier import has laid them out in another way (earlier_import.h). */
 static void follow_earlier(struct inventory *inventory, struct source *sources, uint32_t count,
-                           const char *earlier)
+                           const char *earlier, struct task_logs *logs)
 {
     const bool has_one_site = earlier_import_rank_sites(inventory, earlier);
     if (!sort_exports(sources, count) && !has_one_site) {
@@ -260,7 +269,7 @@ static void follow_earlier(struct inventory *inventory, struct source *sources, 
                        "networks, and a Replica Broker is a host. An import under a new name "
                        "makes a site of each export");
     }
-    read_files(inventory, sources, count);
+    *logs = read_files(inventory, sources, count);
 }
 
 /* Returns the scenario of a text, which the caller frees. Fails the import if it does not load. */
@@ -309,9 +318,9 @@ struct import_result import_scenario(const struct import_file *files, uint32_t c
     }
 
     inventory_init(inventory);
-    read_files(inventory, sources, count);
+    struct task_logs logs = read_files(inventory, sources, count);
     if (earlier != NULL && !inventory_failed(inventory)) {
-        follow_earlier(inventory, sources, count, earlier);
+        follow_earlier(inventory, sources, count, earlier, &logs);
     }
     free(sources);
 
@@ -320,6 +329,9 @@ struct import_result import_scenario(const struct import_file *files, uint32_t c
     }
     if (!inventory_failed(inventory)) {
         inventory_complete(inventory);
+    }
+    if (!inventory_failed(inventory)) {
+        inventory_complete_times(inventory, &logs);
         inventory_name_parts(inventory);
         write_scenario(inventory, &result);
     }

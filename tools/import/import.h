@@ -2,6 +2,7 @@
  *
  * Each file is one of /etc/pve, the JSON of pvesh or of Export-OrreryInventory.ps1, or a workbook or a CSV table
  * of VMs, of Get-VM or of RVTools. The format is detected from the file's content, not from its name.
+ * The task logs of Proxmox VE may come with them, and are known by their names.
  *
  *  M1. A scenario that is returned has been loaded without an error.
  *  M2. The same files and the same earlier import give the same text.
@@ -55,6 +56,11 @@ struct import_file {
 
 /* The patterns of the only files of /etc/pve that an import reads, up to a NULL. */
 extern const char *const import_proxmox_files[];
+
+/* What a file in a copy of /var/log/pve/tasks is to an import (task_logs.h). */
+enum import_task_file { IMPORT_TASK_NONE, IMPORT_TASK_UNREAD, IMPORT_TASK_INDEX, IMPORT_TASK_LOG };
+/* Tells that by the last part of the file's path. */
+enum import_task_file import_task_file_named(const char *path);
 
 /* A small scenario that extends the imported scenario. The caller must fill in the file name in
  * its line "extends: ". */

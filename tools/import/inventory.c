@@ -147,6 +147,13 @@ void inventory_set(struct inventory *inventory, struct inventory_part *part, con
     inventory_append(inventory, &part->settings, setting);
 }
 
+void inventory_date(struct inventory *inventory, const char *time)
+{
+    if (inventory->exported == NULL || strcmp(time, inventory->exported) < 0) {
+        inventory->exported = arena_copy(&inventory->arena, time, strlen(time));
+    }
+}
+
 void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
                         const char *name)
 {
@@ -188,14 +195,21 @@ void inventory_append(struct inventory *inventory, struct inventory_list *list, 
     list->items[list->count++] = item;
 }
 
-void inventory_append_once(struct inventory *inventory, struct inventory_list *list, void *item)
+bool inventory_lists(struct inventory_list list, const void *item)
 {
-    for (uint32_t i = 0; i < list->count; i++) {
-        if (list->items[i] == item) {
-            return;
+    for (uint32_t i = 0; i < list.count; i++) {
+        if (list.items[i] == item) {
+            return true;
         }
     }
-    inventory_append(inventory, list, item);
+    return false;
+}
+
+void inventory_append_once(struct inventory *inventory, struct inventory_list *list, void *item)
+{
+    if (!inventory_lists(*list, item)) {
+        inventory_append(inventory, list, item);
+    }
 }
 
 /* Copies `name` to `out` in lower case, truncating it to fit, and returns `out`. */

@@ -19,12 +19,12 @@
 #include <jansson.h>
 
 #include "base/arena.h"
+#include "cluster/base/member_set.h"
 #include "sim/types.h"
 #include "tools/import/topics.h"
 
 #define INVENTORY_PARTS_MAX         16384u /* The maximum number of parts of each kind. */
 #define INVENTORY_BUILD_2016        14393  /* The build number of Windows Server 2016. */
-#define INVENTORY_CLUSTER_HOSTS_MAX 16u
 #define INVENTORY_ERROR_SIZE        1024u
 #define INVENTORY_UNRANKED          UINT32_MAX
 #define INVENTORY_BUILD_2022        20348
@@ -90,8 +90,9 @@ struct inventory_site {
     int64_t version;            /* The version of the export's format, or 0. */
     uint32_t rank; /* It orders the sites as the earlier import did, or is INVENTORY_UNRANKED. */
     struct inventory_list hosts;
-    struct inventory_network *lan; /* The network at which its lines end. */
-    bool guesses_paths;            /* No file says which networks lead to its storage. */
+    struct inventory_network *lan;          /* The network at which its lines end. */
+    bool guesses_paths;                     /* No file says which networks lead to its storage. */
+    struct inventory_list partial_networks; /* The virtual switches that some of its hosts lack. */
     /* The clusters that are invented for Hyper-V and for Proxmox VE, or NULL. */
     struct inventory_cluster *unnamed[2];
 };
@@ -137,7 +138,7 @@ enum inventory_witness {
 struct inventory_rule {
     const char *name, *affinity;
     struct inventory_list vms, hosts;
-    int64_t priorities[INVENTORY_CLUSTER_HOSTS_MAX]; /* One for each of `hosts`. */
+    int64_t priorities[MEMBERS_MAX]; /* One for each of `hosts`. */
     bool is_strict;
 };
 
@@ -162,6 +163,8 @@ struct inventory_cluster {
     int64_t build; /* The build number of Windows. */
     bool is_proxmox;
     struct inventory_list rules, backups;
+    const char *backup_time;          /* The `time-per-vm` of its backup jobs. */
+    bool migrates_insecurely;         /* Its migrations bypass the SSH tunnel of Proxmox VE. */
     struct inventory_list cd_clients; /* The servers of CDs that are machines of their own. */
     enum inventory_witness witness;
     struct inventory_list witness_networks; /* Empty if they are unknown. */
@@ -193,6 +196,27 @@ struct inventory_hardware {
     bool hides_features, may_hide_features;
 };
 
+/* A link of a host that is down. */
+struct inventory_link {
+    struct inventory_network *network;
+    int64_t member;      /* Its position in a team, from 1. */
+    const char *adapter; /* May be NULL. */
+    const char *lacks;   /* As the scenario language spells it. */
+    bool is_partial;
+};
+
+/* The iSCSI connections of a host over one network. */
+struct inventory_sessions {
+    struct inventory_network *network;
+    int64_t count;
+};
+
+/* A drive of Windows, or a local storage of Proxmox VE. */
+struct inventory_store {
+    const char *name;
+    int64_t size_bytes, free_bytes;
+};
+
 struct inventory_host {
     struct inventory_part part;
     struct inventory_cluster *cluster;
@@ -212,6 +236,13 @@ struct inventory_host {
      * memory of the largest VM, and space on the host's disks. */
     int64_t running_bytes, busy_bytes, largest_bytes, stored_bytes;
     int64_t local_free_bytes; /* The room on its largest local storage for disks; 0 if unknown. */
+    int64_t own_memory_bytes; /* What Windows uses besides its VMs; 0 if unknown. */
+    int64_t clock_mhz;
+    bool lacks_dynamic_vote, lists_sessions;
+    struct inventory_list down_links, sessions, stores;
+    /* The fewest paths to any of its disks, and the most of any host of its cluster; 0 if unknown. */
+    int64_t paths, paths_wanted;
+    struct inventory_list lacked_networks; /* The networks of its site on which it has no NIC. */
 };
 
 struct inventory_ceph_pool {
@@ -234,6 +265,9 @@ struct inventory_volume {
     bool is_local, is_used;
     int64_t size_bytes, stored_bytes;
     int64_t saved_bytes; /* the memory of its VMs, which a quick migration saves there */
+    bool knows_free;
+    int64_t free_bytes;
+    int64_t real_bytes; /* Its real size if `size_bytes` had to be larger; otherwise 0. */
 };
 
 struct inventory_disk {
@@ -284,6 +318,24 @@ struct inventory_replica {
     bool is_claimed; /* Its primary VM is in the inventory. */
 };
 
+struct inventory_checkpoint {
+    const char *name;          /* May be NULL. */
+    int64_t age_s, size_bytes; /* Each is 0 if unknown. */
+};
+
+/* What has been read about a VM's replication. Each figure is 0 if unknown. */
+struct inventory_replication_state {
+    const char *state; /* As the scenario language spells it, or NULL while it replicates. */
+    int64_t age_s, pending_bytes, changes_bps;
+};
+
+/* A VM's disk load. */
+struct inventory_io {
+    bool is_measured;
+    int64_t requests, written_bps;            /* The means. The first is 0 if unknown. */
+    int64_t rate, size_bytes, writes_percent; /* The load that stands for them in a run. */
+};
+
 struct inventory_vm {
     struct inventory_part part;
     const char *id, *object, *path, *evc;
@@ -322,6 +374,10 @@ struct inventory_vm {
     struct inventory_replica *replica;         /* NULL if no export lists the replica. */
     struct inventory_list replica_networks;    /* At another site, one for each of `networks`. */
     int64_t replica_s, replica_points;
+    struct inventory_replication_state replication;
+    struct inventory_list checkpoints;
+    struct inventory_io io;
+    int64_t mean_mhz; /* The metered use of all its vCPUs, or 0. */
 };
 
 enum inventory_kind {
@@ -349,14 +405,16 @@ struct inventory {
     struct inventory_part whole; /* Holds the notes that concern no single part. */
     struct inventory_list parts[INVENTORY_KINDS];
     struct inventory_list replicas;
-    struct inventory_list remarks; /* assumptions_write lists each note with its part here. */
-    struct inventory_site *site;   /* The site of the parts that are added next (I4). */
-    bool has_one_site;             /* All files describe one site (L2 of earlier_import.h). */
+    struct inventory_list remarks;  /* assumptions_write lists each note with its part here. */
+    struct inventory_list measured; /* The lines that tell what the task logs have shown. */
+    struct inventory_site *site;    /* The site of the parts that are added next (I4). */
+    bool has_one_site;              /* All files describe one site (L2 of earlier_import.h). */
     /* The sites that have hosts, and the lines between them. inventory_complete fills both. */
     struct inventory_list sites, lines;
     /* Maps a lowercase name to the index of the last part added with that name. */
     json_t *positions[INVENTORY_KINDS];
     int64_t uplink_bps; /* The rate of the fastest NIC among hosts that could not be identified. */
+    const char *exported; /* The time of the oldest export, as the scenario spells it, or NULL. */
     char error[INVENTORY_ERROR_SIZE]; /* The first error, or empty. */
 };
 
@@ -391,6 +449,10 @@ bool inventory_has_setting(const struct inventory_part *part, const char *key);
  * cannot be expressed becomes a note. `name` is borrowed. */
 void inventory_add_rule(struct inventory *inventory, struct inventory_vm *vm, const char *kind,
                         const char *name);
+
+/* Takes the time of an export, such as "2027-02-02 10:00", if it is the oldest so far. */
+void inventory_date(struct inventory *inventory, const char *time);
+bool inventory_lists(struct inventory_list list, const void *item);
 
 /* Gives a host the memory and cores that it lacks, and notes those that differ from its own. */
 void inventory_add_figures(struct inventory *inventory, struct inventory_host *host,
@@ -456,6 +518,10 @@ void inventory_complete_storage(struct inventory *inventory);
 void inventory_complete_hosts(struct inventory *inventory);
 void inventory_complete_networks(struct inventory *inventory);
 void inventory_connect_sites(struct inventory *inventory);
+void inventory_complete_state(struct inventory *inventory);
+/* Turns off the VMs that have failed, or whose hosts are down. It precedes the steps above. */
+void inventory_stop_vms(struct inventory *inventory);
+bool inventory_is_down(const struct inventory_host *host);
 /* Returns the volume's name in a path such as "C:\ClusterStorage\Volume1\..." or "[datastore1]
  * ...", or NULL for another path. */
 const char *inventory_volume_in(struct inventory *inventory, const char *path);

@@ -127,34 +127,6 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     }
 }
 
-/* Splits a cluster that has more than INVENTORY_CLUSTER_HOSTS_MAX hosts into clusters of nearly equal
- * size. */
-static void split_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
-{
-    uint32_t parts =
-        (cluster->hosts.count + INVENTORY_CLUSTER_HOSTS_MAX - 1) / INVENTORY_CLUSTER_HOSTS_MAX;
-    for (; parts > 1; parts--) {
-        struct inventory_cluster *other =
-            inventory_add(inventory, INVENTORY_CLUSTERS, cluster->part.name);
-        struct inventory_part part = other->part;
-        *other = *cluster;
-        other->part = part;
-        other->part.site = cluster->part.site;
-        other->part.server = cluster->part.server;
-        other->part.settings = cluster->part.settings;
-        other->hosts = (struct inventory_list){0};
-        uint32_t stay = cluster->hosts.count - cluster->hosts.count / parts;
-        for (uint32_t i = stay; i < cluster->hosts.count; i++) {
-            ((struct inventory_host *)cluster->hosts.items[i])->cluster = other;
-            inventory_append(inventory, &other->hosts, cluster->hosts.items[i]);
-        }
-        cluster->hosts.count = stay;
-        inventory_note(inventory, &other->part, TOPIC_LIMITS,
-                       "split off %s, since a cluster has at most %u nodes here",
-                       cluster->part.name, INVENTORY_CLUSTER_HOSTS_MAX);
-    }
-}
-
 /* Guesses a cluster's missing version and witness, and clamps its heartbeat and isolation
  * settings. */
 static void complete_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
@@ -277,18 +249,24 @@ void inventory_complete(struct inventory *inventory)
     }
     gather_unnamed_cluster(inventory);
     INVENTORY_EACH(cluster, cluster, parts[INVENTORY_CLUSTERS]) {
-        split_cluster(inventory, cluster);
+        if (cluster->hosts.count > MEMBERS_MAX) {
+            inventory_fail(inventory, "the cluster '%s' has %u hosts; a cluster has at most %u",
+                           cluster->part.name, cluster->hosts.count, MEMBERS_MAX);
+            return;
+        }
         complete_cluster(inventory, cluster);
     }
     INVENTORY_EACH(vm, vm, parts[INVENTORY_VMS]) {
         complete_rules(inventory, vm);
         complete_start_order(inventory, vm);
     }
+    inventory_stop_vms(inventory);
     inventory_gather_sites(inventory);
     inventory_complete_replicas(inventory);
     inventory_complete_storage(inventory);
     inventory_complete_hosts(inventory);
     inventory_complete_networks(inventory);
     inventory_connect_sites(inventory);
+    inventory_complete_state(inventory);
     export_coverage_note(inventory);
 }

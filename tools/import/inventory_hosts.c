@@ -14,7 +14,6 @@
 
 #include "base/quantity.h"
 #include "sim/basics.h"
-#include "tools/import/export_coverage.h"
 
 #define HOST_RESERVE (8 * INVENTORY_GIB)
 #define BUILD_2012   9200
@@ -160,6 +159,13 @@ static void complete_cores(struct inventory *inventory, struct inventory_host *h
     }
 
     INVENTORY_EACH(vm, vm, host->vms) {
+        if (vm->mean_mhz > 0 && host->clock_mhz > 0) {
+            const int64_t all_mhz = host->clock_mhz * vm->vcpus;
+            vm->load_percent = min_i64(
+                max_i64(((min_i64(vm->mean_mhz, all_mhz) * 100) + (all_mhz / 2)) / all_mhz, 1),
+                100);
+            continue;
+        }
         if (vm->host_load_percent == 0) {
             continue;
         }
@@ -310,14 +316,29 @@ static void fit_memory(struct inventory *inventory, struct inventory_host *host)
     }
 }
 
-/* Lets a host of Proxmox VE overcommit, and gives it the memory that it uses beyond its guests. */
+/* Gives a host of Windows the memory that it was measured to use itself, as far as its VMs leave it. */
+static void set_reserve(struct inventory *inventory, struct inventory_host *host)
+{
+    const int64_t own_mib =
+        min_i64(host->own_memory_bytes, host->hardware.memory_bytes - host->running_bytes) /
+        INVENTORY_MIB;
+    if (own_mib > 0) {
+        inventory_set(inventory, &host->part, "reserve",
+                      arena_print(&inventory->arena, "%" PRId64 "MiB", own_mib));
+    }
+}
+
+/* Gives a host of Proxmox VE the memory that it uses beyond its guests. Outside a cluster it has no
+ * `version`, so it is told to overcommit. */
 static void complete_proxmox_host(struct inventory *inventory, struct inventory_host *host)
 {
     struct inventory_part *part = &host->part;
     const int64_t own_mib =
         (min_i64(host->used_memory_bytes, host->hardware.memory_bytes) - host->running_bytes) /
         INVENTORY_MIB;
-    inventory_set(inventory, part, "overcommit", "true");
+    if (host->cluster == NULL) {
+        inventory_set(inventory, part, "overcommit", "true");
+    }
     if (own_mib > 0) {
         inventory_set(inventory, part, "reserve",
                       arena_print(&inventory->arena, "%" PRId64 "MiB", own_mib));
@@ -344,8 +365,7 @@ static void limit_migrations(struct inventory *inventory, struct inventory_host 
         cluster != NULL ? inventory_setting(&cluster->part, INVENTORY_MIGRATIONS_KEY) : NULL;
     if (shared != NULL) {
         host->migrations_max = strtoll(shared, NULL, 10);
-    } else if (cluster != NULL && build >= INVENTORY_BUILD_2022 && version > 0 &&
-               version < EXPORT_VERSION) {
+    } else if (cluster != NULL && build >= INVENTORY_BUILD_2022 && version > 0 && version < 3) {
         inventory_note(
             inventory, &host->part, TOPIC_MIGRATION_LIMIT,
             "one live migration at a time, the default of the cluster's MaximumParallelMigrations");
@@ -385,6 +405,8 @@ static void complete_neighbours(struct inventory *inventory, struct inventory_li
         fit_memory(inventory, host);
         if (host->runs_proxmox) {
             complete_proxmox_host(inventory, host);
+        } else {
+            set_reserve(inventory, host);
         }
         complete_cores(inventory, host, known_cores);
         limit_migrations(inventory, host);

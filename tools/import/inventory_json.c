@@ -4,12 +4,14 @@
  * docs/reference/formats.md has the format. A missing key and null both mean "not known". */
 #include "tools/import/inventory.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/json_size.h"
+#include "language/state.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "tools/import/export_coverage.h"
@@ -21,6 +23,10 @@
 #define PLACE_BYTES 64u
 #define NAMES_MAX   64u /* The maximum length of a list of names. */
 #define DAY_S       86400
+#define MHZ_MAX 100000
+#define PATHS_MAX 1024
+/* A mean over less time says no more than a guess. */
+#define MEASURED_S_MIN 900
 /* The window in which Windows resynchronises by default, from 18:30 to 6:00. */
 #define RESYNC_FROM_S  66600
 #define RESYNC_UNTIL_S 21600
@@ -325,9 +331,73 @@ static void read_cluster(const struct entry *entry, void *context)
         cluster->isolation_s = number_of(entry, "isolation_s");
     }
     read_names(entry, "migration_networks", INVENTORY_NETWORKS, &cluster->migration_networks);
+    const char *witness_state = text_of(entry, "witness_state");
+    if (witness_state != NULL && strncasecmp(witness_state, "Online", strlen("Online")) != 0 &&
+        cluster->witness > INVENTORY_WITNESS_NONE &&
+        (cluster->quorum == NULL || strcmp(cluster->quorum, "disk-only") != 0)) {
+        inventory_set(entry->inventory, &cluster->part, "witness-state", "failed");
+    }
     read_rest(entry, &cluster->part,
-              " id broker build witness quorum heartbeat_ms heartbeat_threshold isolation_s "
+              " witness_state id broker build witness quorum heartbeat_ms heartbeat_threshold "
+              "isolation_s "
               "migration_networks ");
+}
+
+static struct inventory_network *network_of(const struct entry *entry)
+{
+    const char *name = text_of(entry, "network");
+    struct inventory_network *network =
+        name != NULL ? inventory_find(entry->inventory, INVENTORY_NETWORKS, name) : NULL;
+    if (network == NULL) {
+        complain(entry, "network", "has to be one of the networks");
+    }
+    return network;
+}
+
+static void read_down_link(const struct entry *entry, void *context)
+{
+    struct inventory_host *host = context;
+    struct inventory_link *link = arena_alloc(&entry->inventory->arena, sizeof *link);
+    *link = (struct inventory_link){.network = network_of(entry),
+                                    .member = max_i64(number_of(entry, "member"), 1),
+                                    .adapter = text_of(entry, "adapter"),
+                                    .lacks = flag_of(entry, "linked", false) ? "contact" : "cable"};
+    if (link->network != NULL) {
+        inventory_append(entry->inventory, &host->down_links, link);
+    }
+}
+
+static void read_sessions(const struct entry *entry, void *context)
+{
+    struct inventory_host *host = context;
+    struct inventory_sessions *sessions = arena_alloc(&entry->inventory->arena, sizeof *sessions);
+    *sessions = (struct inventory_sessions){network_of(entry), number_of(entry, "connections")};
+    if (sessions->network != NULL) {
+        sessions->network->has_storage = true;
+        inventory_append(entry->inventory, &host->sessions, sessions);
+    }
+}
+
+static void read_drive(const struct entry *entry, void *context)
+{
+    struct inventory_host *host = context;
+    struct inventory_store *store = arena_alloc(&entry->inventory->arena, sizeof *store);
+    *store = (struct inventory_store){name_of(entry), number_of(entry, "size_bytes"),
+                                      number_of(entry, "free_bytes")};
+    inventory_append(entry->inventory, &host->stores, store);
+}
+
+static void read_host_state(const struct entry *entry, struct inventory_host *host)
+{
+    host->lacks_dynamic_vote = !flag_of(entry, "dynamic_vote", true);
+    host->own_memory_bytes = number_of(entry, "own_memory_bytes");
+    host->clock_mhz = min_i64(number_of(entry, "mhz"), MHZ_MAX);
+    host->paths = min_i64(number_of(entry, "paths"), PATHS_MAX);
+    host->lists_sessions = value_of(entry, "iscsi") != NULL;
+    host->down_links = host->sessions = host->stores = (struct inventory_list){0};
+    read_each(entry, "down_links", read_down_link, host);
+    read_each(entry, "iscsi", read_sessions, host);
+    read_each(entry, "drives", read_drive, host);
 }
 
 static void read_host(const struct entry *entry, void *context)
@@ -344,8 +414,10 @@ static void read_host(const struct entry *entry, void *context)
     host->build = number_of(entry, "build");
     host->lists_nics = value_of(entry, "switches") != NULL;
     host->switches = texts_of(entry, "switches");
+    read_host_state(entry, host);
     read_rest(entry, &host->part,
-              " cluster memory_bytes cores processor migrations_max vote build switches ");
+              " cluster memory_bytes cores processor migrations_max vote build switches "
+              "dynamic_vote own_memory_bytes mhz paths iscsi down_links drives ");
 }
 
 static void read_volume(const struct entry *entry, void *context)
@@ -359,7 +431,9 @@ static void read_volume(const struct entry *entry, void *context)
     volume->cluster = part_of(entry, "cluster", INVENTORY_CLUSTERS);
     volume->owner = part_of(entry, "owner", INVENTORY_HOSTS);
     volume->size_bytes = number_of(entry, "size_bytes");
-    read_rest(entry, &volume->part, " path cluster owner size_bytes ");
+    volume->knows_free = value_of(entry, "free_bytes") != NULL;
+    volume->free_bytes = number_of(entry, "free_bytes");
+    read_rest(entry, &volume->part, " path cluster owner size_bytes free_bytes ");
 }
 
 static bool is_pass_through(const struct entry *disk)
@@ -458,6 +532,62 @@ static void read_resync_window(const struct entry *entry, struct inventory_vm *v
                               (int)max_i64(open_s, 60)));
 }
 
+static void read_checkpoint(const struct entry *entry, void *context)
+{
+    struct inventory_vm *vm = context;
+    struct inventory_checkpoint *checkpoint =
+        arena_alloc(&entry->inventory->arena, sizeof *checkpoint);
+    *checkpoint = (struct inventory_checkpoint){text_of(entry, "name"), number_of(entry, "age_s"),
+                                                number_of(entry, "size_bytes")};
+    inventory_append(entry->inventory, &vm->checkpoints, checkpoint);
+}
+
+/* Returns the scenario's word for a state of Hyper-V Replica, or NULL if changes are being sent. */
+static const char *replica_state_of(const char *state, const char *health)
+{
+    static const struct {
+        const char *pattern, *word;
+    } states[] = {
+        {"*Initial*", "no-copy"}, {"Resynchronizing", NULL}, {"*Resynchroniz*", "resync-required"},
+        {"Suspended", "paused"},  {"*Error*", "error"},      {"*Fail*Over*", "paused"}};
+    for (size_t i = 0; state != NULL && i < ARRAY_LENGTH(states); i++) {
+        if (fnmatch(states[i].pattern, state, FNM_CASEFOLD) == 0) {
+            return states[i].word;
+        }
+    }
+    return health != NULL && strcasecmp(health, "Critical") == 0 ? "error" : NULL;
+}
+
+/* Returns the mean rate of the bytes under one key in the time under another, or 0. */
+static int64_t mean_bps(const struct entry *entry, const char *bytes_key, const char *time_key)
+{
+    const int64_t seconds = number_of(entry, time_key);
+    return seconds >= MEASURED_S_MIN ? number_of(entry, bytes_key) * 8 / seconds : 0;
+}
+
+/* Reads a VM's checkpoints, the state of its replica, and what has been metered. */
+static void read_vm_state(const struct entry *entry, struct inventory_vm *vm)
+{
+    read_each(entry, "checkpoints", read_checkpoint, vm);
+    vm->replication = (struct inventory_replication_state){
+        .state =
+            replica_state_of(text_of(entry, "replica_state"), text_of(entry, "replica_health")),
+        .age_s = number_of(entry, "replica_age_s"),
+        .pending_bytes = number_of(entry, "replica_pending_bytes"),
+        .changes_bps = mean_bps(entry, "replica_sent_bytes", "replica_measured_s")};
+    if (number_of(entry, "metered_s") < MEASURED_S_MIN) {
+        return;
+    }
+
+    vm->mean_mhz = number_of(entry, "mean_mhz");
+    vm->io = (struct inventory_io){.is_measured = value_of(entry, "written_bytes") != NULL,
+                                   .requests = max_i64(number_of(entry, "iops"), 1),
+                                   .written_bps = mean_bps(entry, "written_bytes", "metered_s")};
+    if (vm->is_dynamic) { /* What a VM has been given includes the default buffer of 20%. */
+        vm->demand_bytes = max_i64(vm->demand_bytes, number_of(entry, "peak_bytes") * 5 / 6);
+    }
+}
+
 static void read_vm(const struct entry *entry, void *context)
 {
     (void)context;
@@ -495,13 +625,16 @@ static void read_vm(const struct entry *entry, void *context)
     read_each(entry, "adapters", read_adapter, vm);
     vm->start_roles = texts_of(entry, "start_after");
     read_devices(entry, vm);
+    read_vm_state(entry, vm);
 
     read_rest(
         entry, &vm->part,
         " host clustered running compatible memory_bytes minimum_bytes maximum_bytes "
         "demand_bytes assigned_bytes vcpus load_percent priority anti_affinity replica_server "
         "replica_s replica_points disks networks preferred_owners possible_owners rules adapters "
-        "id role start_after dvds devices gpu_partitions resync_from_s resync_until_s ");
+        "id role start_after dvds devices gpu_partitions resync_from_s resync_until_s "
+        "checkpoints replica_state replica_health replica_age_s replica_pending_bytes "
+        "replica_sent_bytes replica_measured_s metered_s mean_mhz iops written_bytes peak_bytes ");
     read_resync_window(entry, vm);
 }
 
@@ -588,10 +721,16 @@ static void read_document(const struct entry *entry)
             "Orrery reads what Export-Csv writes",
             entry->file);
     } else if (number_of(entry, "version") < 1 || number_of(entry, "version") > EXPORT_VERSION) {
-        complain(entry, "version", "is not 1, 2 or 3, which this Orrery reads");
+        complain(entry, "version", "is not 1, 2, 3 or 4, which this Orrery reads");
     }
 
     refuse_if_denied(entry);
+    const char *exported = text_of(entry, "exported");
+    if (exported != NULL && state_export_s(exported) < 0) {
+        complain(entry, "exported", "has to be a time such as 2027-02-02 10:00");
+    } else if (exported != NULL) {
+        inventory_date(inventory, exported);
+    }
 
     /* A site lacks what the oldest of its exports lacks. */
     const int64_t version = number_of(entry, "version");
@@ -606,7 +745,7 @@ static void read_document(const struct entry *entry)
     read_each(entry, "vms", read_vm, NULL);
     read_each(entry, "replicas", read_replica, NULL);
     read_rest(entry, &inventory->whole,
-              " format version networks clusters hosts volumes vms replicas warnings ");
+              " format version exported networks clusters hosts volumes vms replicas warnings ");
     for (size_t i = 0; (warning = item_of(entry, "warnings", i)) != NULL; i++) {
         if (json_is_string(warning)) {
             read_warning(inventory, json_string_value(warning));

@@ -194,21 +194,56 @@ static void choose_storage_networks(struct inventory *inventory, struct inventor
     }
 }
 
-/* Notes each virtual switch of a clustered VM that a host of its cluster lacks. */
-static void note_missing_switches(struct inventory *inventory, const struct inventory_vm *vm)
+static bool has_switch(const struct inventory_host *host, const struct inventory_network *network)
 {
-    INVENTORY_EACH(host, host, vm->host->cluster->hosts) {
-        INVENTORY_EACH(network, network, vm->networks) {
-            bool has_switch = !host->lists_nics || host->runs_proxmox;
-            for (uint32_t i = 0; i < host->switches.count; i++) {
-                has_switch |= strcasecmp(host->switches.items[i], network->part.name) == 0;
-            }
-            if (!has_switch) {
-                inventory_note_key(
-                    inventory, &host->part, TOPIC_DEVICES, "nics",
-                    "that it lacks the virtual switch %s; VMs on that switch can move to it here",
-                    network->part.name);
-            }
+    for (uint32_t i = 0; i < host->switches.count; i++) {
+        if (strcasecmp(host->switches.items[i], network->part.name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a VM that is on the host, or a replica that it keeps, has a NIC on the network. */
+static bool needs_network(const struct inventory *inventory, const struct inventory_host *host,
+                          const struct inventory_network *network)
+{
+    bool is_needed = false;
+    INVENTORY_EACH(vm, vm, host->vms) {
+        is_needed |= inventory_lists(vm->networks, network);
+    }
+    INVENTORY_EACH(replica, replica, inventory->replicas) {
+        is_needed |= replica->host == host && inventory_lists(replica->networks, network);
+    }
+    return is_needed;
+}
+
+/* Finds the virtual switches of other hosts that the host lacks. It keeps its NIC on one that carries
+ * more than VMs, and the missing switch is then only a note. */
+static void find_missing_switches(struct inventory *inventory, struct inventory_host *host,
+                                  struct inventory_list networks)
+{
+    INVENTORY_EACH(network, network, networks) {
+        bool is_switch = false;
+        INVENTORY_EACH(host, other, host->cluster->hosts) {
+            is_switch |= has_switch(other, network);
+        }
+        if (!is_switch || has_switch(host, network)) {
+            continue;
+        }
+        bool carries_more = network->carrier != NULL || network->role != NULL ||
+                            network->has_storage || network == inventory->site->lan;
+        INVENTORY_EACH(network, other, networks) {
+            carries_more |= other->carrier == network;
+        }
+        if (!carries_more && !needs_network(inventory, host, network)) {
+            inventory_append(inventory, &host->lacked_networks, network);
+            inventory_append_once(inventory, &inventory->site->partial_networks, network);
+        } else if (network->has_vms) {
+            inventory_note_key(
+                inventory, &host->part, TOPIC_DEVICES, "nics",
+                "that it lacks the virtual switch %s; VMs on that switch can move to it here",
+                network->part.name);
         }
     }
 }
@@ -217,9 +252,6 @@ static void note_missing_switches(struct inventory *inventory, const struct inve
 static void connect_vm(struct inventory *inventory, struct inventory_vm *vm,
                        struct inventory_network *lan)
 {
-    if (vm->clustered) {
-        note_missing_switches(inventory, vm);
-    }
     if (!vm->lists_networks) {
         inventory_append(inventory, &vm->networks, lan);
     }
@@ -284,6 +316,11 @@ static void complete_site(struct inventory *inventory)
         connect_vm(inventory, vm, lan);
     }
     INVENTORY_EACH(cluster, cluster, clusters) {
+        INVENTORY_EACH(host, host, cluster->hosts) {
+            if (host->lists_nics && !host->runs_proxmox) {
+                find_missing_switches(inventory, host, networks);
+            }
+        }
         resolve_carriers(inventory, &cluster->migration_networks);
         resolve_carriers(inventory, &cluster->witness_networks);
         INVENTORY_EACH(cd_server, server, cluster->cd_clients) {

@@ -96,10 +96,11 @@ static void print_setting_map(FILE *out, const struct inventory_part *part, cons
 }
 
 /* Prints the list of the storage networks of `cluster`, which may be NULL. With `others`, the
- * list also has all other networks of the site that the machine is attached to. */
-static void print_networks_with(FILE *out, const struct inventory *inventory, const char *before,
-                                const struct inventory_site *site,
-                                const struct inventory_cluster *cluster, bool others)
+ * list also has all other networks of the site that the machine is attached to, but for `lacked`. */
+static void print_networks_but(FILE *out, const struct inventory *inventory, const char *before,
+                               const struct inventory_site *site,
+                               const struct inventory_cluster *cluster, bool others,
+                               struct inventory_list lacked)
 {
     const char *separator = ": [";
     fputs(before, out);
@@ -110,7 +111,7 @@ static void print_networks_with(FILE *out, const struct inventory *inventory, co
         const bool is_other =
             !network->has_storage || has_clients || (cluster != NULL && network->role != NULL);
         if (network->part.site == site && network->carrier == NULL &&
-            (is_way || (others && is_other))) {
+            (is_way || (others && is_other)) && !inventory_lists(lacked, network)) {
             fprintf(out, "%s%s", separator, network->part.key);
             separator = ", ";
         }
@@ -118,14 +119,12 @@ static void print_networks_with(FILE *out, const struct inventory *inventory, co
     fputs("]\n", out);
 }
 
-static bool has_windows_host(const struct inventory *inventory)
+/* The same for a server. It is on no virtual switch that some host lacks. */
+static void print_networks_with(FILE *out, const struct inventory *inventory, const char *before,
+                                const struct inventory_site *site,
+                                const struct inventory_cluster *cluster, bool others)
 {
-    INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
-        if (!host->runs_proxmox) {
-            return true;
-        }
-    }
-    return false;
+    print_networks_but(out, inventory, before, site, cluster, others, site->partial_networks);
 }
 
 /* Returns the Windows Server version of a build number, as a scenario spells it. */
@@ -152,6 +151,55 @@ static const char *version_of(int64_t build)
     return "2008-r2";
 }
 
+static void print_down_links(FILE *out, const struct inventory_host *host)
+{
+    INVENTORY_EACH(link, link, host->down_links) {
+        fprintf(out, "%s      - {link: %s", link_at == 0 ? "    down-links:\n" : "",
+                link->network->part.key);
+        if (link->member > 1) {
+            fprintf(out, "/%" PRId64, link->member);
+        }
+        if (link->adapter != NULL) {
+            fputs(", adapter: ", out);
+            inventory_print_text(out, link->adapter);
+        }
+        fprintf(out, ", lacks: %s%s", link->lacks, link->is_partial ? ", partly: true" : "");
+        if (link->network->has_storage && host->paths > 0 && host->paths < host->paths_wanted) {
+            fprintf(out, ", paths-left: %" PRId64 ", paths-wanted: %" PRId64, host->paths,
+                    host->paths_wanted);
+        }
+        fputs("}\n", out);
+    }
+}
+
+static void print_mebibytes(FILE *out, const char *before, int64_t bytes)
+{
+    print_size(out, before, bytes - (bytes % INVENTORY_MIB));
+}
+
+static void print_stores(FILE *out, const struct inventory_host *host)
+{
+    INVENTORY_EACH(store, store, host->stores) {
+        fputs(store_at == 0 ? "    stores:\n      - {name: " : "      - {name: ", out);
+        inventory_print_text(out, store->name);
+        print_mebibytes(out, ", size: ", store->size_bytes);
+        print_mebibytes(out, ", free: ", store->free_bytes);
+        fputs("}\n", out);
+    }
+}
+
+/* Prints the key `free` of a volume or share after a comma, if it is known. */
+static void print_free(FILE *out, const struct inventory_volume *volume)
+{
+    if (volume->knows_free && volume->real_bytes > 0) {
+        print_size(out, ", free: {size: ", volume->free_bytes);
+        print_mebibytes(out, ", of: ", volume->real_bytes);
+        fputc('}', out);
+    } else if (volume->knows_free) {
+        print_size(out, ", free: ", volume->free_bytes);
+    }
+}
+
 static void print_host(FILE *out, const struct inventory *inventory,
                        const struct inventory_host *host)
 {
@@ -159,7 +207,10 @@ static void print_host(FILE *out, const struct inventory *inventory,
     print_size(out, "    memory: ", host->hardware.memory_bytes);
     fprintf(out, "\n    cores: %" PRId64 "\n    cpu: %s\n", host->hardware.cores,
             host->hardware.cpu);
-    print_networks_with(out, inventory, "    nics", host->part.site, host->cluster, true);
+    print_networks_but(out, inventory, "    nics", host->part.site, host->cluster, true,
+                       host->lacked_networks);
+    print_down_links(out, host);
+    print_stores(out, host);
     if (host->cluster == NULL && host->build > 0) {
         fprintf(out, "    version: %s\n", version_of(host->build));
     }
@@ -227,6 +278,7 @@ static void print_file_server(FILE *out, const struct inventory *inventory,
         fprintf(out, "      %s: {protocol: %s%s", share->part.key, share->protocol,
                 strcmp(share->protocol, "smb") == 0 ? ", continuous: true" : "");
         print_size(out, ", size: ", share->size_bytes);
+        print_free(out, share);
         if (share->part.label != NULL) {
             fputs(", label: ", out);
             inventory_print_text(out, share->part.label);
@@ -275,6 +327,15 @@ static void print_quorum(FILE *out, const struct inventory_cluster *cluster)
         }
     }
     fputs(before[0] == ',' ? "]\n" : "", out);
+    before = "    loses-ties: [";
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        if (host->lacks_dynamic_vote && !host->no_vote && !inventory_is_down(host) &&
+            cluster->quorum != NULL && strcmp(cluster->quorum, "dynamic") == 0) {
+            fprintf(out, "%s%s", before, host->part.key);
+            before = ", ";
+        }
+    }
+    fputs(before[0] == ',' ? "]\n" : "", out);
     if (cluster->heartbeat_ms > 0 && cluster->heartbeat_threshold > 0) {
         print_quantity(out, "    heartbeat: {interval: ", QUANTITY_TIME,
                        cluster->heartbeat_ms * SIM_MS);
@@ -311,8 +372,11 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
     } else {
         fprintf(out, "      %s: {lun: %s/%s", volume->part.key, cluster->array_key,
                 volume->part.key);
+        fputs(inventory_has_setting(&volume->part, "redirected-by") ? ", direct-io: false" : "",
+              out);
         print_settings(out, &volume->part, "", ", ", ", ");
     }
+    print_free(out, volume);
     if (volume->owner != NULL) {
         fprintf(out, ", coordinator: %s", volume->owner->part.key);
     }
@@ -363,7 +427,7 @@ static void print_backups(FILE *out, const struct inventory_cluster *cluster)
     INVENTORY_EACH(backup, job, cluster->backups) {
         fputs(job_at == 0 ? "    backup-jobs:\n      - schedule: " : "      - schedule: ", out);
         inventory_print_text(out, job->schedule);
-        fputs("\n        time-per-vm: 2min\n", out);
+        fprintf(out, "\n        time-per-vm: %s\n", cluster->backup_time);
         if (job->host != NULL) {
             fprintf(out, "        node: %s\n", job->host->part.key);
         }
@@ -378,7 +442,6 @@ static void print_cluster(FILE *out, const struct inventory *inventory,
     print_head(out, &cluster->part);
     print_keys(out, "    nodes", cluster->hosts);
     fprintf(out, "    version: %s\n", cluster->is_proxmox ? "proxmox" : version_of(cluster->build));
-    fputs(cluster->is_proxmox ? "" : "    procedure: windows\n", out);
     print_quorum(out, cluster);
     print_setting_lines(out, &cluster->part, "", "    ");
     print_setting_map(out, &cluster->part, "quarantine");
@@ -453,7 +516,7 @@ static void print_disks(FILE *out, const struct inventory_vm *vm)
     }
 }
 
-/* Prints a VM's `guest` section with a guessed workload. `dirty_max` caps the rate of dirtying
+/* Prints a VM's `guest` section with its workload. `dirty_max` caps the rate of dirtying
  * memory, in MB/s. */
 static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_max)
 {
@@ -463,11 +526,21 @@ static void print_guest(FILE *out, const struct inventory_vm *vm, int64_t dirty_
             dirty < dirty_max ? dirty : dirty_max);
     if (vm->disks.count > 0) {
         const struct inventory_disk *disk = vm->disks.items[0];
-        fputs("      io: [{rate: 5/s, writes: 40%", out);
+        if (vm->io.is_measured) {
+            fprintf(out, "      io: [{rate: %" PRId64 "/s, writes: %" PRId64 "%%", vm->io.rate,
+                    vm->io.writes_percent);
+            print_size(out, ", size: ", vm->io.size_bytes);
+        } else {
+            fputs("      io: [{rate: 5/s, writes: 40%", out);
+        }
         if (disk->size_bytes > INVENTORY_IO_SPAN) {
             print_size(out, ", span: ", INVENTORY_IO_SPAN);
         }
-        fputs("}]\n", out);
+        fputs("}]", out);
+        if (vm->io.is_measured && vm->io.requests > vm->io.rate) {
+            fprintf(out, "  # measured: %" PRId64 " requests of 8KiB a second", vm->io.requests);
+        }
+        fputc('\n', out);
     }
     if (vm->load_percent > 0) {
         fprintf(out, "      load: %" PRId64 "%%\n", vm->load_percent);
@@ -554,13 +627,29 @@ static void print_replica(FILE *out, const struct inventory_vm *vm)
     fputs("}\n", out);
 }
 
+static void print_checkpoints(FILE *out, const struct inventory_vm *vm)
+{
+    INVENTORY_EACH(checkpoint, checkpoint, vm->checkpoints) {
+        fputs(checkpoint_at == 0 ? "    snapshots:\n      existing:\n" : "", out);
+        print_mebibytes(out, "        - {size: ", checkpoint->size_bytes);
+        if (checkpoint->name != NULL) {
+            fprintf(out, ", age: %" PRId64 "s, name: ", checkpoint->age_s);
+            inventory_print_text(out, checkpoint->name);
+        }
+        fputs("}\n", out);
+    }
+}
+
 static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max)
 {
     print_head(out, &vm->part);
     if (vm->clustered) {
         fprintf(out, "    cluster: %s\n", vm->host->cluster->part.key);
     }
-    fprintf(out, "    node: %s\n%s", vm->host->part.key, vm->off ? "    running: false\n" : "");
+    /* A VM that has failed runs once that is mended. */
+    const bool has_failed = inventory_has_setting(&vm->part, "state");
+    fprintf(out, "    node: %s\n%s", vm->host->part.key,
+            vm->off && !has_failed ? "    running: false\n" : "");
 
     print_size(out, "    memory: ", vm->memory_bytes);
     if (vm->used_memory_bytes > 0) {
@@ -591,12 +680,20 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     } else if (vm->host->cluster != NULL) { /* A patch restarts it with its host. */
         print_boot_time(out, vm);
     }
-    fputs(vm->is_ignored ? "    ha: ignored\n    stop-action: shut-down\n" : "", out);
+    if (vm->is_ignored && inventory_has_setting(&vm->part, "ha.sid")) {
+        fprintf(out, "    ha: {sid: %s, state: ignored}\n", inventory_setting(&vm->part, "ha.sid"));
+    } else if (vm->is_ignored) {
+        fputs("    ha: ignored\n", out);
+    }
     if (!vm->clustered || vm->host->cluster->is_proxmox) {
         print_setting_lines(out, &vm->part, "", "    ");
-    } else if (inventory_has_setting(&vm->part, "migration")) {
-        fprintf(out, "    migration: %s\n", inventory_setting(&vm->part, "migration"));
+    } else {
+        if (inventory_has_setting(&vm->part, "migration")) {
+            fprintf(out, "    migration: %s\n", inventory_setting(&vm->part, "migration"));
+        }
+        fputs(has_failed ? "    state: failed\n" : "", out);
     }
+    print_checkpoints(out, vm);
 
     if (vm->replica_host != NULL) {
         print_replica(out, vm);
@@ -714,8 +811,13 @@ char *inventory_print(const struct inventory *inventory)
     fputs("# yaml-language-server: $schema=orrery.schema.json\n"
           "# An imported inventory. `assumptions`, at its end, has what is guessed or left out.\n",
           out);
+    for (uint32_t i = 0; i < inventory->measured.count; i++) {
+        fprintf(out, "# %s\n", (const char *)inventory->measured.items[i]);
+    }
 
-    fputs(has_windows_host(inventory) ? "\ntime-of-day: window-start\n" : "", out);
+    if (inventory->exported != NULL) {
+        fprintf(out, "\nexported: '%s'\n", inventory->exported);
+    }
     fputs("\nnetworks:\n", out);
     INVENTORY_EACH(network, network, inventory->parts[INVENTORY_NETWORKS]) {
         if (network->carrier == NULL) {

@@ -40,21 +40,12 @@ void inventory_gather_sites(struct inventory *inventory)
     inventory_sweep(inventory);
 }
 
-static bool has_item(struct inventory_list list, const void *item)
-{
-    for (uint32_t i = 0; i < list.count; i++) {
-        if (list.items[i] == item) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns whether a further NIC of a VM's replica may be on a network. */
 static bool is_free(const struct inventory_vm *vm, const struct inventory_network *network)
 {
     return network->part.site == vm->replica_host->part.site && network->carrier == NULL &&
-           !network->has_storage && !has_item(vm->replica_networks, network);
+           !network->has_storage && !inventory_lists(vm->replica_networks, network) &&
+           !inventory_lists(vm->replica_host->lacked_networks, network);
 }
 
 /* Returns the network of a replica's NIC if the files tell it. That is the switch on which the

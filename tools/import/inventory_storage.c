@@ -241,6 +241,8 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
         datastore->is_used = true;
         volume->size_bytes = overflows ? 0 : datastore->size_bytes;
         volume->is_local = datastore->is_local;
+        volume->knows_free = datastore->knows_free && !overflows;
+        volume->free_bytes = datastore->free_bytes;
         for (uint32_t i = 0; i < datastore->part.notes.count; i++) {
             inventory_append(inventory, &volume->part.notes, datastore->part.notes.items[i]);
         }
@@ -367,7 +369,20 @@ static void place_cds(struct inventory *inventory, const struct inventory_vm *vm
 static void complete_volume(struct inventory *inventory, struct inventory_volume *volume)
 {
     int64_t needed_bytes = volume->stored_bytes + volume->stored_bytes / 50 + INVENTORY_GIB / 4;
-    if (volume->size_bytes == 0) {
+    volume->knows_free &=
+        volume->size_bytes > 0 && volume->size_bytes <= STORE_BYTES_MAX && volume->ceph.size == 0;
+    volume->free_bytes =
+        min_i64(volume->free_bytes, volume->size_bytes) / INVENTORY_MIB * INVENTORY_MIB;
+    /* Thin disks take their full size here, so the volume needs more to have its free space. */
+    const int64_t roomy_bytes = needed_bytes + volume->free_bytes;
+    if (volume->knows_free && volume->size_bytes < needed_bytes + (volume->free_bytes / 2)) {
+        volume->real_bytes = volume->size_bytes;
+        volume->size_bytes = inventory_round_up(roomy_bytes, INVENTORY_GIB);
+        inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE,
+                       "its size; it has %" PRId64
+                       " GiB, too little for its disks and its free space here",
+                       volume->real_bytes / INVENTORY_GIB);
+    } else if (volume->size_bytes == 0) {
         inventory_note(inventory, &volume->part, TOPIC_VOLUME_SIZE, "its size");
         volume->size_bytes = inventory_round_up(
             needed_bytes + needed_bytes / 4 + volume->saved_bytes, INVENTORY_TIB);

@@ -91,9 +91,9 @@ struct inventory_host *proxmox_host(struct proxmox *pve, const char *name)
     if (pve->knows_nodes || inventory_failed(pve->inventory)) {
         return NULL;
     }
-    if (pve->hosts.count == INVENTORY_CLUSTER_HOSTS_MAX) {
+    if (pve->hosts.count == MEMBERS_MAX) {
         inventory_fail(pve->inventory, "the Proxmox VE cluster has more than %u nodes",
-                       INVENTORY_CLUSTER_HOSTS_MAX);
+                       MEMBERS_MAX);
         return NULL;
     }
     struct inventory_host *host = inventory_add(pve->inventory, INVENTORY_HOSTS, name);
@@ -261,9 +261,15 @@ static void read_listed_nodes(struct proxmox *pve)
         host->used_memory_bytes = proxmox_json_number(pve, nodes.items[i], "mem");
         host->hardware.cores = proxmox_json_number(pve, nodes.items[i], "maxcpu");
         proxmox_mark_fields(pve, PVE_LISTED_NODE, nodes.items[i], &host->part);
-        if (strcmp(proxmox_json_text(nodes.items[i], "status"), "online") != 0) {
+        const char *status = proxmox_json_text(nodes.items[i], "status");
+        if (strcmp(status, "offline") == 0) {
+            inventory_set(inventory, &host->part, "state", "down");
+        } else if (strcmp(status, "online") != 0) { /* Its statistics may merely have stopped. */
             inventory_note(inventory, &host->part, TOPIC_HOST_STATE,
                            "that it is not online; it is up here");
+        }
+        if (strcmp(proxmox_json_text(nodes.items[i], "hastate"), "maintenance") == 0) {
+            inventory_set(inventory, &host->part, "state", "paused");
         }
     }
     pve->knows_nodes = true;
@@ -334,16 +340,29 @@ static struct inventory_storage *add_storage(struct proxmox *pve, const char *na
     return storage;
 }
 
+static int by_store_name(const void *left, const void *right)
+{
+    const struct inventory_store *a = *(void *const *)left, *b = *(void *const *)right;
+    return strcmp(a->name, b->name);
+}
+
 /* Reads the free space in an entry of the JSON for a local storage that may hold disks. */
-static void read_local_room(struct proxmox *pve, const json_t *entry)
+static void read_local_room(struct proxmox *pve, const char *name, const json_t *entry)
 {
     const int64_t bytes =
         proxmox_json_number(pve, entry, "maxdisk") - proxmox_json_number(pve, entry, "disk");
     INVENTORY_EACH(host, host, pve->hosts) {
-        if (strcmp(host->part.name, proxmox_json_text(entry, "node")) == 0 &&
-            bytes > host->local_free_bytes) {
-            host->local_free_bytes = bytes;
+        if (strcmp(host->part.name, proxmox_json_text(entry, "node")) != 0) {
+            continue;
         }
+        struct inventory_store *store = arena_alloc(&pve->inventory->arena, sizeof *store);
+        *store = (struct inventory_store){name, proxmox_json_number(pve, entry, "maxdisk"),
+                                          max_i64(bytes, 0)};
+        if (json_object_get(entry, "disk") != NULL) {
+            inventory_append(pve->inventory, &host->stores, store);
+            qsort((void *)host->stores.items, host->stores.count, sizeof(void *), by_store_name);
+        }
+        host->local_free_bytes = max_i64(host->local_free_bytes, bytes);
     }
 }
 
@@ -378,13 +397,16 @@ static void read_storages(struct proxmox *pve)
         }
 
         if (!storage->is_shared && storage->has_images && !storage->is_disabled) {
-            read_local_room(pve, entry);
+            read_local_room(pve, storage->name, entry);
         }
         if (storage->volume != NULL) {
             proxmox_mark_fields(pve, PVE_LISTED_STORAGE, entry, &storage->volume->part);
         }
         if (storage->volume != NULL && bytes > storage->volume->size_bytes) {
             storage->volume->size_bytes = bytes;
+            storage->volume->knows_free = json_object_get(entry, "disk") != NULL;
+            storage->volume->free_bytes =
+                max_i64(bytes - proxmox_json_number(pve, entry, "disk"), 0);
             storage->listed = entry;
         }
     }
@@ -539,6 +561,9 @@ static void read_datacenter(struct proxmox *pve)
                           arena_print(&inventory->arena, "%" PRId64 "KiB/s", (bps + 8191) / 8192));
         }
 
+        const char *type =
+            proxmox_text_option(inventory, proxmox_text_get(keys, "migration"), "type", true);
+        pve->cluster->migrates_insecurely = type != NULL && strcmp(type, "insecure") == 0;
         way = network_for(pve, keys, "migration");
         pve->cluster->replication_network = network_for(pve, keys, "replication");
 
@@ -597,6 +622,7 @@ void proxmox_read(struct inventory *inventory, const struct proxmox_sources *sou
     proxmox_read_guests(&pve);
     proxmox_guess_cpus(&pve);
     proxmox_read_replication(&pve);
+    proxmox_read_state(&pve);
     if (!pve.knows_nodes) {
         inventory_note(inventory, &inventory->whole, TOPIC_HOSTS, "each node has a guest");
     }

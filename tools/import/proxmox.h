@@ -4,7 +4,8 @@
  *  P1. Only names, numbers and the words of known choices go into the inventory or into a message.
  *      No other value does, and no unknown key, because either may be a secret.
  *  P2. Where both sources speak, /etc/pve gives the configuration, and the JSON gives the sizes of
- *      nodes and storages, and which guests run.
+ *      nodes and storages, which guests run, and the state. The JSON of /nodes/NODE/replication
+ *      and /cluster/config/qdevice adds the state of replicas and of the QDevice.
  *
  * What a node uses besides its guests' memory becomes its `reserve`. With only the JSON, each
  * guest gets one disk on the largest shared storage. A guest with a device, folder or CD that
@@ -29,15 +30,14 @@
  *    free space that `pvesh` lists for the node's largest local storage.
  *
  * These configurations are not reproduced exactly:
- *  - An HA resource with a PCI device, a physical disk, a folder or a CD of its node: The
- *    resource's key `devices-on`, which lists the nodes that can start it, names only that node.
- *    So its start fails elsewhere.
+ *  - An HA resource with a PCI, USB or mapped device, a physical disk, a folder or a CD of its
+ *    node: The resource's key `devices-on`, which lists the nodes that can start it, names only
+ *    that node. So its start fails elsewhere.
  *  - A container with a device that not every node has, such as `/dev/dri/renderD128`: If the
  *    container is an HA resource, `devices-on` names only its node. Otherwise it moves to any
  *    node, with a caveat. Devices such as `/dev/net/tun` and `/dev/fuse` restrict nothing.
- *  - An HA resource with a USB device, a mapped device or a local `cicustom` snippet: The
- *    resource fails over with a caveat, because the files do not tell which nodes could start
- *    it.
+ *  - An HA resource with a local `cicustom` snippet: The resource fails over with a caveat,
+ *    because the files do not tell which nodes could start it.
  *  - A shared storage that is limited to some `nodes`: The HA resources on that storage can
  *    start only on these nodes (`devices-on`). If a failover puts such a resource on another
  *    node, the start fails, and Orrery's HA manager moves the resource on. A real HA manager
@@ -81,6 +81,8 @@ struct proxmox_sources {
     const char *json_file;
     json_t *resources;           /* The array of pvesh, or NULL. */
     struct inventory_list files; /* `struct inventory_text` */
+    json_t *jobs;                /* The states of the replication jobs of all nodes, or NULL. */
+    bool has_qdevice_state, has_dead_qdevice;
 };
 
 /* A file of /etc/pve. */
@@ -92,6 +94,9 @@ struct inventory_text {
 
 /* Returns the array of resources in a JSON document, or NULL if pvesh did not write it. */
 json_t *proxmox_resources_in(json_t *document);
+/* Keeps a document if it has the state of replication jobs or of a QDevice, and returns whether it
+ * has. An empty list is that of a node without jobs. */
+bool proxmox_state_keep(json_t *document, struct proxmox_sources *sources);
 /* Returns whether a text is a copy of /etc/network/interfaces. */
 bool proxmox_is_interfaces(const char *text);
 /* Adds the cluster to the inventory, unless the sources are empty. */

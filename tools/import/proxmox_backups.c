@@ -98,7 +98,6 @@ static void read_job(struct proxmox *pve, const struct inventory_section *sectio
     }
 
     inventory_append(inventory, &pve->cluster->backups, job);
-    inventory_note(inventory, cluster, TOPIC_BACKUP_TIME, "time-per-vm of its backup jobs");
     if (schedule.is_utc) {
         job->schedule = arena_copy(&inventory->arena, job->schedule, schedule.length);
         inventory_note(inventory, cluster, TOPIC_BACKUP_JOBS,

@@ -193,8 +193,8 @@ static void read_settings(const struct reader *reader)
     ceph->grace_s = read_grace(reader);
     ceph->down_out_s =
         min_i64(setting(reader, "mon", "mon_osd_down_out_interval", -1), DOWN_OUT_S_MAX);
-    ceph->reporters = min_i64(setting(reader, "mon", "mon_osd_min_down_reporters", -1),
-                              INVENTORY_CLUSTER_HOSTS_MAX);
+    ceph->reporters =
+        min_i64(setting(reader, "mon", "mon_osd_min_down_reporters", -1), MEMBERS_MAX);
     if (ceph->grace_s >= 0) {
         ceph->grace_s = max_i64(ceph->grace_s, 1);
         inventory_limit(reader->inventory, reader->part, TOPIC_LIMITS, "heartbeat-grace",
@@ -468,14 +468,14 @@ static void guess_osds(const struct reader *reader)
 
 static uint32_t count_osd_hosts(const struct reader *reader, const char *device_class)
 {
-    uint32_t hosts = 0;
+    member_set hosts = 0;
     INVENTORY_EACH(host, host, reader->pve->hosts) {
         INVENTORY_EACH(osd, osd, reader->ceph->osds) {
-            hosts |= (uint32_t)(osd->host == host && inventory_osd_is_of(osd, device_class))
+            hosts |= (member_set)(osd->host == host && inventory_osd_is_of(osd, device_class))
                      << host_at;
         }
     }
-    return (uint32_t)__builtin_popcount(hosts);
+    return member_set_size(hosts);
 }
 
 /* ---- CRUSH rules ---- */

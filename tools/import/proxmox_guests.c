@@ -233,14 +233,6 @@ static bool is_device_of_node(const struct inventory_property *device)
            strstr(device->value, "spice") == NULL;
 }
 
-/* Returns whether such a device is named by an address or path that only its node has. A mapping
- * may name one on each node, and a USB device is left to the user. */
-static bool is_only_on_node(const struct inventory_property *device)
-{
-    return is_key(device->key, "@(hostpci|serial|parallel)+([0-9])") &&
-           strstr(device->value, "mapping=") == NULL;
-}
-
 /* Reads a device of a container. Proxmox VE moves a container without a look at its devices, but the
  * start fails on a node that lacks one. Source: LXC/Migrate.pm of pve-container. */
 static void read_container_device(struct proxmox *pve, struct inventory_vm *vm, const char *value)
@@ -281,8 +273,7 @@ static void read_devices(struct proxmox *pve, struct inventory_guest *guest,
         } else if (is_device_of_node(each)) {
             inventory_note(inventory, &vm->part, TOPIC_UNMOVABLE,
                            "a device of its node bars its migration");
-            guest->has_local_device = true;
-            vm->needs_its_host |= is_only_on_node(each);
+            vm->needs_its_host = true;
             inventory_set(inventory, &vm->part, "migration", "none");
         }
     }
@@ -349,6 +340,7 @@ static void read_file(struct reading *reading, const struct inventory_text *file
     }
 
     guest->listed = listed;
+    guest->lock = proxmox_text_get(keys, "lock");
     read_sizes(pve, guest, keys);
     read_devices(pve, guest, keys);
     if (!is_container) {

@@ -132,6 +132,9 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
         guest->ha_state = NULL;
     }
     guest->vm->is_ignored = guest->ha_state == NULL;
+    /* The commands of a remedy need the ID of a guest without HA too. */
+    inventory_set(inventory, &guest->vm->part, "ha.sid",
+                  arena_print(&inventory->arena, "'%s'", guest->sid));
 }
 
 /* ---- rules ---- */
@@ -268,15 +271,10 @@ static void read_group(struct proxmox *pve, const struct inventory_section *sect
 static void set_resource(struct inventory *inventory, const struct inventory_guest *guest)
 {
     struct inventory_part *part = &guest->vm->part;
-    inventory_set(inventory, part, "ha.sid", arena_print(&inventory->arena, "'%s'", guest->sid));
     inventory_set(inventory, part, "ha.state", guest->ha_state);
     if (guest->vm->needs_its_host) {
         inventory_note(inventory, part, TOPIC_LOCAL_FILES,
                        "any other node with the same device, folder or CD; add it to `devices-on`");
-    } else if (guest->has_local_device) {
-        inventory_note(
-            inventory, part, TOPIC_LOCAL_FILES,
-            "that it fails over only to a node with the same device; list those in `devices-on`");
     }
     if (guest->stays_away) {
         inventory_set(inventory, part, "ha.failback", "false");

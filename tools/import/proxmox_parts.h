@@ -27,12 +27,13 @@ struct inventory_guest {
     struct inventory_vm *vm;
     int64_t id;
     bool has_local_firmware;    /* Its EFI or TPM disk lies on its node. */
-    bool has_local_device;      /* A device of its node bars its migration. */
     bool has_unreplicated_disk; /* A local disk has `replicate=0`. */
     const char *sid;            /* "vm:100" or "ct:100" */
     const json_t *listed;       /* Its entry in the JSON, or NULL. */
     const char *ha_state;       /* NULL unless it is an HA resource. */
     const char *group;
+    const char *lock;   /* The lock in its file, or NULL. */
+    const char *job_id; /* The job that gives its replica, or NULL. */
     bool has_local_disk, has_node_rule, stays_away;
     bool has_onboot;
     struct inventory_list cd_storages;  /* The shared storages that hold its CDs. */
@@ -77,6 +78,7 @@ void proxmox_read_cpu(struct proxmox *pve, struct inventory_vm *vm,
 /* Guesses for each node a processor that has the CPU types of its guests. */
 void proxmox_guess_cpus(struct proxmox *pve);
 void proxmox_read_replication(struct proxmox *pve);
+void proxmox_read_state(struct proxmox *pve);
 void proxmox_read_ha(struct proxmox *pve);
 /* Removes the HA rules that Proxmox VE disables because they conflict. */
 void proxmox_drop_conflicts(struct proxmox *pve);

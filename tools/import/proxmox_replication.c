@@ -210,6 +210,7 @@ void proxmox_read_replication(struct proxmox *pve)
         const struct inventory_replication *job = choose_job(pve, guest, jobs);
         if (job != NULL) {
             set_replica(pve, guest->vm, job);
+            guest->job_id = job->section->name;
         } else if (guest->has_local_firmware) {
             inventory_note(pve->inventory, &guest->vm->part, TOPIC_STORAGE_SETTINGS,
                            "its local EFI or TPM disk; no migration copies it here");

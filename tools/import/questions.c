@@ -165,6 +165,57 @@ static bool ask_drain(FILE *out, const struct subject *subject)
     return true;
 }
 
+/* Prints the limit on what a failover of the VM to its replica may lose. */
+static void expect_loss(FILE *out, const struct inventory_vm *vm)
+{
+    fprintf(out, "  - %s.replica.lost <= %" PRId64 "s  # the interval of its replica\n",
+            vm->part.key, vm->replica_s);
+}
+
+/* Prints that limit for the guests that the HA manager of Proxmox VE starts from their replicas. */
+static void expect_host_losses(FILE *out, const struct subject *subject)
+{
+    INVENTORY_EACH(host, host, subject->hosts) {
+        INVENTORY_EACH(vm, vm, host->vms) {
+            if (host->runs_proxmox && is_kept_running(vm) && vm->replica_host != NULL &&
+                vm->replica_host->cluster == host->cluster) {
+                expect_loss(out, vm);
+            }
+        }
+    }
+}
+
+/* Prints one entry of a commented `accept`, and before the first one what the list is for. */
+static void offer_to_give_up(FILE *out, const struct inventory_vm *vm, const char *why,
+                             bool *has_begun)
+{
+    if (!*has_begun) {
+        fprintf(out,
+                "# %s\n# To give some up, remove the `# ` before `accept` and before each of "
+                "them.\n# accept:\n",
+                why);
+        *has_begun = true;
+    }
+    fprintf(out, "#   - still-down/%s\n", vm->part.key);
+}
+
+/* Offers to give up the VMs of the hosts that have a replica, and that no cluster restarts. */
+static void offer_unkept_replicas(FILE *out, const struct subject *subject)
+{
+    bool has_begun = false;
+    INVENTORY_EACH(host, host, subject->hosts) {
+        INVENTORY_EACH(vm, vm, host->vms) {
+            if (work_of(host) == HA_GUESTS && !is_kept_running(vm) && !vm->off &&
+                vm->replica_host != NULL) {
+                offer_to_give_up(
+                    out, vm,
+                    "These VMs wait for a `fail-over` to their replicas, so the run fails.",
+                    &has_begun);
+            }
+        }
+    }
+}
+
 /* Prints a scenario that crashes the subject's hosts and expects their clustered VMs to run again.
  * Always returns true. */
 static bool ask_host_dies(FILE *out, const struct subject *subject)
@@ -192,8 +243,10 @@ static bool ask_host_dies(FILE *out, const struct subject *subject)
             }
         }
     }
+    expect_host_losses(out, subject);
     expect_room(out, subject);
     expect_ceph(out, subject);
+    offer_unkept_replicas(out, subject);
     return true;
 }
 
@@ -316,8 +369,8 @@ static bool ask_patch_night(FILE *out, const struct subject *subject)
                "Each host in turn is drained and rebooted. Are all patched? The report has the "
                "window, and who is down.");
     /* Cluster-Aware Updating stops no role, and waits for no VM that starts with its host. */
-    fprintf(out, "  - {at: 1min, patch: {cluster: %s, reboot: 5min%s%s}, as: %s}\n",
-            cluster->part.key, cluster->is_proxmox ? ", unmovable: shut-down" : "",
+    fprintf(out, "  - {at: 1min, patch: {cluster: %s%s%s}, as: %s}\n", cluster->part.key,
+            cluster->is_proxmox ? ", unmovable: shut-down" : "",
             is_patched_without_quorum(cluster) ? ", keep-quorum: false" : "", cluster->patch_key);
     offer_backup(out, cluster);
     fputs(CALM_END, out);
@@ -353,17 +406,26 @@ static bool ask_site_lost(FILE *out, const struct subject *subject)
                "how much is lost?");
     fprintf(out, "  - {at: %" PRId64 "s, fault: {site: %s, crash: true}}\n", loss_s,
             subject->site->part.key);
-    INVENTORY_EACH(vm, vm, vms) {
-        if (is_rescued(vm, subject->site)) {
-            fprintf(out,
-                    "  - {at: %" PRId64 "s, fail-over: {vm: %s, to: replica, how: unplanned}}\n",
-                    loss_s + DECISION_S, vm->part.key);
-        }
-    }
+    fputs(
+        "  # The replicas start by `start-after` and priority. `groups` can give your own order.\n",
+        out);
+    fprintf(out, "  - {at: %" PRId64 "s, recover: {how: unplanned}}\n", loss_s + DECISION_S);
     fputs(CALM_END "expect:\n", out);
     INVENTORY_EACH(vm, vm, vms) {
         if (is_rescued(vm, subject->site)) {
             fprintf(out, "  - %s.state == running\n", vm->part.key);
+            expect_loss(out, vm);
+        }
+    }
+
+    bool has_begun = false;
+    INVENTORY_EACH(vm, vm, vms) {
+        if (vm->part.site == subject->site && !is_rescued(vm, subject->site) &&
+            (is_kept_running(vm) || (!vm->off && vm->replica_host != NULL))) {
+            offer_to_give_up(
+                out, vm,
+                "These VMs have no replica at another site, so they stay down, and the run fails.",
+                &has_begun);
         }
     }
     return true;

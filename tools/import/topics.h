@@ -34,6 +34,8 @@
     GUESS(TOPIC_MIGRATION_LIMIT, "migration-limit", AFFECTS_MOVES, "migration.max-at-once", "how many VMs migrate at once") \
     LEFT_OUT(TOPIC_SERVER_GUEST, "server-in-guest", AFFECTS_PLACEMENT, NULL, "that a guest serves a storage or the QDevice") \
     LEFT_OUT(TOPIC_SERVER_NODE, "server-on-node", AFFECTS_REDUNDANCY, NULL, "that a node serves a storage or the QDevice") \
+    LEFT_OUT(TOPIC_FULL_STORE, "full-store", AFFECTS_STORAGE, NULL, "that drives of hosts are nearly full") \
+    LEFT_OUT(TOPIC_PARTIAL_LINK, "partial-link", AFFECTS_PATHS, NULL, "that hosts have lost some sessions or a virtual adapter") \
     LEFT_OUT(TOPIC_HOST_STATE, "host-state", AFFECTS_PLACEMENT, NULL, "that hosts are out of service") \
     GUESS(TOPIC_MEMBERS, "members", AFFECTS_PLACEMENT, "nodes", "which hosts form a cluster") \
     GUESS(TOPIC_VERSION, "version", AFFECTS_FAILOVER, "version", "the version of the cluster") \
@@ -44,6 +46,10 @@
     LEFT_OUT(TOPIC_PLACEMENT, "placement", AFFECTS_PLACEMENT, NULL, "rules and settings that decide where VMs run") \
     LEFT_OUT(TOPIC_FAILOVER, "failover", AFFECTS_FAILOVER, NULL, "settings of failover") \
     GUESS(TOPIC_BACKUP_TIME, "backup-time", AFFECTS_SPEED, "backup-jobs.0.time-per-vm", "how long a backup locks a guest") \
+    GUESS(TOPIC_REBOOT, "reboot", AFFECTS_PATCHES, "reboot", "how long a host is away to update and reboot") \
+    LEFT_OUT(TOPIC_UPDATES, "updates", AFFECTS_PATCHES, "reboot", "the time to install updates") \
+    GUESS(TOPIC_MIGRATION_SPEED, "migration-speed", AFFECTS_SPEED, "policy.bandwidth", "the speed of secure migrations") \
+    LEFT_OUT(TOPIC_TASKS, "task-logs", AFFECTS_NOTHING, NULL, "parts of the task logs") \
     LEFT_OUT(TOPIC_BACKUP_JOBS, "backup-jobs", AFFECTS_MOVES, NULL, "backup jobs and their settings") \
     GUESS(TOPIC_NO_HA, "no-ha", AFFECTS_NOTHING, NULL, "that the inventory has all HA resources") \
     /* Networks and storage. */ \
@@ -63,6 +69,7 @@
     LEFT_OUT(TOPIC_CEPH_FULL, "ceph-full", AFFECTS_REDUNDANCY, NULL, "that Ceph is too full for a recovery") \
     LEFT_OUT(TOPIC_CEPH_DETAILS, "ceph-details", AFFECTS_REDUNDANCY, NULL, "rules and settings of Ceph") \
     LEFT_OUT(TOPIC_REPLICAS, "replicas", AFFECTS_STORAGE, "replica", "the replicas of VMs") \
+    LEFT_OUT(TOPIC_REPLICA_HEALTH, "replica-health", AFFECTS_FAILOVER, "replica.state", "that replicas are in bad health") \
     GUESS(TOPIC_REPLICA_SERVER, "replica-server", AFFECTS_STORAGE, "replica.to", "where replicas are kept") \
     GUESS(TOPIC_REPLICA_DETAILS, "replica-details", AFFECTS_STORAGE, "replica.place", "the volumes and networks of replicas") \
     GUESS(TOPIC_REPLICA_INTERVAL, "replica-interval", AFFECTS_STORAGE, "replica.every", "how often VMs are replicated") \
@@ -90,6 +97,7 @@
     GUESS(TOPIC_DISK_PLACE, "disk-place", AFFECTS_PLACEMENT, "disks.0.place", "on which storage VMs lie") \
     GUESS(TOPIC_DIRTY, "dirty", AFFECTS_SPEED, "guest.dirty", "how fast VMs write to their memory") \
     GUESS(TOPIC_IO, "io", AFFECTS_STORAGE, "guest.io", "the disk requests of VMs") \
+    GUESS(TOPIC_IO_CAP, "io-cap", AFFECTS_STORAGE, "guest.io", "fewer disk requests than were measured") \
     GUESS(TOPIC_BOOT_TIME, "boot-time", AFFECTS_BOOTS, "failover.boot-time", "how long VMs take to boot") \
     LEFT_OUT(TOPIC_START, "start", AFFECTS_BOOTS, NULL, "the order and delays of starts")
 /* clang-format on */

@@ -3,9 +3,10 @@
 Describes a Hyper-V cluster in a JSON file, for `orrery import`.
 
 .DESCRIPTION
-Reads the settings of a cluster, its hosts, networks, shared volumes and VMs. It changes nothing
-but the file that it writes. If it cannot read all VMs, it fails and writes nothing. Anything else
-that it cannot read is a warning, and is noted in the file.
+Reads the settings and the state of a cluster, its hosts, networks, shared volumes and VMs, and the
+load that Hyper-V has measured. It changes nothing but the file that it writes. If it cannot read
+all VMs, it fails and writes nothing. Anything else that it cannot read is a warning, and is noted
+in the file.
 
 Run it in an elevated PowerShell, as a member of the local group Administrators of each host. If
 the execution policy refuses it, first run: Set-ExecutionPolicy Bypass -Scope Process
@@ -42,7 +43,7 @@ param(
 Set-StrictMode -Version 1
 $ErrorActionPreference = 'Stop'
 
-$inventory = [ordered]@{ format = 'orrery-inventory'; version = 3 }
+$inventory = [ordered]@{ format = 'orrery-inventory'; version = 4; exported = $null }
 foreach ($list in 'clusters', 'networks', 'hosts', 'volumes', 'vms', 'replicas', 'warnings') {
     $inventory[$list] = New-Object System.Collections.ArrayList
 }
@@ -52,6 +53,8 @@ $rights = 'The export needs an elevated PowerShell (Run as administrator), and a
 $listed = New-Object System.Collections.ArrayList
 $missing = New-Object System.Collections.ArrayList
 $failed = New-Object System.Collections.ArrayList
+# Ages count back from the clock of the first host that answers.
+$clock = @{ now = $null }
 
 # The properties that are copied as they are. docs/reference/formats/inventory-columns.md says what becomes of each.
 $copied = @{
@@ -64,14 +67,14 @@ $copied = @{
     'Get-VMNetworkAdapter'    = 'IovWeight ClusterMonitored'
     'Get-VMReplication'       = 'CompressionEnabled AutoResynchronizeEnabled VSSSnapshotFrequencyHour'
     'Get-ClusterGroup'        = 'FailoverThreshold FailoverPeriod ResiliencyPeriod AutoFailbackType FailbackWindowStart
-        PreferredSite LockedFromMoving'
+        PreferredSite LockedFromMoving State'
     'Get-ClusterResource'     = 'RestartThreshold RestartPeriod RetryPeriodOnFailure RestartAction'
     'Get-ClusterParameter'    = 'OfflineAction CheckHeartbeat DefaultMoveType'
     'Get-ClusterResourceType' = 'MoveTypeThreshold'
     'Get-VMHost'              = 'MaximumStorageMigrations VirtualMachineMigrationPerformanceOption
         VirtualMachineMigrationEnabled NumaSpanningEnabled LogicalProcessorCount'
     'Get-VMSwitch'            = 'EmbeddedTeamingEnabled BandwidthReservationMode'
-    'Get-ClusterNode'         = 'State FaultDomain'
+    'Get-ClusterNode'         = 'StatusInformation State FaultDomain'
     'Get-ClusterSharedVolume' = 'MaintenanceMode RedirectedAccess FaultState'
     'Get-ClusterSharedVolumeState' = 'FileSystemRedirectedIOReason BlockRedirectedIOReason'
     'Get-Disk'                = 'BusType'
@@ -112,6 +115,16 @@ function Test-Cmdlet([string] $Module, [string] $Name) {
     [bool] @(Get-Module -Name $Module | Where-Object { $_.ExportedCommands[$Name] })
 }
 
+function Get-Now {
+    if (-not $clock.now) { $clock.now = Get-Date }
+    $clock.now
+}
+
+# Returns the seconds since a time. Windows gives the year 1601 or nothing for what has never happened.
+function Get-Age($Time) {
+    if ($Time -is [datetime] -and $Time.Year -gt 2000) { [long] [Math]::Max(0.0, ((Get-Now) - $Time).TotalSeconds) }
+}
+
 # Returns the private properties of a cluster's object as the properties of one object.
 function Read-Parameter($Object) {
     $settings = @{}
@@ -145,6 +158,7 @@ function Read-Cluster($Found) {
     $quorum = $Found | Get-ClusterQuorum
     if ($quorum.QuorumResource) {
         $entry.witness = 'share'
+        $entry.witness_state = "$($quorum.QuorumResource.State)"
         if ($quorum.QuorumResource.ResourceType.Name -eq 'Physical Disk') { $entry.witness = 'disk' }
     }
     if ($Found.DynamicQuorum) { $entry.quorum = 'dynamic' }
@@ -171,22 +185,74 @@ function Test-SameAdapter($Port, $Adapter) {
     $Port.Name, "vEthernet ($($Port.Name))" -contains $Adapter.Name
 }
 
-# Reads the cluster's networks as $Node, the first node that is up, sees them.
-function Read-ClusterNetwork($Found, [string] $Node) {
-    $adapters = @(Read-Part "The adapters of $Node" { Read-Adapter $Node })
-    $virtual = @(Read-Part "The virtual adapters of $Node" { Get-VMNetworkAdapter -ManagementOS -ComputerName $Node })
-    $interfaces = @($Found | Get-ClusterNetworkInterface -Node $Node)
+# Reads a network's speed and virtual switch from a node. It leaves them out if the node's adapter has no link.
+function Read-NetworkAdapter($Entry, $Found, [string] $Node) {
+    $adapters = @(Read-Adapter $Node)
+    foreach ($interface in $Found | Get-ClusterNetworkInterface -Node $Node | Where-Object { $_.Network.Name -eq $Entry.name }) {
+        foreach ($adapter in $adapters | Where-Object { $_.InterfaceDescription -eq $interface.Adapter }) {
+            $Entry.rate_bps = $adapter.Speed
+            Get-VMNetworkAdapter -ManagementOS -ComputerName $Node | Where-Object { Test-SameAdapter $_ $adapter } |
+                ForEach-Object { $Entry.switch = $_.SwitchName }
+        }
+    }
+}
+
+function Read-ClusterNetwork($Found, [string[]] $Nodes) {
+    $unread = @()
     foreach ($network in $Found | Get-ClusterNetwork) {
         $entry = [ordered]@{ name = $network.Name; role = 'cluster-and-client' }
         if ([int] $network.Role -lt 2) { $entry.role = ('none', 'cluster')[[int] $network.Role] }
-        foreach ($interface in $interfaces | Where-Object { $_.Network.Name -eq $network.Name }) {
-            foreach ($adapter in $adapters | Where-Object { $_.InterfaceDescription -eq $interface.Adapter }) {
-                $entry.rate_bps = $adapter.Speed
-                $virtual | Where-Object { Test-SameAdapter $_ $adapter } | ForEach-Object { $entry.switch = $_.SwitchName }
-            }
+        foreach ($node in $Nodes | Where-Object { $unread -notcontains $_ }) {
+            Read-Part "The adapters of $node" { Read-NetworkAdapter $entry $Found $node }
+            if ($failed -contains "The adapters of $node") { $unread += $node }
+            if ($entry['rate_bps']) { break }
         }
         Add-Entry networks $entry
     }
+}
+
+function Add-DownLink($Entry, [string] $Network, [int] $Member, $Adapter) {
+    $link = [ordered]@{ network = $Network; member = $Member }
+    if ($Adapter) {
+        $link.adapter = $Adapter.Name
+        $link.linked = "$($Adapter.Status)" -eq 'Up'
+    }
+    $Entry.down_links = @($Entry['down_links'] | Where-Object { $_ }) + $link
+}
+
+# Reads which of a node's interfaces have failed, and its iSCSI connections on each network.
+function Read-Interface($Entry, $Found, [bool] $UsesIscsi) {
+    $interfaces = @($Found | Get-ClusterNetworkInterface -Node $Entry.name)
+    foreach ($interface in $interfaces | Where-Object { "$($_.State)" -match '^(Failed|Unreachable)$' }) {
+        $adapter = Get-NetAdapter -CimSession $Entry.name | Where-Object { $_.InterfaceDescription -eq $interface.Adapter }
+        Add-DownLink $Entry $interface.Network.Name 1 $adapter
+    }
+    if (-not $UsesIscsi -or -not (Get-Command Get-IscsiConnection -ErrorAction SilentlyContinue)) { return }
+
+    # A connection that is bound to no adapter has the address 0.0.0.0, so its target's subnet decides.
+    $networks = @(foreach ($connection in Get-IscsiConnection -CimSession $Entry.name) {
+            $subnet = "$($connection.TargetAddress)" -replace '\d+$', '*'
+            @($interfaces | Where-Object { $_.Address -eq $connection.InitiatorAddress }) + @($interfaces | Where-Object { $_.Address -like $subnet }) |
+                Select-Object -First 1 | ForEach-Object { $_.Network.Name }
+        })
+    $Entry.iscsi = @($networks | Group-Object | ForEach-Object { [ordered]@{ network = $_.Name; connections = $_.Count } })
+}
+
+# Reads the fewest paths that a disk of the host has. A host without MPIO lacks the class, which is no fault.
+function Read-Path($Entry) {
+    try {
+        $disks = @((Get-CimInstance -Namespace 'root\wmi' -ClassName MPIO_DISK_INFO -ComputerName $Entry.name).DriveInfo | Where-Object { $_ })
+    } catch {
+        return
+    }
+    if ($disks) { $Entry.paths = [int] ($disks | Measure-Object -Property NumberPaths -Minimum).Minimum }
+}
+
+function Read-Drive($Entry) {
+    if (-not (Get-Command Get-Volume -ErrorAction SilentlyContinue)) { return }
+    $Entry.drives = @(Get-Volume -CimSession $Entry.name | Where-Object { "$($_.DriveLetter)" -match '^[A-Z]$' -and $_.Size } | ForEach-Object {
+            [ordered]@{ name = "$($_.DriveLetter):"; size_bytes = $_.Size; free_bytes = $_.SizeRemaining }
+        })
 }
 
 function Read-Volume($Found) {
@@ -197,6 +263,7 @@ function Read-Volume($Found) {
             cluster    = $Found.Name
             path       = $info.FriendlyVolumeName
             size_bytes = $info.Partition.Size
+            free_bytes = $info.Partition.FreeSpace
             owner      = $volume.OwnerNode.Name
         }
         Add-Entry volumes $entry
@@ -210,26 +277,34 @@ function Read-Volume($Found) {
     }
 }
 
-# Records the bus type that most of the cluster's disks have.
+# Records and returns the bus type that most of the cluster's disks have.
 function Read-Bus($Entry, [string] $Node) {
     $buses = @(Get-Disk -CimSession $Node | Where-Object { $_.IsClustered } | Group-Object -Property BusType | Sort-Object -Property Count -Descending)
-    if ($buses) { Copy-Setting $Entry 'Get-Disk' $buses[0].Group[0] }
+    if (-not $buses) { return }
+    Copy-Setting $Entry 'Get-Disk' $buses[0].Group[0]
+    $buses[0].Name
 }
 
 function Read-Switch($Entry, [string] $Computer) {
-    $adapters = @(Read-Adapter $Computer)
+    $adapters = @(Get-NetAdapter -CimSession $Computer)
     $switches = @(Get-VMSwitch -ComputerName $Computer)
     $Entry.switches = @($switches | ForEach-Object { $_.Name })
     foreach ($switch in $switches | Where-Object { "$($_.SwitchType)" -eq 'External' }) {
-        $speeds = @($adapters | Where-Object { $switch.NetAdapterInterfaceDescriptions -contains $_.InterfaceDescription } |
-                ForEach-Object { $_.Speed } | Sort-Object)
-        $network = [ordered]@{ name = $switch.Name; rate_bps = [long] ($speeds | Select-Object -Last 1); nics = $speeds.Count }
+        $speeds = @()
+        $count = 0
+        foreach ($description in $switch.NetAdapterInterfaceDescriptions | Where-Object { $_ }) {
+            $count++
+            $adapter = $adapters | Where-Object { $_.InterfaceDescription -eq $description } | Select-Object -First 1
+            if ($adapter -and "$($adapter.Status)" -eq 'Up') { $speeds += $adapter.Speed } else { Add-DownLink $Entry $switch.Name $count $adapter }
+        }
+        $network = [ordered]@{ name = $switch.Name; rate_bps = [long] ($speeds | Sort-Object | Select-Object -Last 1); nics = $count }
         Add-Entry networks $network
         Copy-Setting $network 'Get-VMSwitch' $switch
     }
 }
 
-function Read-Disk($Drive, [string] $Computer) {
+# Adds to $Layers the size of each file that lies on a parent, by the parent's path.
+function Read-Disk($Drive, [string] $Computer, [hashtable] $Layers) {
     $entry = [ordered]@{ path = $Drive.Path; scsi = "$($Drive.ControllerType)" -eq 'SCSI' }
     Copy-Setting $entry 'Get-VMHardDiskDrive' $Drive
     Read-Part "The disk $($Drive.Path)" {
@@ -238,6 +313,7 @@ function Read-Disk($Drive, [string] $Computer) {
         $entry.size_bytes = $file.Size
         $entry.used_bytes = $file.FileSize
         while ($file.ParentPath) {
+            if ($file.Path -like '*.avhd*') { $Layers[$file.ParentPath] = $file.FileSize }
             $file = Get-VHD -Path $file.ParentPath -ComputerName $Computer
             $entry.used_bytes += $file.FileSize
         }
@@ -246,6 +322,32 @@ function Read-Disk($Drive, [string] $Computer) {
         if ($entry.fixed) { $entry.used_bytes = $null }
     }
     $entry
+}
+
+# The size of a checkpoint is what the VM has written since, up to its next checkpoint.
+function Read-Checkpoint($Entry, $Vm, [hashtable] $Layers) {
+    if (-not (Test-Cmdlet Hyper-V 'Get-VMSnapshot')) { return }
+    $Entry.checkpoints = @(foreach ($snapshot in $Vm | Get-VMSnapshot) {
+            $size = 0L
+            foreach ($drive in $snapshot.HardDrives | Where-Object { $_.Path }) {
+                $size += $Layers[$drive.Path]
+                $Layers.Remove($drive.Path)
+            }
+            [ordered]@{ name = $snapshot.Name; age_s = [long] (Get-Age $snapshot.CreationTime); size_bytes = $size }
+        })
+    # A backup or a failed merge can leave such files without a checkpoint.
+    if ($Layers.Count -gt 0) { $Entry.checkpoints += [ordered]@{ size_bytes = [long] ($Layers.Values | Measure-Object -Sum).Sum } }
+}
+
+# Reads what resource metering has measured. The script never turns it on.
+function Read-Metering($Entry, $Vm) {
+    $report = @($Vm | Measure-VM)[0]
+    if (-not $report.MeteringDuration) { return }
+    $Entry.metered_s = [long] $report.MeteringDuration.TotalSeconds
+    $Entry.mean_mhz = [long] $report.AverageProcessorUsage
+    $Entry.iops = [long] $report.AggregatedAverageNormalizedIOPS
+    $Entry.written_bytes = [long] $report.AggregatedDiskDataWritten * 1MB
+    $Entry.peak_bytes = [long] $report.MaximumMemoryUsage * 1MB
 }
 
 function Read-Role($Entry, $Vm, [string] $ClusterName) {
@@ -286,6 +388,18 @@ function Read-Replication($Entry, $Vm) {
     foreach ($disk in $Entry.disks) {
         if ($excluded -contains $disk.path) { $disk.replicated = $false }
     }
+
+    $Entry.replica_state = "$($Vm.ReplicationState)"
+    $Entry.replica_health = "$($Vm.ReplicationHealth)"
+    $Entry.replica_age_s = [long] (Get-Age $replication.LastReplicationTime)
+    if (-not (Test-Cmdlet Hyper-V 'Measure-VMReplication')) { return }
+    $measured = @($Vm | Measure-VMReplication)[0]
+    if ($measured.LastReplicationTime) { $Entry.replica_age_s = [long] (Get-Age $measured.LastReplicationTime) }
+    $Entry.replica_pending_bytes = [long] $measured.PendingReplicationSize
+    $Entry.replica_sent_bytes = [long] $measured.AverageReplicationSize * [long] $measured.SuccessfulReplicationCount
+    if ($measured.MonitoringStartTime -and $measured.MonitoringEndTime) {
+        $Entry.replica_measured_s = [long] [Math]::Max(0.0, ($measured.MonitoringEndTime - $measured.MonitoringStartTime).TotalSeconds)
+    }
 }
 
 # Lists a copy of a VM that runs elsewhere. The import matches the two by their ID if that is the same.
@@ -303,6 +417,7 @@ function Read-Replica($Vm, [string] $Computer) {
 
 function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
     $processor = $Vm | Get-VMProcessor
+    $layers = @{}
     $entry = [ordered]@{
         name         = $Vm.Name
         id           = "$($Vm.Id)"
@@ -314,7 +429,7 @@ function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
         load_percent = $Vm.CPUUsage
         compatible   = [bool] $processor.CompatibilityForMigrationEnabled
         networks     = @($Vm.NetworkAdapters | Where-Object { $_.SwitchName } | ForEach-Object { $_.SwitchName })
-        disks        = @($Vm.HardDrives | ForEach-Object { Read-Disk $_ $Computer })
+        disks        = @($Vm.HardDrives | ForEach-Object { Read-Disk $_ $Computer $layers })
     }
     Add-Entry vms $entry
     Copy-Setting $entry 'Get-VM' $Vm
@@ -332,6 +447,8 @@ function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
         $entry.assigned_bytes = $Vm.MemoryAssigned
     }
     if ("$($Vm.ReplicationMode)" -eq 'Primary') { Read-Part "The replication of $($Vm.Name)" { Read-Replication $entry $Vm } }
+    Read-Part "The checkpoints of $($Vm.Name)" { Read-Checkpoint $entry $Vm $layers }
+    if ($Vm.ResourceMeteringEnabled) { Read-Part "The load of $($Vm.Name)" { Read-Metering $entry $Vm } }
     if ($entry.clustered) {
         Read-Part "The DVDs and devices of $($Vm.Name)" { Read-Device $entry $Vm $nodes[0].BuildNumber }
         Read-Role $entry $Vm $ClusterName
@@ -342,6 +459,7 @@ function Read-VirtualMachine($Vm, [string] $Computer, [string] $ClusterName) {
 function Read-Computer($Entry, [string] $ClusterName, [bool] $IsDown) {
     Add-Entry hosts $Entry
     $computer = $Entry.name
+    $memory = @{ used = 0L }
     Read-Part "The hardware of $computer" {
         $settings = Hyper-V\Get-VMHost -ComputerName $computer
         $Entry.memory_bytes = $settings.MemoryCapacity
@@ -350,8 +468,13 @@ function Read-Computer($Entry, [string] $ClusterName, [bool] $IsDown) {
         $processors = @(Get-CimInstance -ClassName Win32_Processor -ComputerName $computer)
         $Entry.processor = $processors[0].Name.Trim()
         $Entry.cores = [int] ($processors | Measure-Object -Property NumberOfCores -Sum).Sum
-        if (-not $ClusterName) { $Entry.build = [int] (Get-CimInstance -ClassName Win32_OperatingSystem -ComputerName $computer).BuildNumber }
+        $Entry.mhz = [int] $processors[0].PSObject.Properties['MaxClockSpeed'].Value
+        $system = Get-CimInstance -ClassName Win32_OperatingSystem -ComputerName $computer
+        if (-not $ClusterName) { $Entry.build = [int] $system.BuildNumber }
+        if (-not $clock.now) { $clock.now = $system.LocalDateTime }
+        if ($system.FreePhysicalMemory) { $memory.used = [long] $settings.MemoryCapacity - [long] $system.FreePhysicalMemory * 1KB }
     }
+    if (-not $IsDown) { Read-Part "The drives of $computer" { Read-Drive $Entry } }
     Read-Part "The switches of $computer" { Read-Switch $Entry $computer }
     $vms = @(Read-Part "The VMs of $computer" {
             $answer = @(Hyper-V\Get-VM -ComputerName $computer)
@@ -359,6 +482,10 @@ function Read-Computer($Entry, [string] $ClusterName, [bool] $IsDown) {
             [void] $listed.Add($computer)
             $answer
         })
+    if ($memory.used -and $listed -contains $computer) {
+        foreach ($vm in $vms) { $memory.used -= $vm.MemoryAssigned }
+        $Entry.own_memory_bytes = [Math]::Max(0L, [long] $memory.used)
+    }
     if ($listed -notcontains $computer -and -not $IsDown) { [void] $missing.Add("the VMs of $computer") }
     if (-not $ClusterName -and $isClusterUnread -and @($vms | Where-Object { $_.IsClustered })) { [void] $missing.Add("the cluster of $computer") }
     foreach ($vm in $vms) {
@@ -370,6 +497,16 @@ function Read-Computer($Entry, [string] $ClusterName, [bool] $IsDown) {
             $count = $inventory.vms.Count
             Read-Part "The VM $($vm.Name)" { Read-VirtualMachine $vm $computer $ClusterName }
             if ($inventory.vms.Count -eq $count) { [void] $missing.Add("the VM $($vm.Name)") }
+        }
+    }
+}
+
+# A role whose configuration cannot be loaded has no VM on any host.
+function Read-LostRole($Found) {
+    $known = @($inventory.vms | ForEach-Object { $_['role'] }) + @($inventory.replicas | ForEach-Object { $_.name })
+    foreach ($group in Get-ClusterGroup -Cluster $Found.Name) {
+        if ("$($group.GroupType)" -eq 'VirtualMachine' -and "$($group.State)" -eq 'Failed' -and $known -notcontains $group.Name) {
+            Add-Entry warnings "The role $($group.Name), which has failed, and whose VM no host lists"
         }
     }
 }
@@ -396,9 +533,9 @@ if ($found) {
     if ($found.PSObject.TypeNames[0] -like 'Deserialized.*') { throw 'PowerShell 7 gets only copies of cluster objects; use powershell.exe.' }
     $nodes = @($found | Get-ClusterNode)
     Read-Part "The settings of $($found.Name)" { Read-Cluster $found }
-    $up = @($nodes | Where-Object { "$($_.State)" -eq 'Up' })
-    Read-Part 'The networks' { Read-ClusterNetwork $found $up[0].Name }
-    Read-Part 'The bus of the storage' { Read-Bus $inventory.clusters[0] $up[0].Name }
+    $up = @($nodes | Where-Object { "$($_.State)" -match '^(Up|Paused)$' } | ForEach-Object { $_.Name })
+    Read-Part 'The networks' { Read-ClusterNetwork $found $up }
+    $usesIscsi = 'iSCSI' -eq (Read-Part 'The bus of the storage' { Read-Bus $inventory.clusters[0] $up[0] })
     Read-Part 'The shared volumes' { Read-Volume $found }
     Read-Part 'The Replica Broker' { Read-Broker $inventory.clusters[0] $found }
     # Windows Server 2016 is the first to have a start order, and 2022 the first to have affinity rules.
@@ -411,8 +548,14 @@ if ($found) {
     foreach ($node in $nodes) {
         $entry = [ordered]@{ name = $node.Name; cluster = $found.Name; vote = $node.NodeWeight -ne 0 }
         Copy-Setting $entry 'Get-ClusterNode' $node
-        Read-Computer $entry $found.Name ("$($node.State)" -eq 'Down')
+        if ($null -ne $node.DynamicWeight) { $entry.dynamic_vote = $node.DynamicWeight -ne 0 }
+        Read-Computer $entry $found.Name ($up -notcontains $node.Name)
+        if ($up -contains $node.Name) {
+            Read-Part "The links of $($node.Name)" { Read-Interface $entry $found $usesIscsi }
+            Read-Path $entry
+        }
     }
+    Read-Part 'The failed roles' { Read-LostRole $found }
 }
 foreach ($computer in $ComputerName) { Read-Computer ([ordered]@{ name = $computer }) '' $false }
 
@@ -421,6 +564,7 @@ if ($missing.Count -gt 0 -and -not $AllowIncomplete) {
     throw "Nothing was written, because $($missing -join ', ') could not be read. $rights -AllowIncomplete exports the rest."
 }
 
+$inventory.exported = (Get-Now).ToString('yyyy-MM-dd HH:mm', [Globalization.CultureInfo]::InvariantCulture)
 [IO.File]::WriteAllText($file, (ConvertTo-Json -InputObject $inventory -Depth 8))
 "Wrote $file with $($inventory.hosts.Count) hosts and $($inventory.vms.Count) VMs."
 if ($missing.Count -gt 0) { "It is INCOMPLETE: it lacks $($missing -join ', '). $rights" }

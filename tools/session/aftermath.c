@@ -13,7 +13,8 @@ static bool is_awaited(const struct session *session, uint32_t index)
     const struct scenario_item *item = &session_scenario(session)->timeline[index];
     const struct action *action = action_of(item);
     const char *how = NULL;
-    if (item->of_drain || judge_action_end(session_judge(session), index, &how) != SIM_NEVER) {
+    if (item->of_drain || item->of_plan ||
+        judge_action_end(session_judge(session), index, &how) != SIM_NEVER) {
         return false;
     }
     bool is_order = index >= session_first_order(session);

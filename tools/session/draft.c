@@ -1,5 +1,6 @@
 #include "tools/session/draft.h"
 
+#include "base/clock_time.h"
 #include "base/text_file.h"
 #include "base/whole_file.h"
 #include "language/load/portable.h"
@@ -126,9 +127,7 @@ struct draft *draft_new(const struct scenario *scenario, bool ignore_files, stru
     /* The name may have come from the file's name. */
     put(&arena, root, "name", json_string(scenario->name));
     /* An order for a drain must not become the start of the window, and so shift the past. */
-    if (time_of_day_is_shared(scenario) && scenario->window_start != NULL) {
-        put(&arena, root, "time-of-day", time_of(scenario->start_time_ns));
-    }
+    time_of_day_pin(&arena, root, scenario);
     const char *text = portable_text(&arena, root);
     const struct scenario_options options = {.directory = scenario->directory,
                                              .ignore_files = ignore_files};
@@ -406,7 +405,8 @@ static json_t *free_name(struct draft *draft, const json_t *item, const struct s
     }
     for (; draft->counted < present->item_count; draft->counted++) {
         const struct scenario_item *earlier = &present->timeline[draft->counted];
-        draft->kind_counts[earlier->kind] += !earlier->of_drain && earlier->repetition == 1;
+        draft->kind_counts[earlier->kind] +=
+            !earlier->of_drain && !earlier->of_plan && earlier->repetition == 1;
     }
     uint32_t number = draft->kind_counts[kind];
     char name[64];
@@ -432,11 +432,22 @@ static bool is_ahead(const json_t *at, sim_time now, struct report_text *why)
     return true;
 }
 
+/* Returns a copy of the item's `at`, in which a time of day has become a duration, or NULL. */
+static json_t *start_of(const json_t *item, const struct scenario *scenario)
+{
+    const json_t *at = json_object_get(item, "at");
+    const sim_time clock_ns = json_is_string(at) ? clock_time_parse(json_string_value(at)) : -1;
+    return clock_ns >= 0 && time_of_day_is_set(scenario)
+               ? time_of(time_of_day_first_instant(scenario, clock_ns))
+               : json_deep_copy(at);
+}
+
 bool draft_add(struct draft *draft, const json_t *item, sim_time now,
                const struct scenario *present, struct report_text *why)
 {
-    const json_t *at = json_object_get(item, "at");
+    json_t *at = start_of(item, present);
     if (!is_ahead(at, now, why)) {
+        json_decref(at);
         return false;
     }
     json_t *order = json_object();
@@ -444,6 +455,9 @@ bool draft_add(struct draft *draft, const json_t *item, sim_time now,
         json_object_set_new(order, "at", time_of(now + 1));
     }
     json_object_update_new(order, json_deep_copy(item));
+    if (at != NULL) {
+        json_object_set_new(order, "at", at);
+    }
     json_t *name = json_object_get(item, "as") == NULL ? free_name(draft, item, present) : NULL;
     if (name != NULL) {
         json_object_set_new(order, "as", name);

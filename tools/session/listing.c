@@ -25,14 +25,16 @@ static bool is_replicated(const struct session *session, uint32_t vm)
  * started are left out. */
 static bool is_used(const struct session *session, uint32_t item)
 {
-    return !session_scenario(session)->timeline[item].of_drain ||
+    const struct scenario_item *own = &session_scenario(session)->timeline[item];
+    return !(own->of_drain || own->of_plan) ||
            judge_action_start(session_judge(session), item) != SIM_NEVER;
 }
 
 static bool is_order(const struct session *session, uint32_t item)
 {
     return item >= session_first_order(session) &&
-           !session_scenario(session)->timeline[item].of_drain;
+           !session_scenario(session)->timeline[item].of_drain &&
+           !session_scenario(session)->timeline[item].of_plan;
 }
 
 const struct listing_kind listing_kinds[] = {

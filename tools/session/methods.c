@@ -243,9 +243,8 @@ static const struct listing_kind *kind_named(const char *name, struct report_tex
 /* Adds to a result when the run has started, as far as the scenario says that. */
 static void add_start(json_t *result, const struct scenario *scenario)
 {
-    json_object_set_new(result, "hosts_start_time_ns",
-                        json_integer(time_of_day_of_hosts(scenario)));
-    if (time_of_day_is_shared(scenario) || scenario->window_start != NULL) {
+    json_object_set_new(result, "hosts_start_time_ns", json_integer(scenario->start_time_ns));
+    if (time_of_day_is_set(scenario)) {
         json_object_set_new(result, "start_time_ns", json_integer(scenario->start_time_ns));
     }
     if (time_of_day_first_day(scenario) != CALENDAR_NO_DAY) {
@@ -502,7 +501,7 @@ const struct method methods[] = {
          FIELD("start_time_ns", INTEGER,
                "The time of day at which the run started, if the scenario gives one."),
          FIELD("hosts_start_time_ns", INTEGER,
-               "The time of day at which the run started for the daily windows of the hosts."),
+               "The same time, which is midnight if the scenario gives none."),
          FIELD("start_day", INTEGER,
                "With `window-date`: the day of the run's start, in days since 1970.")),
      call_list},

@@ -796,7 +796,7 @@ local RAFT_TYPES = {
     "APPEND", "SNAPSHOT", "APPEND_REPLY", "TAKE_OVER",
 }
 local POOL_BEATS = { "UP", "UNANSWERED", "LEAVING" }
-local CLUSTER_HEADER_BYTES, CLUSTER_WITNESS = 20, 16
+local CLUSTER_HEADER_BYTES, CLUSTER_WITNESS, CLUSTER_LAST_PEER = 20, 16, 64
 
 ---The fields of a datagram's parts, in their order: name, constructor, label, names of values.
 local CLUSTER_PARTS = {
@@ -839,6 +839,9 @@ local CLUSTER_PARTS = {
         { "raft.offset", "uint32", "Offset in the snapshot" },
         { "raft.total", "uint32", "Size of the snapshot" },
     },
+    WIDE_VOTERS = {
+        { "raft.voting_nodes", "uint64", "Voting nodes of a cluster with more than 16 (bits)" },
+    },
     PROPOSAL = {
         { "batch.member", "uint8", "Proposing member" },
         { "batch.number", "uint64", "Batch" },
@@ -862,7 +865,11 @@ end
 ---@param part string
 local function show_part(reader, part)
     for _, row in ipairs(CLUSTER_PARTS[part]) do
+        local is_wide = row[1] == "raft.voters" and (reader:peek(1) or 0) >= 0x80
         reader:take(row[1], TYPE_BYTES[row[2]])
+        if is_wide then
+            show_part(reader, "WIDE_VOTERS")
+        end
     end
 end
 
@@ -881,7 +888,10 @@ end
 ---@param member integer
 ---@return string
 local function member_name(member)
-    return member == CLUSTER_WITNESS and "witness" or "member " .. member
+    if member == CLUSTER_WITNESS then
+        return "witness"
+    end
+    return "member " .. (member > CLUSTER_WITNESS and member - 1 or member)
 end
 
 ---A datagram is Orrery's if its CRC is right, or if its cluster is known from an earlier one. If
@@ -898,7 +908,7 @@ local function dissect_cluster(tvb, pinfo, tree)
     local version, code, from, to = bytes:byte(1, 4)
     local kind, id = version == VERSIONS.MEMBERS_WIRE and CLUSTER_KINDS[code], number_at(bytes, 4, 4)
     local fits = kind and fits_kind(kind, body_bytes) and from ~= to and
-        math.max(from, to) <= CLUSTER_WITNESS
+        math.max(from, to) <= CLUSTER_LAST_PEER
     local is_sound = fits
     if #bytes == tvb:reported_len() then
         is_sound = ends_with_crc(crc32c, bytes)

@@ -1,6 +1,7 @@
 #include "viz/captions/caption_private.h"
 
 #include "cluster/migration/migration_records.h"
+#include "records/fault_kinds.h"
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "viz/history/failovers.h"
@@ -103,6 +104,15 @@ static void add_move(struct report_text *text, const struct history *history,
     }
 }
 
+/* Returns whether a fault has frozen the VM or the machine on which it stays. */
+static bool is_frozen(const struct history *history, uint32_t vm, uint32_t machine, sim_time at)
+{
+    const uint32_t fault = caption_trouble_of(history, SIM_NONE, SIM_NONE, vm, at);
+    return (fault != SIM_NONE && history->faults[fault].kind == FAULT_FREEZE) ||
+           (machine != SIM_NONE &&
+            history_power_at(&history->machines[machine], at) == HISTORY_FROZEN);
+}
+
 /* Where a VM is that does not move. */
 static void add_vm(struct report_text *text, const struct history *history, uint32_t index,
                    sim_time at)
@@ -112,8 +122,7 @@ static void add_vm(struct report_text *text, const struct history *history, uint
     uint32_t stay = history_stay_at(vm, at);
     if (stay != SIM_NONE) {
         const struct history_stay *here = &vm->stays[stay];
-        bool hangs = here->machine != SIM_NONE &&
-                     history_power_at(&history->machines[here->machine], at) == HISTORY_FROZEN;
+        bool hangs = is_frozen(history, index, here->machine, at);
         report_add(text, "%s %s", vm->name,
                    here->kind != HISTORY_RUNS ? "is paused"
                    : hangs                    ? "hangs"
@@ -143,7 +152,7 @@ static void add_vm(struct report_text *text, const struct history *history, uint
     if (lost && vm->is_system) {
         report_add(text, "%s lost power at %s", vm->name, figure);
     } else if (lost) {
-        report_add(text, "%s was lost with %s at %s", vm->name,
+        report_add(text, "%s is down: it was lost with %s at %s", vm->name,
                    caption_machine(history, before->machine), figure);
     } else {
         report_add(text, "%s was switched off at %s", vm->name, figure);
@@ -163,21 +172,15 @@ static void add_trouble(struct report_text *text, const struct history *history,
                    report_time(at - since, figure));
     }
     uint32_t machine = stay != SIM_NONE ? vm->stays[stay].machine : SIM_NONE;
-    const struct history_mount *mount = history_worst_mount(history, machine, at);
+    const struct history_mount *mount = history_worst_mount(history, machine, index, at);
     if (mount != NULL && history_access_at(history, mount, at)->way != HISTORY_DIRECT) {
         report_add(text, "; on that node %s is ", mount->volume);
         history_add_access(text, history, history_access_at(history, mount, at), false);
     }
-    uint32_t fault = caption_trouble_of(history, machine, machine, index, at);
+    uint32_t fault = caption_trouble_of(history, SIM_NONE, SIM_NONE, index, at);
     if (fault != SIM_NONE) {
         report_add(text, "; ");
         caption_add_fault(text, history, fault);
-        /* Of two that struck together, either may be the cause. */
-        const struct history_fault *told = &history->faults[fault];
-        if (fault > 0 && !told->is_further && told[-1].from == told->from && at < told[-1].until) {
-            report_add(text, ", and ");
-            caption_add_fault(text, history, fault - 1);
-        }
     }
 }
 
@@ -363,12 +366,32 @@ static void add_all(struct report_text *text, const struct history *history, sim
     }
 }
 
-/* A cluster's VM has stopped or failed over since this migration ended. */
+/* Returns the stay in which the VM runs without any trouble, or NULL. */
+static const struct history_stay *sound_stay(const struct history *history, uint32_t index,
+                                             sim_time at)
+{
+    const struct history_vm *vm = &history->vms[index];
+    const uint32_t number = history_stay_at(vm, at);
+    const struct history_stay *stay = number != SIM_NONE ? &vm->stays[number] : NULL;
+    const bool is_sound = stay != NULL && stay->kind == HISTORY_RUNS && stay->machine != SIM_NONE &&
+                          history_power_at(&history->machines[stay->machine], at) == HISTORY_ON &&
+                          !is_frozen(history, index, stay->machine, at) &&
+                          !outage_runs_unreachable(history, index, at) &&
+                          history_stalled_since(vm, at) == SIM_NEVER;
+    return is_sound ? stay : NULL;
+}
+
+/* Returns whether something has happened to the VM since this migration ended. */
 static bool is_outdated(const struct history *history, const struct history_move *move, sim_time at)
 {
-    const struct history_vm *vm = move->vm != SIM_NONE ? &history->vms[move->vm] : NULL;
-    return vm != NULL && vm->group != NULL &&
-           history_stay_at(vm, at) != history_stay_at(vm, move->until);
+    if (move->vm == SIM_NONE) {
+        return false;
+    }
+    const struct history_vm *vm = &history->vms[move->vm];
+    const struct history_stay *then = sound_stay(history, move->vm, move->until);
+    const struct history_stay *now = sound_stay(history, move->vm, at);
+    return (vm->group != NULL && history_stay_at(vm, at) != history_stay_at(vm, move->until)) ||
+           (then != NULL && (now == NULL || now->instance != then->instance));
 }
 
 /* Tells of a VM that runs twice, which matters more than all else. Returns whether one does. */
@@ -457,6 +480,8 @@ static void add_verdict(struct report_text *text, const struct history *history)
         if (mark->actual[0] != '\0') {
             report_add(text, mark->is_oracle ? " (%s)" : ", but it was %s", mark->actual);
         }
+    } else if (strcmp(history->verdict, "fail") == 0) {
+        report_add(text, "; the run did harm that no expectation allows");
     } else if (all > 0 && held == all) {
         report_add(text, "; all expectations held");
     } else if (all > 0) {
@@ -519,40 +544,23 @@ static bool add_disks(struct report_text *text, const struct history *history)
     return vms > 0;
 }
 
-/* Returns where the words of the caveat end, if the headline has them before the caveat itself.
- * Otherwise returns NULL. */
-static const char *end_of_earlier_caveat(const struct history *history)
-{
-    if (history->caveat_at == 0 || history->caveat_at >= strlen(history->headline)) {
-        return NULL;
-    }
-    const char *colon = strstr(history->headline + history->caveat_at, ": ");
-    if (colon == NULL) {
-        return NULL;
-    }
-    const char *caveat = colon + strlen(": ");
-    const char *end = strstr(history->headline, caveat) + strlen(caveat);
-    return end <= history->headline + history->caveat_at ? end : NULL;
-}
-
-/* Appends the headline. A caveat that only repeats earlier words is left out, and these words are
- * marked instead. Returns where the caveat or its mark begins in the text, or 0 if there is none. */
+/* Appends the headline. A caveat that only repeats its words is left out, and these words are marked
+ * instead. Returns where the caveat or its mark begins in the text, or 0 if there is none. */
 static size_t add_headline(struct report_text *text, const struct history *history)
 {
     const char *headline = history->headline;
-    const char *end = end_of_earlier_caveat(history);
-    if (end == NULL) {
+    if (!history->is_caveat_told || history->caveat_at == 0) {
         const size_t caveat_at = history->caveat_at > 0 ? text->length + history->caveat_at : 0;
         report_add(text, "%s", headline);
         return caveat_at;
     }
 
-    const int marked = (int)(end - headline);
-    const int verdict = min_i32((int32_t)strcspn(headline, " :"), marked);
-    report_add(text, "%.*s" CAPTION_WITH_CAVEAT "%.*s", verdict, headline, marked - verdict,
+    const int told = (int)history->caveat_at;
+    const int verdict = min_i32((int32_t)strcspn(headline, " :"), told);
+    report_add(text, "%.*s" CAPTION_WITH_CAVEAT "%.*s", verdict, headline, told - verdict,
                headline + verdict);
     const size_t caveat_at = text->length;
-    report_add(text, " (this is the caveat)%.*s", (int)history->caveat_at - marked, end);
+    report_add(text, " (this is the caveat)");
     return caveat_at;
 }
 

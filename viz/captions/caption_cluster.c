@@ -46,7 +46,7 @@ static void add_cluster(struct report_text *text, const struct history *history,
         return;
     }
 
-    for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         const struct history_member *member = &cluster->members[i];
         if (add_member(text, history, member, at)) {
             return;

@@ -16,9 +16,21 @@ static bool acts(const struct history_fault *fault, sim_time at)
     return fault->from <= at && at < fault->until;
 }
 
-static bool strikes(const struct history_fault *fault, const char *path)
+static bool has_reached(const struct history_fault *fault, uint32_t origin)
 {
-    return fault_target_text_names(fault->where, path, strlen(path));
+    for (uint32_t i = 0; i < fault->reached_count; i++) {
+        if (fault->reached[i] == origin) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_reached_machine(const struct history *history, const struct history_fault *fault,
+                                uint32_t machine)
+{
+    return machine < history->machine_count &&
+           has_reached(fault, history->machines[machine].origin);
 }
 
 /* Faults name parts by their paths, not by their labels. */
@@ -29,20 +41,12 @@ static const char *path_of_machine(const struct history *history, uint32_t machi
                : "?";
 }
 
-/* A switch that the machine is attached to has no power. */
-static bool strikes_switch(const struct history *history, const struct history_fault *fault,
-                           uint32_t machine)
+/* Whether the fault's own record names the machine, or one of its links or disks. */
+static bool names(const struct history *history, const struct history_fault *fault,
+                  uint32_t machine)
 {
-    for (uint32_t i = 0;
-         fault->kind == FAULT_CRASH && machine != SIM_NONE && i < history->link_count; i++) {
-        const struct history_link *link = &history->links[i];
-        if (link->machine == machine && link->network != SIM_NONE &&
-            strikes(fault, recording_origin(history->recording,
-                                            history->networks[link->network].origin))) {
-            return true;
-        }
-    }
-    return false;
+    const char *path = path_of_machine(history, machine);
+    return fault_target_text_names(fault->where, path, strlen(path));
 }
 
 /* Whether the migration has sent over the link, up to that instant. */
@@ -85,7 +89,7 @@ static bool hinders(const struct history *history, const struct history_fault *f
         return fault_target_text_separates(fault->where, source, target);
     case FAULT_CRASH:
     case FAULT_FREEZE:
-        return strikes(fault, source) || strikes(fault, target);
+        return names(history, fault, move->source) || names(history, fault, move->target);
     default:
         return false;
     }
@@ -103,31 +107,16 @@ uint32_t caption_hindrance(const struct history *history, const struct history_m
     return SIM_NONE;
 }
 
-/* The VM has its disks in an array, as far as anybody knows, and the fault strikes that, or a part of it. */
-static bool strikes_array(const struct history *history, const struct history_fault *fault,
-                          uint32_t vm)
-{
-    for (uint32_t i = 0; i < history->machine_count && vm < history->vm_count; i++) {
-        uint32_t array = history->machines[i].array;
-        if (history->vms[vm].io_count > 0 && array != SIM_NONE &&
-            strikes(fault, recording_origin(history->recording, array))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 uint32_t caption_trouble_of(const struct history *history, uint32_t one, uint32_t other,
                             uint32_t vm, sim_time at)
 {
     for (uint32_t i = history->fault_count; i > 0; i--) {
         const struct history_fault *fault = &history->faults[i - 1];
         if (acts(fault, at) &&
-            (strikes(fault, path_of_machine(history, one)) ||
-             strikes(fault, path_of_machine(history, other)) ||
-             (vm < history->vm_count &&
-              strikes(fault, recording_origin(history->recording, history->vms[vm].origin))) ||
-             strikes_switch(history, fault, one) || strikes_array(history, fault, vm))) {
+            (names(history, fault, one) || names(history, fault, other) ||
+             has_reached_machine(history, fault, one) ||
+             has_reached_machine(history, fault, other) ||
+             (vm < history->vm_count && has_reached(fault, history->vms[vm].origin)))) {
             return i - 1;
         }
     }

@@ -28,7 +28,7 @@ void caption_add_outcome(struct report_text *text, const struct history *history
 /* A fault that acts at that instant and lets nothing through between the ends of a migration; SIM_NONE for none. */
 uint32_t caption_hindrance(const struct history *history, const struct history_move *move,
                            sim_time at);
-/* One that strikes either machine, the VM, or what belongs to these: a link, a disk, an array. */
+/* One that names either machine, or that records of them or of the VM lead to. A machine may be SIM_NONE. */
 uint32_t caption_trouble_of(const struct history *history, uint32_t one, uint32_t other,
                             uint32_t vm, sim_time at);
 /* "node2/migration is down" */

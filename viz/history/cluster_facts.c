@@ -37,35 +37,34 @@ struct cluster_status cluster_status_at(const struct history *history,
 {
     struct cluster_status status = {0};
     uint32_t last = facts_last(cluster->votes, cluster->vote_count, sizeof *cluster->votes, at);
-    uint32_t heard = 0, running = HISTORY_WITNESS;
-    uint32_t without_contact = 0;
+    member_set heard = 0, running = 0, without_contact = 0;
     int64_t term = 0;
     if (last != SIM_NONE) {
         status.votes = cluster->votes[last];
     }
-    for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         struct history_member_state state = cluster_member_at(history, &cluster->members[i], at);
         status.quorum = status.quorum || state.quorum;
-        running |= state.view & 1u << i;
+        running |= state.view & member_set_of(i);
         const bool misses_renewal = cluster_lease_left(&state, at) > 0;
         if (misses_renewal) {
-            without_contact |= 1U << i;
+            without_contact |= member_set_of(i);
         }
         if (state.leads_term > term) {
             status.is_leader_in_doubt = misses_renewal;
             term = state.leads_term;
             status.leader = &cluster->members[i];
-            heard = state.view | (status.votes.witness_online ? HISTORY_WITNESS : 0);
+            heard = state.view;
         }
     }
     if (!status.is_leader_in_doubt) {
         heard &= ~without_contact;
     }
 
-    status.votes_all = (uint32_t)__builtin_popcount(status.votes.voters) + status.votes.extra_votes;
-    status.votes_heard = (uint32_t)__builtin_popcount(status.votes.voters & heard & running);
-    if ((heard & running & HISTORY_WITNESS) != 0) {
-        status.votes_heard += status.votes.extra_votes;
+    status.votes_all = member_set_size(status.votes.voters) + status.votes.witness_votes;
+    status.votes_heard = member_set_size(status.votes.voters & heard & running);
+    if (status.leader != NULL && status.votes.witness_online) {
+        status.votes_heard += status.votes.witness_votes;
     }
     return status;
 }
@@ -166,7 +165,7 @@ sim_time cluster_first_trouble(const struct history *history)
 {
     sim_time first = SIM_NEVER;
     for (uint32_t i = 0; i < history->cluster_count; i++) {
-        for (uint32_t j = 0; j < HISTORY_MEMBERS_MAX; j++) {
+        for (uint32_t j = 0; j < MEMBERS_MAX; j++) {
             const struct history_member *member = &history->clusters[i].members[j];
             sim_time at = first_loss(member);
             if (at < first) {

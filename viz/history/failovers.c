@@ -191,8 +191,8 @@ static bool has_power(const struct history *history, const struct history_cluste
                       sim_time at)
 {
     bool has = false;
-    for (uint32_t set = cluster->present; set != 0 && !has; set &= set - 1) {
-        uint32_t machine = cluster->members[__builtin_ctz(set)].machine;
+    for (member_set set = cluster->present; set != 0 && !has; set &= set - 1) {
+        uint32_t machine = cluster->members[member_set_first(set)].machine;
         has = history_power_at(&history->machines[machine], at) != HISTORY_OFF;
     }
     return has;
@@ -288,7 +288,7 @@ static sim_time next_change(const struct history *history, const struct failover
     const struct history_machine *node = &history->machines[failover->source];
     sim_time next = failover->until;
     offer_machine(&next, node, at);
-    for (uint32_t i = 0; node->member != NULL && i < HISTORY_MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; node->member != NULL && i < MEMBERS_MAX; i++) {
         const struct history_member *peer = &node->member->cluster->members[i];
         if (peer->cluster != NULL) {
             offer_machine(&next, &history->machines[peer->machine], at);

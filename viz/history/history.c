@@ -157,12 +157,44 @@ struct record history_as_declared(const struct history_book *book, const struct 
     return declared;
 }
 
+static void note_reached(struct history_book *book, struct history_fault *fault, uint32_t origin)
+{
+    for (uint32_t i = 0; i < fault->reached_count; i++) {
+        if (fault->reached[i] == origin) {
+            return;
+        }
+    }
+    HISTORY_ADD(book, fault->reached, fault->reached_count) = origin;
+}
+
+/* Gives the last event its root: the fault or the action that it begins, or the root of its cause. */
+static void find_root(struct history_book *book, uint32_t faults_before, uint32_t actions_before)
+{
+    struct history *history = &book->history;
+    struct history_event *event = &history->events[history->event_count - 1];
+    const uint32_t cause = event->cause != 0 ? history_event_find(history, event->cause) : SIM_NONE;
+    event->fault = event->action = SIM_NONE;
+    if (history->fault_count > faults_before) {
+        event->fault = faults_before;
+        event->action = history->faults[faults_before].action;
+    } else if (history->action_count > actions_before) {
+        event->action = actions_before;
+    } else if (cause < history->event_count) {
+        event->fault = history->events[cause].fault;
+        event->action = history->events[cause].action;
+    }
+    if (event->fault != SIM_NONE) {
+        note_reached(book, &history->faults[event->fault], event->origin);
+    }
+}
+
 static void take_record(struct history_book *book, struct record *record)
 {
     struct history *history = &book->history;
     const struct history_kind *kind = &book->kinds[record->kind];
     book->has_pages |= kind->is_page;
     const uint32_t events_before = history->event_count;
+    const uint32_t faults_before = history->fault_count, actions_before = history->action_count;
     /* No run writes a recording that goes back in time, or beyond its end. */
     record->time = record->time < history->end       ? history->end
                    : record->time < HISTORY_TIME_MAX ? record->time
@@ -184,6 +216,9 @@ static void take_record(struct history_book *book, struct record *record)
     if (kind->take != NULL) {
         const struct record declared = history_as_declared(book, record);
         kind->take(book, &declared);
+    }
+    if (history->event_count > events_before) {
+        find_root(book, faults_before, actions_before);
     }
     if (history->event_count > events_before && !kind->is_routine) {
         event_describe(book, record);
@@ -325,6 +360,7 @@ void history_close(struct history *history)
     run_inputs_close(&book->inputs);
     free((void *)history->labels);
     free(history->lacks);
+    free(history->harms);
     free_parts(history);
     void *const lists[] = {
         history->networks,    history->machines,  history->links,   history->vms,

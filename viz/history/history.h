@@ -255,6 +255,8 @@ struct history_fault {
     uint32_t kind;     /* enum fault_kind */
     sim_time from, until;
     uint64_t id;
+    uint32_t *reached; /* The origins of the records that have it at the root of their causes. */
+    uint32_t reached_count;
 };
 
 struct history_step {
@@ -398,7 +400,8 @@ struct history_event {
         words; /* what its phrase says (viz/history/event_words.h), else the record's text; "" for none */
     const char *sentence; /* viz/history/event_sentences.h; NULL for a routine kind */
     uint32_t kind, origin;
-    bool is_routine; /* it is listed only on request */
+    uint32_t fault, action; /* At the root of its causes, or SIM_NONE. */
+    bool is_routine;        /* it is listed only on request */
 };
 
 struct history {
@@ -408,6 +411,7 @@ struct history {
     const char *verdict;         /* "" before */
     const char *headline;    /* the report's first sentence; NULL before, and in older recordings */
     uint32_t caveat_at;      /* where the headline's caveat begins; 0 if it has none */
+    bool is_caveat_told;     /* The words before that caveat are about the same harm. */
     bool running;            /* the recording is still being written */
     uint32_t stranded_count; /* VMs for which a drain found no node */
     bool cut;                /* at `end`, for want of memory */
@@ -443,6 +447,8 @@ struct history {
     uint32_t drain_wait_count;
     struct history_lack *lacks; /* viz/history/history_lacks.h */
     uint32_t lack_count;
+    struct harm_entry *harms; /* records/harm.h; none in the recordings of older releases */
+    uint32_t harm_count;
     struct history_fault *faults;
     struct history_move *moves;
     struct history_probe *probes;
@@ -478,7 +484,8 @@ uint32_t history_event_at(const struct history *history, sim_time at);
 uint32_t history_event_find(const struct history *history, uint64_t id);
 /* The instance that runs, or is paused without another one that runs: where the VM is. SIM_NONE while there is none. */
 uint32_t history_stay_at(const struct history_vm *vm, sim_time at);
-/* The migration of a VM that is under way, else the last one, else the next. */
+/* The migration of a VM that is under way, else the last one, else the next. An order that has only
+ * waited behind another migration of the VM does not count. */
 uint32_t history_move_of(const struct history *history, uint32_t vm, sim_time at);
 /* The round that goes on; `round_count` while the first one after the last that ended is under way, SIM_NONE outside of pre-copy. */
 uint32_t history_round_at(const struct history_move *move, sim_time at);

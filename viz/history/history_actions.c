@@ -325,6 +325,7 @@ static void take_headline(struct history_book *book, const struct record *record
     const char *caveat = strstr(record->text, "; caveat: ");
     book->history.headline = history_text(book, record->text);
     book->history.caveat_at = caveat != NULL ? (uint32_t)(caveat - record->text) : 0;
+    book->history.is_caveat_told = false;
 }
 
 static void take_headline_caveat(struct history_book *book, const struct record *record)
@@ -333,6 +334,7 @@ static void take_headline_caveat(struct history_book *book, const struct record 
     struct history *history = &book->history;
     if (history->headline != NULL && (uint64_t)said->caveat_at < strlen(history->headline)) {
         history->caveat_at = (uint32_t)said->caveat_at;
+        history->is_caveat_told = said->told != 0;
     }
 }
 

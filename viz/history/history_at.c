@@ -69,11 +69,15 @@ uint32_t history_move_of(const struct history *history, uint32_t vm, sim_time at
         COUNT_UNTIL(history->moves, history->move_count, struct history_move, ordered, at);
     uint32_t last = SIM_NONE;
     for (uint32_t i = begun; i > 0; i--) {
-        if (history->moves[i - 1].vm == vm) {
-            if (history->moves[i - 1].until > at) {
-                return i - 1;
-            }
-            last = last == SIM_NONE ? i - 1 : last;
+        const struct history_move *move = &history->moves[i - 1];
+        const struct history_move *later = last != SIM_NONE ? &history->moves[last] : NULL;
+        if (move->vm != vm) {
+            continue;
+        }
+        const bool is_awaited =
+            later != NULL && later->from > at && later->ordered < move->until && move->from <= at;
+        if (later == NULL || is_awaited || (later->until <= at && move->until > at)) {
+            last = i - 1;
         }
     }
     for (uint32_t i = begun; i < history->move_count && last == SIM_NONE; i++) {

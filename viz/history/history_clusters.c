@@ -25,7 +25,7 @@ static struct history_member *peer_of(struct history_book *book, const struct re
                                       int64_t number)
 {
     const struct history_member *writer = writer_of(book, record);
-    bool known = writer != NULL && history_count(number) < HISTORY_MEMBERS_MAX && number >= 0 &&
+    bool known = writer != NULL && history_count(number) < MEMBERS_MAX && number >= 0 &&
                  writer->cluster->members[number].cluster != NULL;
     return known ? &writer->cluster->members[number] : NULL;
 }
@@ -92,14 +92,14 @@ static struct history_cluster *cluster_named(struct history_book *book, const ch
 static void enrol(struct history_book *book, const struct record *record, uint32_t number)
 {
     uint32_t machine = history_machine(book, record->origin, true);
-    if (machine == SIM_NONE || number >= HISTORY_MEMBERS_MAX) {
+    if (machine == SIM_NONE || number >= MEMBERS_MAX) {
         return;
     }
     struct history_cluster *cluster = cluster_named(book, record->text);
     if (cluster != NULL && cluster->members[number].cluster == NULL) {
         cluster->members[number] =
             (struct history_member){.cluster = cluster, .machine = machine, .number = number};
-        cluster->present |= 1u << number;
+        cluster->present |= member_set_of(number);
         book->history.machines[machine].member = &cluster->members[number];
     }
 }
@@ -116,10 +116,11 @@ static void take_started(struct history_book *book, const struct record *record)
     struct history_member_state *state = change(book, member, record->time);
     if (state != NULL) {
         member->cluster->lease_ns = history_lasted(said->lease, HISTORY_TIME_MAX);
+        member->cluster->node_count = history_u32(said->nodes);
         state->quorum = false;
         state->leads_term = 0;
         state->lease_until = 0;
-        state->view = 1u << member->number;
+        state->view = member_set_of(member->number);
     }
 }
 
@@ -128,7 +129,7 @@ static void take_view(struct history_book *book, const struct record *record)
     const struct cluster_view_fields *said = record_fields(record);
     struct history_member_state *state = change(book, writer_of(book, record), record->time);
     if (state != NULL) {
-        state->view = history_u32(said->members);
+        state->view = (member_set)said->members;
     }
 }
 
@@ -251,9 +252,13 @@ static void take_votes(struct history_book *book, const struct record *record)
     const struct history_member *member = writer_of(book, record);
     if (member != NULL) {
         struct history_votes *votes = change_votes(book, member->cluster, record->time);
-        votes->voters = history_u32(said->voters);
-        const int64_t one_each = __builtin_popcount(votes->voters);
-        votes->extra_votes = said->count > one_each ? history_u32(said->count - one_each) : 0;
+        const uint32_t nodes = member->cluster->node_count;
+        votes->voters = recorded_voting_nodes(said->voters, nodes);
+        votes->witness_votes = 0;
+        if (recorded_voting_witness(said->voters, nodes, said->count)) {
+            const int64_t of_nodes = member_set_size(votes->voters);
+            votes->witness_votes = said->count > of_nodes ? history_u32(said->count - of_nodes) : 1;
+        }
         votes->forced = said->forced != 0;
     }
 }
@@ -294,8 +299,8 @@ static void take_defined(struct history_book *book, const struct record *record)
     }
     *end = history_room(book, NULL, 0, sizeof **end);
     **end = (struct history_group){.defined_by = machine,
-                                   .possible = history_u32(said->possible),
-                                   .preferred = history_u32(said->preferred)};
+                                   .possible = (member_set)said->possible,
+                                   .preferred = (member_set)said->preferred};
 }
 
 static void add_group_state(struct history_book *book, const struct record *record, int64_t number,
@@ -394,7 +399,7 @@ const struct history_reading history_cluster_readings[] = {
 void history_clusters_free(struct history *history)
 {
     for (uint32_t i = 0; i < history->cluster_count; i++) {
-        for (uint32_t j = 0; j < HISTORY_MEMBERS_MAX; j++) {
+        for (uint32_t j = 0; j < MEMBERS_MAX; j++) {
             free(history->clusters[i].members[j].states);
         }
         free(history->clusters[i].votes);

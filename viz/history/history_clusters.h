@@ -4,11 +4,10 @@
 #ifndef ORRERY_VIZ_HISTORY_CLUSTERS_H
 #define ORRERY_VIZ_HISTORY_CLUSTERS_H
 
+#include "cluster/base/member_set.h"
 #include "viz/history/history.h"
 
 #define HISTORY_CLUSTERS_MAX 64u /* The nodes of any further clusters are shown without a frame. */
-#define HISTORY_MEMBERS_MAX  16u
-#define HISTORY_WITNESS      (1u << HISTORY_MEMBERS_MAX) /* The witness's bit in a set of voters. */
 
 /* A member's phase, numbered as in the record cluster.member. */
 enum history_phase {
@@ -31,7 +30,7 @@ struct history_member_state {
     /* When the lease expires: SIM_NEVER while it is renewed in time, and 0 before the first
      * lease. */
     sim_time lease_until;
-    uint32_t view;
+    member_set view;
     bool quorum, paused;
     bool left; /* The member left gracefully, rather than being missed. */
 };
@@ -45,20 +44,20 @@ struct history_member {
 
 struct history_votes {
     sim_time at;
-    uint32_t voters;
-    uint32_t extra_votes; /* The votes of the witness beyond its first. */
+    member_set voters;      /* The nodes that have a vote. */
+    uint32_t witness_votes; /* 0 if the witness has no vote. */
     bool forced, witness_online;
 };
 
 struct history_cluster {
     const char *name, *witness; /* `witness` is NULL if no witness is known. */
-    uint32_t index;
+    uint32_t index, node_count;
     sim_time lease_ns;
     sim_time formed; /* When the cluster first had quorum, or SIM_NEVER. */
     /* The members, indexed by number. `cluster` is NULL in a member that the recording does not
      * have. */
-    struct history_member members[HISTORY_MEMBERS_MAX];
-    uint32_t present; /* The bit set of the members that the recording has. */
+    struct history_member members[MEMBERS_MAX];
+    member_set present; /* The bit set of the members that the recording has. */
     struct history_votes *votes;
     uint32_t vote_count;
 };
@@ -78,7 +77,7 @@ struct history_group {
     /* The machine that defined the group, which may not have recorded its cluster yet. */
     uint32_t defined_by;
     /* The possible and the preferred owners, as bit sets of members. */
-    uint32_t possible, preferred;
+    member_set possible, preferred;
     struct history_group_state *states;
     uint32_t state_count;
 };

@@ -96,6 +96,42 @@ static const char *reason_of(struct history_book *book, const struct record *rec
     return history_text(book, record->text);
 }
 
+bool history_lists_harms(const struct history *history)
+{
+    return recording_kind_find(history->recording, "judged.harm") != SIM_NONE;
+}
+
+static void take_harm(struct history_book *book, const struct record *record)
+{
+    const struct judged_harm_fields *said = record_fields(record);
+    const uint64_t kind = history_count(said->kind), unit = history_count(said->unit);
+    HISTORY_ADD(book, book->history.harms, book->history.harm_count) =
+        (struct harm_entry){.size = {kind < HARM_KINDS ? (enum harm_kind)kind : HARM_KIND_NONE,
+                                     unit < HARM_UNITS ? (enum harm_unit)unit : HARM_UNIT_NONE,
+                                     said->amount, said->open != 0},
+                            .times = history_u32(said->times),
+                            .summary = history_text(book, record->text)};
+}
+
+/* `vm` is SIM_NONE for a volume or a resource, which has no entry of its own once it is back. Its time
+ * then decides, as it does for all lacks in a recording that lists no harms. */
+static bool is_grave(const struct history *history, const struct history_lack *lack, uint32_t vm)
+{
+    if (lack->lack == LACK_WORK || lack->is_of_storage_link ||
+        (lack->lack == LACK_RUNNING && vm != SIM_NONE &&
+         failover_is_planned_at(history, vm, lack->from))) {
+        return false;
+    }
+    if (lack->harm != SIM_NONE) {
+        return history->harms[lack->harm].size.kind > HARM_KIND_LOST_PROTECTION;
+    }
+    if (vm != SIM_NONE && history_lists_harms(history)) {
+        return false;
+    }
+    return lack->lack == LACK_DATA ? lack->from == lack->until && lack->has_ended
+                                   : lack->lost_ns >= LACK_NOTABLE_NS || !lack->has_ended;
+}
+
 static void take_lack(struct history_book *book, const struct record *record)
 {
     const struct judged_lack_fields *said = record_fields(record);
@@ -111,8 +147,8 @@ static void take_lack(struct history_book *book, const struct record *record)
         .until = said->until,
         .lost_ns = history_lasted(said->lost, record->time),
         .has_ended = said->ended != 0,
-        .is_planned = said->lack == LACK_RUNNING && subject->sort == HISTORY_IS_VM &&
-                      failover_is_planned_at(history, subject->index, said->from),
+        .harm = said->harm > 0 && said->harm <= history->harm_count ? (uint32_t)said->harm - 1
+                                                                    : SIM_NONE,
         .lack = (uint64_t)said->lack <= LACK_DATA ? (enum lack)said->lack : LACK_NONE,
         .subject = record->origin,
         .action = history_action_of(book, said->item),
@@ -127,6 +163,9 @@ static void take_lack(struct history_book *book, const struct record *record)
             lack.reason = history_text(book, words.bytes);
         }
     }
+    const bool is_own_vm =
+        subject->sort == HISTORY_IS_VM && !history->vms[subject->index].is_nested;
+    lack.is_grave = is_grave(history, &lack, is_own_vm ? subject->index : SIM_NONE);
     if (is_notable(&lack)) {
         HISTORY_ADD(book, history->lacks, history->lack_count) = lack;
     }
@@ -137,4 +176,5 @@ static void take_lack(struct history_book *book, const struct record *record)
     }
 }
 
-const struct history_reading history_lack_readings[] = {{"judged.lack", take_lack}, {0}};
+const struct history_reading history_lack_readings[] = {
+    {"judged.harm", take_harm}, {"judged.lack", take_lack}, {0}};

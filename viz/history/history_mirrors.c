@@ -14,8 +14,8 @@ bool history_mirror_is_of(const struct history_mirror *mirror,
                           const struct history_cluster *cluster)
 {
     bool found = false;
-    for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
-        found |= cluster->members[__builtin_ctz(set)].machine == mirror->coordinator;
+    for (member_set set = cluster->present; set != 0; set &= set - 1) {
+        found |= cluster->members[member_set_first(set)].machine == mirror->coordinator;
     }
     return found;
 }

@@ -77,8 +77,8 @@ struct patch_night patch_night_of(const struct history *history)
 bool patch_touches(const struct history *history, const struct history_cluster *cluster)
 {
     bool is_affected = false;
-    for (uint32_t set = cluster->present; set != 0 && !is_affected; set &= set - 1) {
-        const struct history_member *member = &cluster->members[__builtin_ctz(set)];
+    for (member_set set = cluster->present; set != 0 && !is_affected; set &= set - 1) {
+        const struct history_member *member = &cluster->members[member_set_first(set)];
         is_affected = history->machines[member->machine].patch_step_count > 0 ||
                       add_pauses(&(struct patch_night){0}, member, history->end);
     }
@@ -162,12 +162,13 @@ static uint32_t lacks_at(const struct history *history, const struct history_clu
     const struct cluster_status status = cluster_status_at(history, cluster, at);
     uint64_t all = 0, largest = 0;
     /* One crash takes the most votes if it hits a witness that has several. */
-    const uint32_t votes_at_risk = 1 + (status.votes.witness_online ? status.votes.extra_votes : 0);
+    const uint32_t votes_at_risk =
+        status.votes.witness_online ? max_u32(status.votes.witness_votes, 1) : 1;
     bool lacks_vote =
         !status.quorum ||
         (status.leader != NULL && status.votes_heard <= status.votes_all / 2 + votes_at_risk);
-    for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
-        const struct history_member *member = &cluster->members[__builtin_ctz(set)];
+    for (member_set set = cluster->present; set != 0; set &= set - 1) {
+        const struct history_member *member = &cluster->members[member_set_first(set)];
         const uint64_t bytes = spare_memory_of_member(history, member, at);
         all += bytes;
         largest = max_u64(largest, bytes);
@@ -200,8 +201,8 @@ sim_time spare_next_change(const struct history *history, const struct history_c
 {
     sim_time next =
         sooner(history->end, cluster->votes, cluster->vote_count, sizeof *cluster->votes, at);
-    for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
-        const struct history_member *member = &cluster->members[__builtin_ctz(set)];
+    for (member_set set = cluster->present; set != 0; set &= set - 1) {
+        const struct history_member *member = &cluster->members[member_set_first(set)];
         const struct history_machine *host = &history->machines[member->machine];
         next = sooner(next, member->states, member->state_count, sizeof *member->states, at);
         next = sooner(next, host->power, host->power_count, sizeof *host->power, at);

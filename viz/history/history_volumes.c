@@ -89,17 +89,34 @@ const struct history_access *history_access_at(const struct history *history,
     return &mount->changes[last];
 }
 
-const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
-                                                sim_time at)
+static bool serves_a_vm(const struct history *history, const struct history_mount *mount,
+                        sim_time at)
 {
+    for (const struct history_vm *vm = history->vms; vm < history->vms + history->vm_count; vm++) {
+        const uint32_t stay = history_mount_holds(mount, vm) ? history_stay_at(vm, at) : SIM_NONE;
+        if (stay != SIM_NONE && vm->stays[stay].machine == mount->machine) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
+                                                uint32_t vm, sim_time at)
+{
+    /* The recordings of older releases do not say where the disks of a VM are. */
+    const bool knows_places = vm != SIM_NONE && history->vms[vm].place_count > 0;
     const struct history_mount *worst = NULL;
     uint32_t worst_rank = 0;
     for (uint32_t i = 0; i < history->mount_count; i++) {
         const struct history_mount *mount = &history->mounts[i];
-        const struct history_access *access = mount->machine == machine && !mount->is_share
-                                                  ? history_access_at(history, mount, at)
-                                                  : NULL;
+        const bool counts = mount->machine == machine && !mount->is_share &&
+                            (!knows_places || history_mount_holds(mount, &history->vms[vm]));
+        const struct history_access *access = counts ? history_access_at(history, mount, at) : NULL;
         uint32_t rank = access != NULL ? 2 * access->way + access->coordinates : 0;
+        if (access != NULL && access->way != HISTORY_DIRECT && serves_a_vm(history, mount, at)) {
+            rank += 2 * HISTORY_WAYS;
+        }
         if (rank > worst_rank) {
             worst = mount;
             worst_rank = rank;
@@ -397,7 +414,7 @@ static void take_backup_end(struct history_book *book, const struct record *reco
     const struct history *history = &book->history;
     const char *volume = history_volume_name(book, record);
     for (uint32_t i = history->drain_wait_count;
-         i-- > 0 && history->drain_wait_count - i <= HISTORY_MEMBERS_MAX;) { /* B2 */
+         i-- > 0 && history->drain_wait_count - i <= MEMBERS_MAX;) { /* B2 */
         struct history_drain_wait *wait = &history->drain_waits[i];
         if (wait->until == SIM_NEVER && strcmp(wait->volume, volume) == 0) {
             wait->until = record->time;

@@ -61,11 +61,12 @@ bool history_went_off(const struct history_machine *machine, sim_time from, sim_
  * loss of power. */
 const struct history_access *history_access_at(const struct history *history,
                                                const struct history_mount *mount, sim_time at);
-/* Returns the node's mount with the worst access, or NULL if it has none. Among equals, a mount
- * that the node coordinates wins. Shares do not count, because a node also connects to shares
- * that it does not use. */
+/* Returns the node's mount with the worst access, or NULL if it has none. With a `vm` other than
+ * SIM_NONE, only the volumes of that VM's disks count. Otherwise the trouble of a volume that a VM of
+ * the node uses comes first. Among equals, a mount that the node coordinates wins. Shares do not count,
+ * because a node also connects to shares that it does not use. */
 const struct history_mount *history_worst_mount(const struct history *history, uint32_t machine,
-                                                sim_time at);
+                                                uint32_t vm, sim_time at);
 /* Returns whether the VM has had a disk on the mount's volume. */
 bool history_mount_holds(const struct history_mount *mount, const struct history_vm *vm);
 /* Returns false for a share on which no VM that the node ever has keeps a disk. */

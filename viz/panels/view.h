@@ -133,6 +133,13 @@ struct selection {
 #define VIEW_SPEED_REAL 16u
 #define VIEW_SPEED_MOST 32u /* as fast as a run goes that is followed */
 
+/* The greatest value of each chart in two runs, by a hash of the chart's name. */
+#define VIEW_SCALES_MAX 64u
+struct view_scales {
+    uint64_t keys[VIEW_SCALES_MAX], values[VIEW_SCALES_MAX];
+    uint32_t count;
+};
+
 struct view;
 /* A panel that stands above the list of events: the story of a failure. */
 struct view_aside {
@@ -156,7 +163,8 @@ struct view {
     bool takes_orders;   /* the mouse can give faults and migrations */
     const struct view_aside *aside; /* or NULL */
     const struct history_move
-        *compared; /* of another run, whose rounds have the same scales; or NULL */
+        *compared;              /* of another run, whose rounds have the same scales; or NULL */
+    struct view_scales *scales; /* that the strips share with those of that run; or NULL */
 };
 
 /* Returns the migration that was clicked, else that of the selected VM, or NULL. */

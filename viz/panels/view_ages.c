@@ -169,6 +169,9 @@ static void draw_age(const struct strip *strip, struct copy copy)
             peak = i;
         }
     }
+    const sim_time oldest = most;
+    most = (sim_time)strip_scale(strip, copy.is_extended ? "second age" : "age",
+                                 strip->history->vms[copy.replica->vm].name, (uint64_t)most);
     write_label(strip, copy, most);
 
     struct strip teeth = *strip;
@@ -194,8 +197,8 @@ static void draw_age(const struct strip *strip, struct copy copy)
     strip_fill(&teeth, all, INK_REPLICA);
     strip_fill(&teeth, lost, INK_ALARM);
     strip_fill(&teeth, waiting, INK_OFF);
-    if (!draw_losses(&bars, copy) && most > 0) {
-        write_peak(strip, bars.box, strip->axis.x + peak, most, stopped_vm);
+    if (!draw_losses(&bars, copy) && oldest > 0) {
+        write_peak(strip, bars.box, strip->axis.x + peak, oldest, stopped_vm);
     }
 }
 

@@ -17,7 +17,7 @@ static struct box frame_of(const struct scene *scene, const struct history_clust
 {
     int32_t left = INT32_MAX, top = INT32_MAX, right = 0, bottom = 0;
     int32_t padding = parts_em(scene->view, SCENE_FRAME_PADDING);
-    for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         if (cluster->members[i].cluster != NULL && cluster->members[i].machine < scene->nodes) {
             struct box box = scene->boxes[cluster->members[i].machine];
             left = min_i32(left, box.x);
@@ -55,14 +55,41 @@ static void draw_vote(struct display *display, const struct view *view, struct b
 
 /* ---- the frame ---- */
 
+/* Appends the votes of each group of running nodes that hear each other, as in "sides with 1 and 1
+ * of ". Nodes notice a cut later than they lose their quorum, so a side with a majority is not told. */
+static void add_sides(struct report_text *text, const struct history *history,
+                      const struct history_cluster *cluster, const struct cluster_status *status,
+                      sim_time at)
+{
+    struct report_text sides = {0};
+    member_set counted = 0;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
+        const member_set side =
+            cluster_member_at(history, &cluster->members[i], at).view & ~counted;
+        const uint32_t votes = member_set_size(side & status->votes.voters);
+        if (votes > status->votes_all / 2) {
+            return;
+        }
+        if ((side >> i & 1) != 0) {
+            report_add(&sides, "%s%u", count++ > 0 ? " and " : "", votes);
+            counted |= side;
+        }
+    }
+    report_add(text, "%s%s of ", count > 1 ? "sides with " : "", count > 0 ? sides.bytes : "0");
+}
+
 static void add_votes(struct report_text *text, const struct history *history,
-                      const struct cluster_status *status)
+                      const struct history_cluster *cluster, const struct cluster_status *status,
+                      sim_time at)
 {
     char all[REPORT_FIGURE_BYTES];
     if (status->votes_all == 0) {
         return;
     }
-    if (status->leader != NULL && !status->is_leader_in_doubt) {
+    if (!status->quorum) {
+        add_sides(text, history, cluster, status, at);
+    } else if (status->leader != NULL && !status->is_leader_in_doubt) {
         report_add(text, "%u of ", status->votes_heard);
     }
     report_add(text, "%s, %u needed · ", report_plural(status->votes_all, "vote", "votes", all),
@@ -80,7 +107,7 @@ static void add_witness(struct report_text *text, const struct history_cluster *
                         const struct cluster_status *status)
 {
     if (cluster->witness == NULL) {
-        report_add(text, "%s", (status->votes.voters & HISTORY_WITNESS) != 0 ? "witness" : "");
+        report_add(text, "%s", status->votes.witness_votes > 0 ? "witness" : "");
     } else if (status->leader == NULL || status->votes_all == 0) {
         report_add(text, "witness %s", cluster->witness);
     } else {
@@ -128,7 +155,7 @@ static void draw_frame(struct display *display, const struct scene *scene,
                : lost                ? ": NO QUORUM"
                : status.votes.forced ? " has a forced quorum"
                                      : " has quorum");
-    add_votes(&votes, scene->history, &status);
+    add_votes(&votes, scene->history, cluster, &status, view->selection->at);
     add_witness(&witness, cluster, &status);
 
     struct box frame = frame_of(scene, cluster);
@@ -153,7 +180,7 @@ static void draw_frame(struct display *display, const struct scene *scene,
     write_part(display, view, &row, &rest, &bold, is_whole ? title.bytes : cluster->name);
     write_part(display, view, &row, &rest, &small, clauses_fitting(view, votes, row.width).bytes);
     if (witness.length > 0 && row.width > parts_em(view, 40)) {
-        draw_vote(display, view, &row, (status.votes.voters & HISTORY_WITNESS) != 0);
+        draw_vote(display, view, &row, status.votes.witness_votes > 0);
         const struct report_text fits = clauses_fitting(view, witness, row.width);
         parts_write(display, row, &small, fits.bytes[0] != '\0' ? fits.bytes : "witness");
     }
@@ -280,9 +307,9 @@ void scene_draw_owner_mark(struct display *display, const struct view *view, uin
 }
 
 static void add_members(struct report_text *text, const struct history *history,
-                        const struct history_cluster *cluster, const char *before, uint32_t set)
+                        const struct history_cluster *cluster, const char *before, member_set set)
 {
-    for (uint32_t i = 0; i < HISTORY_MEMBERS_MAX; i++) {
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         if (((set & cluster->present) >> i & 1) != 0) {
             report_add(text, "%s%s", before, history->machines[cluster->members[i].machine].name);
             before = ", ";

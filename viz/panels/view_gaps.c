@@ -167,13 +167,15 @@ static void draw_answers(const struct strip *strip, const struct answers *answer
         took[i] = longest_of(strip, answers, strip->axis.x + i);
         most = took[i] > most ? took[i] : most;
     }
+    const bool has_answers = most > 1;
+    most = (sim_time)strip_scale(strip, "answers", name, (uint64_t)most);
     (void)snprintf(scale, sizeof scale, "scale 0 to %s", report_time(most, figure));
     if (parts_width(strip->view, PARTS_SMALL, scale) >
         strip->labels.width - parts_em(strip->view, 6)) {
         (void)snprintf(scale, sizeof scale, "0 to %s", figure);
     }
     const char *none = strip->history->scale > 1 ? "no sample" : "no answer";
-    strip_label(strip, name, most > 1 ? scale : none);
+    strip_label(strip, name, has_answers ? scale : none);
     for (int32_t i = 0; i < strip->axis.width; i++) {
         if (took[i] == 0 || i - last < 2 * thin)
             continue;

@@ -1,7 +1,6 @@
 #include "viz/panels/view_lacks.h"
 
 #include "base/report_text.h"
-#include "records/service.h"
 #include "sim/basics.h"
 #include "viz/history/history_lacks.h"
 
@@ -121,20 +120,10 @@ static bool has_several_kinds(struct lack_lane lane)
     return (lane.lacks & (lane.lacks - 1)) != 0;
 }
 
-/* Returns whether the lack is an outage or a loss, and not just a planned stop, a short pause,
- * a slowdown or a risk. */
-static bool is_grave(const struct history_lack *lack)
-{
-    if (lack->lack == LACK_WORK || lack->lack == LACK_DATA) {
-        return lack->from == lack->until && lack->has_ended;
-    }
-    return !lack->is_planned && !lack->is_of_storage_link &&
-           (lack->lost_ns >= LACK_NOTABLE_NS || !lack->has_ended);
-}
-
+/* The list of harms decides. Within an entry, and among lacks that are no harm, the time does. */
 static bool is_worse(const struct history_lack *lack, const struct history_lack *other)
 {
-    return is_grave(lack) != is_grave(other) ? is_grave(lack) : lack->lost_ns > other->lost_ns;
+    return lack->harm != other->harm ? lack->harm < other->harm : lack->lost_ns > other->lost_ns;
 }
 
 /* Appends the time that a lack has cost, unless it is a loss in an instant. */
@@ -186,7 +175,7 @@ static struct bar next_bar(struct drawing *drawing)
         const int32_t right = parts_axis_x(axis, min_i64(lack->until, axis->until));
         bar.left = min_i32(bar.left, left);
         bar.right = max_i32(bar.right, max_i32(right, left + least));
-        if (is_grave(lack)) {
+        if (lack->is_grave) {
             bar.grave_left = min_i32(bar.grave_left, left);
             bar.grave_right = max_i32(bar.grave_right, max_i32(right, left + least));
         }
@@ -257,7 +246,7 @@ static void draw_bar(struct drawing *drawing, const struct bar *bar, int32_t nex
 {
     const struct box box = {bar->left, drawing->box.y, bar->right - bar->left, drawing->box.height};
     display_fill(drawing->display, box, 0, INK_WARNING);
-    if (is_grave(bar->worst)) {
+    if (bar->grave_left < bar->grave_right) {
         display_fill(
             drawing->display,
             (struct box){bar->grave_left, box.y, bar->grave_right - bar->grave_left, box.height}, 0,
@@ -272,7 +261,7 @@ static void draw_bar(struct drawing *drawing, const struct bar *bar, int32_t nex
     char figure[REPORT_FIGURE_BYTES];
     if (!write_label(drawing, bar, next_left, whole.bytes) &&
         !write_label(drawing, bar, next_left, brief.bytes) && bar->lack_count == 1 &&
-        is_grave(bar->worst) && bar->worst->lost_ns > 0) {
+        bar->worst->is_grave && bar->worst->lost_ns > 0) {
         (void)write_label(drawing, bar, next_left, report_time(bar->worst->lost_ns, figure));
     }
     drawing->free_from = max_i32(drawing->free_from, bar->right);

@@ -340,7 +340,7 @@ static int32_t row_count(const struct history *history)
     for (uint32_t i = 0; i < history->cluster_count; i++) {
         const struct history_cluster *cluster = &history->clusters[i];
         if (has_rows(history, cluster)) {
-            count += 1 + __builtin_popcount(cluster->present);
+            count += 1 + (int32_t)member_set_size(cluster->present);
         }
     }
     return count;
@@ -405,9 +405,9 @@ void view_patch(struct display *display, const struct view *view, struct box box
         }
         struct row row = next_row(&rest, pitch);
         draw_reserve(&chart, cluster, &row);
-        for (uint32_t set = cluster->present; set != 0; set &= set - 1) {
+        for (member_set set = cluster->present; set != 0; set &= set - 1) {
             row = next_row(&rest, pitch);
-            draw_host(&chart, cluster->members[__builtin_ctz(set)].machine, &row);
+            draw_host(&chart, cluster->members[member_set_first(set)].machine, &row);
         }
     }
 

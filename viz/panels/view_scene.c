@@ -236,7 +236,7 @@ static int32_t heading_height(const struct scene *scene, int32_t width)
     const struct history *history = scene->history;
     int32_t lines = 1;
     for (uint32_t i = 0; i < history->cluster_count; i++) {
-        int32_t members = __builtin_popcount(history->clusters[i].present);
+        int32_t members = (int32_t)member_set_size(history->clusters[i].present);
         if (scene->idle != 0 ||
             width * members < parts_em(scene->view, HEADING_WIDTH) * (int32_t)scene->nodes) {
             lines = 3;

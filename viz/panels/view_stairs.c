@@ -80,15 +80,15 @@ void strip_draw_copy(const struct strip *strip, uint32_t number)
     const struct history_vm *vm = &strip->history->vms[number];
     int16_t low[STRIP_WIDTH_MAX] = {0}, high[STRIP_WIDTH_MAX] = {0};
     char figure[REPORT_FIGURE_BYTES], scale[REPORT_FIGURE_BYTES + 8];
-    snprintf(scale, sizeof scale, "of %s", report_size(vm->copy_bytes_max, figure));
+    const uint64_t most = strip_scale(strip, "copy", vm->name, vm->copy_bytes_max);
+    snprintf(scale, sizeof scale, "of %s", report_size(most, figure));
     strip_label(strip, "left to copy", scale);
     for (int32_t i = 0; i < strip->axis.width; i++) {
         uint32_t last = facts_last(vm->copies, vm->copy_count, sizeof vm->copies[0],
                                    parts_axis_at(&strip->axis, strip->axis.x + i));
         /* Behind the last record nothing is known: the node may have crashed. */
         if (last < vm->copy_count - 1)
-            high[i] =
-                (int16_t)facts_scale(vm->copies[last].left_bytes, HEIGHT_FULL, vm->copy_bytes_max);
+            high[i] = (int16_t)facts_scale(vm->copies[last].left_bytes, HEIGHT_FULL, most);
     }
     draw_stairs(strip, low, high, INK_STORAGE);
 }
@@ -252,7 +252,8 @@ void strip_draw_path(const struct strip *strip, uint32_t number)
         }
     }
 
-    const uint64_t scale = scale_for(rates, strip->axis.width, link->rate_bps);
+    const uint64_t scale =
+        strip_scale(strip, "path", link->name, scale_for(rates, strip->axis.width, link->rate_bps));
     int16_t high[STRIP_WIDTH_MAX];
     for (int32_t i = 0; i < strip->axis.width; i++) {
         high[i] = (int16_t)facts_scale(min_u64(rates[i], scale), HEIGHT_FULL, scale);
@@ -285,6 +286,7 @@ void strip_draw_queue(const struct strip *strip, uint32_t number)
         }
         most = depths[i] > most ? depths[i] : most;
     }
+    most = strip_scale(strip, "queue", link->name, most);
     for (int32_t i = 0; i < strip->axis.width; i++)
         high[i] = (int16_t)facts_scale(depths[i], HEIGHT_FULL, most);
     char figure[REPORT_FIGURE_BYTES], scale[REPORT_FIGURE_BYTES + 8];
@@ -377,6 +379,7 @@ static void draw_memory(const struct strip *whole, const char *owner,
         most = then.assigned > most ? then.assigned : most;
         most = then.demand > most ? then.demand : most;
     }
+    most = strip_scale(whole, "memory", owner, most);
     for (int32_t i = 0; i < strip.axis.width; i++) {
         struct history_memory_change then =
             history_memory_at(memory, parts_axis_at(&strip.axis, strip.axis.x + i));
@@ -424,6 +427,7 @@ void strip_draw_video(const struct strip *strip, uint32_t number)
         left[i] = last == SIM_NONE ? 0 : video->buffer[last].left_ns;
         most = left[i] > most ? left[i] : most;
     }
+    most = (sim_time)strip_scale(strip, "video", "", (uint64_t)most);
     for (int32_t i = 0; i < strip->axis.width; i++)
         high[i] = (int16_t)facts_scale((uint64_t)left[i], HEIGHT_FULL, (uint64_t)most);
     char name[128], figure[REPORT_FIGURE_BYTES], scale[REPORT_FIGURE_BYTES + 8];
@@ -466,6 +470,7 @@ void strip_draw_snapshots(const struct strip *strip, uint32_t number)
         uint64_t bytes = snapshots_at(vm, parts_axis_at(&area.axis, area.axis.x + i)).bytes;
         most = bytes > most ? bytes : most;
     }
+    most = strip_scale(strip, "snapshots", vm->name, most);
     for (int32_t i = 0; i < area.axis.width; i++) {
         struct history_snapshots then =
             snapshots_at(vm, parts_axis_at(&area.axis, area.axis.x + i));

@@ -263,7 +263,7 @@ void view_streams(struct display *display, const struct view *view, struct box b
                           .axis = parts_axis_place(view, &inner, &labels)};
     strip.axis.width = min_i32(strip.axis.width, STRIP_WIDTH_MAX);
     const int32_t height = inner.height / rows;
-    const uint64_t most = highest_rate(&strip, move);
+    const uint64_t most = strip_scale(&strip, "streams", "", highest_rate(&strip, move));
     parts_axis_zone(display, &strip.axis, inner.y, inner.y + inner.height);
     for (int32_t row = 0; row < rows && height > 1; row++) {
         strip.labels = parts_cut_top(&labels, height);

@@ -19,6 +19,9 @@ struct strip {
 
 /* What it shows, and a figure that says how high it is; "" for none. */
 void strip_label(const struct strip *strip, const char *name, const char *more);
+/* Returns the top of the scale of a chart whose own greatest value is `most`. Beside another run, that
+ * is the greatest that either has had in the same chart of the same part. */
+uint64_t strip_scale(const struct strip *strip, const char *chart, const char *part, uint64_t most);
 /* Items of a history (which begin with their instant) that pixel `x` stands for: those that end in it, or the one that it lies in. Returns how
  * many, from `first` on. */
 uint32_t strip_samples(const struct strip *strip, const void *items, uint32_t count, size_t bytes,

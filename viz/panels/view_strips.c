@@ -1,5 +1,7 @@
 /* Strips: what went on at the same time, one below the other, so that a cause and the gap that it made stand in one column. */
 #include "sim/assert.h"
+#include "sim/basics.h"
+#include "viz/history/history_book.h"
 #include "viz/history/history_mirrors.h"
 #include "viz/history/history_paths.h"
 #include "viz/history/history_replicas.h"
@@ -23,6 +25,21 @@
 #define DISKS_MAX     2u    /* of a node that are shown */
 
 /* ---- for each strip ---------------------------------------------------------------------------------------------- */
+
+uint64_t strip_scale(const struct strip *strip, const char *chart, const char *part, uint64_t most)
+{
+    struct view_scales *scales = strip->view->scales;
+    const uint64_t key = history_hash(chart, strlen(chart)) ^ history_hash(part, strlen(part)) << 1;
+    for (uint32_t i = 0; scales != NULL && i < VIEW_SCALES_MAX; i++) {
+        if (i == scales->count || scales->keys[i] == key) {
+            scales->count += i == scales->count;
+            scales->keys[i] = key;
+            scales->values[i] = max_u64(scales->values[i], most);
+            return scales->values[i];
+        }
+    }
+    return most;
+}
 
 void strip_label(const struct strip *strip, const char *name, const char *more)
 {

@@ -88,7 +88,7 @@ void scene_draw_volumes(struct display *display, const struct view *view, uint32
                         struct box *rest)
 {
     const struct history_mount *mount =
-        history_worst_mount(view->history, machine, view->selection->at);
+        history_worst_mount(view->history, machine, SIM_NONE, view->selection->at);
     const struct history_access *access =
         mount != NULL ? history_access_at(view->history, mount, view->selection->at) : NULL;
     const bool is_direct = access == NULL || access->way == HISTORY_DIRECT;

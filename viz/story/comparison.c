@@ -325,23 +325,25 @@ static struct difference summarise_rest(struct comparison *comparison,
 static void summarise(struct comparison *comparison, const struct side sides[COMPARISON_SIDES],
                       struct difference found)
 {
-    char at[REPORT_FIGURE_BYTES], delay[REPORT_FIGURE_BYTES], *out = comparison->summary;
+    char at[REPORT_FIGURE_BYTES], delay[REPORT_FIGURE_BYTES];
+    struct report_text text = {0};
     const struct step *step = &sides[found.side].items[found.step];
     report_moment(step->at, at);
     if (found.overtaken != NULL) {
-        (void)snprintf(
-            out, sizeof comparison->summary,
-            "The runs differ in order. \"%s\" comes after \"%s\" in A, and before it in B.",
-            step->sentence, found.overtaken->sentence);
+        report_add(&text,
+                   "The runs differ in order. \"%s\" comes after \"%s\" in A, and before it in B.",
+                   step->sentence, found.overtaken->sentence);
     } else if (found.delay_ns > 0) {
-        (void)snprintf(out, sizeof comparison->summary,
-                       "The runs differ in timing. A needs %s longer for the step at %s: %s.",
-                       report_time(found.delay_ns, delay), at, step->sentence);
+        report_add(&text, "The runs differ in timing. A needs %s longer for the step at %s: %s.",
+                   report_time(found.delay_ns, delay), at, step->sentence);
     } else {
-        (void)snprintf(out, sizeof comparison->summary,
-                       "The first difference that matters is at %s, only in %s: %s.", at,
-                       found.side == 0 ? "A" : "B", step->sentence);
+        report_add(&text, "The first difference that matters is at %s, only in %s: %s.", at,
+                   found.side == 0 ? "A" : "B", step->sentence);
     }
+    (void)run_change_add_figure(&text, sides[0].story->steps.history,
+                                sides[1].story->steps.history);
+    (void)snprintf(comparison->summary, sizeof comparison->summary, "%.*s",
+                   (int)sizeof comparison->summary - 1, text.bytes);
 }
 
 /* ---- rows ------------------------------------------------------------------------------------ */

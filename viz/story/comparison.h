@@ -11,9 +11,10 @@
  *      take in opposite order.
  *  C4. If there is no such pair, and only one run fails, the difference is the step that is
  *      delayed most.
- *  C5. Otherwise the summary names what else differs: a total of harm (run_change.h), any step
- *      that only one run has, the step whose times are furthest apart, or a step with other
- *      figures. It never says that two runs do not differ, unless they are the same run. */
+ *  C5. Otherwise the summary names what else differs: any step that only one run has, the step whose
+ *      times are furthest apart, or a step with other figures. It never says that two runs do not
+ *      differ, unless they are the same run.
+ *  C6. The summary also has the first harm in which the runs differ (run_change.h). */
 #ifndef ORRERY_VIZ_STORY_COMPARISON_H
 #define ORRERY_VIZ_STORY_COMPARISON_H
 

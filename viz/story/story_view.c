@@ -213,10 +213,10 @@ static void draw_heading(struct display *display, const struct view *view,
         report_add(&sentence, "%s", words);
     }
     const char *reason = view_verdict(display, view, &middle, sentence.bytes);
-    parts_write(display, middle, &verdict, reason);
+    view_write_clauses(display, middle, &verdict, reason, 0);
 
     view_sentence(view, words, sizeof words);
-    parts_write(display, box, &plain, words);
+    view_write_clauses(display, box, &plain, words, 0);
 }
 
 /* Returns whether the comparison is about migrations at the selected instant. */
@@ -371,6 +371,8 @@ void story_view_draw_both(struct display *display, const struct view *view,
                                  .text = view->text,
                                  .compared = view_move(view)};
     views[own].compared = view_move(&views[other]);
+    struct view_scales scales = {0};
+    views[own].scales = views[other].scales = &scales;
     share_axes(&own_selection, &other_selection, &views[other]);
 
     const int32_t gap = parts_em(view, GAP);
@@ -393,6 +395,9 @@ void story_view_draw_both(struct display *display, const struct view *view,
     const struct box rows = parts_cut_bottom(&rest, wanted < most ? wanted : most);
     parts_cut_bottom(&rest, gap);
 
+    /* The charts of the run that is drawn last are measured first, and then cleared away. */
+    draw_run(display, views, both, own, rest);
+    (void)view_begin(display, width, height);
     draw_run(display, views, both, other, rest);
     /* Clicks act on the view's run, in which the other run's numbers of VMs and events mean nothing. */
     for (uint32_t i = 0; i < display->zone_count; i++) {

@@ -23,7 +23,7 @@ bool arrange_shows(const struct view *view, enum view_layer layer)
 
 bool arrange_is_low(const struct display *display, const struct view *view)
 {
-    return display->whole.height < parts_em(view, LOW_WINDOW);
+    return !view->takes_orders && display->whole.height < parts_em(view, LOW_WINDOW);
 }
 
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height)
@@ -76,8 +76,10 @@ void arrange_events(struct display *display, const struct view *view, struct roo
 {
     const int32_t wide = wanted == 0 ? room->rest.width : events_width(view, room),
                   least = parts_em(view, STRIPS_LEAST);
+    const bool is_searching = view->selection->filter_typed || view->selection->filter[0] != '\0';
     const bool must_tell =
-        view->aside != NULL && display->whole.width >= parts_em(view, STORY_WINDOW_LEAST);
+        is_searching ||
+        (view->aside != NULL && display->whole.width >= parts_em(view, STORY_WINDOW_LEAST));
     if (room->has_events || !arrange_shows(view, LAYER_EVENTS) ||
         (!must_tell && (room->rest.width - wide < wanted || room->rest.height < least))) {
         return;
@@ -85,8 +87,6 @@ void arrange_events(struct display *display, const struct view *view, struct roo
     struct box side = arrange_cut_side(view, room, wide, true);
     room->has_events = true;
     if (view->aside != NULL) {
-        const bool is_searching =
-            view->selection->filter_typed || view->selection->filter[0] != '\0';
         int32_t high = view->aside->height(view, wide);
         if (is_searching && high > side.height / 2) {
             high = side.height / 2;

@@ -345,6 +345,7 @@ static enum control_wish take_text(struct selection *selection, const struct his
         {'q', KEY_Q},     {'?', KEY_F1},   {'t', KEY_T},     {'a', KEY_A}, {'f', KEY_F},
         {'l', KEY_L},     {'o', KEY_O},    {'r', KEY_R},     {'s', KEY_S}, {'z', KEY_Z},
         {'v', KEY_V},     {'h', KEY_H},    {'c', KEY_C},     {'b', KEY_B}, {'6', KEY_6},
+        {'n', KEY_TAB},
     };
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (tolower((unsigned char)text[0]) == keys[i].character && text[1] == '\0') {

@@ -3,7 +3,7 @@
  * No window and no clock in it, so every key has a test without either. Keys are named by what every European layout has without AltGr;
  * symbols that some layouts have directly come as typed text and mean the same.
  *
- *     Space            plays, or stops            Tab               the next VM
+ *     Space            plays, or stops            N, Tab            the next VM
  *     Left, Right      one event                  1 to 5            show or hide a layer
  *     Shift + those    one round                  Ctrl+F            type a filter; Esc leaves it
  *     PgUp, PgDn       the fault before, after    M                 mark an instant and measure from there
@@ -16,6 +16,7 @@
  *     B                shows the run before the last order beside this one, and hides it again
  *     T                how an address was translated; a click on a page asks for that page
  *     right button     the menu of a part         dragging a VM     migrates it (view_orders.h)
+ *     E                the same menus by keys: Left and Right choose the part, Up, Down and Enter a row
  *     Ctrl+S           saves the scenario         Ctrl+Z            takes the last order back */
 #ifndef ORRERY_VIZ_CONTROL_H
 #define ORRERY_VIZ_CONTROL_H

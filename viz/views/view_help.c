@@ -1,4 +1,5 @@
 /* The sheet of keys (viz/views/control.h). */
+#include "sim/basics.h"
 #include "viz/panels/view_parts.h"
 #include "viz/views/views.h"
 
@@ -23,7 +24,7 @@ static const struct {
      {{"O, L, F", "overview, live migration, failover"},
       {"S, R, H", "storage, replica, hosts in a patch"},
       {"A", "automatic: follow what happens"},
-      {"Tab, Z", "the next VM; zoom to its node"},
+      {"N, Z", "the next VM; zoom to its node"},
       {"1 to 5", "world, memory, rounds, strips, events"},
       {"Ctrl + F", "filter the events; Esc leaves it"},
       {"Ctrl and +, -", "larger, smaller text"},
@@ -35,7 +36,8 @@ static const struct {
       {"wheel", "on a node, memory or an axis: zoom"},
       {"rest", "on anything: more about it"},
       {"right click", "a host, link or array: its faults"},
-      {"drag", "a VM to a host: migrate it"}}},
+      {"drag", "a VM to a host: migrate it"},
+      {"E, arrows, Enter", "the same without a mouse"}}},
     {"Else",
      {{"Ctrl + S, Ctrl + Z", "save the scenario; undo an order"},
       {"B", "both runs: before and after an order"},
@@ -70,12 +72,21 @@ static int32_t draw_group(struct display *display, const struct view *view, stru
     return before - box.height;
 }
 
-void view_help(struct display *display, const struct view *view, struct box box)
+/* The sizes of the sheet with two columns and with one, in tenths of an em. */
+enum { WIDE_WIDTH = 780, WIDE_HEIGHT = 404, NARROW_WIDTH = 400, NARROW_HEIGHT = 770 };
+
+void view_help(struct display *display, const struct view *window, struct box box)
 {
-    int32_t wide = parts_em(view, 780), high = parts_em(view, 384);
-    bool two = box.width >= wide;
-    wide = two ? wide : box.width;
-    high = high < box.height ? high : box.height;
+    /* The text is as large as lets all keys be seen. */
+    struct view own = *window;
+    const struct view *view = &own;
+    const int32_t text_of_two = min_i32(box.width * 10 / WIDE_WIDTH, box.height * 10 / WIDE_HEIGHT);
+    const int32_t text_of_one =
+        min_i32(box.width * 10 / NARROW_WIDTH, box.height * 10 / NARROW_HEIGHT);
+    const bool two = text_of_two >= min_i32(text_of_one, window->text);
+    own.text = max_i32(min_i32(window->text, two ? text_of_two : text_of_one), 1);
+    const int32_t wide = min_i32(parts_em(view, two ? WIDE_WIDTH : NARROW_WIDTH), box.width);
+    const int32_t high = min_i32(parts_em(view, two ? WIDE_HEIGHT : NARROW_HEIGHT), box.height);
     struct box sheet = {box.x + (box.width - wide) / 2, box.y + (box.height - high) / 2, wide,
                         high};
     display_fill(display, sheet, parts_em(view, 6), INK_PANEL);

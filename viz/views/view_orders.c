@@ -3,6 +3,7 @@
 #include "base/report_text.h"
 #include "records/fault_target_text.h"
 #include "sim/basics.h"
+#include "viz/history/history_clusters.h"
 #include "viz/panels/view_parts.h"
 
 #include <stdlib.h>
@@ -20,10 +21,11 @@ enum sort {
     LINK = 16,
     LINE = 32,
     ARRAY = 64,
+    DESTINATION = 128, /* A host to which the selected VM can be migrated. */
 };
 
-/* The menu's entries for each sort of part. In an item, @ stands for the part, and & for a
- * controller's array. */
+/* The menu's entries for each sort of part. In an item, @ stands for the part, & for a
+ * controller's array, and # for the selected VM. */
 static const struct {
     uint32_t sorts;
     const char *words, *item;
@@ -58,6 +60,7 @@ static const struct {
     {ARRAY, "Disks: 50 ms slower", "'fault':{'disk':'&/*','latency':'50ms'}"},
     {ARRAY, "Disks: stuck", "'fault':{'disk':'&/*','stuck':true}"},
     {ARRAY, "Controller: lose power", "'fault':{'machine':'@','crash':true}"},
+    {DESTINATION, "Migrate the selected VM here", "'live-migrate':{'vm':'#','to':'@'}"},
 };
 #define OFFERS ARRAY_LENGTH(offers)
 
@@ -68,6 +71,7 @@ struct subject {
     const char *shown;
     char path[PATH_BYTES];
     char owner[PATH_BYTES]; /* For a controller, its array; otherwise the same as `path`. */
+    char vm[PATH_BYTES];    /* The selected VM, if the subject is a DESTINATION. */
 };
 
 static void put_path(char out[PATH_BYTES], const struct history *history, uint32_t origin)
@@ -76,9 +80,29 @@ static void put_path(char out[PATH_BYTES], const struct history *history, uint32
     snprintf(out, PATH_BYTES, "%.*s", (int)strcspn(path, "<>"), path);
 }
 
+static bool is_migrating(const struct history *history, uint32_t vm, sim_time at)
+{
+    const uint32_t move = history_move_of(history, vm, at);
+    return move != SIM_NONE && history->moves[move].ordered <= at &&
+           at < history->moves[move].until;
+}
+
+static bool is_destination(const struct history *history, const struct selection *selection,
+                           uint32_t node)
+{
+    const struct history_vm *vm = selection->vm != SIM_NONE ? &history->vms[selection->vm] : NULL;
+    const uint32_t stay = vm != NULL ? history_stay_at(vm, selection->at) : SIM_NONE;
+    if (stay == SIM_NONE || vm->is_system || vm->is_nested || vm->stays[stay].machine == node) {
+        return false;
+    }
+    return !is_migrating(history, selection->vm, selection->at) &&
+           (vm->group == NULL || cluster_are_peers(history, vm->stays[stay].machine, node));
+}
+
 /* Returns a displayed VM, link or machine as the target of an order: its kinds, its label, and the
  * scenario names of itself and its owner. */
-static struct subject subject_of(const struct history *history, struct display_part part)
+static struct subject subject_of(const struct history *history, const struct selection *selection,
+                                 struct display_part part)
 {
     struct subject subject = {.sorts = VM};
     uint32_t origin = SIM_NONE;
@@ -95,6 +119,10 @@ static struct subject subject_of(const struct history *history, struct display_p
         subject.sorts = array != SIM_NONE ? ARRAY : CLIENT;
         if (!machine->is_client) {
             subject.sorts = machine->member != NULL ? HOST | MEMBER : HOST;
+        }
+        if (!machine->is_client && is_destination(history, selection, part.number)) {
+            subject.sorts |= DESTINATION;
+            put_path(subject.vm, history, history->vms[selection->vm].origin);
         }
     }
     subject.shown = history_label(history, origin);
@@ -145,6 +173,8 @@ static enum control_wish order(struct selection *selection, const char *item,
     for (const char *at = item; *at != '\0'; at++) {
         if (*at == '@' || *at == '&') {
             report_add(&json, "%s", *at == '@' ? subject->path : subject->owner);
+        } else if (*at == '#') {
+            report_add(&json, "%s", subject->vm);
         } else {
             report_add(&json, "%c", *at == '\'' ? '"' : *at);
         }
@@ -159,7 +189,7 @@ static enum control_wish order(struct selection *selection, const char *item,
 static enum control_wish choose(struct selection *selection, const struct history *history,
                                 uint32_t row)
 {
-    struct subject subject = subject_of(history, selection->orders.menu);
+    struct subject subject = subject_of(history, selection, selection->orders.menu);
     if (row < OFFERS) {
         return order(selection, offers[row].item, &subject);
     }
@@ -183,7 +213,7 @@ static const struct display_zone *target_of(const struct selection *selection,
 }
 
 /* Prepares an order to live-migrate the dragged VM to the node that it is dropped on. Returns
- * WISH_NOTHING if there is no valid target. */
+ * WISH_NOTHING if there is no valid target, or if the VM is migrating already. */
 static enum control_wish drop(struct selection *selection, const struct history *history,
                               const struct display *display)
 {
@@ -191,7 +221,12 @@ static enum control_wish drop(struct selection *selection, const struct history 
     if (target == NULL) {
         return WISH_NOTHING;
     }
-    struct subject subject = subject_of(history, selection->orders.held);
+    struct subject subject = subject_of(history, selection, selection->orders.held);
+    if (is_migrating(history, selection->orders.held.number, selection->at)) {
+        snprintf(selection->orders.said, sizeof selection->orders.said, "%s is already migrating",
+                 subject.shown);
+        return WISH_NOTHING;
+    }
     put_path(subject.owner, history, history->machines[target->value].origin);
     return order(selection, "'live-migrate':{'vm':'@','to':'&'}", &subject);
 }
@@ -231,6 +266,69 @@ static void release(struct selection *selection, const struct history *history,
     orders->drags = false;
 }
 
+static bool is_same_part(struct display_part a, struct display_part b)
+{
+    return a.kind == b.kind && a.number == b.number;
+}
+
+/* Returns whether `a` comes before `b`: machines, then links, then VMs. */
+static bool is_before(struct display_part a, struct display_part b)
+{
+    return a.kind != b.kind ? a.kind < b.kind : a.number < b.number;
+}
+
+/* Opens the menu of the next part that is drawn, or of the one before. The last one stays open. */
+static void step_part(struct selection *selection, const struct display *display, bool forward)
+{
+    const struct display_zone *next = NULL;
+    for (const struct display_zone *zone = display->zones;
+         zone < display->zones + display->zone_count; zone++) {
+        if (zone->part.kind != PART_NONE && !is_same_part(zone->part, selection->orders.menu) &&
+            is_before(selection->orders.menu, zone->part) == forward &&
+            (next == NULL || is_before(zone->part, next->part) == forward)) {
+            next = zone;
+        }
+    }
+    if (next != NULL) {
+        selection->orders = (struct selection_orders){
+            .menu = next->part, .menu_at = {next->seen.x, next->seen.y + next->seen.height}};
+        selection->mouse = (struct point){-1, -1};
+        selection->playing = false;
+    }
+}
+
+/* Points at the next row of the open menu, or at the one before. */
+static void step_row(struct selection *selection, const struct display *display, bool forward)
+{
+    const struct display_zone *now = display_zone_at(display, selection->mouse, 1U << ZONE_ORDER);
+    const struct display_zone *next = NULL;
+    for (const struct display_zone *zone = display->zones;
+         zone < display->zones + display->zone_count; zone++) {
+        if (zone->kind == ZONE_ORDER && (now == NULL || (forward ? zone > now : zone < now)) &&
+            (next == NULL || !forward)) {
+            next = zone;
+        }
+    }
+    if (next != NULL) {
+        selection->mouse = (struct point){next->seen.x, next->seen.y};
+    }
+}
+
+/* Takes a key while a menu is open, and returns whether it means something there. */
+static bool take_menu_key(struct selection *selection, const struct history *history,
+                          const struct display *display, enum control_key key,
+                          enum control_wish *wish)
+{
+    if (key == KEY_LEFT || key == KEY_RIGHT) {
+        step_part(selection, display, key == KEY_RIGHT);
+    } else if (key == KEY_UP || key == KEY_DOWN) {
+        step_row(selection, display, key == KEY_DOWN);
+    } else {
+        return key == KEY_ENTER && press(selection, history, display, wish);
+    }
+    return true;
+}
+
 bool view_orders_take(struct selection *selection, const struct history *history,
                       const struct display *display, const struct control_input *input,
                       enum control_wish *wish)
@@ -263,7 +361,16 @@ bool view_orders_take(struct selection *selection, const struct history *history
             release(selection, history, display, wish);
         }
         return is_held;
+    case CONTROL_TEXT:
+        if (selection->filter_typed || strcasecmp(input->text, "e") != 0) {
+            return false;
+        }
+        step_part(selection, display, true);
+        return true;
     case CONTROL_KEY:
+        if (is_open && take_menu_key(selection, history, display, input->key, wish)) {
+            return true;
+        }
         *orders = (struct selection_orders){0};
         return input->key == KEY_ESCAPE && (is_open || is_held);
     default:
@@ -311,7 +418,7 @@ static void draw_row(struct display *display, const struct view *view, struct bo
 static void draw_menu(struct display *display, const struct view *view)
 {
     const struct selection *selection = view->selection;
-    const struct subject subject = subject_of(view->history, selection->orders.menu);
+    const struct subject subject = subject_of(view->history, selection, selection->orders.menu);
     uint32_t rows[ROWS_MAX];
     uint32_t count = list_rows(view->history, &subject, selection->at, rows);
 

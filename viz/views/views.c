@@ -89,15 +89,32 @@ void view_sentence(const struct view *view, char *out, size_t capacity)
     snprintf(out, capacity, "%s", now);
 }
 
-/* A sentence that is too long loses whole clauses, and has them in its hint. A clause that begins at
- * `caveat_at` is cut short instead, because a PASS without its caveat would look plain. */
-static void write_clauses(struct display *display, struct box box, const struct text_style *style,
-                          const char *sentence, size_t caveat_at)
+static bool fits_in(struct box box, const struct text_style *style, const char *words)
 {
-    char shown[CAPTION_BYTES + sizeof " …"];
-    size_t length = strlen(sentence);
-    snprintf(shown, sizeof shown, "%s", sentence);
-    if (display_text_width(shown, style->size, style->face) > box.width) {
+    const struct box endless = {0, 0, box.width, INT16_MAX};
+    return display_text_width(words, style->size, style->face) <= box.width ||
+           (box.height >= 2 * (style->size * 14 / 10) &&
+            parts_wrap(NULL, endless, style, words) <= box.height);
+}
+
+/* Drops the ends of a sentence behind the byte `kept`, each from a `separator` on, until it fits. */
+static void shorten(char shown[CAPTION_BYTES + sizeof "; …"], const char *sentence, size_t kept,
+                    char separator, struct box box, const struct text_style *style)
+{
+    for (size_t length = strnlen(sentence, CAPTION_BYTES); length-- > kept;) {
+        if (sentence[length] == separator && length + 1 < strlen(shown) &&
+            !fits_in(box, style, shown))
+            snprintf(shown, CAPTION_BYTES + sizeof "; …", "%.*s%s", (int)length, sentence,
+                     separator == ';' ? "; …" : " …");
+    }
+}
+
+void view_write_clauses(struct display *display, struct box box, const struct text_style *style,
+                        const char *sentence, size_t caveat_at)
+{
+    char shown[CAPTION_BYTES + sizeof "; …"];
+    snprintf(shown, sizeof shown, "%.*s", (int)CAPTION_BYTES, sentence);
+    if (!fits_in(box, style, shown)) {
         char lines[CAPTION_BYTES];
         snprintf(lines, sizeof lines, "%s", sentence);
         for (char *end = strstr(lines, "; "); end != NULL; end = strstr(end, "; "))
@@ -105,13 +122,12 @@ static void write_clauses(struct display *display, struct box box, const struct 
         display_zone(display, &(struct display_zone){.kind = ZONE_HINT, .box = box}, lines);
     }
 
-    const size_t kept = caveat_at > 0 ? caveat_at + 1 : 0;
-    while (length-- > kept) {
-        if (sentence[length] == ';' &&
-            display_text_width(shown, style->size, style->face) > box.width)
-            snprintf(shown, sizeof shown, "%.*s; …", (int)length, sentence);
-    }
-    parts_write(display, box, style, shown);
+    shorten(shown, sentence, caveat_at > 0 ? caveat_at + 1 : 0, ';', box, style);
+    shorten(shown, sentence, 1, ' ', box, style);
+    if (box.height >= 2 * (style->size * 14 / 10))
+        parts_wrap(display, box, style, shown);
+    else
+        parts_write(display, box, style, shown);
 }
 
 const char *view_verdict(struct display *display, const struct view *view, struct box *row,
@@ -152,12 +168,14 @@ const char *view_verdict(struct display *display, const struct view *view, struc
     return sentence + strspn(sentence, ": ");
 }
 
-static void draw_caption(struct display *display, const struct view *view, struct box box)
+/* Draws the caption at the top of `rest`. The verdict gets a second line if one would end within its
+ * first clause or its caveat. */
+static void draw_caption(struct display *display, const struct view *view, struct box *rest)
 {
     char now[CAPTION_BYTES], run[CAPTION_BYTES];
     view_sentence(view, now, sizeof now);
     size_t caveat_at = caption_run(view->history, run);
-    struct box inner = parts_inset(box, parts_em(view, 8), 0);
+    struct box inner = parts_inset(parts_cut_top(rest, parts_em(view, 39)), parts_em(view, 8), 0);
     draw_clock(display, view,
                parts_cut_right(&inner, parts_em(view, view->history->end >= 120 * SIM_S ||
                                                               view->selection->mark != SIM_NEVER
@@ -169,7 +187,7 @@ static void draw_caption(struct display *display, const struct view *view, struc
     struct text_style style = parts_style(view, PARTS_LARGE, INK_TEXT);
     while (style.size > view->text && display_text_width(now, style.size, style.face) > inner.width)
         style.size--;
-    write_clauses(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now, 0);
+    view_write_clauses(display, parts_cut_top(&inner, parts_em(view, 22)), &style, now, 0);
     struct text_style dim = parts_style(view, PARTS_PLAIN, INK_TEXT_DIM);
     struct box row = parts_cut_top(&inner, parts_em(view, 14));
     const char *sentence = "V shows the verdict.";
@@ -180,7 +198,14 @@ static void draw_caption(struct display *display, const struct view *view, struc
         const size_t skipped = (size_t)(sentence - run);
         caveat_at = caveat_at > skipped ? caveat_at - skipped : 0;
     }
-    write_clauses(display, row, &dim, sentence, caveat_at);
+    char needed[CAPTION_BYTES];
+    const size_t kept = caveat_at > 0 ? caveat_at + 1 : 0;
+    snprintf(needed, sizeof needed, "%.*s; …", (int)(kept + strcspn(sentence + kept, ";")),
+             sentence);
+    if (!fits_in(row, &dim, sentence) && !fits_in(row, &dim, needed) &&
+        rest->height >= parts_em(view, 300))
+        row.height += parts_cut_top(rest, parts_em(view, 14)).height;
+    view_write_clauses(display, row, &dim, sentence, caveat_at);
 }
 
 /* ---- the window -------------------------------------------------------------------------------------------------- */
@@ -302,7 +327,7 @@ void view_panels(struct display *display, const struct view *view, struct box bo
     if (view->notice != NULL && view->notice[0] != '\0')
         draw_notice(display, view, arrange_cut_top(view, &rest, parts_em(view, 20)));
     view_change(display, view, &rest, "Key B shows both runs");
-    draw_caption(display, view, parts_cut_top(&rest, parts_em(view, 39)));
+    draw_caption(display, view, &rest);
     draw_tabs(display, view, arrange_cut_top(view, &rest, parts_em(view, 16)));
     if (rest.height >= parts_em(view, 300)) {
         struct box line =
@@ -330,6 +355,20 @@ void view_panels(struct display *display, const struct view *view, struct box bo
         view_timeline(display, &below, room.timeline);
 }
 
+/* Draws the events over the right of a window that does not have them, while a filter is typed. */
+static void draw_missing_filter(struct display *display, const struct view *view)
+{
+    for (uint32_t i = 0; i < display->zone_count; i++) {
+        if (display->zones[i].kind == ZONE_FILTER)
+            return;
+    }
+    struct box rest = parts_inset(display->whole, parts_em(view, 5), parts_em(view, 5));
+    parts_cut_top(&rest, parts_em(view, 60));
+    const struct box box = parts_cut_right(&rest, parts_em(view, 300));
+    view_events(display, view, box);
+    display_outline(display, box, parts_em(view, 4), parts_em(view, 1), INK_ACCENT);
+}
+
 void view_overlays(struct display *display, const struct view *view)
 {
     struct box whole = display->whole;
@@ -337,6 +376,8 @@ void view_overlays(struct display *display, const struct view *view)
         view_help(display, view, whole);
         return;
     }
+    if (view->selection->filter_typed)
+        draw_missing_filter(display, view);
     if (view_orders_draw(display, view))
         return;
     const struct display_zone *zone = display_zone_at(display, view->selection->mouse, UINT32_MAX);

@@ -105,6 +105,10 @@ void view_overlays(struct display *display, const struct view *view);
  * `sentence` without the word that the badge has. */
 const char *view_verdict(struct display *display, const struct view *view, struct box *row,
                          const char *sentence);
+/* Writes a sentence in as many lines as `box` has. If it is too long, it loses whole clauses and then
+ * whole words, and has them in its hint. A clause that begins at `caveat_at` stays as far as it fits. */
+void view_write_clauses(struct display *display, struct box box, const struct text_style *style,
+                        const char *sentence, size_t caveat_at);
 /* Draws the bar on what the last order has changed, if there is one, at the bottom of `rest`, so
  * that the hosts stay where the user has just clicked. `action` says what the key B does. */
 #define VIEW_CHANGE_HEIGHT 20 /* tenths of an em */
@@ -126,7 +130,8 @@ void view_mouse_hint(struct display *display, const struct view *view, struct bo
 /* ---- for views (arrange.c). Each takes its room from `rest`, unless its layer is hidden. ---- */
 
 bool arrange_shows(const struct view *view, enum view_layer layer);
-/* Returns whether the window is so low that a view may leave out the hosts. */
+/* Returns whether the window is so low that a view may leave out the hosts. It never may while
+ * they take orders. */
 bool arrange_is_low(const struct display *display, const struct view *view);
 /* Cuts a box of this height, and a gap below it, from the top of `rest`. Returns the box. */
 struct box arrange_cut_top(const struct view *view, struct box *rest, int32_t height);
@@ -137,7 +142,8 @@ struct box arrange_cut_side(const struct view *view, struct room *room, int32_t 
 void arrange_world(struct display *display, const struct view *view, struct box *rest,
                    int32_t wanted);
 /* Draws the story and the list of events at the right, if that leaves a width of `wanted` pixels and
- * they have no place yet. In a wide window, a story is drawn whatever is wanted. */
+ * they have no place yet. Whatever is wanted, they are drawn while they have a filter, and so is a
+ * story in a wide window. */
 void arrange_events(struct display *display, const struct view *view, struct room *room,
                     int32_t wanted);
 /* Draws the world and the events, and tries to leave this width and height. The events stand beside a

@@ -2,6 +2,7 @@
 
 #include "sim/assert.h"
 #include "sim/kernel/tally.h"
+#include "vm/guest/disk_holds.h"
 #include "vm/guest/disk_stall.h"
 #include "vm/guest/guest_disk.h"
 #include "vm/guest/io_records.h"
@@ -226,8 +227,12 @@ static void say_stalled(const struct port *port, const struct disk_stall_report 
     const struct virtual_disks *disks = port->disks;
     const int64_t values[] = {port->number, stall->lasted_ns, stall->ended_ago_ns,
                               (int64_t)stall->failed, cut_off};
+    struct sim *sim = machine_sim(disks->machine);
+    uint64_t before =
+        sim_because(sim, disk_holds_report(disks->with.recorder, disks->machine, stall));
     recorder_record(disks->with.recorder, disks->with.record_base + IO_STALLED,
                     machine_origin(disks->machine), 0, values, "");
+    (void)sim_because(sim, before);
 }
 
 static void pass_to_host(struct port *port, struct disk_request *asked)

@@ -53,6 +53,7 @@ struct vm_spec {
     bool has_scsi;                    /* it has disks, and may have controllers at some time */
     uint32_t scsi_controllers;        /* at first */
     bool hides_features; /* a model guest that sees only what all processors of a maker have */
+    bool keeps_maker; /* Even with a fixed processor, it stays with the maker on which it booted. */
     /* For a model guest with a fixed CPU type, a bit for each host's `processor` that has it; else 0. */
     uint64_t fit_processors;
 };

@@ -3,6 +3,7 @@
 
 #include "rt/narrow.h"
 #include "sim/basics.h"
+#include "sim/kernel/holds.h"
 #include "sim/planted.h"
 #include "vm/hypervisor/vm_instance.h"
 
@@ -16,6 +17,17 @@ bool vm_supervisor_allows(struct vm_instance *instance)
 
 static void on_watchdog(void *context);
 
+/* Returns what keeps a host from renewing its lease, or 0. */
+static uint64_t why_lease_ends(const struct vm_host *host)
+{
+    const struct sim *sim = machine_sim(host->machine);
+    if (!machine_runs(host->machine)) {
+        return machine_stop_cause(host->machine);
+    }
+    const char *name = sim_origin_path(sim, machine_origin(host->machine));
+    return holds_cause(holds_of(sim), hold_key_of_thing(NULL, name, RT_ASPECT_LEASE), sim_now(sim));
+}
+
 /* Pauses a running instance whose lease has expired, or arms the watchdog for a valid lease. */
 static void enforce(struct vm_instance *instance)
 {
@@ -27,6 +39,7 @@ static void enforce(struct vm_instance *instance)
             machine_arm_watchdog(host->machine, lease->until, on_watchdog, host);
         }
     } else if (vm_instance_state(instance) == VM_RUNNING) {
+        (void)sim_because(machine_sim(host->machine), why_lease_ends(host));
         lease->stopped = vm_instance_pause(instance) == VM_OK;
         vm_supervisor_note(instance, RT_VM_LEASE_OVER);
     }
@@ -37,13 +50,11 @@ static void enforce(struct vm_instance *instance)
 static void on_watchdog(void *context)
 {
     struct vm_host *host = context;
-    uint64_t cause = machine_runs(host->machine) ? 0 : machine_stop_cause(host->machine);
     host->supervisor.watchdog_at = 0;
     if (SIM_PLANTED(watchdog_hangs_with_host) && !machine_runs(host->machine)) {
         return;
     }
     for (struct vm_instance *i = host->instances; i != NULL; i = vm_instance_neighbour(i)) {
-        (void)sim_because(machine_sim(host->machine), cause);
         enforce(i);
     }
 }

@@ -4,6 +4,7 @@
 #include "sim/assert.h"
 #include "sim/basics.h"
 #include "vm/guest/cpu_waits.h"
+#include "vm/guest/disk_holds.h"
 #include "vm/guest/io_records.h"
 #include "vm/hypervisor/memory_records.h"
 #include "vm/hypervisor/memory_witness.h"
@@ -28,6 +29,7 @@ void vm_world_init(struct vm_world *world, struct net *net, const struct vm_spec
     world->record_base = recorder_add_kinds(net->recorder, vm_record_kinds, VM_RECORD_KINDS);
     world->io_record_base = recorder_add_kinds(net->recorder, io_record_kinds, IO_RECORD_KINDS);
     recorder_add_kinds(net->recorder, cpu_wait_record_kinds, CPU_WAIT_RECORD_KINDS);
+    recorder_add_kinds(net->recorder, disk_hold_record_kinds, DISK_HOLD_RECORD_KINDS);
     for (uint32_t i = 0; i < spec_count && world->pc_record_base == 0; i++) {
         if (specs[i].pc != NULL) {
             world->pc_record_base =

@@ -227,6 +227,9 @@ static const struct vm_spec *spec_of(const struct vm_world *world, const void *c
 static bool lacks_features(const struct vm_host *host, const struct vm_spec *spec,
                            uint32_t booted_on)
 {
+    if (spec->keeps_maker && (host->foreign_processors >> booted_on & 1U) != 0) {
+        return true;
+    }
     if (spec->fit_processors != 0) {
         return (spec->fit_processors >> host->processor & 1U) == 0;
     }

@@ -188,7 +188,7 @@ static void take_link(void *context, const struct record *record)
     struct judge_member *member = context;
     const struct cluster_link_fields *said = record_fields(record);
     struct judge_cluster *cluster = member->cluster;
-    uint32_t other = set_of((uint32_t)said->member);
+    member_set other = member_set_of((uint32_t)said->member);
     uint32_t network = (uint32_t)said->network;
     bool up = said->up != 0;
     int64_t route = said->route;
@@ -200,12 +200,12 @@ static void take_link(void *context, const struct record *record)
     }
     member->missed[network] =
         up ? member->missed[network] & ~other : member->missed[network] | other;
-    uint32_t missed = 0;
+    member_set missed = 0;
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         missed |= cluster->members[i].missed[network];
     }
-    if ((missed != 0) != set_has(cluster->networks_broken, network)) {
-        cluster->networks_broken ^= set_of(network);
+    if ((missed != 0) != ((cluster->networks_broken >> network & 1U) != 0)) {
+        cluster->networks_broken ^= 1U << network;
         keep(member, CLUSTER_LINK, record)->detail = up ? NULL : member->networks[route];
     }
 }
@@ -214,7 +214,7 @@ static void take_view(void *context, const struct record *record)
 {
     struct judge_member *member = context;
     const struct cluster_view_fields *said = record_fields(record);
-    member->view = (uint32_t)said->members;
+    member->view = (member_set)said->members;
 }
 
 static void take_elected(void *context, const struct record *record)
@@ -231,6 +231,12 @@ static void take_leader(void *context, const struct record *record)
     member->leads_term = said->member == member->number ? said->term : 0;
 }
 
+raft_set judge_recorded_voters(int64_t voters, uint32_t nodes, int64_t count)
+{
+    return recorded_voting_nodes(voters, nodes) |
+           (recorded_voting_witness(voters, nodes, count) ? set_of(RAFT_WITNESS) : 0);
+}
+
 static void take_votes(void *context, const struct record *record)
 {
     struct judge_member *member = context;
@@ -240,13 +246,17 @@ static void take_votes(void *context, const struct record *record)
     if (said->term < cluster->voters_term) {
         return;
     }
+
+    const uint32_t nodes = cluster->all->scenario->clusters[cluster->index].nodes.count;
+    const raft_set voters = judge_recorded_voters(said->voters, nodes, said->count);
     /* Votes change one at a time, so merge a quick series of changes into one event. */
     if (last != NULL && last->kind == CLUSTER_VOTES && record->time - last->at < 100 * SIM_MS) {
         last->said.votes.voters = said->voters;
-    } else if (said->voters != cluster->voters) {
+        last->said.votes.count = said->count;
+    } else if (voters != cluster->voters) {
         keep(member, CLUSTER_VOTES, record);
     }
-    cluster->voters = (uint32_t)said->voters;
+    cluster->voters = voters;
     cluster->forced = said->forced != 0;
     cluster->voters_term = said->term;
 }
@@ -537,7 +547,7 @@ static struct expression_value cluster_value(const struct judge_cluster *cluster
                         set_has(cluster->voters, RAFT_WITNESS) +
                             ha_rules_extra_votes(&scenario->clusters[cluster->index]));
     default:
-        return value_count(set_size(cluster->networks_broken));
+        return value_number(__builtin_popcount(cluster->networks_broken));
     }
 }
 

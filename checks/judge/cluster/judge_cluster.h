@@ -5,6 +5,7 @@
 #include "checks/judge/judge.h"
 #include "cluster/members/members.h"
 #include "cluster/members/members_records.h"
+#include "cluster/members/raft/raft_log.h"
 
 /* A record that matters to the cluster as a whole. A CLUSTER_QUORUM event describes the quorum
  * of the whole cluster. A CLUSTER_LINK event marks the first loss of heartbeats on a network,
@@ -28,7 +29,7 @@ struct cluster_event {
         struct cluster_service_fields service;
     } said;
     const char *text, *detail;
-    uint32_t voters;        /* CLUSTER_QUORUM: the set of voters at that time. */
+    raft_set voters;        /* CLUSTER_QUORUM: the set of voters at that time. */
     bool is_removal;        /* CLUSTER_MEMBER: the member was up or isolated, and is now out. */
     bool others_had_quorum; /* CLUSTER_FORCED: the cluster already had quorum. */
     bool changes_joining;   /* CLUSTER_SERVICE: `only_joins` has changed */
@@ -47,7 +48,7 @@ struct judge_member {
     bool runs, quorum, awaits_first_lease, up_in_quarantine;
     sim_time stopped_at;
     int64_t leads_term; /* The term in which the member believes that it leads, or 0. */
-    uint32_t view;
+    member_set view;
     enum member_phase phase;
     int64_t version;
     bool unfenced; /* The member was given up, but is still not fenced on some LUN. */
@@ -58,7 +59,7 @@ struct judge_member {
     bool service_dead, only_joins;
     /* For each network, the set of members whose heartbeats this member misses there but
      * receives on another network. */
-    uint32_t missed[MEMBERS_NETWORKS_MAX];
+    member_set missed[MEMBERS_NETWORKS_MAX];
     /* The network names; NULL where the member has no NIC. */
     const char *networks[MEMBERS_NETWORKS_MAX];
 };
@@ -67,7 +68,7 @@ struct judge_cluster {
     uint32_t index;
     struct judge_member members[MEMBERS_MAX];
     uint32_t networks_broken;
-    uint32_t voters;
+    raft_set voters;
     int64_t voters_term;
     bool forced, witness_known, witness_online;
     bool quorum_known, quorum;
@@ -77,6 +78,10 @@ struct judge_cluster {
     struct cluster_change *changes; /* Sorted by descending log index. */
     struct cluster_facts *all;
 };
+
+/* Returns the voters that a record of a cluster with `nodes` nodes names. `count` is the number of
+ * their votes, or 0 if the record does not have it. */
+raft_set judge_recorded_voters(int64_t voters, uint32_t nodes, int64_t count);
 
 const struct judge_cluster *judge_cluster(const struct judge *judge, uint32_t cluster);
 /* Returns the running member that leads the latest term, or MEMBER_NONE if there is none. */

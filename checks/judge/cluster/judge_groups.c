@@ -975,6 +975,10 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     state->service_is_dead = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->is_evicted = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->pauses = arena_alloc(arena, scenario->node_count * sizeof *state->pauses);
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        state->pauses[i].is_paused = scenario->nodes[i].state == SCENARIO_NODE_PAUSED &&
+                                     scenario->nodes[i].cluster != SIM_NONE;
+    }
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i] = (struct vm_facts){.state = state, .index = i, .owner = SIM_NONE};
     }

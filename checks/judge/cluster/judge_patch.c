@@ -1,13 +1,25 @@
 /* checks/judge/cluster/judge_patch.c - follows the steps of patches, and finds their migrations. */
 #include "checks/judge/cluster/judge_patch.h"
 
+#include "base/report_text.h"
 #include "checks/judge/cluster/downtime_queries.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_item.h"
 
+#include <string.h>
+
 extern const struct facts facts_patch;
 
+/* For how long in all a node has waited for one reason. */
+struct patch_wait {
+    struct patch_wait *next;
+    const struct patched_node *node;
+    const char *why;
+    sim_time waited_ns;
+};
+
 struct state {
+    struct patch_wait *waits;
     struct judge *judge;
     struct arena *arena;
     struct patched_node *nodes;
@@ -37,6 +49,38 @@ static struct patched_node *find_or_add(struct state *state, uint32_t item, uint
     return *link;
 }
 
+/* Adds time to the node's present reason to wait. */
+static void count_wait(struct state *state, const struct patched_node *node, sim_time waited_ns)
+{
+    struct patch_wait **link = &state->waits;
+    while (*link != NULL && ((*link)->node != node || strcmp((*link)->why, node->why) != 0)) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = arena_alloc(state->arena, sizeof **link);
+        **link = (struct patch_wait){.node = node, .why = node->why};
+    }
+    (*link)->waited_ns += waited_ns;
+}
+
+/* Returns the reason for which the node has waited longest, with its time if others took a tenth of
+ * the wait. The node has to have waited. */
+static const char *longest_reason(const struct state *state, const struct patched_node *node)
+{
+    struct patch_wait longest = {.waited_ns = -1};
+    for (const struct patch_wait *each = state->waits; each != NULL; each = each->next) {
+        if (each->node == node && each->waited_ns > longest.waited_ns) {
+            longest = *each;
+        }
+    }
+    char figure[REPORT_FIGURE_BYTES];
+    if (longest.waited_ns >= node->waited - (node->waited / 10)) {
+        return longest.why;
+    }
+    return arena_print(state->arena, "for %s of that, %s", report_time(longest.waited_ns, figure),
+                       longest.why);
+}
+
 /* Handles a node's patch step. Records after the node's result are ignored, because the end of a
  * patch repeats each result without its reason. */
 static void take_step(void *context, const struct record *record)
@@ -51,6 +95,8 @@ static void take_step(void *context, const struct record *record)
     }
     if (node->step == PATCH_WAITS && node->why != NULL) {
         node->waited += record->time - node->since;
+        count_wait(state, node, record->time - node->since);
+        node->why = longest_reason(state, node);
     }
     node->spent[node->step] += record->time - node->since;
     node->drains += step == PATCH_DRAINS;
@@ -80,6 +126,7 @@ static void take_stays(void *context, const struct record *record)
     if (link != NULL && *link == NULL) {
         *link = arena_alloc(state->arena, sizeof **link);
         **link = (struct patch_stay){.vm = (uint32_t)said->vm,
+                                     .obstacles = (uint32_t)said->obstacles,
                                      .why = arena_print(state->arena, "%s", record->text)};
     }
 }

@@ -9,6 +9,7 @@
 struct patch_stay {
     struct patch_stay *next;
     uint32_t vm;
+    uint32_t obstacles; /* As in judge_refusals.h. */
     const char *why;
 };
 
@@ -23,7 +24,7 @@ struct patched_node {
     sim_time since;       /* When `step` began. */
     /* The time spent in earlier steps waiting until the cluster could spare the node. */
     sim_time waited;
-    const char *why;            /* Why the node last waited, failed or was skipped; or NULL. */
+    const char *why; /* Why the node waits, waited longest, failed or was skipped; or NULL. */
     sim_time spent[PATCH_DONE]; /* The time spent in each step, up to `since`. */
 };
 /* Returns the list of the nodes of all `patch` items. */

@@ -1,4 +1,4 @@
-/* checks/judge/cluster/judge_proxmox.h - nodes that were overfilled, and migrations that waited for the
+/* checks/judge/cluster/judge_proxmox.h - nodes that were overfilled, and migrations that met the
  * lock of a backup job. */
 #ifndef ORRERY_CHECKS_JUDGE_PROXMOX_H
 #define ORRERY_CHECKS_JUDGE_PROXMOX_H

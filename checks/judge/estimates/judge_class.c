@@ -10,7 +10,7 @@
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
 #include "checks/judge/storage/judge_replica.h"
-#include "cluster/groups/placement.h"
+#include "cluster/groups/groups_settings.h"
 #include "cluster/migration/migration_policy.h"
 #include "cluster/migration/migration_records.h"
 #include "cluster/pool/pool_layout.h"
@@ -24,6 +24,7 @@
 #include "language/storage/disk_files.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
+#include "language/time_of_day.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
 #include "language/timeline/procedure.h"
@@ -206,7 +207,8 @@ sim_time judge_timeout_risk_ns(const struct judge *judge)
 bool judge_has_had_faults(const struct judge *judge)
 {
     const struct scenario *scenario = judge->scenario;
-    for (uint32_t i = 0; i < scenario->item_count; i = scenario_next_listed(scenario, i)) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count;
+         i = scenario_next_listed(scenario, i)) {
         if (item_role_of(&scenario->timeline[i]) == ITEM_BREAKS &&
             judge_action_start(judge, i) != SIM_NEVER) {
             return true;
@@ -230,7 +232,7 @@ static bool is_blocked_by_setting(const struct judge *judge, uint32_t item)
         }
         bool is_tied = false;
         for (const struct patch_stay *stay = n->stays; stay != NULL; stay = stay->next) {
-            is_tied |= !placement_may_blame_memory(stay->why);
+            is_tied |= stay->obstacles != 0 && (stay->obstacles >> OBSTACLE_MEMORY & 1U) == 0;
         }
         if (!is_tied) {
             return false;
@@ -438,7 +440,7 @@ static bool has_unmeasured_waits(const struct judge *judge)
     const struct scenario *scenario = judge->scenario;
     bool has_any = false;
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
-        has_any |= scenario->clusters[i].backup_job_count > 0 && scenario->window_start != NULL;
+        has_any |= scenario->clusters[i].backup_job_count > 0 && time_of_day_is_set(scenario);
     }
     for (const struct outage *o = judge_outages(judge); o != NULL; o = o->next) {
         has_any |= o->is_restart_move;

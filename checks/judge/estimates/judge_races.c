@@ -18,7 +18,8 @@ bool judge_is_timed_order(const struct scenario_item *item)
 {
     const bool is_setting =
         action_of(item)->configures && item->trigger == SCENARIO_AT && item->at_ns == 0;
-    return item_is_order(item) && !item->of_drain && !item->of_checkup && !is_setting;
+    return item_is_order(item) && !item->of_drain && !item->of_checkup && !item->of_plan &&
+           !is_setting;
 }
 
 /* Returns how far the `start` or `end` of an item may move. */

@@ -6,6 +6,7 @@
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/cluster/judge_postcopy.h"
 #include "checks/judge/expectations/covers.h"
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_private.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_mirrors.h"
@@ -42,15 +43,16 @@ static bool never_ran(const struct judge *judge, uint32_t vm)
     return judge->scenario->vms[vm].running && judge->vms[vm].node == SIM_NONE;
 }
 
-/* Returns whether an administrator has switched the VM off, or its program has ended without a
- * crash. */
+/* Returns whether an administrator has switched the VM off by an order that went as planned, or its
+ * program has ended without a crash. */
 static bool is_switched_off(const struct judge *judge, uint32_t vm)
 {
     const struct outage *outage = judge_lasting_outage(judge, vm);
     const struct judge_pc *pc = &judge->pcs[vm];
-    return outage != NULL && (outage_is_switched_off(judge, outage) ||
-                              (outage->cause == OUTAGE_GUEST && pc->stopped_at == outage->began &&
-                               pc->state_count == 0));
+    return outage != NULL && judge_outage_mishap(judge, outage) == SIM_NONE &&
+           (outage_is_switched_off(judge, outage) ||
+            (outage->cause == OUTAGE_GUEST && pc->stopped_at == outage->began &&
+             pc->state_count == 0));
 }
 
 /* Returns whether the VM is down although nobody has switched it off. */
@@ -102,6 +104,9 @@ static bool is_ledger_unread(const struct judge *judge, uint32_t vm)
     uint64_t needed = 0;
     for (uint32_t i = 0; i < guest->ledger_count; i++) {
         needed |= judge_disk_bit(guest->ledgers[i].disk);
+    }
+    if (needed != 0 && judge_has_half_replaced_disks(judge, vm)) {
+        return true;
     }
     if (needed == 0 || !is_out(judge, vm)) {
         return (judge_disks_stalled(judge, vm) & needed) != 0;
@@ -296,6 +301,8 @@ static const char *why_open(const struct judge *judge, struct scenario_part part
                     "had an overdue cycle");
     case OPEN_RESYNCING:
         return when(is_resyncing(judge, index), "was still being compared");
+    case OPEN_SPLIT:
+        return when(judge_replica_is_split(judge_replica(judge, index)), "still ran at two sites");
     case OPEN_MERGING:
         return when(is_merging(judge, index), "was still merging");
     case OPEN_UNREPAIRED:

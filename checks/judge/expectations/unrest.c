@@ -8,6 +8,8 @@
 #include "checks/judge/judge_private.h"
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
+#include "checks/judge/storage/judge_volumes.h"
+#include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_groups.h"
 #include "language/hosts/scenario_machines.h"
@@ -157,6 +159,42 @@ bool unrest_find(const struct judge *judge, enum unrest_scope scope, struct repo
         return true;
     }
     return is_found;
+}
+
+/* The work that goes on after the order or the fault that has caused it, and what that work changes. */
+static const struct lingering_work {
+    enum scenario_part_kind kind;
+    const char *property,
+        *value;          /* The work is in progress while the part's property has this value. */
+    const char *changed; /* A glob for properties of that part. */
+    bool changes_others; /* The glob is for the properties of any part. */
+} lingering_works[] = {
+    {SCENARIO_VM, "replica.state", "copying", "replica.*", false},
+    {SCENARIO_VM, "replica.state", "resyncing", "replica.*", false},
+    {SCENARIO_VM, "snapshots.merging", "true", "snapshots.*", false},
+    {SCENARIO_VM, "snapshots.merging", "true", "io.*", true},
+    {SCENARIO_VM, "snapshots.merging", "true", "free", true},
+    {SCENARIO_VOLUME, "health", "repairing", "health", false},
+    {SCENARIO_VOLUME, "health", "repairing", "copies", false},
+    {SCENARIO_VOLUME, "health", "repairing", "repair*", false},
+};
+
+bool unrest_has_read_work(const struct judge *judge)
+{
+    const struct scenario *scenario = judge_scenario(judge);
+    for (size_t i = 0; i < ARRAY_LENGTH(lingering_works); i++) {
+        const struct lingering_work *work = &lingering_works[i];
+        const struct property_row *row = property_find(PROPERTY_CLASS(work->kind), work->property);
+        for (uint32_t index = 0; index < scenario_part_count(scenario, work->kind); index++) {
+            const struct scenario_part part = {work->kind, index};
+            if (has_value(judge, part, row, work->value) &&
+                any_expectation_reads(scenario, work->changes_others ? ANY_PART : part,
+                                      work->changed)) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 sim_time unrest_settled_time(const struct scenario *scenario)
@@ -314,6 +352,8 @@ struct memory_copy {
 struct copies {
     struct judge *judge;
     struct memory_copy *of_vm;
+    bool has_failed_volume;
+    sim_time volume_back_at; /* The last change of access while a volume had failed, or 0. */
 };
 
 /* A copy that begins again advances only beyond its furthest page, so retries cannot go on for ever. */
@@ -342,13 +382,29 @@ static void take_runs(void *context, const struct record *record)
     }
 }
 
-static const struct reading readings[] = {READS(vm_record_kinds[VM_RUNS], take_runs), {0}};
+/* The VMs of a failed volume can start only after its return, so their time counts from there. */
+static void take_volume_access(void *context, const struct record *record)
+{
+    struct copies *copies = context;
+    const bool has_failed_volume = judge_volumes_retry_due(copies->judge) != 0;
+    if (has_failed_volume || copies->has_failed_volume) {
+        copies->volume_back_at = record->time;
+    }
+    copies->has_failed_volume = has_failed_volume;
+}
+
+static const struct reading readings[] = {
+    READS(vm_record_kinds[VM_RUNS], take_runs),
+    READS(csv_record_kinds[CSV_RECORD_ACCESS], take_volume_access),
+    {0},
+};
 
 static void *open_copies(struct judge *judge, const struct scenario *scenario, struct arena *arena)
 {
     struct copies *copies = arena_alloc(arena, sizeof *copies);
-    *copies =
-        (struct copies){judge, arena_alloc(arena, scenario->vm_count * sizeof(struct memory_copy))};
+    *copies = (struct copies){
+        .judge = judge,
+        .of_vm = arena_alloc(arena, scenario->vm_count * sizeof(struct memory_copy))};
 
     /* Readings get no records of detail. */
     const uint32_t kind =
@@ -423,7 +479,10 @@ static sim_time time_of_all_starts(const struct scenario *scenario)
 sim_time unrest_returns_end(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
-    const sim_time changed_at = last_change(judge);
+    /* A failed volume is tried at a time that follows from the last change of its paths. */
+    const struct copies *copies = judge_facts(judge, &facts_unrest);
+    const sim_time retried_at = max_i64(judge_volumes_retry_due(judge), copies->volume_back_at);
+    const sim_time changed_at = max_i64(last_change(judge), retried_at);
     sim_time latest = 0;
     sim_time longest_wait_ns = 0;
     bool is_any_down = false;
@@ -431,7 +490,7 @@ sim_time unrest_returns_end(const struct judge *judge)
         const struct scenario_vm *vm = &scenario->vms[one->vm];
         if (one->ended != SIM_NEVER) {
             latest = max_i64(latest, one->ended + gap_after_start(scenario, vm));
-        } else if (!outage_is_switched_off(judge, one)) {
+        } else if (!outage_is_switched_off(judge, one) || one->part_ended[OUTAGE_START] != 0) {
             const sim_time wait_ns = wait_for_node(scenario, one);
             const sim_time boots_at =
                 max_i64(max_i64(one->began, changed_at) + wait_ns, one->part_ended[OUTAGE_START]);

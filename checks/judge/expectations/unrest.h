@@ -23,6 +23,9 @@ enum unrest_scope {
 
 /* Returns whether anything is unsettled, and describes the first such thing in `open`. */
 bool unrest_find(const struct judge *judge, enum unrest_scope scope, struct report_text *open);
+/* Returns whether a copy to a replica, a merge or a repair is in progress, and an expectation reads
+ * something that this work changes. */
+bool unrest_has_read_work(const struct judge *judge);
 /* Returns how long the world must stay settled: long enough for a silent node to be noticed, and
  * for a failback to begin. */
 sim_time unrest_settled_time(const struct scenario *scenario);
@@ -36,9 +39,9 @@ sim_time unrest_noticed_by(const struct judge *judge);
  * a timer runs for a VM whose cluster has no quorum, and for one that is paused for its storage. */
 sim_time unrest_timers_end(const struct judge *judge);
 /* Returns the instant until which a VM that is down may still be on its way back, or 0 if none is
- * down. It follows from the waits that the scenario describes, such as `isolation` and `boot-time`. It
- * moves on while VMs start one after the other, but only a finite time beyond the last start or end
- * of an item. */
+ * down. It follows from the waits that the scenario describes, such as `isolation`, `boot-time` and a
+ * volume's `retry-after`. It moves on while VMs start one after the other, but only a finite time
+ * beyond the last start or end of an item. */
 sim_time unrest_returns_end(const struct judge *judge);
 /* Returns until when a VM that is down is awaited because its saved memory is being restored, or 0. Each
  * advance of the copy starts the timeout anew. */

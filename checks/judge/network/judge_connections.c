@@ -5,6 +5,7 @@
  * and other migrations. A flow is assigned to a migration when it is established between that
  * migration's nodes on the migration port. A timeout during the handshake counts for the node's
  * migrations that have no connection yet. */
+#include "checks/judge/judge_causes.h"
 #include "checks/judge/judge_private.h"
 #include "cluster/migration/migration_wire.h"
 #include "language/timeline/scenario_timeline.h"
@@ -96,6 +97,7 @@ void judge_socket_timed_out(struct judge *judge, uint32_t node, const struct rec
         if (involves(m, node) && m->flow == (is_owned ? flow : 0)) {
             sim_time since = record->time - said->rto_ns;
             m->timeouts[m->step]++;
+            judge_strike_item(judge, i);
             m->waited[m->step] +=
                 record->time - (since > m->waited_until ? since : m->waited_until);
             m->waited_until = record->time;

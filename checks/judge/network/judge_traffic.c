@@ -6,6 +6,7 @@
 #include "language/hosts/scenario_sites.h"
 #include "language/timeline/fallible_calls.h"
 #include "language/timeline/scenario_timeline.h"
+#include "nic/ip/arp.h"
 #include "nic/ip/routes.h"
 #include "nic/net.h"
 #include "nic/net_records.h"
@@ -211,7 +212,10 @@ static void judge_take_frame_lost(void *context, const struct record *record)
         judge->networks[network].drops++;
         judge_changed(judge, (struct scenario_part){SCENARIO_NETWORK, network});
     }
-    judge_take_hit(judge, record);
+    /* A frame that has waited in vain for an address follows from a fault, but has never met it. */
+    if (!record_says(record, ARP_UNRESOLVED_TEXT)) {
+        judge_take_hit(judge, record);
+    }
 }
 
 static void add_totals(struct judge_traffic *totals, const struct record *record)

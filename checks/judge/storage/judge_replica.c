@@ -41,12 +41,26 @@ struct site_change {
     struct site_change *earlier;
 };
 
+/* A period in which no request to a disk succeeded, and which only the end of the VM or the run ended. */
+struct last_stall {
+    sim_time from, until;
+};
+
+/* The time in which the losing site of a failover ran with writes that are lost. */
+struct loss {
+    struct judge_failover *failover;
+    sim_time since, until;
+    bool has_yielded; /* The site that loses is the one to which the failover had led. */
+};
+
 /* The context of the readings of one VM. */
 struct entry {
     struct judge_replica facts;
     struct state *state;
     struct scenario_part part;
     struct site_change *changes;
+    struct last_stall *stalls; /* By disk. */
+    struct loss last_loss;
     uint32_t test_origin;
     uint32_t test_ledgers; /* A bit for each ledger that the test copy has read since it booted. */
 };
@@ -211,6 +225,9 @@ static void take_cut(void *context, const struct record *record)
                               .is_left_over = said->site != entry->facts.primary,
                               .site = said->site,
                               .older = entry->facts.cuts};
+    if (cut->older == NULL) { /* Only a replica that begins with a copy has an age. */
+        cut->at -= scenario_replica_age_ns(&entry->state->scenario->vms[entry->part.index].replica);
+    }
     entry->facts.cuts = cut;
 }
 
@@ -528,6 +545,70 @@ static void take_life(void *context, const struct record *record)
     after_age_changed(entry);
 }
 
+/* Returns whether the guest may write to a disk, which counts from 0. */
+static bool may_write_to(const struct scenario_guest *guest, uint32_t disk)
+{
+    bool writes = guest->machine != SCENARIO_MODEL;
+    for (uint32_t i = 0; i < guest->io_count; i++) {
+        writes |= guest->io[i].writes_ppb > 0 && guest->io[i].disk == disk + 1;
+    }
+    for (uint32_t i = 0; i < guest->ledger_count; i++) {
+        writes |= guest->ledgers[i].disk == disk + 1;
+    }
+    return writes;
+}
+
+/* Returns until when the losing site could write. That is before its VM stopped if all the disks to
+ * which it writes had stalled for good. */
+static sim_time writes_end(const struct entry *entry, const struct loss *loss)
+{
+    const struct scenario_vm *vm = &entry->state->scenario->vms[entry->part.index];
+    sim_time end = -1;
+    for (uint32_t i = 0; i < vm->disk_count && !loss->has_yielded; i++) {
+        const struct last_stall *stall = &entry->stalls[i];
+        const bool is_of_loser = stall->from > loss->since && stall->until >= loss->until &&
+                                 stall->from < loss->failover->started;
+        if (may_write_to(&vm->guest, i)) {
+            end = max_i64(end, is_of_loser ? stall->from : loss->until);
+        }
+    }
+    return end >= 0 ? min_i64(end, loss->until) : loss->until;
+}
+
+/* Stores the span of time whose writes a failover has lost. */
+static void measure_loss(struct entry *entry, const struct loss *loss)
+{
+    struct judge_failover *failover = loss->failover;
+    const sim_time until = writes_end(entry, loss);
+    failover->lost = failover->lost_since_cut = 0;
+    if (failover->lost_bytes > 0 || failover->may_hide_loss) {
+        RAISE(failover->lost, until - loss->since);
+    }
+    if (failover->lost_bytes > 0) {
+        RAISE(failover->lost_since_cut, until - failover->cut);
+    }
+    failover_changed(entry, failover);
+}
+
+/* A stall is recorded only when its VM or the run ends, which may be after the failover. */
+static void take_stall(void *context, const struct record *record)
+{
+    struct entry *entry = context;
+    const struct io_stalled_fields *said = record_fields(record);
+    const sim_time until = record->time - said->ended_ago;
+    if (said->cut_off == 0 || said->lasted < SIM_S ||
+        said->disk >= entry->state->scenario->vms[entry->part.index].disk_count) {
+        return;
+    }
+
+    const struct judge_failover *failover = entry->last_loss.failover;
+    const struct last_stall stall = {until - said->lasted, until};
+    entry->stalls[said->disk] = stall;
+    if (failover != NULL && stall.from < failover->started) {
+        measure_loss(entry, &entry->last_loss);
+    }
+}
+
 /* Stores the bytes, ledger records and time of writes that a failover has lost, replacing its
  * earlier figures. A test failover does not add to the VM's total. */
 static void take_loss(void *context, const struct record *record)
@@ -542,21 +623,22 @@ static void take_loss(void *context, const struct record *record)
     }
     failover->lost_bytes = (uint64_t)said->bytes;
     failover->lost_records = (uint64_t)said->records;
-    failover->lost = failover->lost_since_cut = 0;
     failover->may_hide_loss =
         failover->how != REPLICA_HOW_PLANNED && until > failover->cut &&
         scale_samples_writes(judge_scenario(entry->state->judge), (uint32_t)said->vm);
-    if (failover->lost_bytes > 0) {
-        RAISE(failover->lost, until - said->since);
-        RAISE(failover->lost_since_cut, until - failover->cut);
-        /* A job can return to the disks on its former node, which have received no sync. */
-        if (scenario_has_job(judge_scenario(entry->state->judge), entry->part.index)) {
-            note_age(&entry->facts.legs[0], said->since, failover->began);
-        }
-    } else if (failover->may_hide_loss) {
-        RAISE(failover->lost, until - failover->cut);
+    /* A job can return to the disks on its former node, which have received no sync. */
+    if (failover->lost_bytes > 0 &&
+        scenario_has_job(judge_scenario(entry->state->judge), entry->part.index)) {
+        note_age(&entry->facts.legs[0], said->since, failover->began);
     }
-    failover_changed(entry, failover);
+
+    entry->last_loss = (struct loss){
+        .failover = failover,
+        .since = failover->lost_bytes > 0 ? said->since : failover->cut,
+        .until = until,
+        .has_yielded = said->from != failover->from,
+    };
+    measure_loss(entry, &entry->last_loss);
 }
 
 /* Counts a disk that the replica lacks at a failover, and remembers the first such disk. */
@@ -632,6 +714,47 @@ static void take_runs(void *context, const struct record *record)
     site->has_run = true;
 }
 
+/* Returns the site from which `to` has taken the VM, if the VM runs at both. Otherwise returns NULL. */
+static const struct judge_site *rival_of(const struct judge_replica *replica,
+                                         const struct judge_site *to)
+{
+    const struct judge_site *from = to->failover != NULL ? &replica->sites[to->failover->from] : to;
+    const bool both_run = from != to && from->running != 0 && to->running != 0;
+    return both_run && (from->failover == NULL || from->failover->began < to->failover->began)
+               ? from
+               : NULL;
+}
+
+bool judge_replica_is_split(const struct judge_replica *replica)
+{
+    for (uint32_t i = 0; i < REPLICA_SITES_MAX; i++) {
+        if (rival_of(replica, &replica->sites[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+sim_time judge_replica_split_time(const struct judge_replica *replica, sim_time now)
+{
+    sim_time total_ns = 0;
+    for (const struct judge_failover *each = replica->failover; each != NULL;
+         each = each->earlier) {
+        total_ns += each->both_ran;
+    }
+
+    /* A split that lasts is counted in `both_ran` only at the end of the run. */
+    for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
+         to++) {
+        const struct judge_site *from = rival_of(replica, to);
+        if (from != NULL &&
+            (to->failover->both_ran == 0 || to->failover->both_ran_until != SIM_NEVER)) {
+            total_ns += now - (from->since > to->since ? from->since : to->since);
+        }
+    }
+    return total_ns;
+}
+
 /* Adds to each failover the time in which the VM ran at both of its sites. `stops` is the site
  * at which the VM stops now, or NULL for all sites. If two sites each took the VM from the
  * other, only the later failover is charged. */
@@ -640,11 +763,8 @@ static void note_both_ran(const struct judge_replica *replica, const struct judg
 {
     for (const struct judge_site *to = replica->sites; to < replica->sites + REPLICA_SITES_MAX;
          to++) {
-        const struct judge_site *from =
-            to->failover != NULL ? &replica->sites[to->failover->from] : to;
-        if (from != to && from->running != 0 && to->running != 0 &&
-            (stops == NULL || stops == from || stops == to) &&
-            (from->failover == NULL || from->failover->began < to->failover->began)) {
+        const struct judge_site *from = rival_of(replica, to);
+        if (from != NULL && (stops == NULL || stops == from || stops == to)) {
             to->failover->both_ran += now - (from->since > to->since ? from->since : to->since);
             to->failover->both_ran_until = stops != NULL ? now : SIM_NEVER;
         }
@@ -670,6 +790,21 @@ static void take_part(void *context, const struct record *record)
     struct entry *entry = context;
     const struct replica_site_fields *said = record_fields(record);
     entry->test_origin = (uint32_t)said->test;
+}
+
+static void take_test_runs(void *context, const struct record *record)
+{
+    const struct state *state = context;
+    if (judge_part_of(state->judge, record->origin).kind == SCENARIO_VM) {
+        return;
+    }
+    for (uint32_t vm = 0; vm < state->scenario->vm_count; vm++) {
+        struct entry *entry = state->vms[vm];
+        if (entry != NULL && entry->test_origin == record->origin && entry->facts.test != NULL) {
+            entry->facts.test->has_test_booted = true;
+            entry->facts.test->to_node = host_of(entry, record);
+        }
+    }
 }
 
 static void take_test_ledger(void *context, const struct record *record)
@@ -725,6 +860,8 @@ static const struct reading readings[] = {
     READS_INTO(vm_record_kinds[VM_RUNS], by_origin, take_runs),
     READS_INTO(vm_record_kinds[VM_PAUSED], by_origin, take_stops),
     READS_INTO(vm_record_kinds[VM_GONE], by_origin, take_stops),
+    READS_INTO(io_record_kinds[IO_STALLED], by_origin, take_stall),
+    READS(vm_record_kinds[VM_RUNS], take_test_runs),
     READS(io_record_kinds[LEDGER_READ], take_test_ledger),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(members_record_kinds[CLUSTER_STARTED], take_cluster_start),
@@ -747,6 +884,7 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
         }
         struct entry *entry = state->vms[i] = arena_alloc(arena, sizeof *entry);
         entry->state = state;
+        entry->stalls = arena_alloc(arena, scenario->vms[i].disk_count * sizeof *entry->stalls);
         entry->facts.former = 1;
         entry->facts.legs[0].is_usable = entry->facts.legs[1].is_usable =
             settings->first_copy.by == REPLICA_SEED_DONE;

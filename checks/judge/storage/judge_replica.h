@@ -97,6 +97,7 @@ struct judge_failover {
     } left;
     /* The ledger records that a test copy found and missed when it booted. */
     uint64_t found, missing;
+    bool has_test_booted; /* The test copy has run, on `to_node`. */
     bool may_hide_loss; /* the run is scaled, and the guest may have written between its samples */
 };
 
@@ -117,6 +118,11 @@ struct judge_replica {
     char error[JUDGE_REASON_BYTES];
     struct judge_cut *cuts;
 };
+
+/* Returns whether the VM runs at both sites of a failover. */
+bool judge_replica_is_split(const struct judge_replica *replica);
+/* Returns for how long it has done so in all, up to `now`. */
+sim_time judge_replica_split_time(const struct judge_replica *replica, sim_time now);
 
 /* Returns the VM's replication facts, or NULL if the VM is not replicated. */
 const struct judge_replica *judge_replica(const struct judge *judge, uint32_t vm);

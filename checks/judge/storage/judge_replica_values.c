@@ -35,6 +35,7 @@ enum property {
     RESYNC_SENT,
     LOST,
     LOST_RECORDS,
+    SPLIT_FOR,
     EXTENDED
 };
 
@@ -108,6 +109,9 @@ const struct property_row judge_replica_rows[] = {
      MEASURES(LACK_DATA, GAUGE_LOSS), SCALED(FIGURE_NO_ESTIMATE, SAMPLING_NONE, ESTIMATE_LOST_DATA),
      .id = LOST_RECORDS,
      .meaning = "Durable ledger records that failovers lost. `ledger.missing` includes them."},
+    {VM, "replica.split-for", IN_UNIT(QUANTITY_TIME, OPEN_SPLIT), MEASURES(LACK_DATA, GAUGE_TIME),
+     UNTRUSTED(FIGURE_EXACT), .grows = true, .id = SPLIT_FOR,
+     .meaning = "For how long in all the VM ran at two sites at once after a failover."},
     {VM, "replica.extended.state", IN_WORDS(replica_state_words), MEASURES(LACK_DATA, GAUGE_STATE),
      UNTRUSTED(FIGURE_EXACT), HEALTHY_WORD("replicating"), .id = EXTENDED + STATE,
      .meaning = "The state of replication to the third site."},
@@ -217,6 +221,8 @@ struct expression_value judge_replica_value(const struct judge *judge, struct sc
     case LOST:
         return replica->failover != NULL ? value_between(0, replica->failover->lost)
                                          : value_unknown();
+    case SPLIT_FOR:
+        return value_between(0, judge_replica_split_time(replica, judge_now(judge)));
     case LOST_RECORDS:
         return value_count(replica->lost_records);
     default:

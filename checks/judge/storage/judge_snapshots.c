@@ -5,11 +5,17 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "cluster/snapshots/snapshots_records.h"
+#include "cluster/vms/saved_vm.h"
+#include "language/scale/scale.h"
 #include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 
 #include <stdio.h>
+
+/* The headers, log, metadata and smallest block table of a differencing file. */
+#define EMPTY_VHDX_BYTES (UINT64_C(4) << 20)
+#define EMPTY_VHD_BYTES  (UINT64_C(2) << 10)
 
 extern const struct facts facts_snapshots;
 
@@ -43,16 +49,63 @@ static void *find_vm(void *context, const struct record *record)
                                           judge_part_of(state->judge, record->origin).index)];
 }
 
+/* ---- what a scaled run does not divide ---- */
+
+/* Returns a size that a record has multiplied by the scale, with its fixed part counted only once. */
+static uint64_t unscaled(const struct judge_snapshots *vm, uint64_t bytes, uint64_t fixed_bytes)
+{
+    return bytes >= vm->scale * fixed_bytes ? bytes - ((vm->scale - 1) * fixed_bytes) : bytes;
+}
+
+/* Returns the size of the VM's differencing files while they are empty. */
+static uint64_t empty_layer_bytes(const struct scenario_vm *vm)
+{
+    uint64_t bytes = 0;
+    for (uint32_t i = 0; i < vm->disk_count; i++) {
+        bytes += scenario_as_is_vhdx(vm->disks[i].as) ? EMPTY_VHDX_BYTES : EMPTY_VHD_BYTES;
+    }
+    return bytes;
+}
+
+/* Returns by how much records overstate the VM's files of saved memory. Each has the same room for
+ * the state of devices at any scale. */
+static uint64_t memory_excess_bytes(const struct judge_snapshots *vm)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < vm->tree.count; i++) {
+        count += vm->tree.layers[i].memory_bytes > 0;
+    }
+    return count * (vm->scale - 1) * saved_vm_area_bytes(0);
+}
+
+uint64_t judge_snapshots_excess_bytes(const struct judge_snapshots *vm)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < vm->tree.count; i++) {
+        count += vm->tree.layers[i].disk_bytes > 0; /* A layer gets its files when it is used. */
+    }
+    return memory_excess_bytes(vm) + (count * (vm->scale - 1) * vm->empty_layer_bytes);
+}
+
+static uint64_t without(uint64_t bytes, uint64_t excess_bytes)
+{
+    return bytes - min_u64(bytes, excess_bytes);
+}
+
+/* ---- records ---- */
+
 /* Stores one layer of a VM's snapshot tree, and drops the layers with a higher index. */
 static void take_layer(void *context, const struct record *record)
 {
     const struct snapshot_layer_fields *said = record_fields(record);
-    struct manifest *tree = &((struct judge_snapshots *)context)->tree;
+    struct judge_snapshots *vm = context;
+    struct manifest *tree = &vm->tree;
     struct layer *layer = &tree->layers[said->index];
-    *layer = (struct layer){.number = (uint32_t)said->number,
-                            .parent = (uint32_t)said->parent,
-                            .disk_bytes = (uint64_t)said->disks,
-                            .memory_bytes = (uint64_t)said->memory};
+    *layer = (struct layer){
+        .number = (uint32_t)said->number,
+        .parent = (uint32_t)said->parent,
+        .disk_bytes = unscaled(vm, (uint64_t)said->disks, vm->empty_layer_bytes),
+        .memory_bytes = unscaled(vm, (uint64_t)said->memory, saved_vm_area_bytes(0))};
     snprintf(layer->name, sizeof layer->name, "%s", record->text);
     tree->count = (uint32_t)said->index + 1;
     if (said->active != 0) {
@@ -66,11 +119,13 @@ static void take_tree(void *context, const struct record *record)
     const struct snapshot_tree_fields *said = record_fields(record);
     vm->count = (uint64_t)said->snapshots;
     vm->depth = (uint64_t)said->depth;
-    vm->bytes = (uint64_t)said->bytes;
-    vm->bytes_max = max_u64(vm->bytes_max, vm->bytes);
     vm->merging = said->tidy == 0;
     /* Attribute any growth since the layers were last listed to the active layer. */
     struct layer *active = manifest_layer(&vm->tree, vm->tree.active);
+    if (active != NULL) {
+        active->disk_bytes = 0;
+    }
+    vm->bytes = without((uint64_t)said->bytes, judge_snapshots_excess_bytes(vm));
     uint64_t others = 0;
     for (const struct layer *layer = vm->tree.layers; layer < vm->tree.layers + vm->tree.count;
          layer++) {
@@ -79,8 +134,10 @@ static void take_tree(void *context, const struct record *record)
         }
     }
     if (active != NULL && vm->bytes >= others) {
-        active->disk_bytes = vm->bytes - others;
+        active->disk_bytes = unscaled(vm, vm->bytes - others, vm->empty_layer_bytes);
+        vm->bytes = others + active->disk_bytes;
     }
+    vm->bytes_max = max_u64(vm->bytes_max, vm->bytes);
 }
 
 static void take_step(void *context, const struct record *record)
@@ -106,7 +163,8 @@ static void take_copied(void *context, const struct record *record)
 {
     struct judge_snapshots *vm = context;
     const struct snapshot_copied_fields *said = record_fields(record);
-    *(said->import != 0 ? &vm->imported_bytes : &vm->exported_bytes) += (uint64_t)said->bytes;
+    *(said->import != 0 ? &vm->imported_bytes : &vm->exported_bytes) +=
+        without((uint64_t)said->bytes, memory_excess_bytes(vm));
 }
 
 static void take_problem(void *context, const struct record *record)
@@ -182,6 +240,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         if (scenario_site_vm(scenario, i)->folder.name != NULL) {
             state->vms[i] = arena_alloc(arena, sizeof **state->vms);
+            state->vms[i]->scale = (uint64_t)scale_of(scenario);
+            state->vms[i]->empty_layer_bytes = empty_layer_bytes(scenario_site_vm(scenario, i));
         }
     }
     return state;

@@ -15,6 +15,7 @@ struct judge_snapshots {
     uint64_t exported_bytes, imported_bytes;
     char problem[RECORD_TEXT_MAX + 1]; /* The text of the latest problem. */
     sim_time problem_at;
+    uint64_t scale, empty_layer_bytes; /* These are for judge_snapshots_excess_bytes. */
 };
 
 /* Returns the VM's snapshot facts at its primary site, or NULL if the scenario never snapshots,
@@ -24,5 +25,8 @@ const struct judge_snapshots *judge_snapshots(const struct judge *judge, uint32_
  * primary. */
 const struct judge_snapshots *judge_snapshots_on(const struct judge *judge, uint32_t vm,
                                                  uint32_t node);
+/* Returns by how much the records of a scaled run overstate the VM's snapshot files, whose headers
+ * and room for the state of devices are not divided. The sizes above are free of that error. */
+uint64_t judge_snapshots_excess_bytes(const struct judge_snapshots *vm);
 
 #endif

@@ -5,12 +5,16 @@
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_layouts.h"
 #include "checks/judge/storage/judge_shares.h"
+#include "checks/judge/storage/judge_snapshots.h"
 #include "checks/judge/values.h"
+#include "cluster/snapshots/snapshots_records.h"
+#include "language/files/volume_files.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/scale/scale.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
+#include "language/vms/scenario_vms.h"
 #include "records/power_state.h"
 #include "records/run_records.h"
 #include "records/words/value_words.h"
@@ -41,6 +45,7 @@ struct state {
     struct {
         int64_t size, free;
     } *added;
+    int64_t *said_free_bytes; /* For each volume, the figure of its latest record. */
 };
 
 /* Returns `bytes` minus `by`, but at least 0. */
@@ -60,6 +65,21 @@ static void find_added(struct state *state, const struct scenario *scenario, str
         state->added[i].size = scale * (room.fixed_bytes + room.spare_bytes);
         state->added[i].free = scale * room.unused_bytes;
     }
+}
+
+/* Sets the free space of a volume to what it would be at full size. */
+static void update_free(const struct state *state, uint32_t volume)
+{
+    const struct scenario *scenario = state->scenario;
+    const struct scenario_part place = {SCENARIO_VOLUME, volume};
+    int64_t bytes = state->said_free_bytes[volume];
+    for (uint32_t i = 0; scale_of(scenario) > 1 && i < scenario->vm_count; i++) {
+        const struct judge_snapshots *snapshots = judge_snapshots(state->judge, i);
+        if (snapshots != NULL && scenario_same_part(scenario->vms[i].folder.on, place)) {
+            bytes += (int64_t)judge_snapshots_excess_bytes(snapshots);
+        }
+    }
+    state->volumes[volume].free_bytes = less(bytes, state->added[volume].free);
 }
 
 /* Returns the node's cluster, or NULL if it has none. */
@@ -167,7 +187,8 @@ static void take_mounted(void *context, const struct record *record)
     volume->coordinator = state->node;
     volume->epoch = said->epoch;
     volume->bytes = less(said->size, state->added[state->index].size);
-    volume->free_bytes = less(said->free, state->added[state->index].free);
+    state->said_free_bytes[state->index] = said->free;
+    update_free(state, state->index);
 }
 
 static void take_unmounted(void *context, const struct record *record)
@@ -189,7 +210,19 @@ static void take_changed(void *context, const struct record *record)
         return; /* A stale record from a coordinator that hung. */
     }
     state->volume->bytes = less(said->size, state->added[state->index].size);
-    state->volume->free_bytes = less(said->free, state->added[state->index].free);
+    state->said_free_bytes[state->index] = said->free;
+    update_free(state, state->index);
+}
+
+/* The snapshots of a VM are recorded after the space that they take. */
+static void take_snapshot_tree(void *context, const struct record *record)
+{
+    const struct state *state = context;
+    (void)record;
+    for (uint32_t i = 0; scale_of(state->scenario) > 1 && i < state->scenario->volume_count; i++) {
+        update_free(state, i);
+        judge_changed(state->judge, (struct scenario_part){SCENARIO_VOLUME, i});
+    }
 }
 
 /* Adds the time from `since` to `now` to the redirected time if the access is redirected. Always
@@ -227,11 +260,23 @@ static uint32_t network_of(const struct scenario *scenario, uint64_t address)
 
 /* Notes how a node now reaches a volume, and for redirected I/O through which node and network.
  * Adds an event if the record names one. */
+static void note_failure(struct state *state, sim_time now)
+{
+    struct judge_volume *volume = state->volume;
+    if (state->access->reason == CSV_FAILED) {
+        volume->retry_due_at = now + state->scenario->volumes[state->index]->retry_ns;
+        volume->has_awaited_retry = true;
+    } else if (state->access->state == CSV_DIRECT || state->access->state == CSV_REDIRECTED) {
+        volume->retry_due_at = 0;
+    }
+}
+
 static void take_access(void *context, const struct record *record)
 {
     struct state *state = context;
     const struct volume_access_fields *said = record_fields(record);
     set_access(state, (enum csv_state)said->state, (enum csv_reason)said->reason, record->time);
+    note_failure(state, record->time);
     if (state->access->state == CSV_REDIRECTED) {
         state->access->through =
             cluster_of(state->scenario, state->node)->nodes.items[said->through].index;
@@ -337,9 +382,17 @@ static void take_vm_runs(void *context, const struct record *record)
     }
 }
 
+static bool is_other_data(const char *path)
+{
+    return strncmp(path, VOLUME_OTHER_DATA_PREFIX, strlen(VOLUME_OTHER_DATA_PREFIX)) == 0;
+}
+
 static void take_foreign_file(void *context, const struct record *record)
 {
     const struct state *state = context;
+    if (is_other_data(record->text)) {
+        return;
+    }
     if (state->volume->foreign_files++ == 0) {
         state->volume->foreign_file = arena_print(state->arena, "%s", record->text);
     }
@@ -412,6 +465,7 @@ static const struct reading readings[] = {
     READS_VOLUME(FOREIGN_FILE, take_foreign_file),
     READS_VOLUME(PROBLEM, take_problem),
     READS_VOLUME(SNAPSHOT, take_snapshot),
+    READS(snapshot_record_kinds[SNAPSHOT_TREE], take_snapshot_tree),
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(vm_record_kinds[VM_RUNS], take_vm_runs),
@@ -499,10 +553,22 @@ static bool has_state(const struct judge_volume *volume, enum csv_state state)
     return false;
 }
 
+sim_time judge_volumes_retry_due(const struct judge *judge)
+{
+    sim_time latest = 0;
+    for (uint32_t i = 0; i < judge_scenario(judge)->volume_count; i++) {
+        latest = max_i64(latest, judge_volume(judge, i)->retry_due_at);
+    }
+    return latest;
+}
+
 const char *judge_volume_state(const struct judge_volume *volume)
 {
     if (has_state(volume, CSV_MAINTENANCE)) {
         return volume_state_words[CSV_MAINTENANCE];
+    }
+    if (volume->retry_due_at != 0) {
+        return volume_state_words[CSV_OFFLINE];
     }
     if (volume->coordinator == SIM_NONE) {
         return volume_state_words[has_state(volume, CSV_OFFLINE) || volume->problems > 0
@@ -673,6 +739,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         state->vms[i].since = SIM_NEVER;
     }
+    state->said_free_bytes =
+        arena_alloc(arena, (scenario->volume_count + 1) * sizeof *state->said_free_bytes);
     find_added(state, scenario, arena);
     return state;
 }

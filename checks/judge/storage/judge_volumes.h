@@ -28,6 +28,9 @@ struct judge_volume {
     uint32_t mounts;
     bool was_given_up; /* The last coordinator unmounted the volume cleanly. */
     sim_time vacant_since, longest_vacancy_ns;
+    /* While the volume has failed although a node has a path: by when the cluster tries it. Else 0. */
+    sim_time retry_due_at;
+    bool has_awaited_retry; /* It has been in that state. */
     uint64_t bytes, free_bytes;
     uint32_t growth_waits, foreign_files, problems;
     /* The first foreign file and the first problem that were reported. */
@@ -68,6 +71,8 @@ struct judge_held_vm {
 const struct judge_volume *judge_volume(const struct judge *judge, uint32_t volume);
 const struct volume_event *judge_volume_events(const struct judge *judge);
 const struct judge_held_vm *judge_held_vm(const struct judge *judge, uint32_t vm);
+/* Returns the latest `retry_due_at` of all volumes. */
+sim_time judge_volumes_retry_due(const struct judge *judge);
 /* Returns the value of the volume's property `state`. */
 const char *judge_volume_state(const struct judge_volume *volume);
 

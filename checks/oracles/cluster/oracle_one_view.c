@@ -23,9 +23,10 @@
 #define REJOIN_TIMEOUTS 3
 
 struct membership {
-    uint32_t expected, with_quorum, only_joining; /* sets of members */
-    uint32_t views[RAFT_NODES_MAX], unbound[RAFT_NODES_MAX];
-    int64_t leaders[RAFT_NODES_MAX], versions[RAFT_NODES_MAX];
+    member_set expected, with_quorum, only_joining;
+    member_set views[MEMBERS_MAX];
+    uint64_t unbound[MEMBERS_MAX]; /* sets of networks */
+    int64_t leaders[MEMBERS_MAX], versions[MEMBERS_MAX];
     sim_time whole_at; /* When the cluster was last whole; 0 if never. */
     /* The latest deadline that earlier settings gave, since their leases may outlast a change. */
     sim_time earlier_deadline;
@@ -42,11 +43,11 @@ struct state {
  * Returns SIM_NONE if the cluster is whole. */
 static uint32_t find_unjoined_member(const struct membership *membership)
 {
-    for (uint32_t remaining = membership->expected; remaining != 0; remaining &= remaining - 1) {
-        uint32_t i = (uint32_t)__builtin_ctz(remaining);
-        if (!set_has(membership->with_quorum, i) ||
+    for (member_set remaining = membership->expected; remaining != 0; remaining &= remaining - 1) {
+        uint32_t i = member_set_first(remaining);
+        if (!member_set_has(membership->with_quorum, i) ||
             (membership->expected & ~membership->views[i]) != 0 ||
-            membership->leaders[i] != membership->leaders[__builtin_ctz(membership->expected)]) {
+            membership->leaders[i] != membership->leaders[member_set_first(membership->expected)]) {
             return i;
         }
     }
@@ -65,7 +66,7 @@ static void note_if_whole(struct membership *membership, sim_time now)
  * `prevent-quorum` may keep it from forming, or if a member does not use one of its networks. */
 static bool must_become_whole(const struct membership *membership)
 {
-    static const uint32_t all_bound[RAFT_NODES_MAX];
+    static const uint64_t all_bound[MEMBERS_MAX];
     bool is_prevented =
         membership->with_quorum == 0 && (membership->only_joining & membership->expected) != 0;
     return membership->whole_at != 0 && !is_prevented &&
@@ -122,9 +123,9 @@ static struct membership *membership_of(struct oracle_run *oracle, const struct 
     return &state->clusters[from.index];
 }
 
-static void assign_element(uint32_t *set, uint32_t element, bool is_present)
+static void assign_element(uint64_t *set, uint32_t element, bool is_present)
 {
-    *set = is_present ? *set | set_of(element) : *set & ~set_of(element);
+    *set = is_present ? *set | member_set_of(element) : *set & ~member_set_of(element);
 }
 
 /* Ends the settled period, and notes the deadlines before the action can change any setting. */
@@ -212,7 +213,7 @@ static void take_view(void *context, const struct record *record)
     uint32_t member = 0;
     struct membership *membership = membership_of(context, record, &member);
     if (membership != NULL) {
-        membership->views[member] = (uint32_t)fields->members;
+        membership->views[member] = (member_set)fields->members;
     }
 }
 

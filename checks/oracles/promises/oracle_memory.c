@@ -88,7 +88,22 @@ static void take_nested_state_loss(void *context, const struct record *record)
                  record->text);
 }
 
+/* Counts a comparison of such a guest as a judgement. A loss has a record of its own. */
+static void take_nested_pages(void *context, const struct record *record)
+{
+    const struct guest_pages_compared_fields *fields = record_fields(record);
+    (void)oracle_passes(context, fields->pages > 0);
+}
+
+static void take_nested_state(void *context, const struct record *record)
+{
+    const struct guest_state_compared_fields *fields = record_fields(record);
+    (void)oracle_passes(context, fields->handed + fields->loaded > 0);
+}
+
 static const struct reading readings[] = {
+    READS(guest_record_kinds[GUEST_PAGES_COMPARED], take_nested_pages),
+    READS(guest_record_kinds[GUEST_STATE_COMPARED], take_nested_state),
     READS(guest_record_kinds[GUEST_STATE_LOST], take_nested_state_loss),
     READS(guest_record_kinds[GUEST_PAGES_LOST], take_nested_loss),
     READS(vm_record_kinds[VM_MEMORY_RESUMED], take_resumed),

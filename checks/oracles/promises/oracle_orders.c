@@ -601,6 +601,8 @@ static const struct reading readings[] = {
     READS_INTO(migration_record_kinds[MIGRATION_ROUND], oracle_skip_reported, take_progress),
     READS(disks_record_kinds[DISKS_ROUND], take_progress),
     READS(vms_record_kinds[VMS_RECORD_LOCKED], take_lock),
+    /* A shutdown under Proxmox VE waits without a limit, and says in each round for which VM. */
+    READS(orders_record_kinds[ORDERS_STAYS], take_progress),
     READS(net_record_kinds[NET_LINK_STATE], take_link_state),
     READS(orders_record_kinds[ORDERS_COMMITS], take_commit),
     READS(orders_record_kinds[ORDERS_PATCH_STEP], take_patch_step),

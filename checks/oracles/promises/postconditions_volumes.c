@@ -19,8 +19,8 @@ struct volume {
     int64_t epoch;
     uint32_t node; /* The coordinator of that epoch. */
     bool is_mounted, was_clean;
-    sim_time changed_at; /* When that coordinator mounted or unmounted the volume. */
-    uint32_t reached_by; /* A bit for each member that has last reported a path of its own. */
+    sim_time changed_at;   /* When that coordinator mounted or unmounted the volume. */
+    member_set reached_by; /* A bit for each member that has last reported a path of its own. */
 };
 
 struct state {
@@ -145,7 +145,7 @@ static void take_access(void *context, const struct record *record)
     const struct volume_access_fields *fields = record_fields(record);
     struct volume *volume = volume_of(context, record, fields->number);
     const uint32_t node = oracle_index(context, record->origin, SCENARIO_NODE);
-    const uint32_t bit = 1U << scenario_member_of(cluster_of(context, record), node);
+    const member_set bit = member_set_of(scenario_member_of(cluster_of(context, record), node));
     const bool reaches = fields->state == CSV_DIRECT ||
                          (fields->state == CSV_REDIRECTED && fields->reason != CSV_NO_PATH);
     volume->reached_by = reaches ? volume->reached_by | bit : volume->reached_by & ~bit;
@@ -156,9 +156,9 @@ static void judge_departure(struct oracle_run *oracle, const struct scenario_clu
                             uint32_t node, sim_time now)
 {
     const struct state *state = oracle->state;
-    uint32_t members = 0;
+    member_set members = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
-        members |= (uint32_t)state->is_up[cluster->nodes.items[i].index] << i;
+        members |= (member_set)state->is_up[cluster->nodes.items[i].index] << i;
     }
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct volume *volume = &state->volumes[cluster->first_volume + i];

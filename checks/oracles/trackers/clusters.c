@@ -97,6 +97,10 @@ static void *open_state(struct oracle_run *tracker)
     for (uint32_t i = 0; i < scenario->cluster_count; i++) {
         clusters[i].pauses = arena_alloc(tracker->arena, scenario->clusters[i].nodes.count *
                                                              sizeof *clusters[i].pauses);
+        for (uint32_t k = 0; k < scenario->clusters[i].nodes.count; k++) {
+            const uint32_t node = scenario->clusters[i].nodes.items[k].index;
+            clusters[i].pauses[k].is_paused = scenario->nodes[node].state == SCENARIO_NODE_PAUSED;
+        }
     }
     return clusters;
 }

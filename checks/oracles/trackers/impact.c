@@ -111,7 +111,7 @@ static sim_time last_dependency_disruption(const struct oracle_run *oracle,
     if (needed != SIM_NONE) {
         const struct scenario_cluster *cluster = &scenario->clusters[needed];
         quorum = max_i64(last_quorum_disruption(scenario, state, cluster),
-                         settling_of(oracle)->mirror_offline_at);
+                         settling_of(oracle)->kept_offline_at);
         if (scenario_is_place(cluster->witness)) {
             uint32_t array = scenario_place(scenario, cluster->witness).server.index;
             last = max_i64(last, last_disrupted(state->arrays[array]));

@@ -30,7 +30,7 @@ struct state {
     sim_time lost_at;         /* The time of the last event. */
     sim_time shortest_gap_ns; /* The shortest time between two events. */
     /* For each cluster: the set of remaining members, or 0 if quorum is uncertain. */
-    uint32_t *members;
+    member_set *members;
     struct cache_entry *cache; /* For each VM. */
 };
 
@@ -45,7 +45,7 @@ static sim_time compute_takeover_time(const struct state *state, const struct sc
                                       uint32_t node)
 {
     const struct scenario *scenario = state->spare.scenario;
-    uint32_t members = vm->cluster != SIM_NONE ? state->members[vm->cluster] : 0;
+    member_set members = vm->cluster != SIM_NONE ? state->members[vm->cluster] : 0;
     struct spare_loss losses[LOSSES_MAX];
     /* After more than one event the VM's node is left out, because it may be back. */
     struct spare others = {scenario, losses, .had_recovered = true};
@@ -122,10 +122,10 @@ static void finish_loss_event(struct state *state)
     state->lost_at = state->now;
     for (uint32_t i = 0; i < scenario->cluster_count && state->spare.had_recovered; i++) {
         const struct scenario_cluster *cluster = &scenario->clusters[i];
-        uint32_t members = spare_members(&state->spare, cluster);
+        member_set members = spare_members(&state->spare, cluster);
         bool are_far_apart =
             state->shortest_gap_ns >= spare_removal_time(cluster) - cluster->isolation_ns;
-        bool has_all_members = members == (1U << cluster->nodes.count) - 1;
+        bool has_all_members = members == member_set_below(cluster->nodes.count);
         bool is_certain = are_far_apart || has_all_members;
         state->members[i] =
             is_certain && spare_keeps_quorum(&state->spare, cluster, 0) ? members : 0;

@@ -6,11 +6,13 @@
 #include "checks/spare/spare.h"
 #include "cluster/members/members_records.h"
 #include "cluster/pool/pool_records.h"
+#include "cluster/volumes/csv_records.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
@@ -40,7 +42,7 @@ const struct settling *settling_of(const struct oracle_run *oracle)
 bool settling_has_healed(const struct settling *settling)
 {
     return settling->faults == 0 && settling->stopped == 0 &&
-           settling->mirror_offline_at != SIM_NEVER;
+           settling->kept_offline_at != SIM_NEVER;
 }
 
 /* Returns whether the fault targets a machine other than a VM. */
@@ -76,7 +78,7 @@ static bool can_block_hosts(const struct scenario_fault *fault)
 bool settling_can_hosts_work(const struct oracle_run *oracle)
 {
     const struct settling_state *state = oracle_state_of(oracle, &settling_tracker);
-    if (state->settling.mirror_offline_at == SIM_NEVER) {
+    if (state->settling.kept_offline_at == SIM_NEVER) {
         return false;
     }
     for (const struct stopped_machine *each = state->stopped; each != NULL; each = each->next) {
@@ -163,6 +165,7 @@ static bool has_disks_that_time_out(const struct scenario *scenario)
         for (uint32_t at = 0;
              (disk = scenario_next_location(&scenario->vms[vm], &at, NULL)) != NULL;) {
             if (disk->on.kind == SCENARIO_LUN ||
+                proxmox_rules_fail_requests(scenario, scenario->vms[vm].node, disk->on) ||
                 (disk->on.kind == SCENARIO_SHARE &&
                  scenario->shares[disk->on.index]->mount == SCENARIO_MOUNT_SOFT)) {
                 return true;
@@ -363,18 +366,19 @@ static uint32_t origin_cluster(const struct oracle_run *oracle, const struct rec
     return oracle->scenario->nodes[oracle_index(oracle, record->origin, SCENARIO_NODE)].cluster;
 }
 
-/* Updates `mirror_offline_at`, and disturbs the world, when a mirror begins or ceases to be
- * offline during a quarantine (C2). */
-static void update_offline_mirrors(const struct oracle_run *oracle, sim_time now)
+/* Updates `kept_offline_at`, and disturbs the world, when the cluster begins or ceases to keep a
+ * volume offline (C2). */
+static void update_kept_offline(const struct oracle_run *oracle, sim_time now)
 {
     struct settling_state *state = oracle->state;
     bool is_kept_offline = false;
     for (uint32_t i = 0; i < oracle->scenario->volume_count; i++) {
+        is_kept_offline |= state->has_failed[i];
         is_kept_offline |=
             state->is_offline[i] && state->quarantined[oracle->scenario->volumes[i]->cluster] != 0;
     }
-    if (is_kept_offline != (state->settling.mirror_offline_at == SIM_NEVER)) {
-        state->settling.mirror_offline_at = is_kept_offline ? SIM_NEVER : now;
+    if (is_kept_offline != (state->settling.kept_offline_at == SIM_NEVER)) {
+        state->settling.kept_offline_at = is_kept_offline ? SIM_NEVER : now;
         disturb_until(state, now);
     }
 }
@@ -388,7 +392,7 @@ static void take_member(void *context, const struct record *record)
     uint64_t *members = &state->quarantined[origin_cluster(oracle, record)];
     uint64_t bit = UINT64_C(1) << fields->member;
     *members = fields->state == PHASE_QUARANTINED ? *members | bit : *members & ~bit;
-    update_offline_mirrors(oracle, record->time);
+    update_kept_offline(oracle, record->time);
 }
 
 /* Records whether a mirror is offline. */
@@ -399,7 +403,21 @@ static void take_health(void *context, const struct record *record)
     const struct settling_state *state = oracle->state;
     uint32_t first = oracle->scenario->clusters[origin_cluster(oracle, record)].first_volume;
     state->is_offline[first + fields->number] = fields->health >= POOL_NO_COPY;
-    update_offline_mirrors(oracle, record->time);
+    update_kept_offline(oracle, record->time);
+}
+
+/* Records whether a volume has failed, and waits for the cluster's next attempt. */
+static void take_access(void *context, const struct record *record)
+{
+    const struct oracle_run *oracle = context;
+    const struct volume_access_fields *fields = record_fields(record);
+    const struct settling_state *state = oracle->state;
+    if (fields->reason == CSV_FAILED || fields->state == CSV_DIRECT ||
+        fields->state == CSV_REDIRECTED) {
+        uint32_t first = oracle->scenario->clusters[origin_cluster(oracle, record)].first_volume;
+        state->has_failed[first + fields->number] = fields->reason == CSV_FAILED;
+        update_kept_offline(oracle, record->time);
+    }
 }
 
 static void take_frame_lost(void *context, const struct record *record)
@@ -438,6 +456,7 @@ static const struct reading readings[] = {
     READS(run_record_kinds[RUN_MACHINE], take_machine),
     READS(members_record_kinds[CLUSTER_MEMBER], take_member),
     READS(pool_record_kinds[POOL_RECORD_HEALTH], take_health),
+    READS(csv_record_kinds[CSV_RECORD_ACCESS], take_access),
     READS(net_record_kinds[NET_FRAME_LOST], take_frame_lost),
     READS(net_record_kinds[NET_TCP_TIMEOUT], take_timeout),
     READS(members_record_kinds[CLUSTER_LEASE], take_timeout),
@@ -452,12 +471,13 @@ static const struct reading readings[] = {
 static void *open_state(struct oracle_run *oracle)
 {
     struct settling_state *state = arena_alloc(oracle->arena, sizeof *state);
-    state->settling.disturbed_at = state->settling.ordered_at = state->settling.mirror_offline_at =
+    state->settling.disturbed_at = state->settling.ordered_at = state->settling.kept_offline_at =
         SETTLING_LONG_AGO;
     state->settling.faulted_at = SETTLING_LONG_AGO;
     state->quarantined =
         arena_alloc(oracle->arena, oracle->scenario->cluster_count * sizeof(uint64_t));
     state->is_offline = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
+    state->has_failed = arena_alloc(oracle->arena, oracle->scenario->volume_count * sizeof(bool));
     state->disks = arena_alloc(oracle->arena, load_count(oracle->scenario) * sizeof *state->disks);
     state->wires = state->disks + oracle->scenario->disk_count;
     state->is_active = arena_alloc(oracle->arena, scenario_item_capacity(oracle->scenario));

@@ -9,7 +9,8 @@
  *      whose round trips are *long*: 2 s, or 1 s if its settings give up early.
  *  C2. The world has *healed* when no fault is active, no machine is frozen, and every machine
  *      other than a VM has power. In addition, no mirror may be offline while a node of its
- *      cluster is in quarantine, because that node's drives are unreachable.
+ *      cluster is in quarantine, because that node's drives are unreachable, and no failed volume may be
+ *      waiting for its `retry-after`.
  *  C3. Hardware that was saturated for a long time, or had a long queue, explains the delays and
  *      timeouts of the VMs that use it, from 30 s before each busy period until 30 s after it.
  *      The busy periods are known only when the run is over.
@@ -41,8 +42,8 @@ struct settling {
     sim_time disturbed_at;
     sim_time faulted_at; /* Like `disturbed_at`, but ignoring frames that full queues lose. */
     sim_time ordered_at; /* When an order last started or ended. */
-    /* When a mirror was last offline during a quarantine (C2); SIM_NEVER while that lasts. */
-    sim_time mirror_offline_at;
+    /* When a cluster last kept a volume offline (C2); SIM_NEVER while that lasts. */
+    sim_time kept_offline_at;
     /* The numbers of active faults (except power faults) and of stopped machines. */
     uint32_t faults, stopped;
     uint32_t orders; /* The number of orders in progress. */

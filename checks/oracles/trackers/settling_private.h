@@ -24,6 +24,7 @@ struct settling_state {
     struct stopped_machine *stopped;
     uint64_t *quarantined; /* For each cluster: a bit for each quarantined member. */
     bool *is_offline;      /* For each volume: whether its mirror is offline. */
+    bool *has_failed;      /* For each volume: whether it waits for the cluster to try it again. */
     /* Both point into one array that holds the disks, then the links, then the lines. */
     struct hardware_load *disks, *wires;
     /* A failover has been ordered. Before that, no guest waits for a replica's disks. */

@@ -6,6 +6,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/rules/fault_rules.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
@@ -119,6 +120,18 @@ void severity_add_fault(struct severity *severity, const struct scenario *scenar
     }
 }
 
+/* Returns whether the delays may leave a LUN without a path until the node removes it (E2). */
+static bool may_remove_lun(const struct severity *severity, const struct scenario *scenario,
+                           const struct scenario_node *node)
+{
+    bool is_multipath = false;
+    for (uint32_t i = 0; i < scenario->array_count; i++) {
+        is_multipath |= scenario_is_multipath(&scenario->sans[i]);
+    }
+    return is_multipath && node->lun_removal_ns > 0 &&
+           severity->delays_ns > node->lun_removal_ns / DISK_TIMEOUT_DIVISOR;
+}
+
 /* Returns whether the delays may make disk requests time out (E2). With a long path timeout any
  * delay may do so, because too little time is left to try another path. */
 static bool exceeds_disk_timeout(const struct severity *severity, const struct scenario *scenario)
@@ -126,6 +139,9 @@ static bool exceeds_disk_timeout(const struct severity *severity, const struct s
     sim_time timeout = DELAY_MAX_NS;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         timeout = min_i64(timeout, scenario->nodes[i].disk_timeout_ns);
+        if (may_remove_lun(severity, scenario, &scenario->nodes[i])) {
+            return true;
+        }
     }
     for (uint32_t i = 0; i < scenario->san_count && severity->delays_ns > 0; i++) {
         if (scenario->sans[i].path_timeout_ns > timeout / PATH_ATTEMPTS_MIN) {
@@ -152,9 +168,11 @@ static bool exceeds_share_timeout(const struct severity *severity, const struct 
             severity->delays_ns + PATH_FAILOVER_NS > share->timeout_ns / SHARE_TIMEOUT_DIVISOR;
         bool may_lose_handles =
             !share->is_continuous && severity->delays_ns > severity->node_delays_ns;
-        bool is_harmed = share->protocol == SCENARIO_SMB
-                             ? restarts_vm && (is_late || may_lose_handles)
-                             : share->mount == SCENARIO_MOUNT_SOFT && is_late;
+        bool is_soft = share->mount == SCENARIO_MOUNT_SOFT ||
+                       proxmox_rules_fail_requests(scenario, vm->node, disk->on);
+        bool is_restarted =
+            share->protocol == SCENARIO_SMB && restarts_vm && (is_late || may_lose_handles);
+        bool is_harmed = is_restarted || (is_soft && is_late);
         if (is_harmed) {
             return true;
         }

@@ -23,7 +23,8 @@ void caveat_add_joined(struct verdict_list *list, enum caveat_kind kind, const c
 
 void caveat_cases_take(struct caveat_cases *cases, const char *subject, const char *clause)
 {
-    if (caveat_is_accepted(cases->scenario, cases->kind, subject)) {
+    if (caveat_rows[cases->kind].class != CAVEAT_REMARK ||
+        caveat_is_accepted(cases->scenario, cases->kind, subject)) {
         caveat_add(cases->list, cases->kind, subject, clause);
     } else if (cases->count++ == 0) {
         cases->subject = subject;
@@ -55,9 +56,7 @@ void caveat_cases_ask(struct verdict_list *list, const struct uncovered *uncover
             struct report_text clause = {0};
             each->describe(&clause, uncovered, vm);
             if (clause.length > 0) {
-                caveat_cases_take(&cases,
-                                  each->kind != CAVEAT_EARLY_END ? scenario->vms[vm].name : "",
-                                  clause.bytes);
+                caveat_cases_take(&cases, scenario->vms[vm].name, clause.bytes);
             }
         }
         caveat_cases_add(&cases);

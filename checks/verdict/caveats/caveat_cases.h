@@ -1,8 +1,8 @@
 /* checks/verdict/caveats/caveat_cases.h - joins caveats of one kind about several parts, so that ten
  * VMs with the same trouble give one caveat that ends in "with 9 similar cases".
  *
- * The joined caveat has the words of the first case, and no subject. A case that the scenario accepts
- * is not joined, but gets a caveat of its own. */
+ * The joined caveat has the words of the first case, and no subject. A harm, a gap and a case that the
+ * scenario accepts are not joined, but get caveats of their own. */
 #ifndef ORRERY_CHECKS_CAVEAT_CASES_H
 #define ORRERY_CHECKS_CAVEAT_CASES_H
 

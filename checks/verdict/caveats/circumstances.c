@@ -6,7 +6,6 @@
 #include "checks/judge/cluster/judge_owners.h"
 #include "checks/judge/cluster/judge_patch.h"
 #include "checks/judge/cluster/judge_precopy.h"
-#include "checks/judge/cluster/judge_proxmox.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
@@ -26,11 +25,9 @@
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_storage.h"
-#include "language/time_of_day.h"
 #include "language/timeline/action.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
-#include "language/timeline/procedure.h"
 #include "language/vms/scenario_vms.h"
 #include "language/yaml/yaml_tree.h"
 #include "sim/basics.h"
@@ -39,7 +36,6 @@
 
 #define ROUNDS_OF_2008_R2 10U
 #define TAKEOVER_NS_LEAST (20 * SIM_S)  /* The shortest published takeover time of a file server. */
-#define MPIO_REMOVAL_NS   (20 * SIM_S)  /* The default of PDORemovePeriod. */
 #define WATCHDOG_NS       (60 * SIM_S)  /* The timeout of the watchdog of Proxmox VE. */
 #define HA_LOCK_NS        (120 * SIM_S) /* The lifetime of a node's lock in Proxmox VE. */
 #define MOUNT_NS          (3 * SIM_S)   /* The default `mount-time` of a LUN. */
@@ -48,7 +44,6 @@
 struct survey {
     const struct scenario *scenario;
     const struct judge *judge;
-    const struct lack_record *record;
     struct occurrence here; /* The part and the time that are being examined. */
     struct circumstances met;
 };
@@ -158,8 +153,8 @@ static bool may_miss_copy(const struct survey *s, uint32_t index)
     return false;
 }
 
-/* Records the circumstances of a migration: its transport, a broken SMB channel, the makers of the
- * processors, compression, and a stop after ten rounds. */
+/* Records the circumstances of a migration: its transport, a broken SMB channel, compression,
+ * and a stop after ten rounds. */
 static void survey_migration(struct survey *s, uint32_t item)
 {
     const struct judge_migration *move = judge_migration(s->judge, item);
@@ -181,17 +176,12 @@ static void survey_migration(struct survey *s, uint32_t item)
     }
     if (move->completed) {
         (void)survey_transport(s, &rules, move->way);
-        note(s, MET_OTHER_MAKER,
-             s->scenario->vms[order->action.migrate.vm].migration != SCENARIO_MIGRATES_BY_RESTART &&
-                 move->to_node != SIM_NONE &&
-                 scenario_cpu_is_intel(s->scenario->nodes[move->from_node].cpu) !=
-                     scenario_cpu_is_intel(s->scenario->nodes[move->to_node].cpu));
         note(s, MET_COMPRESSION, move->packed[0].pages > 0);
         note(s, MET_TEN_ROUNDS,
              move->round_count == ROUNDS_OF_2008_R2 + 1 &&
                  strcmp(move->rule, migration_decision_text(MIGRATION_STOP_ROUNDS)) == 0);
         s->here.spares_vms = true;
-        note(s, MET_JOB_PLACEMENT, order->of_drain && may_miss_copy(s, order->action.migrate.vm));
+        note(s, MET_HA_RULE_MOVE, order->of_drain && may_miss_copy(s, order->action.migrate.vm));
     }
 }
 
@@ -265,106 +255,6 @@ static void survey_drives(struct survey *s)
     }
 }
 
-/* ---- the procedures of drains and patches ---- */
-
-/* Notes each VM that is no role, and that a drain has moved or has found no target for. */
-static void survey_drain(struct survey *s, uint32_t index)
-{
-    const struct scenario_item *item = &s->scenario->timeline[index];
-    const struct scenario_drain *drain = &item->action.drain;
-    const struct judge_item *seen = judge_item(s->judge, index);
-    if (s->scenario->nodes[drain->node].cluster == SIM_NONE || drain->takes_storage) {
-        return;
-    }
-    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
-        bool is_taken = judge_action_start(s->judge, drain->first_move + vm) != SIM_NEVER;
-        for (uint32_t i = 0; i < seen->stay_count; i++) {
-            is_taken |= seen->stays[i].vm == vm;
-        }
-        look_at_vm(s, vm, drain->node, seen->started_at, SIM_NEVER);
-        note(s, MET_DRAIN_OF_LONE_VM, is_taken && !procedure_is_role(s->scenario, vm, drain->node));
-    }
-}
-
-static uint32_t count_first_roles(const struct survey *s, uint32_t node)
-{
-    uint32_t count = 0;
-    for (uint32_t vm = 0; vm < s->scenario->vm_count; vm++) {
-        count += s->scenario->vms[vm].node == node && procedure_is_role(s->scenario, vm, node);
-    }
-    return count;
-}
-
-/* Notes where a patch has treated a node otherwise than Cluster-Aware Updating. */
-static void survey_patched_node(struct survey *s, const struct patched_node *node)
-{
-    const struct scenario_item *item = &s->scenario->timeline[node->item];
-    const struct patched_node *next = node->next;
-    look_from(s, node->node);
-    note(s, MET_PATCH_RETRIES, node->drains > 1);
-    if (procedure_is_of_windows(s->scenario, item)) {
-        return;
-    }
-
-    note(s, MET_PATCH_GIVES_UP, node->step == PATCH_FAILED);
-    note(s, MET_PATCH_BY_NAME,
-         item_indices(item, "nodes").count == 0 && next != NULL && next->item == node->item &&
-             count_first_roles(s, next->node) < count_first_roles(s, node->node));
-}
-
-/* ---- the time of day ---- */
-
-enum opening { ALWAYS_OPEN, ALWAYS_CLOSED, CHANGING };
-
-/* Returns how a daily window stands during a run that starts `elapsed_ns` after it has opened. */
-static enum opening opening_in_run(const struct survey *s, sim_time elapsed_ns, sim_time length_ns)
-{
-    const sim_time first = ((elapsed_ns % SIM_DAY) + SIM_DAY) % SIM_DAY;
-    const sim_time last = first + judge_now(s->judge);
-    if (length_ns >= SIM_DAY || last < length_ns) {
-        return ALWAYS_OPEN;
-    }
-    return first >= length_ns && last < SIM_DAY ? ALWAYS_CLOSED : CHANGING;
-}
-
-/* Returns whether a daily window of a node is open at other times than `window-start` implies. */
-static bool misses_window_start(const struct survey *s, uint32_t node, sim_time from_ns,
-                                sim_time length_ns)
-{
-    const sim_time reported = s->scenario->start_time_ns;
-    const sim_time shown = s->scenario->nodes[node].clock.offset_ns;
-    if (s->scenario->window_start == NULL || time_of_day_is_shared(s->scenario) ||
-        (shown - reported) % SIM_DAY == 0) {
-        return false;
-    }
-    const enum opening opening = opening_in_run(s, shown - from_ns, length_ns);
-    return opening == CHANGING || opening != opening_in_run(s, reported - from_ns, length_ns);
-}
-
-/* Notes the daily windows that a VM has depended on, if its host has another time than the report. */
-static void survey_daily_windows(struct survey *s, uint32_t index)
-{
-    const struct scenario_vm *vm = &s->scenario->vms[index];
-    const struct judge_replica *replica = judge_replica(s->judge, index);
-    const struct scenario_resync *resync = &vm->replica.resync;
-    look_at_vm(s, index, vm->node, 0, SIM_NEVER);
-    if (replica != NULL && resync->start == SCENARIO_RESYNC_AUTO) {
-        const enum replica_state state = replica->sites[0].status[0].state;
-        note(s, MET_RESYNC_AT_MIDNIGHT,
-             (replica->legs[0].resyncs > 0 || state == REPLICA_STATE_RESYNC_REQUIRED ||
-              state == REPLICA_STATE_RESYNCING) &&
-                 misses_window_start(s, vm->node, resync->from_ns, resync->for_ns));
-    }
-    if (vm->failover.failback_ns == QUANTITY_ABSENT ||
-        !misses_window_start(s, vm->node, vm->failover.failback_from_ns,
-                             vm->failover.failback_for_ns)) {
-        return;
-    }
-    for (const struct outage *o = judge_outages(s->judge); o != NULL; o = o->next) {
-        note(s, MET_FAILBACK_AT_MIDNIGHT, o->vm == index && o->to != o->from);
-    }
-}
-
 /* ---- the timeline ---- */
 
 static void survey_backup(struct survey *s, struct scenario_part place)
@@ -403,11 +293,8 @@ static void survey_item(struct survey *s, uint32_t index)
         survey_migration(s, index);
     } else if (item->kind == SCENARIO_FAULT && seen->hits > 0) {
         survey_disk_fault(s, &item->action.fault);
-    } else if (item->kind == SCENARIO_DRAIN) {
-        survey_drain(s, index);
-        if (has_succeeded(s, index)) {
-            survey_paused_node(s, item->action.drain.node);
-        }
+    } else if (item->kind == SCENARIO_DRAIN && has_succeeded(s, index)) {
+        survey_paused_node(s, item->action.drain.node);
     } else if (item->kind == SCENARIO_BACKUP && item_parts(item, "vms").count == 0) {
         survey_backup(s, item_part(item, "volume"));
     } else if (item->kind == SCENARIO_MAINTENANCE) {
@@ -453,36 +340,10 @@ static bool ran_on_when_removed(const struct judge_member *member)
     return member->removals > 0 && member->runs && member->stopped_at < member->isolated_at;
 }
 
-/* Notes each node with a guest without HA that was not reset, although it lacked quorum for as long
- * as a watchdog waits, in a cluster that has HA resources. */
-static void survey_idle_nodes(struct survey *s, uint32_t index)
-{
-    const struct scenario_parts *nodes = &s->scenario->clusters[index].nodes;
-    const struct judge_cluster *cluster = judge_cluster(s->judge, index);
-    const sim_time lacking_ns =
-        cluster->quorum_known && !cluster->quorum ? judge_now(s->judge) - cluster->quorum_since : 0;
-    for (uint32_t n = 0; n < nodes->count; n++) {
-        const struct judge_member *member = &cluster->members[n];
-        const bool outlived_quorum = cluster->without_quorum_ns + lacking_ns >= WATCHDOG_NS &&
-                                     member->runs && member->stopped_at == 0;
-        const bool was_spared = outlived_quorum || ran_on_when_removed(member);
-        bool has_resource = false, has_guest = false;
-        for (uint32_t i = 0; was_spared && i < s->scenario->vm_count; i++) {
-            const struct scenario_vm *vm = &s->scenario->vms[i];
-            has_resource |= vm->cluster == index && vm->ha.rank > 0;
-            has_guest |=
-                vm->cluster == SIM_NONE && judge_vm(s->judge, i)->node == nodes->items[n].index;
-        }
-        look_into(s, index, nodes->items[n]);
-        note(s, MET_HA_IDLE_WATCHDOG, has_resource && has_guest);
-    }
-}
-
 /* Records whether the cluster quarantined a node, and whether it removed or isolated one during a
  * partial partition. */
 static void survey_cluster(struct survey *s, uint32_t index)
 {
-    survey_idle_nodes(s, index);
     look_into(s, index, (struct scenario_part){SCENARIO_CLUSTER, index});
     for (const struct cluster_event *e = judge_cluster(s->judge, index)->events; e != NULL;
          e = e->next) {
@@ -500,19 +361,6 @@ static bool has_retired_drive(const struct survey *s, uint32_t cluster)
     bool has_one = false;
     for (uint32_t i = 0; i < drives->count; i++) {
         has_one |= judge_drive_was_retired(s->judge, drives->items[i].index);
-    }
-    return has_one;
-}
-
-/* Returns whether a VM has a disk without `used` on the volume. */
-static bool has_empty_disk(const struct survey *s, uint32_t volume)
-{
-    bool has_one = false;
-    for (uint32_t i = 0; i < s->scenario->vm_count; i++) {
-        const struct scenario_vm *vm = &s->scenario->vms[i];
-        for (const struct scenario_vm_disk *d = vm->disks; d < vm->disks + vm->disk_count; d++) {
-            has_one |= d->on.kind == SCENARIO_VOLUME && d->on.index == volume && d->used_bytes <= 0;
-        }
     }
     return has_one;
 }
@@ -583,10 +431,6 @@ static void survey_volume(struct survey *s, uint32_t index)
              was_ceph_blocked(s, volume, mirror) && mirror->health < POOL_NO_COPY);
         note(s, MET_CEPH_COROSYNC,
              had_node_without_quorum(s, volume->cluster) && has_growing_file(s, index));
-        /* Only a further failure would have met the real pool without its copy. */
-        s->here.spares_vms = mirror->last_ailment == NULL || mirror->last_ailment->earlier == NULL;
-        note(s, MET_CEPH_EMPTY_DISKS,
-             has_retired_drive(s, volume->cluster) && has_empty_disk(s, index));
         return;
     }
 
@@ -598,8 +442,6 @@ static void survey_volume(struct survey *s, uint32_t index)
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
         note(s, MET_REDIRECTION,
              volume->lun != SIM_NONE && judge_volume(s->judge, index)->access[i].bytes > 0);
-        note(s, MET_DRAIN_AWAITS_BACKUP,
-             judge_volume(s->judge, index)->access[i].has_delayed_drain);
     }
 }
 
@@ -655,26 +497,10 @@ static void survey_ha_outage(struct survey *s, const struct outage *outage)
     const bool lost_host = outage->cause == OUTAGE_HOST_OFF || outage->cause == OUTAGE_WATCHDOG ||
                            outage->cause == OUTAGE_HOST_FROZEN || outage->cause == OUTAGE_LEASE;
     const bool was_shut_down = was_stopped && outage->reason == REASON_HOST_SHUT_DOWN;
-    const struct scenario_cluster *cluster =
-        &s->scenario->clusters[s->scenario->vms[outage->vm].cluster];
-    note(s, MET_HA_DEVICE,
-         outage->restarted && outage->to != outage->from &&
-             s->scenario->vms[outage->vm].migration == SCENARIO_MIGRATES_NEVER &&
-             s->scenario->vms[outage->vm].devices_on.count == 0);
-    note(s, MET_JOB_PLACEMENT,
-         outage->restarted && outage->to != outage->from && may_miss_copy(s, outage->vm));
-    note(s, MET_HA_STUCK_SHUTDOWN,
-         was_shut_down && cluster->ha.shutdown_policy == SHUTDOWN_MIGRATE);
-    note(s, MET_HA_STORAGE_LOST, was_stopped && outage->reason == REASON_STORAGE_LOST);
-    note(s, MET_HA_NO_NODE,
-         !outage->failed &&
-             (outage->wait_cause == CAUSE_STORAGE_OFFLINE || outage->wait_cause == CAUSE_NO_SPACE));
 
-    /* What the VM has already waited for a lock, or for a new master, cannot come on top. */
-    const sim_time waited_ns = max_i64(outage->part_ended[OUTAGE_PLACEMENT] - outage->began, 0);
-    s->here.credit_ns = min_i64(waited_ns, HA_LOCK_NS);
-    note(s, MET_HA_QUICK_RETURN, lost_host && outage->to == outage->from);
-    s->here.credit_ns = min_i64(waited_ns - s->here.credit_ns, WATCHDOG_NS);
+    /* What the VM has already waited for a new master, beyond a lock, cannot come on top. */
+    const sim_time waited_ns = outage->part_ended[OUTAGE_PLACEMENT] - outage->began;
+    s->here.credit_ns = min_i64(max_i64(waited_ns - HA_LOCK_NS, 0), WATCHDOG_NS);
     note(s, MET_HA_TIMERS, lost_host || (was_shut_down && outage->to != outage->from));
     s->here.credit_ns = 0;
 }
@@ -700,13 +526,7 @@ static void survey_outage(struct survey *s, const struct outage *outage)
         survey_ha_outage(s, outage);
     }
     note(s, MET_FULL_HOST, outage->wait_cause == CAUSE_NO_MEMORY);
-    note(s, MET_INSTANT_RESET,
-         outage->cause == OUTAGE_WATCHDOG && outage->to == outage->from &&
-             s->scenario->nodes[outage->from].boot_ns == 0);
     note(s, MET_DEAD_SERVICE, outage->service_died);
-    note(s, MET_STORAGE_LOST,
-         (was_stopped && outage->reason == REASON_STORAGE_LOST) ||
-             outage->wait_cause == CAUSE_STORAGE_OFFLINE);
     note(s, MET_REPLICATING_HOST_SHUT_DOWN,
          vm->replica.site_count > 0 && (owned->stops + owned->saves > 0 ||
                                         (was_stopped && outage->reason == REASON_HOST_SHUT_DOWN)));
@@ -748,31 +568,11 @@ static bool strikes_server(const struct survey *s, const struct scenario_item *i
     return strikes;
 }
 
-/* Returns whether the record shows that a stall lacked all paths to the array, for longer than MPIO
- * waits. A dead drive takes no path away. */
-static bool lacked_all_paths(const struct survey *s, const struct lack_record *own,
-                             const struct lack_interval *stall, uint32_t san)
-{
-    for (uint32_t i = 0; i < own->count; i++) {
-        const struct lack_interval *loss = &own->items[i];
-        const bool is_of_paths =
-            loss->cause.reason == BY_NO_STORAGE_PATH ||
-            (loss->cause.reason == BY_BROKEN_STORAGE && loss->cause.item != SIM_NONE &&
-             strikes_server(s, &s->scenario->timeline[loss->cause.item], san));
-        if (is_of_paths && loss->amount > MPIO_REMOVAL_NS && lack_overlap(loss, stall) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Records the changes of controller at the array or file server of a VM, and the stalls in which the
- * VM had no path to an array. */
+/* Records the changes of controller at the array or file server of a VM. */
 static void survey_server(struct survey *s, uint32_t vm, uint32_t san)
 {
     const struct scenario_san *server = &s->scenario->sans[san];
     const bool is_array = san < s->scenario->array_count;
-    const struct lack_record own = lack_record_of(s->record, (struct lack_subject){SUBJECT_VM, vm});
     for (uint32_t i = 0; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         const struct judge_item *facts = judge_item(s->judge, i);
@@ -788,17 +588,6 @@ static void survey_server(struct survey *s, uint32_t vm, uint32_t san)
         note(s, MET_TAKEOVER,
              !is_array && server->takeover_ns < TAKEOVER_NS_LEAST &&
                  judge_file_server(s->judge, san)->takeovers > 0);
-        note(s, MET_ARRAY_WITHOUT_PATH,
-             is_array && server->takeover_ns > MPIO_REMOVAL_NS &&
-                 occurrence_longest_lack(&s->here, &own, LACK_DISKS) > MPIO_REMOVAL_NS);
-    }
-
-    for (uint32_t j = 0; j < own.count; j++) {
-        const struct lack_interval *each = &own.items[j];
-        look_at_vm(s, vm, s->scenario->vms[vm].node, each->from, each->until);
-        note(s, MET_ARRAY_WITHOUT_PATH,
-             is_array && each->cause.reason == BY_STALL && each->amount > MPIO_REMOVAL_NS &&
-                 lacked_all_paths(s, &own, each, san));
     }
 }
 
@@ -809,7 +598,6 @@ static void survey_vm(struct survey *s, uint32_t vm)
     const struct judge_replica *replica = judge_replica(s->judge, vm);
     const struct judge_memory *memory =
         judge_memory(s->judge, (struct scenario_part){SCENARIO_VM, vm});
-    const uint32_t overfilled = judge_overfilled_node(s->judge, vm);
     uint32_t surveyed = SIM_NONE;
     for (uint32_t i = 0; i < s->scenario->vms[vm].disk_count; i++) {
         const uint32_t san =
@@ -819,14 +607,9 @@ static void survey_vm(struct survey *s, uint32_t vm)
             surveyed = san;
         }
     }
-    if (overfilled != SIM_NONE) {
-        look_from(s, overfilled);
-        note(s, MET_HA_OVERFILL, true);
-    }
 
     look_at_vm(s, vm, s->scenario->vms[vm].node, 0, SIM_NEVER);
     note(s, MET_JOB_COMPARISON, replica != NULL && replica->legs[0].resyncs > 0);
-    note(s, MET_HA_OVERFILL, overfilled != SIM_NONE);
     note(s, MET_FULL_DISK, judge_owned_vm(s->judge, vm)->full_pauses > 0);
     note(s, MET_FULL_VOLUME, held != NULL && held->pauses > 0 && held->reason == CSV_VOLUME_FULL);
     note(s, MET_SMART_PAGING, judge_spell_ns(s->judge, &memory->paged) > 0);
@@ -853,9 +636,9 @@ sim_time occurrence_longest_lack(const struct occurrence *occurrence, const stru
     return longest;
 }
 
-struct circumstances circumstances_of(const struct judge *judge, const struct lack_record *record)
+struct circumstances circumstances_of(const struct judge *judge)
 {
-    struct survey s = {.scenario = judge_scenario(judge), .judge = judge, .record = record};
+    struct survey s = {.scenario = judge_scenario(judge), .judge = judge};
 
     for (uint32_t i = 0; i < s.scenario->item_count; i++) {
         survey_item(&s, i);
@@ -868,10 +651,10 @@ struct circumstances circumstances_of(const struct judge *judge, const struct la
     }
     for (uint32_t i = 0; i < s.scenario->vm_count; i++) {
         survey_vm(&s, i);
-        survey_daily_windows(&s, i);
     }
     for (const struct patched_node *n = judge_patched_nodes(judge); n != NULL; n = n->next) {
-        survey_patched_node(&s, n);
+        look_from(&s, n->node);
+        note(&s, MET_PATCH_RETRIES, n->drains > 1);
     }
     for (const struct judge_vm_backup *b = judge_vm_backups(judge); b != NULL; b = b->next) {
         look_at_vm(&s, b->vm, b->node, b->began_at, b->ended_at);
@@ -892,17 +675,13 @@ struct circumstances circumstances_of(const struct judge *judge, const struct la
             survey_patch_move(&s, m);
         }
         s.here.spares_vms = true;
-        note(&s, MET_JOB_PLACEMENT, may_miss_copy(&s, m->vm));
+        note(&s, MET_HA_RULE_MOVE, may_miss_copy(&s, m->vm));
     }
 
     for (const struct volume_event *e = judge_volume_events(judge); e != NULL; e = e->next) {
         if (e->kind == CSV_RECORD_MOUNTED) {
             survey_mount(&s, e);
         }
-    }
-    for (const struct lock_wait *w = judge_lock_waits(judge); w != NULL; w = w->earlier) {
-        look_at_vm(&s, w->vm, w->node, w->from, w->from + w->left_ns);
-        note(&s, MET_BACKUP_LOCK, true);
     }
 
     survey_drives(&s);

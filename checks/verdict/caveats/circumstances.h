@@ -19,13 +19,7 @@ enum circumstance {
     MET_START_QUEUE,
     MET_START_ON_LAST_OWNER,
     MET_BALANCING,
-    MET_DRAIN_OF_LONE_VM,
-    MET_DRAIN_AWAITS_BACKUP,
-    MET_PATCH_BY_NAME,
-    MET_PATCH_GIVES_UP,
     MET_PATCH_RETRIES,
-    MET_RESYNC_AT_MIDNIGHT,
-    MET_FAILBACK_AT_MIDNIGHT,
     MET_TEN_ROUNDS,
     MET_LIVE_MIGRATION,
     MET_FAST_STREAM,
@@ -34,7 +28,6 @@ enum circumstance {
     MET_RDMA,
     MET_BROKEN_CHANNEL,
     MET_REDIRECTION,
-    MET_STORAGE_LOST,
     MET_FULL_DISK,
     MET_FULL_VOLUME,
     MET_NEW_COORDINATOR,
@@ -52,32 +45,19 @@ enum circumstance {
     MET_CEPH_STALL,
     MET_CEPH_RECOVERY,
     MET_CEPH_BLOCKED,
-    MET_CEPH_EMPTY_DISKS,
     MET_CEPH_COROSYNC,
     MET_CEPH_RETURNS,
     MET_TAKEOVER,
-    MET_ARRAY_WITHOUT_PATH,
     MET_ARRAY_HAND_OVER,
     MET_PLANNED_FAILOVER,
     MET_REPLICATING_HOST_SHUT_DOWN,
     MET_SMART_PAGING,
     MET_FULL_HOST,
     MET_HA_TIMERS,
-    MET_HA_QUICK_RETURN,
-    MET_HA_IDLE_WATCHDOG,
-    MET_HA_OVERFILL,
-    MET_INSTANT_RESET,
     MET_NO_BULK_MIGRATION,
-    MET_BACKUP_LOCK,
-    MET_HA_STUCK_SHUTDOWN,
-    MET_HA_STORAGE_LOST,
-    MET_HA_NO_NODE,
-    MET_HA_DEVICE,
-    MET_JOB_PLACEMENT,
     MET_JOB_COMPARISON,
     MET_HA_RULE_MOVE,
     MET_HA_VOLUME,
-    MET_OTHER_MAKER,
     CIRCUMSTANCES
 };
 
@@ -97,7 +77,7 @@ struct circumstances {
 };
 
 /* Returns all occurrences at parts with a `version`. The caller frees `items`. */
-struct circumstances circumstances_of(const struct judge *judge, const struct lack_record *record);
+struct circumstances circumstances_of(const struct judge *judge);
 /* Returns the length of a VM's longest interval of this lack that reaches into the time of the occurrence,
  * or 0. Of the lacks of disks, only stalls count. */
 sim_time occurrence_longest_lack(const struct occurrence *occurrence, const struct lack_record *own,

@@ -65,39 +65,10 @@ static const struct difference differences[CIRCUMSTANCES] = {
          "a real VM may start elsewhere"},
     [MET_BALANCING] = {"balancing", FROM(2016), "The cluster moves a VM for balance",
                        "balancing moves one VM at a time", "a real cluster may be balanced sooner"},
-    [MET_DRAIN_OF_LONE_VM] =
-        {"drain-all-vms", FROM(2012),
-         "A drain moves a VM that is no role of the cluster, or fails for it",
-         "without `procedure: windows` a drain also takes the VMs that are no roles",
-         "a real drain leaves them, and they stop when their node reboots"},
-    [MET_DRAIN_AWAITS_BACKUP] = {"drain-awaits-backup", FROM(2012),
-                                 "A drain or a patch waits for the backup of a volume",
-                                 "without `procedure: windows` a drain or a patch waits for a "
-                                 "backup, of which Windows is unaware",
-                                 "the real window is shorter, and the backup may fail"},
-    [MET_PATCH_BY_NAME] =
-        {"patch-order", FROM(2012),
-         "A patch without `nodes` takes a node before one that began with fewer roles",
-         "without `procedure: windows` a patch takes the nodes by name",
-         "Cluster-Aware Updating begins with the node that has the fewest roles"},
-    [MET_PATCH_GIVES_UP] =
-        {"patch-gives-up", FROM(2012), "A node of a patch fails",
-         "without `procedure: windows` a patch by default tries a node once, and stops if it fails",
-         "Cluster-Aware Updating retries three times, and lets a third of the nodes fail"},
     [MET_PATCH_RETRIES] = {"patch-retries", FROM(2012), "A patch repeats the drain of a node",
                            "a failed drain is repeated at once and without a failback, because "
                            "Microsoft documents neither",
                            "a real run may last longer, and move more VMs"},
-    [MET_RESYNC_AT_MIDNIGHT] =
-        {"resync-clock", FROM(2012),
-         "A replica needs a resynchronisation, and `window-start` would open or close its window",
-         "without `time-of-day: window-start` the hosts begin at midnight",
-         "a real resynchronisation starts at another time"},
-    [MET_FAILBACK_AT_MIDNIGHT] =
-        {"failback-clock", ALL,
-         "A VM with a `failback` is moved, and `window-start` would open or close its window",
-         "without `time-of-day: window-start` the hosts begin at midnight",
-         "a real VM fails back at another time"},
     [MET_TEN_ROUNDS] =
         {"ten-rounds", FROM(2012), "A live migration ends after ten rounds",
          "pre-copy ends after ten rounds as in 2008 R2, because later rules are not published",
@@ -130,12 +101,6 @@ static const struct difference differences[CIRCUMSTANCES] = {
         {"redirection", ALL, "I/O to a volume on a LUN is redirected",
          "redirected I/O carries blocks and not files, and only through the coordinator",
          "real I/O may be slower or faster"},
-    [MET_STORAGE_LOST] =
-        {"volume-retry", ALL,
-         "The cluster turns a VM off for want of its storage, or a start waits for that",
-         "a failed volume returns as soon as it can, and Windows tries it only at "
-         "intervals (15 min in 2025)",
-         "the real outage may be longer"},
     [MET_FULL_DISK] =
         {"full-disk", ALL & ~FROM(2016), "A VM is paused on a full local disk or LUN",
          "a VM is paused at the write that finds no room, and by Windows with 200 MB left",
@@ -199,10 +164,6 @@ static const struct difference differences[CIRCUMSTANCES] = {
         {"ceph-blocked", ONLY(PROXMOX), "Ceph is below `min-size`, and marks OSDs out",
          "disks wait for a recovery that copies only their `used` and written data, at full speed",
          "real disks may hang for hours"},
-    [MET_CEPH_EMPTY_DISKS] =
-        {"ceph-empty-disks", ONLY(PROXMOX), "Ceph marks OSDs out, and a disk on it has no `used`",
-         "Ceph has almost nothing to recover for a disk without `used`",
-         "a real pool may lack a copy for hours, in which a further failure blocks it"},
     [MET_CEPH_COROSYNC] =
         {"ceph-corosync", ONLY(PROXMOX),
          "A disk on Ceph can grow, and the cluster loses its quorum or removes a node that runs on",
@@ -218,12 +179,6 @@ static const struct difference differences[CIRCUMSTANCES] = {
          "The file server of a VM changes its controller with a `takeover` under 20 s",
          "the `takeover` is shorter than the 20 to 90 s that were published for NAS devices",
          "the real stall may be longer"},
-    [MET_ARRAY_WITHOUT_PATH] =
-        {"mpio-removal", ALL,
-         "A VM waits over 20 s without any path to an array with two controllers",
-         "MPIO keeps a disk that has no path, which Windows removes after "
-         "its PDORemovePeriod of 20 s",
-         "real VMs may pause or fail until the disks are scanned again"},
     [MET_ARRAY_HAND_OVER] =
         {"array-hand-over", ALL | ONLY(PROXMOX),
          "The array of a VM changes its controller by `fail-over`",
@@ -249,76 +204,28 @@ static const struct difference differences[CIRCUMSTANCES] = {
          "the first node is the HA master at first, and timers do not wait for a round",
          "real recovery may take 20 s more, and a minute more or less with another "
          "master"},
-    [MET_HA_QUICK_RETURN] = {"ha-own-lock", ONLY(PROXMOX),
-                             "An HA resource restarts on a node that has crashed or was reset",
-                             "a node that is back before it is fenced starts its VMs at once",
-                             "a real one may first wait for its old lock, up to two minutes"},
-    [MET_HA_IDLE_WATCHDOG] =
-        {"ha-idle-watchdog", ONLY(PROXMOX),
-         "In a cluster with HA resources, a node that has only guests without HA runs on without "
-         "quorum for a minute",
-         "only a node that runs an HA resource is reset when it lacks quorum",
-         "a real one is also reset while it is the HA master, and for 10 min after its last HA "
-         "resource has left"},
-    [MET_HA_OVERFILL] = {"ha-overfill", ONLY(PROXMOX),
-                         "The node that Proxmox VE would choose for a VM lacks the memory",
-                         "a VM goes only to a node that has the memory for it, or has `overcommit`",
-                         "a real node may swap, kill a VM, or fail the start"},
-    [MET_INSTANT_RESET] = {"reset-time", ONLY(PROXMOX),
-                           "A guest restarts on a node that was reset and has no `boot-time`",
-                           "a node without `boot-time` is back at once after a reset",
-                           "a real one boots for minutes"},
     [MET_NO_BULK_MIGRATION] =
         {"bulk-migration", ONLY(PROXMOX),
          "A patch stops a guest without HA that has no `migration: none`",
          "a patch moves a guest without HA only with `bulk-migrate`, and never "
          "its local disks",
          "an administrator may migrate it beforehand"},
-    [MET_BACKUP_LOCK] = {"backup-lock", ONLY(PROXMOX), "A migration meets the lock of a backup job",
-                         "a migration waits for the backup of its guest",
-                         "a real one fails, and has to be tried again"},
-    [MET_HA_STUCK_SHUTDOWN] = {"ha-stuck-shutdown", ONLY(PROXMOX),
-                               "A shutdown with the policy `migrate` stops a VM",
-                               "a VM that cannot migrate is stopped and frozen",
-                               "a real shutdown waits until somebody stops the VM"},
-    [MET_HA_STORAGE_LOST] = {"ha-storage", ONLY(PROXMOX),
-                             "The cluster turns an HA resource off for want of its storage",
-                             "a VM that has lost its SMB share or shared volume for long is turned "
-                             "off until that is back",
-                             "a real one runs on, with failing disks"},
-    [MET_HA_NO_NODE] =
-        {"ha-failed-start", ONLY(PROXMOX),
-         "The start of an HA resource waits for its storage, or for room there, and does not end "
-         "in `error`",
-         "each attempt to start waits for its whole time-out, and a lack of room is no failure",
-         "real attempts may fail sooner, and leave the VM in `error`"},
-    [MET_HA_DEVICE] =
-        {"ha-device", ONLY(PROXMOX),
-         "An HA resource with `migration: none` and without `devices-on` restarts on another node",
-         "a VM that a device of its node keeps from migrating finds that device on every node",
-         "without it the real start fails, and the VM stays down"},
-    [MET_JOB_PLACEMENT] = {"pvesr-placement", ONLY(PROXMOX),
-                           "An HA resource with a replica changes its node, and no rule prefers "
-                           "both nodes of its job to all others",
-                           "a replicated VM goes only to the node that has its copy",
-                           "the real HA manager may choose another, where a migration copies all "
-                           "disks and a recovery fails"},
     [MET_JOB_COMPARISON] = {"pvesr-comparison", ONLY(PROXMOX),
                             "A replication job compares the disks, as after a crash or a failover",
                             "a job that has lost its log reads both copies, where ZFS sends from "
                             "the last common snapshot",
                             "a real copy is up to date sooner"},
-    [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX), "An HA rule moves a VM",
-                          "rules move no VM during a drain, a patch or a partner's migration",
-                          "real VMs may be in place sooner"},
+    [MET_HA_RULE_MOVE] = {"ha-rule-moves", ONLY(PROXMOX),
+                          "An HA rule moves a VM, or an HA resource migrates that no rule keeps "
+                          "with its replica",
+                          "rules move no VM during a drain, a patch or a partner's migration, and "
+                          "a replicated VM migrates only to its copy",
+                          "real VMs may be in place sooner, or copy all their disks to a third "
+                          "node"},
     [MET_HA_VOLUME] = {"ha-volumes", ONLY(PROXMOX),
                        "The cluster has `volumes` that are not on Ceph",
                        "a volume is a Cluster Shared Volume, and not Ceph or shared LVM",
                        "real storage stalls and recovers in other ways"},
-    [MET_OTHER_MAKER] =
-        {"cpu-makers", ALL | ONLY(PROXMOX), "A VM migrates between an Intel and an AMD processor",
-         "a guest whose processor both nodes can show survives a migration between Intel and AMD",
-         "a real guest may crash under QEMU, and Hyper-V refuses the migration"},
 };
 
 #define MOVE_PAUSES  MEASURE(LACK_RUNNING, GAUGE_MOVE_TIME)
@@ -340,18 +247,13 @@ static const struct bearing {
 } bearings[CIRCUMSTANCES] = {
     [MET_PARTITION] = {0, "membership", 0, 0},
     [MET_START_ON_LAST_OWNER] = {0, "@(node|owner)", 0, 0},
-    [MET_DRAIN_OF_LONE_VM] = {RECOVERY, "node", 0, 0},
-    [MET_DRAIN_AWAITS_BACKUP] = {0, "outcome", 0, 0},
     [MET_PATCH_RETRIES] = {0, "duration", 0, 0},
     [MET_BACKUP_BLOCKS_MOVE] = {0, "@(outcome|vms-done|vms-failed)", 0, 0},
-    [MET_RESYNC_AT_MIDNIGHT] = {0, "replica.@(age*|missed|health|state|lost*|resync*)", 0, 0},
-    [MET_FAILBACK_AT_MIDNIGHT] = {0, "@(node|owner)", 0, 0},
     [MET_TEN_ROUNDS] = {MOVE_PAUSES, "longest-pause", 2, 0},
     [MET_FAST_STREAM] = {MOVE_PAUSES, "@(total-time|duration)", 2, 0},
     [MET_LIVE_MIGRATION] = {MOVE_PAUSES, "longest-pause", 2, 0},
     [MET_RDMA] = {MOVE_PAUSES, "@(total-time|duration)", 3, 0},
     [MET_REDIRECTION] = {0, "io.latency.!(max)", 2, 0},
-    [MET_STORAGE_LOST] = {RECOVERY, NULL, 1, SIM_HOUR}, /* RetryPeriodOnFailure */
     [MET_NEW_COORDINATOR] = {STALL_TIMES, NULL, 2, 0},
     [MET_REPAIR] = {0, "repair.time", 0, 0},
     [MET_MIRROR_RETURNS] = {RECOVERY, "health", 0, 0},
@@ -359,23 +261,12 @@ static const struct bearing {
     [MET_CEPH_STALL] = {STALL_TIMES, NULL, 1, 6 * SIM_S}, /* osd_heartbeat_interval */
     [MET_CEPH_RECOVERY] = {0, "@(health|repair.time)", 0, 0},
     [MET_CEPH_BLOCKED] = {STALL_TIMES, "health", 0, 0},
-    [MET_CEPH_EMPTY_DISKS] = {STALL_TIMES, "@(health|copies*|repair*|outcome|duration)", 0, 0},
     [MET_CEPH_RETURNS] = {STALL_TIMES, NULL, 2, 0}, /* docs/concepts/accuracy.md */
     [MET_TAKEOVER] = {STALL_TIMES, NULL, 1, 20 * SIM_S},
-    [MET_ARRAY_WITHOUT_PATH] = {RECOVERY, "@(io.pauses|io.failed|restarts)", 0, 0},
     [MET_ARRAY_HAND_OVER] = {STALL_TIMES, NULL, 1, 20 * SIM_S},
     [MET_REPLICATING_HOST_SHUT_DOWN] = {0, "replica.@(age*|missed|health|lost*)", 0, 0},
     [MET_HA_TIMERS] = {OUTAGE_TIMES, NULL, 1, 80 * SIM_S},
-    [MET_HA_QUICK_RETURN] = {OUTAGE_TIMES, NULL, 1, 120 * SIM_S},
-    [MET_HA_IDLE_WATCHDOG] = {RECOVERY, "restarts", 0, 0},
-    [MET_HA_OVERFILL] = {RECOVERY, "node", 0, 0},
-    [MET_INSTANT_RESET] = {OUTAGE_TIMES, NULL, 1, 240 * SIM_S},
-    [MET_BACKUP_LOCK] = {0, "@(outcome|failed)", 0, 0},
-    [MET_HA_STUCK_SHUTDOWN] = {0, "@(outcome|duration)", 0, 0},
-    [MET_HA_STORAGE_LOST] = {RECOVERY & ~OUTAGE_TIMES, "@(node|io.failed)", 0, 0},
-    [MET_HA_NO_NODE] = {RECOVERY, NULL, 0, 0},
-    [MET_HA_DEVICE] = {RECOVERY, "node", 0, 0},
-    [MET_JOB_PLACEMENT] = {RECOVERY, "@(node|duration)", 0, 0},
+    [MET_HA_RULE_MOVE] = {0, "duration", 0, 0},
     [MET_HA_VOLUME] = {STALL_TIMES, NULL, 2, 0},
 };
 
@@ -397,15 +288,13 @@ static uint32_t versions_met(const struct circumstances *met, uint32_t row)
 
 void differences_each(const struct judge *judge, difference_visitor *visit, void *context)
 {
-    struct lack_record record = run_service_record(judge);
-    const struct circumstances met = circumstances_of(judge, &record);
+    const struct circumstances met = circumstances_of(judge);
     for (uint32_t row = 0; row < CIRCUMSTANCES; row++) {
         if (versions_met(&met, row) != 0) {
             visit(context, &differences[row], versions_met(&met, row) == ONLY(PROXMOX));
         }
     }
     free(met.items);
-    lack_record_close(&record);
 }
 
 /* Returns whether a VM or a node is the part `whole`, or is on it or in it. */
@@ -532,11 +421,10 @@ static bool could_break_limit(const struct uncovered *uncovered, const struct ci
 void differences_add_caveats(struct verdict_list *list, const struct uncovered *uncovered)
 {
     const struct judge *judge = uncovered->run->judge;
-    const struct circumstances met = circumstances_of(judge, &uncovered->record);
+    const struct circumstances met = circumstances_of(judge);
     for (uint32_t row = 0; row < CIRCUMSTANCES; row++) {
-        /* With these, the page for a change request shows another night than the real one. */
-        const bool bears_on_window =
-            (row == MET_HA_OVERFILL || row == MET_NO_BULK_MIGRATION) && orders_have_window(judge);
+        /* With this one, the page for a change request shows another night than the real one. */
+        const bool bears_on_window = row == MET_NO_BULK_MIGRATION && orders_have_window(judge);
         if (versions_met(&met, row) != 0 &&
             (bears_on_window || could_break_limit(uncovered, &met, row))) {
             add_caveat(list, &differences[row]);
@@ -548,7 +436,7 @@ void differences_add_caveats(struct verdict_list *list, const struct uncovered *
 int64_t differences_worst_value(const struct uncovered *uncovered, const struct covers *covers,
                                 struct verdict_list *unbounded)
 {
-    const struct circumstances met = circumstances_of(uncovered->run->judge, &uncovered->record);
+    const struct circumstances met = circumstances_of(uncovered->run->judge);
     int64_t worst = 0;
     for (uint32_t row = 0; row < CIRCUMSTANCES; row++) {
         for (uint32_t i = 0; i < covers->count; i++) {

@@ -8,6 +8,7 @@
 #include "language/storage/scenario_places.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "language/yaml/yaml_tree.h"
 
 static bool brings_data(const struct scenario *scenario, const struct scenario_vm *vm,
                         const struct scenario_vm_disk *disk)
@@ -15,6 +16,13 @@ static bool brings_data(const struct scenario *scenario, const struct scenario_v
     return disk->used_bytes > 0 || vm->from.source != NULL ||
            (disk == vm->disks && vm->guest.boot.kind == SCENARIO_BOOT_DISK) ||
            scenario_place_of(scenario, disk).has_image;
+}
+
+bool empty_work_lacks_used(const struct scenario *scenario, const struct scenario_vm *vm,
+                           const struct scenario_vm_disk *disk)
+{
+    return vm->guest.machine == SCENARIO_MODEL && !disk->is_created && disk->parent == NULL &&
+           !brings_data(scenario, vm, disk) && yaml_tree_get(disk->source, "used") == NULL;
 }
 
 static bool has_only_empty_disks(const struct scenario *scenario, const struct scenario_vm *vm)

@@ -5,6 +5,12 @@
 
 #include "checks/judge/judge.h"
 
+struct scenario_vm;
+struct scenario_vm_disk;
+
+/* Returns whether nothing in the scenario says how much data the disk of a model guest has. */
+bool empty_work_lacks_used(const struct scenario *scenario, const struct scenario_vm *vm,
+                           const struct scenario_vm_disk *disk);
 /* Returns whether all disks of `part` began empty. The part is a VM, a volume, or an order about
  * either. */
 bool empty_work_has_no_data(const struct judge *judge, struct scenario_part part);

@@ -476,7 +476,7 @@ static struct tally tally_of(const struct subjects *s,
                              bool (*is_of_class)(const struct scenario_item *item))
 {
     struct tally tally = {0};
-    for (uint32_t i = 0; i < s->scenario->item_count; i++) {
+    for (uint32_t i = s->scenario->state_item_count; i < s->scenario->item_count; i++) {
         const struct scenario_item *item = &s->scenario->timeline[i];
         if (!is_of_class(item) || scenario_workload_of(item) != NULL ||
             (!is_swept(s, i) && judge_item(s->run->judge, i)->started_at == SIM_NEVER)) {
@@ -499,7 +499,7 @@ static struct tally tally_of(const struct subjects *s,
 
 bool exposure_has_changes(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
+    for (uint32_t i = scenario->state_item_count; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
         if (item_is_order(item) || item_role_of(item) == ITEM_BREAKS) {
             return true;

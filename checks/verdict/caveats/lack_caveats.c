@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+static const char on_its_way[] = ", and may yet have recovered";
+
 /* ---- lacks that are summed over VMs ---- */
 
 static void add_total_of(struct verdict_list *list, const struct uncovered *uncovered,
@@ -19,6 +21,7 @@ static void add_total_of(struct verdict_list *list, const struct uncovered *unco
 
     struct report_text clause = {0};
     vm_total_add(&clause, run->scenario, &total);
+    report_add(&clause, "%s", kind == CAVEAT_EARLY_END ? on_its_way : "");
     if (total.count > 1 && total.count < vm_total_of(&uncovered->record, total.kind).count) {
         report_add(&clause, " (not counting those that need no caveat)");
     }
@@ -26,7 +29,7 @@ static void add_total_of(struct verdict_list *list, const struct uncovered *unco
                       clause.bytes);
 }
 
-/* A VM whose caveat is accepted by name gets a caveat of its own. */
+/* A harm, a gap and a caveat that is accepted by name are not summed with those of other VMs. */
 static void add_total(struct verdict_list *list, const struct uncovered *uncovered,
                       enum caveat_kind kind, enum vm_total_kind total)
 {
@@ -35,16 +38,20 @@ static void add_total(struct verdict_list *list, const struct uncovered *uncover
     struct lack_record together = {0};
 
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        const struct lack_record own =
+        const struct lack_record open =
             lack_record_of(&uncovered->open, (struct lack_subject){SUBJECT_VM, vm});
-        if (own.count > 0 && !is_kind_accepted &&
-            caveat_is_accepted(scenario, kind, scenario->vms[vm].name)) {
-            add_total_of(list, uncovered, kind, vm_total_of(&own, total));
-            continue;
+        const bool is_apart =
+            open.count > 0 &&
+            (caveat_rows[kind].class != CAVEAT_REMARK ||
+             (!is_kind_accepted && caveat_is_accepted(scenario, kind, scenario->vms[vm].name)));
+        struct lack_record own = {0};
+        for (uint32_t i = 0; i < open.count; i++) {
+            if (uncovered_kind_of(uncovered, &open.items[i]) == kind) {
+                lack_record_add(is_apart ? &own : &together, open.items[i]);
+            }
         }
-        for (uint32_t i = 0; i < own.count; i++) {
-            lack_record_add(&together, own.items[i]);
-        }
+        add_total_of(list, uncovered, kind, vm_total_of(&own, total));
+        lack_record_close(&own);
     }
 
     add_total_of(list, uncovered, kind, vm_total_of(&together, total));
@@ -111,9 +118,20 @@ static void describe_data(struct report_text *clause, const char *name, const ch
     }
 }
 
+/* Returns whether a request of the VM has stalled or failed for this lack. */
+static bool was_noticed(const struct lack_record *own, const struct lack_interval *lack)
+{
+    for (uint32_t i = 0; i < own->count; i++) {
+        if (own->items[i].cause.reason == BY_FAILED_REQUESTS) {
+            return true;
+        }
+    }
+    return lack_was_met_by_request(own, lack);
+}
+
 /* Appends the clause of a lack that has no total. */
 static void describe(struct report_text *clause, const struct scenario *scenario,
-                     const struct lack_interval *lack)
+                     const struct lack_interval *lack, bool is_noticed)
 {
     const char *name = part_shown(scenario, run_service_part(lack->subject));
     char length[REPORT_FIGURE_BYTES];
@@ -126,8 +144,8 @@ static void describe(struct report_text *clause, const struct scenario *scenario
         return;
     }
     if (lack_is_lost_storage(lack)) {
-        report_add(clause, "%s had lost its disk on %s at the end, and had not noticed yet", name,
-                   shown(scenario, lack->part));
+        report_add(clause, "%s had lost its disk on %s at the end%s", name,
+                   shown(scenario, lack->part), is_noticed ? "" : ", and had not noticed yet");
         return;
     }
     if (lack->lack == LACK_DATA) {
@@ -220,7 +238,7 @@ void lack_caveats_describe(struct report_text *clause, const struct scenario *sc
             vm_total_of(&(struct lack_record){.items = &only, .count = 1}, vm_total_kind_of(lack));
         vm_total_add(clause, scenario, &total);
     } else {
-        describe(clause, scenario, lack);
+        describe(clause, scenario, lack, false);
     }
 }
 
@@ -233,7 +251,7 @@ static void add_cases(struct verdict_list *list, const struct uncovered *uncover
     uint32_t count = 0;
     for (uint32_t i = 0; i < uncovered->open.count; i++) {
         const struct lack_interval *each = &uncovered->open.items[i];
-        if (uncovered_caveat_of(each) == kind && !is_summed(each)) {
+        if (uncovered->kinds[i] == kind && !is_summed(each)) {
             lacks[count++] = each;
         }
     }
@@ -247,7 +265,9 @@ static void add_cases(struct verdict_list *list, const struct uncovered *uncover
         }
         if (first == i) {
             struct report_text clause = {0};
-            describe(&clause, scenario, lacks[i]);
+            const struct lack_record own = lack_record_of(&uncovered->record, lacks[i]->subject);
+            describe(&clause, scenario, lacks[i], was_noticed(&own, lacks[i]));
+            report_add(&clause, "%s", kind == CAVEAT_EARLY_END ? on_its_way : "");
             caveat_cases_take(&cases,
                               scenario_part_name(scenario, run_service_part(lacks[i]->subject)),
                               clause.bytes);
@@ -256,24 +276,51 @@ static void add_cases(struct verdict_list *list, const struct uncovered *uncover
     caveat_cases_add(&cases);
 }
 
-void lack_caveats_add(struct verdict_list *list, const struct uncovered *uncovered)
+/* Adds the caveats of this class and of the graver ones. */
+static void add_down_to(struct verdict_list *list, const struct uncovered *uncovered,
+                        enum caveat_class mildest)
 {
+    static const struct {
+        enum caveat_kind kind;
+        enum vm_total_kind total;
+    } totals[] = {
+        {CAVEAT_DATA_LOSS, TOTAL_LOST_WRITES},
+        {CAVEAT_DATA_LOSS, TOTAL_LOST_RECORDS},
+        {CAVEAT_REPLICA_LOSS, TOTAL_LOST_WRITES},
+        {CAVEAT_STILL_DOWN, TOTAL_STILL_DOWN},
+        {CAVEAT_EARLY_END, TOTAL_STILL_DOWN},
+        {CAVEAT_DISK_STALL, TOTAL_STALLS},
+        {CAVEAT_OUTAGE, TOTAL_STILL_DOWN},
+        {CAVEAT_OUTAGE, TOTAL_DOWN},
+        {CAVEAT_OUTAGE, TOTAL_PAUSED},
+        {CAVEAT_DISK_ERRORS, TOTAL_FAILED_REQUESTS},
+    };
     if (uncovered->open.count == 0) {
         return;
     }
 
-    add_total(list, uncovered, CAVEAT_DATA_LOSS, TOTAL_LOST_WRITES);
-    add_total(list, uncovered, CAVEAT_DATA_LOSS, TOTAL_LOST_RECORDS);
-    add_total(list, uncovered, CAVEAT_STILL_DOWN, TOTAL_STILL_DOWN);
-    add_total(list, uncovered, CAVEAT_DISK_STALL, TOTAL_STALLS);
-    add_total(list, uncovered, CAVEAT_OUTAGE, TOTAL_DOWN);
-    add_total(list, uncovered, CAVEAT_OUTAGE, TOTAL_PAUSED);
-    add_total(list, uncovered, CAVEAT_DISK_ERRORS, TOTAL_FAILED_REQUESTS);
+    for (size_t i = 0; i < ARRAY_LENGTH(totals); i++) {
+        if (caveat_rows[totals[i].kind].class <= mildest) {
+            add_total(list, uncovered, totals[i].kind, totals[i].total);
+        }
+    }
 
     const struct lack_interval **lacks = (const struct lack_interval **)checked_calloc(
         uncovered->open.count, sizeof(const struct lack_interval *));
     for (enum caveat_kind kind = 0; kind < CAVEAT_KINDS; kind++) {
-        add_cases(list, uncovered, kind, lacks);
+        if (caveat_rows[kind].class <= mildest) {
+            add_cases(list, uncovered, kind, lacks);
+        }
     }
     free((void *)lacks);
+}
+
+void lack_caveats_add(struct verdict_list *list, const struct uncovered *uncovered)
+{
+    add_down_to(list, uncovered, CAVEAT_REMARK);
+}
+
+void lack_caveats_add_harms(struct verdict_list *list, const struct uncovered *uncovered)
+{
+    add_down_to(list, uncovered, CAVEAT_HARM);
 }

@@ -11,6 +11,8 @@
 
 /* Adds the caveats for the lacks of the record of service that nothing covers. */
 void lack_caveats_add(struct verdict_list *list, const struct uncovered *uncovered);
+/* Adds only those of the class of harm. */
+void lack_caveats_add_harms(struct verdict_list *list, const struct uncovered *uncovered);
 /* Appends the clause that such a caveat would have for this one lack. */
 void lack_caveats_describe(struct report_text *clause, const struct scenario *scenario,
                            const struct lack_interval *lack);

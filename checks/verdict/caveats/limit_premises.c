@@ -6,10 +6,12 @@
  *  - Without a wait, such as a VM's `boot-time`, without a working set, or with a failure just after a
  *    replication cycle, the figure can be too low. This file computes its worst case.
  *
- * The worst case has a boot of one minute, a service without `ready` that never answers, a wait
- * for one backup of each moved VM if the scenario has no time of day, the upper end of the range
- * of a migration without a working set, and the moment just before a replica's next cycle. */
+ * The worst case has a boot of one minute for a VM and of four for a node, the waits of the newest
+ * Windows Server for a cluster without `version`, a wait for one backup of each moved VM if the scenario
+ * has no time of day, the upper end of the range of a migration without a working set, and the moment
+ * just before a replica's next cycle. limit_data.c has the worst case of disks without `used`. */
 #include "checks/judge/cluster/downtime_queries.h"
+#include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/estimates/migration_range.h"
 #include "checks/judge/judge_index.h"
 #include "checks/judge/judge_item.h"
@@ -19,16 +21,26 @@
 #include "checks/verdict/caveats/empty_work.h"
 #include "checks/verdict/caveats/exposure.h"
 #include "checks/verdict/caveats/limit_questions.h"
+#include "checks/verdict/caveats/missing_inputs.h"
 #include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_machines.h"
 #include "language/storage/backup_jobs.h"
+#include "language/time_of_day.h"
 #include "language/timeline/item.h"
 #include "language/vms/scenario_vms.h"
+#include "language/yaml/yaml_tree.h"
 #include "sim/basics.h"
+
+#include <stdlib.h>
 
 /* The boot that is tried for a VM without a `boot-time`. The importers guess the same time. */
 #define USUAL_BOOT_NS SIM_MINUTE
-/* The time that is tried for a migration that may never end. */
-#define ENDLESS_NS (365 * SIM_DAY)
+/* The boot that is tried for a node that was reset, and has no `boot-time`. */
+#define USUAL_NODE_BOOT_NS (4 * SIM_MINUTE)
+/* How long Windows Server 2019 and later need to notice a silent node, and how long they then wait for
+ * it (language/hosts/version_table.c). No other product waits longer. */
+#define PRODUCT_DETECTION_NS (21 * SIM_S)
+#define PRODUCT_ISOLATION_NS (4 * SIM_MINUTE)
 
 /* ---- loads and data that the file left out ---- */
 
@@ -83,22 +95,13 @@ static bool is_duration_of(const struct limit *limit, uint32_t kind)
            cover_is_about(&limit->cover, "duration");
 }
 
-/* Returns whether the figure grows with the data that disks have at the start. */
-static bool depends_on_data(const struct limit *limit)
-{
-    return is_duration_of(limit, SCENARIO_BACKUP) || is_duration_of(limit, SCENARIO_MOVE_STORAGE) ||
-           is_duration_of(limit, SCENARIO_EXPORT) || is_duration_of(limit, SCENARIO_RESTORE) ||
-           cover_is_about(&limit->cover, "replica.@(first-copy|resync).@(duration|sent)") ||
-           cover_is_about(&limit->cover, "@(repair.time|repaired)");
-}
-
 struct limit_doubt limit_lacks_load(const struct limit *limit)
 {
     const struct cover *cover = &limit->cover;
     const bool depends_on_writes = is_duration_of(limit, SCENARIO_DELETE_SNAPSHOT) ||
                                    (cover_is_about(cover, "snapshots.space*") && limit->value == 0);
     struct limit_doubt doubt = {0};
-    if (depends_on_data(limit) && empty_work_has_no_data(limit->judge, cover->part)) {
+    if (limit_depends_on_data(limit) && empty_work_has_no_data(limit->judge, cover->part)) {
         doubt.reason = "the disks have no `used` data";
         doubt.is_in_each_run = true;
     } else if (depends_on_writes && limit_has_no_disk_load(limit)) {
@@ -121,7 +124,7 @@ struct limit_doubt limit_lacks_load(const struct limit *limit)
     return doubt;
 }
 
-/* ---- boots that took no time ---- */
+/* ---- boots and waits that took no time ---- */
 
 static bool is_lost_pings(const struct limit *limit)
 {
@@ -153,82 +156,152 @@ static bool includes_outage(const struct limit *limit, const struct lack_interva
     return outage->until >= facts->started_at && outage->until <= facts->ended_at;
 }
 
-/* The outages in a figure that ended by a boot for which the file gives no time. */
-struct instant_boots {
-    int64_t count;
-    const struct lack_interval *longest;
-};
+/* Returns how much longer an outage that ended by a boot could have been, and names the input. */
+typedef sim_time outage_growth(const struct limit *limit, const struct lack_interval *outage,
+                               struct missing_inputs *blamed);
 
-/* Finds such outages among those that ended from `from` to `until`. */
-static struct instant_boots find_instant_boots(const struct limit *limit, sim_time from,
-                                               sim_time until)
-{
-    const bool is_about_all =
-        limit->vm == SIM_NONE && limit->item != NULL && uncovered_moves_any_vm(limit->item);
-    const struct lack_record lacks = is_about_all ? limit->uncovered->record : limit_lacks(limit);
-    struct instant_boots boots = {0};
-    for (uint32_t i = 0; i < lacks.count; i++) {
-        const struct lack_interval *each = &lacks.items[i];
-        if (!each->has_restarted || each->until < from || each->until > until ||
-            !run_service_lacks_boot_time(&limit->scenario->vms[each->subject.index]) ||
-            !includes_outage(limit, each)) {
-            continue;
-        }
-        boots.count++;
-        if (boots.longest == NULL || each->amount > boots.longest->amount) {
-            boots.longest = each;
-        }
-    }
-    return boots;
-}
-
-static struct worst_case blame_boot(const struct limit *limit, struct instant_boots boots,
-                                    int64_t value)
-{
-    struct worst_case worst = {.value = value};
-    report_add(&worst.reason, "%s booted in no time, because it has no `boot-time`",
-               limit->scenario->vms[boots.longest->subject.index].label.shown);
-    return worst;
-}
-
-/* Returns the figure as it would be if each boot without a `boot-time` took USUAL_BOOT_NS. The result
- * is zeroed if the figure includes no such boot. */
-static struct worst_case with_boots(const struct limit *limit)
+static bool is_about_outages(const struct limit *limit)
 {
     const struct property_row *property = limit->cover.property;
     const bool is_downtime = property->lack == LACK_RUNNING && property->unit == QUANTITY_TIME &&
                              (property->gauge != GAUGE_STATE || limit->cover.is_watched);
     const bool is_gap = property_measures(property, MEASURE(LACK_REACHABILITY, GAUGE_TIME));
-    if (!is_lost_pings(limit) && !is_downtime && !is_gap && !is_time_of_order(limit)) {
-        return (struct worst_case){0};
+    return limit_awaits_recovery(limit) ||
+           (limit_has_figure(limit) &&
+            (is_lost_pings(limit) || is_downtime || is_gap || is_time_of_order(limit)));
+}
+
+/* Returns whether the limit has timed this outage. A `within` times the one that ended when it was met. */
+static bool has_timed(const struct limit *limit, const struct lack_interval *outage)
+{
+    if (!limit_awaits_recovery(limit)) {
+        return includes_outage(limit, outage);
     }
-    const struct instant_boots boots = find_instant_boots(limit, 0, SIM_NEVER);
-    if (boots.longest == NULL) {
-        return (struct worst_case){0};
+    struct judge_expectation judged;
+    judge_expectation(limit->judge, limit->cover.expectation, &judged);
+    return llabs(outage->until - judged.decided_at) <= LACK_NOTABLE_NS;
+}
+
+/* Returns by how much the figure would grow if each of its outages that ended by a boot did. */
+static int64_t with_longer_outages(const struct limit *limit, outage_growth *growth_of,
+                                   struct missing_inputs *blamed)
+{
+    if (!is_about_outages(limit)) {
+        return 0;
+    }
+
+    const bool is_about_all =
+        limit->vm == SIM_NONE && limit->item != NULL && uncovered_moves_any_vm(limit->item);
+    const struct lack_record lacks = is_about_all ? limit->uncovered->record : limit_lacks(limit);
+    sim_time sum_ns = 0;
+    sim_time most_ns = 0;
+    sim_time longest_ns = 0;
+    for (uint32_t i = 0; i < lacks.count; i++) {
+        const struct lack_interval *each = &lacks.items[i];
+        const sim_time added_ns =
+            each->has_restarted && has_timed(limit, each) ? growth_of(limit, each, blamed) : 0;
+        sum_ns += added_ns;
+        most_ns = max_i64(most_ns, added_ns);
+        longest_ns = max_i64(longest_ns, added_ns > 0 ? each->amount + added_ns : 0);
     }
 
     const bool is_total = cover_is_about(&limit->cover, "@(away-total|lost)");
-    const sim_time added_ns = (is_total ? boots.count : 1) * USUAL_BOOT_NS;
+    const sim_time added_ns = is_total ? sum_ns : most_ns;
     if (is_lost_pings(limit)) {
-        const int64_t added_pings = added_ns / limit->item->action.ping.every_ns;
-        return blame_boot(limit, boots, limit->value + added_pings);
+        return added_ns / limit->item->action.ping.every_ns;
     }
-    if (is_total || is_time_of_order(limit)) {
-        return blame_boot(limit, boots, limit->value + added_ns);
-    }
-    return blame_boot(limit, boots, max_i64(limit->value, boots.longest->amount + added_ns));
+    return is_total || is_time_of_order(limit) ? added_ns : max_i64(longest_ns - limit->value, 0);
 }
 
-struct worst_case limit_worst_recovery(const struct limit *limit)
+static sim_time boot_of_vm(const struct limit *limit, const struct lack_interval *outage,
+                           struct missing_inputs *blamed)
 {
-    struct judge_expectation judged;
-    judge_expectation(limit->judge, limit->cover.expectation, &judged);
-    const struct instant_boots boots = find_instant_boots(
-        limit, judged.decided_at - LACK_NOTABLE_NS, judged.decided_at + LACK_NOTABLE_NS);
-    if (boots.longest == NULL) {
-        return (struct worst_case){0};
+    const struct scenario_vm *vm = &limit->scenario->vms[outage->subject.index];
+    if (!run_service_lacks_boot_time(vm)) {
+        return 0;
     }
-    return blame_boot(limit, boots, boots.longest->amount + USUAL_BOOT_NS);
+
+    struct report_text clause = {0};
+    report_add(&clause, "%s booted in no time, because it has no `boot-time`", vm->label.shown);
+    missing_inputs_take(
+        blamed,
+        (struct missing_input){.key = INPUT_BOOT_TIME, .part = run_service_part(outage->subject)},
+        clause.bytes);
+    return USUAL_BOOT_NS;
+}
+
+/* After a crash, the scenario says when the node is back. After a reset only its `boot-time` does. */
+static sim_time boot_of_node(const struct limit *limit, const struct lack_interval *outage,
+                             struct missing_inputs *blamed)
+{
+    if (outage->cause.reason != BY_WATCHDOG || outage->outage->to != outage->node) {
+        return 0;
+    }
+    const struct scenario_node *node = &limit->scenario->nodes[outage->node];
+    if (node->boot_ns > 0 || yaml_tree_get(node->source, "boot-time") != NULL) {
+        return 0;
+    }
+
+    struct report_text clause = {0};
+    report_add(&clause, "%s was back at once after its reset, because it has no `boot-time`",
+               node->label.shown);
+    missing_inputs_take(
+        blamed,
+        (struct missing_input){.key = INPUT_BOOT_TIME, .part = {SCENARIO_NODE, outage->node}},
+        clause.bytes);
+    return USUAL_NODE_BOOT_NS;
+}
+
+/* A wait that the scenario has written would be the same in a product. */
+static sim_time waits_of_product(const struct limit *limit, const struct lack_interval *outage,
+                                 struct missing_inputs *blamed)
+{
+    const struct scenario_vm *vm = &limit->scenario->vms[outage->subject.index];
+    const enum outage_cause cause = outage->outage->cause;
+    const bool follows_silence =
+        cause == OUTAGE_HOST_OFF || cause == OUTAGE_HOST_FROZEN || cause == OUTAGE_LEASE;
+    if (vm->cluster == SIM_NONE || !follows_silence || outage->outage->to == outage->node ||
+        limit->scenario->nodes[outage->outage->to].cluster != vm->cluster) {
+        return 0;
+    }
+    const struct scenario_cluster *cluster = &limit->scenario->clusters[vm->cluster];
+    if (cluster->version != SCENARIO_VERSION_NONE ||
+        yaml_tree_get(cluster->source, "version") != NULL) {
+        return 0;
+    }
+
+    sim_time added_ns = 0;
+    if (yaml_tree_get(cluster->source, "heartbeat") == NULL) {
+        added_ns += max_i64(PRODUCT_DETECTION_NS - cluster_detection_ns(cluster), 0);
+    }
+    if (yaml_tree_get(cluster->source, "isolation") == NULL &&
+        yaml_tree_get(vm->failover.source, "isolation") == NULL) {
+        added_ns += PRODUCT_ISOLATION_NS;
+    }
+
+    struct report_text clause = {0};
+    report_add(&clause, "%s has no `version`, so it failed %s over sooner than a product would",
+               cluster->label.shown, vm->label.shown);
+    missing_inputs_take(
+        added_ns > 0 ? blamed : NULL,
+        (struct missing_input){.key = INPUT_VERSION, .part = {SCENARIO_CLUSTER, vm->cluster}},
+        clause.bytes);
+    return added_ns;
+}
+
+int64_t limit_with_boots(const struct limit *limit, struct missing_inputs *blamed)
+{
+    return with_longer_outages(limit, boot_of_vm, blamed);
+}
+
+int64_t limit_with_node_boots(const struct limit *limit, struct missing_inputs *blamed)
+{
+    return with_longer_outages(limit, boot_of_node, blamed);
+}
+
+int64_t limit_with_product(const struct limit *limit, struct missing_inputs *blamed)
+{
+    return with_longer_outages(limit, waits_of_product, blamed);
 }
 
 /* ---- backup jobs that cannot start ---- */
@@ -246,14 +319,13 @@ static bool has_moved(const struct limit *order, uint32_t vm)
     return false;
 }
 
-/* Returns an order's duration as it would be if each VM that the order moved had first been locked by
- * its backup jobs. */
-static struct worst_case with_backup_jobs(const struct limit *limit)
+/* An order would take longer if each VM that it moved had first been locked by its backup jobs. */
+int64_t limit_with_backup_jobs(const struct limit *limit, struct missing_inputs *blamed)
 {
     const struct scenario *scenario = limit->scenario;
-    struct worst_case worst = {.value = limit->value};
-    if (scenario->window_start != NULL || !is_time_of_order(limit)) {
-        return worst;
+    sim_time added_ns = 0;
+    if (time_of_day_is_set(scenario) || !is_time_of_order(limit)) {
+        return 0;
     }
 
     for (uint32_t cluster = 0; cluster < scenario->cluster_count; cluster++) {
@@ -261,15 +333,16 @@ static struct worst_case with_backup_jobs(const struct limit *limit)
             const struct scenario_backup_job *job = &scenario->clusters[cluster].backup_jobs[i];
             for (uint32_t k = 0; k < job->vms.count; k++) {
                 if (has_moved(limit, job->vms.items[k])) {
-                    worst.value += job->vm_ns;
+                    added_ns += job->vm_ns;
                 }
             }
         }
     }
-    if (worst.value > limit->value) {
-        report_add(&worst.reason, "no backup job ran, because the scenario has no `window-start`");
-    }
-    return worst;
+    missing_inputs_take(
+        added_ns > 0 ? blamed : NULL,
+        (struct missing_input){.key = INPUT_WINDOW_START, .part = {SCENARIO_NO_PART, 0}},
+        "no backup job ran, because the scenario has no `window-start`");
+    return added_ns;
 }
 
 /* ---- working sets that the file left open ---- */
@@ -296,7 +369,7 @@ static int64_t at_end_of_range(const struct limit *limit, const struct judge_mig
 {
     if (is_time_of_order(limit)) {
         return range->may_never_end
-                   ? ENDLESS_NS
+                   ? MISSING_INPUT_ENDLESS
                    : limit->value + range->time.most - (move->ended_at - move->started);
     }
 
@@ -308,19 +381,46 @@ static int64_t at_end_of_range(const struct limit *limit, const struct judge_mig
                                                        : range->downtime.most;
 }
 
-/* Returns the figure as it would be with the worst working set that fits a guest's dirty rate. */
-static struct worst_case with_other_working_sets(const struct limit *limit)
+/* Names the keys that leave the range of a migration open. */
+static void blame_range(const struct limit *limit, uint32_t vm, const struct migration_range *range,
+                        struct missing_inputs *blamed)
 {
-    struct worst_case worst = {.value = limit->value};
+    char figure[REPORT_FIGURE_BYTES];
+    struct report_text effect = {0};
+    if (!is_time_of_order(limit)) {
+        report_add(&effect, "downtime may reach %s", report_time(range->downtime.most, figure));
+    } else if (range->may_never_end) {
+        report_add(&effect, "migration may never end");
+    } else {
+        report_add(&effect, "migration may take %s", report_time(range->time.most, figure));
+    }
+
+    for (enum input_key key = INPUT_WORKING_SET; key <= INPUT_SPREAD; key++) {
+        if (key == INPUT_WORKING_SET ? range->is_set_open : range->is_spread_open) {
+            struct report_text clause = {0};
+            report_add(&clause, "%s has no `dirty.%s`, so its %s",
+                       limit->scenario->vms[vm].label.shown, input_key_words[key], effect.bytes);
+            missing_inputs_take(blamed,
+                                (struct missing_input){.key = key, .part = {SCENARIO_VM, vm}},
+                                clause.bytes);
+        }
+    }
+}
+
+/* The figure is tried with the worst working set that fits a guest's dirty rate. */
+int64_t limit_with_working_sets(const struct limit *limit, struct missing_inputs *blamed)
+{
     const struct property_row *property = limit->cover.property;
     const bool is_pause = downtime_kind_of(limit->cover.part, property) != NO_DOWNTIMES ||
                           (property_measures(property, MEASURE(LACK_REACHABILITY, GAUGE_TIME)) &&
                            limit->item != NULL) ||
                           (cover_is_about(&limit->cover, "paused-for") && limit->cover.is_watched);
-    if (!is_pause && !is_lost_pings(limit) && !is_time_of_order(limit)) {
-        return worst;
+    if (!limit_has_figure(limit) ||
+        (!is_pause && !is_lost_pings(limit) && !is_time_of_order(limit))) {
+        return 0;
     }
 
+    int64_t growth = 0;
     const struct judge_items moves = judge_items_of(limit->judge, SCENARIO_MIGRATE);
     for (uint32_t i = 0; i < moves.count; i++) {
         const uint32_t item = moves.items[i];
@@ -331,26 +431,13 @@ static struct worst_case with_other_working_sets(const struct limit *limit)
         }
 
         const struct migration_range range = migration_range_of(limit->judge, item);
-        const int64_t value = at_end_of_range(limit, move, &range);
-        if (value > worst.value) {
-            char figure[REPORT_FIGURE_BYTES];
-            const uint32_t vm = limit->scenario->timeline[item].action.migrate.vm;
-            worst = (struct worst_case){.value = value};
-            report_add(&worst.reason, "%s has no `dirty.%s`, so ",
-                       limit->scenario->vms[vm].label.shown,
-                       range.is_set_open ? "working-set" : "spread");
-            if (value == ENDLESS_NS) {
-                report_add(&worst.reason, "its migration may never end");
-            } else if (is_time_of_order(limit)) {
-                report_add(&worst.reason, "its migration may take %s",
-                           report_time(range.time.most, figure));
-            } else {
-                report_add(&worst.reason, "its downtime may reach %s",
-                           report_time(range.downtime.most, figure));
-            }
+        const int64_t own = at_end_of_range(limit, move, &range) - limit->value;
+        if (own > 0) {
+            blame_range(limit, limit->scenario->timeline[item].action.migrate.vm, &range, blamed);
         }
+        growth = max_i64(growth, own);
     }
-    return worst;
+    return growth;
 }
 
 /* ---- lucky moments ---- */
@@ -438,9 +525,9 @@ struct worst_case limit_worst_case(const struct limit *limit)
     if (limit->cover.property->lack == LACK_DATA) {
         return limit_without_luck(limit);
     }
-    const struct worst_case boots = with_boots(limit);
-    const struct worst_case jobs = with_backup_jobs(limit);
-    const struct worst_case omitted = boots.value > jobs.value ? boots : jobs;
-    const struct worst_case sets = with_other_working_sets(limit);
-    return sets.value > omitted.value ? sets : omitted;
+
+    /* No limit leaves room for a growth without a bound. */
+    const int64_t growth = missing_inputs_growth(limit);
+    return (struct worst_case){.value =
+                                   limit->value + (growth < MISSING_INPUT_ENDLESS ? growth : 0)};
 }

@@ -7,6 +7,7 @@
  *      exposure.h asks the same from the side of the faults.
  *  Q2. Did anything look at the damage? (limit_observers.c)
  *  Q3. Does the figure rest on something that the file left out, or on luck? (limit_premises.c)
+ *      missing_inputs.h asks about the keys that a user could supply.
  *
  * The questions know a metric by the lack that it measures (language/gauge.h), and compare it with
  * the record of service. They use its name only where that column says too little. */
@@ -42,6 +43,8 @@ struct worst_case {
     struct report_text reason; /* A clause, which is empty if the figure could be no worse. */
 };
 
+struct missing_inputs; /* checks/verdict/caveats/missing_inputs.h */
+
 /* These answer Q1, Q2 and Q3 for a quantity. */
 struct limit_doubt limit_lacks_occasion(const struct limit *limit);
 struct limit_doubt limit_lacks_observer(const struct limit *limit);
@@ -53,8 +56,12 @@ bool limit_is_meant_idle(const struct limit *limit);
 struct worst_case limit_worst_case(const struct limit *limit);
 /* Returns only the worst case of another moment in the cycle of a replica. */
 struct worst_case limit_without_luck(const struct limit *limit);
-/* Returns the worst case of the time for which a `within` has waited for the VM to run. */
-struct worst_case limit_worst_recovery(const struct limit *limit);
+
+/* Each of these returns by how much the figure could grow with the inputs of one sort that the scenario
+ * leaves out, and appends those to `blamed`. For a `within` that waits for a VM, `value` is that wait. */
+typedef int64_t limit_growth(const struct limit *limit, struct missing_inputs *blamed);
+limit_growth limit_with_boots, limit_with_node_boots, limit_with_product, limit_with_backup_jobs,
+    limit_with_working_sets, limit_with_data;
 
 /* ---- for the files of the questions ---- */
 
@@ -64,6 +71,14 @@ static inline struct lack_record limit_lacks(const struct limit *limit)
     return lack_record_of(&limit->uncovered->record, (struct lack_subject){SUBJECT_VM, limit->vm});
 }
 
+/* Returns the limit that a cover sets. */
+struct limit limit_of(const struct uncovered *uncovered, struct cover cover);
+/* Returns whether the limit is on a quantity that has a value. */
+bool limit_has_figure(const struct limit *limit);
+/* Returns whether the limit is that of a `within` which waits for a VM to run. */
+bool limit_awaits_recovery(const struct limit *limit);
+/* Returns whether the figure grows with the data that disks have at the start. */
+bool limit_depends_on_data(const struct limit *limit);
 /* Returns whether the limit's VM is a model guest that uses no disk. */
 bool limit_has_no_disk_load(const struct limit *limit);
 

@@ -10,6 +10,7 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/storage/judge_snapshots.h"
 #include "checks/verdict/caveats/caveat_sources.h"
+#include "checks/verdict/caveats/disturbance.h"
 #include "checks/verdict/orders.h"
 #include "language/storage/scenario_places.h"
 #include "language/timeline/action.h"
@@ -130,18 +131,20 @@ static void describe_partial_copy(struct report_text *clause, const struct uncov
 static void add_failed_orders(struct verdict_list *list, const struct uncovered *uncovered)
 {
     const struct scenario *scenario = uncovered->run->scenario;
-    struct caveat_cases cases = {.list = list, .scenario = scenario, .kind = CAVEAT_FAILED_ORDER};
+    struct caveat_cases disturbed = {
+        .list = list, .scenario = scenario, .kind = CAVEAT_DISTURBED_ORDER};
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         if (uncovered->is_failed_order[i] && scenario->timeline[i].kind != SCENARIO_EXEC) {
-            const struct judge_item *facts = judge_item(uncovered->run->judge, i);
-            const char *ending = facts->outcome == OUTCOME_REFUSED ? "was refused" : "failed";
             struct report_text clause = {0};
-            order_add_name(&clause, scenario, i);
-            report_add(&clause, " %s", facts->ended_at == SIM_NEVER ? "did not end" : ending);
-            caveat_cases_take(&cases, scenario->timeline[i].given, clause.bytes);
+            order_add_failure(&clause, uncovered->run->judge, i);
+            if (disturbance_kind_of(uncovered, i, CAVEAT_FAILED_ORDER) == CAVEAT_FAILED_ORDER) {
+                caveat_add(list, CAVEAT_FAILED_ORDER, scenario->timeline[i].given, clause.bytes);
+            } else {
+                caveat_cases_take(&disturbed, scenario->timeline[i].given, clause.bytes);
+            }
         }
     }
-    caveat_cases_add(&cases);
+    caveat_cases_add(&disturbed);
 }
 
 void order_caveats_add(struct verdict_list *list, const struct uncovered *uncovered)

@@ -1,4 +1,4 @@
-/* checks/verdict/caveats/run_caveats.c - gathers the caveats of a run in which all else has passed. */
+/* checks/verdict/caveats/run_caveats.c - gathers the caveats of a run, and applies their classes. */
 #include "checks/verdict/caveats/run_caveats.h"
 
 #include "checks/checks_plug.h"
@@ -9,7 +9,9 @@
 #include "checks/judge/values.h"
 #include "checks/verdict/caveats/caveat_sources.h"
 #include "checks/verdict/caveats/differences.h"
+#include "checks/verdict/caveats/disturbance.h"
 #include "checks/verdict/caveats/exposure.h"
+#include "checks/verdict/caveats/missing_inputs.h"
 #include "checks/verdict/caveats/untested_limits.h"
 #include "language/expression/expectation_reads.h"
 #include "language/hosts/scenario_clusters.h"
@@ -17,12 +19,14 @@
 #include "language/part_names.h"
 #include "language/rules/fault_rules.h"
 #include "language/storage/scenario_places.h"
+#include "language/timeline/added_items.h"
 #include "language/timeline/fault_parts.h"
 #include "language/timeline/item.h"
 #include "language/timeline/scenario_end.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/timeline/scenario_timeline.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
 
 #include <stdlib.h>
 
@@ -40,6 +44,21 @@ static struct caveat_cases cases_of(const struct survey *survey, enum caveat_kin
 
 /* ---- commands and traffic ---- */
 
+/* Takes an item whose result has not held. Its own `outcome` may allow a command to fail. */
+static void take_item(const struct survey *survey, struct caveat_cases *cases, uint32_t index,
+                      struct verdict_result result)
+{
+    const struct scenario_item *item = &survey->scenario->timeline[index];
+    struct report_text clause = {0};
+    verdict_describe(&clause, &result);
+    if (cases->kind != CAVEAT_FAILED_COMMAND) {
+        caveat_cases_take(cases, item->given, clause.bytes);
+    } else if (item->outcome < STATED_FAILED) {
+        caveat_add(survey->list, disturbance_kind_of(&survey->uncovered, index, cases->kind),
+                   item->given, clause.bytes);
+    }
+}
+
 /* Adds the items of this kind that have started and whose results have not held, unless one of
  * their `properties` is covered. */
 static void add_items(const struct survey *survey, enum caveat_kind kind,
@@ -54,10 +73,7 @@ static void add_items(const struct survey *survey, enum caveat_kind kind,
         if (item != NULL && item->part.kind == SCENARIO_ACTION &&
             judge_action_start(survey->run->judge, item->part.index) != SIM_NEVER &&
             !covers_have(&survey->uncovered.covers, item->part, properties)) {
-            struct report_text clause = {0};
-            verdict_describe(&clause, each);
-            caveat_cases_take(&cases, survey->scenario->timeline[item->part.index].given,
-                              clause.bytes);
+            take_item(survey, &cases, item->part.index, *each);
         }
     }
     caveat_cases_add(&cases);
@@ -272,7 +288,8 @@ static void add_overfills(struct verdict_list *list, const struct run_evidence *
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_node *node = &scenario->nodes[i];
         const struct memory_peak *peak = judge_overfill(run->judge, i);
-        if (peak != NULL) {
+        if (peak != NULL &&
+            !run_results_expects(run, (struct scenario_part){SCENARIO_NODE, i}, "overfilled")) {
             struct report_text clause = {0};
             report_add(&clause, "%s is overfilled: with %s it needs %d%% of its memory",
                        node->label.shown, scenario->vms[peak->vm].label.shown,
@@ -306,6 +323,7 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
     add_quorum(&survey);
     weak_limits_add(list, &survey.uncovered);
     order_caveats_add(list, &survey.uncovered);
+    missing_inputs_add(list, &survey.uncovered);
     untested_limits_add(list, &survey.uncovered);
     if (run->scenario->has_servers) {
         checks_plug()->add_caveats(list, &survey.uncovered);
@@ -323,12 +341,105 @@ static void add_caveats_of_pass(struct verdict_list *list, const struct run_evid
     uncovered_close(&survey.uncovered);
 }
 
+/* ---- the classes ---- */
+
+bool run_caveats_is_plan(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        if (item_name_is_added(scenario->timeline[i].given)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the gap only says that something had not happened yet when the run ended. */
+static bool is_about_end(enum caveat_kind kind)
+{
+    return kind == CAVEAT_UNSTARTED_ORDER || kind == CAVEAT_UNSTARTED_FAULT ||
+           kind == CAVEAT_TIME_OF_FAILURE || kind == CAVEAT_CUT_SHORT;
+}
+
+/* Returns whether the caveat is about an order or a command that has not ended. */
+static bool is_unfinished(const struct run_evidence *run, const struct verdict_result *caveat)
+{
+    const enum caveat_kind kind = caveat_kind_of(caveat->name);
+    if (kind != CAVEAT_FAILED_ORDER && kind != CAVEAT_FAILED_COMMAND) {
+        return false;
+    }
+    const struct scenario_part item = scenario_find(run->scenario, caveat_subject(caveat));
+    return item.kind == SCENARIO_ACTION &&
+           judge_item(run->judge, item.index)->ended_at == SIM_NEVER;
+}
+
+/* Returns whether the caveat is about an item that the scenario allows to end as it did (G4). */
+static bool is_allowed(const struct run_evidence *run, const struct verdict_result *caveat)
+{
+    const enum caveat_kind kind = caveat_kind_of(caveat->name);
+    const struct scenario_part item = scenario_find(run->scenario, caveat_subject(caveat));
+    if (item.kind != SCENARIO_ACTION || caveat_rows[kind].class != CAVEAT_GAP) {
+        return false;
+    }
+
+    const int stated = (int)run->scenario->timeline[item.index].outcome;
+    bool expects_failure = stated >= STATED_FAILED;
+    static const char *const tell_of_failure[] = {"outcome", "cause", "failed", "moved"};
+    for (size_t i = 0; i < ARRAY_LENGTH(tell_of_failure); i++) {
+        expects_failure |= run_results_expects(run, item, tell_of_failure[i]);
+    }
+    return (stated == STATED_ANY && kind != CAVEAT_UNSTARTED_ORDER) ||
+           (kind == CAVEAT_TIME_OF_FAILURE && expects_failure);
+}
+
+/* Returns whether a harm or a gap counts as a mere remark in a run that is no plan (G2, G3). */
+static bool is_excused(const struct run_evidence *run, const struct verdict_result *caveat)
+{
+    const struct scenario_sweep *sweep = &run->scenario->sweep;
+    const enum caveat_kind kind = caveat_kind_of(caveat->name);
+    if (is_allowed(run, caveat)) {
+        return true;
+    }
+    if (run->ending == RUN_ENDS_AT_UNTIL) {
+        return is_about_end(kind) || kind == CAVEAT_EARLY_END || is_unfinished(run, caveat);
+    }
+    if (sweep->source == NULL) {
+        return false;
+    }
+
+    /* The items that wait for the fault of a sweep start only in the runs that have it. */
+    const bool has_fault = judge_action_start(run->judge, sweep->item) != SIM_NEVER;
+    return has_fault ? is_about_end(kind) : kind == CAVEAT_UNSTARTED_FAULT;
+}
+
+void run_caveats_weigh(struct verdict_list *list, const struct run_evidence *run)
+{
+    const bool is_plan = run_caveats_is_plan(run->scenario);
+    caveats_weigh(list, run->scenario, false);
+    for (uint32_t i = 0; i < list->count; i++) {
+        struct verdict_result *each = &list->items[i];
+        if (each->kind != VERDICT_CAVEAT) {
+            continue;
+        }
+
+        const enum caveat_kind kind = caveat_kind_of(each->name);
+        if (is_plan ? kind == CAVEAT_WRONG_ANSWERS : !is_excused(run, each)) {
+            caveat_enforce(each, caveat_rows[kind].class);
+        }
+    }
+}
+
 void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, uint64_t run_hash)
 {
-    /* No caveat is required yet, so this is the verdict without `strict`. */
+    /* No caveat is required yet, so this is the verdict of the other results. */
     const bool passes = verdict_of(list) == RUN_PASS;
+    const bool is_whole =
+        run->ending != RUN_ENDS_BY_SIGNAL && run->ending != RUN_ENDS_AFTER_FAILURE;
     add_overfills(list, run);
     if (passes) {
         add_caveats_of_pass(list, run, run_hash);
+    } else if (is_whole && !run_caveats_is_plan(run->scenario)) {
+        struct uncovered uncovered = uncovered_open(run);
+        lack_caveats_add_harms(list, &uncovered);
+        uncovered_close(&uncovered);
     }
 }

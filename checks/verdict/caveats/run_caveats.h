@@ -6,14 +6,26 @@
  *
  * A sweep gets the caveat `unexposed` only if the fault missed the servers in all its runs. A
  * saved finding gets no caveat about the timing of its faults, and no `unread-damage`, because
- * its failure has shown that the faults have an effect. */
+ * its failure has shown that the faults have an effect.
+ *
+ * A harm or a gap decides the verdict (caveat.h, C4), except where it counts as a remark:
+ *
+ *  G1. In a plan of a search, only `wrong-answers` decides, because an added fault may rightly keep a VM
+ *      down or break an order. A saved finding with added items is a plan too.
+ *  G2. The fault of a sweep may keep other items from happening. The run without it shows that they do.
+ *  G3. With --until, the user has asked about an instant at which not all has happened yet.
+ *  G4. An item with `outcome: any` may fail or miss its call, and an expected failure may be timed. */
 #ifndef ORRERY_CHECKS_RUN_CAVEATS_H
 #define ORRERY_CHECKS_RUN_CAVEATS_H
 
 #include "checks/verdict/run_results.h"
 
-/* Adds the caveats to the results of run_results_gather. Call it before caveats_weigh. A run that does
- * not pass gets only the caveats about overfilled nodes. */
+/* Adds the caveats to the results of run_results_gather. Call it before run_caveats_weigh. A run that
+ * does not pass gets only the caveats about harm and about overfilled nodes. */
 void run_caveats_add(struct verdict_list *list, const struct run_evidence *run, uint64_t run_hash);
+/* Applies `accept`, `strict` and the classes to the caveats of a run. It may be called again. */
+void run_caveats_weigh(struct verdict_list *list, const struct run_evidence *run);
+/* Returns whether a search has added items to the scenario (G1). */
+bool run_caveats_is_plan(const struct scenario *scenario);
 
 #endif

@@ -5,11 +5,16 @@
 #include "checks/judge/expectations/judge_within.h"
 #include "checks/judge/judge_item.h"
 #include "checks/judge/judge_settings.h"
+#include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
+#include "checks/verdict/caveat.h"
+#include "checks/verdict/caveats/outlook.h"
 #include "checks/verdict/caveats/software_vms.h"
 #include "checks/verdict/orders.h"
 #include "language/storage/scenario_places.h"
+#include "language/timeline/action.h"
 #include "language/timeline/item.h"
+#include "language/timeline/recovery_plan.h"
 #include "language/timeline/scenario_expect.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/assert.h"
@@ -237,12 +242,35 @@ static bool has_watched(const struct uncovered *s, const struct cover *cover,
            harms_measured(cover) == VM_STILL_DOWN && has_watched_during(s, cover, outage);
 }
 
+/* Returns whether the cover's expectation has failed (U10). */
+static bool has_failed(const struct uncovered *s, const struct cover *cover)
+{
+    struct judge_expectation result;
+    judge_expectation(s->run->judge, cover->expectation, &result);
+    return result.held == TRUTH_FALSE;
+}
+
+/* Returns whether a cover of the part expects a harm, or has failed over it. */
+static bool is_told(const struct uncovered *s, struct scenario_part part, const char *properties)
+{
+    for (uint32_t i = 0; i < s->covers.count; i++) {
+        const struct cover *cover = &s->covers.items[i];
+        if (scenario_same_part(cover->part, part) && cover_is_about(cover, properties) &&
+            (cover->expects || has_failed(s, cover))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the harms of a VM that a cover of one of its own properties is about. */
 static uint32_t harms_covered(const struct uncovered *s, const struct cover *cover)
 {
     const uint32_t harms = harms_measured(cover);
     if (harms == VM_STILL_DOWN) {
-        return cover->expects || cover->property->type == PROPERTY_QUANTITY ? VM_STILL_DOWN : 0;
+        const bool is_covered =
+            cover->expects || cover->property->type == PROPERTY_QUANTITY || has_failed(s, cover);
+        return is_covered ? VM_STILL_DOWN : 0;
     }
 
     /* Whoever expects a restart, or the node of a failover, expects the outage before it. That node
@@ -283,6 +311,9 @@ static bool item_has_measured(const struct uncovered *s, const struct cover *cov
                uncovered_probe_has_noticed(facts) &&
                (harm != VM_STILL_DOWN || facts->ended_at == SIM_NEVER);
     }
+    if (item->kind == SCENARIO_RECOVER) {
+        return recovery_group_of(action_arguments(item), vm) != SIM_NONE;
+    }
     return item_optional_index(item, "vm") == vm;
 }
 
@@ -303,8 +334,8 @@ static bool is_lost_storage_covered(const struct uncovered *s, const struct lack
 {
     const struct scenario_part vm = run_service_part(lack->subject);
     const struct scenario_part place = scenario_find(s->run->scenario, lack->part);
-    return covers_expect(&s->covers, place, "@(state|health)") ||
-           covers_expect(&s->covers, vm, "io.@(way|failed)");
+    return is_told(s, place, "@(state|health)") || is_told(s, vm, "io.@(way|failed)") ||
+           (!lack->has_ended && is_told(s, vm, "io.@(longest-stall|pauses)"));
 }
 
 /* Returns whether a lack has a cover that is none of `enum vm_harm`. */
@@ -328,10 +359,11 @@ static bool has_own_cover(const struct uncovered *s, const struct lack_interval 
     case BY_UNFINISHED_BOOT:
     case BY_UNREADY_SERVICE:
     case BY_PAUSED_SERVICE:
-        return covers_expect(covers, subject, "ready") ||
-               covers_have(covers, subject, "services.*");
+        return is_told(s, subject, "ready") || covers_have(covers, subject, "services.*");
     case BY_SECOND_INSTANCE:
         return covers_have(covers, subject, "@(ledger.*|replica.lost*)");
+    case BY_SECOND_SITE:
+        return covers_have(covers, subject, "replica.split-for");
     case BY_CRITICAL_REPLICA:
     case BY_WARNED_REPLICA:
         return allows_ailing_replica(s, subject);
@@ -428,7 +460,8 @@ static bool stands_for(const struct uncovered *s, const struct lack_interval *ot
                        ->vms[lack->subject.index]
                        .replica.second.every_ns;
     case BY_MISSING_RECORDS:
-        return other->cause.reason == BY_LOST_WRITES;
+        return other->cause.reason == BY_LOST_WRITES &&
+               lack->amount <= value_of(s, lack->subject.index, "replica.lost-records");
     case BY_MISSING_COPY:
         return other->cause.reason == BY_OFFLINE_VOLUME && both_last;
     default:
@@ -475,12 +508,28 @@ static bool is_meant(const struct uncovered *s, const struct lack_interval *lack
     }
 }
 
+/* Returns whether a VM runs on without its storage. The stall or the failed requests that a report
+ * tells of are mere remarks, and so cannot stand for that harm. */
+static bool runs_without_storage(const struct lack_record *own, const struct lack_interval *lack)
+{
+    if (!lack_is_lost_storage(lack) || lack->has_ended || lack->cause.reason == BY_OFFLINE_VOLUME) {
+        return false;
+    }
+    for (uint32_t i = 0; i < own->count; i++) {
+        if (own->items[i].lack == LACK_RUNNING && !own->items[i].has_ended) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool needs_cover(const struct uncovered *s, const struct lack_record *own,
                         const struct lack_interval *lack)
 {
     const bool has_passed = lack->has_ended && lack->lack != LACK_DATA;
     return uncovered_caveat_of(lack) != CAVEAT_KINDS && !(s->is_swept && has_passed) &&
-           !is_meant(s, lack) && !is_named_otherwise(s, own, lack);
+           !is_meant(s, lack) &&
+           (runs_without_storage(own, lack) || !is_named_otherwise(s, own, lack));
 }
 
 bool uncovered_is_harm(const struct uncovered *uncovered, const struct lack_record *own,
@@ -523,6 +572,91 @@ static void find_open(struct uncovered *s, const uint32_t *covered, const struct
             has_open_outage |= harm == VM_WAS_DOWN;
         }
     }
+}
+
+/* ---- which open lacks are harm (U11) ---- */
+
+/* Returns whether a failover has lost no more writes than one interval of the replica holds. */
+static bool is_within_interval(const struct judge *judge, const struct lack_interval *loss)
+{
+    const struct judge_failover *failover = judge_replica(judge, loss->subject.index)->failover;
+    while (failover->began != loss->from) {
+        failover = failover->earlier;
+    }
+
+    /* The third site gets the changes from the second, and so lags by both intervals. */
+    const struct scenario_replica *replica =
+        &judge_scenario_at(judge, failover->cut + failover->lost_since_cut)
+             ->vms[loss->subject.index]
+             .replica;
+    const sim_time interval_ns =
+        replica->second.every_ns + (failover->to > 1 ? replica->third.every_ns : 0);
+    return failover->how != REPLICA_HOW_PLANNED && failover->lacking_count == 0 &&
+           failover->lost <= interval_ns;
+}
+
+static const char *subject_name(const struct uncovered *s, const struct lack_interval *lack)
+{
+    return scenario_part_name(s->run->scenario, run_service_part(lack->subject));
+}
+
+/* Returns whether a service is down, and the oracle `services` has failed over that (U10). */
+static bool is_told_by_oracle(const struct run_evidence *run, const struct lack_interval *lack)
+{
+    if (lack->lack != LACK_SERVICES || run->oracles == NULL) {
+        return false;
+    }
+    struct oracle_verdict verdict;
+    oracles_verdict(run->oracles, ORACLE_SERVICES, &verdict);
+    return verdict.held == TRUTH_FALSE;
+}
+
+static enum caveat_kind kind_of_open(const struct uncovered *s, const uint32_t *covered,
+                                     const struct lack_interval *lack)
+{
+    const struct judge *judge = s->run->judge;
+    const enum caveat_kind kind = uncovered_caveat_of(lack);
+    if (caveat_rows[kind].class != CAVEAT_HARM ||
+        caveat_is_accepted(s->run->scenario, kind, subject_name(s, lack))) {
+        return kind;
+    }
+
+    if (lack->cause.reason == BY_LOST_WRITES) {
+        return is_within_interval(judge, lack) ? CAVEAT_REPLICA_LOSS : kind;
+    }
+    if (!outlook_is_lasting(lack)) {
+        return kind;
+    }
+    if (is_covered(s, covered, lack) || is_told_by_oracle(s->run, lack) ||
+        !outlook_should_return(judge, lack)) {
+        return CAVEAT_OUTAGE;
+    }
+    return outlook_may_end(judge, lack) ? CAVEAT_EARLY_END : kind;
+}
+
+enum caveat_kind uncovered_kind_in_record(const struct uncovered *uncovered,
+                                          const struct lack_interval *lack)
+{
+    const struct lack_record open = lack_record_of(&uncovered->open, lack->subject);
+    for (uint32_t i = 0; i < open.count; i++) {
+        if (open.items[i].cause.reason == lack->cause.reason && open.items[i].from == lack->from) {
+            return uncovered_kind_of(uncovered, &open.items[i]);
+        }
+    }
+    return uncovered_caveat_of(lack);
+}
+
+bool uncovered_awaits_return(const struct uncovered *uncovered)
+{
+    for (uint32_t i = 0; i < uncovered->open.count; i++) {
+        const struct lack_interval *lack = &uncovered->open.items[i];
+        const enum caveat_kind kind = uncovered->kinds[i];
+        if (outlook_is_lasting(lack) && caveat_rows[kind].class != CAVEAT_REMARK &&
+            !caveat_is_accepted(uncovered->run->scenario, kind, subject_name(uncovered, lack))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- orders ---- */
@@ -585,6 +719,10 @@ struct uncovered uncovered_open(const struct run_evidence *run)
         find_open(&s, covered, &own);
         first += own.count;
     }
+    s.kinds = checked_calloc((size_t)s.open.count + 1, sizeof *s.kinds);
+    for (uint32_t i = 0; i < s.open.count; i++) {
+        s.kinds[i] = kind_of_open(&s, covered, &s.open.items[i]);
+    }
 
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct scenario_item *item = &scenario->timeline[i];
@@ -604,5 +742,6 @@ void uncovered_close(struct uncovered *uncovered)
     covers_close(&uncovered->covers);
     lack_record_close(&uncovered->record);
     lack_record_close(&uncovered->open);
+    free(uncovered->kinds);
     free(uncovered->is_failed_order);
 }

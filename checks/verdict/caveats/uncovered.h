@@ -14,6 +14,9 @@
  *      last until the end need a cover.
  *  U8. The figure of an order or of traffic covers only the lacks of the time in which that ran.
  *  U9. A figure of downtime covers an outage only if it has read all but less than a second of it.
+ * U10. An expectation that has failed covers what it reads, so that one harm is one failure.
+ * U11. An open lack is harm only if its subject should return and will not (outlook.h), or if it lost
+ *      more than its replica's interval allows. A caveat that the scenario accepts keeps its kind.
  *
  * A lack is more than its fault if it came about through the loss of a quorum or a pool, or
  * followed an order such as `patch`; if it lasted a second longer than the fault and the boots,
@@ -50,6 +53,7 @@ struct uncovered {
     struct covers covers;
     struct lack_record record; /* All lacks of the run. */
     struct lack_record open;   /* Those that need a cover, and have none. */
+    enum caveat_kind *kinds;   /* For each open lack, the kind of its caveat (U11). */
     bool *is_failed_order;     /* For each item. */
     bool is_swept;             /* The fault of a sweep has started (U7). */
 };
@@ -63,8 +67,20 @@ bool uncovered_is_harm(const struct uncovered *uncovered, const struct lack_reco
                        const struct lack_interval *lack);
 /* Returns the harm that a lack is, or 0 if it is none of `enum vm_harm`. */
 uint32_t uncovered_harm_of(const struct lack_interval *lack);
-/* Returns the kind of caveat that a lack gives if it is open, or CAVEAT_KINDS if it is no harm. */
+/* Returns the gravest kind of caveat that a lack can give, or CAVEAT_KINDS if it is no harm. */
 enum caveat_kind uncovered_caveat_of(const struct lack_interval *lack);
+/* Returns the kind of caveat that an element of `open` gives (U11). */
+static inline enum caveat_kind uncovered_kind_of(const struct uncovered *uncovered,
+                                                 const struct lack_interval *open)
+{
+    return uncovered->kinds[open - uncovered->open.items];
+}
+/* Does the same for an element of `record`. One that is not open has its gravest kind. */
+enum caveat_kind uncovered_kind_in_record(const struct uncovered *uncovered,
+                                          const struct lack_interval *lack);
+/* Returns whether something is out of service that should not be, and the scenario neither expects nor
+ * accepts that. It may be on its way back. */
+bool uncovered_awaits_return(const struct uncovered *uncovered);
 
 /* ---- whose lacks a figure is about ---- */
 

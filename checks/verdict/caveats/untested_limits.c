@@ -4,13 +4,14 @@
 #include "checks/judge/judge_item.h"
 #include "checks/verdict/caveats/caveat_cases.h"
 #include "checks/verdict/caveats/limit_questions.h"
+#include "checks/verdict/caveats/outlook.h"
 #include "language/expression/expectation_reads.h"
 #include "language/timeline/item.h"
 #include "sim/basics.h"
 
 #include <stdlib.h>
 
-static struct limit limit_of(const struct uncovered *uncovered, struct cover cover)
+struct limit limit_of(const struct uncovered *uncovered, struct cover cover)
 {
     const struct run_evidence *run = uncovered->run;
     struct limit limit = {.uncovered = uncovered,
@@ -25,7 +26,7 @@ static struct limit limit_of(const struct uncovered *uncovered, struct cover cov
     return limit;
 }
 
-static bool has_figure(const struct limit *limit)
+bool limit_has_figure(const struct limit *limit)
 {
     return limit->cover.property->type == PROPERTY_QUANTITY &&
            judge_value(limit->judge, limit->cover.part, limit->cover.property).known;
@@ -35,7 +36,7 @@ static bool has_figure(const struct limit *limit)
  * observer comes first if it would be missing in every run of a sweep. */
 static struct limit_doubt doubt_about(const struct limit *limit)
 {
-    if (!has_figure(limit)) {
+    if (!limit_has_figure(limit)) {
         return (struct limit_doubt){0};
     }
 
@@ -95,24 +96,20 @@ static bool take_untested(struct caveat_cases *cases, const struct uncovered *un
     return true;
 }
 
-/* Returns whether the cover is that of a `within` which waits for a VM to run. */
-static bool awaits_recovery(const struct scenario *scenario, const struct cover *cover)
+bool limit_awaits_recovery(const struct limit *limit)
 {
-    return scenario->expect[cover->expectation].kind == SCENARIO_EXPECT_WITHIN &&
-           cover->property->type == PROPERTY_WORD &&
-           property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_STATE));
+    const struct cover *cover = &limit->cover;
+    return cover->property->type == PROPERTY_WORD &&
+           property_measures(cover->property, MEASURE(LACK_RUNNING, GAUGE_STATE)) &&
+           limit->scenario->expect[cover->expectation].kind == SCENARIO_EXPECT_WITHIN;
 }
 
 static struct worst_case worst_case_of(const struct uncovered *uncovered, const struct cover *cover)
 {
     const struct limit limit = limit_of(uncovered, *cover);
-    if (cover->expects) {
-        return (struct worst_case){0};
-    }
-    if (awaits_recovery(limit.scenario, cover)) {
-        return limit_worst_recovery(&limit);
-    }
-    return has_figure(&limit) ? limit_worst_case(&limit) : (struct worst_case){0};
+    return !cover->expects && limit_has_figure(&limit) && cover->property->lack == LACK_DATA
+               ? limit_without_luck(&limit)
+               : (struct worst_case){0};
 }
 
 /* Adds the limit to `cases` if it is optimistic (L4). For a pattern, the caveat names the part with the
@@ -129,7 +126,7 @@ static void take_optimistic(struct caveat_cases *cases, const struct uncovered *
         if (own.reason.length == 0) {
             continue;
         }
-        values[each - all] = each->property->type == PROPERTY_QUANTITY ? own.value : 0;
+        values[each - all] = own.value;
         if (own.value > worst.value) {
             cover = each;
             worst = own;
@@ -142,11 +139,7 @@ static void take_optimistic(struct caveat_cases *cases, const struct uncovered *
     const struct scenario *scenario = uncovered->run->scenario;
     const struct scenario_expect *expect = &scenario->expect[cover->expectation];
     const struct covers covers = covers_of_expectation(&uncovered->covers, cover->expectation);
-    const bool would_break =
-        awaits_recovery(scenario, cover)
-            ? worst.value > expect->within_ns
-            : covers_break_at(uncovered->run->judge, expect, &covers, &values[covers.items - all]);
-    if (!would_break) {
+    if (!covers_break_at(uncovered->run->judge, expect, &covers, &values[covers.items - all])) {
         return;
     }
 
@@ -300,7 +293,7 @@ static struct expression_value resolve_without_luck(void *uncovered,
     const struct limit limit = limit_of(
         uncovered, (struct cover){.part = reference->part, .property = reference->property});
     struct expression_value value = judge_value(limit.judge, reference->part, reference->property);
-    if (has_figure(&limit)) {
+    if (limit_has_figure(&limit)) {
         value.number = limit_without_luck(&limit).value;
     }
     return value;
@@ -316,7 +309,16 @@ struct figure_review untested_limits_review(const struct run_evidence *run,
     if (!worst.known) {
         worst = judge_compute(run->judge, figure);
     }
+
+    bool has_lasting_lack = false;
+    for (uint32_t i = 0; i < survey.uncovered.open.count; i++) {
+        const struct lack_interval *lack = &survey.uncovered.open.items[i];
+        const char *name = scenario_part_name(run->scenario, run_service_part(lack->subject));
+        has_lasting_lack |= outlook_is_lasting(lack) &&
+                            !caveat_is_accepted(run->scenario, survey.uncovered.kinds[i], name);
+    }
     uncovered_close(&survey.uncovered);
     return (struct figure_review){.is_premature = survey.is_premature,
+                                  .has_lasting_lack = has_lasting_lack,
                                   .without_luck = worst.number};
 }

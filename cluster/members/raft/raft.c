@@ -5,7 +5,7 @@
 
 void raft_init(struct raft *raft, const struct raft_options *options, rt_time now)
 {
-    RT_REQUIRE(options->self < RAFT_NODES_MAX);
+    RT_REQUIRE(options->self < options->node_count && options->node_count <= RAFT_NODES_MAX);
     RT_REQUIRE(options->voters != 0);
     RT_REQUIRE(options->election_ns > options->heartbeat_ns);
     *raft = (struct raft){
@@ -31,25 +31,25 @@ void raft_close(struct raft *raft)
     raft_buffer_close(&raft->log.memory, &raft->incoming);
 }
 
-uint32_t raft_count_votes(const struct raft *raft, uint32_t set)
+uint32_t raft_count_votes(const struct raft *raft, raft_set set)
 {
     return set_size(set) + (set_has(set, RAFT_WITNESS) ? raft->options.extra_votes : 0);
 }
 
-bool raft_is_majority(const struct raft *raft, uint32_t set, uint32_t voters)
+bool raft_is_majority(const struct raft *raft, raft_set set, raft_set voters)
 {
     return 2 * raft_count_votes(raft, set & voters) > raft_count_votes(raft, voters);
 }
 
-uint32_t raft_voters(const struct raft *raft)
+raft_set raft_voters(const struct raft *raft)
 {
     return raft_log_get(&raft->log, raft_log_last(&raft->log).index).voters;
 }
 
-uint32_t raft_responsive(const struct raft *raft)
+raft_set raft_responsive(const struct raft *raft)
 {
-    uint32_t set = set_of(raft->options.self);
-    for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
+    raft_set set = set_of(raft->options.self);
+    for (uint32_t peer = 0; peer < RAFT_PEERS; peer = raft_next_peer(raft, peer)) {
         if (raft->now - raft->heard_at[peer] < raft->options.election_ns) {
             set |= set_of(peer);
         }
@@ -236,7 +236,7 @@ bool raft_next_message(struct raft *raft, struct raft_message *out)
 {
     RT_REQUIRE(raft->log.stored == raft_log_last(&raft->log).index);
     if (raft->replies_due != 0) {
-        *out = raft->replies[__builtin_ctz(raft->replies_due)];
+        *out = raft->replies[set_first(raft->replies_due)];
         raft->replies_due &= ~set_of(out->to);
         return true;
     }
@@ -255,8 +255,14 @@ void raft_compact(struct raft *raft, uint64_t index, struct raft_buffer *state)
 
 uint64_t raft_forced_index(const struct raft *raft)
 {
-    uint64_t times_forced = raft_generation(raft->term) / RAFT_NODES_MAX + 1;
-    return (times_forced * RAFT_NODES_MAX + raft->options.self) << 32;
+    const uint32_t width = members_width(raft->options.node_count);
+    uint64_t times_forced = raft_generation(raft->term) / width + 1;
+    return (times_forced * width + raft->options.self) << 32;
+}
+
+uint32_t raft_forced_by(const struct raft *raft, uint64_t generation)
+{
+    return (uint32_t)(generation % members_width(raft->options.node_count));
 }
 
 /* The new snapshot lies beyond every entry of earlier generations, so all others install it. */

@@ -75,10 +75,8 @@ struct raft_message {
     /* How long the answer of a majority is overdue. Followers count that as silence, so a leader
      * that can send but not receive is replaced as soon as a dead one. */
     rt_time overdue_ns;
-    union {
-        uint32_t voters; /* of a snapshot */
-        uint32_t reach;  /* to a witness with several votes: the voters on the sender's side (A7) */
-    };
+    raft_set voters; /* of a snapshot */
+    uint32_t reach;  /* to a witness with several votes: the voters on the sender's side (A7) */
     uint32_t offset, total; /* describe a snapshot; a reply has the offset wanted next */
     uint32_t length;
     const uint8_t *bytes;
@@ -86,12 +84,13 @@ struct raft_message {
 
 struct raft_options {
     uint32_t self;
-    uint32_t voters;        /* the voters of a new cluster */
+    raft_set voters;        /* the voters of a new cluster */
     uint32_t message_bytes; /* the most data in one message, unless a single entry is longer */
     rt_time heartbeat_ns, election_ns, quorum_ns;
     uint64_t seed;
     struct raft_memory memory;
     uint32_t extra_votes; /* the votes of the witness beyond its first (A7) */
+    uint32_t node_count;  /* the nodes that can belong to the cluster */
 };
 
 enum raft_role { RAFT_FOLLOWER, RAFT_PRE_CANDIDATE, RAFT_CANDIDATE, RAFT_LEADER };
@@ -115,7 +114,7 @@ struct raft {
     struct raft_log log;
     /* Set by the caller: who belongs to the cluster. They get the log, and may stand for election,
      * even without a vote. */
-    uint32_t members;
+    raft_set members;
     bool abstains;
 
     enum raft_role role;
@@ -125,10 +124,10 @@ struct raft {
     rt_time role_since, leader_heard_at, heard_at[RAFT_PEERS];
     rt_time doubts_at, polls_at, polled_at; /* when doubt begins; the next and last poll (A6) */
     bool leader_is_slow;                    /* as the leader's last message said */
-    uint32_t due; /* who is to be sent the request that goes with the role */
-    uint32_t replies_due;
+    raft_set due; /* who is to be sent the request that goes with the role */
+    raft_set replies_due;
     struct raft_message replies[RAFT_NODES_MAX];
-    uint32_t granted, refused;
+    raft_set granted, refused;
     struct raft_buffer incoming; /* the part of a snapshot that has arrived */
     uint64_t incoming_index;
 
@@ -143,6 +142,13 @@ struct raft {
     rt_time transfer_until;
     bool take_over_due;
 };
+
+/* Returns the peer after `peer` in a walk over all that can belong to the cluster, which begins with 0
+ * and ends before RAFT_PEERS. */
+static inline uint32_t raft_next_peer(const struct raft *raft, uint32_t peer)
+{
+    return peer + 1 == raft->options.node_count ? RAFT_WITNESS : peer + 1;
+}
 
 void raft_init(struct raft *raft, const struct raft_options *options, rt_time now);
 void raft_close(struct raft *raft);
@@ -162,15 +168,15 @@ void raft_stored(struct raft *raft);
  * valid until the log changes. */
 bool raft_next_message(struct raft *raft, struct raft_message *out);
 
-uint32_t raft_voters(const struct raft *raft);
+raft_set raft_voters(const struct raft *raft);
 /* Returns the number of votes that a set of voters has. */
-uint32_t raft_count_votes(const struct raft *raft, uint32_t set);
+uint32_t raft_count_votes(const struct raft *raft, raft_set set);
 /* Returns whether `set` has more than half of the votes of `voters`. */
-bool raft_is_majority(const struct raft *raft, uint32_t set, uint32_t voters);
+bool raft_is_majority(const struct raft *raft, raft_set set, raft_set voters);
 /* Whether this node leads and has committed an entry of its own term. */
 bool raft_leads(const struct raft *raft);
 /* Returns the set of this node and the peers that have replied within an election time-out. */
-uint32_t raft_responsive(const struct raft *raft);
+raft_set raft_responsive(const struct raft *raft);
 /* On the leader, returns what `confirmed_at` would be if `peer` had answered a message that was sent
  * at `at`. */
 rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at);
@@ -191,6 +197,8 @@ void raft_compact(struct raft *raft, uint64_t index, struct raft_buffer *state);
 bool raft_adopt(struct raft *raft, struct raft_log *copy, uint64_t term);
 /* The index at which the next generation of this node would begin. No two nodes get the same. */
 uint64_t raft_forced_index(const struct raft *raft);
+/* Returns the node that has begun a generation other than the first. */
+uint32_t raft_forced_by(const struct raft *raft, uint64_t generation);
 /* Begins a new generation at raft_forced_index from `state`, with this node as the only voter
  * (A5). Takes ownership of `state`. */
 void raft_force(struct raft *raft, struct raft_buffer *state);

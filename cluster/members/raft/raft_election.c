@@ -7,10 +7,12 @@
 rt_time raft_election_delay(const struct raft *raft)
 {
     uint32_t self = raft->options.self;
-    uint32_t voters = raft_voters(raft) & ~set_of(RAFT_WITNESS);
+    raft_set voters = raft_voters(raft) & ~set_of(RAFT_WITNESS);
     uint32_t rank =
         set_has(voters, self) ? set_size(voters & (set_of(self) - 1)) : set_size(voters) + self;
-    return raft->options.heartbeat_ns / 1000 * (1 + 20 * (rt_time)rank);
+    /* The last node of a wide cluster waits no longer than that of a narrow one. */
+    const rt_time step = 20 * MEMBERS_NARROW / members_width(raft->options.node_count);
+    return raft->options.heartbeat_ns / 1000 * (1 + step * (rt_time)rank);
 }
 
 /* Retries come at random times, from a linear congruential generator. */
@@ -25,9 +27,9 @@ static void retry_later(struct raft *raft)
  * witness is slow to ask, so the first attempt leaves it out unless it is known to be needed. */
 static void canvass(struct raft *raft, enum raft_role role)
 {
-    uint32_t voters = raft_voters(raft);
-    uint32_t nodes = voters & ~set_of(RAFT_WITNESS);
-    uint32_t expected = raft->role == RAFT_PRE_CANDIDATE ? raft->granted & nodes : nodes;
+    raft_set voters = raft_voters(raft);
+    raft_set nodes = voters & ~set_of(RAFT_WITNESS);
+    raft_set expected = raft->role == RAFT_PRE_CANDIDATE ? raft->granted & nodes : nodes;
     if (role == RAFT_CANDIDATE) {
         raft_enter_term(raft, raft->term + 1);
         raft->vote = raft->options.self;
@@ -45,7 +47,7 @@ static void canvass(struct raft *raft, enum raft_role role)
  * leader. */
 static void count_votes(struct raft *raft)
 {
-    uint32_t voters = raft_voters(raft);
+    raft_set voters = raft_voters(raft);
     if (raft->role == RAFT_PRE_CANDIDATE && raft_is_majority(raft, raft->granted, voters)) {
         canvass(raft, RAFT_CANDIDATE);
     }
@@ -65,7 +67,7 @@ void raft_stand(struct raft *raft)
 static bool may_stand(const struct raft *raft)
 {
     uint64_t commit = raft->commit > raft->log.base.index ? raft->commit : raft->log.base.index;
-    uint32_t eligible = raft->members | raft_voters(raft) | raft_log_get(&raft->log, commit).voters;
+    raft_set eligible = raft->members | raft_voters(raft) | raft_log_get(&raft->log, commit).voters;
     return !raft->abstains && set_has(eligible, raft->options.self) &&
            raft_generation(raft_log_last(&raft->log).term) == raft_generation(raft->term);
 }
@@ -149,7 +151,7 @@ bool raft_election_message(struct raft *raft, struct raft_message *out)
     if (raft->due == 0) {
         return false;
     }
-    out->to = (uint32_t)__builtin_ctz(raft->due);
+    out->to = set_first(raft->due);
     out->type = requests[raft->role];
     if (raft->role == RAFT_FOLLOWER && out->to == RAFT_WITNESS) {
         out->type = RAFT_PROBE;

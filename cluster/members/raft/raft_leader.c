@@ -14,12 +14,12 @@ static uint64_t last_index(const struct raft *raft)
     return raft_log_last(&raft->log).index;
 }
 
-static uint32_t followers(const struct raft *raft)
+static raft_set followers(const struct raft *raft)
 {
     return (raft->members | raft_voters(raft)) & ~set_of(raft->options.self);
 }
 
-static bool append(struct raft *raft, uint32_t voters, const void *bytes, uint32_t length)
+static bool append(struct raft *raft, raft_set voters, const void *bytes, uint32_t length)
 {
     RT_REQUIRE(raft->role == RAFT_LEADER || (raft->role == RAFT_CANDIDATE && length == 0));
     RT_REQUIRE(voters != 0);
@@ -69,7 +69,7 @@ bool raft_propose(struct raft *raft, const void *bytes, uint32_t length)
 bool raft_toggle_voter(struct raft *raft, uint32_t peer)
 {
     RT_REQUIRE(peer < RAFT_PEERS);
-    uint32_t voters = raft_voters(raft);
+    raft_set voters = raft_voters(raft);
     return takes_proposals(raft) && raft_log_get(&raft->log, raft->commit).voters == voters &&
            raft->options.extra_votes == 0 && voters != set_of(peer) &&
            append(raft, voters ^ set_of(peer), NULL, 0);
@@ -95,8 +95,8 @@ void raft_leader_tick(struct raft *raft)
         raft_become(raft, RAFT_FOLLOWER);
         return;
     }
-    uint32_t all = followers(raft);
-    for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
+    raft_set all = followers(raft);
+    for (uint32_t peer = 0; peer < RAFT_PEERS; peer = raft_next_peer(raft, peer)) {
         struct raft_progress *progress = &raft->progress[peer];
         progress->urgent = progress->busy || progress->acked < raft->round_at;
         bool worth_retry =
@@ -137,17 +137,17 @@ void raft_take_append_reply(struct raft *raft, const struct raft_message *reply)
 
 /* The highest value that a majority of the voters has reached. */
 static int64_t majority_value(const struct raft *raft, const int64_t values[RAFT_PEERS],
-                              uint32_t voters)
+                              raft_set voters)
 {
     RT_REQUIRE(voters != 0);
     RT_REQUIRE(raft->options.extra_votes <= RAFT_PEERS);
-    int64_t sorted[2 * RAFT_PEERS] = {0};
+    int64_t sorted[2 * RAFT_PEERS];
     uint32_t count = 0;
     while (count < raft->options.extra_votes && set_has(voters, RAFT_WITNESS)) {
         sorted[count++] = values[RAFT_WITNESS];
     }
     for (; voters != 0; voters &= voters - 1) {
-        int64_t value = values[__builtin_ctz(voters)];
+        int64_t value = values[set_first(voters)];
         uint32_t at = count++;
         for (; at > 0 && sorted[at - 1] < value; at--) {
             sorted[at] = sorted[at - 1];
@@ -159,12 +159,12 @@ static int64_t majority_value(const struct raft *raft, const int64_t values[RAFT
 
 void raft_count_answers(struct raft *raft)
 {
-    int64_t matches[RAFT_PEERS];
-    rt_time acks[RAFT_PEERS];
-    uint32_t voters = raft_voters(raft);
+    int64_t matches[RAFT_PEERS] = {0};
+    rt_time acks[RAFT_PEERS] = {0};
+    raft_set voters = raft_voters(raft);
     raft->progress[raft->options.self].match = raft->log.stored;
     raft->progress[raft->options.self].acked = raft->now;
-    for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
+    for (uint32_t peer = 0; peer < RAFT_PEERS; peer = raft_next_peer(raft, peer)) {
         matches[peer] = (int64_t)raft->progress[peer].match;
         acks[peer] = raft->progress[peer].acked;
     }
@@ -186,8 +186,8 @@ void raft_count_answers(struct raft *raft)
 rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at)
 {
     RT_REQUIRE(raft->role == RAFT_LEADER);
-    rt_time acks[RAFT_PEERS];
-    for (uint32_t i = 0; i < RAFT_PEERS; i++) {
+    rt_time acks[RAFT_PEERS] = {0};
+    for (uint32_t i = 0; i < RAFT_PEERS; i = raft_next_peer(raft, i)) {
         acks[i] = i == peer ? at : raft->progress[i].acked;
     }
     return max_i64(raft->confirmed_at, majority_value(raft, acks, raft_voters(raft)));
@@ -197,8 +197,8 @@ rt_time raft_confirmed_with(const struct raft *raft, uint32_t peer, rt_time at)
  * term (A4). */
 static uint64_t index_for_witness(const struct raft *raft)
 {
-    int64_t matches[RAFT_PEERS];
-    for (uint32_t peer = 0; peer < RAFT_PEERS; peer++) {
+    int64_t matches[RAFT_PEERS] = {0};
+    for (uint32_t peer = 0; peer < RAFT_PEERS; peer = raft_next_peer(raft, peer)) {
         matches[peer] =
             (int64_t)(peer == RAFT_WITNESS ? last_index(raft) : raft->progress[peer].match);
     }
@@ -218,10 +218,10 @@ static bool witness_needs_entries(const struct raft *raft)
 
 /* Returns the set of nodes whose acknowledgements are not overdue. Just after the election, all
  * nodes count. */
-static uint32_t punctual_nodes(const struct raft *raft)
+static raft_set punctual_nodes(const struct raft *raft)
 {
-    uint32_t punctual = 0;
-    for (uint32_t peer = 0; peer < RAFT_NODES_MAX; peer++) {
+    raft_set punctual = 0;
+    for (uint32_t peer = 0; peer < raft->options.node_count; peer++) {
         rt_time acked =
             max_i64(raft->progress[peer].acked, raft->role_since - raft->options.heartbeat_ns);
         if (raft->now - acked < raft->options.heartbeat_ns + raft_retry_ns(raft) / 2) {
@@ -242,7 +242,7 @@ static bool message_to_witness(struct raft *raft, struct raft_message *out)
     if (!set_has(raft->due, RAFT_WITNESS) && progress->next > index) {
         return false;
     }
-    uint32_t punctual = punctual_nodes(raft);
+    raft_set punctual = punctual_nodes(raft);
     bool heartbeat = votes && !raft_is_majority(raft, punctual, raft_voters(raft));
     out->type = entries || heartbeat ? RAFT_APPEND : RAFT_PROBE;
     out->reach = raft->options.extra_votes > 0 ? set_size(punctual & raft_voters(raft)) : 0;
@@ -309,8 +309,8 @@ static bool message_to_node(struct raft *raft, uint64_t last, struct raft_messag
 bool raft_leader_message(struct raft *raft, struct raft_message *out)
 {
     uint64_t last = last_index(raft);
-    for (uint32_t left = followers(raft); left != 0; left &= left - 1) {
-        out->to = (uint32_t)__builtin_ctz(left);
+    for (raft_set left = followers(raft); left != 0; left &= left - 1) {
+        out->to = set_first(left);
         if (out->to == RAFT_WITNESS ? message_to_witness(raft, out)
                                     : message_to_node(raft, last, out)) {
             raft->due &= ~set_of(out->to);

@@ -7,6 +7,43 @@
 
 #define END_BYTES 4u
 
+#define WITNESS_BIT (1u << MEMBERS_NARROW)
+#define WIDE_BIT    (1u << 31)
+
+void raft_set_encode(struct encoder *out, raft_set set)
+{
+    const uint32_t witness = set_has(set, RAFT_WITNESS) ? WITNESS_BIT : 0;
+    if (set_nodes(set) >> MEMBERS_NARROW == 0) {
+        encode_u32(out, witness | (uint32_t)set_nodes(set));
+    } else {
+        encode_u32(out, witness | WIDE_BIT);
+        encode_u64(out, set_nodes(set));
+    }
+}
+
+raft_set raft_set_decode(struct decoder *in)
+{
+    const uint32_t word = decode_u32(in);
+    const raft_set witness = (word & WITNESS_BIT) != 0 ? set_of(RAFT_WITNESS) : 0;
+    const bool is_wide = (word & ~WITNESS_BIT) == WIDE_BIT;
+    const member_set nodes = is_wide ? decode_u64(in) : word & ~WITNESS_BIT;
+    in->failed |= is_wide != (nodes >> MEMBERS_NARROW != 0);
+    return in->failed ? 0 : witness | nodes;
+}
+
+void raft_peer_encode(struct encoder *out, uint32_t peer)
+{
+    const uint32_t node = peer < MEMBERS_NARROW ? peer : peer + 1;
+    encode_u8(out, (uint8_t)(peer == RAFT_WITNESS ? MEMBERS_NARROW : node));
+}
+
+uint32_t raft_peer_decode(struct decoder *in)
+{
+    const uint32_t byte = decode_below(in, RAFT_PEERS);
+    const uint32_t node = byte < MEMBERS_NARROW ? byte : byte - 1;
+    return byte == MEMBERS_NARROW ? RAFT_WITNESS : node;
+}
+
 bool raft_buffer_add(const struct raft_memory *memory, struct raft_buffer *buffer,
                      const void *bytes, uint32_t length)
 {
@@ -46,11 +83,10 @@ bool raft_entry_decode(struct decoder *in, struct raft_entry *out)
         return false;
     }
     out->term = decode_u64(in);
-    out->voters = decode_u32(in);
+    out->voters = raft_set_decode(in);
     out->length = decode_u32(in);
     out->bytes = decode_bytes(in, out->length);
-    if (out->voters == 0 || out->voters >= set_of(RAFT_PEERS) ||
-        out->length > RAFT_ENTRY_BYTES_MAX) {
+    if (out->voters == 0 || out->length > RAFT_ENTRY_BYTES_MAX) {
         in->failed = true;
     }
     return !in->failed;
@@ -82,15 +118,21 @@ struct raft_entry raft_log_get(const struct raft_log *log, uint64_t index)
         return (struct raft_entry){.term = log->base.term, .voters = log->base_voters};
     }
     RT_REQUIRE(index <= last_index(log));
-    const uint8_t *at = log->entries.bytes + end_of(log, index - 1);
-    return (struct raft_entry){get_be64(at), get_be32(at + 8), get_be32(at + 12),
-                               at + RAFT_ENTRY_HEADER_BYTES};
+    struct decoder in = {
+        .bytes = log->entries.bytes, .length = log->entries.length, .at = end_of(log, index - 1)};
+    struct raft_entry entry = {0};
+    const bool is_entry = raft_entry_decode(&in, &entry);
+    RT_REQUIRE(is_entry);
+    return entry;
 }
 
 struct raft_position raft_log_last(const struct raft_log *log)
 {
     uint64_t index = last_index(log);
-    return (struct raft_position){raft_log_get(log, index).term, index};
+    if (index == log->base.index) {
+        return log->base;
+    }
+    return (struct raft_position){get_be64(log->entries.bytes + end_of(log, index - 1)), index};
 }
 
 bool raft_log_has(const struct raft_log *log, struct raft_position position)
@@ -113,14 +155,15 @@ struct decoder raft_log_span(const struct raft_log *log, uint64_t first, uint32_
 bool raft_log_append(struct raft_log *log, const struct raft_entry *entry)
 {
     RT_REQUIRE(entry->length <= RAFT_ENTRY_BYTES_MAX);
-    uint8_t header[RAFT_ENTRY_HEADER_BYTES];
+    uint8_t header[RAFT_ENTRY_HEADER_BYTES_MAX];
     uint8_t end[END_BYTES];
     uint32_t start = log->entries.length;
-    put_be64(header, entry->term);
-    put_be32(header + 8, entry->voters);
-    put_be32(header + 12, entry->length);
-    put_be32(end, start + RAFT_ENTRY_HEADER_BYTES + entry->length);
-    if (raft_buffer_add(&log->memory, &log->entries, header, sizeof header) &&
+    struct encoder out = {.bytes = header, .capacity = sizeof header};
+    encode_u64(&out, entry->term);
+    raft_set_encode(&out, entry->voters);
+    encode_u32(&out, entry->length);
+    put_be32(end, start + out.length + entry->length);
+    if (raft_buffer_add(&log->memory, &log->entries, header, out.length) &&
         raft_buffer_add(&log->memory, &log->entries, entry->bytes, entry->length) &&
         raft_buffer_add(&log->memory, &log->ends, end, sizeof end)) {
         return true;
@@ -152,7 +195,7 @@ static void drop_up_to(struct raft_log *log, uint64_t index)
     }
 }
 
-void raft_log_rebase(struct raft_log *log, struct raft_position base, uint32_t voters,
+void raft_log_rebase(struct raft_log *log, struct raft_position base, raft_set voters,
                      struct raft_buffer *snapshot)
 {
     RT_REQUIRE(base.index > log->base.index);
@@ -175,7 +218,7 @@ void raft_log_encode(const struct raft_log *log, struct encoder *out)
 {
     encode_u64(out, log->base.term);
     encode_u64(out, log->base.index);
-    encode_u32(out, log->base_voters);
+    raft_set_encode(out, log->base_voters);
     encode_u32(out, log->snapshot.length);
     encode_bytes(out, log->snapshot.bytes, log->snapshot.length);
     encode_bytes(out, log->entries.bytes, log->entries.length);
@@ -187,7 +230,7 @@ bool raft_log_decode(struct raft_log *log, struct decoder *in)
     RT_REQUIRE(log->snapshot.length == 0);
     log->base.term = decode_u64(in);
     log->base.index = decode_u64(in);
-    log->base_voters = decode_u32(in);
+    log->base_voters = raft_set_decode(in);
     uint32_t length = decode_u32(in);
     const uint8_t *snapshot = decode_bytes(in, length);
     bool good = !in->failed && log->base.index <= INT64_MAX &&

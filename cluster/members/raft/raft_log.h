@@ -6,40 +6,61 @@
 #define ORRERY_CLUSTER_MEMBERS_RAFT_RAFT_LOG_H
 
 #include "cluster/base/codec.h"
+#include "cluster/base/member_set.h"
 #include "rt/require.h"
 
 #include <stddef.h>
 
-/* Nodes are numbered from 0, and the witness comes after them. A set of them is a bit mask. */
-#define RAFT_NODES_MAX 16u
+/* Nodes are numbered from 0, and the witness comes after them. */
+#define RAFT_NODES_MAX MEMBERS_MAX
 #define RAFT_WITNESS   RAFT_NODES_MAX
 #define RAFT_PEERS     (RAFT_NODES_MAX + 1)
 #define RAFT_NOBODY    UINT32_MAX
 
-#define RAFT_ENTRY_HEADER_BYTES 16u
-#define RAFT_ENTRY_BYTES_MAX    60000u
-#define RAFT_BUFFER_BYTES_MAX   (1u << 28)
+#define RAFT_SET_BYTES_MAX          12u
+#define RAFT_ENTRY_HEADER_BYTES_MAX (12u + RAFT_SET_BYTES_MAX)
+#define RAFT_ENTRY_BYTES_MAX        60000u
+#define RAFT_BUFFER_BYTES_MAX       (1u << 28)
 
-static inline uint32_t set_of(uint32_t peer)
+/* A set of peers: a member_set, and one more bit for the witness. */
+typedef unsigned _BitInt(2 * MEMBERS_MAX) raft_set;
+
+static inline raft_set set_of(uint32_t peer)
 {
-    return 1u << peer;
+    return (raft_set)1 << peer;
 }
-static inline bool set_has(uint32_t set, uint32_t peer)
+static inline bool set_has(raft_set set, uint32_t peer)
 {
-    return (set & set_of(peer)) != 0;
+    return (set >> peer & 1) != 0;
 }
-static inline uint32_t set_size(uint32_t set)
+/* Returns the set without the witness. */
+static inline member_set set_nodes(raft_set set)
 {
-    uint32_t size = 0;
-    for (; set != 0; set &= set - 1) {
-        size++;
-    }
-    return size;
+    return (member_set)set;
 }
-static inline bool set_is_majority(uint32_t set, uint32_t voters)
+static inline uint32_t set_size(raft_set set)
+{
+    return member_set_size(set_nodes(set)) + set_has(set, RAFT_WITNESS);
+}
+/* Returns the peer with the lowest number. The set must not be empty. */
+static inline uint32_t set_first(raft_set set)
+{
+    return set_nodes(set) != 0 ? member_set_first(set_nodes(set)) : RAFT_WITNESS;
+}
+static inline bool set_is_majority(raft_set set, raft_set voters)
 {
     return 2 * set_size(set & voters) > set_size(voters);
 }
+
+/* Writes a set of peers (member_set.h S2). The narrow format has 32 bits: 16 for nodes, and the next
+ * for the witness. The wide one sets the highest of them instead of those for nodes, and a
+ * member_set follows. */
+void raft_set_encode(struct encoder *out, raft_set set);
+raft_set raft_set_decode(struct decoder *in);
+/* Writes the number of a peer as a byte. The witness is MEMBERS_NARROW there, and so the nodes from
+ * that number on are one higher. */
+void raft_peer_encode(struct encoder *out, uint32_t peer);
+uint32_t raft_peer_decode(struct decoder *in);
 
 /* `alloc` may return NULL; `release` accepts NULL. */
 struct raft_memory {
@@ -67,7 +88,7 @@ static inline bool raft_is_newer(struct raft_position a, struct raft_position b)
 
 struct raft_entry {
     uint64_t term;
-    uint32_t voters;
+    raft_set voters;
     uint32_t length; /* 0 in a leader's first entry, and in a change of the voters */
     const uint8_t *bytes;
 };
@@ -78,7 +99,7 @@ bool raft_entry_decode(struct decoder *in, struct raft_entry *out);
 struct raft_log {
     struct raft_memory memory;
     struct raft_position base; /* the last entry that the snapshot includes */
-    uint32_t base_voters;
+    raft_set base_voters;
     struct raft_buffer snapshot, entries;
     struct raft_buffer ends; /* a uint32_t for each entry: where it ends in `entries` */
     uint64_t stored;         /* stable storage agrees with the entries up to this index */
@@ -95,7 +116,7 @@ struct decoder raft_log_span(const struct raft_log *log, uint64_t first, uint32_
 bool raft_log_append(struct raft_log *log, const struct raft_entry *entry);
 void raft_log_truncate(struct raft_log *log, uint64_t last_kept);
 /* Takes over `snapshot`. The entries after `base` stay if the log has `base`; all others go. */
-void raft_log_rebase(struct raft_log *log, struct raft_position base, uint32_t voters,
+void raft_log_rebase(struct raft_log *log, struct raft_position base, raft_set voters,
                      struct raft_buffer *snapshot);
 
 /* Encodes the whole log, in the form that a disk witness keeps. */

@@ -425,7 +425,8 @@ static const char *repeated_action(const struct scenario_item *item, struct aren
         [SCENARIO_MOVE_VOLUME] = true,    [SCENARIO_PUT_FILE] = true,
     };
     const char *word = action_of(item)->word;
-    const struct yaml_node *action = item->of_drain ? NULL : yaml_tree_get(item->source, word);
+    const struct yaml_node *action =
+        item->of_drain || item->of_plan ? NULL : yaml_tree_get(item->source, word);
     return action != NULL && can_be_repeated[item->kind]
                ? arena_print(arena, "%s: %s", word, yaml_flow_text(arena, action))
                : NULL;

@@ -6,6 +6,7 @@
 #include "language/load/scenario_divided.h"
 #include "language/load/scenario_tree.h"
 #include "language/scenario_load.h"
+#include "language/time_of_day.h"
 #include "language/yaml/yaml_flow.h"
 #include "language/yaml/yaml_print.h"
 #include "sim/assert.h"
@@ -55,6 +56,7 @@ void sketch_from_scenario(struct sketch *sketch, const struct scenario *scenario
     *sketch = (struct sketch){0};
     arena_init(&sketch->arena);
     sketch->root = portable_tree(&sketch->arena, scenario, NULL);
+    time_of_day_pin(&sketch->arena, sketch->root, scenario); /* Plans add and remove drains. */
     bool had_sweep = yaml_tree_remove(sketch->root, "sweep") != NULL;
     yaml_tree_remove(sketch->root, "report");
     yaml_tree_remove(sketch->root, "best");

@@ -51,6 +51,7 @@ enum strategy_trait {
     STRATEGY_OPENS = 1 << 0,         /* It is asked for plans in the opening too. */
     STRATEGY_IS_SYSTEMATIC = 1 << 1, /* `--breed` replaces none of its plans. */
     STRATEGY_STARTS_EARLY = 1 << 2,  /* Its plans run from time 0, to strike before the window. */
+    STRATEGY_FINDS_FLAKES = 1 << 3,  /* It takes part in `orrery flaky`. */
 };
 
 /* Each function but `next` may be NULL. */
@@ -74,7 +75,7 @@ struct strategy {
 
 extern const struct strategy walk_strategy, shapes_strategy, targets_strategy, pairs_strategy,
     random_strategy, preemption_strategy, partition_strategy, storage_strategy, early_cut_strategy,
-    suite_strategy;
+    suite_strategy, circumstances_strategy;
 
 static inline bool draft_has(const struct draft *draft, uint32_t traits)
 {

@@ -8,6 +8,7 @@
 #include "language/yaml/yaml_flow.h"
 #include "search/fuzz/plans/injection.h"
 #include "search/fuzz/regression/plan_items.h"
+#include "servers/flaky/circumstances.h"
 #include "servers/flaky/suite_pauses.h"
 #include "servers/plans/servers.h"
 #include "sim/basics.h"
@@ -58,7 +59,8 @@ static void put_number(struct neighbour *neighbour, struct yaml_node *map, const
 static bool is_fixed_item(const struct yaml_node *item)
 {
     const char *name = plan_item_name(item);
-    return strcmp(name, SERVERS_SYNC_ITEM) == 0 || strcmp(name, SKETCH_SCHEDULE) == 0;
+    return strcmp(name, SERVERS_SYNC_ITEM) == 0 || strcmp(name, SKETCH_SCHEDULE) == 0 ||
+           strncmp(name, CIRCUMSTANCES_PREFIX, strlen(CIRCUMSTANCES_PREFIX)) == 0;
 }
 
 /* Returns N for a condition `WORKLOAD.acknowledged >= N` or `WORKLOAD.operations >= N`, and otherwise

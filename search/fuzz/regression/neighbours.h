@@ -16,9 +16,9 @@
  *  N4. The guests get other random numbers. A fault `preempt` lasts up to three times as long.
  *  N5. Servers with the same image and services take each other's places in turn, as do their nodes,
  *      because another server may now have the role that the failure needs.
- *  N6. The sync that begins a settled plan and the schedule of a test template stay as they are. If a
- *      finding has no `reseed` and no fault that waits for a condition, the scenario gets another
- *      `seed`.
+ *  N6. The sync that begins a settled plan, the schedule of a test template and the circumstances of a
+ *      suite stay as they are. If a finding has no `reseed` and no fault that waits for a condition, the
+ *      scenario gets another `seed`.
  *  N7. *Distant* neighbours only test a fix, and count in no rate. A *later* one waits for more
  *      operations, in case an edit has merely delayed the bug. A *harder* one has one more fault, in
  *      case a fix works only if the recovery is undisturbed.

@@ -1,10 +1,7 @@
 #include "search/fuzz/regression/plan_items.h"
 
 #include "base/quantity.h"
-
-#include <string.h>
-
-#define PREFIX "fuzz"
+#include "language/timeline/added_items.h"
 
 const char *plan_item_name(const struct yaml_node *item)
 {
@@ -14,9 +11,7 @@ const char *plan_item_name(const struct yaml_node *item)
 
 static bool is_added(const struct yaml_node *item)
 {
-    const char *name = plan_item_name(item);
-    return strncmp(name, PREFIX, strlen(PREFIX)) == 0 &&
-           strspn(name + strlen(PREFIX), "-0123456789") > 0;
+    return item_name_is_added(plan_item_name(item));
 }
 
 struct yaml_node *plan_items_next(const struct yaml_node *root, const struct yaml_node *previous)

@@ -1,5 +1,7 @@
 #include "search/fuzz/trials/settle.h"
 
+#include "base/process_copy.h"
+#include "checks/judge/expectations/unrest.h"
 #include "checks/judge/facts.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "cluster/migration/migration_wire.h"
@@ -13,6 +15,8 @@
 #include "servers/workloads/judge_workloads.h"
 #include "sim/basics.h"
 #include "testbed/world/world.h"
+
+#include <stdlib.h>
 
 /* A run settles only after this long without a discovery or a disruption. A longer time misses
  * fewer late effects, but makes each plan cost more. */
@@ -142,6 +146,49 @@ bool settle_run(struct run *run, const struct observer *observer, sim_time from,
         }
     }
     return false;
+}
+
+/* ---- VMs on their way back ---- */
+
+/* Advances the run for as long as a VM may be on its way back, and then for the time to settle. Stops
+ * just before the run's end, and returns true, as soon as the run may pass. */
+static bool run_until_returned(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    const sim_time settled_ns = unrest_settled_time(judge_scenario(judge));
+    sim_time latest = unrest_returns_end(judge) + settled_ns;
+    while (run_now(run) < latest) {
+        const sim_time next = run_now(run) + SETTLE_POLL_NS;
+        run_move_end(run, next + 1);
+        if (run_go(run, next) != RUN_GOES_ON) {
+            return false;
+        }
+        if (settle_is_healthy(run)) {
+            return true;
+        }
+        latest = max_i64(latest, unrest_returns_end(judge) + settled_ns);
+    }
+    return false;
+}
+
+static void try_returns(void *run, void *passes)
+{
+    run_leave_outputs(run);
+    *(bool *)passes = run_until_returned(run);
+}
+
+void settle_await_returns(struct run *run)
+{
+    const struct judge *judge = run_judge(run);
+    if (may_pass(judge, judge_scenario(judge)) || unrest_returns_end(judge) <= run_now(run)) {
+        return;
+    }
+
+    bool *passes = process_copy_try(try_returns, run, sizeof *passes);
+    if (*passes) {
+        (void)run_until_returned(run);
+    }
+    free(passes);
 }
 
 /* ---- worlds with servers ---- */

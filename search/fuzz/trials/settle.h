@@ -23,6 +23,9 @@
 /* Advances the run and polls it from `from`, which it must not have passed, until before `end`.
  * If the run settles, moves its end to the next instant and returns true. */
 bool settle_run(struct run *run, const struct observer *observer, sim_time from, sim_time end);
+/* Lets a run that is about to end go on, if an expectation for the end is false only because a VM is still
+ * on its way back. A copy of the process tries that first, so a run that fails keeps its written end. */
+void settle_await_returns(struct run *run);
 /* Runs a world with real servers to its end, and returns whether the run was shortened.
  *
  * The run is polled from `from` on, and is shortened only while it is healthy: every guest is ready,

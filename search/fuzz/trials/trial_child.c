@@ -454,6 +454,9 @@ static void run_with_ending(struct run *run, struct variant *variant, bool may_e
     sim_time poll_from = max_i64(variant->plan.window_ns, variant->draft->from);
     variant->ended_early = may_end_early && settle_run(run, child->observer, poll_from, end);
     if (variant->ended_early || run_go(run, end - 1) == RUN_GOES_ON) {
+        if (child->batch->plans->rules->ends_early) { /* `--recovery` asks for a fixed time. */
+            settle_await_returns(run);
+        }
         variant->ending = ending_try(run, variant->scenario, child->batch->sketch,
                                      variant->draft->number, child->runner->cpu_limit);
         (void)run_go(run, SIM_NEVER);
@@ -842,7 +845,10 @@ static struct report_text doubt_of(const struct trial_verdict *verdict,
     struct report_text doubt = {0};
     for (uint32_t i = 0; i < summary->result_count && doubt.length == 0; i++) {
         const struct verdict_result result = run_summary_result(summary, i);
-        if (result.is_required && result.state == VERDICT_NOT_JUDGED) {
+        /* If a gap has decided the verdict, the summary's message also has the line that settles it. */
+        const bool is_in_message =
+            result.kind == VERDICT_CAVEAT && summary->status == COMMAND_UNKNOWN;
+        if (result.is_required && result.state == VERDICT_NOT_JUDGED && !is_in_message) {
             verdict_describe(&doubt, &result);
         }
     }

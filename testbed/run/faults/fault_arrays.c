@@ -5,6 +5,7 @@
 #include "language/rules/fault_rules.h"
 #include "language/storage/scenario_storage.h"
 #include "sim/assert.h"
+#include "sim/kernel/holds.h"
 #include "testbed/run/faults/fault_meetings.h"
 #include "testbed/world/services/node_services.h"
 
@@ -35,6 +36,16 @@ void fault_luns_change(struct fault_driver *driver, const struct active *active)
     }
 }
 
+/* Marks the addresses of a controller that is about to drop its sessions, or to stand by. */
+static void hold_controller(const struct world_machine *controller)
+{
+    const struct sim *sim = controller->world->sim;
+    for (uint32_t i = 0; i < controller->link_count; i++) {
+        holds_add(holds_of(sim), hold_key_of_address(controller->addresses[i].v),
+                  (struct hold){sim_cause(sim), HOLD_FULLY, sim_now(sim), sim_now(sim)});
+    }
+}
+
 void fault_arrays_strike(struct fault_driver *driver, uint32_t item)
 {
     const struct scenario_fault *fault = fault_of(driver, item);
@@ -47,6 +58,9 @@ void fault_arrays_strike(struct fault_driver *driver, uint32_t item)
         for (uint32_t j = 0; j < san->controllers; j++) {
             struct world_machine *m = &driver->world->controllers[san->first_controller + j];
             struct file_server *server = world_service(m, &node_service_file_server);
+            if (fault_has(fault, FAULT_FAIL_OVER) || fault_has(fault, FAULT_TARGET_RESET)) {
+                hold_controller(m);
+            }
             if (server != NULL && fault_has(fault, FAULT_FAIL_OVER)) {
                 file_server_hand_over(server);
                 if (file_server_is_serving(server)) {

@@ -469,6 +469,7 @@ static uint64_t say(const struct fault_driver *driver, uint32_t item, bool start
 
 static void change(struct fault_driver *driver, struct active *active, bool begins)
 {
+    fault_links_hold(driver, active, begins);
     switch (fault_of(driver, active->item)->target) {
     case SCENARIO_FAULT_MACHINE:
         change_machines(driver, active, begins);

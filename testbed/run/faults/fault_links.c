@@ -6,6 +6,7 @@
 #include "nic/ip/router.h"
 #include "nic/link/team.h"
 #include "sim/assert.h"
+#include "sim/kernel/holds.h"
 
 /* ---- which link object ------------------------------------------------------------------------------------------------------ */
 
@@ -180,6 +181,55 @@ static void tell_of_carrier(const struct world *world, uint32_t wire, uint64_t c
         routers_line_changed(world->routers, wire - world->scenario->link_count, cause);
     } else if (world->links[wire].team != NULL) {
         team_link_changed(world->links[wire].team, cause);
+    }
+}
+
+/* Marks the address of a link, or ends that mark (nic/net_holds.h). */
+static void hold_address(struct world *world, const struct active *active,
+                         const struct scenario_link *link, bool begins)
+{
+    const uint64_t key = hold_key_of_address(world_address(world, link->machine, link->network).v);
+    if (begins) {
+        holds_begin(holds_of(world->sim), key, active->cause, HOLD_FULLY);
+    } else {
+        holds_end(holds_of(world->sim), key, active->cause);
+    }
+}
+
+/* A wire that is down takes an address away, unless it is a line or a team has other links. */
+static void hold_wire(struct fault_driver *driver, const struct active *active, uint32_t index,
+                      bool begins)
+{
+    struct world *world = driver->world;
+    if (index < world->scenario->link_count && world->links[index].team == NULL) {
+        hold_address(world, active, &world->scenario->links[index], begins);
+    }
+}
+
+/* Returns whether the fault keeps all switches of its network off. */
+static bool stops_network(const struct scenario_fault *fault)
+{
+    return fault->target == SCENARIO_FAULT_SWITCH && fault->at_switch.kind == SCENARIO_NETWORK &&
+           (fault_has(fault, FAULT_CRASH) ||
+            (fault_has(fault, FAULT_REBOOT) && fault->for_ns != QUANTITY_ABSENT));
+}
+
+void fault_links_hold(struct fault_driver *driver, const struct active *active, bool begins)
+{
+    const struct scenario_fault *fault = fault_of(driver, active->item);
+    const bool stops = fault_has(fault, FAULT_DOWN) || fault_has(fault, FAULT_HANG);
+    for (uint32_t i = 0; stops && i < fault->links.count; i++) {
+        hold_wire(driver, active, wire_of(driver, fault->links.items[i]), begins);
+    }
+    for (uint32_t i = 0; i < fault->cut.count; i++) {
+        hold_wire(driver, active, wire_of(driver, fault->cut.items[i]), begins);
+    }
+
+    const struct scenario *scenario = driver->world->scenario;
+    for (uint32_t i = 0; stops_network(fault) && i < scenario->link_count; i++) {
+        if (scenario->links[i].network == fault->network) {
+            hold_address(driver->world, active, &scenario->links[i], begins);
+        }
     }
 }
 

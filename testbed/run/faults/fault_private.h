@@ -99,5 +99,7 @@ void fault_arrays_strike(struct fault_driver *driver, uint32_t item);
 void fault_switch_change(struct fault_driver *driver, struct active *active, bool begins);
 void fault_pair_change(struct fault_driver *driver, struct active *active, bool begins);
 void fault_switches_settle(struct fault_driver *driver);
+/* Marks the addresses whose links the fault takes down, or ends those marks. */
+void fault_links_hold(struct fault_driver *driver, const struct active *active, bool begins);
 
 #endif

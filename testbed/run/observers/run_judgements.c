@@ -5,10 +5,12 @@
 #include "checks/verdict/caveat.h"
 #include "records/record_pieces.h"
 #include "records/run_records.h"
+#include "report/summary/harms.h"
 #include "testbed/run/observers/picture_facts.h"
 #include "testbed/run/run_plug.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define VIOLATIONS_TOLD 64U /* So many violations of an oracle get an account of the servers. */
 
@@ -103,14 +105,24 @@ static bool has_several_failures(const struct run_result *result)
     return count > 1;
 }
 
+/* Returns whether the gravest caveat is about just the harm with which the headline begins. */
+static bool is_caveat_told(const struct run_result *result, const struct harm_list *harms)
+{
+    const struct verdict_result *gravest = caveats_next(&result->results, NULL);
+    return gravest != NULL && caveat_subject(gravest)[0] != '\0' && harms->count > 0 &&
+           harms->items[0].caveat != NULL && strcmp(harms->items[0].caveat, gravest->name) == 0;
+}
+
 void run_judgements_record(struct world *world, const struct run_result *result)
 {
     const bool tells_each = world->agents != NULL && has_several_failures(result);
     char headline[RECORD_TEXT_MAX + 1];
-    picture_facts_record_lacks(world, result->judge);
+    struct harm_list harms = harms_of_run(result);
+    picture_facts_record_harms(world, result->judge, &harms);
     const size_t caveat_at = report_headline(result, headline, sizeof headline);
     run_judgements_say(world, &run_record_kinds[RUN_JUDGED_RUN], NULL, headline);
-    picture_facts_record_caveat(world, caveat_at);
+    picture_facts_record_caveat(world, caveat_at, is_caveat_told(result, &harms));
+    arena_close(&harms.arena);
     for (const struct verdict_result *each = caveats_next(&result->results, NULL); each != NULL;
          each = caveats_next(&result->results, each)) {
         run_judgements_say(world, &run_record_kinds[RUN_JUDGED_CAVEAT], NULL, each->reason);

@@ -5,6 +5,7 @@
 #include "language/timeline/scenario_timeline.h"
 #include "records/reachability.h"
 #include "sim/basics.h"
+#include "sim/kernel/holds.h"
 #include "testbed/run/observers/run_parts.h"
 #include "testbed/run/observers/way_probe.h"
 #include "vm/vm_records.h"
@@ -143,12 +144,28 @@ static uint32_t find_cuts(struct way_witness *witness, uint32_t vm)
 
 /* ---- recording the changes ---- */
 
+/* Returns what has cut a way: a mark on the link of the VM's node, or else the change that is being made. */
+static uint64_t cause_of_cut(const struct way_witness *witness, uint32_t vm, struct cut cut)
+{
+    struct world *world = witness->world;
+    const struct world_machine *node = &world->nodes[witness->vms[vm].last.node];
+    uint64_t cause = 0;
+    for (uint32_t i = 0; i < node->link_count && node->stopped_by == 0; i++) {
+        if (node->networks[i] == cut.network) {
+            cause = holds_cause(holds_of(world->sim), hold_key_of_address(node->addresses[i].v),
+                                sim_now(world->sim));
+        }
+    }
+    return cause != 0 ? cause : sim_cause(world->sim);
+}
+
 static void say(struct way_witness *witness, uint32_t vm, struct cut cut, bool is_cut,
                 uint32_t open)
 {
     const struct world *world = witness->world;
     const sim_time ago = max_i64(sim_now(world->sim) - cut.until, 0);
-    RECORD(world->recorder, world->net.record_base + NET_WAY_CUT, world->vm_specs[vm].origin, 0, "",
+    RECORD(world->recorder, world->net.record_base + NET_WAY_CUT, world->vm_specs[vm].origin,
+           is_cut ? cause_of_cut(witness, vm, cut) : 0, "",
            cut.client != SIM_NONE ? world->clients[cut.client].origin : SIM_NONE,
            world->networks[cut.network].origin, is_cut, open, ago);
     witness->vms[vm].is_cut_off = open == 0;

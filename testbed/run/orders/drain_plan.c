@@ -367,12 +367,12 @@ static void add_move(const struct drain *drain, struct stored_order *order, cons
 }
 
 /* Returns a bit set of the members that the item does not allow as targets. */
-static uint32_t excluded_members(const struct drain *drain)
+static member_set excluded_members(const struct drain *drain)
 {
-    uint32_t excluded = UINT32_MAX;
+    member_set excluded = MEMBER_SET_ALL;
     for (uint32_t i = 0; i < drain->order->to.count; i++) {
         uint32_t member = scenario_member_of(drain->cluster, drain->order->to.items[i]);
-        excluded &= member != SIM_NONE ? ~(1U << member) : UINT32_MAX;
+        excluded &= member != SIM_NONE ? ~member_set_of(member) : MEMBER_SET_ALL;
     }
     return excluded;
 }

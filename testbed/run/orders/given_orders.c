@@ -40,9 +40,9 @@ static const struct scenario_cluster *cluster_of(const struct given_order *given
 }
 
 /* Returns the node's bit in `dropped_by`, or 0 if the order is not for a cluster. */
-static uint32_t bit_of(const struct given_order *given, uint32_t node)
+static member_set bit_of(const struct given_order *given, uint32_t node)
 {
-    return given->order.in_cluster ? 1U << scenario_member_of(cluster_of(given), node) : 0;
+    return given->order.in_cluster ? member_set_of(scenario_member_of(cluster_of(given), node)) : 0;
 }
 
 /* Resends the order to the next member with quorum that has not dropped it (H1). Returns false

@@ -44,7 +44,7 @@ struct given_order {
     /* How often the member that held the order has dropped it without proposing it. */
     uint32_t drops;
     /* One bit for each member that has dropped the order and reported nothing since. */
-    uint32_t dropped_by;
+    member_set dropped_by;
 };
 
 struct given_orders *given_orders_new(struct timeline *timeline);

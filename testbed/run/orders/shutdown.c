@@ -1,11 +1,14 @@
 /* testbed/run/orders/shutdown.c - sends the orders, cuts the power, and waits for the nodes to rejoin. */
 #include "testbed/run/orders/shutdown.h"
 
+#include "base/report_text.h"
+#include "checks/judge/judge_item.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_machines.h"
 #include "language/rules/fault_rules.h"
 #include "language/rules/ha_rules.h"
 #include "language/timeline/action.h"
+#include "language/vms/scenario_vms.h"
 #include "testbed/run/orders/given_orders.h"
 #include "testbed/world/services/service_groups.h"
 #include "testbed/world/services/service_members.h"
@@ -66,6 +69,29 @@ static bool is_member(const struct timeline *timeline, uint32_t node)
     return !member.is_evicted && !(member.state == MEMBER_ABSENT && joins_later);
 }
 
+/* Records each VM that holds up the shutdown, once. */
+static void hear(struct timeline_item *item, const struct move_news *news)
+{
+    struct world *world = item->timeline->world;
+    if (news->kind != ORDERS_STAYS || item->ended) {
+        return;
+    }
+    const struct judge_item *facts = judge_item(item->timeline->judge, item->number);
+    for (uint32_t i = 0; i < facts->stay_count; i++) {
+        if (facts->stays[i].vm == news->vm) {
+            return;
+        }
+    }
+
+    const struct scenario_vm *vm = &world->scenario->vms[news->vm];
+    struct report_text text = {0};
+    report_add(&text, "%s holds up the shutdown; %s", vm->name, reason_sentence(news->text));
+    world_say(
+        world, RUN_DRAIN_STAYS, world->action_origins[item->number], 0,
+        RECORD_VALUES(drain_stays, .drain = (int64_t)item->number + 1, .memory = vm->startup_bytes),
+        text.bytes);
+}
+
 void shutdown_start(struct timeline_item *item, struct scenario_part part, int vms, int64_t for_ns)
 {
     struct world *world = item->timeline->world;
@@ -93,7 +119,8 @@ void shutdown_start(struct timeline_item *item, struct scenario_part part, int v
                                                 .host = (uint16_t)node,
                                                 .leaves_cluster = belongs,
                                                 .how = shutdown->how},
-                                      .node = node};
+                                      .node = node,
+                                      .hears = hear};
         if (machine_runs(world->nodes[node].machine)) {
             given_order_start(item, given);
         }

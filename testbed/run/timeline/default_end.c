@@ -8,6 +8,9 @@
 #include "checks/judge/storage/judge_disks.h"
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/service/run_service.h"
+#include "checks/verdict/caveats/outlook.h"
+#include "checks/verdict/caveats/run_caveats.h"
+#include "checks/verdict/caveats/uncovered.h"
 #include "language/expression/expectation_reads.h"
 #include "language/expression/expected_harm.h"
 #include "language/timeline/item.h"
@@ -16,8 +19,10 @@
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
 #include "testbed/run/run.h"
+#include "testbed/run/timeline/progress.h"
 #include "testbed/run/timeline/timeline.h"
 #include "testbed/run/timeline/timeline_branch.h"
+#include "testbed/run/timeline/timeline_item.h"
 #include "testbed/world/world.h"
 
 #include <stdlib.h>
@@ -31,14 +36,21 @@ struct ending {
     bool is_complete;
     bool has_unrest; /* The copy has seen a reaction, or a VM that waits for a disk. */
     sim_time at;
-    sim_time timers_end; /* The result of unrest_timers_end. */
-    uint32_t stopped_vm; /* The result of find_stopped_vm. */
-    struct judge_expectation expectations[];
+    sim_time timers_end;                     /* The result of unrest_timers_end. */
+    uint32_t stopped_vm;                     /* The result of find_stopped_vm. */
+    bool awaits_return;                      /* The result of uncovered_awaits_return. */
+    struct judge_expectation expectations[]; /* The flags of outlook_forecast follow them. */
 };
 
 static size_t ending_bytes(const struct scenario *scenario)
 {
-    return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation));
+    return sizeof(struct ending) + (scenario->expect_count * sizeof(struct judge_expectation)) +
+           (outlook_flag_count(scenario) * sizeof(bool));
+}
+
+static bool *forecast_of(const struct scenario *scenario, struct ending *ending)
+{
+    return (bool *)&ending->expectations[scenario->expect_count];
 }
 
 static bool has_overdue_replica(const struct judge *judge)
@@ -69,11 +81,21 @@ static sim_time latest_end_after(struct run *run, sim_time from)
     return min_i64(max_i64(run_now(run), from) + wait_ns, timeline_at_most(run_timeline(run)));
 }
 
-/* Returns the end `latest`, or a later one if a VM is still on its way back. */
+/* Returns whether a run with the default end has work that it should await (D7). */
+static bool has_awaited_work(const struct judge *judge)
+{
+    return scenario_end_is_default(&judge_scenario(judge)->end) && unrest_has_read_work(judge);
+}
+
+/* Returns the end `latest`, or a later one if a VM is still on its way back or work goes on. */
 static sim_time end_after_returns(struct run *run, sim_time latest)
 {
     const struct judge *judge = run_judge(run);
-    const sim_time back_at = unrest_returns_end(judge) + unrest_settled_time(judge_scenario(judge));
+    sim_time back_at = unrest_returns_end(judge);
+    if (has_awaited_work(judge)) {
+        back_at = max_i64(back_at, progress_work_end(run_timeline(run)->progress));
+    }
+    back_at += unrest_settled_time(judge_scenario(judge));
     return max_i64(latest, min_i64(back_at, timeline_at_most(run_timeline(run))));
 }
 
@@ -100,7 +122,7 @@ static void settle(struct run *run, sim_time from, struct ending *ending)
     }
 
     while (run_events(run) < events_max && run_go(run, run_now(run) + LOOK_NS) == RUN_GOES_ON) {
-        if (has_unrest(judge)) {
+        if (has_unrest(judge) || has_awaited_work(judge)) {
             ending->has_unrest = true;
             end = max_i64(end, run_now(run) + settled_ns);
             if (run_now(run) + LOOK_NS >= latest && end_after_returns(run, latest) > latest) {
@@ -123,7 +145,7 @@ static uint32_t find_stopped_vm(const struct judge *judge, sim_time since)
         const struct lack_interval *down = &record.items[i];
         if (down->subject.kind == SUBJECT_VM && down->lack == LACK_RUNNING && down->from > since &&
             down->amount >= LACK_NOTABLE_NS && down->cause.reason != BY_SWITCHING_OFF &&
-            (first == NULL || down->from < first->from) &&
+            down->cause.reason != BY_FAILED_ORDER && (first == NULL || down->from < first->from) &&
             !any_expectation_reads_outages(scenario, run_service_part(down->subject))) {
             first = down;
         }
@@ -157,13 +179,19 @@ static void judge_copy(void *context, void *result)
     ending->at = run_now(run);
     ending->timers_end = unrest_timers_end(judge);
     ending->stopped_vm = find_stopped_vm(judge, first_end);
-    ending->has_unrest |= has_unrest(judge);
+    ending->has_unrest |= has_unrest(judge) || has_awaited_work(judge);
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         ending->has_unrest |= judge_disks_stalled(judge, vm) != 0;
     }
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         judge_expectation(judge, i, &ending->expectations[i]);
     }
+
+    const struct run_evidence evidence = {.scenario = scenario, .judge = judge};
+    struct uncovered uncovered = uncovered_open(&evidence);
+    ending->awaits_return = uncovered_awaits_return(&uncovered);
+    uncovered_close(&uncovered);
+    outlook_forecast(judge, forecast_of(scenario, ending));
     ending->is_complete = true;
 }
 
@@ -191,18 +219,22 @@ static bool is_disturbed(const struct judge *judge)
            (scenario->cluster_count > 0 && has_unrest(judge));
 }
 
-/* Returns whether a VM is down, and the file expects that (D2). */
-static bool has_expected_outage(const struct judge *judge)
+/* Returns whether some VMs are down, and the file expects that of each (D2). */
+static bool has_only_expected_outages(const struct judge *judge)
 {
     const struct scenario *scenario = judge_scenario(judge);
+    bool has_one = false;
     for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
         const struct outage *outage = judge_lasting_outage(judge, vm);
-        if (outage != NULL && !outage_is_switched_off(judge, outage) &&
-            scenario_expects_harm(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
-            return true;
+        if (outage == NULL || outage_is_switched_off(judge, outage)) {
+            continue;
         }
+        if (!scenario_expects_harm(scenario, (struct scenario_part){SCENARIO_VM, vm})) {
+            return false;
+        }
+        has_one = true;
     }
-    return false;
+    return has_one;
 }
 
 struct reads {
@@ -267,11 +299,50 @@ static struct ending *try_late_ending(struct run *run, const struct ending *earl
     return try_ending(run, from);
 }
 
+static bool has_pc(const struct scenario *scenario)
+{
+    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
+        if (scenario->vms[vm].guest.machine == SCENARIO_PC) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the copies look for harm, besides judging the expectations (D8). */
+static bool looks_for_harm(const struct scenario *scenario)
+{
+    return !has_pc(scenario) && !run_caveats_is_plan(scenario);
+}
+
 static bool may_change_later(struct run *run)
 {
     const struct judge *judge = run_judge(run);
-    return judge_scenario(judge)->expect_count > 0 && latest_end(run) > run_now(run) &&
-           !has_expected_outage(judge);
+    const struct scenario *scenario = judge_scenario(judge);
+    return (scenario->expect_count > 0 || looks_for_harm(scenario)) &&
+           latest_end(run) > run_now(run) && !has_only_expected_outages(judge);
+}
+
+/* Returns whether an expectation that holds at the early end no longer does at the late one. */
+static bool spoils_expectation(const struct scenario *scenario, const struct ending *early,
+                               const struct ending *late)
+{
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        if (early->expectations[i].held == TRUTH_TRUE && late->expectations[i].held != TRUTH_TRUE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether the late end has to replace the default one (D1, D8). */
+static bool needs_late_end(const struct scenario *scenario, const struct ending *early,
+                           const struct ending *late)
+{
+    const bool has_harm =
+        early->awaits_return || late->awaits_return || late->stopped_vm != SIM_NONE;
+    return find_change(scenario, early, late) != NULL ||
+           (has_harm && looks_for_harm(scenario) && !spoils_expectation(scenario, early, late));
 }
 
 static void describe_stop(struct report_text *hidden, const struct scenario *scenario,
@@ -299,13 +370,15 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
-    if (!is_disturbed(judge) || !may_change_later(run)) {
+    const bool has_work = has_awaited_work(judge);
+    if (!(has_work || is_disturbed(judge)) || !may_change_later(run)) {
         return SIM_NEVER;
     }
 
     /* Only a finished run shows which values are open. */
     struct ending *early = try_ending(run, SIM_NEVER);
-    bool is_pending = scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run) ||
+    bool is_pending = has_work || (early->awaits_return && looks_for_harm(scenario)) ||
+                      scenario->cluster_count > 0 || unrest_noticed_by(judge) > run_now(run) ||
                       has_overdue_replica(judge) || has_booting_vm(judge) ||
                       unrest_restores_end(judge) > run_now(run);
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
@@ -317,25 +390,18 @@ sim_time default_end_later(struct run *run, struct report_text *hidden)
         struct ending *late = try_late_ending(run, early);
         if (!late->is_complete) {
             later = latest_end(run);
-        } else if (late->at > early->at && find_change(scenario, early, late) != NULL) {
+        } else if (late->at > early->at && needs_late_end(scenario, early, late)) {
             later = late->at;
         } else {
             describe_stop(hidden, scenario, late);
+        }
+        if (late->is_complete) {
+            outlook_note(run_judge(run), forecast_of(scenario, late));
         }
         free(late);
     }
     free(early);
     return later;
-}
-
-static bool has_pc(const struct scenario *scenario)
-{
-    for (uint32_t vm = 0; vm < scenario->vm_count; vm++) {
-        if (scenario->vms[vm].guest.machine == SCENARIO_PC) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* Returns whether a VM has left its first node, and has a rule by which its cluster may move it back. */
@@ -360,12 +426,24 @@ static bool may_react(const struct judge *judge)
              has_unrest(judge)));
 }
 
+static bool has_lasting_lack(const struct judge *judge)
+{
+    struct lack_record record = run_service_record(judge);
+    bool has_one = false;
+    for (uint32_t i = 0; i < record.count; i++) {
+        has_one |= outlook_is_lasting(&record.items[i]) &&
+                   record.items[i].cause.reason != BY_SWITCHING_OFF;
+    }
+    lack_record_close(&record);
+    return has_one;
+}
+
 void written_end_examine(struct run *run, struct report_text *hidden)
 {
     const struct judge *judge = run_judge(run);
     const struct scenario *scenario = judge_scenario(judge);
     if (scenario->sweep.source != NULL || has_pc(scenario) || !may_change_later(run) ||
-        !may_react(judge)) {
+        (!may_react(judge) && !has_lasting_lack(judge))) {
         return;
     }
 
@@ -375,14 +453,17 @@ void written_end_examine(struct run *run, struct report_text *hidden)
         passes &= early->expectations[i].held == TRUTH_TRUE;
     }
 
-    if (passes) {
+    if ((passes && may_react(judge)) || early->awaits_return) {
         struct ending *late = try_late_ending(run, early);
         const struct scenario_expect *changed =
             late->is_complete ? find_change(scenario, early, late) : NULL;
         if (changed != NULL) {
             report_add(hidden, "`%s` no longer holds", changed->text);
-        } else {
+        } else if (scenario->expect_count > 0 || late->awaits_return) {
             describe_stop(hidden, scenario, late);
+        }
+        if (late->is_complete) {
+            outlook_note(run_judge(run), forecast_of(scenario, late));
         }
         free(late);
     }

@@ -6,9 +6,9 @@
  * expectations: one at once, and one after the world has settled. The copies do not touch the run
  * itself.
  *
- *  D1. The run goes on only if the later end changes the result of an expectation that denies a harm.
- *      Otherwise the run keeps the figures and the hash of the early end.
- *  D2. The run does not go on if the scenario expects a harm that is there now.
+ *  D1. The run goes on if the later end changes the result of an expectation that denies a harm, or for
+ *      D8. Otherwise the run keeps the figures and the hash of the early end.
+ *  D2. The run does not go on if the scenario expects each outage that is there now.
  *  D3. A figure that changes only because the run is longer is no reason to go on.
  *  D4. If a copy gives no answer, the run goes on for the longest wait, and so meets whatever stopped
  *      the copy.
@@ -17,6 +17,12 @@
  *      copies.
  *  D6. A world can look settled while a timer of its cluster runs. If no result has changed by then,
  *      another copy waits for that timer.
+ *  D7. A copy to a replica, a merge or a repair may outlast the item that has caused it. The copy of the
+ *      run awaits such work if an expectation reads what it changes, for as long as it makes progress
+ *      (progress.h).
+ *  D8. The run also goes on if a VM or a volume that should be in service is not, at either end, and the
+ *      scenario does not expect that. It does not if that would spoil an expectation. The copy then tells
+ *      a lack that ends from one that stays (checks/verdict/caveats/outlook.h).
  *
  * A copy has settled when the nodes have had time to notice each active fault, and then for 30
  * s, plus any delay of a failback, no VM is down or migrating and no replica is late. It stops

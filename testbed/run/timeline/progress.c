@@ -346,6 +346,17 @@ sim_time progress_limit(const struct progress *progress)
     return progress->limit;
 }
 
+sim_time progress_work_end(const struct progress *progress)
+{
+    const struct timeline *timeline = progress->timeline;
+    sim_time from = progress->made_at;
+    for (const struct timeline_item *item = timeline->fired; item != NULL;
+         item = item->next_fired) {
+        from = max_i64(from, wait_of_item(progress, item));
+    }
+    return from + SCENARIO_PATIENCE_NS;
+}
+
 bool progress_move_limit(struct progress *progress)
 {
     const struct timeline *timeline = progress->timeline;

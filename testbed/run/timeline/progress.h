@@ -29,6 +29,8 @@ struct progress *progress_new(struct timeline *timeline);
 void progress_await(struct progress *progress, sim_time at);
 /* Returns the instant at which the run is stopped, unless the limit then moves. */
 sim_time progress_limit(const struct progress *progress);
+/* Returns until when work that is in progress may go on without further progress (P1, P4). */
+sim_time progress_work_end(const struct progress *progress);
 /* Moves the limit that the run has just reached. Returns false if an hour has passed without progress. */
 bool progress_move_limit(struct progress *progress);
 

@@ -1,6 +1,7 @@
 #include "checks/judge/expectations/unrest.h"
 #include "checks/judge/judge_item.h"
 #include "cluster/base/format.h"
+#include "sim/kernel/holds.h"
 #include "testbed/run/timeline/timeline_item.h"
 
 #include "checks/judge/facts.h"
@@ -235,6 +236,12 @@ const char *timeline_reason(struct world *world, int64_t cause, const char *sent
     return format_reason(arena_alloc(&world->arena, bytes), bytes, (uint32_t)cause, sentence);
 }
 
+/* Returns the key under which node software finds the orders of this item's kind (rt_misses_by_order). */
+static uint64_t order_key(const struct timeline_item *item)
+{
+    return hold_key_of_thing(NULL, timeline_row(item)->word, RT_ASPECT_ORDER);
+}
+
 void timeline_say_end(struct timeline_item *item, struct result result)
 {
     struct world *world = item->timeline->world;
@@ -244,6 +251,10 @@ void timeline_say_end(struct timeline_item *item, struct result result)
         return;
     }
     item->ended = true;
+    /* A volume stays in maintenance after the order has ended. */
+    if (item->cause != 0 && timeline_scenario_item(item)->kind != SCENARIO_MAINTENANCE) {
+        holds_end(holds_of(world->sim), order_key(item), item->cause);
+    }
     world_say(world, RUN_ACTION_ENDS, world->action_origins[item->number], 0, values,
               SIM_PLANTED(other_sentences) ? REASON_DECOY : result.sentence);
     timeline_look_soon(item->timeline);
@@ -389,6 +400,9 @@ void timeline_say_start(struct timeline_item *item)
     const int64_t values[] = {item->number + 1};
     item->cause = world_say(world, RUN_ACTION_STARTS, world->action_origins[item->number],
                             item->trigger, values, timeline_row(item)->word);
+    if (item_is_order(timeline_scenario_item(item))) {
+        holds_begin(holds_of(world->sim), order_key(item), item->cause, HOLD_BY_ORDER);
+    }
 }
 
 void timeline_fire(struct timeline_item *item)

@@ -7,6 +7,7 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/rules/cpu_rules.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/policy_rules.h"
 #include "language/rules/storage_rules.h"
@@ -15,8 +16,8 @@
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
-#include "language/time_of_day.h"
 #include "language/vms/scenario_vms.h"
+#include "sim/kernel/holds.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/services/service_members.h"
 #include "testbed/world/services/stand_in.h"
@@ -55,7 +56,7 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .failover_period_ns = failover->failover_period_ns,
         .failback_ns =
             failover->failback_ns != QUANTITY_ABSENT ? failover->failback_ns : RT_FOREVER,
-        .failback_from_ns = failover->failback_from_ns - time_of_day_of_hosts(world->scenario),
+        .failback_from_ns = failover->failback_from_ns - world->scenario->start_time_ns,
         .failback_for_ns = failover->failback_for_ns,
         .is_saved_offline = failover->offline_action == SCENARIO_OFFLINE_SAVE && can_be_saved,
         .is_turned_off_offline = failover->offline_action == SCENARIO_OFFLINE_TURN_OFF,
@@ -65,8 +66,9 @@ static void describe_vm(struct world *world, uint32_t index, struct group_settin
         .migrates_only_quick = vm->migration == SCENARIO_MIGRATES_QUICK,
         .never_migrates = vm->migration == SCENARIO_MIGRATES_NEVER,
         .any_processor =
-            scenario_has_fixed_cpu(&vm->guest) || vm->migration == SCENARIO_MIGRATES_BY_RESTART,
-        .any_generation = vm->guest.compatible,
+            (scenario_has_fixed_cpu(&vm->guest) && !cpu_rules_keeps_maker(world->scenario, vm)) ||
+            vm->migration == SCENARIO_MIGRATES_BY_RESTART,
+        .any_generation = vm->guest.compatible || cpu_rules_keeps_maker(world->scenario, vm),
     };
 
     if (!vm->starts_without_disk && vm->disk_count > 0) {
@@ -196,6 +198,7 @@ static void describe_resource(struct world *world, struct group_settings *groups
                                      .together = vm->ha.has_partner ? vm->ha.together : 0,
                                      .rivals = rivals,
                                      .fails_back = vm->ha.fails_back,
+                                     .is_replicated = scenario_has_job(scenario, group->number),
                                      .restarts_max = (uint32_t)vm->ha.restarts_max,
                                      .relocations_max = (uint32_t)vm->ha.relocations_max,
                                      .is_disabled = vm->ha.state == SCENARIO_HA_DISABLED};
@@ -314,15 +317,17 @@ static const struct groups_settings *describe_cluster(struct world *world, uint3
             &scenario->nodes[cluster->nodes.items[from].index].migration;
         out->moves_at_once[from] =
             (uint32_t)(rules->max_at_once > 0 ? rules->max_at_once : rules->max_outgoing);
+        out->begins_paused[from] =
+            scenario->nodes[cluster->nodes.items[from].index].state == SCENARIO_NODE_PAUSED;
         out->sites[from] = scenario_site_holding(scenario, cluster->nodes.items[from]);
         out->elsewhere |=
-            (uint32_t)scenario_is_elsewhere(scenario, cluster, cluster->nodes.items[from].index)
+            (member_set)scenario_is_elsewhere(scenario, cluster, cluster->nodes.items[from].index)
             << from;
         for (uint32_t to = 0; to < cluster->nodes.count; to++) {
             enum scenario_cpu a = scenario->nodes[cluster->nodes.items[from].index].cpu;
             enum scenario_cpu b = scenario->nodes[cluster->nodes.items[to].index].cpu;
-            out->compatible[from] |= (uint32_t)(cpu_table_refuses_vm(a, b, false) == NULL) << to;
-            out->same_maker[from] |= (uint32_t)(cpu_table_refuses_vm(a, b, true) == NULL) << to;
+            out->compatible[from] |= (member_set)(cpu_table_refuses_vm(a, b, false) == NULL) << to;
+            out->same_maker[from] |= (member_set)(cpu_table_refuses_vm(a, b, true) == NULL) << to;
         }
     }
 
@@ -361,7 +366,11 @@ static void reset_node(void *context)
     struct world_machine *machine = context;
     struct world *world = machine->world;
     const struct scenario_part node = {SCENARIO_NODE, (uint32_t)(machine - world->nodes)};
-    uint64_t cause = world_say(world, RUN_WATCHDOG, machine->origin, 0, NULL, "");
+    const uint64_t lease = hold_key_of_thing(NULL, machine->node->name, RT_ASPECT_LEASE);
+    const uint64_t unfed = machine_runs(machine->machine)
+                               ? holds_cause(holds_of(world->sim), lease, sim_now(world->sim))
+                               : machine_stop_cause(machine->machine);
+    uint64_t cause = world_say(world, RUN_WATCHDOG, machine->origin, unfed, NULL, "");
     world_switch_node_off(world, node.index, "was reset by its watchdog", cause);
     if (machine->node->boot_ns == 0) {
         world_set_power(world, node, true, cause);

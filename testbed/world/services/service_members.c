@@ -326,16 +326,16 @@ static bool has_gone_cold(const struct world *world, const struct scenario_clust
 
 /* Returns the members that begin with a running VM, which the cluster would leave to them for a
  * while after their loss. A cold start has no such members. */
-static uint32_t presumed_members(const struct world *world, uint32_t index)
+static member_set presumed_members(const struct world *world, uint32_t index)
 {
     const struct scenario *scenario = world->scenario;
     const struct scenario_cluster *cluster = &scenario->clusters[index];
-    uint32_t set = 0;
+    member_set set = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         if (vm->cluster == index && vm->running && !vm->awaits_import &&
             (vm->ha.rank > 0 || group_rules_isolation(scenario, vm) > 0)) {
-            set |= 1U << scenario_member_of(cluster, vm->node);
+            set |= member_set_of(scenario_member_of(cluster, vm->node));
         }
     }
     return has_gone_cold(world, cluster) ? 0 : set;

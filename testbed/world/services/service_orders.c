@@ -141,9 +141,11 @@ static const char *describe_bulk(void *context, uint16_t index, uint16_t target,
     if (storage_out_of_reach(scenario, index, target) != NULL) {
         return REASON(NO_TARGET, "it has a disk that other nodes do not reach");
     }
-    if (!world_has_networks_of_vm(scenario, target, index) ||
-        world_refuses_vm(world, index, target) != NULL) {
-        return REASON(INCOMPATIBLE, "other nodes lack its networks or its processor");
+    if (!world_has_networks_of_vm(scenario, target, index)) {
+        return REASON(UNREACHABLE, "other nodes lack its networks");
+    }
+    if (world_refuses_vm(world, index, target) != NULL) {
+        return REASON(INCOMPATIBLE, "other nodes lack its processor");
     }
 
     const struct scenario_cluster *cluster = &scenario->clusters[node->node->cluster];

@@ -2,7 +2,6 @@
 #include "language/rules/replica_rules.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_replica.h"
-#include "language/time_of_day.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/world/services/node_services.h"
 #include "testbed/world/storage/world_replicas.h"
@@ -96,9 +95,12 @@ static void describe(struct world *world, uint32_t site_vm, uint32_t node, struc
                   .at = replica->first_copy.at_ns > 0
                             ? SIM_WALL_CLOCK_START + replica->first_copy.at_ns
                             : 0,
-                  .rate_bps = or_zero(replica->first_copy.rate_bps)},
+                  .rate_bps = or_zero(replica->first_copy.rate_bps),
+                  .is_stopped = scenario_state_is_stopped(replica->state),
+                  .has_failed = replica->state == SCENARIO_REPLICA_ERROR,
+                  .lacks_log = replica->state == SCENARIO_REPLICA_NEEDS_RESYNC},
         .resync = {.opens = SIM_WALL_CLOCK_START + replica->resync.from_ns -
-                            time_of_day_of_hosts(world->scenario),
+                            world->scenario->start_time_ns,
                    .length_ns =
                        replica->resync.start == SCENARIO_RESYNC_AUTO ? replica->resync.for_ns : 0},
     };

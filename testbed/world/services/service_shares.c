@@ -2,6 +2,7 @@
 #include "cluster/shares/shares.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_shares.h"
 #include "san/nfs/nfs_wire.h"
@@ -140,7 +141,9 @@ static const void *node_settings(struct world *world, struct scenario_part machi
             .server = scenario->sans[share->server].name,
             .share = share->given,
             .protocol = protocol_of(share),
-            .is_soft = share->mount == SCENARIO_MOUNT_SOFT,
+            .is_soft = share->mount == SCENARIO_MOUNT_SOFT ||
+                       proxmox_rules_fail_requests(scenario, machine.index,
+                                                   (struct scenario_part){SCENARIO_SHARE, i}),
             .timeout_ns = share->timeout_ns,
             .pause_limit_ns = limit_ns != QUANTITY_ABSENT ? limit_ns : RT_FOREVER};
         add_portals(world, machine.index, share, &mounts[settings->count++]);

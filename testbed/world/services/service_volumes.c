@@ -3,6 +3,7 @@
 #include "language/files/volume_files.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_sites.h"
+#include "language/rules/proxmox_rules.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
 #include "language/storage/scenario_storage.h"
@@ -33,13 +34,13 @@ static void add_parents(struct world *world, struct scenario_part volume,
 }
 
 /* Returns a bit set of the members at the node's site. */
-static uint32_t members_near(const struct scenario *scenario,
-                             const struct scenario_cluster *cluster, uint32_t node)
+static member_set members_near(const struct scenario *scenario,
+                               const struct scenario_cluster *cluster, uint32_t node)
 {
     uint32_t site = scenario_site_holding(scenario, (struct scenario_part){SCENARIO_NODE, node});
-    uint32_t members = 0;
+    member_set members = 0;
     for (uint32_t i = 0; i < cluster->nodes.count; i++) {
-        members |= (uint32_t)(scenario_site_holding(scenario, cluster->nodes.items[i]) == site)
+        members |= (member_set)(scenario_site_holding(scenario, cluster->nodes.items[i]) == site)
                    << i;
     }
     return members;
@@ -47,18 +48,21 @@ static uint32_t members_near(const struct scenario *scenario,
 
 /* Returns the members of the site where a volume is first coordinated. That is the site where
  * most of its disks are used, so that few VMs have to follow the volume. */
-static uint32_t first_site_of(const struct scenario *scenario, const struct scenario_volume *volume)
+static member_set first_site_of(const struct scenario *scenario,
+                                const struct scenario_volume *volume)
 {
     const struct scenario_cluster *cluster = &scenario->clusters[volume->cluster];
-    uint32_t disks[MEMBERS_MAX] = {0}, best = 0, most = 0;
+    uint32_t disks[MEMBERS_MAX] = {0};
+    member_set best = 0;
+    uint32_t most = 0;
     for (uint32_t i = 0; i < scenario->vm_count; i++) {
         const struct scenario_vm *vm = &scenario->vms[i];
         for (uint32_t n = 0; n < vm->disk_count && vm->cluster == volume->cluster; n++) {
             if (scenario_place_of(scenario, &vm->disks[n]).name != volume->name) {
                 continue;
             }
-            uint32_t site = members_near(scenario, cluster, vm->node);
-            uint32_t count = ++disks[__builtin_ctz(site)];
+            member_set site = members_near(scenario, cluster, vm->node);
+            uint32_t count = ++disks[member_set_first(site)];
             if (count > most) {
                 best = site;
             }
@@ -78,7 +82,7 @@ static void add_sites(const struct scenario *scenario, const struct scenario_clu
         settings->site_of[i] = members_near(scenario, cluster, node);
         if (cluster->preferred_site != SIM_NONE &&
             !scenario_is_elsewhere(scenario, cluster, node)) {
-            settings->preferred_site |= 1U << i;
+            settings->preferred_site |= member_set_of(i);
         }
     }
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
@@ -102,6 +106,8 @@ static const void *settings_of(struct world *world, struct scenario_part machine
 
     for (uint32_t i = 0; i < cluster->volume_count; i++) {
         const struct scenario_volume *volume = &cluster->volumes[i];
+        const bool fails = proxmox_rules_fail_requests(scenario, machine.index,
+                                                       scenario_find(scenario, volume->name));
         volumes[i] = (struct csv_volume_settings){
             .name = volume->name,
             .medium = scenario_volume_place(scenario, volume).medium,
@@ -110,10 +116,12 @@ static const void *settings_of(struct world *world, struct scenario_part machine
             .has_unmanaged_vms = scenario_volume_is_on_ceph(volume),
             .writes_through = volume->writes_through || volume->copies != QUANTITY_ABSENT,
             .pause_after_ns = volume->pause_after_ns,
+            .fail_after_ns = fails ? scenario->nodes[machine.index].disk_timeout_ns : 0,
             .unmount_ns = volume->unmount_ns,
             .mount_ns = volume->mount_ns,
             .pause_limit_ns =
                 volume->pause_limit_ns != QUANTITY_ABSENT ? volume->pause_limit_ns : RT_FOREVER,
+            .retry_ns = volume->retry_ns,
             .pause_below_bytes = (uint64_t)volume->pause_below_bytes,
             .resumes_by_hand = volume->after_full == SCENARIO_STAYS_PAUSED,
             .maintenance_stops = volume->maintenance == SCENARIO_MAINTENANCE_STOPS,

@@ -9,8 +9,10 @@
 #include "language/rules/cpu_rules.h"
 #include "language/rules/ha_rules.h"
 #include "language/rules/start_rules.h"
+#include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_layout.h"
 #include "language/storage/scenario_places.h"
+#include "language/storage/scenario_replica.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/world/world.h"
 
@@ -66,6 +68,20 @@ static const bool *list_processor_hosts(struct world *world, const struct scenar
     return are_all_fit ? NULL : is_fit;
 }
 
+/* Returns for each node whether it has a copy of the VM's disks, or NULL if no job replicates them. */
+static const bool *list_copy_hosts(struct world *world, const struct scenario_vm *vm)
+{
+    const struct scenario *scenario = world->scenario;
+    if (!scenario_has_job(scenario, scenario_site_vm_of(scenario, vm))) {
+        return NULL;
+    }
+    bool *has_copy = arena_alloc(&world->arena, scenario->node_count * sizeof(bool));
+    for (uint32_t site = 0; site < vm->replica.site_count; site++) {
+        has_copy[scenario_site_vm(scenario, vm->replica.site_vms[site])->node] = true;
+    }
+    return has_copy;
+}
+
 /* Returns whether a disk of the VM ever lies on a place that a start tests. */
 static bool has_disk_to_check(const struct scenario *scenario, const struct scenario_vm *vm,
                               bool checks_local_disks)
@@ -111,6 +127,7 @@ const struct vms_needs *start_needs_of(struct world *world, const struct scenari
         .cd_count = cd_count,
         .has_devices = list_device_hosts(world, vm),
         .has_processor = has_processor,
+        .has_copy = list_copy_hosts(world, vm),
         .member_count = is_ha_resource ? scenario->clusters[vm->cluster].nodes.count : 0,
         .checks_local_disks = checks_local_disks,
         .timeout_ns = is_proxmox ? proxmox_timeout(scenario, vm) : START_TIMEOUT_NS,

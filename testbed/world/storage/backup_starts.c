@@ -1,6 +1,6 @@
 #include "testbed/world/storage/backup_starts.h"
 
-#include "base/clock_time.h"
+#include "base/calendar.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/storage/backup_jobs.h"
 #include "language/time_of_day.h"
@@ -18,9 +18,11 @@ static void add_job(struct arena *arena, const struct scenario *scenario,
 
     const int64_t day = scenario->window_date != NULL ? calendar_parse_date(scenario->window_date)
                                                       : CALENDAR_NO_DAY;
-    const int64_t clock = clock_time_parse(scenario->window_start) / SIM_MINUTE;
+    const sim_time window_at = time_of_day_window_begin(scenario);
+    const sim_time clock_ns = (scenario->start_time_ns + window_at) % SIM_DAY;
+    const int64_t clock = clock_ns / SIM_MINUTE;
     /* A job of the window's first minute has its first lock before the first migration begins. */
-    const sim_time begin = time_of_day_window_begin(scenario) - 1;
+    const sim_time begin = window_at - (clock_ns % SIM_MINUTE) - 1;
     for (int64_t minute = 1 - CALENDAR_DAY_MINUTES; minute < CALENDAR_DAY_MINUTES; minute++) {
         const sim_time at = begin + (minute * SIM_MINUTE);
         while (*link != NULL && (*link)->at <= at) {
@@ -37,7 +39,7 @@ static void add_job(struct arena *arena, const struct scenario *scenario,
 const struct backup_start *backup_starts_of(struct arena *arena, const struct scenario *scenario,
                                             uint32_t node)
 {
-    if (scenario->nodes[node].cluster == SIM_NONE || scenario->window_start == NULL) {
+    if (scenario->nodes[node].cluster == SIM_NONE || !time_of_day_is_set(scenario)) {
         return NULL;
     }
 

@@ -9,8 +9,8 @@
 #include "cluster/vms/vms_backup_jobs.h"
 #include "language/scenario.h"
 
-/* Returns the starts of the node's jobs in the order of time, from a day before `window-start` to a day
- * after it. Returns NULL if there are none. */
+/* Returns the starts of the node's jobs in the order of time, from a day before the window begins
+ * to a day after that. Returns NULL if there are none. */
 const struct backup_start *backup_starts_of(struct arena *arena, const struct scenario *scenario,
                                             uint32_t node);
 

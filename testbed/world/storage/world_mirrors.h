@@ -12,8 +12,8 @@ struct world_pool {
     const struct scenario_cluster *cluster;
     /* The layout, including every move that any member's database has applied. */
     struct pool_layout layout;
-    uint8_t **taken;      /* For each drive, a bitmap of the slots that hold a copy. */
-    uint32_t with_quorum; /* A bit set of the members that have quorum. */
+    uint8_t **taken;        /* For each drive, a bitmap of the slots that hold a copy. */
+    member_set with_quorum; /* A bit set of the members that have quorum. */
     bool has_formed;
     /* Whether too many of Ceph's monitors have no power for a quorum, and since when. */
     bool are_monitors_off;

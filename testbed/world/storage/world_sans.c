@@ -9,6 +9,7 @@
 #include "language/storage/scenario_storage.h"
 #include "san/iscsi/iscsi_wire.h"
 #include "sim/assert.h"
+#include "sim/machine/task_holds.h"
 #include "testbed/world/world_plug.h"
 
 static const char *initiator_of(struct world *world, uint32_t node)
@@ -38,6 +39,19 @@ static void fill_unit(struct world *world, const struct scenario_lun *lun,
                                      .initiator_count = users->count};
 }
 
+/* Marks the LUN that the running task serves, for as long as an initiator usually waits before it
+ * repeats such a command. */
+static void hold_lun(const struct world *world, uint64_t cause, enum iscsi_trouble trouble)
+{
+    const struct hold_wait *wait = task_next_wait();
+    const sim_time now = sim_now(world->sim);
+    const sim_time wait_ns = trouble == ISCSI_LOST_REPLY ? 30 * SIM_S : 10 * SIM_MS;
+    if (wait != NULL && wait->serves != 0) {
+        holds_add(holds_of(world->sim), wait->serves,
+                  (struct hold){cause, HOLD_PARTLY, now, now + wait_ns});
+    }
+}
+
 /* A target asks what is to be done to a command. The kinds are drawn one after the other, and the first that hits acts. */
 static enum iscsi_trouble find_trouble(void *context, uint64_t number)
 {
@@ -60,6 +74,7 @@ static enum iscsi_trouble find_trouble(void *context, uint64_t number)
                        QUANTITY_WHOLE_PPB)) {
             world_say(world, RUN_LUN, world_origin_of(world, world->scenario->luns[index]->name),
                       lun->troubles[i].cause, values, words[i]);
+            hold_lun(world, lun->troubles[i].cause, troubles[i]);
             return troubles[i];
         }
     }
@@ -217,6 +232,9 @@ static void fill_lun(struct world *world, uint32_t node, uint32_t lun, struct lu
     }
     if (world->scenario->nodes[node].disk_timeout_ns > ISCSI_RECOVERY_NS) {
         out->target.session.recovery_ns = world->scenario->nodes[node].disk_timeout_ns;
+    }
+    if (out->target.session.portal_count > 1) { /* A single path needs no MPIO. */
+        out->removal_ns = world->scenario->nodes[node].lun_removal_ns;
     }
     SIM_ASSERT(out->target.session.portal_count > 0);
 }

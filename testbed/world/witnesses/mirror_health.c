@@ -6,6 +6,7 @@
 #include "cluster/pool/ceph.h"
 #include "language/hosts/scenario_clusters.h"
 #include "sim/basics.h"
+#include "sim/machine/task_holds.h"
 #include "testbed/world/storage/world_mirrors.h"
 
 static struct world_machine *node_with(const struct world_pool *pool, uint32_t drive)
@@ -22,7 +23,7 @@ static bool has_lost_quorum(struct world_pool *pool)
     bool has_quorum = false;
     for (uint32_t i = 0; i < nodes->count; i++) {
         const struct world_machine *node = world_machine(pool->world, nodes->items[i]);
-        pool->with_quorum &= ~((uint32_t)!machine_is_on(node->machine) << i);
+        pool->with_quorum &= ~((member_set)!machine_is_on(node->machine) << i);
         has_quorum |= (pool->with_quorum >> i & 1) != 0 && !node->frozen;
     }
     pool->has_formed |= has_quorum;
@@ -33,9 +34,9 @@ static bool has_lost_quorum(struct world_pool *pool)
 static void count_monitors(struct world_pool *pool)
 {
     const struct scenario_parts *nodes = &pool->cluster->nodes;
-    uint32_t powered = 0;
+    member_set powered = 0;
     for (uint32_t i = 0; i < nodes->count; i++) {
-        powered |= (uint32_t)machine_is_on(world_machine(pool->world, nodes->items[i])->machine)
+        powered |= (member_set)machine_is_on(world_machine(pool->world, nodes->items[i])->machine)
                    << i;
     }
     if (!pool->are_monitors_off) {
@@ -109,6 +110,25 @@ static struct mirror_health health_of(struct world_mirror *mirror, bool lacks_cl
     return (struct mirror_health){health, copies};
 }
 
+/* Returns what the reporting task has missed, or else the change of the world that is being made. */
+static uint64_t present_cause(const struct world *world)
+{
+    const struct hold_wait *wait = task_next_wait();
+    return wait != NULL ? wait->missed.cause : sim_cause(world->sim);
+}
+
+/* Marks a volume that goes offline now with the present cause, until it is online again. */
+static void hold_copies(const struct world_mirror *mirror, enum pool_health health)
+{
+    const struct sim *sim = mirror->world->sim;
+    const uint64_t key = hold_key_of_thing(NULL, mirror->shape->name, RT_ASPECT_COPIES);
+    if (health < POOL_NO_COPY) {
+        holds_end(holds_of(sim), key, 0);
+    } else if (mirror->said_health < POOL_NO_COPY) {
+        holds_begin(holds_of(sim), key, present_cause(mirror->world), HOLD_FULLY);
+    }
+}
+
 /* Records a volume's health, which is the worst of its stripes, if that has changed. */
 static void say_health(struct world_mirror *mirror, bool lacks_cluster)
 {
@@ -129,8 +149,9 @@ static void say_health(struct world_mirror *mirror, bool lacks_cluster)
             .of = mirror->shape->copies,
         };
         world_say(mirror->world, RUN_MIRROR_STATE,
-                  world_origin_of(mirror->world, mirror->shape->name), 0, record_values(&fields),
-                  mirror->shape->name);
+                  world_origin_of(mirror->world, mirror->shape->name), present_cause(mirror->world),
+                  record_values(&fields), mirror->shape->name);
+        hold_copies(mirror, health);
         mirror->said_health = health;
         mirror->said_copies = copies;
     }

@@ -327,20 +327,20 @@ static void expect_spread(struct world_mirror *mirror, uint64_t sector)
 {
     const struct pool_layout *layout = mirror->layout;
     const struct pool_copy *copies = pool_copies_at(layout, mirror->shape, sector);
-    uint32_t in_domain[32] = {0}, members = 0, domains = 0;
+    uint32_t in_domain[MEMBERS_MAX] = {0};
+    member_set members = 0, domains = 0;
     for (uint32_t i = 0; i < layout->drive_count; i++) {
-        domains |= (uint32_t)(layout->drives[i].joins == POOL_FROM_START)
+        domains |= (member_set)(layout->drives[i].joins == POOL_FROM_START)
                    << layout->drives[i].domain;
     }
     for (uint32_t i = 0; i < mirror->shape->copies; i++) {
         const struct pool_drive *drive = &layout->drives[copies[i].drive];
         if ((members >> drive->member & 1) != 0 ||
-            in_domain[drive->domain]++ * (uint32_t)__builtin_popcount(domains) >=
-                mirror->shape->copies) {
+            in_domain[drive->domain]++ * member_set_size(domains) >= mirror->shape->copies) {
             say_wrong(mirror, "the fault domain of %s has too many copies of sector %" PRIu64,
                       drive->name, sector);
         }
-        members |= 1U << drive->member;
+        members |= member_set_of(drive->member);
     }
 }
 
@@ -555,7 +555,7 @@ void mirror_witness_see(void *context, const struct pool_sight *sight)
     struct world_mirror *mirror = world_pool_mirror(pool, sight->mirror);
     if (sight->what == POOL_BELONGS) {
         if ((pool->with_quorum >> sight->member & 1) != sight->has_quorum) {
-            pool->with_quorum ^= 1U << sight->member;
+            pool->with_quorum ^= member_set_of(sight->member);
             world_tell_health(pool);
         }
     } else if (sight->what == POOL_COUNTS) {

@@ -3,6 +3,7 @@
 
 #include "language/storage/scenario_replica.h"
 #include "sim/assert.h"
+#include "sim/basics.h"
 #include "testbed/world/world_private.h"
 
 #include <string.h>
@@ -45,6 +46,7 @@ struct replica_losses {
     struct world *world;
     const struct scenario_vm *vm;
     uint32_t counters;
+    bool has_mark;
     sim_time *empty_at; /* For each counter, the time of the last mark at which it was 0. */
     /* The latest branch of each site, or NULL if it has had none. */
     struct branch *branches[REPLICA_SITES_MAX];
@@ -150,6 +152,22 @@ struct replica_losses *replica_losses_new(const struct world_replica *replica)
     return losses;
 }
 
+/* Dates the first mark back by the age of a replica that begins behind, and lets the first site have
+ * written the pending changes since then. They count for the first replicated disk. */
+static void date_back(struct replica_losses *losses, struct count *counts)
+{
+    const struct scenario_replica *replica = &losses->vm->replica;
+    const sim_time age_ns = scenario_replica_age_ns(replica);
+    uint64_t pending_bytes = max_u64((uint64_t)replica->pending_bytes, PAGE_BYTES);
+    for (uint32_t i = 0; age_ns > 0 && i < losses->vm->disk_count; i++) {
+        if (is_replicated(losses->vm, i)) {
+            counts[i].at -= age_ns;
+            losses->branches[0]->start[i].value = pending_bytes;
+            pending_bytes = 0;
+        }
+    }
+}
+
 const struct replica_mark *replica_losses_mark(struct replica_losses *losses, uint32_t site)
 {
     const struct branch *branch = losses->branches[site];
@@ -163,6 +181,10 @@ const struct replica_mark *replica_losses_mark(struct replica_losses *losses, ui
         if (site == 0 && counts[i].value == 0) {
             losses->empty_at[i] = counts[i].at;
         }
+    }
+    if (!losses->has_mark) {
+        losses->has_mark = true;
+        date_back(losses, counts);
     }
     *mark = (struct replica_mark){branch, counts};
     return mark;

@@ -49,7 +49,7 @@ function Update-EachNode([Management.Automation.PSCmdlet] $Cmdlet, [string[]] $K
 .SYNOPSIS
 Drains, reboots and refills each node of a cluster in turn, and waits until that is over.
 .DESCRIPTION
-It gives the cluster a `patch` with `procedure: windows`. After those of -NodeOrder, the nodes with the fewest roles go first. Each node is away for the --reboot-time of `orrery script`. A run in
+It gives the cluster a `patch` with `procedure: windows`. After those of -NodeOrder, the nodes with the fewest roles go first. Each node is away for the --reboot-time of `orrery script`, and fails if it is not back after -RebootTimeoutMinutes. A run in
 which a node fails, or that runs out of time, is an error. Without -MaxFailedNodes it stops when more than a third
 of the nodes have failed. A drain or a script that fails is repeated -MaxRetriesPerNode times. -PreUpdateScript runs on each node before its drain, and -PostUpdateScript after its refill.
 -SuspendRetriesPerNode and the options for plug-ins and the kind of reboot change nothing, and a note says so.
@@ -93,7 +93,7 @@ function Invoke-CauRun {
         $keys = @(($first + $byRoles.Part).Key | Select-Object -Unique)
         $item = @{
             cluster = $cluster.Part.Key; reboot = "$([Math]::Max($reboot, 1))ms"
-            rejoin = "$([Math]::Max($RebootTimeoutMinutes * 60000L - $reboot, 1000))ms"
+            'reboot-timeout' = "$($RebootTimeoutMinutes)min"
             procedure = 'windows'; retries = [Math]::Clamp($MaxRetriesPerNode, 0, 64)
             refill = $FailbackMode -eq 'Immediate'
         }

@@ -61,16 +61,13 @@ public static class Session
     public static DateTime Now => Epoch + Span(Nanoseconds);
     public static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / 100);
 
-    /// When the run started. Unless the scenario gives a day or a time, that is Saturday, 10 January 2026, at 22:00.
+    /// When the run started. Unless the scenario gives a day or a time, that is Saturday, 10 January 2026, at midnight.
     public static DateTime Epoch => epoch ??= StartIn(Call("list", new { kind = "clusters", settings = false }));
-
-    /// The time of day at which the run started for the daily windows of the hosts.
-    internal static TimeSpan HostsStart => Span(IntegerOf(Call("list", new { kind = "clusters", settings = false })["hosts_start_time_ns"]).Value);
 
     static DateTime StartIn(JsonNode listing)
     {
         DateTime day = IntegerOf(listing["start_day"]) is long days ? DateTime.UnixEpoch.AddDays(days) : new(2026, 1, 10);
-        return DateTime.SpecifyKind(day + Span(IntegerOf(listing["start_time_ns"]) ?? 22 * Hour), DateTimeKind.Local);
+        return DateTime.SpecifyKind(day + Span(IntegerOf(listing["start_time_ns"]) ?? 0), DateTimeKind.Local);
     }
 
     public static string Setting(string name) =>

@@ -184,14 +184,6 @@ public static class Settings
             throw change.Lack("ResiliencyLevel 2 is simulated only with a ResiliencyDefaultPeriod; set that first");
     }
 
-    /// Adds a note if the hosts open a daily window by another clock than the script's.
-    static void CompareClocks()
-    {
-        TimeSpan hosts = Session.HostsStart;
-        if (hosts != Session.Epoch.TimeOfDay)
-            Needs.Assume($@"the hosts open this window by a clock that began at {hosts:hh\:mm}, and the script began at {Session.Epoch:HH\:mm}; give the scenario a `time-of-day`");
-    }
-
     /// Windows has a window only when both hours are set.
     static void WriteFailbackWindow(Change change)
     {
@@ -200,8 +192,6 @@ public static class Settings
         (long start, long end) = change.Name == "FailbackWindowStart" ? (hour, (long)group.FailbackWindowEnd) : (group.FailbackWindowStart, hour);
         bool hasWindow = start < 24 && end < 24 && start != end;
         (change.Kept["FailbackWindowStart"], change.Kept["FailbackWindowEnd"]) = (start, end);
-        if (hasWindow)
-            CompareClocks();
         change.Set("failover.failback-from", Quantity.Hours(hasWindow ? start : 0));
         change.Set("failover.failback-for", Quantity.Hours(hasWindow ? (end - start + 24) % 24 : 24));
     }
@@ -261,7 +251,6 @@ public static class Settings
         long start = change.Next("replica.resync.from", change.Part.Number("replica.resync.from", 0)) / Session.Second;
         long end = start + change.Next("replica.resync.for", change.Part.Number("replica.resync.for", Day * Session.Second)) / Session.Second;
         (start, end) = change.Name.EndsWith("Start") ? (seconds, end % Day) : (start, seconds);
-        CompareClocks();
         change.Set("replica.resync.from", Quantity.Seconds(start));
         change.Set("replica.resync.for", Quantity.Seconds(end == start ? Day : (end - start + Day) % Day));
     }

@@ -23,7 +23,7 @@ function Start-Sleep {
 
 <#
 .SYNOPSIS
-Gets the simulated time. A run begins at the scenario's day and time, and by default on Saturday, 10 January 2026, at 22:00.
+Gets the simulated time. A run begins at the scenario's day and time, and by default on Saturday, 10 January 2026, at midnight.
 #>
 function Get-Date {
     [CmdletBinding(PositionalBinding = $false)]

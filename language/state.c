@@ -1,0 +1,846 @@
+#include "language/state.h"
+
+#include "base/calendar.h"
+#include "base/report_text.h"
+#include "base/share.h"
+#include "base/shell_word.h"
+#include "language/hosts/scenario_clusters.h"
+#include "language/hosts/scenario_networks.h"
+#include "language/part_labels.h"
+#include "language/storage/scenario_places.h"
+#include "language/vms/scenario_vms.h"
+#include "sim/basics.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DAY_S  INT64_C(86400)
+#define DAY_NS (DAY_S * SIM_S)
+
+/* Space is short below a tenth. An override frees a fifth. */
+#define SHORT_SHARE  10
+#define MENDED_SHARE 5
+/* No backup takes so long, so an older checkpoint has been forgotten. */
+#define OLD_CHECKPOINT_NS (3 * DAY_NS)
+#define VMS_NAMED         3U
+
+#define WORDS(...) arena_print(s->arena, __VA_ARGS__)
+
+struct survey {
+    struct arena *arena;
+    const struct scenario *scenario;
+    struct blemishes found;
+};
+
+/* ---- words ---- */
+
+const char *state_kind_word(enum blemish_kind kind)
+{
+    static const char *const words[BLEMISH_KINDS] = {
+        "down-host",      "paused-host", "failed-witness", "down-link",
+        "missing-switch", "failed-role", "lock",           "low-space",
+        "redirected",     "checkpoint",  "stale-replica",  "excluded-disk"};
+    return words[kind];
+}
+
+const char *state_age_words(struct arena *arena, sim_time ns)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    if (ns >= 2 * DAY_NS) {
+        return arena_print(arena, "%lld days", (long long)(ns / DAY_NS));
+    }
+    return arena_print(arena, "%s", report_time(ns, figure));
+}
+
+static const char *size_words(const struct survey *s, int64_t bytes)
+{
+    char figure[REPORT_FIGURE_BYTES];
+    return WORDS("%s", report_size((uint64_t)bytes, figure));
+}
+
+static const char *quoted(const struct survey *s, const char *name)
+{
+    return shell_word_powershell(s->arena, name);
+}
+
+static const char *shell_quoted(const struct survey *s, const char *name)
+{
+    char word[SHELL_WORD_BYTES];
+    return WORDS("%s", shell_word(name, word));
+}
+
+/* A host of Proxmox VE outside a cluster has no version, but only such hosts overcommit. */
+static bool runs_proxmox(const struct scenario_node *node)
+{
+    return node->version == SCENARIO_VERSION_PROXMOX ||
+           (node->cluster == SIM_NONE && node->overcommits);
+}
+
+static const struct scenario_node *host_of(const struct survey *s, const struct scenario_vm *vm)
+{
+    return &s->scenario->nodes[vm->node];
+}
+
+/* Returns the parameters that name a VM to a cmdlet of Hyper-V. */
+static const char *vm_parameters(const struct survey *s, const struct scenario_vm *vm)
+{
+    return WORDS("-ComputerName %s -VMName %s", quoted(s, host_of(s, vm)->label.shown),
+                 shell_word_powershell_exact(s->arena, vm->label.shown));
+}
+
+static const char *cluster_parameter(const struct survey *s, uint32_t cluster)
+{
+    return WORDS("-Cluster %s", quoted(s, s->scenario->clusters[cluster].label.shown));
+}
+
+/* Adds a blemish. `detail` tells it from others of its kind and part, and may be "". */
+static void add(struct survey *s, const char *detail, struct blemish blemish)
+{
+    struct blemishes *found = &s->found;
+    if ((found->count & (found->count - 1)) == 0) {
+        struct blemish *grown =
+            arena_alloc(s->arena, ((2 * (size_t)found->count) + 1) * sizeof *grown);
+        for (uint32_t i = 0; i < found->count; i++) {
+            grown[i] = found->items[i];
+        }
+        found->items = grown;
+    }
+    blemish.part_name = WORDS("%s", scenario_part_name(s->scenario, blemish.part));
+    blemish.key = WORDS("%s %s%s%s", state_kind_word(blemish.kind), blemish.part_name,
+                        detail[0] != '\0' ? " " : "", detail);
+    found->items[found->count++] = blemish;
+}
+
+/* ---- hosts and witnesses ---- */
+
+static void find_down_host(struct survey *s, uint32_t index)
+{
+    const struct scenario_node *node = &s->scenario->nodes[index];
+    if (!scenario_state_is_down(node->state)) {
+        return;
+    }
+    const char *name = node->label.shown;
+    const bool is_quarantined = node->state == SCENARIO_NODE_QUARANTINED;
+    struct blemish found = {
+        .kind = BLEMISH_DOWN_HOST,
+        .part = {SCENARIO_NODE, index},
+        .override = WORDS("nodes.%s.state=up", node->name),
+        .brief = WORDS("%s is %s", name, is_quarantined ? "in quarantine" : "down"),
+        .mended = WORDS("%s is up again", name),
+        .remedy = is_quarantined
+                      ? "Find out why the host kept leaving its cluster, and end the quarantine."
+                      : "Find out why the host is down, and bring it back."};
+    found.sentence = WORDS("%s, so it takes no VMs%s", found.brief,
+                           node->cluster != SIM_NONE ? " and casts no vote" : "");
+    if (node->cluster != SIM_NONE && !runs_proxmox(node)) {
+        found.command =
+            WORDS("Start-ClusterNode %s -Name %s%s", cluster_parameter(s, node->cluster),
+                  quoted(s, name), is_quarantined ? " -ClearQuarantine" : "");
+    }
+    add(s, "", found);
+}
+
+static void find_paused_host(struct survey *s, uint32_t index)
+{
+    const struct scenario_node *node = &s->scenario->nodes[index];
+    if (node->state != SCENARIO_NODE_PAUSED || node->cluster == SIM_NONE) {
+        return;
+    }
+    const char *name = node->label.shown;
+    const char *state = runs_proxmox(node) ? "in maintenance mode" : "paused";
+    struct blemish found = {
+        .kind = BLEMISH_PAUSED_HOST,
+        .part = {SCENARIO_NODE, index},
+        .override = WORDS("nodes.%s.state=up", node->name),
+        .brief = WORDS("%s is %s", name, state),
+        .sentence = WORDS("%s is %s, so it takes no VMs when another host fails", name, state),
+        .mended = WORDS("%s is no longer %s", name, state)};
+    if (runs_proxmox(node)) {
+        found.remedy = "End the maintenance mode, once the work on the host is done.";
+        found.command =
+            WORDS("ha-manager crm-command node-maintenance disable %s", shell_quoted(s, name));
+    } else {
+        found.remedy = "Resume the host once the work on it is done, and move VMs back to it.";
+        found.command = WORDS("Resume-ClusterNode %s -Name %s -Failback Immediate",
+                              cluster_parameter(s, node->cluster), quoted(s, name));
+    }
+    add(s, "", found);
+}
+
+static void find_witness(struct survey *s, uint32_t index)
+{
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    if (cluster->witness_state != SCENARIO_FAILED) {
+        return;
+    }
+    const bool is_proxmox = cluster->version == SCENARIO_VERSION_PROXMOX;
+    const char *witness =
+        WORDS("the %s of %s", is_proxmox ? "QDevice" : "witness", cluster->label.shown);
+    struct blemish found = {
+        .kind = BLEMISH_WITNESS,
+        .part = {SCENARIO_CLUSTER, index},
+        .override = WORDS("clusters.%s.witness-state=ok", cluster->name),
+        .brief = WORDS("%s has failed", witness),
+        .sentence = WORDS("%s has failed, so the cluster stops if half of its hosts fail together",
+                          witness),
+        .mended = WORDS("%s works again", witness)};
+    if (is_proxmox) {
+        found.remedy = "Bring the QDevice's server and its corosync-qnetd back, or set the QDevice "
+                       "up on another server.";
+        found.command = "pvecm qdevice remove && pvecm qdevice setup 'ADDRESS'";
+    } else if (scenario_find(s->scenario, cluster->witness_name).kind == SCENARIO_LUN) {
+        found.remedy = "Bring the witness disk online, or replace it with another disk or a share.";
+        found.command = WORDS("(Get-ClusterQuorum %s).QuorumResource | Start-ClusterResource",
+                              cluster_parameter(s, index));
+    } else {
+        found.remedy = "Bring the witness back, or replace it with a share on a living server "
+                       "outside the cluster, a disk or a cloud witness.";
+        found.command = WORDS("Set-ClusterQuorum %s -FileShareWitness '\\\\SERVER\\SHARE'",
+                              cluster_parameter(s, index));
+    }
+    add(s, "", found);
+}
+
+/* ---- links and switches ---- */
+
+static const char *yaml_quoted(const struct survey *s, const char *text)
+{
+    char *copy = arena_alloc(s->arena, (2 * strlen(text)) + 1);
+    for (char *end = copy; *text != '\0'; text++) {
+        *end++ = *text;
+        if (*text == '\'' || *text == '$') {
+            *end++ = *text;
+        }
+    }
+    return WORDS("'%s'", copy);
+}
+
+/* Returns the override that keeps all of a node's `down-links` but `mended`. */
+static const char *other_links(const struct survey *s, const struct scenario_node *node,
+                               const struct scenario_down_link *mended)
+{
+    static const char *const lacks[] = {"cable", "contact", "session"};
+    const char *list = "";
+    for (const struct scenario_down_link *each = node->down_links;
+         each < node->down_links + node->down_link_count; each++) {
+        if (each != mended) {
+            list = WORDS("%s%s{link: %s, lacks: %s%s%s%s}", list, list[0] != '\0' ? ", " : "",
+                         each->link, lacks[each->lacks], each->is_partial ? ", partly: true" : "",
+                         each->adapter != NULL ? ", adapter: " : "",
+                         each->adapter != NULL ? yaml_quoted(s, each->adapter) : "");
+        }
+    }
+    return WORDS("nodes.%s.down-links=[%s]", node->name, list);
+}
+
+static void add_link(struct survey *s, const struct scenario_node *node,
+                     const struct scenario_down_link *down, uint32_t link)
+{
+    const struct scenario_network *network =
+        &s->scenario->networks[s->scenario->links[link].network];
+    const char *host = node->label.shown;
+    const char *name = down->adapter != NULL ? down->adapter : network->label.shown;
+    struct blemish found = {.kind = BLEMISH_LINK,
+                            .part = {SCENARIO_LINK, link},
+                            .override = other_links(s, node, down)};
+    if (down->lacks == SCENARIO_LACKS_CABLE) {
+        found.brief = WORDS("the cable %s of %s is dead", name, host);
+        found.mended = WORDS("the cable %s of %s works again", name, host);
+        found.remedy = "Mend the cable, its adapter or its port of the switch, before any work on "
+                       "the host's other paths.";
+    } else if (down->lacks == SCENARIO_LACKS_CONTACT) {
+        found.brief = WORDS("the adapter %s of %s reaches no other host", name, host);
+        found.mended = WORDS("the adapter %s of %s works again", name, host);
+        found.remedy = "Check that the adapter is enabled, and check its address, its VLAN and its "
+                       "port of the switch.";
+    } else {
+        found.brief = WORDS("%s lacks %s to its storage over %s", host,
+                            down->is_partial ? "some paths" : "all paths", name);
+        found.mended = WORDS("%s has its paths over %s again", host, name);
+        found.remedy = scenario_is_fabric(network)
+                           ? "Check the host's HBAs, their cables and their zones."
+                           : "Connect the missing iSCSI sessions again, as persistent ones with "
+                             "multipath.";
+    }
+
+    found.sentence = found.brief;
+    if (down->paths_left != QUANTITY_ABSENT && down->paths_wanted != QUANTITY_ABSENT) {
+        found.sentence = WORDS("%s, so the host has %lld of %lld paths to its storage", found.brief,
+                               (long long)down->paths_left, (long long)down->paths_wanted);
+    } else if (!down->is_partial && scenario_team_size(&network->team) > 1) {
+        found.sentence =
+            WORDS("%s, so its team %s lacks a member", found.brief, network->label.shown);
+    }
+    add(s, down->is_partial ? name : "", found);
+}
+
+static void find_links(struct survey *s, uint32_t index)
+{
+    const struct scenario_node *node = &s->scenario->nodes[index];
+    for (uint32_t i = 0; i < node->down_link_count; i++) {
+        const struct scenario_down_link *down = &node->down_links[i];
+        add_link(s, node, down,
+                 scenario_find(s->scenario, WORDS("%s/%s", node->name, down->link)).index);
+    }
+}
+
+static bool lists(const struct scenario_indices *list, uint32_t item)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (list->items[i] == item) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns a network that only this node has and no VM uses, or SIM_NONE. Such a network is most likely
+ * the missing one under another name. */
+static uint32_t stray_network(const struct scenario *scenario, uint32_t node)
+{
+    const struct scenario_indices *nics = &scenario->nodes[node].nics;
+    for (uint32_t i = 0; i < nics->count; i++) {
+        bool is_used = false;
+        for (uint32_t k = 0; k < scenario->node_count; k++) {
+            is_used |= k != node && lists(&scenario->nodes[k].nics, nics->items[i]);
+        }
+        for (uint32_t k = 0; k < scenario->vm_count; k++) {
+            is_used |= lists(&scenario->vms[k].networks, nics->items[i]);
+        }
+        if (!is_used) {
+            return nics->items[i];
+        }
+    }
+    return SIM_NONE;
+}
+
+static void add_switch(struct survey *s, uint32_t index, uint32_t network, const char *vms,
+                       uint32_t vm_count)
+{
+    const struct scenario *scenario = s->scenario;
+    const struct scenario_node *node = &scenario->nodes[index];
+    const uint32_t stray = runs_proxmox(node) ? SIM_NONE : stray_network(scenario, index);
+    const char *host = node->label.shown;
+    const char *name = scenario->networks[network].label.shown;
+    const char *noun = runs_proxmox(node) ? "bridge" : "virtual switch";
+    const char *nics = "";
+    for (uint32_t i = 0; i < node->nics.count; i++) {
+        nics = WORDS("%s%s, ", nics, scenario->networks[node->nics.items[i]].name);
+    }
+
+    struct blemish found = {
+        .kind = BLEMISH_SWITCH,
+        .part = {SCENARIO_NODE, index},
+        .figure = vm_count,
+        .is_setting = true,
+        .override =
+            WORDS("nodes.%s.nics=[%s%s]", node->name, nics, scenario->networks[network].name),
+        .brief = WORDS("%s lacks the %s %s", host, noun, name),
+        .sentence = WORDS("%s lacks the %s %s, so %s cannot run there", host, noun, name, vms),
+        .mended = WORDS("%s has the %s %s", host, noun, name),
+        .remedy = WORDS("Create the %s on the host, under the same name as on the others.", noun)};
+    if (stray != SIM_NONE) {
+        const char *other = scenario->networks[stray].label.shown;
+        found.remedy = WORDS("Rename the switch %s, which only this host has, if it leads to the "
+                             "same network. Otherwise create %s there.",
+                             other, name);
+        found.command = WORDS("Rename-VMSwitch -ComputerName %s -Name %s -NewName %s",
+                              quoted(s, host), quoted(s, other), quoted(s, name));
+    } else if (!runs_proxmox(node)) {
+        found.command = WORDS("New-VMSwitch -ComputerName %s -Name %s -NetAdapterName 'ADAPTER'",
+                              quoted(s, host), quoted(s, name));
+    }
+    add(s, scenario->networks[network].name, found);
+}
+
+/* Finds the networks that the node lacks, although VMs that may run on it have them. */
+static void find_switches(struct survey *s, uint32_t index)
+{
+    const struct scenario *scenario = s->scenario;
+    const struct scenario_node *node = &scenario->nodes[index];
+    for (uint32_t network = 0; network < scenario->network_count; network++) {
+        if (node->cluster == SIM_NONE || lists(&node->nics, network)) {
+            continue;
+        }
+        const char *vms = NULL;
+        uint32_t count = 0;
+        for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+             vm++) {
+            const struct scenario_indices *possible = &vm->failover.possible;
+            if (vm->cluster == node->cluster && lists(&vm->nics, network) &&
+                (possible->count == 0 || lists(possible, index)) && count++ < VMS_NAMED) {
+                vms = vms != NULL ? WORDS("%s, %s", vms, vm->label.shown) : vm->label.shown;
+            }
+        }
+        if (count > 0) {
+            add_switch(s, index, network,
+                       count > VMS_NAMED ? WORDS("%s and %u more", vms, count - VMS_NAMED) : vms,
+                       count);
+        }
+    }
+}
+
+/* ---- roles and locks ---- */
+
+static bool is_container(const struct scenario_vm *vm)
+{
+    return vm->sid != NULL && strncmp(vm->sid, "ct:", strlen("ct:")) == 0;
+}
+
+static void find_failed_role(struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    if (vm->state != SCENARIO_FAILED) {
+        return;
+    }
+    const char *name = vm->label.shown;
+    struct blemish found = {.kind = BLEMISH_FAILED_ROLE,
+                            .part = {SCENARIO_VM, index},
+                            .override = WORDS("vms.%s.state=ok", vm->name),
+                            .brief = WORDS("the role %s has failed", name),
+                            .mended = WORDS("%s is no longer failed", name),
+                            .remedy = "Find the cause in the cluster's events, mend it, and start "
+                                      "the role. Remove the role if the VM is no longer needed."};
+    if (runs_proxmox(host_of(s, vm))) {
+        const char *sid = shell_quoted(s, vm->sid != NULL ? vm->sid : name);
+        found.brief = WORDS("the HA resource %s is in the state error", name);
+        found.remedy = "Disable the resource, mend what kept it from starting, and start it again.";
+        found.command = WORDS(
+            "ha-manager set %s --state disabled && ha-manager set %s --state started", sid, sid);
+    } else if (vm->cluster != SIM_NONE) {
+        found.command = WORDS("Start-ClusterGroup %s -Name %s", cluster_parameter(s, vm->cluster),
+                              shell_word_powershell_exact(s->arena, name));
+    }
+    found.sentence = WORDS("%s, so the VM does not run", found.brief);
+    add(s, "", found);
+}
+
+static void find_lock(struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    if (!scenario_vm_is_locked(vm)) {
+        return;
+    }
+    const char *name = vm->label.shown;
+    const char *colon = vm->sid != NULL ? strchr(vm->sid, ':') : NULL;
+    add(s, "",
+        (struct blemish){
+            .kind = BLEMISH_LOCK,
+            .part = {SCENARIO_VM, index},
+            .override = WORDS("vms.%s.lock=none", vm->name),
+            .brief = WORDS("%s is locked (%s)", name, vm->lock),
+            .sentence = WORDS("%s is locked (%s), so it cannot migrate", name, vm->lock),
+            .mended = WORDS("%s is no longer locked", name),
+            .remedy = WORDS("If no task on %s still works on the guest, remove the lock there.",
+                            host_of(s, vm)->label.shown),
+            .command = WORDS("%s unlock %s", is_container(vm) ? "pct" : "qm",
+                             shell_quoted(s, colon != NULL ? colon + 1 : "VMID"))});
+}
+
+/* ---- storage ---- */
+
+/* The checkpoints of a VM that have been forgotten. */
+struct checkpoints {
+    const struct scenario_old_snapshot *oldest; /* NULL if there is none. */
+    uint32_t count;
+    int64_t bytes;
+    int64_t daily_bytes; /* Their mean growth, or 0 if it is unknown. */
+};
+
+static struct checkpoints checkpoints_of(const struct scenario_vm *vm)
+{
+    struct checkpoints all = {0};
+    for (uint32_t i = 0; i < vm->snapshots.existing_count; i++) {
+        const struct scenario_old_snapshot *each = &vm->snapshots.existing[i];
+        if (each->age_ns == QUANTITY_ABSENT || each->age_ns >= OLD_CHECKPOINT_NS) {
+            all.count++;
+            all.bytes += max_i64(each->size_bytes, 0);
+            if (all.oldest == NULL || each->age_ns > all.oldest->age_ns) {
+                all.oldest = each;
+            }
+        }
+    }
+    if (all.oldest != NULL && all.oldest->age_ns > 0) {
+        all.daily_bytes = share_of(all.bytes, DAY_S, all.oldest->age_ns / SIM_S);
+    }
+    return all;
+}
+
+/* Returns by how much checkpoints fill a place each day. Those of a VM whose disks lie on several
+ * places grow in proportion to the sizes of the disks. */
+static int64_t daily_growth(const struct scenario *scenario, struct scenario_part place)
+{
+    int64_t bytes = 0;
+    for (const struct scenario_vm *vm = scenario->vms; vm < scenario->vms + scenario->vm_count;
+         vm++) {
+        int64_t here_bytes = 0;
+        int64_t all_bytes = 0;
+        for (uint32_t i = 0; i < vm->disk_count; i++) {
+            all_bytes += vm->disks[i].size_bytes;
+            here_bytes += scenario_same_part(vm->disks[i].on, place) ? vm->disks[i].size_bytes : 0;
+        }
+        if (vm->running && here_bytes > 0) {
+            bytes += share_of(checkpoints_of(vm).daily_bytes, here_bytes, all_bytes);
+        }
+    }
+    return bytes;
+}
+
+/* Returns the part of a blemish that volumes and stores have in common. `path` is that of its key. */
+static struct blemish short_space(const struct survey *s, const char *name, const char *path,
+                                  int64_t free_bytes, int64_t size_bytes)
+{
+    return (struct blemish){
+        .kind = BLEMISH_SPACE,
+        .figure = free_bytes,
+        .override = WORDS("%s=%lldB", path, (long long)(size_bytes / MENDED_SHARE)),
+        .brief = WORDS("%s has %s free", name, size_words(s, free_bytes)),
+        .sentence = WORDS("%s has only %s of its %s free (%lld%%)", name, size_words(s, free_bytes),
+                          size_words(s, size_bytes),
+                          (long long)report_percent((uint64_t)free_bytes, (uint64_t)size_bytes)),
+        .mended = WORDS("%s has a tenth free again", name),
+        .remedy = "Delete files that no VM needs, such as old exports and images, move disks "
+                  "elsewhere, or add space. A VM stops when its disk cannot grow."};
+}
+
+static void find_space(struct survey *s, uint32_t index)
+{
+    const struct scenario *scenario = s->scenario;
+    const struct scenario_part part = scenario_file_system_at(scenario, index);
+    const struct scenario_volume keys = scenario_file_system(scenario, part);
+    const struct scenario_place place = scenario_place(scenario, part);
+    int64_t size_bytes = keys.size_bytes != QUANTITY_ABSENT ? keys.size_bytes : place.size_bytes;
+    if (keys.free.source != NULL && keys.free.of_bytes != QUANTITY_ABSENT) {
+        size_bytes = keys.free.of_bytes;
+    }
+    if (keys.free.source == NULL || keys.free.bytes >= size_bytes / SHORT_SHARE) {
+        return;
+    }
+
+    const char *path =
+        part.kind == SCENARIO_VOLUME
+            ? WORDS("clusters.%s.volumes.%s", scenario->clusters[keys.cluster].name, keys.given)
+            : WORDS("file-servers.%s.shares.%s", scenario_part_name(scenario, place.server),
+                    keys.given);
+    struct blemish found = short_space(s, keys.label.text != NULL ? keys.label.shown : keys.given,
+                                       WORDS("%s.free.size", path), keys.free.bytes, size_bytes);
+    found.part = part;
+    const int64_t daily_bytes = daily_growth(scenario, part);
+    if (daily_bytes > 0) {
+        found.sentence = WORDS(
+            "%s. Old checkpoints on it grow by %s a day, so it is full in %lld days",
+            found.sentence, size_words(s, daily_bytes), (long long)(keys.free.bytes / daily_bytes));
+        found.remedy = "First make room: delete files that no VM needs, such as old exports, or "
+                       "enlarge the volume. Then remove the old checkpoints, whose merge needs "
+                       "space. A VM is paused when its disk cannot grow.";
+    }
+    add(s, "", found);
+}
+
+static void find_stores(struct survey *s, uint32_t index)
+{
+    const struct scenario_node *node = &s->scenario->nodes[index];
+    for (uint32_t i = 0; i < node->store_count; i++) {
+        const struct scenario_store *store = &node->stores[i];
+        if (store->free_bytes < store->size_bytes / SHORT_SHARE) {
+            struct blemish found =
+                short_space(s,
+                            WORDS("the %s %s of %s", runs_proxmox(node) ? "storage" : "drive",
+                                  store->name, node->label.shown),
+                            WORDS("nodes.%s.stores.%u.free", node->name, i), store->free_bytes,
+                            store->size_bytes);
+            found.part = (struct scenario_part){SCENARIO_NODE, index};
+            add(s, store->name, found);
+        }
+    }
+}
+
+static void find_redirection(struct survey *s, uint32_t index)
+{
+    static const struct {
+        const char *reason, *remedy;
+    } reasons[] = {
+        [SCENARIO_BY_UNKNOWN] = {"by its setting `direct-io: false`",
+                                 "Ask Windows for the reason. ReFS needs a new volume with NTFS, "
+                                 "and a file-system filter needs an update or has to go."},
+        [SCENARIO_BY_REFS] = {"because it has ReFS",
+                              "Move its VMs to a volume with NTFS. ReFS on an array is always "
+                              "redirected, whatever the paths."},
+        [SCENARIO_BY_FILTER] = {"because of a file-system filter",
+                                "Update or remove the filter driver, which usually belongs to a "
+                                "virus scanner or a backup agent. `fltmc instances` lists the "
+                                "filters of a host."},
+        [SCENARIO_BY_TIERING] = {"because it has storage tiers",
+                                 "Move its VMs to a volume without tiers, or run them on the "
+                                 "volume's owner."},
+        [SCENARIO_BY_REQUEST] = {"because somebody has turned redirected access on",
+                                 "Turn redirected access off, unless a backup is using it."},
+    };
+    const struct scenario_volume *volume = s->scenario->volumes[index];
+    if (volume->has_direct_io) {
+        return;
+    }
+    const char *name = volume->label.text != NULL ? volume->label.shown : volume->given;
+    const char *cluster = cluster_parameter(s, volume->cluster);
+    struct blemish found = {
+        .kind = BLEMISH_REDIRECTED,
+        .part = {SCENARIO_VOLUME, index},
+        .is_setting = true,
+        .override = WORDS("clusters.%s.volumes.%s.direct-io=true",
+                          s->scenario->clusters[volume->cluster].name, volume->given),
+        .brief = WORDS("%s is redirected %s", name, reasons[volume->redirected_by].reason),
+        .mended = WORDS("%s has direct I/O again", name),
+        .remedy = reasons[volume->redirected_by].remedy};
+    found.sentence = WORDS("%s, so all its I/O goes through its owner", found.brief);
+    if (volume->redirected_by == SCENARIO_BY_REQUEST) {
+        found.command = WORDS("Get-ClusterSharedVolume %s -Name %s | Resume-ClusterResource",
+                              cluster, quoted(s, name));
+    } else if (volume->redirected_by == SCENARIO_BY_UNKNOWN) {
+        found.command = WORDS("Get-ClusterSharedVolumeState %s -Name %s", cluster, quoted(s, name));
+    }
+    add(s, "", found);
+}
+
+static void find_checkpoint(struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    const struct checkpoints all = checkpoints_of(vm);
+    if (all.oldest == NULL) {
+        return;
+    }
+    const char *name = vm->label.shown;
+    struct blemish found = {
+        .kind = BLEMISH_CHECKPOINT,
+        .part = {SCENARIO_VM, index},
+        .figure = all.bytes,
+        .override = WORDS("vms.%s.snapshots.existing=[]", vm->name),
+        .brief = WORDS("%s has %s", name,
+                       all.count > 1 ? WORDS("%u checkpoints", all.count) : "a checkpoint"),
+        .mended = WORDS("%s has no old checkpoint any more", name),
+        .remedy = "Remove what is no longer needed, when no backup runs. Make room on the volume "
+                  "first, because the merge may enlarge the parent disks by as much."};
+    if (all.oldest->age_ns != QUANTITY_ABSENT) {
+        found.brief =
+            WORDS("%s %s %s old", found.brief, all.count > 1 ? "that are up to" : "that is",
+                  state_age_words(s->arena, all.oldest->age_ns));
+    }
+    if (all.oldest->name != NULL) {
+        found.command = WORDS("Get-VMSnapshot %s | Where-Object Name -EQ %s | Remove-VMSnapshot",
+                              vm_parameters(s, vm), quoted(s, all.oldest->name));
+    } else if (all.oldest->age_ns == QUANTITY_ABSENT) {
+        found.brief = WORDS("%s runs on the files of a checkpoint that is no longer listed", name);
+        found.remedy =
+            "Make room on the volume, and shut the VM down, which lets Hyper-V merge the "
+            "files. If they stay, merge each into its parent with Merge-VHD.";
+    }
+
+    found.sentence = found.brief;
+    if (all.bytes > 0) {
+        found.sentence =
+            WORDS("%s. The changes since then take %s", found.brief, size_words(s, all.bytes));
+    }
+    if (all.daily_bytes > 0 && vm->running) {
+        found.sentence =
+            WORDS("%s, and grow by %s a day", found.sentence, size_words(s, all.daily_bytes));
+    }
+    add(s, "", found);
+}
+
+/* ---- replicas ---- */
+
+static void advise_on_job(const struct survey *s, const struct scenario_vm *vm,
+                          struct blemish *found)
+{
+    const bool is_disabled = vm->replica.state == SCENARIO_REPLICA_PAUSED;
+    found->remedy = is_disabled ? "Enable the replication job."
+                                : "Read the job's log, mend the cause, and run the job again. Send "
+                                  "notifications of failed jobs to somebody who reads them.";
+    found->command = WORDS("pvesr %s %s", is_disabled ? "enable" : "schedule-now",
+                           shell_quoted(s, vm->replica.job != NULL ? vm->replica.job : "JOB"));
+}
+
+static void advise_on_replica(const struct survey *s, const struct scenario_vm *vm,
+                              struct blemish *found)
+{
+    const char *parameters = vm_parameters(s, vm);
+    switch (vm->replica.state) {
+    case SCENARIO_REPLICA_BEHIND:
+        found->remedy = "Check the line and the free space of the replica server, and replicate "
+                        "less if the line is full.";
+        return;
+    case SCENARIO_REPLICA_NO_COPY:
+        found->remedy = "Start the initial replication, or let it finish.";
+        found->command = WORDS("Start-VMInitialReplication %s", parameters);
+        return;
+    case SCENARIO_REPLICA_NEEDS_RESYNC:
+        found->remedy = "Resynchronise the replica, and set an alarm on its health.";
+        found->command = WORDS("Resume-VMReplication %s -Resynchronize", parameters);
+        return;
+    default:
+        found->remedy = "Mend what stopped the replication, and resume it, with -Resynchronize if "
+                        "Hyper-V asks for that. Set an alarm on its health.";
+        found->command = WORDS("Resume-VMReplication %s", parameters);
+    }
+}
+
+static void find_replica(struct survey *s, uint32_t index)
+{
+    static const char *const states[] = {
+        [SCENARIO_REPLICA_BEHIND] = "has fallen behind",
+        [SCENARIO_REPLICA_PAUSED] = "is paused",
+        [SCENARIO_REPLICA_ERROR] = "has stopped with an error",
+        [SCENARIO_REPLICA_NEEDS_RESYNC] = "waits for a resynchronisation",
+        [SCENARIO_REPLICA_NO_COPY] = "has not finished its first copy"};
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    const struct scenario_replica *replica = &vm->replica;
+    if (replica->site_count == 0 || replica->state <= SCENARIO_REPLICATING) {
+        return;
+    }
+    const char *name = vm->label.shown;
+    const char *state = WORDS("the replication of %s %s", name, states[replica->state]);
+    struct blemish found = {.kind = BLEMISH_REPLICA,
+                            .part = {SCENARIO_VM, index},
+                            .figure = scenario_replica_age_ns(replica),
+                            .override = WORDS("vms.%s.replica.state=replicating", vm->name),
+                            .brief = state,
+                            .sentence = WORDS("%s, so a failover %s", state,
+                                              replica->state == SCENARIO_REPLICA_NO_COPY
+                                                  ? "finds no replica"
+                                                  : "would lose all that has changed since then"),
+                            .mended = WORDS("the replica of %s is in step again", name)};
+    if (found.figure > 0) {
+        const char *age = state_age_words(s->arena, found.figure);
+        found.brief = WORDS("the replica of %s is %s old", name, age);
+        found.sentence =
+            WORDS("%s, so a failover would lose %s%s", state, age,
+                  replica->pending_bytes > 0 ? WORDS(" (%s)", size_words(s, replica->pending_bytes))
+                                             : "");
+    }
+    if (runs_proxmox(host_of(s, vm))) {
+        advise_on_job(s, vm, &found);
+    } else {
+        advise_on_replica(s, vm, &found);
+    }
+    add(s, "", found);
+}
+
+static void find_excluded_disks(struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    for (uint32_t i = 0; vm->replica.site_count > 0 && i < vm->disk_count; i++) {
+        const struct scenario_vm_disk *disk = &vm->disks[i];
+        if (disk->replicate || !disk->attached) {
+            continue;
+        }
+        const char *name = WORDS("disk %u of %s", i + 1, vm->label.shown);
+        add(s, WORDS("%u", i + 1),
+            (struct blemish){
+                .kind = BLEMISH_EXCLUDED_DISK,
+                .part = {SCENARIO_VM, index},
+                .figure = i + 1,
+                .is_setting = true,
+                .override = WORDS("vms.%s.disks.%u.replicate=true", vm->name, i),
+                .brief = WORDS("%s has no replica", name),
+                .sentence = WORDS("%s (%s) has no replica, so after a failover the VM starts "
+                                  "without it",
+                                  name, size_words(s, disk->size_bytes)),
+                .mended = WORDS("%s is no longer without a replica", name),
+                .remedy = "Replicate all disks of the VM, unless this one holds only a page file "
+                          "or other data that can be lost.",
+                .command = WORDS("Set-VMReplication %s -ReplicatedDisks (Get-VMHardDiskDrive %s)",
+                                 vm_parameters(s, vm), vm_parameters(s, vm))});
+    }
+}
+
+/* ---- the list ---- */
+
+struct blemishes state_blemishes(struct arena *arena, const struct scenario *scenario)
+{
+    const struct {
+        void (*find)(struct survey *s, uint32_t index);
+        uint32_t count;
+    } finders[] = {
+        {find_down_host, scenario->node_count},
+        {find_paused_host, scenario->node_count},
+        {find_witness, scenario->cluster_count},
+        {find_links, scenario->node_count},
+        {find_switches, scenario->node_count},
+        {find_failed_role, scenario->vm_count},
+        {find_lock, scenario->vm_count},
+        {find_space, scenario_file_system_count(scenario)},
+        {find_stores, scenario->node_count},
+        {find_redirection, scenario->volume_count},
+        {find_checkpoint, scenario->vm_count},
+        {find_replica, scenario->vm_count},
+        {find_excluded_disks, scenario->vm_count},
+    };
+    struct survey survey = {.arena = arena, .scenario = scenario};
+    for (size_t i = 0; i < ARRAY_LENGTH(finders); i++) {
+        for (uint32_t index = 0; index < finders[i].count; index++) {
+            finders[i].find(&survey, index);
+        }
+    }
+    return survey.found;
+}
+
+bool state_is_imported(const struct scenario *scenario)
+{
+    return scenario->exported != NULL || scenario->assumption_count > 0;
+}
+
+/* ---- the export ---- */
+
+int64_t state_export_s(const char *exported)
+{
+    char date[] = "YYYY-MM-DD";
+    if (exported == NULL || fnmatch("* [0-2][0-9]:[0-5][0-9]", exported, 0) != 0 ||
+        strlen(exported) != strlen("YYYY-MM-DD HH:MM")) {
+        return -1;
+    }
+    memcpy(date, exported, sizeof date - 1);
+    const int64_t day = calendar_parse_date(date);
+    const int64_t hours = strtol(exported + sizeof date, NULL, 10);
+    const int64_t minutes = strtol(exported + sizeof date + strlen("HH:"), NULL, 10);
+    return day != CALENDAR_NO_DAY && hours < 24 ? (day * DAY_S) + (((hours * 60) + minutes) * 60)
+                                                : -1;
+}
+
+const char *state_export_words(struct arena *arena, const struct scenario *scenario)
+{
+    if (scenario->exported == NULL) {
+        return NULL;
+    }
+    const int64_t window = scenario->window_date != NULL
+                               ? calendar_parse_date(scenario->window_date)
+                               : CALENDAR_NO_DAY;
+    const int64_t days = window - (state_export_s(scenario->exported) / DAY_S);
+    if (window == CALENDAR_NO_DAY || days <= 0) {
+        return arena_print(arena, "the export is of %s", scenario->exported);
+    }
+    return arena_print(arena, "the export is of %s, %lld day%s before the window",
+                       scenario->exported, (long long)days, days == 1 ? "" : "s");
+}
+
+const char *state_at_start(struct arena *arena, const struct scenario *scenario, uint32_t most)
+{
+    const struct blemishes all = state_blemishes(arena, scenario);
+    const char *export = state_export_words(arena, scenario);
+    const char *list = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < all.count; i++) {
+        if ((!all.items[i].is_setting || state_is_imported(scenario)) && count++ < most) {
+            list = list != NULL ? arena_print(arena, "%s; %s", list, all.items[i].brief)
+                                : all.items[i].brief;
+        }
+    }
+
+    if (count > most) {
+        list = arena_print(arena, "%s; and `orrery validate` names %u more", list, count - most);
+    }
+    if (export == NULL) {
+        return list != NULL ? arena_print(arena, "At the start, %s.", list) : NULL;
+    }
+    return arena_print(arena, "At the start, %s (%s).",
+                       list != NULL ? list : "no part is known to be faulty", export);
+}
