@@ -19,9 +19,10 @@ from assemble import debian_licences, packed, packed_program, policy_hash
 BUILD, EMSCRIPTEN = map(Path, sys.argv[1:3])
 SOURCE = Path("web/simulator")
 OPENING = "scenarios/templates/two-node.yaml"
+LESSONS = Path("docs/tutorials/lessons.md")
 # The menu lists the scenarios of these folders, after the lessons.
 FOLDERS = {
-    "templates": "To start from", ".": "Migration", "cluster": "Failover clusters", "proxmox": "Proxmox VE",
+    "templates": "To start from", ".": "Migration", "teach": "Migration", "cluster": "Failover clusters", "proxmox": "Proxmox VE",
     "college": "An imported college", "answers": "Common questions", "volumes": "Shared volumes", "pools": "Pools",
     "san": "Arrays", "shares": "File shares", "replica": "Replicas", "sites": "Sites", "memory": "Memory",
     "disks": "Disks", "snapshots": "Snapshots",
@@ -46,13 +47,46 @@ def fits_page(path: Path) -> bool:
     return not NEEDS_MORE.search(text) and all(".." not in base and fits_page(path.parent / base) for base in bases)
 
 
-def example_groups() -> dict[str, list[str]]:
-    named = re.findall(r"scenarios/[\w/-]+\.yaml", read("docs/tutorials/lessons.md"))
-    groups = {"Lessons": list(dict.fromkeys([*map(Path, named), *sorted(Path("scenarios/teach").glob("*.yaml"))]))}
+def about(path: Path) -> str:
+    """Returns the comment at the top of an example."""
+    comment = re.match(r"(#.*\n)*", example_text(str(path)))
+    return " ".join(line.lstrip("# ") for line in comment[0].splitlines()) if comment else ""
+
+
+def name_of(path: Path) -> str:
+    return next(iter(re.findall(r"(?m)^name: *[\"']?(.+?)[\"']?$", read(path))), path.stem.replace("-", " "))
+
+
+def scenario_of(section: str) -> Path:
+    """Returns the first scenario that a section of the lessons names, or that the section names to which it links."""
+    if (named := re.search(r"scenarios/[\w/-]+\.yaml", section)) is None:
+        page, anchor = re.findall(r"\]\(([\w./-]+/answers\.md)#([\w-]+)\)", section)[0]
+        return scenario_of(next(each for each in re.split(r"(?m)^#+ ", read(LESSONS.parent / page))
+                                if re.sub(r"[^\w -]", "", each.partition("\n")[0].lower()).replace(" ", "-") == anchor))
+    return Path(named[0])
+
+
+def lessons() -> list[dict[str, str]]:
+    """Returns the lessons in their order. One with a file of its own asks its question there, and the others in the manual."""
+    found = {}
+    for path in Path("scenarios/teach").glob("*.yaml"):
+        if numbered := re.fullmatch(r"lesson (\d+), (.*)", name_of(path)):
+            found[int(numbered[1])] = (path, numbered[2][0].upper() + numbered[2][1:], about(path))
+    for number, title, section in re.findall(r"(?ms)^### (\d+)\. (.*?)\n\n(.*?)(?=^##)", read(LESSONS)):
+        if int(number) not in found:
+            found[int(number)] = (scenario_of(section), title, " ".join(section.split("\n\n")[0].split()))
+    return [{"path": str(path), "title": f"{number}. {title}", "about": question}
+            for number, (path, title, question) in sorted(found.items()) if fits_page(path)]
+
+
+def example_groups() -> dict[str, list[dict[str, str]]]:
+    groups = {"Lessons": lessons()}
+    taught = {Path(each["path"]) for each in groups["Lessons"]}
     for folder, title in FOLDERS.items():
-        paths = Path("scenarios", folder).glob("*.yaml" if folder == "." else "**/*.yaml")
-        groups[title] = sorted(set(paths) - set(groups["Lessons"]))
-    return {title: [str(path) for path in paths if fits_page(path)] for title, paths in groups.items()}
+        paths = set(Path("scenarios", folder).glob("*.yaml" if folder == "." else "**/*.yaml")) - taught
+        groups.setdefault(title, []).extend({"path": str(path), "title": name_of(path), "about": about(path)}
+                                            for path in sorted(paths) if fits_page(path))
+    return groups
 
 
 def example_text(path: str) -> str:
@@ -93,8 +127,8 @@ def main() -> None:
         recording, report = Path(folder, "run.orr").read_bytes(), read(f"{folder}/run.html")
     groups = example_groups()
     contents = {
-        "groups": [{"title": title, "paths": paths} for title, paths in groups.items()],
-        "examples": {path: example_text(path) for paths in groups.values() for path in paths},
+        "groups": [{"title": title, "examples": examples} for title, examples in groups.items()],
+        "examples": {each["path"]: example_text(each["path"]) for examples in groups.values() for each in examples},
         "opening": {"path": OPENING, "text": text},
         "schema": json.loads(read("docs/orrery.schema.json")),
         "exportScript": read("tools/powershell/Export-OrreryInventory.ps1"),
@@ -107,7 +141,8 @@ def main() -> None:
     script = read(BUILD / "simulator/main.js")
     page = Template(read(SOURCE / "page.html")).substitute(
         script=script, script_hash=policy_hash(script), report_script_hash=policy_hash(report_script),
-        style=read(SOURCE / "page.css"), licences=html.escape(licences()), libcsv=html.escape(libcsv_source()),
+        style=read(SOURCE / "page.css") + read("web/assessment/assessment.css"),
+        licences=html.escape(licences()), libcsv=html.escape(libcsv_source()),
         version=html.escape(orrery("--version").splitlines()[0].capitalize()),
         proxmox_commands=commands_with("/cluster/resources"), ceph_commands=commands_with("pveceph"),
         packed="\n".join([packed_program(sys.argv[3:]), *(packed(name, content) for name, content in parts.items())]))

@@ -7,6 +7,7 @@
 
 /* clang-format off */
 #define COMMANDS(ROW, NATIVE) \
+    ROW(EVERYDAY, assess, "tell what will break in a cluster, and what mends it") \
     ROW(EVERYDAY, new, "write a commented scenario to start from") \
     ROW(EVERYDAY, import, "write a scenario from a real cluster's inventory or a Compose file") \
     ROW(EVERYDAY, check, "check a scenario without running it") \

@@ -25,10 +25,11 @@ $B/generated/templates.c: $(TEMPLATES) $(TEMPLATE_SCRIPTS) $(EMBEDDING)
 	@{ $(call embed_start,cli/run/templates.h,$(TEMPLATES) $(TEMPLATE_SCRIPTS)); \
 	    $(call embed_table,template,templates,$(TEMPLATES),basename); \
 	    $(call embed_table,template,template_scripts,$(TEMPLATE_SCRIPTS),notdir); } >$@
-# So are the looks of the HTML report, and its script.
+# So are the looks of the HTML reports, and their scripts.
 $B/generated/page_texts.c: $(PAGE_TEXTS) $(EMBEDDING)
 	@mkdir -p $(@D)
-	@{ $(call embed_start,report/html/report_html.h,$(PAGE_TEXTS)); $(call embed_texts,$(PAGE_TEXTS)); } >$@
+	@{ $(call embed_start,report/html/report_html.h,$(PAGE_TEXTS)); echo '#include "search/assess/assess_html.h"'; \
+	    $(call embed_texts,$(PAGE_TEXTS)); } >$@
 
 # Guest programs and firmware are committed as images, so that no run depends on this machine's compiler.
 GUEST_NAMES  := $(sort $(GUESTS) kvm-checker xen-checker speed.rom bios.rom agent spare.so voidstar.so relay monitor.so)

@@ -13,12 +13,12 @@ SIMULATOR_SCRIPTS := $B/simulator/main.js $B/simulator/worker.js
 $(SIMULATOR_MODULES)/.installed: web/package.json web/package-lock.json web/.npmrc
 	$(call say,NPM)
 	$Qscripts/npm-packages.sh $B/npm && touch $@
-$(SIMULATOR_SCRIPTS): $B/simulator/%.js: $(wildcard web/simulator/*.js web/page/*.js) $B/engine/engine.js $(SIMULATOR_MODULES)/.installed
+$(SIMULATOR_SCRIPTS): $B/simulator/%.js: $(wildcard web/simulator/*.js web/assessment/*.js web/page/*.js) $B/engine/engine.js $(SIMULATOR_MODULES)/.installed
 	$QNODE_PATH=$(abspath $(SIMULATOR_MODULES)) $(SIMULATOR_MODULES)/.bin/esbuild web/simulator/$*.js --outfile=$@ --tsconfig-raw={} \
 	    --bundle --minify --format=iife --legal-comments=none --log-level=error --alias:orrery-engine=$(abspath $B/engine/engine.js)
-$B/simulator.html: $(SIMULATOR_SCRIPTS) $B/engine/orrery.wasm $B/wasm/player.wasm $(WEB_FONTS) $(ORRERY) $(wildcard web/*.py web/simulator/page.*) \
+$B/simulator.html: $(SIMULATOR_SCRIPTS) $B/engine/orrery.wasm $B/wasm/player.wasm $(WEB_FONTS) $(ORRERY) $(wildcard web/*.py web/simulator/page.* web/assessment/*.css) \
                    $(wildcard scenarios/*.yaml scenarios/*/*.yaml scenarios/*/*/*.yaml) LICENSE docs/orrery.schema.json \
-                   docs/tutorials/lessons.md docs/guides/cluster/import.md tools/powershell/Export-OrreryInventory.ps1
+                   docs/tutorials/lessons.md docs/guides/cluster/answers.md docs/guides/cluster/import.md tools/powershell/Export-OrreryInventory.ps1
 	$(call say,PAGE)
 	$QPYTHONDONTWRITEBYTECODE=1 web/assemble_simulator.py $B $(EMSCRIPTEN_ROOT) $B/wasm/player.wasm $(WEB_FONTS) >$@
 

@@ -6,7 +6,7 @@ FOLDERS := $(shell scripts/folders.sh layer model)
 WINDOW_SOURCES := $(wildcard viz/window/*.c)
 LIB_SOURCES  := $(filter-out $(WINDOW_SOURCES),$(sort $(foreach folder,$(FOLDERS),$(wildcard $(folder)/*.c $(folder)/*/*.c $(folder)/*/*/*.c))))
 CLI_SOURCES  := $(sort $(wildcard cli/*.c cli/*/*.c))
-PAGE_TEXTS   := $(sort $(wildcard report/html/*.css report/html/*.js))
+PAGE_TEXTS   := $(sort $(wildcard report/html/*.css report/html/*.js web/assessment/*.css web/assessment/*.js))
 # Programs for x86 guests are part of the library, whatever the host's processor and compiler are.
 GUESTS       := $(filter-out guest,$(patsubst guests/%.c,%,$(sort $(wildcard guests/*.c))))
 LIB_OBJECTS  := $(LIB_SOURCES:%.c=$B/%.o) $(if $(PAGE_TEXTS),$B/generated/page_texts.o) $(if $(GUESTS),$B/generated/guest_programs.o $B/generated/image_scripts.o) \

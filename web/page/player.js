@@ -5,7 +5,7 @@
 //     player.close();
 //
 // The page sets the size of the canvas with CSS. The player takes keys while the canvas has the
-// focus. The message of each error that this module throws is meant for the user.
+// focus, except for Tab. The message of each error that this module throws is meant for the user.
 
 /**
  * @typedef {object} Exports The functions of player.c. Texts are addresses in `memory`.

@@ -15,7 +15,7 @@ function showTable(result) {
     fillPane("table", originBar(result), make("div", {className: "scrolls"}, table, make("pre", {}, result.text)));
     showPane("table");
     if (result.report.cells === undefined) {
-        sayVerdict(result.text, result.sources);
+        sayVerdict(result.report, result.sources);
     } else {
         say(`${result.title} has ${result.report.cells.length} cells. Choose one to play.`);
     }
@@ -48,12 +48,12 @@ export function runFile(path) {
 export function validateFile(path) {
     const request = requestFor(path);
     return perform(`Validating ${path}`, async (watcher) => {
-        const {text, html} = await validate(request, watcher);
+        const {text, html, report} = await validate(request, watcher);
         const origin = {title: `Validation of ${path}`, sources: request.sources};
         const fileName = `${withoutExtension(nameOf(path))}-validation.html`;
         fillText(origin, text);
         fillReport("validation", origin, {html, label: "Save report", fileName});
         showPane("validation");
-        sayVerdict(text.replace(/\n {6}(?=[a-z0-9])/g, " "), request.sources);
+        sayVerdict({...report, verdict: report.result}, request.sources);
     });
 }

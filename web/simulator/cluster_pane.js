@@ -3,16 +3,18 @@
 // An import writes STEM-imported.yaml, STEM.yaml for corrections, and questions such as STEM-patch-night.yaml.
 // The pane belongs to the inventory that the file in the editor extends, or else stays with the last one.
 import {runFile, validateFile} from "./actions.js";
+import {showAssessment} from "./assessing.js";
+import {INVENTORY} from "./clusters.js";
 import {assumptionList, field, fillFields} from "./corrections.js";
 import {button, byId, make} from "./dom.js";
 import {onOpen, openFile, openPath} from "./editor.js";
-import {fillPane, showPane} from "./panes.js";
+import {fillPane, selectPane} from "./panes.js";
 import {nameOf} from "./paths.js";
 import * as project from "./project.js";
 import {saveFiles} from "./saving.js";
+import {showEditor} from "./screens.js";
 import {taskButton} from "./tasks.js";
 
-const INVENTORY = "-imported.yaml";
 const PATCH_NIGHT = "-patch-night";
 /** Matches the copies that the page and the import keep of the files that they replace. */
 const COPY = /-before-\d+\.yaml$|\.bak$/;
@@ -33,15 +35,23 @@ function ask(path) {
     runFile(path);
 }
 
+/**
+ * Returns the lines of an import's standard error that are assumptions, and the others.
+ * @param {import("./commands.js").Outcome} outcome
+ */
+function warningsOf({errors}) {
+    const lines = errors.replace(/^orrery: /gm, "").split("\n").filter((line) => line !== "");
+    return {assumed: lines.filter((line) => ASSUMPTION.test(line)),
+            problems: lines.filter((line) => !ASSUMPTION.test(line))};
+}
+
 /** @param {string} stem */
 function importNotes(stem) {
     const outcome = imports.get(stem);
     if (outcome === undefined) {
         return [];
     }
-    const lines = outcome.errors.replace(/^orrery: /gm, "").split("\n").filter((line) => line !== "");
-    const assumed = lines.filter((line) => ASSUMPTION.test(line));
-    const problems = lines.filter((line) => !ASSUMPTION.test(line));
+    const {assumed, problems} = warningsOf(outcome);
     const facts = outcome.output.replace(/^(next: .*|wrote .*, (a question about it|which extends .*))\n/gm, "");
     return [make("pre", {}, facts), make("pre", {id: "import-problems", className: "unknown"}, problems.join("\n")),
         ...assumed.length === 0 ? [] : [make("details", {},
@@ -50,30 +60,42 @@ function importNotes(stem) {
 }
 
 /**
+ * Returns the name that a scenario gives itself, or else that of its file.
+ * @param {string} path
+ */
+function titleOf(path) {
+    const [, name = nameOf(path)] = /^name: *["']?(.+?)["']?$/m.exec(project.read(path) || "") || [];
+    return name;
+}
+
+/**
  * Returns the buttons for one of the cluster's patch nights.
  * @param {string} path
  */
 function buttonsForNight(path) {
-    const [, name = nameOf(path)] = /^name: (patch night.*)$/m.exec(project.read(path) || "") || [];
-    return make("span", {className: "buttons"}, taskButton(`Rehearse the ${name}`, () => ask(path), "main"),
-        button("Edit its steps and the time for a reboot", () => openFile(path)));
+    const edit = () => {
+        openFile(path);
+        showEditor(true);
+    };
+    return make("span", {className: "buttons"}, taskButton(`Rehearse the ${titleOf(path)}`, () => ask(path), "main"),
+                button("Edit its steps", edit));
 }
 
 /** Makes a button for each file that extends the corrections. */
 function fillButtons() {
     const corrections = `${shownStem}.yaml`;
     const firstNight = `${shownStem}${PATCH_NIGHT}.yaml`;
-    const questions = project.ownPaths().filter((path) =>
+    const questions = project.ownScenarios().filter((path) =>
         path !== corrections && !COPY.test(path) && project.withBases(path).has(corrections));
     const nights = [...questions.filter((path) => path === firstNight), ...questions.filter((path) =>
         path.startsWith(`${shownStem}${PATCH_NIGHT}-`) && !path.includes("-what-if-"))];
 
-    knownPaths = project.ownPaths().join("\n");
+    knownPaths = project.ownScenarios().join("\n");
     nightButtons.replaceChildren(
         ...nights.length === 0 ? ["The import has written no patch night."] : nights.map(buttonsForNight));
     questionButtons.replaceChildren(
         ...questions.filter((path) => !nights.includes(path)).map((path) =>
-            taskButton(`Run ${nameOf(path)}`, () => ask(path))),
+            taskButton(`Run: ${titleOf(path)}`, () => ask(path))),
         button("Save all files", () => saveFiles(new Map([...project.withBases(corrections), ...project.allWork()]))));
 }
 
@@ -113,17 +135,29 @@ function followEditor() {
     } else if (stem !== shownStem) {
         fill(stem);
     }
+    byId("open-assessment").hidden = shownStem === "";
+}
+
+/** Returns the stem of the cluster that the pane belongs to, or "". */
+export function shownCluster() {
+    return shownStem;
 }
 
 /**
+ * Fills the pane after an import, and shows the assessment.
  * @param {string} stem
  * @param {import("./commands.js").Outcome} outcome
+ * @param {string} unread A sentence on the files that the import was not given, or "".
  */
-export function showImported(stem, outcome) {
+export function showImported(stem, outcome, unread) {
+    const notes = [...warningsOf(outcome).problems, ...unread === "" ? [] : [unread]];
+    const notice = make("details", {}, make("summary", {}, "The import has warnings"),
+                        make("pre", {}, notes.join("\n")));
     imports.set(stem, outcome);
     openFile(`${stem}.yaml`);
     fill(stem);
-    showPane("cluster");
+    selectPane("cluster");
+    showAssessment(stem, notes.length > 0 ? [notice] : []);
 }
 
 export function setUpClusterPane() {
@@ -132,7 +166,7 @@ export function setUpClusterPane() {
         if (path === shownStem + INVENTORY) {
             shownStem = "";
             followEditor();
-        } else if (shownStem !== "" && knownPaths !== project.ownPaths().join("\n")) {
+        } else if (shownStem !== "" && knownPaths !== project.ownScenarios().join("\n")) {
             fillButtons();
             followEditor();
         } else if (path === `${shownStem}.yaml`) {

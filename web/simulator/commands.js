@@ -16,7 +16,12 @@ import {unpack} from "./contents.js";
  * @property {string[]} removed The paths of the files that the command has removed.
  */
 
-/** @typedef {{signal: AbortSignal, onProgress?: (text: string) => void}} Watcher */
+/**
+ * @typedef {object} Watcher
+ * @property {AbortSignal} signal
+ * @property {(text: string) => void} [onProgress]
+ * @property {(line: string) => void} [onLine] Takes each whole line of standard output, which the outcome then lacks.
+ */
 
 /** The exit status for wrong input, and for what the engine refuses. */
 export const WRONG_INPUT = 2;
@@ -39,7 +44,7 @@ function loadEngine() {
  * @param {Watcher} watcher
  * @returns {Promise<Outcome>}
  */
-export async function orrery(args, contents, {signal, onProgress = () => {}}) {
+export async function orrery(args, contents, {signal, onProgress = () => {}, onLine}) {
     const [program, address] = await loadEngine();
     const encoder = new TextEncoder();
     const files = new Map(Array.from(contents, ([path, content]) =>
@@ -58,7 +63,14 @@ export async function orrery(args, contents, {signal, onProgress = () => {}}) {
         worker.onmessageerror = () => reject(new Error("The browser has too little memory for the result."));
         // As on a terminal, an unfinished line of standard error shows progress, until other progress erases it.
         worker.onmessage = (/** @type {MessageEvent<Message>} */ {data}) => {
-            if (data.kind === "output") {
+            if (data.kind === "output" && data.stream === 1 && onLine !== undefined) {
+                streams[1] += data.text;
+                if (data.text.includes("\n") && !signal.aborted) {
+                    const lines = streams[1].split("\n");
+                    streams[1] = lines.pop() ?? "";
+                    lines.forEach((line) => onLine(line));
+                }
+            } else if (data.kind === "output") {
                 streams[data.stream] += data.text;
                 onProgress(streams[2].slice(streams[2].lastIndexOf("\n") + 1));
             } else if (data.kind === "end") {

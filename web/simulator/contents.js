@@ -1,9 +1,11 @@
 // web/simulator/contents.js - what assemble.py has packed into the page.
 import {embedded, gunzip} from "../page/embedded.js";
 
+/** @typedef {{path: string, title: string, about: string}} Example For a lesson, `about` is its question. */
+
 /**
  * @typedef {object} Contents
- * @property {{title: string, paths: string[]}[]} groups The examples, as the menu lists them.
+ * @property {{title: string, examples: Example[]}[]} groups The lessons, and the examples by subject.
  * @property {Record<string, string>} examples The text of each example, by its path.
  * @property {{path: string, text: string}} opening The run that plays first.
  * @property {import("./schema.js").Schema} schema

@@ -105,8 +105,9 @@ function rowsOf(path, inventory, {note = "", of = "", key, value = ""}) {
         if (sections.length !== 1 || /\.\d/.test(key)) {
             return row(part, note, `${key}: ${value}`);
         }
-        const properties = {placeholder: value, title: `${part}.${key}: ${value}`};
-        return row(part, note, field(path, [sections[0], part, ...key.split(".")], properties, false));
+        const input = field(path, [sections[0], part, ...key.split(".")], {placeholder: value || " "}, false);
+        return row(part, note, make("label", {}, `${key}, guessed as ${value} `, input,
+                                    make("span", {className: "taken pass"}, " ✓ Your value")));
     });
 }
 

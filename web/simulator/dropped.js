@@ -9,6 +9,11 @@ export const UNREAD = /(^|\/)(priv\/|\.|~\$|__MACOSX\/)|\.(key|pem)$/;
 export const PROXMOX =
     /^(.*?\/)((corosync\.conf|storage\.cfg|datacenter\.cfg)|nodes\/[^/]+\/(qemu-server|lxc)\/\d+\.conf)$/;
 const ARCHIVE = /^[^/]*\.zip$/i;
+/** Matches the start of what `orrery assess --json` writes. */
+const ASSESSMENT_START = /^\s*\{\s*"format":\s*"orrery-assessment"/;
+/** Matches the other files of clusters.js, which "Save all files" puts beside the scenarios. */
+const KEPT = /-(assessment|earlier|choices)\.json$/;
+const SCENARIO = /\.ya?ml$/i;
 const TABLE = /\.(json|csv|xlsx)$/i;
 
 /** @typedef {{path: string, content: Blob}} Dropped */
@@ -37,7 +42,7 @@ async function unzipped({path, content}) {
 }
 
 /**
- * Sorts files into recordings, scenarios, the sources of an import, and the rest.
+ * Sorts files into recordings, scenarios, earlier assessments, the sources of an import, and the rest.
  * @param {Dropped[]} dropped
  */
 export async function sortFiles(dropped) {
@@ -47,16 +52,20 @@ export async function sortFiles(dropped) {
     const sorted = {
         recordings: /** @type {Dropped[]} */ ([]),
         scenarios: /** @type {Dropped[]} */ ([]),
+        assessments: /** @type {Dropped[]} */ ([]),
         sources: Array.from(folders, (path) => /** @type {Source} */ ({path, files: []})),
         others: /** @type {Dropped[]} */ ([]),
     };
 
+    const hasScenarios = files.some(({path}) => SCENARIO.test(path));
     for (const file of files) {
         const folder = sorted.sources.find(({path}) => path.endsWith("/") && file.path.startsWith(path));
         if (/\.orr$/i.test(file.path)) {
             sorted.recordings.push(file);
-        } else if (/\.ya?ml$/i.test(file.path)) {
+        } else if (SCENARIO.test(file.path) || (hasScenarios && KEPT.test(file.path))) {
             sorted.scenarios.push(file);
+        } else if (TABLE.test(file.path) && ASSESSMENT_START.test(await file.content.slice(0, 100).text())) {
+            sorted.assessments.push(file);
         } else if (folder !== undefined && !(TABLE.test(file.path) && folderOf(file.path) === folder.path)) {
             folder.files.push(file);
         } else if (TABLE.test(file.path) || folderOf(file.path) === "" || nameOf(file.path) === "interfaces") {
@@ -65,7 +74,7 @@ export async function sortFiles(dropped) {
             sorted.others.push(file);
         }
     }
-    checkSize([...sorted.scenarios, ...sorted.sources.flatMap((source) => source.files)]
+    checkSize([...sorted.scenarios, ...sorted.assessments, ...sorted.sources.flatMap((source) => source.files)]
         .reduce((sum, {content}) => sum + content.size, 0));
     return sorted;
 }

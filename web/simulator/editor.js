@@ -52,7 +52,7 @@ export function openFile(next) {
     view.scrollDOM.scrollTo(0, 0);
     byId("problems").textContent = "Checking…";
     followProject();
-    project.rememberOpen(path);
+    project.remember("open", path);
     listeners.forEach((listener) => listener());
 }
 

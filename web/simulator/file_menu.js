@@ -1,4 +1,4 @@
-// web/simulator/file_menu.js - the menu of scenarios, and the line above the editor.
+// web/simulator/file_menu.js - the menu of the user's scenarios, and the line above the editor.
 import {byId, inputById, make} from "./dom.js";
 import {onOpen, openFile, openPath} from "./editor.js";
 import {nameOf} from "./paths.js";
@@ -23,7 +23,7 @@ function discard() {
 }
 
 /** @param {import("./contents.js").Contents} contents */
-export function setUpFileMenu({groups, opening}) {
+export function setUpFileMenu({opening}) {
     const menu = inputById("files");
     const renew = () => {
         const path = openPath();
@@ -31,7 +31,9 @@ export function setUpFileMenu({groups, opening}) {
             openFile(opening.path);
             return;
         }
-        const filled = [{title: "Your files", paths: project.ownPaths()}, ...groups].filter(({paths}) => paths.length);
+        const examples = new Set([path, ...project.editedExamples()].filter(project.isExample));
+        const filled = [{title: "Your files", paths: project.ownScenarios()}, {title: "Examples", paths: [...examples]}]
+            .filter(({paths}) => paths.length > 0);
         menu.replaceChildren(...filled.map(({title, paths}) =>
             make("optgroup", {label: title}, ...paths.map(optionFor))));
         menu.value = path;

@@ -1,17 +1,20 @@
 // web/simulator/main.js - connects the parts of the simulator's page, and plays its first run.
 import {runFile, validateFile} from "./actions.js";
-import {setUpClusterPane} from "./cluster_pane.js";
+import {setUpAssessing, showAssessment} from "./assessing.js";
+import {setUpClusterPane, shownCluster} from "./cluster_pane.js";
 import {loadContents, unpack} from "./contents.js";
 import {byId, onChosen} from "./dom.js";
 import {openFile, openPath, setUpEditor} from "./editor.js";
+import {setUpExamples} from "./examples_dialog.js";
 import {setUpFileMenu} from "./file_menu.js";
 import {setUpImport} from "./import_dialog.js";
 import {chosenFiles, droppedFiles} from "./listing.js";
 import {openFiles} from "./opening.js";
-import {setUpPanes, showPane} from "./panes.js";
+import {selectPane, setUpPanes} from "./panes.js";
 import {showFuture} from "./playback.js";
 import * as project from "./project.js";
 import {saveFiles} from "./saving.js";
+import {showEditor} from "./screens.js";
 import {stage} from "./stage.js";
 import {cancel, renewStatus, say} from "./tasks.js";
 
@@ -30,12 +33,11 @@ function setUpButtons() {
     byId("cancel").onclick = cancel;
     byId("open-about").onclick = () => about.showModal();
     byId("close-about").onclick = () => about.close();
-    byId("toggle-editor").onclick = () => {
-        byId("toggle-editor").textContent = byId("source").toggleAttribute("hidden") ? "Show editor" : "Hide editor";
-    };
+    byId("toggle-editor").onclick = () => showEditor(Boolean(byId("source").hidden));
+    byId("open-assessment").onclick = () => showAssessment(shownCluster());
     addEventListener("keydown", (event) => {
         const id = new Map([["Enter", "run"], ["s", "save"]]).get(event.key);
-        if ((event.ctrlKey || event.metaKey) && !event.altKey && id !== undefined) {
+        if ((event.ctrlKey || event.metaKey) && !event.altKey && id !== undefined && !byId("workbench").hidden) {
             event.preventDefault();
             event.stopPropagation();
             finishField();
@@ -69,11 +71,15 @@ async function start() {
     const [contents, recording] = await Promise.all([loadContents(), unpack("opening")]);
     const {path, text} = contents.opening;
     addEventListener("beforeunload", finishField);
-    const lastPath = project.load(contents.examples);
+    project.load(contents.examples);
+    const lastPath = project.recall("open");
+    showEditor(project.recall("editor") === "shown");
     project.onChange(renewStatus);
     setUpPanes();
     setUpEditor(contents.schema);
     setUpFileMenu(contents);
+    setUpExamples(contents);
+    setUpAssessing();
     setUpClusterPane();
     setUpImport(contents.exportScript);
     setUpButtons();
@@ -82,11 +88,15 @@ async function start() {
 
     const sources = new Map([[path, contents.examples[path]]]);
     const run = {path, sources, title: path, text, html: "", recording: new Blob([recording]), report: {}};
-    await showFuture({run, branch: null, earlier: null}, 0);
-    if (!byId("tab-cluster").hidden) {
-        showPane("cluster");
+    const hasCluster = shownCluster() !== "";
+    await showFuture({run, branch: null, earlier: null}, hasCluster ? null : 0);
+    say("Drop your cluster's export on this page to learn what will break. Or pick a lesson or an example.");
+    if (hasCluster) {
+        selectPane("cluster");
     }
-    say("Edit the scenario and press Run, pick another example, or drop your cluster's inventory on this page.");
+    if (hasCluster && project.recall("screen") !== "workbench") {
+        showAssessment(shownCluster());
+    }
 }
 
 Object.assign(window, {orrery: stage});

@@ -1,10 +1,14 @@
 // web/simulator/opening.js - plays, opens or imports the files that the user drops or chooses.
+import {showAssessment} from "./assessing.js";
+import {shownCluster} from "./cluster_pane.js";
+import {makeEarlier} from "./clusters.js";
 import {sortFiles} from "./dropped.js";
 import {openFile} from "./editor.js";
 import {closeImport, offerImport, refuseImport} from "./import_dialog.js";
 import {originBar, showPane} from "./panes.js";
 import {withoutExtension} from "./paths.js";
 import * as project from "./project.js";
+import {showEditor, showScreen} from "./screens.js";
 import {focusStage, showRecordings} from "./stage.js";
 import {perform, say} from "./tasks.js";
 
@@ -53,7 +57,8 @@ async function addScenarios(scenarios) {
     for (const [path, text] of files) {
         const before = project.read(path);
         if (project.isWritten(path) && before !== undefined && before !== text) {
-            const copy = project.freePath(`${withoutExtension(path)}-before`);
+            const ending = path.endsWith(".json") ? ".json" : ".yaml";
+            const copy = project.freeStem(`${withoutExtension(path)}-before`, [ending]) + ending;
             project.write(copy, before);
             notes += ` Your earlier ${path} is now ${copy}.`;
         }
@@ -64,6 +69,8 @@ async function addScenarios(scenarios) {
     const depths = new Map(Array.from(files.keys(), (path) => [path, project.withBases(path).size]));
     const [[first]] = [...depths].sort((a, b) => b[1] - a[1]);
     openFile(first);
+    showScreen("workbench");
+    showEditor(true);
     return `Opened ${files.size === 1 ? first : `${files.size} scenarios`}.${notes}`;
 }
 
@@ -76,13 +83,31 @@ async function playRecordings(recordings) {
     return player === null ? `${title} cannot be played.` : `Opened ${title}.`;
 }
 
+/**
+ * Compares the shown cluster with an assessment that was saved earlier.
+ * @param {string} text
+ */
+function compareWith(text) {
+    if (shownCluster() === "") {
+        throw new Error("This file is an assessment. Drop it together with the cluster's new export to compare them.");
+    }
+    makeEarlier(shownCluster(), text);
+    showAssessment(shownCluster(), []);
+    return "The dropped assessment is now the earlier one.";
+}
+
 /** @param {Promise<Dropped[]> | Dropped[]} files */
 export function openFiles(files) {
-    return perform("Reading the files", async () => {
-        const {recordings, scenarios, sources, others} = await Promise.resolve(files).then(sortFiles).catch((error) => {
+    return perform("Reading the files", async (watcher) => {
+        const sorted = await Promise.resolve(files).then(sortFiles).catch((error) => {
             refuseImport(error.message);
             throw error;
         });
+        const {recordings, scenarios, assessments, sources, others} = sorted;
+        if (assessments.length > 1) {
+            throw new Error("These files have several assessments. Drop only the one to compare with.");
+        }
+        const earlier = assessments.length > 0 ? await decoded(assessments[0]) : undefined;
         const said = [];
         if (scenarios.length > 0) {
             said.push(await addScenarios(scenarios));
@@ -90,11 +115,14 @@ export function openFiles(files) {
         if (recordings.length > 0) {
             said.push(await playRecordings(recordings));
         }
+        if (earlier !== undefined && sources.length === 0) {
+            said.push(compareWith(earlier));
+        }
+        say(said.join(" "));
         if (sources.length > 0 || said.length === 0) {
-            await offerImport(sources, others, said.join(" "));
+            await offerImport({sources, others, earlier}, said.join(" "), watcher);
         } else {
             closeImport();
         }
-        say(said.join(" "));
     });
 }

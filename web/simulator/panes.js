@@ -2,6 +2,7 @@
 import {byId, button, make} from "./dom.js";
 import * as project from "./project.js";
 import {download} from "./saving.js";
+import {showScreen} from "./screens.js";
 
 const NAMES = /** @type {const} */ (["cluster", "table", "player", "report", "validation", "output"]);
 /** @typedef {typeof NAMES[number]} Name */
@@ -25,12 +26,21 @@ function loadVisibleReport() {
 }
 
 /** @param {Name} name */
-export function showPane(name) {
+export function selectPane(name) {
     for (const each of NAMES) {
         byId(`pane-${each}`).hidden = each !== name;
         byId(`tab-${each}`).setAttribute("aria-pressed", String(each === name));
     }
     loadVisibleReport();
+}
+
+/**
+ * Selects a pane, and leaves the assessment for it.
+ * @param {Name} name
+ */
+export function showPane(name) {
+    showScreen("workbench");
+    selectPane(name);
 }
 
 /**
@@ -43,7 +53,7 @@ export function fillPane(name, ...children) {
     pane.replaceChildren(...children);
     byId(`tab-${name}`).hidden = children.length === 0;
     if (children.length === 0 && !pane.hidden) {
-        showPane("player");
+        selectPane("player");
     }
 }
 
@@ -104,5 +114,5 @@ export function setUpPanes() {
         byId(`tab-${name}`).onclick = () => showPane(name);
     }
     project.onChange(() => document.querySelectorAll(".stale").forEach(renewNote));
-    showPane("player");
+    selectPane("player");
 }

@@ -119,7 +119,7 @@ export async function showFuture(future, fromNs) {
     const {path, sources, text, html, report} = future.run;
     const what = report.window ? "change request" : "report";
     const fileName = `${withoutExtension(nameOf(path))}-${what.replace(" ", "-")}.html`;
-    sayVerdict(text, sources);
+    sayVerdict(report, sources);
     fillText(future.run, text);
     if (html === "") {
         fillPane("report");

@@ -7,7 +7,7 @@ import {byId} from "./dom.js";
 import {folderOf, normalised} from "./paths.js";
 
 const FILE_KEY = "orrery/file/";
-const OPEN_KEY = "orrery/open";
+const SETTING_KEY = "orrery/";
 /** Spares the parser the large files that extend nothing. */
 const MAY_EXTEND = /^(?! *#).*\bextends\b/m;
 
@@ -58,7 +58,7 @@ function change(path, text) {
 }
 
 /**
- * Reads the storage. Returns the path of the file that was open last, or null.
+ * Reads the storage.
  * @param {Record<string, string>} shipped The examples.
  */
 export function load(shipped) {
@@ -81,19 +81,31 @@ export function load(shipped) {
         for (const key of Object.keys(localStorage).filter((each) => each.startsWith(FILE_KEY))) {
             written.set(key.slice(FILE_KEY.length), localStorage.getItem(key) || "");
         }
-        return localStorage.getItem(OPEN_KEY);
     } catch {
         showTrouble("The browser's storage is switched off, so a reload loses your changes. Use \"Save scenario\".");
-        return null;
     }
 }
 
-/** @param {string} path */
-export function rememberOpen(path) {
+/** @typedef {"open" | "screen" | "editor"} Setting The open file, the shown screen, and whether the editor is shown. */
+
+/**
+ * @param {Setting} name
+ * @param {string} value
+ */
+export function remember(name, value) {
     try {
-        localStorage.setItem(OPEN_KEY, path);
+        localStorage.setItem(SETTING_KEY + name, value);
     } catch {
-        return; // The next visit begins with the first example.
+        return; // The next visit begins like the first.
+    }
+}
+
+/** @param {Setting} name */
+export function recall(name) {
+    try {
+        return localStorage.getItem(SETTING_KEY + name);
+    } catch {
+        return null;
     }
 }
 
@@ -132,6 +144,10 @@ export function ownPaths() {
     return [...written.keys()].filter((path) => !examples.has(path)).sort();
 }
 
+export function editedExamples() {
+    return [...written.keys()].filter(isExample).sort();
+}
+
 /** Returns the text of each file that the user has written or edited, and of the files that it extends. */
 export function allWork() {
     const files = snapshot();
@@ -144,15 +160,29 @@ export function snapshot() {
 }
 
 /**
+ * Returns the first of STEM-1, STEM-2 and so on that no file has with one of these endings.
+ * @param {string} stem
+ * @param {string[]} endings
+ */
+export function freeStem(stem, endings) {
+    let number = 1;
+    while (endings.some((ending) => read(`${stem}-${number}${ending}`) !== undefined)) {
+        number++;
+    }
+    return `${stem}-${number}`;
+}
+
+/**
  * Returns the first of STEM-1.yaml, STEM-2.yaml and so on that does not exist.
  * @param {string} stem
  */
 export function freePath(stem) {
-    let number = 1;
-    while (read(`${stem}-${number}.yaml`) !== undefined) {
-        number++;
-    }
-    return `${stem}-${number}.yaml`;
+    return `${freeStem(stem, [".yaml"])}.yaml`;
+}
+
+/** Returns the paths of the user's files without the assessments and choices. */
+export function ownScenarios() {
+    return ownPaths().filter((path) => !path.endsWith(".json"));
 }
 
 /**
@@ -168,7 +198,8 @@ export function withBases(path, files = snapshot()) {
         const text = files.get(each);
         if (text !== undefined) {
             found.set(each, text);
-            const bases = MAY_EXTEND.test(text) ? parseDocument(text).get("extends") : undefined;
+            const bases = !each.endsWith(".json") && MAY_EXTEND.test(text) ?
+                parseDocument(text).get("extends") : undefined;
             for (const base of bases === undefined ? [] : [JSON.parse(JSON.stringify(bases))].flat()) {
                 paths.add(normalised(folderOf(each) + (base?.file ?? base)));
             }

@@ -60,15 +60,15 @@ export async function run(request, watcher) {
     const {path, sources, cell, point} = request;
     const choice = [...cell === undefined ? [] : [`--cell=${cell}`], ...point ? [`--point=${point}`] : []];
     // The options depend on what the scenario holds. If the check fails, the run repeats its errors.
-    const {output: shape} = await command(["check"], "", request, watcher);
-    const hasCells = cell === undefined && /^ +\d[\d,]* cells?,/m.test(shape);
-    const hasPoints = !point && /^sweep: .*each in a run of its own/m.test(shape);
-    const [, vms = ""] = / (\d+) VMs?, \d+ items? on the timeline/.exec(shape) || [];
+    const {output} = await command(["check", "--json"], "", request, watcher);
+    const {cells = 0, sweeps = false, vms = 0} = JSON.parse(output || "{}");
+    const hasCells = cell === undefined && cells > 0;
+    const hasPoints = !point && sweeps;
 
     const args = ["run", ...choice, "--json=report.json"];
     if (!hasCells && !hasPoints) {
         args.push("--html=report.html", "--record=run.orr");
-        args.push(...Number(vms) >= 1 && Number(vms) <= PAGE_MAP_VMS_MAX ? ["--record-pages=all"] : []);
+        args.push(...vms >= 1 && vms <= PAGE_MAP_VMS_MAX ? ["--record-pages=all"] : []);
     }
     const outcome = await command(args, "report.json", request, watcher);
     const recording = outcome.files.get("run.orr");
@@ -87,6 +87,8 @@ export async function run(request, watcher) {
  * @param {import("./commands.js").Watcher} watcher
  */
 export async function validate(request, watcher) {
-    const outcome = await command(["validate", "--html=report.html"], "report.html", request, watcher);
-    return {text: outcome.output + outcome.errors, html: textOf(outcome, "report.html")};
+    const words = ["validate", "--html=report.html", "--json=report.json"];
+    const outcome = await command(words, "report.html", request, watcher);
+    const report = JSON.parse(textOf(outcome, "report.json"));
+    return {text: outcome.output + outcome.errors, html: textOf(outcome, "report.html"), report};
 }

@@ -25,16 +25,34 @@ export function say(text, className = "", sources = project.snapshot()) {
 }
 
 /**
+ * @typedef {{verdict?: string, headline?: string, caveats?: {text: string, accepted: boolean}[]}} Judged
+ *     What the JSON of a run, a cell, a sweep or a validation says about its verdict.
+ */
+
+/** @param {Judged} judged */
+export function openCaveats({caveats = []}) {
+    return caveats.filter(({accepted}) => !accepted);
+}
+
+/**
+ * Returns the class for the colour of a verdict. A pass with a caveat does not look clean.
+ * @param {Judged} judged
+ */
+export function verdictClass(judged) {
+    if (judged.verdict === "pass" || judged.verdict === "held") {
+        return openCaveats(judged).length > 0 ? "unknown" : "pass";
+    }
+    return ["unknown", "warning", "skipped"].includes(judged.verdict || "unknown") ? "unknown" : "fail";
+}
+
+/**
  * Shows the first sentence of a report in the colour of its verdict.
- * @param {string} report
+ * @param {Judged} report
  * @param {Map<string, string>} sources
  */
 export function sayVerdict(report, sources) {
-    const [first] = report.split(/\n(?! {8}\S)/);
-    const classes = new Map([["PASS", "pass"], ["FAIL", "fail"], ["WARN", "unknown"], ["UNKNOWN", "unknown"]]);
-    const hasCaveat = first.startsWith("PASS") && /^ +caveats?:/im.test(report);
-    const sentence = first.replace(/\s+/g, " ") + (hasCaveat ? " (with caveats)" : "");
-    say(sentence, hasCaveat ? "unknown" : classes.get(first.split(" ")[0]), sources);
+    const hasCaveat = report.verdict === "pass" && openCaveats(report).length > 0;
+    say(`${report.headline || ""}${hasCaveat ? " (with caveats)" : ""}`, verdictClass(report), sources);
 }
 
 /** @param {AbortController | null} task */

@@ -168,20 +168,26 @@ EXPORTED(instant) double player_instant_ns(void)
 /* ---- inputs ---- */
 
 /* Takes a key by the name that KeyboardEvent.key has for it. Returns false if the key means
- * nothing here, so that the browser may have it. */
+ * nothing here, so that the browser may have it. That includes Tab, which has to move the focus. */
 EXPORTED(key) bool player_key(const char *name, bool shift, bool control)
 {
     static const struct {
         const char *name;
         enum control_key key;
     } keys[] = {
-        {"ArrowLeft", KEY_LEFT}, {"ArrowRight", KEY_RIGHT},
-        {"ArrowUp", KEY_UP},     {"ArrowDown", KEY_DOWN},
-        {"PageUp", KEY_PAGE_UP}, {"PageDown", KEY_PAGE_DOWN},
-        {"Home", KEY_HOME},      {"End", KEY_END},
-        {"Tab", KEY_TAB},        {"F1", KEY_F1},
-        {"F11", KEY_F11},        {"Escape", KEY_ESCAPE},
-        {"Enter", KEY_ENTER},    {"Backspace", KEY_BACKSPACE},
+        {"ArrowLeft", KEY_LEFT},
+        {"ArrowRight", KEY_RIGHT},
+        {"ArrowUp", KEY_UP},
+        {"ArrowDown", KEY_DOWN},
+        {"PageUp", KEY_PAGE_UP},
+        {"PageDown", KEY_PAGE_DOWN},
+        {"Home", KEY_HOME},
+        {"End", KEY_END},
+        {"F1", KEY_F1},
+        {"F11", KEY_F11},
+        {"Escape", KEY_ESCAPE},
+        {"Enter", KEY_ENTER},
+        {"Backspace", KEY_BACKSPACE},
     };
     for (size_t i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (strcmp(name, keys[i].name) == 0) {
