@@ -20,3 +20,4 @@ expect:
   - count(web*.state == running) == $running
 report:
   - {show: max(web*.away), heading: downtime}
+accept: [still-down/dc1]

@@ -11,12 +11,14 @@ clusters:
   office:
     nodes: node*
     volumes: {Volume1: array/vms}
+    version: none
 vms:
   web1..web4:
     cluster: office
     memory: 1GiB
     nics: [lan]
     disks: [{size: 10GiB, place: office/Volume1}]
+    failover: {boot-time: 0s}
 timeline:
   - {at: 10s, fault: {machine: [node1, node2], crash: true}}
   - {at: 30s, force-quorum: node3, as: force}

@@ -8,7 +8,7 @@ sans:
 nodes:
   node1..node3: {memory: 32GiB, nics: [lan, cluster, storage]}
 clusters:
-  office: {nodes: node*, volumes: {Volume1: array/vms}}
+  office: {nodes: node*, volumes: {Volume1: array/vms}, version: none}
 vms:
   db:
     cluster: office
@@ -17,6 +17,7 @@ vms:
     nics: [lan]
     disks: [{size: 40GiB, place: office/Volume1}]
     guest: {ledgers: [{batch: 8, every: 100ms}]}
+    failover: {boot-time: 0s}
 timeline:
   - {at: 20.5s, fault: {machine: node2, freeze: true, for: 1min}, as: hang}
 end: {when: hang.end, then: 30s}

@@ -12,7 +12,7 @@ nodes:
 clusters:
   office: {nodes: node*, version: "2016", isolation: $isolation}
 vms:
-  web: {cluster: office, node: node2, memory: 2GiB}
+  web: {cluster: office, node: node2, memory: 2GiB, failover: {boot-time: 0s}}
 timeline:
   - {at: 20s, fault: {machine: node2, freeze: true, for: $hang}}
 end: {at: 6min}

@@ -23,3 +23,4 @@ expect:
   - {within: 0s, after: cut.end, holds: node1.quorum == $two-clusters and node3.quorum}
   - {within: 20s, after: cut.end, holds: each(node*.cluster-service == running) and not office.forced}
   - each(node*.quorum) and web.state == running
+accept: [data-loss/web]

@@ -9,3 +9,5 @@ timeline:
 end: {at: 20min}
 expect:
   - rescue.lost < 10min
+# These VMs have no replica, and are given up with the volumes of the annex.
+accept: [still-down/BMS, still-down/CANTEEN, still-down/DC2, still-down/PAYROLL, still-down/TIMETABLE, still-down/WSUS, still-down/annex/Volume1, still-down/annex/Volume2]

@@ -7,3 +7,5 @@ timeline:
 end: {at: 20min}
 expect:
   - annex.without-quorum > 8min
+# The annex stays down, which is the answer.
+accept: [still-down/BMS, still-down/CANTEEN, still-down/DC2, still-down/FINANCE, still-down/MIS-APP, still-down/MIS-SQL, still-down/PAYROLL, still-down/TIMETABLE, still-down/WSUS, still-down/annex/Volume1, still-down/annex/Volume2]

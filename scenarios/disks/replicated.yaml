@@ -9,7 +9,7 @@ vms:
   db:
     node: node1
     memory: 16MiB
-    disks: [1GiB]
+    disks: [{size: 1GiB, used: 0B}]
     guest: {ledgers: [{every: 1s}, {disk: 2, every: 1s}]}
     replica: {to: branch, every: 30s}
 timeline:

@@ -35,6 +35,6 @@ vms:
     guest: {io: [{writes: 50%, rate: 1/s}, {disk: 2, writes: 50%, rate: 1/s}]}
 timeline:
   - {at: 3s, live-migrate: {vm: db, to: compute}, outcome: succeeded}
-  - {at: 6s, restart: db, outcome: succeeded}
-end: {at: 15s}
+  - {at: 13s, restart: db, outcome: succeeded}
+end: {at: 22s}
 expect: [lab.quorum]

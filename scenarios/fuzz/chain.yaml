@@ -28,3 +28,4 @@ expect:
   - db.state != paused
   - db.ledger.damaged == 0
   - db.state != running or db.replica.age < 3min
+accept: [failed-order/fail-over1]

@@ -18,3 +18,4 @@ timeline:
   - {at: 6s, fault: {machine: node1, crash: true, for: 9s}}
 end: {at: 18s}
 expect: [office.quorum, db.state == running, web.state == running]
+accept: [still-down/test2]

@@ -11,12 +11,12 @@ nodes:
 clients:
   share: {nics: [lan]}
 clusters:
-  office: {nodes: node*, witness: share, quorum: $quorum}
+  office: {nodes: node*, witness: share, quorum: $quorum, reboot: 1s}
 vms:
   dc: {cluster: office, node: node1, memory: 128KiB, nics: [lan], failover: {boot-time: 1s}}
   db: {cluster: office, node: node2, memory: 256KiB, nics: [lan], failover: {start-after: dc, retry-after: 10s}}
   web: {cluster: office, node: node1, memory: 128KiB, failover: {priority: low}}
 timeline:
-  - {at: 2s, patch: {cluster: office, reboot: 1s, rejoin: 20s, wait: 10s, max-failed: $max-failed}, outcome: succeeded}
+  - {at: 2s, patch: {cluster: office, rejoin: 20s, wait: 10s, max-failed: $max-failed}, outcome: succeeded}
 end: {at: 8s}
 expect: [office.quorum, db.state != paused]

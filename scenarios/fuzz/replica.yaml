@@ -14,7 +14,7 @@ vms:
   db:
     node: office
     memory: 1MiB
-    disks: [16MiB]
+    disks: [{size: 16MiB, used: 0B}]
     guest: {ledgers: [{records: 64, batch: 1, every: 1s}]}
     replica: {to: branch, every: 30s, points: $points, as: $format, compress: $compress}
 end: {at: 2min}

@@ -14,3 +14,4 @@ timeline:
 end: {at: 500ms}
 expect:
   - modest.node == old and modern.node == new
+  - drain1.outcome == failed

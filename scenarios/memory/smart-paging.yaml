@@ -16,3 +16,4 @@ expect:
   - restart.outcome == succeeded and desk1.state == running
   - desk1.memory.smart-paging > 10s and desk1.memory.smart-paging < 15s
   - desk2.state != running
+  - power2.outcome == failed

@@ -27,3 +27,4 @@ expect:
   - db.moves == $moves
   - lone.moves == $moves
   - web.restarts == $restarts
+accept: [still-down/web, failed-order/drain1]

@@ -17,12 +17,12 @@ vms:
   lone: {cluster: lab, node: pve2, memory: 1MiB, ha: ignored, starts-with-node: true, disks: [{size: 4MiB, place: nas/vms}]}
 timeline:
   - {at: 10s, fault: {machine: [pve1, pve2, pve3], crash: true, for: 20s}}
-  - {at: 10s, fault: {machine: nas, crash: true, for: 3min}}
-  - {at: 4min, power: {machine: db, do: power-on}, outcome: succeeded}
-end: {at: 250s}
+  - {at: 10s, fault: {machine: nas, crash: true, for: 5min}}
+  - {at: 6min, power: {machine: db, do: power-on}, outcome: succeeded}
+end: {at: 370s}
 expect:
-  - db.state == running and db.away > 229s
+  - db.state == running and db.away > 349s
   - web.group == failed and web.owner != pve2
   - hasty.group == failed and hasty.owner == pve2
-  - patient.state == running and patient.node == pve2 and patient.away > 3min
+  - patient.state == running and patient.node == pve2 and patient.away > 5min
   - lone.state != running

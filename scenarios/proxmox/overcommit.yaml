@@ -6,7 +6,7 @@ vary:
   - {used: 50MiB, overfilled: 'not pve2.overfilled'}
   - {used: 120MiB, overfilled: pve2.overfilled}
 nodes:
-  pve1..pve3: {overcommit: true, reserve: 16MiB}
+  pve1..pve3: {reserve: 16MiB}
 vms:
   db: {memory: 128MiB}
   big: {cluster: lab, node: pve2, memory: 300MiB, used-memory: $used, ha: ignored}

@@ -7,7 +7,8 @@ clusters:
       rules:
         - {resources: [db, web], nodes: {pve3: 3, pve1: 2, pve2: 1}}
 vms:
-  web: {ha: {failback: false}}
+  web: {ha: {failback: false}, failover: {boot-time: 0s}}
+  db: {failover: {boot-time: 0s}}
 timeline:
   - {at: 20s, fault: {machine: pve3, crash: true, for: 150s}}
 end: {at: 6min}

@@ -9,3 +9,4 @@ expect:
   - db.node == pve3 and db.away < 130s
   - db.replica.lost > 39s and db.replica.lost < 41s
   - db.replica.to == pve2 and db.replica.health == normal
+vms: {db: {failover: {boot-time: 0s}}}

@@ -11,3 +11,4 @@ expect:
   - db.node == pve2 and db.failovers == 2 and db.away < 130s
   - db.replica.lost-records == 640 # 8 a second for 80 s
   - db.replica.to == pve3 and db.replica.health == normal
+vms: {db: {failover: {boot-time: 0s}}}

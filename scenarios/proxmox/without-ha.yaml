@@ -9,7 +9,7 @@ vms:
 timeline:
   - {at: 10s, fault: {switch: lan, crash: true, for: 150s}}
   - {at: 100s, power: {machine: cold, do: power-on}, as: start}
-end: {at: 180s}
+end: {at: 200s}
 expect:
   - test.restarts == 0 and test.state == running
   - start.outcome == refused

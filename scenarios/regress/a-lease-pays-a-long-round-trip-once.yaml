@@ -3,8 +3,8 @@ name: a lease pays a long round trip once
 networks: {lan: 1Gbit/s, san: 1Gbit/s}
 sans: {array: {portals: [san], disks: [1GiB], luns: {vote: 512MiB}}}
 nodes: {node1..node2: {memory: 16MiB, nics: [lan, san]}}
-clusters: {pair: {nodes: node*, witness: array/vote, without-quorum: turn-off}}
-vms: {b: {cluster: pair, node: node2, memory: 128KiB}}
+clusters: {pair: {nodes: node*, witness: array/vote, without-quorum: turn-off, version: none}}
+vms: {b: {cluster: pair, node: node2, memory: 128KiB, failover: {boot-time: 0s}}}
 timeline:
   - {at: 10s, fault: {link: node1/lan, delay: 2800ms, direction: to}}
   - {at: 40s, fault: {link: node2/lan, down: true}}

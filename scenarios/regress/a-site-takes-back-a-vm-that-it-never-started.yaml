@@ -21,3 +21,4 @@ timeline:
 - {at: 360s, fail-over: {vm: db, how: unplanned, to: b}}
 expect:
 - fail-over3.outcome == succeeded and db.node == b and db.ledger.damaged == 0
+accept: [data-loss/db]

@@ -12,7 +12,7 @@ sans:
 file-servers:
   nas: {portals: [lan], disks: [1GiB], shares: {smb: {size: 256MiB, protocol: smb}, nfs: {size: 256MiB, protocol: nfs}}}
 clusters:
-  lab: {nodes: node*, version: $version, volumes: {csv: {lun: array/one}}}
+  lab: {nodes: node*, version: $version, volumes: {csv: {lun: array/one, retry-after: 0s}}}
 vms:
   db: {cluster: lab, node: node1, memory: 1MiB, running: false, disks: [{size: 4MiB, as: vhd, place: $disk}], failover: {boot-time: 5s}}
 timeline:

@@ -20,7 +20,7 @@ file-servers:
 clients:
   isos: {nics: [lan]}
 clusters:
-  lab: {nodes: node*, version: $version, volumes: {csv: {lun: array/one}}}
+  lab: {nodes: node*, version: $version, volumes: {csv: {lun: array/one, retry-after: 0s}}}
 vms:
   db: {cluster: lab, node: node1, memory: 1MiB, running: false, disks: [{size: 4MiB, place: $disk}]}
   web: {cluster: lab, node: node2, memory: 1MiB, cds: isos}

@@ -18,3 +18,4 @@ timeline:
   - {at: 4105s, fail-over: {vm: db, how: unplanned, point: 1}, as: second}
 end: {at: 4400s}
 expect: [db.restarts <= 2]
+accept: [data-loss/db]

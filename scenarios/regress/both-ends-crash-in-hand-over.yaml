@@ -16,3 +16,4 @@ timeline:
   - {when: m.step == resume, delay: 100ms, fault: {machine: node2, crash: true}}
 end: {at: 4s}
 expect: [m.outcome == failed]
+accept: [still-down/db]

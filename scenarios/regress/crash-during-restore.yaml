@@ -20,4 +20,4 @@ timeline:
   - {when: back.start, delay: 8ms, fault: {machine: node1, crash: true, for: 2s}}
 end: {at: 60s}
 expect:
-  - db.state == powered-down or (db.io.failed == 0 and db.ledger.damaged == 0)
+  - db.state == powered-down

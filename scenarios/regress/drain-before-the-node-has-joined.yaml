@@ -12,3 +12,4 @@ timeline:
   - {at: 3s, drain: {node: node1}, as: out, outcome: failed}
 end: {at: 4s}
 expect: [out.moved == 0, out.failed == 1]
+accept: [early-end]

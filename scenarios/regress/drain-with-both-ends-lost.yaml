@@ -16,3 +16,4 @@ timeline:
   - {at: 3500ms, power: {machine: db, do: power-off}}
 end: {at: 10min}
 expect: [d.duration < 60s]
+accept: [still-down/db]

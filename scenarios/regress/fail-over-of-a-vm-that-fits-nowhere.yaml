@@ -14,4 +14,4 @@ timeline:
 - {at: 2s, pause-node: node1}
 - {at: 2s, pause-node: node2}
 end: {at: 30s}
-expect: [move.outcome == failed]
+expect: [move.outcome == failed, db.state == powered-down]

@@ -22,4 +22,4 @@ timeline:
 - {at: 15001ms, restore: {vm: db, from: night, rate: 1Mbit/s}, as: back}
 - {at: 17s, fault: {disk: array/disk1, write-errors: 100%, flush-errors: 100%, for: 20s}}
 end: {at: 60s}
-expect: [back.outcome == failed, delete.outcome == failed]
+expect: [back.outcome == failed, delete.outcome == failed, db.state == powered-down]

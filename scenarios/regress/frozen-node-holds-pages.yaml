@@ -9,3 +9,4 @@ timeline:
   - {at: 28s, fault: {machine: array, crash: true, for: 1s}}
 sweep: {fault: {machine: node2, freeze: true}, at: each frame, link: node2/storage}
 end: {at: 60s}
+accept: [early-end/db]

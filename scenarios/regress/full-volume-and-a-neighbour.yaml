@@ -22,3 +22,4 @@ vms:
     guest: {io: [{rate: 5/s, span: 64KiB}]}
 end: {at: 10s}
 expect: [db.io.pauses > 0, old.io.longest-stall < 2s]
+accept: [still-down/db]

@@ -40,6 +40,7 @@ timeline:
 - {at: 4s, shut-down: {machine: office, for: 1s}}
 - {at: 3563814us, fault: {machine: array, crash: true, for: 42821ms}}
 - {at: 26272ms, power: {machine: mail, do: crash}}
-end: {at: 90s}
+end: {after-last: calm}
 expect:
 - office.quorum
+- db.state == running # The end awaits its start after the next attempt at the failed volume.

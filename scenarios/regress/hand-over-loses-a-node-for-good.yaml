@@ -13,3 +13,4 @@ timeline:
   - {when: two.step == resume, fault: {machine: h3, crash: true}}
 end: {at: 6min}
 expect: [one.outcome == failed, two.total-time < 6min]
+accept: [still-down/a, still-down/b]

@@ -30,3 +30,4 @@ timeline:
 end: {at: 40s}
 expect:
 - web.ledger.damaged == 0 and db.ledger.damaged == 0
+accept: [still-down/web]

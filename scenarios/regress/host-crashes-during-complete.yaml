@@ -20,3 +20,4 @@ timeline:
   - {at: 80s, fail-over: {vm: db, how: cancel}, as: undo}
 end: {at: 100s}
 expect: [undo.outcome == succeeded]
+accept: [still-down/db]

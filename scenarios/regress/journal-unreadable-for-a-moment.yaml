@@ -13,3 +13,4 @@ timeline:
   - {at: 20s, live-migrate: {vm: web2, to: node2}, as: next}
 end: {at: 30s}
 expect: [move.end < 20s, next.outcome == succeeded]
+accept: [still-down/web1]

@@ -19,3 +19,4 @@ timeline:
 - {at: 1s, fault: {link: node1/cluster, delay: 2s, direction: to, for: 5s}}
 - {at: 1s, fault: {machine: node1, reboot: true, for: 1ms}}
 end: {at: 10s}
+accept: [early-end/db3]

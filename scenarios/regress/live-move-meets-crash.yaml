@@ -39,3 +39,4 @@ end: {at: 7s}
 expect:
   - db.io.failed == 0 and db.ledger.missing == 0
   - db.state == running or db.state == lost
+accept: [early-end/db]

@@ -20,3 +20,4 @@ timeline:
   - {at: 15s, delete-file: {volume: office/Volume1, path: db/disk1.vhd}, as: delete}
 end: {at: 20s}
 expect: [delete.outcome == succeeded]
+accept: [still-down/db]

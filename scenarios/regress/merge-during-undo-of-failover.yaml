@@ -16,3 +16,4 @@ timeline:
   - {at: 54800764us, fault: {machine: branch, reboot: true, for: 1ms}}
   - {at: 58104764us, fault: {machine: branch, reboot: true, for: 1ms}}
 end: {at: 61s}
+accept: [still-down/db]

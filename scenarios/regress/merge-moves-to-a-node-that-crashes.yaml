@@ -23,3 +23,4 @@ timeline:
 - {at: 88.3s, live-migrate: {vm: db, to: node1, storage: local}, as: step1}
 - {call: {machine: "node1", name: rt_disk_submit, in: "run_on_disk", task: "replica", object: "write"}, nth: 15, fault: {machine: node1, crash: true, for: 1ms}, as: step2}
 end: {at: 200s}
+accept: [still-down/db]

@@ -13,3 +13,4 @@ timeline:
 - {call: {machine: node1, name: rt_wait, in: groups_wait, task: groups-manager}, nth: 8, fault: {machine: node1, crash: true, for: 1s}}
 - {at: 50s, move-vm: web1, outcome: failed}
 end: {at: 100s}
+accept: [still-down/web1, still-down/web2]

@@ -9,4 +9,4 @@ timeline:
   - {at: 5s, power: {machine: damaged-goods, do: power-off}}
   - {at: 15s, fail-over: {vm: web, to: n3}, as: move}
 end: {at: 2min}
-expect: [move.outcome == failed, move.cause == dependency]
+expect: [move.outcome == failed, move.cause == dependency, web.state == powered-down]

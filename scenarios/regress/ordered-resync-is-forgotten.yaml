@@ -17,3 +17,4 @@ timeline:
   - {at: 45s, shut-down: {machine: office, for: 5s}}
 end: {at: 3min}
 expect: [order.outcome == succeeded and db.replica.state == replicating]
+accept: [still-down/db]

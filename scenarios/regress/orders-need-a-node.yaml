@@ -11,3 +11,4 @@ timeline:
   - {at: 22s, pause-node: n2, as: control, outcome: refused}
 end: {at: 8min}
 expect: [control.outcome != succeeded, owners.outcome != succeeded, grow.outcome != succeeded]
+accept: [still-down/db]

@@ -14,3 +14,4 @@ end: {at: 5min}
 expect:
   - night.duration < 2min
   - reaches: an order goes on without the outcome of a hand-over
+accept: [still-down/test]

@@ -7,9 +7,10 @@ vms:
   db:
     node: office
     memory: 16MiB
-    disks: [1GiB]
+    disks: [{size: 1GiB, used: 0B}]
     guest: {ledgers: [{records: 64, batch: 1, every: 200ms}]}
     replica: {to: branch, every: 30s}
+    failover: {boot-time: 0s}
 timeline:
   - {at: 40s, fail-over: {vm: db, how: planned}, as: move}
 end: {when: move.end, then: 2s, at-most: 2min}

@@ -12,3 +12,4 @@ timeline:
   - {at: 1.2s, fault: {machine: node1, crash: true, for: 1s}}
 end: {at: 10s}
 expect: [db.state == powered-down]
+accept: [still-down/big]

@@ -11,3 +11,4 @@ timeline:
   - {when: first.end, fault: {machine: node*, crash: true, for: 1s}, as: cut}
   - {when: cut.start, delay: 2s, checkup: {}, as: look}
 end: {when: look.end, at-most: 30min}
+accept: [still-down/web]

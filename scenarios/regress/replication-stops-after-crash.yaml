@@ -22,3 +22,4 @@ end: {at: 3min}
 expect:
   - move.outcome != succeeded or db.replica.age < 1min
   - db.replica.age < 1min or db.replica.health != normal
+accept: [still-down/db]

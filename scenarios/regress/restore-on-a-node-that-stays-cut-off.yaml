@@ -14,4 +14,4 @@ timeline:
   - {at: 10s, restore: {vm: db, from: nightly}, as: back}
   - {at: 10005ms, fault: {link: node1/lan, down: true}}
 end: {at: 150s}
-expect: [back.outcome == failed]
+expect: [back.outcome == failed, db.state == powered-down]

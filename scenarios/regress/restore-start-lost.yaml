@@ -21,3 +21,4 @@ timeline:
 end: {at: 90s}
 expect:
   - back.outcome != succeeded or db.state == running
+  - db.state == powered-down

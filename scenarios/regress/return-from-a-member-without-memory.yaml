@@ -15,3 +15,4 @@ timeline:
   - {at: 10s, return: out, as: home}
 end: {when: home.end, at-most: 320s}
 expect: [home.outcome == failed, home.duration < 302s, db.state == running, db.node == n3]
+accept: [unstarted-fault/fault1]

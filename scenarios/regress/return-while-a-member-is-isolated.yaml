@@ -13,3 +13,4 @@ timeline:
   - {at: 60s, return: empty, as: home}
 end: {at: 70s}
 expect: [home.outcome == succeeded, home.moved == 2, home.failed == 0]
+accept: [early-end/v2, early-end/v4]

@@ -21,3 +21,4 @@ timeline:
 - {at: 1s, fault: {disk: array/disk1, read-errors: 100%, for: 50s}, as: step3}
 - {at: 2s, fault: {machine: node1, crash: true, for: 1s}, as: step4}
 end: {at: 200s}
+accept: [still-down/db]

@@ -12,3 +12,4 @@ end: {when: look.end, at-most: 1h}
 expect:
   - look.outcome == succeeded
   - look.duration > 30s
+accept: [doubtful-estimate]

@@ -5,9 +5,9 @@ networks: {lan: 1Gbit/s}
 nodes:
   node1..node3: {memory: 1GiB, nics: [lan]}
 clusters:
-  office: {nodes: node*, quorum: dynamic}
+  office: {nodes: node*, quorum: dynamic, version: none}
 vms:
-  db: {cluster: office, node: node1, memory: 4MiB}
+  db: {cluster: office, node: node1, memory: 4MiB, failover: {boot-time: 0s}}
 timeline:
   - {at: 10s, fault: {machine: [node1, node2], crash: true, for: 50s}}
   - {at: 30s, force-quorum: node3}
@@ -15,3 +15,4 @@ timeline:
 end: {at: 3min}
 expect:
   - db.state == running and db.node == node3 and db.away < 30s and db.restarts == 1
+accept: [data-loss/db]

@@ -15,3 +15,4 @@ timeline:
   - {at: 3s, evict: node3}
   - {at: 20s, fault: {machine: [node1, node2], crash: true}}
   - {at: 30s, shut-down: {machine: node3}, as: s}
+accept: [still-down/db]

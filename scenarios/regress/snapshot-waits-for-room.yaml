@@ -33,3 +33,4 @@ timeline:
 end: {at: 200s}
 expect:
 - db.state == paused
+accept: [unstarted-order/tidy]

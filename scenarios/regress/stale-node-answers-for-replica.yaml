@@ -23,3 +23,4 @@ timeline:
   - {at: 115s, fault: {link: b2/line, down: true, for: 20s}}
 end: {at: 7min}
 expect: [db.ledger.missing < 20]
+accept: [split-brain/db]

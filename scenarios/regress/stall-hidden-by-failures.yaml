@@ -34,3 +34,4 @@ expect:
   - ($outage > $until and $host-crash > $until) or max(*.io.longest-stall) < $stall + 15s
   - min(*.io.latency.max) > $latency
   - $stall < 60s or each(*.io.failed > 0)
+accept: [unstarted-fault/fault2]

@@ -10,3 +10,4 @@ timeline:
   - {when: move.step == resume, delay: 600us, fault: {machine: node2, crash: true, for: 1s}}
 end: {at: 20s}
 expect: [move.outcome == failed]
+accept: [still-down/db]

@@ -16,3 +16,4 @@ timeline:
   - {at: 3100ms, live-migrate: {vm: web, to: node1, over: [lan]}, as: late}
 end: {at: 8s}
 expect: [clean.timeouts == 0, late.timeouts == 1]
+accept: [lost-storage/db]

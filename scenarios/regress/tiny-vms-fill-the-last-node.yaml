@@ -12,3 +12,4 @@ vms:
 timeline:
 - {at: 12s, fault: {machine: node2, crash: true, for: 100s}}
 end: {at: 100s}
+accept: [early-end/web4]

@@ -20,3 +20,4 @@ timeline:
   - {at: 4350311us, fault: {machine: node1, service-crash: true, for: 58582ms}}
   - {when: live-migrate2.step == stop-copy, fault: {machine: node1, reboot: true, for: 1ms}}
 end: {at: 243s}
+accept: [still-down/db]

@@ -8,15 +8,16 @@ nodes:
   node1..node3: {memory: 64GiB, nics: [lan, hb, storage, line]}
   branch: {memory: 128GiB, nics: [lan, line], disks: [4TiB]}
 clusters:
-  office: {nodes: node*, witness: array/witness, volumes: {Volume1: array/vms}}
+  office: {nodes: node*, witness: array/witness, volumes: {Volume1: array/vms}, version: none}
 vms:
   db1..db6:
     cluster: office
     memory: 64MiB
     nics: [lan]
-    disks: [{size: 40GiB, place: office/Volume1, as: vhd}]
+    disks: [{size: 40GiB, place: office/Volume1, as: vhd, used: 0B}]
     guest: {ledgers: [{batch: 2, every: 5s}]}
     replica: {to: branch, over: line, every: 5min, points: 24}
+    failover: {boot-time: 0s}
 timeline:
   - {at: 1min, fault: {between: node1, and: node2, partition: true, for: 5min}, as: cut}
   - {at: 10min, fault: {link: node3/storage, down: true, for: 5min}, as: cable}

@@ -11,7 +11,7 @@ vms:
     node: office
     memory: 1GiB
     nics: [lan]
-    disks: [20GiB]
+    disks: [{size: 20GiB, used: 0B}]
     guest: {ledgers: [{batch: 2, every: 30s}]}
     replica: {to: branch, points: 4}
 timeline:
@@ -26,3 +26,4 @@ expect:
   - {within: 0s, after: test.start, holds: db.replica.health == normal}
   - test.outcome == refused and older.outcome == refused and newer.outcome == succeeded
   - db.node == branch and db.state == running
+  - db.replica.lost < 1h

@@ -13,11 +13,12 @@ vms:
     node: office
     memory: 4GiB
     nics: [lan]
-    disks: [{size: 100GiB, used: 50MiB}, 20GiB]
+    disks: [{size: 100GiB, used: 50MiB}, {size: 20GiB, used: 0B}]
     guest:
       io: [{writes: 50%, rate: 30/min, span: 64MiB, flush-every: 20}]
       ledgers: [{disk: 2, batch: 2, every: 5s}]
     replica: {to: branch, points: 4, consistent-every: 2h, nics: {lan: there}, test-network: lab}
+    failover: {boot-time: 0s}
 timeline:
   - {at: 190min, fail-over: {vm: db, to: replica, how: test, consistent: true, for: 20min}, as: test}
   - {at: 195min, ping: {from: tester, to: db, count: 5}, as: check}   # reaches the test copy

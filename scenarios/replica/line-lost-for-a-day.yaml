@@ -10,7 +10,7 @@ vms:
   large:
     node: north
     memory: 2GiB
-    disks: [100GiB]
+    disks: [{size: 100GiB, used: 0B}]
     guest: {io: [{size: 64KiB, writes: 100%, rate: 8/min, span: 64MiB}]}
     replica: south
   small:

@@ -10,7 +10,7 @@ vms:
   files:
     node: office
     memory: 2GiB
-    disks: [100GiB]
+    disks: [{size: 100GiB, used: 0B}]
     guest: {io: [{size: 64KiB, writes: 100%, rate: 30/min, order: sequential}]}   # 262 kbit/s
     replica: {to: branch, every: 5min}
 timeline:

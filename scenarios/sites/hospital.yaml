@@ -91,3 +91,4 @@ end: {at: 12min}
 expect:
   - records.restarts == 0 and pacs.restarts == 1 and pacs.state == running
   - records.replica.health == normal
+accept: [doubtful-estimate]

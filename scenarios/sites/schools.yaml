@@ -66,3 +66,4 @@ expect:
   - save-grades.outcome == succeeded and save-grades.lost < 6min
   - save-files.outcome == succeeded and save-files.lost < 16min
   - lte.bytes > 10MiB
+accept: [doubtful-estimate]

@@ -31,7 +31,7 @@ vms:
     node: hv1
     memory: 64MiB
     nics: [lan]
-    disks: [{size: 1GiB, place: pair/Volume1}]
+    disks: [{size: 1GiB, place: pair/Volume1, used: 0B}]
     guest: {ledgers: [{batch: 2, every: 1s}]}
     replica: {to: spare, every: 30s, nics: {lan: far-lan}}
 timeline:

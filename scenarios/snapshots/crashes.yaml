@@ -28,3 +28,4 @@ expect:
   - not db.snapshots.merging and db.io.failed == 0 and clone.io.failed == 0
   - db.ledger.missing == 0 and db.ledger.damaged == 0
   - clone.ledger.missing == 0 and clone.ledger.damaged == 0
+accept: [failed-order/import1]

@@ -9,7 +9,7 @@ vms:
   db:
     node: office
     memory: 16MiB
-    disks: [1GiB]
+    disks: [{size: 1GiB, used: 0B}]
     guest: {ledgers: [{batch: 2, every: 1s}]}
     replica: {to: branch, every: 30s}
 timeline:

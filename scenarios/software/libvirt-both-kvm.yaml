@@ -11,3 +11,4 @@ vms:
         restart: {run: "sed -i 's|^ *</disk>|$element&|' /srv/guest/domain.xml && exec sh /kvm-restart.sh"}
 timeline:
   - {when: guest.moves == 1, fault: {connection: {from: host1, to: host2, port: 16509}, tcp-reset: true}}
+accept: [failed-command/move]           # The fault is meant to break the migration.

@@ -5,3 +5,4 @@ name: libvirt runs a guest twice
 timeline:
   - {when: guest.moves == 1, fault: {connection: {from: host1, to: host2, port: 16509}, tcp-reset: true}}
 end: {then: 1s}
+expect: [move.status == 1]

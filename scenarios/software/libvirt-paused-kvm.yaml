@@ -7,3 +7,4 @@ vary:
   - {step: pre-copy, options: "", cache: none, pages: 128}
 timeline:
   - {when: guest.migration.step == $step, power: {machine: host2, do: crash}}
+accept: [failed-command/move]           # The fault is meant to break the migration.

@@ -8,3 +8,4 @@ vary:
 timeline:
   - {when: guest.migration.step == $step, power: {machine: host2, do: crash}}
 end: {then: 2min}
+accept: [failed-command/move]           # The fault is meant to break the migration.

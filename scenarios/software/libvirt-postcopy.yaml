@@ -9,4 +9,4 @@ timeline:
   - when: guest.migration.step == $step
     delay: 100ms
     fault: {connection: {from: host1, to: host2, port: 49152}, tcp-reset: true, for: 1ms}
-end: {when: writes.end, at-most: 18s}
+accept: [failed-command/move]           # The fault is meant to break the migration.

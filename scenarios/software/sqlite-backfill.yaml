@@ -44,4 +44,4 @@ timeline:
   - {when: flush.end, as: boot, fault: {machine: db, reboot: true, for: 1s}}
   - {when: boot.end, delay: 2s, as: kept, exec: {vm: db, run: "sqlite3 db 'select sum(changed) from t'"}}
 end: {when: kept.end, at-most: 1min}
-expect: [kept.value == 2]
+expect: [commits.status == 1, kept.value == 2]

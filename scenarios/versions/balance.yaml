@@ -18,3 +18,4 @@ timeline:
 end: {at: $end}
 expect:
   - sum(web*.moves) == $moved
+accept: [unstarted-order/join1]

@@ -14,3 +14,5 @@ end: {at: $end}
 expect:
   - out.duration >= $least and out.duration < $most and db.away < $most
   - db.state == running and db.node != node2
+vms: {db: {failover: {boot-time: 0s}}}
+accept: [unstarted-fault/fault1]

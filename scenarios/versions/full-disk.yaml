@@ -20,3 +20,4 @@ end: {at: 80s}
 expect:
   - {within: 500ms, after: look.start, holds: grow.state == $state}
   - grow.state == running and (grow.io.failed > 0) == $fails
+accept: [failed-order/power1]

@@ -30,3 +30,4 @@ end: {at: 1min}
 expect:
   - {within: 3s, after: look.start, holds: grow.state == $grow and calm.state == $calm}
   - grow.io.pauses == 1 and grow.state == running and db.io.pauses == 0
+accept: [failed-order/power1]

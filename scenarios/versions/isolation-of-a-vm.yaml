@@ -5,7 +5,7 @@ extends: worlds/office.yaml
 clusters:
   office: {version: 2016, isolation: 40s}
 vms:
-  urgent: {cluster: office, node: node2, memory: 16MiB, failover: {isolation: 0s}}
+  urgent: {cluster: office, node: node2, memory: 16MiB, failover: {isolation: 0s, boot-time: 0s}}
 timeline:
   - {at: 5s, fault: {machine: node2, crash: true}}
 end: {at: 65s}

@@ -10,7 +10,7 @@ vary:
 clusters:
   office: {version: $version}
 vms:
-  diskless: {cluster: office, node: node2, memory: 16MiB}
+  diskless: {cluster: office, node: node2, memory: 16MiB, failover: {boot-time: 0s}}
 timeline:
   - {at: 5s, fault: {between: node2, and: [node1, node3], partition: true, for: $silent}}
 end: {at: $end}

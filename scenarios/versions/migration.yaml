@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
-# A move takes about three seconds beyond its copying. From 2012 R2 on memory is compressed. The
-# nodes are in no cluster, and name their version themselves.
+# A move takes about three seconds beyond its copying, and seven in Proxmox VE. From 2012 R2 on
+# memory is compressed. The nodes are in no cluster, and name their version themselves.
 name: a VM moves over 1 Gbit/s
 vary:
   - {version: none, takes: 1.15s, blackout: 0s}
   - {version: 2012, takes: 4.35s, blackout: 500ms}
   - {version: 2012-r2, takes: 3.65s, blackout: 500ms}
+  - {version: proxmox, takes: 8.15s, blackout: 0s}
 networks: {lan: 1Gbit/s}
 nodes:
   node1..node2: {memory: 1GiB, nics: [lan], version: $version}

@@ -19,3 +19,4 @@ timeline:
 end: {at: 30s}
 expect:
   - ${running}.state == running and ${running}.node == node1
+accept: [still-down/db, still-down/test]

@@ -32,3 +32,4 @@ timeline:
 end: {at: 5s}
 expect:
   - office.quorum and web.state == running
+accept: [failed-order/live-migrate1]

@@ -22,3 +22,4 @@ timeline:
 end: {at: 2min}
 expect:
   - db.replica.state == $state
+accept: [still-down/db]

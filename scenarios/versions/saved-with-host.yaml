@@ -24,3 +24,4 @@ timeline:
 end: {at: 15s}
 expect:
   - web.state == running and web.restarts == $restarts and web.ledger.damaged == 0
+accept: [failed-order/power3]

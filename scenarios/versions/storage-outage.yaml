@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../docs/orrery.schema.json
 # Up to 2012 R2 a VM outlasts a minute without its volume. From 2016 on it is then paused, for half
-# an hour at most. It starts again when the volume is back, except in 2025.
+# an hour at most. It starts again when the volume is back, except in 2025. Here the volume returns with
+# its array; volume-retry.yaml shows how long Windows leaves it offline.
 name: the array is away for $away
 extends: worlds/office.yaml
 vary:
@@ -10,7 +11,7 @@ vary:
   - {version: 2019, away: 33min, pauses: 1, restarts: 1, state: running, end: 35min}
   - {version: 2025, away: 33min, pauses: 1, restarts: 0, state: powered-down, end: 35min}
 clusters:
-  office: {version: $version}
+  office: {version: $version, volumes: {Volume1: {retry-after: 0s}}}
 timeline:
   - {at: 5s, fault: {switch: storage, crash: true, for: $away}}
 end: {at: $end}

@@ -51,6 +51,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static struct fake_rt fake;
     fake_rt_init(&fake, "node");
     const struct raft_options options = {.voters = 7,
+                                         .node_count = MEMBERS_MAX,
                                          .message_bytes = 64,
                                          .heartbeat_ns = 1000,
                                          .election_ns = 2500,

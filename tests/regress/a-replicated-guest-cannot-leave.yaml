@@ -4,16 +4,16 @@ networks: {lan: 1Gbit/s}
 nodes:
   pve1..pve2: {memory: 64MiB, nics: [lan], disks: [{size: 1GiB, model: flash}]}
 clusters:
-  lab: {nodes: pve*, version: proxmox, isolation: 5s}
+  lab: {nodes: pve*, version: proxmox, isolation: 5s, ha: {lock-timeout: 11s, round: 4s}}
 vms:
-  db: {cluster: lab, node: pve1, memory: 1MiB, disks: [16MiB], replica: {to: pve2, every: 1min}}
+  db: {cluster: lab, node: pve1, memory: 1MiB, disks: [16MiB], ha: {max-restart: 10}, replica: {to: pve2, every: 1min}}
 vary:
   - {dead: pve1/disk1, stopped: pve1, how: reboot, state: running}
   - {dead: pve2/disk1, stopped: db, how: power-off, state: powered-down}
 timeline:
-  - {at: 1s, fault: {disk: $dead, dead: true, for: 22s}}
+  - {at: 1s, fault: {disk: $dead, dead: true, for: 31s}}
   - {at: 1s, power: {machine: $stopped, do: $how}, outcome: succeeded}
-  - {at: 5s, move-vm: db, as: move, outcome: failed}
+  - {at: 14s, move-vm: db, as: move, outcome: failed}
   - {when: move.end, fail-over: {vm: db, to: pve2}, as: failover, outcome: failed}
   - {at: 90s, move-vm: db, outcome: succeeded}
 end: {at: 2min}

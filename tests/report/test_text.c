@@ -160,7 +160,7 @@ Test(report, verdicts)
                  "nodes:\n  node1..node2: {memory: 4GiB, nics: [a]}\n"
                  "vms:\n  web: {node: node1, memory: 512MiB, nics: [a]}\n"
                  "timeline:\n  - {at: 50s, live-migrate: {vm: web, to: node2}, as: move}\n"
-                 "end: {at: 10s}\nexpect:\n%s",
+                 "end: {at: 10s}\naccept: [unstarted-order/move]\nexpect:\n%s",
                  rows[i].expect);
         snprintf(records, sizeof records, "boot\n%send 10s\n", rows[i].records);
         report_world_open(&world, rows[i].expect, yaml, records);

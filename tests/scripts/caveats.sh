@@ -12,7 +12,7 @@ cat >world.yaml <<'END'
 networks: {lan: 1Gbit/s, front: 1Gbit/s}
 nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, front]}, lone: {memory: 1GiB, nics: [lan]}}
 clients: {desk: {nics: [front]}}
-clusters: {prod: {nodes: hv*}}
+clusters: {prod: {nodes: hv*, version: none}}
 vms:
   db: {cluster: prod, node: hv1, memory: 1MiB, nics: [front], failover: {boot-time: 0s}}
   old1..old2: {node: lone, memory: 1MiB}
@@ -20,12 +20,13 @@ end: {at: 40s}
 END
 
 # ---- what covers a harm ----
-# Checks that a strict run asks to accept exactly these names, and passes if they are accepted.
+# Checks that a strict run has exactly these open caveats, and passes if they are accepted.
 gives() { # NAMES TIMELINE EXPECTATIONS OPTION...
-    local run=("$orrery" run world.yaml --strict --set "timeline=[$2]" --set "expect=[$3]" "${@:4}")
+    local names run=("$orrery" run world.yaml --strict --set "timeline=[$2]" --set "expect=[$3]" "${@:4}")
     if [[ -n $1 ]]; then
-        expect_exit 4 "${run[@]}"
-        has out "^ *accept: \[$1\]"
+        ! "${run[@]}" --json gives.json >out 2>&1 || fail "$1 does not stop a strict run of $2"
+        names=$(jq -r '[.caveats[]? | select(.accepted | not) | .name] | join(", ")' gives.json)
+        [[ $names == "$1" ]] || fail "'$names' instead of '$1' for $2 and $3"
     fi
     expect_exit 0 "${run[@]}" --set "accept=[$1]"
 }
@@ -49,13 +50,13 @@ gives '' "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'p
 
 loss='{at: 5s, fault: {machine: lone, crash: true}}'
 for weak in 'each(vms/*.state != running or vms/*.longest-pause < 1s)' 'each(old*.state != paused)' 'any(vms/*.state == running)'; do
-    gives still-down "$loss" "$weak"
+    gives outage "$loss" "$weak"
 done
-gives still-down/old2 "$loss" 'old1.state == lost'
+gives outage/old2 "$loss" 'old1.state == lost'
 gives '' "$loss" 'each(old*.state != running)'
 
 order='{at: 6s, live-migrate: {vm: old1, to: hv2}, as: move}, {at: 5s, fault: {machine: hv2, crash: true}}'
-gives failed-order/move "$order" 'move.outcome != succeeded or old1.node == hv2'
+gives disturbed-order/move "$order" 'move.outcome != succeeded or old1.node == hv2'
 gives '' "$order" 'move.outcome != succeeded'
 cut='{at: 1s, fault: {link: hv1/front, down: true}}, {at: 2s, ping: {from: desk, to: db, every: 1s}, as: ping}'
 gives 'unreachable/db, unanswered-traffic/ping' "$cut" 'ping.lost >= 0'
@@ -106,7 +107,7 @@ gives unexposed/late "$move, ${empty/hv3/hv1}" 'db.away < 30s'
 gives '' "$move, ${empty/hv3/hv2}" 'db.away < 30s'
 gives '' "$empty" 'each(vms/*.away == 0s)'
 gives 'untested-limit/db, unexposed' '' 'each(d*.away < 1s)' --set vms.db.running=false
-gives early-end "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'
+gives early-end/db "$move" 'move.downtime < 1s' --set 'vms.db.guest={demand: {size: 512KiB, phases: [{at: 5min, size: 2MiB}]}}'
 copy='{at: 5s, export: {vm: old1}, as: copy}'
 gives untested-limit/copy "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx}]'
 gives '' "$copy" 'copy.duration < 1min' --set 'nodes.lone.disks=[1GiB]' --set 'vms.old1..old2.disks=[{size: 16MiB, as: vhdx, used: 1MiB}]'
@@ -148,7 +149,7 @@ busy='vms.db.guest={dirty: {rate: 10kB/s, phases: [{at: AT, for: 3s, rate: 100kB
 gives untested-limit/move "$move" 'move.downtime < 1s' --set "${busy/AT/2s}"
 gives '' "$move" 'move.downtime < 1s' --set "${busy/AT/9s}"
 gives untested-limit/db "$move, {at: 2s, live-migrate: {vm: old1, to: hv1}}" 'db.node != old1.node'
-gives still-down/old1 '{at: 5s, fault: {machine: old1, crash: true}}' 'prod.quorum'
+gives outage/old1 '{at: 5s, fault: {machine: old1, crash: true}}' 'prod.quorum'
 gives failed-order/back "$move, {at: 20s, live-migrate: {vm: db, to: hv1}, as: back}" 'db.node == hv1' --set vms.db.migration=none
 gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s, fault: {machine: old1, freeze: true}, as: again}' 'old1.state == frozen'
 
@@ -156,13 +157,13 @@ gives idle-fault/again '{at: 5s, fault: {machine: old1, freeze: true}}, {at: 9s,
 gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' prod.quorum --verbose
 ! grep -q 'kept its quorum' out || fail 'a run that ended early denies harm'
 gives '' '{at: 39s, fault: {machine: hv3, crash: true}}' prod.quorum
-gives early-end '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
+gives 'early-end/db, early-end' '{at: 5s, fault: {between: hv1, and: [hv2, hv3], partition: true}}' prod.quorum --set clusters.prod.version=2019
 gives early-end '{at: 39s, fault: {machine: [hv2, hv3], crash: true}}' 'hv1.state == running'
 gives unstarted-order/late '{at: 50s, drain: {node: hv1}, as: late}' 'db.away < 1s'
 gives '' "$crash, {when: db.state == failed, restart: {vm: db}}" 'db.away < 1min'
 
 # ---- disks and replicas ----
-gives lost-storage/db '{at: 5s, fault: {machine: array, crash: true}}' '' \
+gives 'lost-storage/db, early-end' '{at: 5s, fault: {machine: array, crash: true}}' '' \
     --set 'sans={array: {portals: [lan], disks: [4GiB], luns: {vms: 1GiB}}}' --set 'vms.db.disks=[{size: 16MiB, place: array/vms}]'
 ledger=(--set 'nodes.lone.disks=[4GiB]' --set 'vms.app={node: lone, memory: 1MiB, failover: {boot-time: 0s}, disks: [{size: 64MiB}], guest: {ledgers: [{every: 2s}]}}')
 gives reverted-disks/app '{at: 5s, snapshot: {vm: app, name: s}}, {at: 20s, apply-snapshot: {vm: app, name: s}}' 'app.ledger.missing == 0' "${ledger[@]}"
@@ -204,8 +205,8 @@ gives '' '{at: 5s, power: {machine: lone, do: freeze}}, {at: 8s, power: {machine
 gives outage/db "${blink/lone/hv1}" 'db.state == running'
 gives outage/app "$blink" 'app.state == running' "${replica[@]}"
 power_cut='{at: 5s, fault: {machine: lone, crash: true, for: 2s}}, {at: TIME, power: {machine: old1, do: power-on}}'
-gives still-down/old2 "${power_cut/TIME/7100ms}" 'old1.state == running'
-gives 'still-down/old2, outage/old1' "${power_cut/TIME/20s}" 'old1.state == running'
+gives outage/old2 "${power_cut/TIME/7100ms}" 'old1.state == running'
+gives 'outage/old2, outage/old1' "${power_cut/TIME/20s}" 'old1.state == running'
 starts=(--set vms.old1..old2.starts-with-node=true)
 gives '' '{at: 5s, fault: {machine: lone, reboot: true}}' "$both_run" "${starts[@]}"
 gives '' '{at: 5s, power: {machine: lone, do: power-off}}, {at: 8s, power: {machine: lone, do: power-on}}' "$both_run" "${starts[@]}"
@@ -260,7 +261,7 @@ done
 gives '' "$crash" 'db.away < 1min' "${paging[@]}" --set vms.db.guest.demand=16388KiB
 hot=(--set 'networks={lan: 10Mbit/s, front: 10Mbit/s}' --set vms.db.memory=4MiB --set 'vms.db.guest={writers: [{pages: 4MiB, touch: 9000/s}]}')
 leaves='{at: 1s, live-migrate: {vm: db, to: hv2}, outcome: any}'
-gives 'failed-order/live-migrate1, starved/db' "$leaves, ${crash/5s/20s}" 'db.away < 1min' "${hot[@]}" --set 'policy={like: qemu, throttle-first: 70%, throttle-step: 1%}'
+gives 'disturbed-order/live-migrate1, starved/db' "$leaves, ${crash/5s/20s}" 'db.away < 1min' "${hot[@]}" --set 'policy={like: qemu, throttle-first: 70%, throttle-step: 1%}'
 gives starved/db "$leaves, {at: 20s, fault: {machine: hv2, crash: true}}" 'db.away < 1min' "${hot[@]}" --set 'policy={rounds: 1, when-not-converging: post-copy}'
 
 # A limit on `away` is judged without a cluster too.
@@ -306,37 +307,37 @@ gives untested-limit/probe "${blink/lone/db}, {at: 1s, request: {from: desk, to:
 gives untested-limit/old1 "$blink" 'old1.paused-for < 1s'
 
 # ---- limits that rest on an omission, or on luck ----
-# Checks that a limit is called optimistic, and that it does fail once the omission is made up for.
-optimistic() { # SUBJECT TIMELINE EXPECTATIONS SETTING OPTION...
-    gives "optimistic-limit/$1" "$2" "$3" "${@:5}"
+# Checks that a limit has this caveat, and that it does fail once the omission is made up for.
+optimistic() { # CAVEAT TIMELINE EXPECTATIONS SETTING OPTION...
+    gives "$1" "$2" "$3" "${@:5}"
     expect_exit 1 "$orrery" run world.yaml --set "timeline=[$2]" --set "expect=[$3]" "${@:5}" --set "$4"
 }
 no_boot=(--set 'vms.db.failover={}' --set end.at=2min)
 boot=vms.db.failover.boot-time=1min
 for limit in 'db.away < 30s' 'max(vms/*.longest-pause) < 30s' "$back"; do
-    optimistic db "$crash" "$limit" "$boot" "${no_boot[@]}"
+    optimistic missing-input/db/boot-time "$crash" "$limit" "$boot" "${no_boot[@]}"
 done
 gives '' "$crash" 'db.away < 2min' "${no_boot[@]}"
 gives '' "$move" 'db.away < 1s' "${no_boot[@]}"
-optimistic probe "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30' "$boot" "${no_boot[@]}"
-optimistic again '{at: 5s, restart: {vm: db}, as: again}' 'again.duration < 30s' "$boot" "${no_boot[@]}"
-optimistic out '{at: 5s, drain: hv1, as: out}' 'out.longest-pause < 5s, db.restarts == 1' "$boot" "${no_boot[@]}" \
+optimistic missing-input/db/boot-time "$crash, {at: 1s, ping: {from: desk, to: db, every: 1s}, as: probe}" 'probe.lost < 30' "$boot" "${no_boot[@]}"
+optimistic missing-input/db/boot-time '{at: 5s, restart: {vm: db}, as: again}' 'again.duration < 30s' "$boot" "${no_boot[@]}"
+optimistic missing-input/db/boot-time '{at: 5s, drain: hv1, as: out}' 'out.longest-pause < 5s, db.restarts == 1' "$boot" "${no_boot[@]}" \
     --set clusters.prod.version=proxmox --set vms.db.migration=restart
-optimistic out '{at: 5s, drain: hv1, as: out}' 'out.duration < 1min' "window-start='22:00'" --set end.at=3min \
+optimistic missing-input/window-start '{at: 5s, drain: hv1, as: out}' 'out.duration < 1min' "window-start='22:00'" --set end.at=3min \
     --set clusters.prod.version=proxmox --set "clusters.prod.backup-jobs=[{schedule: '22:00', vms: [db], time-per-vm: 2min}]"
 rescue='{at: 35s, fault: {machine: lone, crash: true}}, {at: 60s, fail-over: {vm: app, how: unplanned}, as: over}'
 rescued='app.away < 1min, each(old*.state == lost)'
 for limit in 'over.lost < 15s' 'over.lost-records < 50'; do
-    optimistic over "$rescue" "$limit, $rescued" timeline.0.at=59s "${replica[@]}" --set end.at=2min
+    optimistic optimistic-limit/over "$rescue" "$limit, $rescued" timeline.0.at=59s "${replica[@]}" --set end.at=2min
 done
 gives '' "$rescue" "over.lost < 30s, $rescued" "${replica[@]}" --set end.at=2min
-optimistic app '' 'app.replica.age < 15s' end.at=59s "${replica[@]}"
+optimistic optimistic-limit/app '' 'app.replica.age < 15s' end.at=59s "${replica[@]}"
 
 # The other commands tell of a missing boot too.
 cat >hasty.yaml <<END
 networks: {lan: 1Gbit/s}
 nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
-clusters: {prod: {nodes: hv*}}
+clusters: {prod: {nodes: hv*, version: none}}
 vms: {db: {cluster: prod, node: hv1, memory: 1MiB}}
 timeline: [$crash]
 expect: [db.away < 50s]
@@ -346,7 +347,7 @@ END
 for use in test:hasty run:hasty-sweep test:hasty-sweep; do
     expect_exit 4 "$orrery" "${use%:*}" "${use#*:}.yaml" --strict --json hasty.json
     expect_said boot-time
-    has hasty.json '"name": "optimistic-limit/db"'
+    has hasty.json '"name": "missing-input/db/boot-time"'
     sed 's/1MiB/&, failover: {boot-time: 1s}/' "${use#*:}.yaml" >stated.yaml
     expect_exit 0 "$orrery" "${use%:*}" stated.yaml --strict
 done
@@ -357,7 +358,7 @@ expect_exit 0 "$orrery" validate hasty.yaml --only failures --set 'vms.db.failov
 
 # ---- a move back that comes too early ----
 for first in "$move" '{at: 9s, drain: hv1}'; do
-    expect_exit 0 "$orrery" run world.yaml --set networks.lan=10Mbit/s --set networks.front=10Mbit/s --set "timeline=[$first, {at: 9.5s, live-migrate: {vm: db, to: hv1}}]"
+    expect_exit 4 "$orrery" run world.yaml --set networks.lan=10Mbit/s --set networks.front=10Mbit/s --set "timeline=[$first, {at: 9.5s, live-migrate: {vm: db, to: hv1}}]"
     expect_said 'its move to hv2 was still under way'
 done
 
@@ -408,7 +409,7 @@ has session.xml "$clause"
 echo '{extends: it.yaml, vary: {draw: [1, 2]}, seed: $draw}' >cells.yaml
 cat >sweep.yaml <<'END'
 extends: world.yaml
-timeline: [{at: 1s, live-migrate: {vm: old2, to: hv2}, as: move}]
+timeline: [{at: 1s, live-migrate: {vm: old1, to: hv2}, as: move}]
 sweep: {at: each move.step, fault: {machine: lone, crash: true}}
 accept: [still-down/old1]
 END
@@ -416,7 +417,7 @@ for file in cells.yaml sweep.yaml; do
     for command in run test; do
         expect_exit 0 "$orrery" "$command" "$file" --json many.json
         has out "$clause"
-        has many.json '"name": "still-down/old2"'
+        has many.json '"name": "outage/old2"'
         expect_exit 4 "$orrery" "$command" "$file" --strict
     done
 done
@@ -431,11 +432,11 @@ for command in run test; do
 done
 
 echo "{extends: world.yaml, timeline: [$crash], vary: {v: [2019, 2012]}, clusters: {prod: {version: \$v}}, report: [db.away], best: min db.restarts}" >best.yaml
-expect_exit 0 "$orrery" run best.yaml
+expect_exit 4 "$orrery" run best.yaml
 has out '^best +2012'
 has out '2019 .* \(open\)'
 echo "{extends: world.yaml, timeline: [$move], vary: {v: [none, live]}, vms: {db: {migration: \$v}}, best: min db.away}" >best.yaml
-expect_exit 0 "$orrery" run best.yaml
+expect_exit 4 "$orrery" run best.yaml
 has out '^best +live'
 echo '{extends: world.yaml, vary: {v: [5min, 30s]}, best: min app.replica.sent}' >best.yaml
 expect_exit 0 "$orrery" run best.yaml "${replica[@]}" --set 'vms.app.replica.every=$v'

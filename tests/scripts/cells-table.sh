@@ -163,6 +163,47 @@ YAML
 expect_exit 0 "$orrery" run different.yaml --csv - --jobs 2
 expect_said 'what,it.lost,it.longest-gap_ns,it.downtime_ns,it.total-time_ns,it.rounds,verdict'
 
+# Each kind of harm gets a column, the worst kind first. Without `best`, neither a failed order nor more harm wins.
+cat >harmed.yaml <<'YAML'
+vary: [{room: 8GiB, hang: 1ms, rate: 1Gbit/s}, {room: 1GiB, hang: 1ms, rate: 10Gbit/s}, {room: 8GiB, hang: 2s, rate: 10Gbit/s},
+       {room: 8GiB, hang: 9s, rate: 10Gbit/s}, {room: 8GiB, hang: 1h, rate: 10Gbit/s}]
+networks: {lan: $rate}
+nodes: {hv1: {memory: 8GiB, nics: [lan]}, hv2: {memory: $room, nics: [lan]}}
+vms: {small: {node: hv1, memory: 4MiB}, big: {node: hv1, memory: 1GiB, guest: {content: {zero: 100%}}}}
+timeline: [{at: 1s, drain: hv1, as: empty}, {at: 15s, fault: {machine: small, freeze: true, for: $hang}}]
+end: {at: 30s}
+accept: [failed-order, outage, still-down]
+YAML
+expect_exit 0 "$orrery" run harmed.yaml --json harmed.json
+expect_said 'empty.duration   down at the end   longest outage   failed orders   verdict'
+"$orrery" run harmed.yaml --set 'report=[{show: small.paused-for, heading: Away}]' --json away.json --quiet
+"$PYTHON" "$root/tests/lib/tools/check-schema.py" "$root/docs/report.schema.json" harmed.json || fail 'harmed.json does not fit its schema'
+"$PYTHON" - <<'CHECK'
+import json
+table, away = json.load(open('harmed.json')), json.load(open('away.json'))
+rows = [[each['text'] for each in cell['figures'][-3:]] for cell in table['cells']]
+if rows != [['-', '-', '-'], ['-', '-', '1'], ['-', '2.00 s', '-'], ['-', '9.00 s', '-'], ['1', '-', '-']]:
+    print('FAIL the harms are', rows)
+downtimes = [cell['shown']['longest-downtime_ns'] for cell in table['cells']]
+if table['best'] != table['cells'][0]['cell'] or downtimes[0] < max(downtimes):
+    print('FAIL the best is', table['best'], 'with the downtimes', downtimes)
+if away['headings'] != ['Away'] or away['cells'][4]['figures'] != [{'text': '15.0 s (open)', 'open': True}]:
+    print('FAIL the table has', away['headings'], away['cells'][4]['figures'])
+CHECK
+expect_exit 0 "$orrery" check harmed.yaml --json
+expect_said '"cells": 5, "vms": 2, "sweeps": false'
+cat >night.yaml <<'YAML'
+networks: {lan: 1Gbit/s}
+nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
+clusters: {prod: {nodes: hv*}}
+vms: {db: {cluster: prod, node: hv1, memory: 4MiB}}
+timeline: [{at: 5s, patch: {cluster: prod, reboot: 10s}, as: night}]
+YAML
+expect_exit 0 "$orrery" run night.yaml --vary networks.lan=1Gbit/s,10Gbit/s
+expect_said 'night.longest-pause   night.moved   night.duration'
+"$orrery" run night.yaml --set 'timeline=[{at: 5s, fault: {machine: hv1, crash: true}}]' --set end.at=5min --vary clusters.prod.isolation=0s,240s >both
+[[ $(grep -c '^caveat  .*db was down for' both) -eq 2 ]] || fail "different outages are called similar: $(cat both)"
+
 # --vary gives the runs that --set gives, also beside cells in step, and the page links to the page of each.
 expect_exit 1 "$orrery" run limits.yaml --vary networks.wire.delay=5us,2ms --vary seed=7,8 --html 'kept/a #1.html' --json option.json
 "$PYTHON" - "$orrery" <<'CHECK'

@@ -26,7 +26,8 @@ stalls 'fault: {machine: pve2, crash: true}' 69s 73s --set $pool.ceph.heartbeat-
 stalls 'fault: {disk: pve2/disk1, dead: true}' 0s 17s
 stalls 'fault: {link: pve2/lan, down: true, for: 30s}' 0s 1s
 holds 'fault: {link: pve5/storage, down: true, for: 1min}' 'db.io.longest-stall > 59s and db.node == pve5 and db.longest-pause == 0s'
-holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5' --set end.at=4min
+holds 'fault: {link: pve5/storage, down: true}}, {at: 1min, checkup: {new-order: false}, as: look' 'look.end and db.node == pve5' --set end.at=4min \
+    --set 'accept=[lost-storage/db]'
 
 # Requests go to the primaries. They need neither the coordinator nor its links, unless it has OSDs.
 alone=(--set "$pool.disks=pve2..pve5/disk*" --set "$pool.ceph.monitors=[pve2, pve3, pve4]")
@@ -52,7 +53,7 @@ stalls 'fault: {machine: [pve2, pve4], crash: true, for: 1min}' 59s 65s --set "$
 dies='fault: {disk: pve1/disk1, dead: true}'
 holds "$dies" 'lab/rbd.health == degraded' --set 'nodes.pve1..pve5.disks=[{size: 32MiB, model: nvme}, {size: 128MiB, model: nvme}]'
 holds "$dies" 'lab/rbd.health == healthy' --set "$rbd.disks=pve*/disk2"
-holds "$dies" 'lab/rbd.health == healthy' --set "$rbd.disks=pve*/disk1" --set $pool.retire-after=10s
+holds "$dies" 'lab/rbd.health == healthy' --set "$rbd.disks=pve*/disk1" --set $pool.retire-after=10s --set 'accept=[missing-input/db/used]'
 holds "$dies" 'lab/rbd.health == degraded' --set "$rbd.disks=pve1..pve3/disk1" --set $rbd.size=32MiB --set $pool.retire-after=10s
 
 # A guest without HA migrates, and keeps its disk without the cluster's quorum, even when a host fails then.
@@ -89,8 +90,8 @@ for ha in started ignored; do
     done
 done
 
-holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.group == failed' --set end.at=6min
-holds "restart: db, outcome: any}, {at: 12s, $two}" 'db.state != running' --set vms.db.failover.boot-time=10s
+holds 'fault: {machine: [pve3, pve5], crash: true}' 'db.group == failed' --set end.at=6min --set 'accept=[still-down/lab/rbd]'
+holds "restart: db, outcome: any}, {at: 12s, $two}" 'db.state != running and lab/rbd.health == offline' --set vms.db.failover.boot-time=10s
 expect_said 'cannot boot'
 holds 'fault: {link: pve1/storage, down: true}}, {at: 40s, fault: {machine: pve5, crash: true}' 'db.state == running and db.node != pve1 and db.away > 3min' --set end.at=5min \
     --set "$pool.ceph.monitors=[pve2, pve3, pve4]" --set $rbd.min-size=1
@@ -128,14 +129,14 @@ holds 'fault: {machine: [pve1, pve3], crash: true}' 'lab/rbd.health == offline a
 expect_said 'monitors had no quorum'
 # The reason for a part of an outage is not given for all of it.
 holds 'fault: {machine: [pve1, pve2, pve3, pve5], crash: true, for: 40s}}, {at: 10s, fault: {machine: pve4, crash: true}' \
-    'pve1.state == running' --set end.at=2min
+    'pve1.state == running and db.state == running' --set end.at=4min
 expect_said 'monitors had no quorum for 40.0 s'
 stalls 'fault: {switch: storage, crash: true, for: 40s}' 39s 45s
 
 # A patch sets noout, and its page names the risk.
 patch='patch: {cluster: lab, nodes: [pve2], reboot: 1min}'
-holds "$patch" 'pve2/disk1.pool-state == missing' --set $pool.retire-after=10s --set end.at=1min
-holds "$patch" 'pve2/disk1.pool-state == retired' --set $pool.retire-after=10s --set end.at=1min --set $pool.ceph.noout=never
+holds "$patch" 'pve2/disk1.pool-state == missing' --set $pool.retire-after=10s --set end.at=1min --set 'accept=[failed-order/patch1]'
+holds "$patch" 'pve2/disk1.pool-state == retired' --set $pool.retire-after=10s --set end.at=1min --set $pool.ceph.noout=never --set 'accept=[failed-order/patch1]'
 holds "$patch}, {at: 2min, fault: {machine: pve4, crash: true}" 'pve4/disk1.pool-state == retired' --set $pool.retire-after=10s --set end.at=3min
 holds 'fault: {machine: pve4, crash: true}' 'lab/rbd.health == degraded' --set $pool.retire-after=10s --set $pool.ceph.noout=always
 stalls 'patch: {cluster: lab, reboot: 20s}, outcome: succeeded' 0s 1s --set end.at=5min --html "$scratch/night.html"

@@ -17,7 +17,7 @@ end: {after-last: 1s, at-most: 1h}
 END
 
 night() { # TIMELINE OPTION...; leaves the text of the request in `out`
-    expect_exit 0 "$orrery" run world.yaml --set "timeline=[$1]" --set 'expect=[c.quorum]' --html page.html "${@:2}"
+    expect_exit "${status:-0}" "$orrery" run world.yaml --set "timeline=[$1]" --set 'expect=[c.quorum]' --html page.html "${@:2}"
     expect_exit 0 "$PYTHON" -c '
 import xml.etree.ElementTree as tree
 request = tree.parse("page.html").find(".//*[@class=\"request\"]")
@@ -48,13 +48,13 @@ says 'no vote to spare'
 night "$stops, {at: 30s, fault: {machine: n3, crash: true, for: 1min}}"
 says '23:57:0. 23:57:[23]. [^:]* c no vote to spare' '23:57:[23]. 23:58:[23]. [^:]* c quorum is lost'
 # A limit that holds only without a boot is among the things that the page takes for granted.
-night "$stops" --set 'vms.gpu.failover={}' --set 'expect=[gpu.away < 150s]' --set 'accept=[optimistic-limit]'
-says 'takes for granted.*gpu.away is optimistic.*boot-time.*accepted'
+night "$stops" --set 'vms.gpu.failover={}' --set 'expect=[gpu.away < 150s]' --set 'accept=[missing-input]'
+says 'takes for granted.*gpu.away rests on a missing input.*boot-time.*accepted'
 night "$stops" --since first.json
 says 'No figure .* differs'
 night "$stops" --since first.json --set 'vms.big={node: n3, memory: 48MiB, label: <b>&}' --set vms.web.memory=20MiB
 says 'big: new - VM, 48.0 MiB, longest downtime 2 min' 'web: memory 1.00 MiB 20.0 MiB' 'c: risk - no memory to spare' '<b>& n3 reboots'
-night "$blocks" --since first.json --set 'vms.more2={cluster: c, node: n2, memory: 1MiB, migration: none}' \
+status=4 night "$blocks" --since first.json --set 'vms.more2={cluster: c, node: n2, memory: 1MiB, migration: none}' \
     --set 'vms.more3={cluster: c, node: n3, memory: 1MiB, migration: none}'
 says 'The work is blocked' 'With unmovable: shut-down' 'n2: gpu cannot move' 'n2: more2 cannot move' 'n3: more3 cannot move' 'night: outcome succeeded failed'
 night "$stops" --since "$released"
@@ -72,8 +72,9 @@ For 2 min.* 23:59:0. 00:01:0. [^:]* no other host may take web.* n2, n3, n4 are 
 For 2 min.* may take web.* n3 is short of memory|vms.web={cluster: c, node: n1, memory: 24MiB, failover: {possible-owners: [n1, n3, n5]}}|${db/1MiB/48MiB}}
 always allow|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}
 For 2 min.* may take web.* n3 is barred by anti-affinity|vms.web.failover={possible-owners: [n1, n3, n5], anti-affinity: a}|$db, failover: {anti-affinity: a}}|clusters.c.failover={strict-anti-affinity: true}
-For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{resources: [web], nodes: {n1: 2, n5: 1}, strict: true}]}}
-For 2 min.* may take web.* n2, n3, n4 are without its devices|clusters.c.version=proxmox|vms.web.devices-on=[n1, n5]
+For 2 min.* may take web|clusters.c={nodes: n*, version: proxmox, ha: {rules: [{resources: [web], nodes: {n1: 2, n5: 1}, strict: true}]}}|vms.gpu.migration=live
+For 2 min.* may take web.* n2, n3, n4 are without its devices|clusters.c.version=proxmox|vms.web.devices-on=[n1, n5]|vms.gpu.migration=live
+For 4 min.* may take gpu.* n1, n3, n4, n5 are without its devices|clusters.c.version=proxmox
 CASES
 
 # A rule counts only while it holds. The patch ends before the owners change.
@@ -94,8 +95,8 @@ sed -i '/^assumptions/d' world.yaml
 night "${blocks/reboot/nodes: [n1], reboot}" --set 'vms.lone={node: n1, memory: 1MiB}'
 says 'is not over when the run ends at .*: lone is still down'
 night "{at: 10s, power: {machine: gpu, do: power-off}}, ${blocks/10s/70s}, {when: night.end, power: {machine: gpu, do: power-on}}" --set end.after-last=1min
-says 'lasts from 23:57 to 00:05 \+1d' '23:57:00 00:04:3. \+1d'
-night '{at: 10s, drain: n2, as: out}, {at: 1min, return: out}'
+says 'lasts from 23:56 to 00:04 \+1d' '23:56:00 00:03:3. \+1d' # `window-start` is the time of the patch.
+status=4 night '{at: 10s, drain: n2, as: out}, {at: 1min, return: out}'
 says 'The work is blocked' 'the drain of n2: gpu cannot move'
 
 # A caveat stands on the sheet, and takes the place of each denial that it concerns, even if it is accepted.

@@ -52,7 +52,7 @@ explains 'was its own boot'
 
 # The site is lost: lost data comes first, and lists are one line.
 ask '{at: 50s, fault: {machine: [hv*, array], crash: true}}, {at: 1min, fail-over: {vm: db1..db3, to: replica, how: unplanned}}' '{at: 4min}'
-leads_with 'although db. failed over prod -> branch .* of writes .* db. and db. lost data too.* 20 VMs have been down since'
+leads_with '20 VMs were still down at the end, which no expectation allows db. failed over prod -> branch .* of writes .* db. and db. lost data too.* 20 VMs have been down since'
 expect_said 'was up to 40.0 s old (the VM was down for 20.0 s of that)'
 expect_said 'Down to the end: web1..web20.'
 expect_said 'hv1, hv2, hv3 and array lost power'
@@ -68,7 +68,7 @@ night='{at: 10s, drain: hv1, as: empty1}, {when: empty1..empty3.end, shut-down: 
   {when: boot1..boot3.end, return: empty1..empty3, as: home1..home3}, {when: home1..home2.end, drain: hv2..hv3, as: empty2..empty3}'
 ask "$night" '{when: home3.end}' 'each(*.restarts == 0)'
 ask "$night" '{at: 30s}'
-leads_with 'although the reboot of hv1, .* had not finished .* the run ended before boot2'
+leads_with 'no check failed, but the reboot of hv1 did not end; the run ended before .* the reboot of hv1, .* had not finished'
 [[ $(grep -c 'did not begin' report) == 1 ]] || fail 'what did not begin takes several lines'
 
 # Nodes that crash together are reported in one sentence.

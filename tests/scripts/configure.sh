@@ -15,7 +15,7 @@ for file in *.yaml; do
 done
 expect_exit 0 "$orrery" run end-test.yaml
 expect_said 'the first copy of db, ordered at 80 s'
-expect_exit 0 "$orrery" run owners.yaml --scale 2
+expect_exit 0 "$orrery" run owners.yaml --scale 2 --set 'accept=[doubtful-estimate]' # No outcome of a scaled run with a fault is trusted.
 
 # A sentence has the settings that held at its event, and a value that was set is no default.
 tell() { # TIMELINE OPTION...; leaves the report in one line of `out`

@@ -25,6 +25,12 @@ done
 expect_exit 0 "$orrery" import threads.json -o -
 expect_said 'cores: 32'
 
+expect_exit 0 "$orrery" import worn.json south.json -o worn.yaml
+expect_exit 0 "$orrery" validate worn.yaml --only state
+for said in witness 'NIC 2' '3.00 GiB' '19 days' '47 days'; do
+    expect_said "$said"
+done
+
 for site in north south west vault; do
     expect_exit 0 "$PYTHON" -c 'import json, sys; sys.exit(json.load(open(sys.argv[1])) != json.load(open(sys.argv[2])))' \
         "$site.json" "$root/tests/data/import/firm/$site.json"

@@ -11,9 +11,11 @@ printf '%s\n' 'extends: first.yaml' 'timeline: [{at: 2s, fault: {machine: node1,
 printf '%s\n' 'extends: second.yaml' 'end: {at: 5s}' >third.yaml
 printf '%s\n' 'extends: second.yaml' 'end: {then: 2s}' >longer.yaml
 printf '%s\n' 'extends: [second.yaml, first.yaml]' >list.yaml
-for row in second:3 third:5 longer:4 list:1; do
-    expect_exit 0 "$orrery" run "${row%:*}.yaml" --json run.json
-    expect_exit 0 jq -e "(.simulated_ns / 1e9 | round) == ${row#*:}" run.json
+# The last run ends before its fault, so it is UNKNOWN.
+for row in second:3:0 third:5:0 longer:4:0 list:1:4; do
+    IFS=: read -r name seconds status <<<"$row"
+    expect_exit "$status" "$orrery" run "$name.yaml" --json run.json
+    expect_exit 0 jq -e "(.simulated_ns / 1e9 | round) == $seconds" run.json
 done
 
 printf '%s\n' 'extends: first.yaml' 'end: {at: 2s, after-last: 1s}' >both.yaml

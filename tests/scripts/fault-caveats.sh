@@ -49,8 +49,8 @@ expect_each hosts.yaml 'lun: shelf/unused' 'lun: array/used' {busy,task-set-full
 expect_each hosts.yaml 'disk: shelf/disk1' 'disk: array/disk1' {stuck,dead}': true' 'latency: 1ms' 'throttle: 8Mbit/s' {read,write}'-errors: 100%'
 
 expect_caveats unstarted-fault/f hosts.yaml '{when: move.rounds == 9, as: f, fault: {machine: n1, crash: true}}'
-expect_exit 0 "$orrery" run it.yaml
-expect_exit 4 "$orrery" run it.yaml --strict
+expect_exit 4 "$orrery" run it.yaml
+expect_exit 0 "$orrery" run it.yaml --set 'accept=[unstarted-fault/f]'
 expect_caveats unstarted-fault/f hosts.yaml '{when: move.end, delay: 1h, as: f, power: {machine: n1, do: crash}}'
 expect_caveats idle-fault/f hosts.yaml '{at: 1s, fault: {link: n2/lan, down: true}}, {at: 1050ms, as: f, fault: {link: n2/lan, rate: 1Mbit/s}}'
 on_frozen_host='{at: 1s, fault: {machine: n1, freeze: true, for: TIME}}, {at: 1050ms, as: f, fault: {machine: db, freeze: true, for: 1s}}'

@@ -51,7 +51,8 @@ build_images world.yaml
 
 # ---- crashes ----
 
-printf '%s\n' 'extends: world.yaml' 'vms: {db: {guest: {services: {writer: /writer}}}}' 'expect: null' >crashes.yaml
+printf '%s\n' 'extends: world.yaml' 'vms: {db: {guest: {services: {writer: /writer}}}}' 'expect: null' \
+    'accept: [wrong-answers/w/lost]' >crashes.yaml
 expect_exit 5 "$orrery" fuzz crashes.yaml --jobs 1 --no-shrink --faults disk --runs 6 --json crashes.json --write-baseline known.json
 expect_said '(SIGSEGV) in writer+0x'
 expect_exit 5 "$orrery" merge crashes.json --json merged.json
@@ -71,7 +72,7 @@ expect_said 'leave out the resumed plans'
 
 # A SIGSEGV fails the run although the runtime catches it, and although the disk is faulty. A mere panic does not.
 end_with() { # STATUS LINE
-    printf '%s\n' 'extends: world.yaml' 'expect: null' \
+    printf '%s\n' 'extends: world.yaml' 'expect: null' 'accept: [wrong-answers/w/lost]' \
         "vms: {db: {guest: {services: {ender: \"while echo x >>ticks; do sleep 0.2; done; echo '$2'; exit 2\"}}}}" \
         'timeline: [{when: w.start, fault: {machine: db, call-fails: true, calls: write, error: ENOSPC, for: 500ms}}]' >ends.yaml
     expect_exit "$1" "$orrery" run ends.yaml

@@ -12,7 +12,7 @@ networks: {lan: 1Gbit/s, san: 1Gbit/s}
 nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, san]}}
 clients: {alice: {nics: [lan]}}
 sans: {array: {portals: [san], disks: [8GiB], luns: {vms: 1GiB}}}
-clusters: {prod: {nodes: hv*}}
+clusters: {prod: {nodes: hv*, version: none}}
 vms:
   web: {cluster: prod, node: hv1, memory: 1MiB, nics: [lan], failover: {boot-time: 1s}}
   db: {cluster: prod, node: hv2, memory: 1MiB, disks: [{size: 8MiB, place: array/vms}]}
@@ -105,7 +105,8 @@ expect_said '`pool.ceph.heartbeat-grace: 20s`'
 
 # The cause is the part that failed: a migration's target, or an array and not its paths.
 opens "$root/scenarios/regress/lost-migration-has-no-downtime.yaml" \
-    'PASS test was down [^;]* because the VM was paused, and then pve1 lost power at 5.1 s; .* which includes its outage after pve1 lost power.*'
+    'PASS test was down [^;]* because the VM was paused, and then pve1 lost power at 9.1 s; .* which includes its outage after pve1 lost power.*' \
+    --set end.at=4min
 controllers=$root/scenarios/regress/requests-fail-when-controllers-change.yaml
 opens "$controllers" '.* because array was told to hand over to its other controller.*'
 begins "$controllers" '{at: 1s, fault: {machine: array, freeze: true, for: 2s}}' '' '.* because array froze.*'
@@ -116,12 +117,12 @@ begins ceph.yaml '{at: 5s, fault: {link: pve1/ceph, down: true, for: 20s}}' '' '
 
 # VMs share a sentence only if its reason is that of each.
 begins "$root/scenarios/proxmox/failed-start.yaml" \
-    '{at: 10s, fault: {machine: pve*, crash: true, for: 20s}}, {at: 10s, fault: {machine: nas, crash: true, for: 3min}}' '' \
+    '{at: 10s, fault: {machine: pve*, crash: true, for: 20s}}, {at: 10s, fault: {machine: nas, crash: true, for: 5min}}' '' \
     '.* hasty and web have [^(]*\(its node cannot open its CD\).* db has [^(]*a fault of the storage prevented the restart[^(]*\(its node cannot open its disks\).*'
 
 # Lost data stand before a caveat, and earlier events are told as such.
 opens "$root/scenarios/proxmox/replica-is-outdated.yaml" \
-    'PASS db failed over [^;]*; it also was down for 2 min from 100 s, and .*caveat: the limit .*'
+    'PASS db failed over [^;]*; it also was down for 2 min from 100 s, and .*'
 expect_said 'db had earlier failed over'
 expect_said 'up to 6 min old'
 
@@ -218,6 +219,6 @@ vms: {db: {disks: [{size: 32MiB, place: nas/smb}], guest: {ledgers: [{every: 1s}
 end: {at: 4min}
 END
 begins filer.yaml '{at: 10s, fault: {machine: nas, crash: true}}, {at: 11s, snapshot: db}' 'db.ledger.missing == 0' \
-    'UNKNOWN .*db has been down since [0-9.]+ s because hv2 could not reach the share.*'
+    'FAIL db was still down .*db has been down since [0-9.]+ s because hv2 could not reach the share.*'
 expect_said 'but db could not read its records at the end, so some may be lost'
 ! tr -s ' \n' ' ' <out | grep -qE 'tightest limit|waits for its requests' || fail "a stopped copy has a bottleneck: $(<out)"

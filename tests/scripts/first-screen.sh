@@ -30,12 +30,12 @@ head -n 1 out | grep -q '^PASS  although db was down for' || fail 'the harm is n
 sed '/^$/q' out | grep -q 'the patch of prod' || fail 'the result of the order does not follow it'
 grep -qE '^hv1 .* 10\.. s .* patched$' out || fail 'the patched node has no row'
 [[ $(grep -c 'V[0-9] lacked a copy' out) == 1 ]] || fail 'the volumes have several sentences'
-offers 0 "$stalls" '{within: 35s, after: crash.start, holds: db.restarts == 1 and db.state == running}'
+offers 0 "$stalls" '{within: 95s, after: crash.start, holds: db.restarts == 1 and db.state == running}'
 # db has no `boot-time`, so the advice leaves room for a boot. A limit close to the 20 s of the run gets a caveat.
-offers 0 '' "db.away < 30s,$stalls"
-expect_said 'the limit on `db.away` is optimistic'
+offers 4 '' "db.away < 30s,$stalls"
+expect_said 'the limit on `db.away` rests on a missing input'
 offers 0 '' "db.away < 2min,$stalls"
-! grep -q optimistic out || fail 'the advice has brought a caveat'
+! grep -q 'missing input' out || fail 'the advice has brought a caveat'
 offers 0 '' 'max(*.away) < 1h, each(web*.io.latency.max < 1h)'
 offers 1 '' '{never: crash.start and db.state == lost}'
 expect_said 'expected `never crash.start and db.state == lost`, but it was lost, at'
@@ -66,7 +66,7 @@ timeline:
   - {at: 5s, power: {machine: a2, do: power-on}, as: begin}
 END
 for form in 'always: each(*.io.failed == 0)' 'never: any(*.io.failed > 0)' 'always: sum(*.io.failed) == 0'; do
-    expect_exit 0 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 4s}'
+    expect_exit 0 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 4s}' --set 'accept=[unstarted-order/begin]'
     expect_exit 1 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 8s}'
     expect_exit 1 "$orrery" run off.yaml --set "expect=[{$form}]" --set 'end={at: 4s}' --set timeline.0.fault.disk=hv/disk1
 done

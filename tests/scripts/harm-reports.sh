@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests reports against the record of service, in random pairs of ordinary events: their figures, their causes, their first
-# harm, their limits and their advice. FIRST and RUNS set the first seed and the number of scenarios.
+# Tests reports against the record of service, in random pairs of ordinary events: their figures, their causes, their list of
+# harms in each output, their limits and their advice. FIRST and RUNS set the first seed and the number of scenarios.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'

@@ -38,6 +38,7 @@ done
 ((runs == 2)) || fail "the large cluster has not run"
 
 # A fault at time 0 does not count as part of opening the disks, so it stalls the guests.
+# No figure of a scaled run with a fault is trusted, but this one has to be right.
 expect_exit 0 "$orrery" run tests/testbed/many-disks.yaml --scale 64 \
     --set 'timeline=[{at: 0s, fault: {disk: array/disk1, stuck: true, for: 2s}}]' \
-    --set 'expect=[min(web*.io.longest-stall) > 1500ms]'
+    --set 'expect=[min(web*.io.longest-stall) > 1500ms]' --set 'accept=[doubtful-estimate]'

@@ -31,15 +31,15 @@ while IFS='|' read -r status command keys said; do
     fi
 done <<END
 0|check|networks: {migraton: 10Gbit/s}|no machine is on the network 'migraton'; did you mean 'migration'?
-0|run --html page.html|networks: {moves: 10Gbit/s}, $patch|no machine is on the network 'moves'
+4|run --html page.html|networks: {moves: 10Gbit/s}, $patch|no machine is on the network 'moves'
 0|check|networks: {office: 1Gbit/s}, clients: {user: {nics: [office]}}|!warning
 2|check|vms: {moodle-bd: {vcpus: 2}}|the base has no 'moodle-bd' under 'vms'; did you mean 'moodle-db'?
 2|check|nodes: {hots2: {cores: 2}}|the base has no 'hots2' under 'nodes'; did you mean 'host2'?
 2|check|networks: {migraton: {mtu: 9000B}}|did you mean 'migration'?
 2|check|nodes: {host1: {memory: null}}|!the base has no
 2|check|nodes: {host2: {cores: 2}}|!the base has no
-0|run|$patch|unmovable: shut-down
-0|run|$crash, for: 30s}}]|had to wait until host3 was back
+4|run|$patch|unmovable: shut-down
+0|run|$crash, for: 30s}}]|the old lock of host3 has to expire
 0|run|$crash, for: 90s}}]|the lock of host3 has to expire
 2|check|images: {it: {debian: [systemd]}}, vms: {osd1: {node: host1, memory: 256MiB, guest: {image: it, services: {a: {unit: "a@{numbr}"}}}}}|{name} once, and {number}
 2|image|images: {it: {oci: absent.tar}}, vms: {app: {node: host1, memory: 256MiB, guest: {image: it}}}|docker save

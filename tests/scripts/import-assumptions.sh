@@ -20,9 +20,8 @@ lacks() { # PATTERN
 # The files of an earlier release are renewed, and their correction of hv1 counts.
 cp "$root"/tests/data/import/written-by-0.5.0/* .
 expect_exit 0 "$orrery" import vms.csv -o site.yaml
-expect_said 'changed clusters.cluster1.procedure: not set -> windows'
-expect_said 'changed time-of-day: not set -> window-start'
-[[ $(grep -cE '^(changed|added|removed) ' out) == 2 ]] || fail 'more has changed'
+expect_said 'changed clusters.cluster1.reboot: not set -> 5min'
+[[ $(grep -cE '^(changed|added|removed) ' out) == 1 ]] || fail 'more has changed'
 cmp -s site.yaml "$root/tests/data/import/written-by-0.5.0/site.yaml" || fail 'the corrections were changed'
 caveats site-drain.yaml
 expect_said 'guess/host-memory the scenario guesses the memory of hosts (hv2)'

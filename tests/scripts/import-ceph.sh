@@ -97,6 +97,7 @@ clusters: {pve: {pool: {retire-after: 5s}}}
 timeline: [{at: 10s, fault: {disk: pve01/disk1, dead: true}}]
 end: {at: 1min}
 expect: [pve/fast.health == healthy]
+accept: [missing-input] # The export has no `used` for the disks of guests.
 END
 filled 40
 has 'other-data: {mirror: 3'

@@ -127,8 +127,8 @@ vms["erp"]["settings"]["Get-VM"] = {"ReplicationHealth": "Critical"}; vms["files
 expect_exit 0 "$orrery" import march.json -o month.yaml
 "$orrery" import april.json -o month.yaml 2>/dev/null | grep -Ev '^(wrote|next)' | sed 's/: \[.*//' >changes
 diff - changes <<'END' || fail 'the changes are listed otherwise'
+mended    HV2 is no longer paused
 new for erp: ReplicationHealth of Get-VM is Critical
-ended for HV2: State of Get-ClusterNode is Paused
 changed nodes.HV1.memory: 16GiB -> 32GiB
 removed vms.label
 changed vms.files.disks

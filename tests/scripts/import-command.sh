@@ -57,7 +57,11 @@ expect_lines cut.yaml 'memory: 1536MiB' 'MemoryStartup was cut to 1,61061E+09'
 printf 'Host,Cluster,# Memory\nh1,Big,16384\n' >hosts.csv
 expect_exit 0 "$orrery" new --from odd.csv hosts.csv
 expect_said 'wrote odd.yaml with 20 hosts and 32 VMs'
-expect_lines odd.yaml "label: 'yes'" "label: '日本語'" 'split off Big' "note: 'vcpus" 'memory; it has 16.0 GiB'
+expect_lines odd.yaml "label: 'yes'" "label: '日本語'" "note: 'vcpus" 'memory; it has 16.0 GiB'
+! grep -q 'Big-2' odd.yaml || fail 'a cluster of 20 hosts was split'
+(echo 'Name,Host,Cluster,Memory (GB)' && for host in {1..65}; do echo "vm$host,h$host,Huge,1"; done) >huge.csv
+expect_exit 2 "$orrery" import huge.csv -o huge.yaml
+expect_said "'Huge' has 65 hosts; a cluster has at most 64"
 ! grep -q $'\e' odd.yaml || fail "a control character got into the scenario"
 expect_exit 0 "$orrery" new --from "$root/scenarios/import/rvtools" --cluster lab -o lab.yaml
 expect_said 'with 2 hosts and 1 VM'
@@ -92,7 +96,7 @@ VM,Memory\n"a,4096\nb,4096\n|wrong.csv:2: a double quote in this row is never cl
 VM,Memory\na,-1\n|'-1' is negative
 PK\x03\x04|the workbook is damaged or cut off
 \xd0\xcf\x11\xe0|save it as .xlsx
-{"format": "orrery-inventory", "version": 4}|version is not 1, 2 or 3
+{"format": "orrery-inventory", "version": 5}|version is not
 {"format": "orrery-inventory", "version": 1, "vms": [{"name": "a", "vcpus": "2"}]}|vms[0].vcpus has to be a number
 {"format": "orrery-inventory",\n"version": |wrong.csv:2:
 [{"Name": "a"}]|was not written by Export-OrreryInventory.ps1

@@ -29,6 +29,10 @@ resolves() { # PATH=VALUE...
     "$PYTHON" "$root/tests/lib/tools/resolved_values.py" resolved.yaml "$@" >wrong || fail "line ${BASH_LINENO[0]}: $(<wrong)"
 }
 
+is_resource() { # SID
+    grep -F "sid: '$1'" site-imported.yaml | grep -qvF 'state: ignored'
+}
+
 member() { # NAME ID
     printf '  node {\\n    name: %s\\n    nodeid: %s\\n    quorum_votes: 1\\n    ring0_addr: 192.0.2.%s\\n    ring1_addr: 192.0.2.1%s\\n  }' "$1" "$2" "$2" "$2"
 }
@@ -72,7 +76,8 @@ resolves clusters.wood.{version=proxmox,'nodes=[ash, birch]',witness=witness,'mi
     'clusters.wood.ha.rules.0.resources=[spare, web]' clusters.wood.ha.rules.1.{resources=db,'nodes={birch: 2, ash: 0}',strict=true}
 has 'nodes: [birch, ash]'
 ! grep -q 'golden\|orphan\|unused' site-imported.yaml || fail "a template, an orphan or a disabled rule was imported"
-[[ $(grep -c 'ha: ignored' site-imported.yaml) == 2 ]] || fail "not just the dongle and the local container are outside HA"
+resolves vms.dongle.ha.{sid=vm:103,state=ignored} vms.dns.ha.{sid=ct:200,state=ignored}
+[[ $(grep -c 'ha: .*ignored' site-imported.yaml) == 2 ]] || fail "not just the dongle and the local container are outside HA"
 for text in 'left out: crs' 'its type is rbd' 'vm:104, whose node gone' 'no replication job (vms: dns)' 'snapshots or pending changes (vms: web)'; do
     expect_said "$text"
 done
@@ -223,7 +228,7 @@ expect_exit 0 "$orrery" run site-drain.yaml --set 'timeline=[{at: 10s, live-migr
 sed 's/"hastate": "started"/"hastate": "error"/' resources.json >error.json
 import 0 "$pve" error.json
 has 'in the state error'
-! grep -qF "sid: 'vm:101'" site-imported.yaml || fail "a resource in the state error fails over"
+! is_resource vm:101 || fail "a resource in the state error fails over"
 
 # A node or a guest may serve a storage or the QDevice.
 sed -i '1i ipconfig0: ip=192.0.2.50/24,ip6=2001:db8::50/64' "$pve/nodes/birch/qemu-server/102.conf"
@@ -253,7 +258,6 @@ rm "$pve/nodes/ash/interfaces"
 
 # An HA resource does not fail over to a node that lacks one of its disks.
 put replication.cfg 'local: 200-0' '\ttarget ash'
-is_resource() { grep -qF "sid: '$1'" site-imported.yaml; }
 while IFS='|' read -r file sid line said; do
     cp "$pve/nodes/$file" kept
     sed -i "1i $line" "$pve/nodes/$file"
@@ -282,7 +286,7 @@ import 0 "$pve"
 resolves vms.db.devices-on=birch
 sed -i '1c hostpci0: mapping=gpu' "$pve/nodes/birch/qemu-server/101.conf"
 import 0 "$pve"
-has 'fails over only to a node with the same device'
+resolves vms.db.devices-on=birch
 
 # A server that has only CDs becomes a client.
 printf '\nnfs: isos\n\tserver 203.0.113.77\n\tcontent iso\n' >>"$pve/storage.cfg"

@@ -40,7 +40,12 @@ has firm-imported.yaml 'SOUTH-site: [SOUTH-HV1, SOUTH-HV2, array-2]' 'nics: [WES
 [[ $(sed -n '/^networks:/,/iscsi/s/.*rate: //p' firm-imported.yaml | xargs) == '25Gbit/s 10Gbit/s 1Gbit/s 1Gbit/s' ]] ||
     fail 'the switches do not have their own rates'
 for question in site-lost site-lost-SOUTH-site site-lost-WEST-site; do
-    expect_exit 0 "$orrery" run "firm-$question.yaml"
+    # The VMs without a replica fail the question, until their owner gives them up.
+    expect_exit 1 "$orrery" run "firm-$question.yaml" --json lost.json
+    [[ $(jq -r .failed_by lost.json) == harm ]] || fail "$question fails for another reason"
+    sed -E 's/^# (accept:|  - still-down)/\1/' "firm-$question.yaml" >given-up.yaml
+    echo '  - lost-storage/erp' >>given-up.yaml # At one site, a disk of erp is not replicated.
+    expect_exit 0 "$orrery" run given-up.yaml
 done
 for question in drain-SOUTH patch-night-WEST; do
     expect_exit 0 "$orrery" run "firm-$question.yaml" --scale 16
@@ -50,7 +55,7 @@ done
 # ReFS redirects all hosts but the coordinator. An ISO and a device keep their VMs on their host.
 expect_exit 0 "$orrery" run firm.yaml --set 'end={at: 20s}' --set 'expect=[files.io.way == redirected, dc.io.way == direct]'
 expect_exit 0 "$orrery" run firm.yaml --scale 16 --set 'timeline=[{at: 10s, drain: HV2, as: out, outcome: failed}]' \
-    --set 'expect=[out.failed == 2]'
+    --set 'expect=[out.failed == 2]' --set 'accept=[doubtful-estimate]'
 
 # A real replica server is not enlarged for its replicas, and so the question fails.
 edit vault.json small.json 'e["hosts"][0]["memory_bytes"] = 1 << 29'
@@ -220,7 +225,8 @@ expect_exit 0 "$orrery" run old-host-dies.yaml
 rm firm*.yaml
 import north.json
 while IFS='|' read -r fault caveat; do
-    expect_exit 0 "$orrery" run firm.yaml --scale 16 --set "timeline=[{at: 5s, fault: {$fault, crash: true}}]" --set 'end={at: 6s}' --json result.json
+    expect_exit 0 "$orrery" run firm.yaml --scale 16 --set "timeline=[{at: 5s, fault: {$fault, crash: true}}]" --set 'end={at: 6s}' --json result.json \
+        --set 'accept=[still-down, lost-storage, early-end]'
     has result.json "left-out/$caveat"
 done <<'CASES'
 node: HV2|unasked-failover

@@ -123,7 +123,7 @@ done
 hospital=$root/scenarios/sites/hospital.yaml
 "$orrery" validate "$hospital" --verbose >out 2>&1
 grep -qE '^system.spare-memory +pass' out || fail "spare memory: $(grep -A2 spare-memory out)"
-expect_exit 0 "$orrery" run "$hospital" --set 'timeline=[{at: 5s, drain: e1, as: first}, {when: first.end, drain: e2}]' \
+expect_exit 0 "$orrery" run "$hospital" --set 'timeline=[{at: 5s, drain: e1, as: first}, {when: first.end, drain: e2, outcome: failed}]' \
     --set 'expect=[]' --set end.at=150s
 expect_said 'left on e2: desk1..desk16; e1 is paused'
 expect_exit 2 "$orrery" check "$hospital" --set vms.pacs.disks.0.as=fixed-vhdx

@@ -40,7 +40,7 @@ END
 move='{at: 1s, live-migrate: {vm: app, to: hv2}, as: move}'
 
 # ---- a figure reads the pause of a migration that failed ----
-for order in 'patch: {cluster: prod, reboot: 10s}' 'drain: {node: hv1}'; do
+for order in 'patch: {cluster: prod, nodes: [hv1, hv2, hv3], reboot: 10s}' 'drain: {node: hv1}'; do
     timeline="{at: 30s, $order, as: night}, {at: 31s, fault: {machine: array, crash: true, for: 10s}}"
     for figure in night.longest-pause web.downtime web.longest-pause web.away; do
         runs 1 cluster "$timeline" "$figure < 2s"
@@ -67,7 +67,7 @@ for undecided in 'move.duration < 4s' 'move.duration > 2s' 'move.end < 5s' 'move
     runs 4 pair "$move" "$undecided" --set end.at=4s
 done
 runs 4 pair "$move" '{never: move.end}' --set end.at=4s
-for order in 'patch: {cluster: prod, reboot: 20min}' 'drain: {node: hv1}' 'quick-migrate: {vm: web, to: hv2}' 'fail-over: {vm: web}'; do
+for order in 'patch: {cluster: prod, nodes: [hv1, hv2, hv3], reboot: 20min}' 'drain: {node: hv1}' 'quick-migrate: {vm: web, to: hv2}' 'fail-over: {vm: web}'; do
     runs 1 cluster "{at: 30s, $order, as: order}" 'order.duration < 50ms' --set end.at=30100ms
 done
 runs 1 cluster '{at: 30s, fail-over: {vm: web}, as: order}' 'order.downtime < 5s' --set end.at=50s
@@ -80,10 +80,10 @@ for figure in move.downtime app.downtime; do
     runs 4 pair "$move, $cut" "$figure < 1h"
 done
 
-runs 4 cluster '{at: 30s, patch: {cluster: prod, reboot: 20min}, as: night}' 'night.patched == 0'
+runs 4 cluster '{at: 30s, patch: {cluster: prod, nodes: [hv1, hv2, hv3], reboot: 20min}, as: night}' 'night.patched == 0'
 says 'or more, because night had not ended'
-runs 4 cluster '{at: 30s, patch: {cluster: prod, reboot: 20min}, as: night}' 'night.moved <= 1'
-runs 0 cluster '{at: 30s, patch: {cluster: prod, reboot: 20min}, as: night}' 'night.moved >= 1'
+runs 4 cluster '{at: 30s, patch: {cluster: prod, nodes: [hv1, hv2, hv3], reboot: 20min}, as: night}' 'night.moved <= 1'
+runs 0 cluster '{at: 30s, patch: {cluster: prod, nodes: [hv1, hv2, hv3], reboot: 20min}, as: night}' 'night.moved >= 1' --set 'accept=[failed-order/night]'
 runs 4 cluster '{at: 30s, drain: {node: hv1}, as: empty}' 'empty.moved == 0' --set end.at=30010ms
 
 # ---- a limit on a sum has to leave room for the worst case of all its VMs ----
@@ -101,7 +101,7 @@ for sum in 'sum(a*.away)' 'a1.away + a2.away + a3.away'; do
     runs 0 three "$crash" "$sum < 15min" --strict
     no_boots=(--set 'vms.a1..a3.failover={}' --set 'clusters.prod={nodes: hv*, version: 2022, isolation: 0s}' --strict)
     runs 4 three "$crash" "$sum < 3min" "${no_boots[@]}"
-    says 'is optimistic'
+    says 'rests on a missing input'
     runs 0 three "$crash" "$sum < 10min" "${no_boots[@]}"
 done
 
@@ -118,7 +118,7 @@ runs 0 pair "$move" 'move.downtime < 1h' "${dirty[@]}" --json range.json
 most=$(jq '.ranges[0].most_downtime_ns' range.json)
 for figure in move.downtime app.downtime app.away app.longest-pause; do
     runs 4 pair "$move" "$figure < ${most}ns" "${dirty[@]}"
-    says 'is optimistic: app has no `dirty.working-set`'
+    says 'rests on a missing input: app has no `dirty.working-set`'
     runs 0 pair "$move" "$figure <= ${most}ns" "${dirty[@]}"
 done
 runs 4 pair "$move" "move.total-time < $(jq '.ranges[0].most_time_ns' range.json)ns" "${dirty[@]}"

@@ -89,7 +89,7 @@ expect_said 'disk-timeout: 2min'
 # A move that did not happen comes first, though an earlier one succeeded.
 run 'vms: {late: {node: node2, memory: 4MiB}}' \
     'timeline: [{at: 2s, live-migrate: {vm: late, to: node1, time-limit: 1ms}}]'
-expect_said 'PASS although late did not move'
+expect_said 'UNKNOWN no check failed, but the migration of late failed late did not move'
 run 'timeline: [{when: vm.state == lost, live-migrate: {vm: vm, to: node1}, as: back}]'
 expect_said 'PASS back (live-migrate) did not begin'
 

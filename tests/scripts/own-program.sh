@@ -64,7 +64,7 @@ expect_exit 0 sh -c "$again"
 
 # The oracles skip their checks only for the VM that the service has changed.
 { scenario web && printf '%s\n' 'vms: {web: &vm {node: node2, memory: 1MiB}, db: *vm}' 'timeline: [{at: 1s, checkup: {}}]'; } >pauses.yaml
-expect_exit 0 './my frail' run pauses.yaml --set end.at=10min --json pauses.json
+expect_exit 0 './my frail' run pauses.yaml --set end.at=10min --set 'expect=[node2.frail.began == 1, web.state == paused]' --json pauses.json
 expect_exit 0 jq -e '[.oracles[] | select(.excuses == ["own-software"] and .verdict == "pass") | .name] == ["recovery", "bystander"]' pauses.json
 
 for how in null stack abort assert; do

@@ -15,7 +15,7 @@ usr=$scratch/root/usr
 find "$usr/share/orrery" -type f ! -perm -100 -exec awk 'FNR == 1 && /^#!/ { print "FAIL " FILENAME " is not executable" }' {} +
 if ((has_simulator)); then
     version=$("$usr/bin/orrery" --version | head -n 1)
-    grep -qiF "<h2>$version</h2>" "$usr/share/orrery/simulator.html" || fail "the package has no simulator of $version"
+    grep -qiF ">$version</h2>" "$usr/share/orrery/simulator.html" || fail "the package has no simulator of $version"
 fi
 PKG_CONFIG_PATH=$(echo "$usr"/lib/*/pkgconfig)
 export PATH=$usr/bin:$PATH PKG_CONFIG_PATH
@@ -30,7 +30,7 @@ if [[ -e .git ]]; then
 fi
 
 # Skip examples that run until stopped, that talk to such a process, or that need the user's files.
-left_out=' (serve|viz|session|ctl|script|image|pack|unpack|flaky) | boot --(kernel|disk)| --from | import | debug redis'
+left_out=' (serve|viz|session|ctl|script|image|pack|unpack|flaky) | boot --(kernel|disk)| --from | import | assess prod| debug redis'
 unshare --user --map-root-user --net --pid --fork true 2>/dev/null || left_out+='| --real' # as in a chroot
 for command in '' $(orrery --help | awk '/^  [a-z]/ && $1 != "orrery" { print $1 }') 'vhd create'; do
     cd "$(mktemp -d -p "$scratch")" || exit 1

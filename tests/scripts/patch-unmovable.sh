@@ -27,9 +27,9 @@ restarted='it.outcome == succeeded and gpu.node == n2 and gpu.restarts == 1 and 
 blocked='it.outcome == failed and gpu.restarts + web.restarts == 0'
 holds "$restarted and lone.state == running and gpu.away < it.duration" 'vary: {reboot: [10s, 20min]}'
 holds 'lone.away > 60s and lone.state == running' 'vary: {version: [2022]}' 'vms: {lone: {failover: {boot-time: 1min}}}' \
-    'end: {when: lone.restarts == 1, at-most: 5min}'
+    'end: {when: lone.restarts == 1, at-most: 5min}' 'accept: [failed-order/it]'
 holds "$restarted" 'vary: {version: [2022]}' 'vms: {gpu: {migration: live, failover: {possible-owners: [n2], priority: no-auto-start}}}'
-holds "$restarted" 'vms: {gpu: {migration: live, memory: 64MiB}}' 'nodes: {n2: {memory: 128MiB}}'
+holds "$restarted" 'vms: {gpu: {migration: live, memory: 64MiB}}' 'nodes: {n2: {memory: 128MiB}, n*: {overcommit: false}}'
 holds "$restarted and lone.state != running" 'timeline: [{at: 2s, power: {machine: lone, do: power-off}}]'
 holds "$blocked" 'timeline: [{at: 3s, pause-node: n2}]'
 holds 'it.outcome == failed and gpu.node != n2' 'vary: {version: [2022]}' 'end: {then: 20min}' \

@@ -3,7 +3,7 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 shipped=$root/scenarios/cluster/patch.yaml
 
-expect_exit 0 "$orrery" run "$shipped" --scale 2
+expect_exit 0 "$orrery" run "$shipped" --scale 2 --set 'accept=[doubtful-estimate]'
 expect_said '4 nodes were patched with 6 migrations'
 
 expect_exit 2 "$orrery" check "$shipped" --set 'nodes.spare={memory: 1GiB, nics: [lan]}' \
@@ -16,9 +16,9 @@ networks: {lan: 1Gbit/s}
 nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
 clusters: {prod: {nodes: hv*, version: 2019}}
 vms: {web: {cluster: prod, node: hv1, memory: 16MiB}}
-timeline: [{at: 1s, patch: {cluster: prod, reboot: 10s}}]
+timeline: [{at: 1s, patch: {cluster: prod, nodes: [hv1], reboot: 10s}}]
 end: {at: 16s}
 expect: [web.node != hv1 and hv1.state == running]
 END
-expect_exit 0 "$orrery" run "$scratch/cut.yaml"
+expect_exit 4 "$orrery" run "$scratch/cut.yaml"
 ! grep -q 'tried to move' "$scratch/out" || fail 'a refill is told as a failed order'

@@ -33,7 +33,7 @@ expect_words 0 'faults on huge pages' "$scratch/move.yaml" --set vms.web.dirty-p
 # The report blames the host that has failed.
 for host in source target; do
     expect_words 0 "the $host lost power (in post-copy" "$data/lost.yaml" --cell fault=$host \
-        --set policy.recovery-limit=0s --set end.at=6min --set 'expect=[move.outcome == failed]'
+        --set policy.recovery-limit=0s --set end.at=6min --set 'expect=[move.outcome == failed]' --set 'accept=[still-down/web]'
 done
 
 # A round that ends before any bandwidth is known predicts no downtime.

@@ -81,7 +81,8 @@ for order in 'live-migrate: {vm: db, to: n2}' 'drain: n1'; do
 done
 # So is the time-out of a migration that a cluster makes.
 holds kubevirt 'move.outcome == failed and move.end > 455s and move.end < 465s' "${large[@]}" --scale 16 --set vms.db.memory=2GiB --set networks.lan=10Mbit/s \
-    --set 'clusters={c: {nodes: n*}}' --set vms.db.cluster=c --set 'timeline=[{at: 5s, move-vm: db, as: move, outcome: any}]'
+    --set 'clusters={c: {nodes: n*}}' --set vms.db.cluster=c --set 'timeline=[{at: 5s, move-vm: db, as: move, outcome: any}]' \
+    --set 'accept=[doubtful-estimate]'
 is_tested_in scenarios/regress/kubevirt-time-out-counts-disks.yaml 'move.end == 301s'
 
 row allowAutoConverge 'generateMigrationFlags and handleLegacyConvergence in live-migration-source.go'
@@ -155,7 +156,7 @@ row WarnAfter "$cau"
 is_tested_in tests/data/powershell/Test-Parameters.ps1 '-WarnAfter 0:0:1'
 is_tested_in tests/data/powershell/Test-PoolLife.ps1 '-PreUpdateScript ./pre.ps1 -PostUpdateScript ./post.ps1'
 row RebootTimeoutMinutes "$cau"
-is_tested_in tests/cluster/orders/test_patch.c '"a node does not come back"'
+is_tested_in tests/scripts/script-night.sh '-RebootTimeoutMinutes 1'
 row NodeOrder "$cau"
 is_tested_in tests/data/powershell/Test-Defaults.ps1 "Test-Step 'hv3 hv2 hv1'"
 row MaxFailedNodes "$cau"

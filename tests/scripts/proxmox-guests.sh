@@ -37,22 +37,23 @@ cat >resources.json <<END
 END
 
 import 0
-has site-imported.yaml 'used-memory: 50MiB' 'used-memory: 30MiB' 'reserve: 120MiB' 'overcommit: true' 'boot-time: 3min' 'migration: restart' \
+has site-imported.yaml 'used-memory: 50MiB' 'used-memory: 30MiB' 'reserve: 120MiB' 'boot-time: 3min' 'migration: restart' \
     'bulk-migrate: true' 'migration: none migration-networks: [migration]' "schedule: 'tue 22:00' time-per-vm: 2min vms: [db] networks:"
 has site-imported.yaml 'the time zone UTC of the backup job in line 1'
 ! grep -qi vhd site-imported.yaml || fail "a disk of Proxmox VE is a VHD"
 printf '%s\n' 'extends: site-imported.yaml' 'name: Ash & Co' "window-start: '22:00'" "window-date: '2027-03-09'" >site.yaml
-for question in drain host-dies; do
-    expect_exit 0 "$orrery" run "site-$question.yaml" --scale 1
-done
+expect_exit 0 "$orrery" run site-host-dies.yaml --scale 1
+expect_exit 1 "$orrery" run site-drain.yaml --scale 1
+expect_said 'a backup job had locked it'
 
 night=(run site-patch-night.yaml --scale 1 --set 'timeline.0.patch={cluster: pve, nodes: [a], reboot: 20s}' --html page.html)
-expect_exit 0 "$orrery" "${night[@]}"
-has page.html 'Organisation:</b> Ash &amp; Co' 'Tuesday, 2027-03-09' 'away for 20' '1&#160;VM is interrupted' 'a container restarts when it moves' \
-    'db cannot migrate for'
+expect_exit 1 "$orrery" "${night[@]}"
+has page.html 'db cannot migrate for'
+expect_exit 0 "$orrery" "${night[@]}" --set "window-start='22:05'"
+has page.html 'Organisation:</b> Ash &amp; Co' 'Tuesday, 2027-03-09' 'away for 20' '1&#160;VM is interrupted' 'a container restarts when it moves'
 ! grep -q 'no memory to spare' page.html || fail "the risks count the limit of a container"
 expect_exit 0 "$orrery" validate site.yaml --only setup.steps
-expect_exit 0 "$orrery" "${night[@]}" --set "window-date='2027-03-10'" --set nodes.b.reserve=1000MiB --set nodes.c.reserve=1000MiB
+expect_exit 4 "$orrery" "${night[@]}" --set "window-date='2027-03-10'" --set nodes.b.reserve=1000MiB --set nodes.c.reserve=1000MiB
 has page.html 'b is overfilled'
 ! grep -q 'cannot migrate for' page.html || fail "Tuesday's job runs on a Wednesday"
 expect_exit 1 "$orrery" "${night[@]}" --set vms.db.migration=none
@@ -176,7 +177,7 @@ expect_said 'without overfilling pve2'
 
 # A guest whose target owned it and crashed is lost with that target.
 expect_exit 0 "$orrery" run "$root/scenarios/regress/patch-waits-for-a-dead-target.yaml" --set timeline.1.fault.for=2min
-expect_said 'test has been down since 5.1 s; after a pause, it was lost with pve1'
+expect_said 'test has been down since 9.1 s; after a pause, it was lost with pve1'
 
 # A backup that is told to fail breaks no oracle, however quiet the cluster is.
 expect_exit 0 "$orrery" run "$root/scenarios/fuzz/proxmox-guests.yaml" --set 'end={at: 90s}' --set 'expect=[]' \

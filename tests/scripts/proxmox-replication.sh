@@ -25,7 +25,7 @@ long_crash='{at: 5s, fault: {machine: pve2, crash: true, for: 4min}}'
 holds 'db.group == failed and db.state != running and pve2.state == running' "$long_crash" "${no_copy[@]}"
 expect_said "in the HA state 'error' after failed starts (this node has no complete copy"
 holds 'db.node == pve2 and db.state == running and db.ledger.missing == 0' "$long_crash, {at: 5min, power: {machine: db, do: power-on}}" "${no_copy[@]}"
-holds 'db.node == pve3' "$crash" --set 'clusters.lab.ha.rules=[]'
+holds 'db.owner == pve1 and db.group == failed' "$crash" --set 'clusters.lab.ha.rules=[]' --set end.at=170s
 holds 'db.node == pve3 and db.restarts == 1' '{at: 5s, fail-over: {vm: db, to: pve3}}'
 holds 'db.state == running' '{at: 5s, fault: {disk: pve2/disk1, read-errors: 100%, for: 3s}},
     {at: 6s, fault: {machine: pve2, reboot: true, for: 1ms}}' --set end.at=8min
@@ -35,7 +35,7 @@ holds 'db.restarts == 0 and db.node == pve2' '{at: 5s, patch: {cluster: lab, reb
     --set end.at=10min "${no_ha[@]}" --set clusters.lab.bulk-migrate=true
 
 expect_exit 0 "$orrery" validate "$zfs"
-expect_said 'the host pve2 dies'
+expect_said 'host dies or hangs pve2 db restart 2 min'
 
 refuses() { # WORDS SETTING
     expect_exit 2 "$orrery" check "$zfs" --set "$2"

@@ -7,6 +7,8 @@ cd "$scratch" || exit 1
 check() { # STATUS TEXT TIMELINE [LINE...]
     printf '%s\n' 'networks: {lan: 1Gbit/s}' 'nodes: {n1..n2: {memory: 1GiB, nics: [lan]}}' 'vms: {web: {node: n1, memory: 1MiB}}' \
         'end: {at: 3s}' "timeline: [$3]" "${@:4}" >case.yaml
+    # The script checks the steps of a scenario even if that accepts their gaps.
+    echo 'accept: [failed-order, unstarted-order, unstarted-fault, early-end]' >>case.yaml
     expect_exit "$1" "$PYTHON" -B "$root/scripts/check-regressions.py" --orrery "$orrery" case.yaml
     expect_said "$2"
 }

@@ -57,7 +57,8 @@ END
 for target in node3 node2; do
     expect_exit 0 "$orrery" run "$scratch/office.yaml" --set "timeline=[
         {at: 5s, live-migrate: {vm: db2, to: node1}}, {at: 7s, power: {machine: db2, do: power-off}},
-        {at: 8s, live-migrate: {vm: db2, to: $target}}, {at: 9s, fail-over: {vm: db2, to: node2}},
+        {at: 8s, live-migrate: {vm: db2, to: $target}, outcome: refused},
+        {at: 9s, fail-over: {vm: db2, to: node2}},
         {at: 12s, power: {machine: db2, do: power-on}}]" --verbose
     tr -s ' \n' ' ' <"$scratch/out" | grep -q "did not move to $target: refused: the VM was not running; it started later, and runs on node2" ||
         fail "the refusal of a migration to $target is not told"
@@ -70,7 +71,8 @@ for step in save disks restore; do
         for delay in 1ms 1s 2100ms 4s; do
             "$orrery" run scenarios/regress/power-off-while-source-is-down.yaml --set 'expect=[]' --set end.at=30s \
                 --set "timeline.crash.when=move.step == $step" --set "timeline.crash.fault.machine=$node" \
-                --set "timeline.stop.delay=$delay" --json "$scratch/run.json" >"$scratch/out" 2>&1 || fail "$step, $node, $delay: status $?"
+                --set "timeline.stop.delay=$delay" --set timeline.stop.outcome=any \
+                --json "$scratch/run.json" >"$scratch/out" 2>&1 || fail "$step, $node, $delay: status $?"
             if ! tr -s ' \n' ' ' <"$scratch/out" | grep -q 'without effect'; then
                 told=$((told + 1))
                 ! grep -q '"db.state": "running"' "$scratch/run.json" || fail "$step, $node, $delay: db runs after its power-off"
@@ -80,10 +82,17 @@ for step in save disks restore; do
 done
 ((told > 0)) || fail "no power-off took effect"
 
+# A VM that is switched off after it went down with its host is no harm, unless it is switched on again.
+crash='{at: 2s, fault: {machine: node2, crash: true}}, {at: 3s, power: {machine: db2, do: power-off}}'
+tied=(--set 'vms={db2: {cluster: office, node: node2, memory: 256KiB, failover: {possible-owners: [node2]}}}' --set end.at=10min)
+expect_exit 0 "$orrery" run "$scratch/office.yaml" "${tied[@]}" --set "timeline=[$crash]"
+expect_exit 1 "$orrery" run "$scratch/office.yaml" "${tied[@]}" \
+    --set "timeline=[$crash, {at: 20s, power: {machine: db2, do: power-on}, outcome: any}]"
+
 # A VM does not start if its host has no room for page tables, even at the smallest allowed size.
 for size in 1MiB 64GiB; do
     echo "{nodes: {hv: {memory: $size}}, vms: {db: {node: hv, memory: $size}}, end: {at: 1s}}" >"$scratch/full.yaml"
-    expect_exit 0 "$orrery" run "$scratch/full.yaml"
+    expect_exit 1 "$orrery" run "$scratch/full.yaml"
     expect_said 'db never ran, because hv had no memory'
 done
 

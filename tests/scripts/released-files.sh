@@ -24,7 +24,9 @@ for old in "$released"/*/; do
     while read -r file lines; do
         expect_exit 0 "$orrery" export "$old/$file" --jsonl -
         [[ $(wc -l <"$scratch/out") -eq $lines ]] || fail "$file: not $lines lines"
-        expect_exit 0 env -C "$root" "$orrery" run "$old/$file" # it may name a shipped trace
+        status=0
+        [[ $old$file != */0.4.0/orders.orr ]] || status=4 # Some of its orders are refused, which it does not expect.
+        expect_exit $status env -C "$root" "$orrery" run "$old/$file" # it may name a shipped trace
         expect_exit 0 "$orrery" diff "$old/$file" "$old/$file"
         ! has_program "$orrery-viz" || expect_exit 0 "$orrery" viz "$old/$file" --png picture.png
     done <"$old/records.txt"

@@ -245,7 +245,7 @@ coordinator_dies='{at: 20s, fault: {machine: hv2, crash: true, for: 30s}, as: cr
 ask run paths.yaml "$coordinator_dies" --json run.json
 causes_are 'requests without an answer' cause crash
 ask run paths.yaml "$coordinator_dies, {at: 25s, fault: {link: hv3/s1, down: true, for: 10s}}" --json run.json
-causes_are 'requests without an answer' cause 'fault2 None' # The first wait ends before there is a new coordinator.
+causes_are 'requests without an answer' cause 'fault2 crash' # The first wait ends before there is a new coordinator.
 
 # ---- a figure or a time holds for all that its sentence names ----
 ask run lone.yaml '{at: 2s, fault: {machine: hv1, crash: true}}, {at: 4s, fault: {machine: hv2, crash: true}}'

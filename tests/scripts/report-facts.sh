@@ -70,7 +70,7 @@ vms: {db: {cluster: prod, node: hv1, memory: 4GiB}}
 timeline: [{at: 10s, fault: {machine: hv1, crash: true}}]
 end: {at: 1min}
 END
-expect_exit 0 "$orrery" run no-room.yaml
+expect_exit 1 "$orrery" run no-room.yaml
 denies '`heartbeat.threshold`'
 expect_exit 0 "$orrery" run no-room.yaml --set vms.db.memory=1GiB
 says '`heartbeat.threshold`'
@@ -104,7 +104,7 @@ vms:
   app1..app3: {memory: 3GiB}
   mail: {cluster: prod, node: hv3, memory: 10GiB}
 END
-expect_exit 0 "$orrery" run full.yaml --scale 8
+expect_exit 4 "$orrery" run full.yaml --scale 8
 says 'db could not move away, because hv1 is paused, hv2 has only 6620 MiB free, hv3 has only 5596 MiB free'
 
 # With a Windows version, a quick migration has that version's blackout too.
@@ -130,7 +130,7 @@ expect: [db.io.failed == 0]
 END
 expect_exit 0 "$orrery" run slow.yaml
 denies 'had no disk'
-expect_exit 0 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 35s}}]'
+expect_exit 4 "$orrery" run slow.yaml --set 'timeline=[{at: 20s, fault: {disk: node1/disk1, stuck: true, for: 35s}}]'
 says 'had no disk'
 
 # A fault with several targets is reported in the plural.

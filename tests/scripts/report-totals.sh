@@ -76,10 +76,10 @@ says 'the patch moved spare, which was off, from hv3 to hv'
 # ---- an order that fails ----
 failing='{at: 5s, live-migrate: {vm: b1, to: hv3}}, {at: 9s, restart: spare, as: wake}'
 ask office.yaml "$failing"
-says '^PASS although the restart of spare, ordered at 9 s, was refused'
-page_has 'class="verdict qualified"' && headline_is 'The restart of spare (failed[^<]*|was refused)'
+says '^UNKNOWN no check failed, but the restart of spare was refused the restart of spare, ordered at 9 s, was refused'
+page_has 'class="verdict unknown"' && headline_is 'No check failed, but the restart of spare was refused'
 ask office.yaml "$failing, {at: 20s, fault: {machine: hv1, crash: true}}"
-says '^PASS although a1 and a2 were down for up to .* the restart of spare, .* was refused: '
+says '^UNKNOWN .* was refused a1 and a2 were down for up to .* the restart of spare, .* was refused: '
 ask office.yaml "$failing" --set 'expect=[wake.outcome != succeeded]'
 denies 'although' && page_has 'class="verdict pass"'
 
@@ -128,5 +128,5 @@ timeline:
   - {at: 3s, apply-snapshot: {vm: db, name: before}, as: back}
 end: {at: 3020ms}
 END
-expect_exit 0 "$orrery" run revert.yaml
+expect_exit 4 "$orrery" run revert.yaml
 expect_said 'db was stopped at 3.000 s for back'

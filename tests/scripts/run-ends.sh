@@ -45,16 +45,26 @@ ends pair 0 130-150 whole '' "$runs" --set 'vms.db.replica={to: b, compress: fal
     --set 'vms.db.disks=[{size: 64MiB, used: 64MiB}]' "${in_step[@]}"
 ends pair 0 300-301 whole '' "$runs" --set 'vms.db.replica={to: b, first-copy: {at: 5h}}' "${in_step[@]}"
 
+# ---- work that outlasts its order, without an `end` ----
+data=(--set 'vms.db.disks=[{size: 64MiB, used: 16MiB, as: vhdx}]')
+copied='db.replica.state == replicating'
+ends pair 0 30-40 whole '' "$copied" "${data[@]}" --set 'vms.db.replica={to: b, compress: false, rate: 64kbit/s}'
+ends pair 0 0-0 whole '' "$runs" "${data[@]}" --set 'vms.db.replica={to: b, compress: false, rate: 64kbit/s}'
+crawls=(--set 'nodes.a.disks=[{size: 16GiB, throughput: 8Mbit/s}]' --set 'nodes.b.disks=[16GiB]' --set 'vms.db.disks=[{size: 1GiB, used: 1GiB, as: vhdx}]')
+ends pair 0 5-60 whole '{at: 1s, replicate: {vm: db, do: resync}}' "$copied" "${crawls[@]}" --set 'vms.db.replica={to: b, first-copy: done}'
+fills=(--set 'vms.db.guest={io: [{rate: 1/s, size: 256KiB, writes: 100%}]}')
+ends pair 0 18-60 whole '{at: 1s, backup: {vms: db}}' 'not db.snapshots.merging' "${crawls[@]}" "${fills[@]}"
+
 # ---- no progress, and a written limit ----
 never=(--set 'end={when: db.restarts > 5}')
-ends pair 0 90-90 cut '{at: 30min, restart: db}, {at: 1s, ping: {from: a, to: b, every: 10s}}' "$runs" "${never[@]}"
+ends pair 4 90-90 cut '{at: 30min, restart: db}, {at: 1s, ping: {from: a, to: b, every: 10s}}' "$runs" "${never[@]}"
 expect_said 'no more progress'
-ends pair 0 0-0 cut '{at: 1s, restart: db}' "$runs" "${never[@]}" # Nothing is left to happen.
+ends pair 4 0-0 cut '{at: 1s, restart: db}' "$runs" "${never[@]}" # Nothing is left to happen.
 busy=(--set 'vms.db.guest={ledgers: [{batch: 1, every: 1min}]}' --set 'vms.db.replica={to: b, first-copy: done}')
-ends pair 0 60-60 cut '' "$runs" "${never[@]}" "${busy[@]}"
+ends pair 4 60-60 cut '' "$runs" "${never[@]}" "${busy[@]}"
 hot=(--set 'vms.db={node: a, memory: 256KiB, guest: {writers: [{pages: 128KiB, touch: 10/s}]}}' --set networks.lan=50kbit/s)
-ends pair 0 60-60 cut '{at: 1s, live-migrate: {vm: db, to: b, policy: {rounds: 0, sent-limit: 0, when-not-converging: abort}}}' "$runs" "${hot[@]}"
-ends pair 0 60-60 cut '{at: 1s, backup: {vms: db, rate: 1KiB/s}}' "$runs" --set end.at-most=1h
+ends pair 4 60-60 cut '{at: 1s, live-migrate: {vm: db, to: b, policy: {rounds: 0, sent-limit: 0, when-not-converging: abort}}}' "$runs" "${hot[@]}"
+ends pair 4 60-60 cut '{at: 1s, backup: {vms: db, rate: 1KiB/s}}' "$runs" --set end.at-most=1h
 
 # ---- a recording repeats a long run ----
 ends pair 0 180-180 whole '{at: 3h, restart: db, as: it}' "$works" --record long.orr
@@ -86,7 +96,7 @@ lone=(--set 'vms.old={node: hv1, memory: 1MiB, starts-with-node: true, failover:
 ends cluster 0 1-2 whole "$crash" "$runs" "${calm[@]}" "${lone[@]}"
 ends cluster 0 21-22 whole "${crash/true/true, for: 1min}" 'old.state == running' "${calm[@]}" "${lone[@]}"
 # Restoring saved memory takes longer than the wait for a VM that stays down, and with more memory longer than an hour.
-saved=(--set 'nodes.a={memory: 8GiB, nics: [lan], disks: [{size: 16GiB, throughput: 8Mbit/s}]}' --scale 64)
+saved=(--set 'nodes.a={memory: 8GiB, nics: [lan], disks: [{size: 16GiB, throughput: 8Mbit/s}]}' --scale 64 --set 'accept=[doubtful-estimate]')
 keeps='node: a, stop-action: save, starts-with-node: true, guest: {content: {zero: 0%}}, disks: [32MiB]'
 reboot='{at: 1s, shut-down: {machine: a, for: 1min}}'
 ends pair 0 35-45 whole "$reboot" "$runs" "${saved[@]}" --set "vms.db={memory: 1GiB, $keeps}" "${calm[@]}"
@@ -94,6 +104,19 @@ ends pair 0 140-160 whole "$reboot" "$runs" "${saved[@]}" --set "vms.db={memory:
 # The calm end waits for an item that a condition starts, and not for one whose condition never comes.
 ends cluster 0 6-7 whole "$crash, {when: db.restarts > 0, delay: 5min, restart: web, as: it}" "$works" "${calm[@]}"
 ends cluster 0 1-2 whole "$crash, {when: db.state == failed, restart: db}" "$runs" "${calm[@]}"
+
+# A failed volume is awaited until the cluster tries it again, and a move of the volume brings it back at once.
+office=$root/scenarios/versions/worlds/office
+outage='{at: 5s, fault: {switch: storage, crash: true, for: 2min}}'
+ends "$office" 0 61-63 whole "$outage" "$runs" --set clusters.office.version=2012
+expect_said 'volumes.retry-after'
+ends "$office" 0 3-4 whole "$outage, {at: 3min, move-volume: office/Volume1}" "$runs" --set clusters.office.version=2012
+ends "$office" 0 11-14 whole "$outage, {at: 3min, checkup: {}}" "$runs" --set clusters.office.version=2022
+
+# ---- a plan of a search awaits a VM that is on its way back, unless its recovery time is fixed ----
+search=("$orrery" fuzz cluster.yaml --jobs 1 --runs 12 --faults machine --set 'vms.db.failover.boot-time=5min' --set "expect=[$runs]")
+expect_exit 0 "${search[@]}"
+expect_exit 1 "${search[@]}" --recovery 1min
 
 # ---- the question of an import outlasts a long boot ----
 cat >vms.csv <<'END'

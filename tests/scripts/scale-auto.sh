@@ -15,7 +15,8 @@ estimate-scale: 256
 networks: {lan: 10Gbit/s}
 nodes: {hq: &node {memory: 4GiB, nics: [lan], disks: [1TiB]}, dr: *node}
 vms:
-  db: {node: hq, memory: 1GiB, disks: [8GiB], guest: {ledgers: [{every: 1s}]}, replica: {to: dr, every: 30s, first-copy: done}}
+  db: {node: hq, memory: 1GiB, disks: [8GiB], guest: {ledgers: [{every: 1s}]}, replica: {to: dr, every: 30s, first-copy: done},
+       failover: {boot-time: 0s}}
 timeline:
   - {at: 50s, fault: {machine: hq, crash: true}}
   - {at: 60s, fail-over: {vm: db, how: unplanned}, as: rescue}

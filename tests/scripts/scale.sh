@@ -4,6 +4,8 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 
 data=tests/data/scale
+# Some cases test that a figure is right, although the report does not trust it.
+doubtful=(--set 'accept=[doubtful-estimate]')
 
 notice='were divided by 16'
 expect_exit 0 "$orrery" run $data/busy.yaml --scale 16 --json "$scratch/run.json" --html "$scratch/run.html" \
@@ -26,10 +28,10 @@ expect_exit 0 "$orrery" validate $data/failover.yaml --scale 16 --only system
 expect_said "are scaled"
 
 # Conditions and expectations use the values at full size.
-expect_exit 0 "$orrery" run $data/idle.yaml --scale 16 --set 'expect=[move.bytes-sent > 600MiB and move.bytes-sent < 700MiB]'
+expect_exit 0 "$orrery" run $data/idle.yaml --scale 16 "${doubtful[@]}" --set 'expect=[move.bytes-sent > 600MiB and move.bytes-sent < 700MiB]'
 
 # Fifteen hosts can send to one, and the report says what their network carried at full size.
-expect_exit 0 "$orrery" run $data/incast.yaml --scale 256
+expect_exit 0 "$orrery" run $data/incast.yaml --scale 256 "${doubtful[@]}"
 expect_said "shared by 15 migrations"
 grep -qE '^lan +25Gbit/s +6[0-9.]+ GiB' "$scratch/out" || fail "what lan carried: $(grep '^lan ' "$scratch/out")"
 
@@ -42,14 +44,13 @@ judged() { # VERDICT WORDS EXPECTATION
 }
 judged 0 '^running$' 'db.state == running'
 judged 0 '^running$' 'db.state == running or db.io.latency.p99 < 1s'
-judged 0 'not trusted' 'db.io.latency.p99 < 1s'
+judged 4 'not trusted' 'db.io.latency.p99 < 1s'
 grep -q 'no trusted figure of the estimate settles' "$scratch/run.json" || fail 'the mark gives no caveat'
-judged 4 'not trusted' 'db.io.latency.p99 < 1s' --strict
-judged 0 'not trusted' 'db.io.latency.p99 < 1s' --strict --set 'accept=[doubtful-estimate]'
+judged 0 'not trusted' 'db.io.latency.p99 < 1s' --strict "${doubtful[@]}"
 judged 0 '^running$' 'db.state == running' --strict
 judged 1 'not trusted' 'db.io.latency.p99 > 1s'
-judged 0 'never happened: not trusted' '{never: db.io.done > 12100}'
-judged 0 'not trusted' 'db.state == running' --set 'timeline=[{at: 1s, prefer: {vm: db, owners: [node3]}}]' # which the evidence lacks
+judged 4 'never happened: not trusted' '{never: db.io.done > 12100}'
+judged 4 'not trusted' 'db.state == running' --set 'timeline=[{at: 1s, prefer: {vm: db, owners: [node3]}}]' # which the evidence lacks
 judged 4 'saturated' 'db.io.latency.p50 < 1s' --set sans.array.disks.0.iops=150 --set vms.db.guest.io.0.depth=32
 
 # The forecast is for the run that was asked for.
@@ -70,7 +71,7 @@ end: {at: 30s}
 expect: [db.io.longest-stall < 2s]
 END
 for scale in 1 256; do
-    expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale $scale
+    expect_exit 0 "$orrery" run "$scratch/paths.yaml" --scale $scale "${doubtful[@]}"
 done
 
 # A failover reports lost writes even if the scaled run has simulated none of them. The estimate judges
@@ -83,10 +84,10 @@ timeline: [{at: 400s, fault: {machine: node1, crash: true}}, {at: 410s, fail-ove
 expect: [db.replica.lost == 100s +- 5%]
 END
 expect_exit 0 "$orrery" run "$scratch/loss.yaml"
-expect_exit 0 "$orrery" run "$scratch/loss.yaml" --scale 1024 --json "$scratch/run.json"
+expect_exit 0 "$orrery" run "$scratch/loss.yaml" --scale 1024 "${doubtful[@]}" --json "$scratch/run.json"
 expect_exit 0 jq -e '.metrics["db.replica.lost_ns"] | . > 95e9 and . < 105e9' "$scratch/run.json"
 for loss in 'db.replica.lost-records == 0' '{never: db.replica.lost-records > 9}' 'fail-over1.lost-bytes > 1TiB'; do
-    expect_exit 4 "$orrery" run "$scratch/loss.yaml" --scale 1024 --set "expect=[$loss]" && expect_said 'what is lost'
+    expect_exit 4 "$orrery" run "$scratch/loss.yaml" --scale 1024 "${doubtful[@]}" --set "expect=[$loss]" && expect_said 'what is lost'
 done
 
 # The wait for an order and the boot of a guest add nothing to an error bound.
@@ -98,7 +99,7 @@ short=$(margin 410s 0s) || fail 'the downtime of a failover has no error bound'
 [[ $(margin 30min 5min) == "$short" ]] || fail 'waiting widens an error bound'
 
 # The depth of a backup limits it, and the report says so.
-slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}')
+slow=("$data/failover.yaml" --scale 16 --set sans.array.disks.0.latency=5ms --set vms.db.disks.0.used=2GiB --set 'vms.db.guest={}' "${doubtful[@]}")
 for row in "1 48s" "4 13s"; do # a second for the snapshot, and 8,192 reads of 5.7 ms
     expect_exit 0 "$orrery" run "${slow[@]}" --set "expect=[job.duration == ${row#* } +- 15%]" \
         --set "timeline=[{at: 1s, backup: {volume: office/Volume1, depth: ${row% *}}, as: job}]"
@@ -133,7 +134,7 @@ expect_exit 0 "$orrery" fuzz "$scratch/deep.yaml" --runs 20 --jobs 1 --artifacts
 # A VM fits into a host at any scale if it does at full size.
 for scale in 1 2048; do
     for row in "10340MiB succeeded" "10GiB refused"; do
-        expect_exit 0 "$orrery" run "$data/failover.yaml" --scale $scale --set "nodes.node1..node3.memory=${row% *}" \
+        expect_exit 0 "$orrery" run "$data/failover.yaml" --scale $scale "${doubtful[@]}" --set "nodes.node1..node3.memory=${row% *}" \
             --set 'vms={db1..db2: {cluster: office, node: node1..node2, memory: 5GiB, guest: {content: {zero: 100%}}}}' \
             --set 'timeline=[{at: 1s, live-migrate: {vm: db1, to: node2}, as: move}]' --set "expect=[move.outcome == ${row#* }]"
     done
@@ -269,7 +270,7 @@ vms: {db: {node: node1, memory: 1GiB, disks: [8GiB], guest: {io: [{size: 1MiB, s
 end: {at: 20s}
 expect: [db.io.done > 0]
 END
-expect_exit 0 "$orrery" run "$scratch/range.yaml" --scale 256
+expect_exit 0 "$orrery" run "$scratch/range.yaml" --scale 256 "${doubtful[@]}"
 
 # `auto` counts a write as pooled if its own disk is in a pool, whatever the order of the disks.
 cat >"$scratch/mixed.yaml" <<END
@@ -308,3 +309,19 @@ done
 expect_said 'Orrery refused to run at least half of the plans'
 expect_said 'Orrery refused to run it: office/Volume1: '
 expect_exit 4 "$orrery" merge "$scratch/refused.json"
+
+# The headers of a snapshot's files, and their room for the state of devices, are not multiplied.
+cat >"$scratch/snapshots.yaml" <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {node1: {memory: 4GiB, nics: [lan], disks: [32GiB]}}
+vms:
+  db: {node: node1, memory: 128MiB, disks: [{size: 1GiB, as: vhdx}]}
+timeline:
+  - {at: 1s, snapshot: {vm: db, name: one}}
+end: {at: 1min}
+END
+for scale in 1 64; do
+    expect_exit 0 "$orrery" run "$scratch/snapshots.yaml" --scale "$scale" --json "$scratch/run.json"
+    expect_said '144 MiB'
+    grep -qE '"db.snapshots.space_bytes": 15[01][0-9]{6},' "$scratch/run.json" || fail "the space is not 144 MiB at scale $scale"
+done

@@ -5,7 +5,6 @@
 cat >c.yaml <<'END'
 window-date: '2027-02-13'
 window-start: '21:00'
-time-of-day: window-start
 networks: {lan: 1Gbit/s}
 nodes: {hv1..hv3: {memory: 8GiB, nics: [lan], disks: [1GiB]}}
 clusters: {prod: {nodes: hv*, version: 2022}}
@@ -33,3 +32,15 @@ expect_said 'rebooted hv2 hv3'
 "$orrery" run saved.yaml >out 2>&1
 expect_said 'from 21:02'
 expect_said 'after 2 attempts to drain it'
+
+# A restart that outlasts -RebootTimeoutMinutes fails its node. Without a clock, a script begins at midnight as the hosts do.
+cat >slow.ps1 <<'END'
+"began $(Get-Date -Format 'HH:mm')"
+"patient: $((Invoke-CauRun prod -Force -RebootTimeoutMinutes 3).Status)"
+Invoke-CauRun prod -Force -RebootTimeoutMinutes 1 -MaxFailedNodes 0 -ErrorAction Stop
+END
+grep -vE 'stuck|window-start' c.yaml >free.yaml
+expect_exit 1 "$orrery" script free.yaml slow.ps1 --reboot-time 90s
+expect_said 'began 00:00'
+expect_said 'patient: Succeeded'
+expect_said 'did not rejoin the cluster in time'

@@ -3,7 +3,7 @@
 . "${0%/*}/../lib/tools/powershell-test.sh"
 examples=$data/../../../scenarios/powershell
 
-expect_exit 0 "$orrery" script "$examples/pool.yaml" "$data/Test-Pool.ps1" --reboot-time 1min
+expect_exit 0 "$orrery" script "$examples/pool.yaml" "$data/Test-Pool.ps1" --reboot-time 1min --set 'accept=[failed-order/drain2]' # It provokes a refusal.
 expect_said 'before: OK Healthy, jobs [], 0 lost, pool Healthy, subsystem Healthy, volume Healthy'
 expect_said 'S2D 1, 6 drives, buses SAS Spaces, FileSystemReFs'
 expect_said 'away: Incomplete Warning, jobs [Suspended], 2 lost, pool Warning, subsystem Warning, volume Warning'
@@ -26,6 +26,7 @@ cat >life.yaml <<END
 extends: $root/tests/cluster/pool/life.yaml
 clusters: {prod: {pool: {added-later: hv4/disk2}}}
 end: null
+accept: [failed-order/storage-maintenance2] # The script provokes this refusal.
 END
 expect_exit 0 "$orrery" script life.yaml "$data/Test-PoolLife.ps1" --reboot-time 10s
 expect_said 'hv2 has 2 of 8 drives; hv2/disk1 is in hv2.orrery.test'

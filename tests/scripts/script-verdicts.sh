@@ -7,7 +7,6 @@ networks: {lan: 10Gbit/s}
 nodes: {hv1..hv3: {memory: 1GiB, nics: [lan]}}
 clusters: {prod: {nodes: hv*, version: 2012-r2}}
 vms: {web1..web3: {cluster: prod, node: hv1..hv3, memory: 16MiB, nics: [lan]}}
-timeline: [{at: 5min, pause-node: hv3, as: rest}]
 expect: [each(web*.away < 1s)]
 END
 
@@ -30,7 +29,8 @@ try { [Windows.Forms.MessageBox]::Show('done') } catch {}
 try { Resume-ClusterNode -TargetNode hv2 } catch {}
 Restart-Computer hv3; Start-Sleep 400; $null = Resume-ClusterNode hv3
 END
-expect_exit 4 "$orrery" script c.yaml quiet.ps1 --on hv3 --start rest.end --junit out.xml
+expect_exit 4 "$orrery" script c.yaml quiet.ps1 --on hv3 --start rest.end --junit out.xml \
+    --set 'timeline=[{at: 5min, pause-node: hv3, as: rest}]'
 grep -q '^UNKNOWN  quiet.ps1:1: ' out || fail "the headline does not name the first need"
 for line in 1 2 3 4 5 6 7 8 10; do
     grep -q "<error message=\"quiet.ps1:$line: " out.xml || fail "line $line of quiet.ps1 is no need"
@@ -50,7 +50,7 @@ expect_said 'tools.psm1:1: its encoding is not UTF-8'
 
 echo 'Get-Date -Format HH:mm; throw "the check has failed"' >throws.ps1
 expect_exit 1 "$orrery" script c.yaml throws.ps1 --start 90min --junit out.xml
-expect_said '23:30'
+expect_said '01:30'
 expect_said 'FAIL  throws.ps1 ended with exit status 1: throws.ps1:1: the check has failed'
 grep -q '<failure message="throws.ps1 ended' out.xml || fail "the failure is not in the JUnit file"
 

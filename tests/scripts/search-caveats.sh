@@ -88,7 +88,7 @@ expect: [web.state == running]
 YAML
 expect_exit 4 "${fuzz[@]}" weak.yaml --runs 2 --faults clock --oracles-only --json r.json
 expect_exit 4 "$orrery" merge r.json --json merged.json
-expect_open merged.json 'failed-order guess idle-fault unsuccessful-order without-expectations'
+expect_open merged.json 'disturbed-order failed-order guess idle-fault without-expectations'
 
 resume=("${fuzz[@]}" night.yaml --runs 2 --faults clock --resume all.json --json all.json)
 echo '{extends: accepts.yaml, expect: [move.downtime < 1h]}' >night.yaml
@@ -161,7 +161,8 @@ timeline:
                                        add: "after $ticks add {value}|after 50 exit 1|add {value}"}}
   - {at: 500ms, as: full, fault: {machine: db, disk-full: true, for: 500ms}}
   - {at: 3s, as: full-undo, fault: {machine: db, kill: true, for: 1ms}}
-end: {when: w.end, at-most: 20s}
+end: {when: w.end, at-most: 2min} # A search's full checkup waits a minute for the lost values.
+accept: [wrong-answers/w] # The stand-in forgets its values when it is killed.
 YAML
     expect_exit 0 "${fuzz[@]}" full.yaml --runs 8 --faults clock --max-faults 1 --json r.json
     expect_exit 0 jq -e "[.scenarios[0].caveats[] | select(.name == \"needs-restart/w\")] | length == $count" r.json

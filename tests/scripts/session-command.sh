@@ -37,7 +37,8 @@ expect_end() { # STATUS of the session in the background
     request save '{"path": "piped.yaml"}'
     request finish
 } >requests
-"$orrery" session "$world" --json piped.json --junit piped.xml --record piped.orr <requests >answers || fail "the piped session fails"
+"$orrery" session "$world" --json piped.json --junit piped.xml --record piped.orr <requests >answers
+[[ $? == 4 ]] || fail "the piped session, which ends before its timeline does, is not UNKNOWN"
 "$PYTHON" - "$root/docs/session.openrpc.json" answers <<'CHECK' || fail "the answers do not fit the OpenRPC document"
 import json, sys, jsonschema
 document = json.load(open(sys.argv[1]))

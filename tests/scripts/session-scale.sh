@@ -34,7 +34,7 @@ grep -qF '(auto)' session.json || fail "a replay forgets that the scale is auto"
 expect_repeats replayed '{"item": {"drain": "node3"}}' --scale auto --replay
 jq -e '.decided_by == "exact" and .scaled == null' session.json >/dev/null || fail "the session is an estimate"
 finish() { "$orrery" session pool.yaml --scale auto --json session.json "$@" <<<'{"jsonrpc": "2.0", "id": 1, "method": "finish"}'; }
-expect_exit 0 finish --set exact-limit=1ms
+expect_exit 0 finish --set exact-limit=1ms --set 'accept=[unstarted-order]' # It ends before the file's order.
 expect_said '--scale 1 makes it'
 jq -e '.decided_by == "estimate"' session.json >/dev/null || fail "the session ignores exact-limit"
 

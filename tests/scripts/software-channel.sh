@@ -12,7 +12,7 @@ expect_exit 0 "$orrery" image world.yaml
 # ---- services and exec ----
 # shellcheck disable=SC2016
 expect_run 0 '{when: db.ready and other.ready, exec: {vm: db, run: print 42}, as: one}, {at: 0s, exec: {vm: other, run: exit 3}, as: two},
-    {at: 0s, exec: {vm: db, run: hang, timeout: 1s}, as: three}, {at: 0s, exec: {vm: db, run: "print {name} {address} $${name}"}}' \
+    {at: 0s, exec: {vm: db, run: hang, timeout: 1s}, as: three, outcome: failed}, {at: 0s, exec: {vm: db, run: "print {name} {address} $${name}"}}' \
     'one.status == 0 and one.value == 42, two.status == 3, three.end == 1s, db.services.ended == 0' --verbose
 expect_said 'killed at its timeout'
 # shellcheck disable=SC2016
@@ -20,7 +20,7 @@ grep -qE "'db 10\.[0-9.]+ \\$\{name}'" out || fail "the placeholders are not fil
 expect_run 0 '{at: 1s, fault: {machine: db, service: store, kill: true, for: 1s}}, {at: 3s, fault: {machine: db, reboot: true}},
     {at: 2900ms, exec: {vm: db, run: hang}, as: lost}, {at: 4s, exec: {vm: db, run: exit 0}}' \
     '{within: 20ms, after: fault1.start, holds: not db.ready}, {within: 20ms, after: fault1.end, holds: db.ready},
-    {within: 1ms, after: fault2.start, holds: not db.ready}, db.ready, lost.end < 3100ms'
+    {within: 1ms, after: fault2.start, holds: not db.ready}, db.ready, lost.end < 3100ms' --set 'vms.db.guest.services.store.ready=exit 0'
 expect_run 1 '{at: 1s, exec: {vm: db, run: exit 0}}' db.ready --set vms.db.guest.services.store.run=fails --set vms.db.guest.console=db.log
 expect_said "the service store of db could not start: it ended at 0.1"
 expect_said "FAIL store on db wrote 'no such file' at 0.100 s, and ended with status 1"
@@ -49,7 +49,7 @@ expect_said 'fault  db loses power.'
 [[ $(sed '/^$/Q' out | wc -l) -le 15 ]] || fail 'the story has more than 15 lines'
 expect_run 0 '{at: 1s, fault: {machine: db, crash: true, for: 2s}}, {at: 4s, exec: {vm: db, run: exit 0}}' db.ready --html page.html
 grep -q 'ready again</dt><dd>2\.[0-9]* s' page.html || fail "the time without power does not count: $(grep '<dt>' page.html)"
-expect_run 0 "${adds/list: list/list: \"print 1\\n1\\n99\"}" 'w.lost == 19 and w.invented == 1 and w.duplicated == 1'
+expect_run 0 "${adds/list: list/list: \"print 1\\n1\\n99\"}" 'w.lost == 19 and w.invented == 1 and w.duplicated == 1' --set end.at-most=2min
 expect_run 4 "${adds/list: list/list: print (empty)}" 'w.lost == 0'
 expect_said "must print a whole number on each line, but printed '(empty)'"
 expect_run 4 "${adds/add \{value\}/exit 1 \{value\}}" 'w.lost == 0'

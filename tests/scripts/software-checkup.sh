@@ -14,6 +14,7 @@ old="print $(seq -s '\n' 20)" # The values before that of the checkup.
 fault='{at: 900ms, fault: {machine: other, stutter: 1us, for: 600ms}}'
 kill='{at: 500ms, fault: {machine: db, kill: true, for: 100ms}}'
 service=vms.db.guest.services.store
+forgets='accept: [wrong-answers/w/lost]' # The store has no disk.
 
 # The status, the workload, what is expected, and what the report says. A tick is 10 ms.
 while IFS='#' read -r status keys expectation said; do
@@ -99,7 +100,7 @@ expect_run 2 "$(late "$standby, $silent, members: [db, other]" | sed 's/servers:
 expect_said "'other' is in neither"
 
 # In a search, only the run without faults has seen `other` answer. The finding's file repeats the verdict.
-echo "{extends: world.yaml, end: {when: w.end}, timeline: [$(work "$standby, list: \"if {server} other after 150 exit 1|list\"")]}" >it.yaml
+echo "{extends: world.yaml, $forgets, end: {when: w.end}, timeline: [$(work "$standby, list: \"if {server} other after 150 exit 1|list\"")]}" >it.yaml
 expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --neighbours 0 --runs 30 --faults machine --fail-fast --artifacts members
 expect_said 'other did not answer w again'
 expect_exit 5 "$orrery" run members/*/minimal.yaml
@@ -139,7 +140,7 @@ expect_run 5 "$(work "run: $(says write 1), final: exit 1"), $fault" 'w.acknowle
 # In a full checkup it runs on. The commands of a second workload report in its place.
 answer=$(says read null | sed 's/: 0/: {value}/g')
 own="$(work 'run: hang, checkup: full'), $fault, {when: db.ready, workload: {vm: db, for: 9s, checkup: none, list: list"
-expect_run 0 "$own, add: $answer}}" 'w.end > 1500ms and w.end < 2s'
+expect_run 0 "$own, add: $answer}}" 'w.end > 1500ms and w.end < 2s, workload2.lost > 0'
 expect_run 5 "$own, add: ${answer/\"ok/\"fail}}}" db.ready
 expect_said 'no server answered a read of w'
 
@@ -185,20 +186,20 @@ expect_run 0 "${dies/1s/150ms}, $(work "$adds, list: list" | sed 's/when: db.rea
 # A later start fails before the service is ready: without faults, and during one.
 once=(--set "$service.run=once")
 expect_run 5 "$kill" 'other.ready' "${once[@]}" "${never[@]}"
-expect_run 0 "$kill" 'other.ready' "${once[@]}" "${at_start[@]}"
-expect_run 0 "$kill, ${fault/900ms/400ms}" 'other.ready' "${once[@]}" "${never[@]}"
+expect_run 0 "$kill" 'other.ready, not db.ready' "${once[@]}" "${at_start[@]}"
+expect_run 0 "$kill, ${fault/900ms/400ms}" 'other.ready, not db.ready' "${once[@]}" "${never[@]}"
 # A job for which another service waits is never ready before it has finished.
 expect_run 5 '{at: 1s, exec: {vm: db, run: exit 0}}' other.node==node2 "${never[@]}" --set $service.run=fails --set $service.restart=on-failure \
     --set 'vms.other.guest.services={next: {run: serves, waits-for: [{vm: db, until: finished}]}}'
 
 # ---- in a search, with each kind of end, and without a workload ----
 for rest in "timeline: [$(work "$adds, list: list")], end: "{'{when: w.end, at-most: 2s}','{at: 2s}','{after-last: 1ms}'} 'end: {at: 2s}'; do
-    echo "{extends: world.yaml, $rest}" >it.yaml
+    echo "{extends: world.yaml, $forgets, $rest}" >it.yaml
     expect_exit 5 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --faults machine --fail-fast --no-shrink --set $service.run=once
     expect_said 'did not become ready again'
     expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 12 --faults machine
 done
-echo "{extends: world.yaml, timeline: [$(work "$adds, list: print 999")], end: {when: w.end}}" >it.yaml
+echo "{extends: world.yaml, timeline: [$(work "$adds, list: print 999")], end: {when: w.end}, accept: [wrong-answers/w/lost, wrong-answers/w/invented]}" >it.yaml
 expect_exit 0 "$orrery" fuzz it.yaml --jobs 1 --runs 80 --verbose --set 'vms.other.disks=[64MiB]' "${disks[@]}"
 for said in 'values invented' servers-power-cut preempt guest-disk-full burst; do
     expect_said "$said"

@@ -41,9 +41,10 @@ import :
 build_images it.yaml
 
 # The status, the client's story, an assignment, and what the report says.
-while IFS='#' read -r status story assignment said; do
+while IFS='#' read -r status story assignments said; do
     import "$story"
-    expect_exit "$status" "$orrery" run it.yaml --verbose "${short[@]}" ${assignment:+--set "$assignment"}
+    read -ra settings <<<"$assignments"
+    expect_exit "$status" "$orrery" run it.yaml --verbose "${short[@]}" "${settings[@]/#/--set=}"
     flatten
     expect_said "$said"
 done <<'END'
@@ -58,7 +59,7 @@ done <<'END'
 0#asserts always sum true#timeline.tests.workload.setup-timeout=0s#2.00 s to work
 4#set_up; asserts always sum true#end.at-most=2s#it had not ended when the run did
 0#:##waiting in vain
-0#:#end.at-most=3s#no program uses an SDK
+0#:#end.at-most=3s accept=[cut-short]#no program uses an SDK
 5#file=own.log; say 'plain text'; set_up; asserts always sum false##'sum' was false
 5#set_up; file=own.log; say '{"a": 1}'; : >$ANTITHESIS_OUTPUT_DIR/$file; asserts always sum false; : >$ANTITHESIS_OUTPUT_DIR/$file##'sum' was false
 0#file=own.log; set_up; sleep 1; grep -q complete $ANTITHESIS_OUTPUT_DIR/$file && asserts always kept true##always held kept

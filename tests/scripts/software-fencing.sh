@@ -51,8 +51,8 @@ passes() { # TEXT...
 # A power cut of the node during the reboot time only delays the boot.
 passes 'a1 reset itself at 1.0' 'Kernel panic' 'boot at 2.0' 'boot at 4.0' <<'END'
 timeline:
-  - {at: 1s, exec: {vm: a1, run: echo c >/proc/sysrq-trigger}}
-  - {at: 1s, exec: {vm: a2, run: reboot -f}}
+  - {at: 1s, exec: {vm: a1, run: echo c >/proc/sysrq-trigger}, outcome: failed}
+  - {at: 1s, exec: {vm: a2, run: reboot -f}, outcome: failed}
   - {at: 1.5s, fault: {machine: node2, crash: true, for: 2s}}
 expect: [each(a*.resets == 1), each(a*.ready), a1.watchdog-resets == 0]
 END
@@ -66,7 +66,7 @@ expect_exit 0 "$orrery" run it.yaml
 passes 'a1 was reset by its watchdog at 3.' 'a2 was reset by its watchdog at 3.0' <<'END'
 timeline:
   - {at: 1s, exec: {vm: a1, run: start-watchdog}}
-  - {at: 1s, exec: {vm: a2, run: start-watchdog; halt -f}}
+  - {at: 1s, exec: {vm: a2, run: start-watchdog; halt -f}, outcome: failed}
   - {at: 1.1s, live-migrate: {vm: a1, to: node2}, as: move}
   - {when: move.end, power: {machine: a1, do: freeze}}
 expect: [each(a*.watchdog-resets == 1), each(a*.ready), a1.node == node2]
@@ -112,21 +112,23 @@ END
 passes 'a1 and a2 fenced each other' <<'END'
 timeline:
   - {at: 1s, exec: {vm: a1, run: fence_orrery -n a2}}
-  - {at: 1.1s, exec: {vm: a2, run: fence_orrery -n a1}}
+  - {at: 1.1s, exec: {vm: a2, run: fence_orrery -n a1}, outcome: failed}
   - {at: 4s, exec: {vm: a1, run: fence_orrery -n a2}}
-  - {at: 4s, exec: {vm: a2, run: fence_orrery -n a1 --delay 1}}
+  - {at: 4s, exec: {vm: a2, run: fence_orrery -n a1 --delay 1}, outcome: failed}
   - {at: 7s, exec: {vm: a2, run: fence_orrery -n a1}}
+end: {at: 11s}
 expect: [each(a*.fenced == 2), each(a*.fenced-mutually == 1)]
 END
 
 # The checkup waits for a rebooted server, and does not blame one that was switched off.
-while IFS='|' read -r action words; do
+while IFS='|' read -r action words expectation; do
     passes "$words" <<END
 timeline:
   - {at: 1s, workload: {vm: a1, for: 500ms, add: 'echo {value} >>set', list: cat set, checkup: full}}
   - {at: 1.2s, exec: {vm: a1, run: fence_orrery -o $action -n a2}}
+expect: [$expectation]
 END
 done <<'END'
-reboot|orders, services
-off|a fence agent has switched a2 off
+reboot|orders, services|a2.ready
+off|a fence agent has switched a2 off|a2.state != running
 END

@@ -84,6 +84,7 @@ vms: {db: {node: node1, memory: 128MiB, disks: [64MiB], guest: {image: toy}}}
 timeline: [{when: db.ready, as: w, workload: {vm: db, servers: db, for: 1s, every: 100ms, add: '$1', list: '$2'}}]
 end: {when: w.end, at-most: 3min}
 expect: [w.invented == 0, $3]
+accept: [wrong-answers/w/lost] # Only an expectation makes a loss the finding.
 END
 }
 finds() { # WORDS FAMILY OPTION...

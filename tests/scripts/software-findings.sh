@@ -140,6 +140,8 @@ end: {when: w.end, at-most: 20s}
 expect: [w.lost == 0]
 END
 expect_account() {
+    # How many lines of progress come first depends on the speed of the machine.
+    sed -i '/^orrery: keyed\(\.yaml\)\?: /d' out
     head -n 10 out | grep -qE '/data/(east|west)\.key' || fail "$1 lacks the file in its first lines: $(<out)"
     flatten
     grep -qE "keyed on (east|west) wrote '(east|west) cannot use (east|west).key' at" out || fail "$1 lacks the error: $(<out)"

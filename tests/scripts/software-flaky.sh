@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # `orrery flaky`: it finds a lost update, names the pause, repeats the failure, and leaves the project as it is.
+# It also finds a dependence on the time, the date or the addresses, and names only what the failure needs.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery ]] || skip 'there is no program'
@@ -46,3 +47,17 @@ expect_said "'tests exits with status 0' was false"
 # shellcheck disable=SC2016 # the guest expands it
 flaky 5 --runs 100 --fail-fast --neighbours 0 -- sh -c 'start=$(date +%s%N); ls /; [ $(($(date +%s%N) - start)) -lt 990000000 ]'
 expect_said 'it needs one pause'
+
+expect_need() { # TEXT CONDITION
+    flaky 5 --runs 100 --fail-fast --neighbours 0 -- \
+        sh -c "echo 1..1; if $2; then echo not ok 1 - usual; echo '# it is unusual'; else echo ok 1 - usual; fi"
+    expect_said 'the test says: it is unusual'
+    grep -qE "^ *it needs $1\$" "$scratch/out" || fail "the finding does not need '$1': $(<"$scratch/out")"
+}
+# shellcheck disable=SC2016 # the guest expands these
+{
+    expect_need 'the time 23:00 \(UTC\)' '[ $(date +%H) = 23 ]'
+    expect_need 'the date 20..-..-31 \([A-Za-z]+\)' '[ $(date +%d) = 31 ]'
+    expect_need 'the date 20..-12-31 \([A-Za-z]+\) and the time 23:59:59 \(UTC\)' 'year=$(date +%Y) && sleep 0.5 && [ $(date +%Y) != $year ]'
+    expect_need 'random addresses \(ASLR\)' '! grep -q "^7ffff.*stack" /proc/self/maps'
+}

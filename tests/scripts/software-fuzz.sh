@@ -21,6 +21,7 @@ timeline:
   ${3:+- $3}
 end: $1
 expect: [$2]
+accept: [wrong-answers/w/lost] # The store has no disk. Only an expectation makes a loss the finding.
 END
 }
 

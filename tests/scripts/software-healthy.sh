@@ -19,9 +19,9 @@ END
 }
 write_scenario true 'at: 1s' ''
 build_images it.yaml
-while IFS='|' read -r status command end items said; do
+while IFS='|' read -r status command end items said accepted; do
     write_scenario "$command" "$end" "$items"
-    expect_exit "$status" "$orrery" run it.yaml
+    expect_exit "$status" "$orrery" run it.yaml --set "accept=[$accepted]"
     tr -s ' \n' ' ' <out >flat && mv flat out
     expect_said "$said"
 done <<'END'
@@ -32,7 +32,7 @@ done <<'END'
 5|false|when: a1.ready, at-most: 2s||did not succeed in 4
 5|false|when: a1.services.ended > 0, at-most: 2s||did not succeed in 4
 0|pidof sleep|when: k.start, at-most: 1min|{at: 2s, as: k, fault: {machine: a1, kill: true, for: 9s}}|of a1 succeeded at 11
-0|sleep 1; pidof sleep|at: 2s|{at: 2500ms, exec: {vm: a1, run: poweroff -f}}|of a1 succeeded
+0|sleep 1; pidof sleep|at: 2s|{at: 2500ms, exec: {vm: a1, run: poweroff -f}}|of a1 succeeded|unstarted-order/exec1
 0|false|at: 3s|{at: 2s, as: k, fault: {machine: a1, pause: true}}|was not judged: the fault k has no end
 2| |at: 1s||run:
 END

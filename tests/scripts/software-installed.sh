@@ -21,7 +21,7 @@ expect_guest_caveats 'missing-module/rtnl-link-bond overlay-root/layers overlay-
 expect_run 0 layered.yaml --set 'expect=[uses.value == 2]' --set 'timeline.uses.exec.run=sh /uses /data/it'
 expect_guest_caveats missing-module/rtnl-link-bond
 # At a shutdown, systemd remounts the root with the options that it has. That adds no layers.
-expect_run 0 layered.yaml --set 'timeline.uses.exec.run=mount -t overlay -o remount,upperdir=/var/lib overlay /; ip link add b type bond'
+expect_run 0 layered.yaml --set 'timeline.uses.exec.run=mount -t overlay -o remount,upperdir=/var/lib overlay /; ! ip link add b type bond'
 expect_guest_caveats missing-module/rtnl-link-bond
 
 cat >plain.yaml <<'END'
@@ -34,7 +34,7 @@ timeline:
   - {when: edit.end, as: cut, fault: {machine: db, reboot: true, for: 100ms}}
   - {when: cut.end and db.ready, as: kept, exec: {vm: db, run: 'grep "^/dev/vda / ext4" /proc/mounts && ls /early && ! ls /late && grep own /usr/file && grep own /etc/file'}}
   - {when: kept.end, as: harm, fault: {machine: db, damage: "/etc/[fu]*", for: 1s}}
-  - {when: harm.end, as: resets, exec: {vm: db, run: reboot -f}}
+  - {when: harm.end, as: resets, exec: {vm: db, run: reboot -f}, outcome: failed}
   - {when: resets.end and db.ready, as: harmed, exec: {vm: db, run: 'grep image /etc/untouched && ! echo own | cmp /etc/file'}}
 end: {when: harmed.end, at-most: 1min}
 expect: [uses.value == 3, edit.status == 0, kept.status == 0, harmed.status == 0]
@@ -67,4 +67,4 @@ for end in 12s 13s 14s; do
     expect_said 'without any fault'
 done
 expect_loop 4 99 13s '{at: 1s, fault: {machine: db, stutter: 1us, for: 100ms}}'
-expect_said still-down
+expect_said early-end/db

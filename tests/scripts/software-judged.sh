@@ -30,7 +30,7 @@ judge 0 'true'
 judge 5 'echo broken; exit 3' && expect_said "'tests exits with status 0' was false" && expect_said 'status 3: broken'
 judge 5 'echo waiting; sleep 9' && expect_said "'tests ends in time' was false" && expect_said 'after: waiting'
 judge 5 'sleep 9' --set timeline.tests.exec.timeout=1h && expect_said "'tests ends in time' was false"
-judge 0 'exit 3' --set timeline.tests.exec.judged=false
+judge 0 'exit 3' --set timeline.tests.exec.judged=false --set 'expect=[tests.status == 3]'
 
 judge 0 'echo 1..1; echo ok 1 reads'
 judge 5 'echo 1..2; echo ok 1 reads; echo not ok 2 writes' && expect_said "'writes passes' was false"

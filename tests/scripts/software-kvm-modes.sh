@@ -32,5 +32,5 @@ expect_exit 1 "$orrery" run hole.yaml --cell mode=pre-copy
 expect_said 'writes lost 1 of'
 
 # A migration that fails without a fault fails the run.
-expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set "timeline.1.exec.run=exit 1 \$options"
+expect_exit 1 "$orrery" run kvm.yaml --cell mode=pre-copy --set "timeline.move.exec.run=exit 1 \$options"
 expect_said 'guest.holder == host2'

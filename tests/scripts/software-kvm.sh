@@ -7,4 +7,7 @@
 . "$root/tests/lib/tools/kvm-template.sh"
 
 expect_exit 0 python3 "$root/tests/lib/tools/check_kvm_guest.py" "$scratch/kvm-guest.py"
+expect_exit 0 python3 "$root/tests/lib/tools/check_kvm_monitor.py" "$scratch/kvm-monitor.py"
 expect_migration pre-copy
+grep -qE '^oracle memory +held +[1-9]' out || fail "the oracle does not count its comparisons: $(<out)"
+expect_said "KVM's own MSRs"

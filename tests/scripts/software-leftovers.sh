@@ -25,6 +25,7 @@ images:
       - {to: /server, from: server}
       - {to: /etc/systemd/system/loose.service, text: "[Service]\nKillMode=process\nExecStart=sh -c 'sh /server; exit 1'\n"}
 vms: {db: {disks: [64MiB, 16MiB]}}
+accept: [missing-input/db/ready] # The tests are about the start of the service itself.
 end: {at: 6s}
 END
 build_images world.yaml
@@ -55,7 +56,8 @@ expect_wait() { # SERVICE ITEM...
 expect_wait "$shell" "$freeze" "$kill"
 expect_wait "$shell" "$freeze" "${kill/true/true, for: 1s}"
 expect_wait '{run: exec sh /server}' "$freeze" "$kill"
-expect_wait '{command: [sh, -c, sh /server; exit 1]}' "$freeze" "$kill"
+# A container's /data lies in its overlay, which cannot be frozen. The disk below it can.
+thaw=${thaw/data/.orrery/disk} expect_wait '{command: [sh, -c, sh /server; exit 1]}' "${freeze/data/.orrery/disk}" "$kill"
 expect_wait "$crash" "$freeze" '{when: freeze.end, delay: 200ms, exec: {vm: db, run: touch /dev/shm/crash}}'
 expect_wait '{unit: loose}' "$freeze" "$kill"
 

@@ -60,7 +60,9 @@ fails='@500ms, fault: {machine: db, call-fails: true, for: 500ms, calls'
 
 while IFS='|' read -r caveats items expectations setting; do
     write_case "$items" "$expectations"
-    expect_exit 0 "$orrery" run it.yaml --json run.json ${setting:+--set "$setting"}
+    status=0
+    [[ $caveats != missing-input/* ]] || status=4
+    expect_exit $status "$orrery" run it.yaml --json run.json ${setting:+--set "$setting"}
     expect_all_caveats "$caveats" "$items"
 done <<END
 |{@500ms, $cut}|$lost, $gap
@@ -81,7 +83,7 @@ unexposed/f|{@500ms, as: f, fault: {link: node1/lan, down: true, for: 1s}}|$lost
 |{@500ms, fault: {disk: node1/disk1, write-errors: 100%, for: 500ms}}, {@4s, $cut}|$lost
 disk-errors/db disk-stall/db skipped-checkup/w unread-damage/db|{@500ms, fault: {disk: node1/disk1, write-errors: 100%}}|$lost
 untested-limit/w|{@2500ms, fault: {machine: db, kill: true, for: 9s}}|$gap
-optimistic-limit/db|{@1s, as: f, $kill}|{within: 2s, after: f.start, holds: db.ready}
+missing-input/db/ready|{@1s, as: f, $kill}|{within: 2s, after: f.start, holds: db.ready}
 unread-damage/db|{$fails: write}}|$lost
 |{$fails: write}}, {@4s, $kill}|$lost
 unread-damage/db|{$fails: write}}, {@4s, fault: {machine: db, service: other, kill: true}}|$lost
@@ -89,7 +91,7 @@ unread-damage/db|{$fails: sync}}, {@4s, $kill}|$lost
 |{$fails: sync}}, {@4s, $cut}|$lost
 unread-damage/db|{@1s, fault: {machine: db, truncate: "*/values"}}|$lost
 outage/db|{@0s, exec: {vm: db, run: touch /run/slow}}, {@2s, $kill}|$lost
-still-down/db|{when: w.end, fault: {machine: db, pause: true}}|db.ready
+outage/db|{when: w.end, fault: {machine: db, pause: true}}|db.ready
 END
 
 # A fault that found nothing to act on is not told as if it had acted.

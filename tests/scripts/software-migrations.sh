@@ -178,7 +178,7 @@ expect_said 'no answer of it'
 cat >twice.yaml <<'END'
 extends: world.yaml
 timeline:
-  - {when: each(a*.ready), exec: {vm: a1, run: . /say; move; move; hold holds; sleep 9, timeout: 2s}, as: both}
+  - {when: each(a*.ready), exec: {vm: a1, run: . /say; move; move; hold holds; sleep 9, timeout: 2s}, as: both, outcome: failed}
 END
 expect_exit 0 "$orrery" run twice.yaml
 expect_said 'the last of 2 migrations of inner, this one from a1 to a2,'
@@ -216,10 +216,10 @@ expect_exit 0 "$orrery" run silent.yaml
 
 sed -i 's/, survives: 500ms//' crashes.yaml killed.yaml
 for cell in panics crashes; do
-    expect_exit 0 "$orrery" run crashes.yaml --cell then=$cell
+    expect_exit 1 "$orrery" run crashes.yaml --cell then=$cell
     expect_said 'inner panicked, reset itself or'
 done
-expect_exit 0 "$orrery" run crashes.yaml --cell then=quits
+expect_exit 0 "$orrery" run crashes.yaml --cell then=quits --set 'expect=[inner.holders == 0]'
 ! grep -q panicked out || fail "an announced end counts as a crash: $(<out)"
 expect_exit 0 "$orrery" run killed.yaml --strict
 

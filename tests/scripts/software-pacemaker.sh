@@ -11,6 +11,7 @@ extends: $root/scenarios/software/pacemaker-fence-race.yaml
 timeline: [{when: formed.start, fault: {between: node1, and: node2, partition: true}}]
 end: {at: 23s}
 expect: [h2.fenced == 1, web.holder == h1]
+accept: [early-end/h2] # The fenced node may still be booting.
 END
 build_images race.yaml "$root/scenarios/software/sbd-watchdog.yaml"
 expect_exit 1 "$orrery" run race.yaml --cell delay=0s

@@ -17,7 +17,7 @@ expect_said 'e began in db and other'
 expect_run 0 '{at: 1s, as: e, exec: {vm: [db, other], run: "if {name} db print 1|exit 3"}}' 'e.status == 3'
 expect_said "the status is that of other; its output ends with 'db: 1"
 expect_run 4 '{at: 1s, as: e, exec: {vm: [db, other], run: "if {name} db print 1|print 2"}}' 'e.value > 0'
-expect_run 0 '{at: 1s, as: e, exec: {vm: [db, other], run: "if {name} db hang|exit 0", timeout: 1s}}' 'e.end == 2s'
+expect_run 0 '{at: 1s, as: e, exec: {vm: [db, other], run: "if {name} db hang|exit 0", timeout: 1s}, outcome: failed}' 'e.end == 2s'
 expect_said 'killed at its timeout'
 expect_run 0 '{at: 1s, exec: {vm: [db, other], run: "print {name}"}}, {output: {vm: other, has: other}, as: e, exec: {vm: db, run: exit 0}}' 'e.status == 0'
 expect_run 2 '{at: 1s, exec: {vm: [db, node1], run: exit 0}}' db.ready
@@ -27,13 +27,13 @@ expect_run 0 '{at: 1s, as: e, exec: {vm: db, run: "after 250 exit 0|exit 1", rep
 expect_run 0 '{at: 2s, as: e, exec: {vm: db, run: "after 190 hang|exit 0", repairs: true, timeout: 9s}},
     {at: 2500ms, fault: {machine: db, reboot: true, for: 1s}}' 'e.status == 0, e.end > 3s'
 broken=$(work 'add: "after 90 exit 1|add {value}", list: list, checkup: full')
-expect_run 0 "$broken, {at: 1s, as: e, exec: {vm: db, run: exit 1, repairs: true, timeout: 2s}}" 'e.end == 3s'
+expect_run 0 "$broken, {at: 1s, as: e, exec: {vm: db, run: exit 1, repairs: true, timeout: 2s}, outcome: failed}" 'e.end == 3s'
 expect_said 'the repair e has not succeeded'
 
 # ---- the start limit: the workload's commands make the service end ----
 stutter='{at: 300ms, fault: {machine: other, stutter: 1us, for: 100ms}}'
 while IFS='#' read -r status command items; do
-    expect_run "$status" "$(work "add: \"if {server} db $command|add {value}\", list: print 1"), $items" db.ready --set $service.start-limit=3
+    expect_run "$status" "$(work "add: \"if {server} db $command|add {value}\", list: print 1"), $items" 'db.ready, w.lost > 0' --set $service.start-limit=3
     ((status == 0)) || expect_said 'the service store of db ended 3 times'
 done <<END
 5#after 50 die 1#$stutter
@@ -58,7 +58,7 @@ reads() { # SERVER TYPE
     printf ' {\\"process\\": {value}, \\"server\\": \\"'"$1"'\\", \\"type\\": \\"%s\\", \\"f\\": \\"read\\", \\"value\\": null}\\n' invoke "$2"
 }
 expect_run 0 "$(work 'run: hang, checkup: full'), $stutter, {when: db.ready, workload: {vm: db, servers: [db, other], for: 4s, every: 100ms,
-    checkup: none, list: list, add: \"if {server} db $(reads db ok)|after 200 $(reads other ok)|after 30 exit 0|$(reads other ok)\"}}" 'w.end > 2s, w.end < 2500ms'
+    checkup: none, list: list, add: \"if {server} db $(reads db ok)|after 200 $(reads other ok)|after 30 exit 0|$(reads other ok)\"}}" 'w.end > 2s, w.end < 2500ms, workload2.lost > 0'
 ! grep -q 'not judged' out || fail "a server that the client asks again later: $(<out)"
 
 # ---- a search names a plan that has left a server unjudged ----
@@ -71,7 +71,8 @@ expect_said 'answered no read'
 
 # ---- offered commands are mixed with faults, and shrunk ----
 echo "{extends: world.yaml, timeline: [$(work "$adds")], end: {when: w.end}, expect: [w.invented == 0]}" >it.yaml
-expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --fail-fast --set "$service.offers=[exit 1, {run: print, undo: add 999}]"
+expect_exit 1 "$orrery" fuzz it.yaml --jobs 1 --runs 40 --fail-fast --set 'accept=[wrong-answers/w/lost]' \
+    --set "$service.offers=[exit 1, {run: print, undo: add 999}]"
 expect_said 'shrinks to 1 fault'
 expect_said 'run: add 999, timeout: 2min, repairs: true'
 expect_exit 1 "$orrery" run findings/*/minimal.yaml

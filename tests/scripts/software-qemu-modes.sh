@@ -44,13 +44,13 @@ expect_exit 0 "$orrery" run qemu.yaml --jobs 1 \
     --set 'expect=[guest.holder == host2, guest.migration.outcome == succeeded, guest.migration.pages-compared > 64]'
 
 # A QEMU that exits has lost the guest, unless its service or its host ends with it.
-during_pre_copy() { # STATUS ACTION
+during_pre_copy() { # STATUS ACTION OPTION...
     printf '%s\n' 'extends: qemu.yaml' "timeline: [{when: guest.migration.step == pre-copy, delay: 50ms, $2}]" 'end: {then: 1s}' >ends.yaml
-    expect_exit "$1" "$orrery" run ends.yaml --cell mode=pre-copy
+    expect_exit "$1" "$orrery" run ends.yaml --cell mode=pre-copy "${@:3}"
 }
 during_pre_copy 5 'exec: {vm: host1, run: pidof qemu-system-x86_64 | xargs kill}'
 expect_said 'QEMU does not exit while it has the guest'
-during_pre_copy 0 'fault: {machine: host1, service: qemu, kill: true, for: 100ms}'
+during_pre_copy 0 'fault: {machine: host1, service: qemu, kill: true, for: 100ms}' --set 'expect=[guest.holders == 0]'
 during_pre_copy 0 'fault: {connection: {from: host1, to: host2, port: 4444}, tcp-reset: true, for: 1ms}'
 
 # The template also works with TCG, and with two processors in each host and in its guest.

@@ -44,7 +44,8 @@ expect_plan() { # NUMBER PATTERN...
     done
 }
 idle=$'timeline: [{when: each(db*.ready), exec: {vm: client, run: sleep 3}}]\nend: {after-last: 1s}'
-members acknowledges 'timeline: [{at: 1s, workload: {vm: client, servers: db*, for: 10s, every: 300ms, checkup: none, add: "nc {server} 7 # {value}", list: echo}}]'
+members acknowledges 'timeline: [{at: 1s, workload: {vm: client, servers: db*, for: 10s, every: 300ms, checkup: none, add: "nc {server} 7 # {value}", list: echo}}]
+accept: [wrong-answers] # The members store nothing.'
 build_images it.yaml
 outage='[^}]*for: (7|8|9|10)s'
 expect_plan 3 'between: node2,[^}]*for: 40s' "between: node3,$outage"

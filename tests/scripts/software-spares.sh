@@ -94,6 +94,7 @@ observe() { # PREFIX FILE COMMAND...
             trigger="when: w$count.end"
         done
         echo "  - {$trigger, exec: {vm: db, run: cat log >&2}, as: shows}"
+        echo 'accept: [wrong-answers] # The commands store nothing.'
         echo "expect: [$(seq -f 'w%g.acknowledged == 4' -s , $count)]"
     } >it.yaml
     expect_exit 0 "$orrery" run it.yaml

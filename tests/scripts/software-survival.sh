@@ -62,8 +62,8 @@ item() { # SECONDS MACHINE WORD...
     esac
 }
 
-while IFS='|' read -r status steps words; do
-    printf '%s\n' 'extends: world.yaml' 'resources: {guest: {survives: 2s}}' timeline: >it.yaml
+while IFS='|' read -r status steps words expectation; do
+    printf '%s\n' 'extends: world.yaml' 'resources: {guest: {survives: 2s}}' "expect: [$expectation]" timeline: >it.yaml
     tr , '\n' <<<"1 a1 holds, $steps" | while read -ra step; do item "${step[@]}"; done >>it.yaml
     "$orrery" run it.yaml >out 2>&1
     { [[ $? == "$status" ]] && tr -s ' \n' ' ' <out | grep -qF "$words"; } || fail "$steps: $(<out)"
@@ -71,17 +71,17 @@ done <<'END'
 0|2 a1 releases, 3.9 a2 holds|
 5|2 a1 releases, 4.1 a2 holds|although a1 did not die
 4|8 a1 releases|was not up
-0|2 node1 dies|
-0|2 a1 releases, 3 a1 dies|
+0|2 node1 dies||guest.holders == 0
+0|2 a1 releases, 3 a1 dies||guest.holders == 0
 5|2 a1 releases, 5 a1 dies|although a1 did not die
-0|2 a1 kill qemu|
+0|2 a1 kill qemu||guest.holders == 0
 5|2 a1 releases, 3 a1 kill other|although a1 did not die
 5|2 a1 kill qemu, 3 a2 holds releases|although a2 did not die
 0|2 a1 releases, 3 node2 cut 3, 7 a1 holds|
 5|2 a1 releases, 5 node2 cut 9|although a1 did not die
 4|2 a1 releases, 3 a2 dies|a machine was down
 5|2 a1 a2 releases, 3 node2 dies|although a1 did not die
-0|2 a1 a2 releases post-copy, 3 a2 dies|
+0|2 a1 a2 releases post-copy, 3 a2 dies||guest.holders == 0
 5|2 a1 a2 releases post-copy, 2.5 a2 holds, 3 a1 recover failed|stalled in post-copy
 0|2 a1 a2 releases post-copy, 2.5 a2 holds, 3 a1 recover, 4 a1 post-copy succeeded|
 END

@@ -75,8 +75,8 @@ timeline: [{when: db.ready, as: pause, fault: {machine: db, pause: true, for: 10
 end: {at: null, when: pause.end, at-most: 1min}
 END
 build_images network.yaml
-expect_exit 0 "$orrery" run network.yaml --json run.json
+expect_exit 4 "$orrery" run network.yaml --json run.json
 expect_all_caveats 'early-network/hasty empty-unit/hollow' network.yaml
 expect_said 'had its software paused'
-expect_exit 0 "$orrery" run network.yaml --set timeline.pause.fault.service=hollow
+expect_exit 4 "$orrery" run network.yaml --set timeline.pause.fault.service=hollow
 expect_said 'pause hit no process of the service hollow on db'

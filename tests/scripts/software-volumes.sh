@@ -74,6 +74,7 @@ END
 expect_exit 0 "$orrery" new --from compose.yaml -o it.yaml
 expect_said 'server, logger, reader share volumes'
 sed -i 's/reader.tar/client.tar/; s/memory: 1536MiB/memory: 128MiB/; s/memory: 512MiB/memory: 96MiB/; s/for: 10s/for: 2s/' it.yaml
+sed -i '1i accept: [still-down/shared]' it.yaml # The health check of the logger never succeeds.
 expect_exit 0 "$orrery" image it.yaml
 expect_exit 0 "$orrery" run it.yaml --set end.at-most=25s
 expect_said 'the containers of shared share its kernel and disk, and lose power'

@@ -19,7 +19,7 @@ END
     expect_exit 0 "$orrery" run "$scratch/case.yaml"
     tr -s ' \n' ' ' <"$scratch/out" | grep -q "$words" || fail "$network, $source: not '$words': $(cat "$scratch/out")"
     # A scaled run starts from the resolved text, which has to give the same costs.
-    [[ $source == cores:\ 2* ]] || expect_exit 0 "$orrery" run "$scratch/case.yaml" --scale 8
+    [[ $source == cores:\ 2* ]] || expect_exit 0 "$orrery" run "$scratch/case.yaml" --scale 8 --set 'accept=[doubtful-estimate]'
 done <<'END'
 rate: 25Gbit/s|version: 2022|||15.2Gbit/s|the sending thread of a was busy.*More streams.*Nothing was compressed
 rate: 25Gbit/s|version: 2022, cpu: intel/haswell|||7Gbit/s|One thread was the bottleneck

@@ -17,7 +17,6 @@ while read -r command; do
 done <<<"$commands"
 
 # The tutorial has run the action's own commands too.
-grep -qx 'orrery test tests --strict --junit results.xml --artifacts failed' "$scratch/followed" || fail 'only the action tests with --strict'
 PATH=$PATH:$root/build/actionlint/bin
 ! has_program actionlint || expect_exit 0 actionlint servers.yml
 

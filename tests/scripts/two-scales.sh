@@ -72,6 +72,7 @@ vms:
 timeline: [{at: 5s, fault: {machine: hv3, crash: true, for: 60s}}]
 end: {at: 2min}
 expect: [prod/V.repaired > 5GiB and prod/V.repaired < 7GiB]
+accept: [doubtful-estimate] # No figure of a run with a fault is trusted, but this one has to be right.
 END
 for scale in 16 256; do
     expect_exit 0 "$orrery" run mirror.yaml --scale $scale --verbose

@@ -33,11 +33,11 @@ done <<END
 4#$move, {$never, power: {machine: node2, do: crash}, as: cut}#end: {at: 1s}##fault cut not-judged true
 4#{$never, live-migrate: {vm: web, to: node2}, as: move}#end: {at: 1s};expect: [web.state == running]##order move not-judged true
 0#$move, {at: 9s, $cut, as: cut}#end: {at: 10s}#--until 1s#fault cut not-judged false
-0#$move, {at: 9s, $cut, as: cut}#end: {at: 1s}##fault cut not-judged false
-0#$move, {$never, $cut, as: cut}, {at: 50ms, $cut}#end: {at: 1s}##fault cut not-judged false
+0#$move, {at: 9s, $cut, as: cut}#end: {at: 1s};accept: [unstarted-fault/cut]##fault cut not-judged false
+0#$move, {$never, $cut, as: cut}, {at: 50ms, $cut}#end: {at: 1s};accept: [unstarted-fault/cut]##fault cut not-judged false
 0#{at: 50ms, $cut}, {$never, live-migrate: {vm: web, to: node2}, as: move}#end: {at: 1s};expect: [web.state == running]##order move not-judged false
 0#{at: 50ms, power: {machine: node2, do: crash}}, $move#end: {at: 1min};expect: [web.state == running]##order move failed false
-0#$move#end: {when: web.state == lost, at-most: 1s}##run  not-judged false
+0#$move#end: {when: web.state == lost, at-most: 1s};accept: [cut-short]##run  not-judged false
 1#$move#end: {at: 1s};expect: [web.node == node1]##expectation web.node == node1 failed true
 END
 

@@ -108,7 +108,7 @@ grep -q 'compare it with true or false' "$scratch/warnings" || fail "no hint for
 "$orrery" check scenarios/versions/isolation-of-a-vm.yaml >"$scratch/warnings" 2>&1
 grep -q 'Windows would resume the others' "$scratch/warnings" || fail "no warning of unequal isolation"
 expect_exit 0 "$orrery" run scenarios/versions/worlds/office.yaml --set vms.db.running=false \
-    --set 'timeline=[{at: 3s, quick-migrate: {vm: db, to: node1}}]'
+    --set 'timeline=[{at: 3s, quick-migrate: {vm: db, to: node1}, outcome: refused}]'
 expect_said '`fail-over` moves such a VM'
 expect_exit 2 "$orrery" check scenarios/versions/unfit-target.yaml --cell target=bare \
     --set nodes.bare.version=none

@@ -76,7 +76,7 @@ expect: [pc.exit-value == 42]
 END
 expect_exit 0 "$orrery" run pc.yaml --export pc=pc
 expect_exit 1 "$orrery" boot pc && expect_said "wrote 42"
-expect_exit 0 "$orrery" run pc.yaml --set 'vms.pc={node: node1, from: pc}'
+expect_exit 0 "$orrery" run pc.yaml --set 'vms.pc={node: node1, from: pc}' --set 'timeline.0.snapshot={vm: pc, name: again}'
 expect_exit 0 "$orrery" run pc.yaml --set vms.pc.guest.boot.disk=pc/disk1-1.avhd
 rm pc/disk1.vhd
 expect_exit 2 "$orrery" run pc.yaml --set vms.pc.guest.boot.disk=pc/disk1-1.avhd && expect_said "'disk1.vhd' is missing"

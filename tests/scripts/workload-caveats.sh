@@ -31,8 +31,8 @@ done <<END
 0|Connection reset by peer|$queue dequeue:null:info dequeue:null|w.lost == 0|excused-loss/w
 0|Connection reset by peer|$queue dequeue:null:info dequeue:2 dequeue:null|w.lost == 0|
 0|Connection refused|$queue dequeue:2:info dequeue:null|w.lost == 0|
-0||$queue dequeue:1 dequeue:2 dequeue:null|w.lost == 0|wrong-answers/w/duplicated
-0||write:1 read:2|w.reads == 1|wrong-answers/w/linearizable
+1||$queue dequeue:1 dequeue:2 dequeue:null|w.lost == 0|wrong-answers/w/duplicated
+1||write:1 read:2|w.reads == 1|wrong-answers/w/linearizable
 0||write:1 read:2|not w.linearizable|
 4|$bad b'x'|write:1 read:null:fail read:1|w.linearizable|
 1|$bad b'x'|write:1 read:null:fail read:2|w.linearizable|

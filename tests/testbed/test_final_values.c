@@ -77,8 +77,12 @@ static const struct row {
      "  - {at: 19s, fault: {machine: array, crash: true}}\n"
      "expect: [db.io.failed == 0]\n",
      "f", 0},
-    {"it stays if no result changes", cluster, CRASH "expect: [web.restarts == 0, prod.quorum]\n",
+    {"it stays if no result changes", cluster,
+     "  - {at: 10s, fault: {machine: hv2, crash: true}}\n"
+     "expect: [web.restarts == 0, prod.quorum]\n",
      "pp", 20},
+    {"it waits for a VM that is down although nothing expects that", cluster,
+     CRASH "expect: [web.restarts == 0, prod.quorum]\n", "pp", 302},
     {"it stays if the harm is expected", cluster,
      CRASH "expect: [db.state == lost, db.restarts == 0]\n", "pp", 20},
     {"a guard expects no harm", cluster,

@@ -197,6 +197,7 @@ static const struct {
     {"replica", "extends: scenarios/replica/exercise.yaml\n", ""},
     {"third site", "extends: scenarios/replica/third-site.yaml\n",
      "timeline: null\nexpect: null\n"},
+    {"recovery plan", "extends: scenarios/replica/recovery-plan.yaml\n", ""},
     {"isolation", "extends: scenarios/versions/published/isolated-after-threshold.yaml\n", ""},
     {"patch", "extends: scenarios/cluster/patch.yaml\n", ""},
     {"cluster", scenario_run_base,

@@ -10,3 +10,4 @@ timeline:
 end: {at: 20s}
 expect:
   - node2.isolated-at > 14s and node2.isolated-at < 17s and db.owner == node2
+accept: [early-end/db, early-end]

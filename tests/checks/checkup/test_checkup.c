@@ -4,6 +4,7 @@
 #include "checks/judge/cluster/skip_reasons.h"
 #include "checks/spare/spare.h"
 #include "language/hosts/scenario_clusters.h"
+#include "tests/lib/checks_held.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
@@ -177,7 +178,7 @@ Test(checkup, needs_exactly_the_skip_reason_of_its_case)
         uint32_t wanted = cases[i].skip_reason != SKIP_NONE ? 1U << cases[i].skip_reason : 0;
         scenario_run_open(&run, cases[i].name, cases[i].world, cases[i].timeline);
         const struct judge_health *health = judge_health(run_judge(run.run));
-        cr_expect(health->checkups > 0 && run_result_of(run.run)->verdict == RUN_PASS, "%s: %s",
+        cr_expect(health->checkups > 0 && checks_held(run_result_of(run.run)), "%s: %s",
                   cases[i].name, health->wrong);
         cr_expect_eq(verdict_word_of(&run, ORACLE_RECOVERY).excuses, wanted, "%s: excuses %x",
                      cases[i].name, health->skip_reasons);

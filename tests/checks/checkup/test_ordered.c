@@ -4,6 +4,7 @@
 #include "checks/judge/judge_item.h"
 #include "language/timeline/action.h"
 #include "language/timeline/item.h"
+#include "tests/lib/checks_held.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
@@ -94,8 +95,7 @@ static uint64_t met_in(const char *timeline)
     const char *how = NULL;
     scenario_run_open(&run, timeline, office, timeline);
     const struct judge *judge = run_judge(run.run);
-    cr_expect_eq(run_result_of(run.run)->verdict, RUN_PASS, "%s%s", timeline,
-                 judge_health(judge)->wrong);
+    cr_expect(checks_held(run_result_of(run.run)), "%s%s", timeline, judge_health(judge)->wrong);
     (void)judge_action_end(judge, scenario_find(run.scenario, "look").index, &how);
     const uint64_t met = strtoull(how + strcspn(how, "0123456789"), NULL, 10);
     scenario_run_close(&run);

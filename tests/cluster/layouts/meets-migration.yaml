@@ -13,3 +13,4 @@ expect:
   - (move.outcome == succeeded and db.node == node2) or (move.outcome == refused and db.node == node1)
   - db.scsi-disks == 1 or (out.outcome == succeeded and in.outcome == refused)
   - db.io.failed == 0 and db.ledger.missing == 0
+accept: [failed-order/out, failed-order/storage-move, failed-order/in, failed-order/move]

@@ -3,6 +3,7 @@
 #include "tests/cluster/members/cluster_run.h"
 
 #include "report/report_private.h"
+#include "tests/lib/checks_held.h"
 
 #include <criterion/criterion.h>
 #include <string.h>
@@ -51,7 +52,7 @@ void cluster_run_finish(struct scenario_run *run, const struct cluster_case *c)
     scenario_run_go(run, c->name);
     const struct run_result *result = run_result_of(run->run);
     report_happened(result, tick_off, (void *)&missing);
-    if (result->verdict != RUN_PASS || missing != NULL) {
+    if (!checks_held(result) || missing != NULL) {
         fputs(scenario_text(c, text), stderr);
         report_print(stderr, result, false);
         cr_expect_fail("%s: %s", c->name, missing != NULL ? missing : "does not pass");

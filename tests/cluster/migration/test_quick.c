@@ -3,6 +3,7 @@
 
 #include "cluster/migration/migration_journal.h"
 #include "language/scenario_load.h"
+#include "tests/lib/checks_held.h"
 #include "tests/lib/migration/rig.h"
 
 #include <stdio.h>
@@ -311,7 +312,7 @@ Test(quick, neighbours_wait_for_a_full_store)
     }
     node_store_set_full(source->side->store, false);
     cr_assert(run_go(run, SIM_NEVER) == RUN_OVER && run_finish(run, why, sizeof why), "%s", why);
-    cr_expect_eq(run_result_of(run)->verdict, RUN_PASS);
+    cr_expect(checks_held(run_result_of(run)));
     run_free(run);
     scenario_free(scenario);
 }

@@ -22,7 +22,7 @@ static void note(void *context, const char *key)
 {
     uint32_t *heard = context;
     for (uint32_t i = 0; i < KEYS; i++) {
-        *heard |= strcmp(key, keys[i]) == 0 ? set_of(i) : 0;
+        *heard |= strcmp(key, keys[i]) == 0 ? 1U << i : 0;
     }
 }
 
@@ -69,7 +69,7 @@ static bool add_transaction(uint64_t *dice, struct encoder *out, struct model *m
         if (operation != DB_CHECK) {
             after.versions[key] = operation == DB_PUT ? index : 0;
             after.values[key] = value;
-            after.touched |= set_of(key);
+            after.touched |= 1U << key;
         }
     }
     db_encode_transaction(out, changes, count);

@@ -46,12 +46,13 @@ struct coverage {
 };
 
 struct world {
-    uint32_t seed, step, count, members, voters, extra_votes;
+    uint32_t seed, step, count, extra_votes;
+    raft_set members, voters;
     uint64_t dice;
     rt_time now;
     bool calm, has_disk;
     struct node nodes[NODES_MAX];
-    uint32_t deaf[RAFT_PEERS]; /* For each peer, the set of senders whose messages are dropped. */
+    raft_set deaf[RAFT_PEERS]; /* For each peer, the set of senders whose messages are dropped. */
     struct packet packets[PACKETS_MAX];
     uint32_t packet_count;
     /* Earlier packets to replay, by type and receiver. */
@@ -78,6 +79,14 @@ static uint32_t roll(struct world *world, uint32_t sides)
     return dice_roll(&world->dice, sides);
 }
 
+/* Returns a random set of the narrow nodes and the witness. */
+static raft_set roll_set(struct world *world)
+{
+    const uint32_t bits = roll(world, 2U << MEMBERS_NARROW);
+    return (bits & member_set_below(MEMBERS_NARROW)) |
+           (bits >> MEMBERS_NARROW != 0 ? set_of(RAFT_WITNESS) : 0);
+}
+
 static void *allocate(void *rt, size_t bytes)
 {
     return rt_alloc(rt, bytes);
@@ -99,7 +108,8 @@ static void boot(struct world *world, uint32_t self)
                                          .quorum_ns = 5 * HEARTBEAT,
                                          .seed = world->dice + self,
                                          .memory = {allocate, release, &node->fake.rt},
-                                         .extra_votes = world->extra_votes};
+                                         .extra_votes = world->extra_votes,
+                                         .node_count = world->count};
     node->fake.failing_alloc = node->fake.failing_write = 0;
     node->booted_at = world->now;
     node->applied = node->hash = 0;
@@ -167,7 +177,7 @@ static void check_electable(struct world *world, struct raft_position committed)
     for (uint32_t i = 0; i < world->count; i++) {
         const struct raft *raft = &world->nodes[i].raft;
         struct raft_position last = raft_log_last(&raft->log);
-        uint32_t votes = raft_is_newer(world->witness.last, last) ? 0 : set_of(RAFT_WITNESS);
+        raft_set votes = raft_is_newer(world->witness.last, last) ? 0 : set_of(RAFT_WITNESS);
         for (uint32_t j = 0; j < world->count; j++) {
             votes |= raft_is_newer(raft_log_last(&world->nodes[j].raft.log), last) ? 0 : set_of(j);
         }
@@ -192,8 +202,8 @@ static void apply(struct world *world, struct node *node)
     }
     while (node->applied < node->raft.commit) {
         struct raft_entry entry = raft_log_get(log, ++node->applied);
-        node->hash = (node->hash * 1000003 + entry.term) * 1000003 + entry.voters +
-                     (entry.length > 0 ? get_be32(entry.bytes) : 0);
+        node->hash = (node->hash * 1000003 + entry.term) * 1000003 + set_nodes(entry.voters) +
+                     set_size(entry.voters) + (entry.length > 0 ? get_be32(entry.bytes) : 0);
         if (node->applied > world->committed) {
             CHECK(world, node->applied < HISTORY_MAX);
             world->committed = node->applied;
@@ -366,13 +376,11 @@ static void deliver(struct world *world)
 
 static void repartition(struct world *world)
 {
-    uint32_t side = roll(world, set_of(RAFT_PEERS));
+    raft_set side = roll_set(world);
     uint32_t style = roll(world, 4);
     for (uint32_t i = 0; i < RAFT_PEERS; i++) {
-        uint32_t others = set_has(side, i) ? ~side : side;
-        world->deaf[i] = style == 0   ? 0
-                         : style == 1 ? others & roll(world, set_of(RAFT_PEERS))
-                                      : others;
+        raft_set others = set_has(side, i) ? ~side : side;
+        world->deaf[i] = style == 0 ? 0 : style == 1 ? others & roll_set(world) : others;
     }
 }
 

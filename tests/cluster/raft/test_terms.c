@@ -40,6 +40,7 @@ static void release(void *rt, void *memory)
 static void boot(struct fake_rt *fake, struct raft *raft, struct log_store *store)
 {
     const struct raft_options options = {.voters = 7,
+                                         .node_count = 3,
                                          .message_bytes = 64,
                                          .heartbeat_ns = 1000,
                                          .election_ns = 2500,

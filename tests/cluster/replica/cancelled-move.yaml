@@ -12,7 +12,9 @@ clusters:
       shutdown-policy: failover
       lock-timeout: 20s
       round: 2s
-      rules: [{resources: db, nodes: {pve2: 2, pve3: 1}, strict: true}]
+      rules:
+        - {resources: db, nodes: {pve2: 2, pve3: 1}, strict: true}
+        - {resources: web, nodes: {pve2: 0, pve3: 0}, strict: true}
 vms:
   db:
     cluster: lab

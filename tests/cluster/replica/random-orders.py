@@ -54,6 +54,8 @@ def scenario(seed: int) -> str:
         at_ms += draw.randrange(1, draw.choice([50, 1000, 60_000]))
         lines.append(f"  - {{at: {at_ms}ms, {event(draw, nodes, sites)}}}")
     lines += [f"end: {{at: {at_ms + 320_000}ms}}", "expect: [{never: db.ledger.damaged > 0}]"]
+    # Random orders are often refused, and may fail over to an old copy, across a cut, or not at all.
+    lines.append("accept: [failed-order, data-loss/db, split-brain/db, still-down/db]")
     return "\n".join(lines) + "\n"
 
 

@@ -20,6 +20,7 @@ def scenario(name: str, world: str, items: list[tuple[int, str]], end: int, expe
     lines = [f"name: {name}", world, "timeline:"]
     lines += [f"  - {{at: {at}s, {item}}}" for at, item in sorted(items, key=lambda item: item[0])]
     lines += [f"end: {{at: {end}s}}", "expect:", *(f"  - {line}" for line in expect)]
+    lines.append("accept: [failed-order]")  # The rows also try orders that do not apply. Expectations name those that must succeed.
     return name, "\n".join(lines) + "\n"
 
 
@@ -117,6 +118,7 @@ def split(story: str, mishap: str, clustered: bool) -> Row:
         "last.outcome == succeeded and db.state == running",
         " or ".join(f"db.node == {node}" for node in nodes[winner]),
         f"last.lost > 1min and last.lost < {HEALS + 45}s",
+        f"db.replica.split-for < {HEALS + 45}s",
     ]
     name = f"{story}; {mishap}; {'clusters' if clustered else 'lone hosts'}"
     return scenario(name, CLUSTERS if clustered else LONE, items, HEALS + 120, expect)

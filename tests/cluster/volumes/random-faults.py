@@ -96,7 +96,10 @@ def scenario(seed: int) -> str:
     )
     at_us = draw.randint(0, 2_000_000)
     for _ in range(draw.randint(3, 10)):
-        text += f"  - {{at: {at_us}us, {action(draw, nodes, controllers)}}}\n"
+        item = action(draw, nodes, controllers)
+        # Drawn orders collide, or ask for what is true already.
+        outcome = "" if item.startswith("fault:") else ", outcome: any"
+        text += f"  - {{at: {at_us}us, {item}{outcome}}}\n"
         at_us += draw.randint(0, draw.choice([5_000, 2_500_000, 6_000_000]))
     return text
 

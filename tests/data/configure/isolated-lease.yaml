@@ -4,5 +4,5 @@ clusters: {prod: {isolation: 10min}}
 timeline:
   - {at: 5s, fault: {link: hv1/*, down: true, for: 60s}}
   - {at: 30s, configure: {part: prod, set: {isolation: 0s}}, as: change}
-end: {at: 5min}
-expect: [change.outcome == succeeded]
+end: {at: 12min}
+expect: [change.outcome == succeeded, web.state == running]

@@ -1,6 +1,7 @@
 # The company with a further VM, and an order for each service that it does not use otherwise.
 extends: ../../../scenarios/templates/company.yaml
 scale: 256
+accept: [doubtful-estimate] # The test is about the checkup, and not about the figures of the estimate.
 vms:
   lab:
     node: dr1

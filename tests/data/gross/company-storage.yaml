@@ -1,6 +1,7 @@
 # The company with a pool and a file server. A drive is away for a while, and a controller dies.
 extends: ../../../scenarios/templates/company.yaml
 scale: 256
+accept: [doubtful-estimate] # The test is about the checkup, and not about the figures of the estimate.
 file-servers:
   filer: {portals: [iscsi-a], controllers: 2, disks: [{size: 1TiB, model: flash}], shares: {vms: 500GiB}}
 nodes:

@@ -18,3 +18,4 @@ end: {at: 3min}
 expect:
   - start.outcome == succeeded and db.state == running and db.node != $dead
   - other.state == running and db.io.failed == 0 and db.ledger.missing == 0
+accept: [failed-order/force-resume1, failed-order/force-luns1, failed-order/force-luns2]

@@ -19,3 +19,5 @@ expect:
   - early.outcome == failed and move.outcome == refused and mark.outcome == refused
   - db.state == running and db.io.failed == 0 and db.ledger.missing == 0
   - other.longest-pause < 4s
+vms: {other: {failover: {boot-time: 0s}}}
+accept: [failed-order/force-luns2]

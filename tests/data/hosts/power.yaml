@@ -1,4 +1,5 @@
 # An order for power at each moment of a hand-over, and a reboot of either host before, in or after it.
+# The two orders may defeat each other. tests/scripts/hosts.sh compares the outcome with the state of the VM.
 vary:
   do: [power-off, power-on, pause]
   victim: [h1, h2]
@@ -12,8 +13,9 @@ nodes:
 vms:
   db: {node: h1, memory: 256KiB, starts-with-node: true, disks: [{size: 1MiB, place: array/one}]}
 timeline:
-  - {at: 1s, live-migrate: {vm: db, to: h2}, as: move}
-  - {when: move.step == disks, delay: $moment, power: {machine: db, do: $do}, as: order}
+  - {at: 1s, live-migrate: {vm: db, to: h2}, outcome: any, as: move}
+  - {when: move.step == disks, delay: $moment, power: {machine: db, do: $do}, outcome: any, as: order}
   - {when: $crash, delay: 200us, fault: {machine: $victim, crash: true, for: 2s}}
   - {at: 60s, fault: {machine: [h1, h2], crash: true, for: 1s}}
 end: {at: 90s}
+accept: [still-down/db]

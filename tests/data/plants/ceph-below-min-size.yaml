@@ -16,3 +16,4 @@ vms:
     guest: {io: [{writes: 50%, rate: 2/s}]}
 timeline: [{at: 5s, fault: {disk: [pve2/disk1, pve3/disk1], dead: true}}]
 end: {at: 1min}
+accept: [still-down/lab/rbd]

@@ -17,3 +17,4 @@ vms:
     guest: {io: [{writes: 50%, rate: 2/s}]}
 timeline: [{at: 5s, fault: {machine: pve4, crash: true}}]
 end: {at: 1min}
+accept: [still-down/lab/rbd]

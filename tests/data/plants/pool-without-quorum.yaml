@@ -18,3 +18,4 @@ timeline:
   - {at: 2s, fault: {disk: hv2/disk1, dead: true}}
   - {at: 30s, fault: {disk: hv3/disk1, dead: true}}
 end: {at: 1min}
+accept: [still-down/db, still-down/prod/V]

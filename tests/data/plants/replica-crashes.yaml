@@ -16,3 +16,4 @@ timeline:
   - {when: first.end and db.replica.age < 4min, fault: {machine: branch, crash: true, for: 1s}}
   - {at: 14min, fault: {machine: office, crash: true, for: 1s}}
 end: {at: 20min}
+accept: [still-down/db]

@@ -12,9 +12,9 @@ networks: {lan: 1Gbit/s, migration: 100Mbit/s}
 nodes:
   node1..node3: {memory: 256MiB, nics: [lan, migration], tcp: {send-buffer: 128KiB}}
 clusters:
-  office: {nodes: node*}
+  office: {nodes: node*, version: none}
 vms:
-  web: {cluster: office, node: node1, memory: 4MiB, nics: [lan], guest: {writers: [{pages: 4MiB, touch: 3000/s}]}}
+  web: {cluster: office, node: node1, memory: 4MiB, nics: [lan], failover: {boot-time: 0s}, guest: {writers: [{pages: 4MiB, touch: 3000/s}]}}
 timeline:
   - {at: 8s, live-migrate: {vm: web, to: node2, over: [migration]}, as: move, outcome: any}
 sweep: {fault: $fault, at: $points}

@@ -13,3 +13,4 @@ timeline:
 sweep: {fault: {machine: $host, crash: true, for: 2s}, at: $points}
 end: {at: 40s}
 expect: [web.state != paused, move.end < 30s]
+accept: [still-down/web]

@@ -6,6 +6,7 @@ param([string] $Script)
 $global:hosts = $global:vms = $global:clusters = @()
 $global:denied = $global:down = @()
 $global:threads = $null
+$global:isWorn = $false
 $global:adapter = @{ Port = 'Host'; Name = 'vEthernet (Host)' }
 $gib = 1GB
 $index = 0
@@ -63,7 +64,8 @@ New-Module -Name Hyper-V {
     }
     function Get-VM([string[]] $ComputerName) { Assert-Right "VMs $ComputerName"; $global:vms | Where-Object Place -EQ "$global:site/$ComputerName" }
     function Get-VMSwitch([string[]] $ComputerName) {
-        [pscustomobject] @{ Name = 'vSwitch'; SwitchType = 'External'; NetAdapterInterfaceDescriptions = 'NIC 1', 'NIC 2' }
+        $nics = ($global:hosts | Where-Object { $_.Place -eq "$global:site/$ComputerName" }).Nics
+        [pscustomobject] @{ Name = 'vSwitch'; SwitchType = 'External'; NetAdapterInterfaceDescriptions = @(1..$nics | ForEach-Object { "NIC $_" }) }
     }
     function Get-VMNetworkAdapter([switch] $ManagementOS, [string[]] $ComputerName) {
         [pscustomobject] @{ Name = $global:adapter.Port; DeviceId = $global:adapter.Id; SwitchName = 'vSwitch' }
@@ -75,6 +77,12 @@ New-Module -Name Hyper-V {
     }
     function Get-VMMemory([Parameter(Mandatory, ValueFromPipeline)] $VM) { [pscustomobject] @{ Buffer = 20 } }
     function Get-VMReplication([Parameter(Mandatory, ValueFromPipeline)] $VM) { $VM.Replication }
+    function Get-VMSnapshot([Parameter(Mandatory, ValueFromPipeline)] $VM) {
+        if ($global:isWorn -and $VM.Name -eq 'files') { [pscustomobject] @{ Name = 'old'; CreationTime = [datetime] '2026-12-17T10:00'; HardDrives = @() } }
+    }
+    function Measure-VMReplication([Parameter(Mandatory, ValueFromPipeline)] $VM) {
+        if ($global:isWorn) { [pscustomobject] @{ LastReplicationTime = [datetime] '2027-01-14T10:00'; PendingReplicationSize = 1GB } }
+    }
     function Get-VMDvdDrive([Parameter(Mandatory, ValueFromPipeline)] $VM) { [pscustomobject] @{ Path = $VM.Dvd } }
     function Get-VMAssignableDevice([Parameter(Mandatory)] $VM) { $VM.Devices }
     function Get-VMGpuPartitionAdapter([Parameter(Mandatory)] $VM) { if ($VM.Name -eq 'dc' -and $global:site -eq 'WEST') { throw 'Access denied' } }
@@ -89,7 +97,7 @@ New-Module -Name FailoverClusters {
         }
     }
     function Get-ClusterQuorum([Parameter(ValueFromPipeline)] $InputObject) {
-        New-Record @{ QuorumType = 'Majority'; QuorumResource = @{ ResourceType = @{ Name = 'Physical Disk' } } }
+        New-Record @{ QuorumType = 'Majority'; QuorumResource = @{ State = $global:isWorn ? 'Failed' : 'Online'; ResourceType = @{ Name = 'Physical Disk' } } }
     }
     function Get-ClusterNetwork([Parameter(ValueFromPipeline)] $InputObject) { New-Record @{ Name = 'Cluster Network 1'; Id = 'n1'; Role = 3 } }
     function Get-ClusterNetworkInterface([string[]] $Node, [Parameter(ValueFromPipeline)] $InputObject) {
@@ -97,7 +105,7 @@ New-Module -Name FailoverClusters {
     }
     function Get-ClusterSharedVolume([Parameter(ValueFromPipeline)] $InputObject) {
         foreach ($number in 1, 2) {
-            $info = New-Record @{ FriendlyVolumeName = "C:\ClusterStorage\Volume$number"; Partition = @{ Size = 100GB }; RedirectedAccess = $false }
+            $info = New-Record @{ FriendlyVolumeName = "C:\ClusterStorage\Volume$number"; Partition = @{ Size = 100GB; FreeSpace = $global:isWorn ? 3GB : $null }; RedirectedAccess = $false }
             New-Record @{ Name = "Cluster Disk $number"; OwnerNode = @{ Name = "HV$number" }; SharedVolumeInfo = @($info) }
         }
     }
@@ -130,6 +138,7 @@ New-Module -Name FailoverClusters {
     function Get-ClusterAffinityRule($CimSession) { }
 } | Import-Module
 
+function Get-Date { [datetime] '2027-02-02T10:00' }
 function Get-Disk($CimSession) { [pscustomobject] @{ IsClustered = $true; BusType = 'iSCSI' } }
 function Get-CimInstance([string] $ClassName, [string[]] $ComputerName) {
     if ($ClassName -eq 'Win32_OperatingSystem') { return [pscustomobject] @{ BuildNumber = '20348' } }
@@ -138,7 +147,10 @@ function Get-CimInstance([string] $ClassName, [string[]] $ComputerName) {
 function Get-NetAdapter($CimSession) {
     $computer = $global:hosts | Where-Object { $_.Place -eq "$global:site/$CimSession" }
     [pscustomobject] @{ Name = $global:adapter.Name; DeviceID = $global:adapter.Id; InterfaceDescription = 'Virtual'; Status = 'Up'; Speed = $computer.Speed }
-    1..$computer.Nics | ForEach-Object { [pscustomobject] @{ Name = "NIC $_"; InterfaceDescription = "NIC $_"; Status = 'Up'; Speed = $computer.Speed } }
+    foreach ($number in 1..$computer.Nics) {
+        $status = $global:isWorn -and "$CimSession/$number" -eq 'HV2/2' ? 'Disconnected' : 'Up'
+        [pscustomobject] @{ Name = "NIC $number"; InterfaceDescription = "NIC $number"; Status = $status; Speed = $computer.Speed }
+    }
 }
 
 foreach ($name in 'NORTH', 'SOUTH', 'WEST') {
@@ -175,3 +187,5 @@ $global:adapter = @{ Port = 'Host'; Name = 'Management'; Id = '{1}' }
 Export-Again renamed
 $global:threads = 32
 Export-Again threads
+$global:isWorn = $true
+Export-Again worn

@@ -119,6 +119,8 @@ class Chromium(Browser):
     def press(self, key: str, control: bool = False, shift: bool = False) -> None:
         code = NAMED_KEYS[key][0] if key in NAMED_KEYS else 0
         text = "" if control or key in NAMED_KEYS else key
+        if key == "Enter" and not control:
+            text = "\r"  # Only with its character does the key press a button or send a form.
         for kind in ("keyDown", "keyUp"):
             self.call("Input.dispatchKeyEvent", type=kind, key=key, text=text, windowsVirtualKeyCode=code,
                       modifiers=2 * control + 8 * shift)

@@ -41,7 +41,7 @@ note_executed() { # FILE WITH STANDARD ERROR
 }
 run() { # OPTION...
     "$orrery" run finding/minimal.yaml --record run.orr --json run.json "$@" >run.txt 2>said
-    (($? <= 1)) || fail "the run has not ended well: $(<said)"
+    [[ $? == [014] ]] || fail "the run has not ended well: $(<said)"
     note_executed said
     cat run.orr run.json run.txt >results
 }

@@ -38,7 +38,7 @@ def findings(files: list[str]) -> list[str]:
                 declared.update(dict.fromkeys(heads, file))
     found = []
     for name, file in declared.items():
-        if name == "main" or name.startswith(tuple(pasted)):
+        if name in ("main", "static_assert") or name.startswith(tuple(pasted)):
             continue
         if uses[name] == 0:
             found.append(f"{file}: nothing calls {name}")

@@ -31,6 +31,7 @@ calls: sync, times: 2|2|try sync a - -5 12; try overwrite e 8 8 8; try sync e - 
 END
 cat >calls.yaml <<END
 extends: world.yaml
+accept: [early-end/db]  # the run ends while the service idle is not ready
 timeline: [$items
   {at: 12s, fault: {machine: db, reboot: true, for: 1ms}},
   {at: 14s, exec: {vm: db, run: cat e}, as: kept},

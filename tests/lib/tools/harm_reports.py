@@ -4,7 +4,6 @@
 usage: harm_reports.py ORRERY SCRATCH SCENARIO...      Prints what is wrong, and then fails.
 
 Each check is also tried on a report that was falsified for it. A check that never notices fails too.
-The last line counts the runs with an outage whose report begins with a lesser harm.
 """
 import copy
 import json
@@ -24,17 +23,13 @@ SECOND = 10**9
 STALL = "requests without an answer"
 LOSSES = ("a failover to an older copy", "missing records", "damaged records", "a second instance in its cluster",
           "a second instance at another site")
-ORDERED = "a stop by an order or by its guest"
-# The words of each kind of harm, the worst kind first.
-DATA_WORDS = re.compile(r"\blost (?:the last |up to )?\d|records? (?:was|were) (?:missing|damaged)|ran (?:twice|at both)")
-STILL_DOWN_WORDS = re.compile(r"\b(?:has|have) been (?:down|paused)|still down|never (?:ran|started)")
+KINDS = ("lost-data", "still-down", "outage", "failed-order", "wait", "lost-protection")  # The worst comes first.
+UNITS = ("ns", "parts", "orders", "records", "requests", "pages", "none")
+STEPS = ("live-migrate", "quick-migrate", "power")  # These can be steps of a drain, or faults.
+TABLES_EVERY = 3  # Only some scenarios are also run as a table, which takes two more runs.
 OUTAGE_WORDS = re.compile(rf"\b(?:was|were) (?:down|paused) for (?:up to )?({TIME})")
 MOVE_PAUSE_WORDS = re.compile(rf"(?:\bhad|the longest downtime,|\(downtime) ({TIME})")  # The sentence of an order tells its own pauses.
 STALL_WORDS = re.compile(rf"\bhad no disk for (?:up to )?({TIME})")
-RESTART_WORDS = re.compile(r"\brestarted at \d")  # A restart without a boot time has no figure.
-WAIT_WORDS = re.compile(rf"\b(?:had no disk|without its disk|be reached)\b[^;]*? for (?:up to )?({TIME})")
-UNNOTICED_WORDS = re.compile(r"had lost its disk on \S+ at the end")
-LESSER_WORDS = re.compile(r"failed disk request|disk request of|replica of|lacked a copy")
 AGE_WORDS = re.compile(rf"\(the VM was down for ({TIME}) of that\)")
 
 
@@ -51,15 +46,17 @@ class Case:
     plain: Run
     broken: Run | None  # The run with limits that the record breaks.
     advised: Run | None  # The run with the report's advice.
+    records: list[Map]  # What the window reads: the headline and the harms in the recording of the plain run.
+    table: Map | None  # The JSON of a table whose cells are the plain run.
 
 
 # ---- running ----
 
-def run(orrery: str, scratch: Path, scenario: Path, additions: str = "") -> Run:
+def run(orrery: str, scratch: Path, scenario: Path, additions: str = "", *options: str | Path) -> Run:
     path, output = scratch / "case.yaml", scratch / "case.json"
     path.write_text(scenario.read_text(encoding="utf-8") + additions, encoding="utf-8")
     output.unlink(missing_ok=True)
-    done = subprocess.run([orrery, "run", path, "--json", output], capture_output=True, text=True, check=False)
+    done = subprocess.run([orrery, "run", path, "--json", output, *options], capture_output=True, text=True, check=False)
     if not output.exists():
         sys.exit(f"{scenario}: {done.stderr}")
 
@@ -88,12 +85,17 @@ def broken_limits(document: Map) -> list[str]:
     return sorted(set(limits))
 
 
-def run_case(orrery: str, scratch: Path, scenario: Path) -> Case:
-    plain = run(orrery, scratch, scenario)
+def run_case(orrery: str, scratch: Path, scenario: Path, has_table: bool) -> Case:
+    def output_of(*words: str | Path) -> str:
+        return subprocess.run([orrery, *words], capture_output=True, text=True, check=False).stdout
+
+    plain = run(orrery, scratch, scenario, "", "--record", scratch / "case.orr")
+    records = output_of("export", scratch / "case.orr", "--what", "judged.harm,judged.run", "--jsonl", "-").splitlines()
+    table = json.loads(output_of("run", scenario, "--vary", "name=a,b", "--jobs", "1", "--json", "-")) if has_table else None
     limits = broken_limits(plain.document)
     broken = run(orrery, scratch, scenario, f"expect: {json.dumps(limits)}\n") if limits else None
     advised = run(orrery, scratch, scenario, f"expect: {json.dumps(plain.advice)}\n{plain.accepts}\n") if plain.advice else None
-    return Case(plain, broken, advised)
+    return Case(plain, broken, advised, list(map(json.loads, records)), table)
 
 
 # ---- the checks, each of which yields its complaints ----
@@ -163,52 +165,60 @@ def check_causes(case: Case) -> Iterator[str]:
                 yield f"{node} still had power when the outage began: {sentence}"
 
 
-def first_harm(paragraph: list[str]) -> str:
-    kinds = (DATA_WORDS, STILL_DOWN_WORDS, OUTAGE_WORDS, MOVE_PAUSE_WORDS, RESTART_WORDS, WAIT_WORDS, UNNOTICED_WORDS, LESSER_WORDS)
-    return next((each for each in paragraph if any(words.search(each) for words in kinds)), "")
+def kinds_of(lack: Map) -> tuple[str, ...]:
+    """Returns the kinds that the entry of a harmful interval may have."""
+    if lack["cause"]["reason"] in LOSSES:
+        return ("lost-data",)
+    if is_downtime(lack):
+        return ("outage",) if lack["ended"] else ("still-down",)
+    return ("lost-protection",) if lack["lack"] == "data" else ("lost-data", "still-down", "outage", "wait")
 
 
-def harmful_outages(document: Map) -> list[Map]:
-    return [each for each in document["lacks"] if each["harm"] and is_downtime(each)]
+def check_list(case: Case) -> Iterator[str]:
+    """The list is in order, and has each harmful interval once, with its figure, and each order that failed."""
+    document = case.plain.document
+    harms, lacks = document["harms"], document["lacks"]
+    ranks = [(KINDS.index(each["kind"]), UNITS.index(each["unit"]), -each.get("amount", 0)) for each in harms]
+    if ranks != sorted(ranks):
+        yield f"the list is out of order: {ranks}"
+    if sorted(index for each in harms for index in each["intervals"]) != [index for index, each in enumerate(lacks) if each["harm"]]:
+        yield f"the list does not have just the harmful intervals: {harms}"
 
-
-def length_of_wait(lack: Map) -> int:
-    """Returns the figure of a stall, a loss of storage or a gap. That of a gap includes the downtime in it."""
-    return lack["amount"] if is_stall(lack) else lack["until_ns"] - lack["from_ns"]
+    for entry in harms:
+        own = [lacks[index] for index in entry["intervals"]]
+        lengths = [each["until_ns"] - each["from_ns"] if each["lack"] == "reachability" else each["amount"] for each in own]
+        if any(entry["kind"] not in kinds_of(each) for each in own) or (own and entry["unit"] == "ns" and entry["amount"] != max(lengths)):
+            yield f"the record has another kind or amount: {entry}"
+    for order in document["orders"]:
+        is_own = order["action"] not in STEPS
+        if is_own and order["outcome"] in ("failed", "refused") and order["order"] not in [each.get("order") for each in harms]:
+            yield f"the list lacks the order {order}"
 
 
 def check_first_harm(case: Case) -> Iterator[str]:
-    """The first harm is the worst: lost data, a VM that stays down, the longest outage, and then the longest time
-    without disks or network."""
-    lacks = case.plain.document["lacks"]
-    outages = harmful_outages(case.plain.document)
-    waits = [each for each in lacks if each["harm"] and each["lack"] in ("disks", "reachability") and each["unit"] == "ns"]
-    first = first_harm(case.plain.paragraph)
-    lead = AGE_WORDS.sub("", re.split(r"; (?:it|they) also ", first)[0])  # The clauses behind it have lesser harms.
-
-    if any(each["harm"] and each["cause"]["reason"] in LOSSES for each in lacks):
-        worst, is_told = "lost data", DATA_WORDS.search(lead) is not None
-    elif any(not each["ended"] for each in outages):
-        worst, is_told = "a VM that stays down", STILL_DOWN_WORDS.search(lead) is not None
-    elif outages or waits:
-        # An outage that was ordered is no harm, but it may lead if it is the longest.
-        least = max(longest(outages), SECOND)
-        leaders = [each["amount"] for each in lacks if each["cause"]["reason"] == ORDERED and each["amount"] >= least]
-        figures = OUTAGE_WORDS.findall(lead) + MOVE_PAUSE_WORDS.findall(lead)
-        is_told = any(fits(figure, each) for figure in figures for each in leaders)
-        if outages:
-            worst = f"an outage of {longest(outages) / SECOND:.1f} s"
-            is_told |= any(fits(figure, longest(outages)) for figure in figures)
-            is_told |= longest(outages) < SECOND and RESTART_WORDS.search(lead) is not None
-        else:
-            wait = max(waits, key=length_of_wait)
-            worst = f"a wait of {length_of_wait(wait) / SECOND:.1f} s"
-            is_told |= any(fits(figure, length_of_wait(wait)) for figure in WAIT_WORDS.findall(lead)[:1])
-            is_told |= not wait["ended"] and not is_stall(wait) and UNNOTICED_WORDS.search(lead) is not None
-    else:
+    """The first entry of the list is the first harm of the terminal, of the page, of the window and of a table's row."""
+    document = case.plain.document
+    if not document["harms"]:
         return
-    if not is_told:
-        yield f"the worst harm is {worst}, but the first is: {first}"
+    first = document["harms"][0]
+    # The sentence about a harm or a gap that has decided the verdict stands before the list.
+    told = case.plain.paragraph[1:] if "settle" in document else case.plain.paragraph
+    terminal = next((each for each in told if any(entry["text"] in each for entry in document["harms"])), "")
+    if first["text"] not in terminal or (document["verdict"] == "pass" and terminal != case.plain.paragraph[0]):
+        yield f"the terminal does not begin with '{first['text']}': {case.plain.paragraph}"
+    if document["headline"] != f"{document['verdict'].upper()} {case.plain.paragraph[0]}":
+        yield f"the page gets another headline than the terminal has: {document['headline']}"
+
+    headline, = (each["headline"] for each in case.records if each["record"] == "judged.run")
+    summaries = [each["summary"] for each in case.records if each["record"] == "judged.harm"]
+    if summaries != [each["summary"] for each in document["harms"]] or first["text"][:20 if "settle" in document else 80] not in headline:
+        yield f"the window does not begin with '{first['summary']}': {headline}, {summaries}"
+
+    if case.table is not None:
+        row = zip(case.table["columns"], case.table["cells"][0]["figures"], strict=True)
+        column, figure = next((each for each in row if each[0].startswith("harms.")), ("", {}))
+        if not column.startswith(f"harms.{first['kind']}") or (first["unit"] == "ns" and not figure["text"].startswith(first["figure"])):
+            yield f"the table does not begin with '{first['summary']}': {column} is {figure}"
 
 
 def check_limits(case: Case) -> Iterator[str]:
@@ -250,6 +260,10 @@ def falsify_causes(case: Case) -> None:
         lack["cause"]["at_ns"] = lack["from_ns"] + 2 * SECOND
 
 
+def falsify_list(case: Case) -> None:
+    case.plain.document["harms"].reverse()
+
+
 def falsify_first_harm(case: Case) -> None:
     case.plain.paragraph.insert(0, "web had no disk for 1.00 s, from 1 s")
 
@@ -264,20 +278,16 @@ def falsify_advice(case: Case) -> None:
         case.advised.document["caveats"].append({"name": "difference/new", "accepted": False})
 
 
-CHECKS = {check_figures: falsify_figures, check_causes: falsify_causes, check_first_harm: falsify_first_harm,
-          check_limits: falsify_limits, check_advice: falsify_advice}
+CHECKS = {check_figures: falsify_figures, check_causes: falsify_causes, check_list: falsify_list,
+          check_first_harm: falsify_first_harm, check_limits: falsify_limits, check_advice: falsify_advice}
 
 
 def main() -> int:
     orrery, scratch, *scenarios = sys.argv[1:]
     noticed: Counter[str] = Counter()
     complaints = []
-    outage_runs = lesser_leads = 0
-    for scenario in map(Path, scenarios):
-        case = run_case(orrery, Path(scratch), scenario)
-        if harmful_outages(case.plain.document):
-            outage_runs += 1
-            lesser_leads += any(check_first_harm(case))
+    for number, scenario in enumerate(map(Path, scenarios)):
+        case = run_case(orrery, Path(scratch), scenario, number % TABLES_EVERY == 0)
         for check, falsify in CHECKS.items():
             own = [f"{scenario.name}: {check.__name__}: {each}" for each in check(case)]
             falsified = copy.deepcopy(case)
@@ -287,7 +297,6 @@ def main() -> int:
 
     complaints += [f"{name} noticed no falsified report" for name, count in noticed.items() if count == 0]
     print(*complaints, f"falsified reports that were noticed: {dict(noticed)}", sep="\n")
-    print(f"{lesser_leads} of {outage_runs} runs with an outage begin with a lesser harm")
     return 1 if complaints else 0
 
 

@@ -233,7 +233,7 @@ def run(orrery, path, plan):
     result = path.with_suffix(".json")
     done = subprocess.run([orrery, "run", path, "--json", result, "--verbose"], capture_output=True, text=True, check=False)
     # Status 5 says that an oracle has failed, which leaves the figures as they are.
-    if done.returncode not in (0, 1, 5) or not result.exists():
+    if done.returncode not in (0, 1, 4, 5) or not result.exists():
         raise ValueError(f"exit status {done.returncode}: {done.stderr[:300]}")
     report = json.loads(result.read_text())
     result.unlink()

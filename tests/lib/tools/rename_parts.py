@@ -38,10 +38,12 @@ class Renamer:
 
     def action(self, word):
         """Renames an action. Repetitions and a drain's migrations are named after their item."""
+        # The names that a search gives mark a scenario as a plan, which has other rules for harm.
+        prefix = "" if re.match(r"fuzz\d", word) else PREFIX
         for name in sorted(self.actions, key=len, reverse=True):
             if word.startswith(name + "-") and word not in self.actions:
-                return f"{PREFIX}{name}-{self.word(word[len(name) + 1 :], self.vms)}"
-        return self.word(word, self.actions)
+                return f"{prefix}{name}-{self.word(word[len(name) + 1 :], self.vms)}"
+        return self.word(word, self.actions) if prefix else word
 
     def path(self, found, key):
         first, *rest = found[0].split("/")
@@ -60,6 +62,9 @@ class Renamer:
             return [self.walk(each, [schema.get("items") for schema in schemas], key) for each in node]
         if isinstance(node, dict):
             return dict(self.entry(name, value, schemas, key.split("/")[-1]) for name, value in node.items())
+        if key == "/accept":  # a kind of caveat, and perhaps its subject
+            kind, slash, subject = node.partition("/")
+            return kind + slash + PATH.sub(lambda found: self.path(found, key), subject)
         if key in PROSE or node.startswith("each ") or any(node in schema.get("enum", ()) for schema in schemas):
             return node
         return PATH.sub(lambda found: self.path(found, key), node)

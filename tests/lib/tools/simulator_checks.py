@@ -1,6 +1,8 @@
 """Uses the simulator's page in a browser, and prints a line "FAIL ..." for what does not hold.
 
-usage: simulator_checks.py chromium|firefox BUILD SCRATCH      in the root of the tree
+usage: simulator_checks.py chromium|firefox BUILD SCRATCH [assessment]      in the root of the tree
+
+Assessments take a minute. In Chromium they are checked only with that word, and then alone.
 """
 import json
 import os
@@ -13,6 +15,7 @@ import zipfile
 from pathlib import Path
 from typing import Any, Callable
 
+from assessment_checks import HOSTILE, activate, check_views, sheets, shown_text, small_export
 from browsers import LEFT, RIGHT, Browser, Chromium, Firefox
 
 BUILD, SCRATCH = Path(sys.argv[2]).resolve(), Path(sys.argv[3])
@@ -93,7 +96,7 @@ class Page:
 
     def load(self) -> None:
         self.browser.open((BUILD / "simulator.html").as_uri())
-        wait_until(lambda: self.text("#status").startswith("Edit the scenario"), "the page is ready")
+        wait_until(lambda: self.text("#status").startswith("Drop your cluster"), "the page is ready")
 
     def ask(self, selector: str, member: str) -> Any:
         return self.browser.evaluate(f"document.querySelector({json.dumps(selector)}).{member}")
@@ -135,7 +138,33 @@ class Page:
         self.browser.evaluate(f"Object.assign({element}, {{value: {json.dumps(value)}}}).dispatchEvent(new Event('change'))")
 
     def pick(self, path: str) -> None:
-        self.set_value("#files", path)
+        if path.startswith("scenarios/"):
+            self.click("#open-examples")
+            self.type(path)
+            self.click("#example-list button")
+        else:
+            self.set_value("#files", path)
+
+    def import_files(self, *paths: Path) -> str:
+        """Imports through the dialog, and goes from the assessment, which it stops, to the scenarios."""
+        self.click("#open-import")
+        for path in paths:
+            self.give(path)
+        return self.confirm_import()
+
+    def confirm_import(self) -> str:
+        self.click("#start-import")
+        said = self.finish()
+        if not self.ask("#assessment", "hidden"):
+            self.browser.evaluate("[...document.querySelectorAll('.banner button')].find((each) => each.textContent === 'Stop')?.click()")
+            self.click("button", "Scenarios")
+        return said
+
+    def assessment(self, stem: str) -> Any:
+        """Waits for the end of the assessment, and returns what the page has stored."""
+        wait_until(lambda: not self.ask("#assessment", "hidden") and self.ask("#assessment", "querySelector('progress') === null"),
+                   "the assessment ends")
+        return json.loads(self.browser.evaluate(f"localStorage.getItem('orrery/file/{stem}-assessment.json')"))
 
     def give(self, path: Path) -> str:
         """Drops a file or a folder. Firefox's protocol can only choose files, so it gets a folder as an archive."""
@@ -156,6 +185,8 @@ class Page:
         return path
 
     def edit_end(self) -> None:
+        if self.ask("#source", "hidden"):
+            self.click("#toggle-editor")
         self.click("#editor")
         self.browser.press("End", control=True)
 
@@ -176,11 +207,14 @@ class Page:
 
 def check_opening(page: Page) -> None:
     size = (BUILD / "simulator.html").stat().st_size
-    expect(size <= 6_000_000, f"the page has {size} bytes")
+    expect(size <= 7_000_000, f"the page has {size} bytes")
     page.load()
     first = page.browser.evaluate("orrery.player.instant()")
     wait_until(lambda: page.browser.evaluate("orrery.player.instant()") > first, "the first migration plays")
     page.browser.press(" ")
+    expect(page.browser.evaluate("getComputedStyle(document.activeElement).outlineStyle") == "solid", "the player's focus has no ring")
+    page.browser.press("Tab")
+    expect(page.browser.evaluate("document.activeElement.tagName") != "CANVAS", "Tab does not leave the player")
 
 
 def check_engine(page: Page) -> None:
@@ -200,6 +234,76 @@ def check_menu(page: Page) -> None:
         for path in page.browser.evaluate("Object.keys(window.examples)"):
             status, _ = page.browser.evaluate(f"window.command(['check', {json.dumps(path)}], window.examples)")
             expect(status == 0, f"the menu offers {path}, which the page cannot run")
+
+
+def check_examples(page: Page) -> None:
+    expect(page.ask("#source", "hidden"), "the editor is shown although nobody has asked for it")
+    page.click("#open-examples")
+    shown = "[...document.querySelectorAll('#example-list button')].filter((each) => each.checkVisibility()).map((each) => each.textContent)"
+    lessons = page.browser.evaluate(shown)
+    numbers = [int(each.partition(".")[0]) for each in lessons]
+    expect(numbers == list(range(1, len(numbers) + 1)) and len(numbers) > 20, f"the lessons have the numbers {numbers}")
+    expect(all("?" in each for each in lessons), "a lesson lacks its question")
+    page.type("HOT page thousand")
+    expect([each[:2] for each in page.browser.evaluate(shown)] == ["4."], "the search does not find one lesson")
+    page.click("#example-list button")
+    expect(page.finish().startswith("PASS") and "hot-page" in page.text("#player-bar"), "a lesson does not run when it is picked")
+
+
+def check_assessment(page: Page) -> None:
+    """From a dropped export to next month's. The page has to say what the program says."""
+    def natively(export: Path, *options: str) -> Any:
+        words = [BUILD / "orrery", "assess", export, "--json=-", *options]
+        return json.loads(subprocess.run(words, capture_output=True, text=True, check=False).stdout)
+
+    def gist(report: Any) -> Any:
+        return report["headline"], report["answers"], [(each["key"], each["title"], each["results"]) for each in report["findings"]]
+
+    browser = page.browser
+    january = write("january.json", small_export())
+    page.give(january)
+    report = page.assessment("january")
+    expect(gist(report) == gist(natively(january)), "the assessment is not the native one")
+    check_views(browser, report)
+    if isinstance(browser, Chromium):
+        expect(1 <= sheets(browser) <= 3, "the assessment has more than three sheets")
+
+    first = report["findings"][0]
+    activate(browser, f"finding/{first['key']}")
+    wait_until(lambda: "run on all events" in shown_text(browser), "the opened finding's remedy is run on all events")
+    proved = natively(january, "--quick", "--finding=1")["findings"][0]["remedy"]
+    expect(page.assessment("january")["findings"][0]["remedy"] == proved, "the proof is not the native one")
+    activate(browser, "watch")
+    page.finish()
+    expect(re.search(r"A · .*switches: 1", page.display_list()) and re.search(r"B · .*switches: 2", page.display_list()), "the player lacks one of the two runs")
+    page.click("button", "Back to the finding")
+    activate(browser, "accept")
+    accepted = page.assessment("january")
+    expect(accepted["findings"][0]["accepted"] and accepted["headline"] != report["headline"], "an acceptance changes nothing")
+
+    activate(browser, "tab/questions")
+    for typed, is_taken in (("soon", False), ("9", True)):
+        page.click('[data-id="Value/reboot"]')
+        browser.evaluate("document.activeElement.select()")
+        page.type(typed)
+        browser.press("Enter")
+        page.assessment("january")
+        expect(("✓ Your answer" in shown_text(browser)) == is_taken != ("Not taken" in shown_text(browser)), f"the answer '{typed}' has no sign")
+    page.load()
+    expect(page.ask("#assessment", "querySelector('progress') === null") and HOSTILE in shown_text(browser), "a reload loses the assessment")
+
+    page.give(write("february.json", small_export(["C:\\ISO\\setup.iso"])))
+    expect(page.ask("#import-name", "value") == "january", "next month's export is not recognised")
+    page.click("#start-import")
+    page.finish()
+    later = page.assessment("january")
+    expect([each["vms"] for each in later["findings"] if each["change"] == "new"] == [["dc"]], "the new finding is not marked")
+    expect(later["changes"] in shown_text(browser), "the changes are not shown")
+    expect(any(each["accepted"] for each in later["findings"]), "an acceptance is not carried over")
+    expect([each["value"] for each in later["questions"] if each["answered"]] == ["9min"], "an answer is not carried over")
+    expect(json.loads(page.saved("Save JSON", "january-assessment.json").read_text()) == later, "the saved JSON is another")
+    page.click("button", "Scenarios")
+    browser.resize(1366, 768)
 
 
 def check_refusals(page: Page) -> None:
@@ -255,6 +359,7 @@ def check_tables(page: Page) -> None:
     page.give(varied)
     page.press_button("Run")
     expect("of 2 cells" not in page.text("#pane-table"), "the progress stays in the report")
+    expect("move.total-time" in page.text("#pane-table tr") and "best" in page.text("#pane-table table"), "the table lacks its texts")
     page.click("#pane-table tr:nth-child(3) button")
     page.finish()
     expect(page.run_hash() == native_hash(varied, "--cell", "size=8MiB"), "the second cell is not the native one")
@@ -323,9 +428,7 @@ def check_import(page: Page) -> None:
     page.click("#close-import")
 
     def import_shop() -> None:
-        page.give(SCRATCH / "given/shop")
-        page.click("#start-import")
-        expect(page.finish() == "Imported shop.yaml.", f"the import says '{page.text('#import-error')}'")
+        expect(page.import_files(SCRATCH / "given/shop") == "Imported shop.yaml.", f"the import says '{page.text('#import-error')}'")
 
     import_shop()
     expect("dirty (vms:" in page.text("#pane-cluster"), "the import's warnings are not shown")
@@ -343,6 +446,7 @@ def check_import(page: Page) -> None:
     expect("dirty: 3MB/s" in page.text(".cm-content"), "a second import loses a correction")
 
     page.press_button("Validate the cluster")
+    expect(page.ask("iframe", "getAttribute('sandbox')") == "allow-scripts", "a report can reach the page")
     expect("checks" in page.saved("Save report", "shop-validation.html").read_text(), "the validation has no page")
     page.click("#tab-cluster")
     expect(page.press_button("Rehearse").startswith("PASS"), "the patch night does not pass")
@@ -380,9 +484,7 @@ def check_fields(page: Page) -> None:
     expect('organisation: "AB"' in page.text(".cm-content"), "a reload loses what is typed into a field")
 
     page.give(write("shop.yaml", kept + "vms: {db: {memory: much}}\n"))
-    page.give(SCRATCH / "given/shop")
-    page.click("#start-import")
-    page.finish()
+    page.import_files(SCRATCH / "given/shop")
     expect("much" in page.text("#import-problems") and "guess:" not in page.text("#import-problems"), "an error is among the guesses")
     page.give(write("shop.yaml", kept))
 
@@ -390,9 +492,7 @@ def check_fields(page: Page) -> None:
 def check_import_again(page: Page) -> None:
     """A correction of a lost VM is set aside, and another cluster replaces an import only when the user says so."""
     def import_farm(rows: str) -> str:
-        page.give(write("farm.csv", "Name,Host,Memory GB\n" + rows))
-        page.click("#start-import")
-        return page.finish()
+        return page.import_files(write("farm.csv", "Name,Host,Memory GB\n" + rows))
 
     import_farm("web,h1,1\nfax,h2,1\ndb,h2,1\n")
     page.give(write("farm.yaml", "extends: farm-imported.yaml\nvms: {fax: {failover: {boot-time: 77s}}}\n"))
@@ -402,8 +502,7 @@ def check_import_again(page: Page) -> None:
     expect(import_farm("mail,x1,1\nshop,x2,1\n") == "Nothing was imported.", "another cluster replaces an import")
     expect("none of its hosts" in page.text("#import-error"), "the page does not say why it has imported nothing")
     page.click("#import-force")
-    page.click("#start-import")
-    expect(page.finish() == "Imported farm.yaml.", f"a forced import says '{page.text('#import-error')}'")
+    expect(page.confirm_import() == "Imported farm.yaml.", f"a forced import says '{page.text('#import-error')}'")
     expect("77s" not in page.text(".cm-content"), "another cluster inherits the corrections")
     expect("farm.yaml.1.bak" in page.text("#pane-cluster"), "the corrections have no copy")
 
@@ -421,15 +520,14 @@ vms: {web: {cluster: hv, node: n1, memory: 8MiB, nics: [lan]}}
     page.browser.drag([page.place(r"^zone node 0 ")], RIGHT)
     page.browser.drag([page.place(r"^zone order 0 ")], LEFT)
     expect("restarted on" in page.finish(), f"a fault in a cluster gives '{page.text('#status')}'")
+    expect(page.ask("#status", "className") != "pass", "an outage that nothing covers has the colour of a clean pass")
     page.browser.press("Home")
 
 
 def check_two_exports(page: Page) -> None:
     """Two exports with one name are both imported, and the same export twice is imported once."""
-    for site in ("north", "south", "south"):
-        page.give(write(f"{site}/inventory.json", Path(f"tests/data/import/firm/{site}.json").read_text()))
-    page.click("#start-import")
-    expect(page.finish() == "Imported cluster.yaml.", f"the import of two exports says '{page.text('#import-error')}'")
+    exports = [write(f"{site}/inventory.json", Path(f"tests/data/import/firm/{site}.json").read_text()) for site in ("north", "south", "south")]
+    expect(page.import_files(*exports) == "Imported cluster.yaml.", f"the import of two exports says '{page.text('#import-error')}'")
     for cluster in ("NORTH", "SOUTH"):
         expect(f"Rehearse the patch night of {cluster}" in page.text("#pane-cluster"), f"{cluster} has no patch night")
 
@@ -442,7 +540,7 @@ def check_two_exports(page: Page) -> None:
     question.write_text(text, encoding="utf-16")
     page.give(question)
     page.click("#tab-cluster")
-    expect("Run question.yaml" in page.text("#pane-cluster"), "a new question has no button")
+    expect("Run: Köln" in page.text("#pane-cluster"), "a new question has no button")
     with zipfile.ZipFile(page.saved("Save all files", "cluster.zip")) as archive:
         own = page.browser.evaluate("[...document.querySelectorAll('#files optgroup:first-child option')].map((each) => each.value)")
         expect(set(own) <= set(archive.namelist()), "the archive of all files lacks some")
@@ -511,7 +609,6 @@ def check_requests(page: Page) -> None:
             .onmessage = (event) => done(event.data);
     }})"""
     expect(browser.evaluate(in_worker) == "refused", "the policy allows a request in a worker")
-    expect(page.ask("iframe", "getAttribute('sandbox')") == "allow-scripts", "a report can reach the page")
 
 
 def main() -> None:
@@ -519,9 +616,14 @@ def main() -> None:
     try:
         browser.resize(1366, 768)
         page = Page(browser)
-        for check in (check_opening, check_engine, check_menu, check_refusals, check_editor, check_tables, check_cancel, check_orders,
-                      check_import, check_fields, check_import_again, check_failover, check_two_exports, check_cleared_storage,
-                      check_hidden_files, check_recordings, check_full_storage, check_requests):
+        checks = [check_opening, check_engine, check_menu, check_examples, check_refusals, check_editor, check_tables, check_cancel,
+                  check_orders, check_import, check_fields, check_import_again, check_failover, check_two_exports, check_cleared_storage,
+                  check_hidden_files, check_recordings, check_full_storage]
+        if sys.argv[4:] == ["assessment"]:
+            checks = [check_opening, check_assessment]
+        elif isinstance(browser, Firefox):
+            checks.insert(-1, check_assessment)
+        for check in (*checks, check_requests):
             check(page)
     finally:
         browser.close()

@@ -151,6 +151,7 @@ def scaled_migration(kind: str) -> Map:
     """Returns the migration without the question about lost records, which no estimate decides."""
     world = migration(kind)
     world["expect"] = [each.partition(" and db.ledger")[0] for each in world["expect"]]
+    world["accept"] = [*world.get("accept", []), "doubtful-estimate"]
     return world
 
 

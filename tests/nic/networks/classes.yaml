@@ -34,3 +34,4 @@ expect:
   - node1/lan.bandwidth.replica == 4Mbit/s +- 5%
   - node1/lan.bandwidth.vms == 5Mbit/s +- 5%
   - node1/lan.bandwidth.cluster < 30kbit/s
+accept: [failed-order/live-migrate1]

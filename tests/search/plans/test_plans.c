@@ -3,6 +3,7 @@
 #include "language/load/cells.h"
 #include "language/load/resolved.h"
 #include "language/scenario_load.h"
+#include "language/time_of_day.h"
 #include "search/fuzz/plans/budget.h"
 #include "search/fuzz/plans/coverage.h"
 #include "search/fuzz/plans/edits.h"
@@ -225,6 +226,13 @@ static void expect_same_as_sketch(const struct scenario *scenario)
     reloaded->name = scenario->name;
     cr_expect_not(reloaded->is_strict, "%s", scenario->file); /* Only the search is strict. */
     reloaded->is_strict = scenario->is_strict;
+    /* A sketch writes out the time of day that `window-start` implies, and keeps the same clock. */
+    cr_expect_eq(reloaded->start_time_ns, scenario->start_time_ns, "%s", scenario->file);
+    cr_expect_eq(time_of_day_window_begin(reloaded), time_of_day_window_begin(scenario), "%s",
+                 scenario->file);
+    if (scenario->window_start != NULL) {
+        reloaded->time_of_day_ns = scenario->time_of_day_ns;
+    }
     char *before = resolved_text(scenario, NULL);
     char *after = resolved_text(reloaded, NULL);
     bool has_path = strstr(sketch_text(&sketch), "\"/") != NULL;

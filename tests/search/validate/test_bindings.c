@@ -2,6 +2,7 @@
  * other. */
 #include "language/scenario_load.h"
 #include "testbed/run/run.h"
+#include "tests/lib/checks_held.h"
 
 #include <criterion/criterion.h>
 #include <stdlib.h>
@@ -68,7 +69,7 @@ Test(bindings, have_their_effect_on_the_run)
                                   why, sizeof why);
         (void)run_go(run, SIM_NEVER);
         cr_assert(run_finish(run, why, sizeof why));
-        if (run_result_of(run)->verdict != RUN_PASS) {
+        if (!checks_held(run_result_of(run))) {
             (void)report_print(stderr, run_result_of(run), false);
             cr_expect_fail("%s", cases[i].timeline);
         }

@@ -29,7 +29,7 @@ static const struct mistake {
     const char *expected_text, *sets[SETS_MAX];
 } mistakes[] = {
     {"setup.steps", CHECK_FAIL, "Step 2, presenting", {"sans.array.luns.vms=9TiB"}},
-    {"setup.steps", CHECK_FAIL, "Step 3, creating", {"nodes={node1..node17: {memory: 1GiB}}"}},
+    {"setup.steps", CHECK_FAIL, "Step 3, creating", {"nodes={node1..node65: {memory: 1GiB}}"}},
     {"setup.order", CHECK_FAIL, "Connect the initiator: add san1", {NODE3("nics: [lan, cluster]")}},
     {"setup.order", CHECK_FAIL, "before 'array/vms' exists", {"sans={}"}},
     {"setup.order", CHECK_FAIL, "web3 cannot be set up before 'office' exists", {"clusters={}"}},

@@ -3,6 +3,7 @@
 #include "language/load/scenario_growth.h"
 #include "language/scenario_load.h"
 #include "testbed/calls/call_census.h"
+#include "tests/lib/checks_held.h"
 #include "tests/lib/scenario_run.h"
 
 #include <criterion/criterion.h>
@@ -55,7 +56,7 @@ Test(calls, faults_strike_the_call_that_they_name)
         snprintf(rest, sizeof rest, "  - {%s}\nexpect: [%s]\n", cases[i].item, cases[i].expect);
         scenario_run_open(&run, cases[i].item, world, rest);
         scenario_run_verdicts(&run, cases[i].item, "p");
-        cr_expect_eq(run_result_of(run.run)->verdict, RUN_PASS, "%s", cases[i].item);
+        cr_expect(checks_held(run_result_of(run.run)), "%s", cases[i].item);
         scenario_run_close(&run);
     }
 }

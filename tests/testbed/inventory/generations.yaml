@@ -9,6 +9,6 @@ vms:
   plain: {cluster: prod, node: new, memory: 16MiB}
   modest: {cluster: prod, node: new, memory: 16MiB, guest: {compatible: true}}
   outside: {node: new, memory: 16MiB, guest: {compatible: true}}
-timeline: [{at: 3s, drain: new}]
+timeline: [{at: 3s, drain: new, outcome: failed}]
 end: {at: 6s}
 expect: [plain.node == new, modest.node == old, outside.node == old]

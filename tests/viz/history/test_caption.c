@@ -60,7 +60,7 @@ static const struct row {
     {"source-crash", "web", 1300000,
      "web did not move node1 -> node2: the source lost power; it was lost with node1."},
     {"source-crash", NULL, 1300000, "node1 has no power."},
-    {"source-crash", NULL, 4000000, "web was lost with node1 at 1.200 s."},
+    {"source-crash", NULL, 4000000, "web is down: it was lost with node1 at 1.200 s."},
     {"gives-up", "web", 20000000, "Round 21: sending the 1,995 pages dirtied during round 20."},
     {"gives-up", "web", 21598691, "Pre-copy of web ends: the completion time-out expired."},
     {"gives-up", "web", 42197404, "web is about to be paused."},

@@ -54,7 +54,14 @@ static const struct {
      28,
      {"4 of 5 votes", "out, fenced", "db is booting on node1", "db: boots"},
      "preferred by"},
-    {CRASH("node2"), 40, {"db runs on node1; office runs without node2"}, "boots"},
+    {CRASH("node2"),
+     40,
+     {"db runs on node1; node2 has no power; office runs without node2"},
+     "boots"},
+    {"fault: {link: [node1/*, node2/*, node3/*], down: true}",
+     40,
+     {"office: NO QUORUM", "sides with 1 and 1 and 1 and 1 of 5 votes, 3 needed"},
+     "leader node"},
     {CRASH("node1"), 20, {"no leader"}, "leader node"},
     {CRASH("files"), 40, {"4 of 5 votes", "witness OFFLINE"}, "NO QUORUM"},
     {CRASH("[node1, node3, node4]"),
@@ -154,7 +161,7 @@ static void check_pictures(uint32_t nodes, const char *clusters)
 
 Test(clusters, of_any_size_can_be_read)
 {
-    for (uint32_t nodes = 2; nodes <= HISTORY_MEMBERS_MAX; nodes++) {
+    for (uint32_t nodes = 2; nodes <= MEMBERS_NARROW; nodes++) {
         check_pictures(nodes, "office: {nodes: node*, witness: files}");
     }
     check_pictures(3, "office: {nodes: [node1, node2]}");

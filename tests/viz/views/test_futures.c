@@ -38,11 +38,12 @@ Test(futures, say_what_changed_and_stand_side_by_side)
         const char *before, *now, *change;
     } rows[] = {
         {WORLD "end: {at: 9s}\n", HANG("5s", "9s"),
-         "Before: PASS with a caveat, web never down. Now: FAIL, web down for 5.00 s."},
+         "Before: PASS with a caveat, there was no outage. Now: FAIL, web was paused for 5.00 s."},
         {HANG("5s", "20s"), HANG("2s", "9s"),
-         "Before: FAIL, web down for 5.00 s. Now: PASS, web down for 2.00 s."},
-        {HANG("2s", "9s"), HANG("50s", "9s"), "Now: FAIL, web down for 8.00 s, until the end."},
-        {HANG("2s", "9s"), HANG("2s", "10s"), "Before: PASS. Now: PASS, with the same totals"},
+         "Before: FAIL, web was paused for 5.00 s. Now: PASS, web was paused for 2.00 s."},
+        {HANG("2s", "9s"), HANG("50s", "9s"), "Now: FAIL, web was still down at the end."},
+        {HANG("2s", "9s"), HANG("2s", "10s"), "Before: PASS. Now: PASS, with the same harms"},
+        {WORLD "end: {at: 8s}\n", WORLD "end: {at: 9s}\n", "still without harm"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct viewer viewer;
@@ -88,6 +89,48 @@ Test(futures, a_comparison_names_a_recovery_after_the_first_wrong_moment)
     const char *summary = viewer.comparison->summary;
     cr_expect(strstr(summary, "40.0 s") != NULL || strstr(summary, "38.0 s") != NULL, "%s",
               summary);
+    viewer_close(&viewer);
+}
+
+#define SITE_LOST(every, failover)                                                                 \
+    "networks: {wan: {rate: 100Mbit/s}}\n"                                                         \
+    "nodes: {main: {memory: 1GiB, nics: [wan], disks: [9GiB]},\n"                                  \
+    "        dr: {memory: 1GiB, nics: [wan], disks: [9GiB]}}\n"                                    \
+    "vms: {db: {node: main, memory: 2MiB, disks: [64MiB], guest: {ledgers: [{every: 1s}]},\n"      \
+    "           replica: {to: dr, every: " every "}}}\n"                                           \
+    "timeline: [{at: 100s, fault: {machine: main, crash: true}},\n"                                \
+    "           {at: " failover ", fail-over: {vm: db, how: unplanned}}]\n"                        \
+    "end: {at: 130s}\n"
+
+Test(futures, lost_data_comes_before_downtime_and_both_charts_have_one_scale)
+{
+    struct viewer viewer;
+    viewer_open(&viewer, record(SITE_LOST("5min", "101s")), NULL);
+    viewer_add_neighbour(&viewer, record(SITE_LOST("30s", "105s")));
+    const char *summary = viewer.comparison->summary;
+    cr_expect(strstr(summary, "In A, db lost 100.0 s") != NULL &&
+                  strstr(summary, "In B, db lost 10.00 s"),
+              "%s", summary);
+
+    const struct selection selection = viewer_first_selection(&viewer);
+    viewer_draw(&viewer, &selection, 1600, 1000);
+    const char *const end = viewer.display.text + viewer.display.text_length;
+    uint32_t count = 0;
+    for (const char *at = viewer.display.text; at < end; at++) {
+        count += end - at >= 13 && memcmp(at, "age, 0 to 100", 13) == 0;
+    }
+    cr_expect_eq(count, 2);
+    viewer_close(&viewer);
+}
+
+Test(futures, a_run_of_an_older_release_is_not_said_to_be_unharmed)
+{
+    char why[256];
+    struct viewer viewer;
+    viewer_open(&viewer, record(HANG("5s", "9s")), NULL);
+    viewer_set_earlier(&viewer,
+                       recording_open("tests/data/released/0.2.0/cluster.orr", why, sizeof why));
+    cr_expect(strstr(viewer.change.bytes, "Now: FAIL.") != NULL, "%s", viewer.change.bytes);
     viewer_close(&viewer);
 }
 

@@ -43,7 +43,7 @@ Test(volumes, each_node_shows_its_way)
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         struct report_text text = {0};
         const struct history_mount *mount =
-            history_worst_mount(seen.history, rows[i].node, rows[i].at);
+            history_worst_mount(seen.history, rows[i].node, SIM_NONE, rows[i].at);
         if (mount != NULL) {
             history_add_access(&text, seen.history,
                                history_access_at(seen.history, mount, rows[i].at), false);
@@ -107,10 +107,33 @@ Test(volumes, a_mirror_shows_its_health)
     }
 
     /* Requests to a mirror normally go through the coordinator, so they count as direct access. */
-    const struct history_access *access =
-        history_access_at(seen.history, history_worst_mount(seen.history, 1, SIM_S), SIM_S);
+    const struct history_access *access = history_access_at(
+        seen.history, history_worst_mount(seen.history, 1, SIM_NONE, SIM_S), SIM_S);
     history_add_access(&way, seen.history, access, true);
     cr_expect(access->way == HISTORY_DIRECT && strcmp(way.bytes, "via node1") == 0, "%s",
               way.bytes);
+    seen_close(&seen);
+}
+
+Test(volumes, a_host_and_a_caption_name_the_volume_that_the_vm_uses)
+{
+    struct seen seen;
+    char caption[CAPTION_BYTES];
+    seen_open(&seen, "networks: {lan: 10Gbit/s, st: 10Gbit/s}\n"
+                     "sans: {array: {portals: [st], disks: [9GiB], luns: {a: 1GiB, b: 1GiB}}}\n"
+                     "nodes: {hv1..hv3: {memory: 1GiB, nics: [lan, st]}}\n"
+                     "clusters: {prod: {nodes: hv*, networks: {st: none}, volumes: {\n"
+                     "  Archive: {lun: array/a, coordinator: hv1},\n"
+                     "  Sales: {lun: array/b, coordinator: hv3}}}}\n"
+                     "vms: {db: {cluster: prod, node: hv2, memory: 2MiB,\n"
+                     "           disks: [{size: 64MiB, place: prod/Sales}],\n"
+                     "           guest: {ledgers: [{every: 1s}]}}}\n"
+                     "timeline: [{at: 5s, fault: {link: hv2/st, down: true}}]\n"
+                     "end: {at: 30s}\n");
+    for (sim_time at = 6 * SIM_S; at < 30 * SIM_S; at += SIM_S) {
+        caption_at(seen.history, 0, SIM_NONE, at, caption);
+        cr_expect(strstr(caption, "on that node Sales is") != NULL, "%s", caption);
+        cr_expect_str_eq(history_worst_mount(seen.history, 1, SIM_NONE, at)->volume, "Sales");
+    }
     seen_close(&seen);
 }

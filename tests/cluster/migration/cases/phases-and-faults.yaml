@@ -14,3 +14,4 @@ timeline:
 end: {when: move.end, then: 1h, at-most: 11s}
 expect:
   - vm.pages-written == $writes +- 1%
+accept: [cut-short]

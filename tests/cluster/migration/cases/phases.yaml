@@ -18,3 +18,4 @@ end: {when: move.end, then: 1h, at-most: 20s}
 expect:
   - vm.node == node2
   - vm.pages-written == $writes +- 1%
+accept: [cut-short]

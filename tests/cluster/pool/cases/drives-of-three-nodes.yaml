@@ -12,3 +12,4 @@ timeline:
   - {at: 5s, fault: {disk: $third/disk1, dead: true}}
 expect:
   - prod.quorum and prod/V.health == $health and (prod/V.health == offline or db.ledger.missing == 0)
+accept: [still-down/db]

@@ -10,3 +10,4 @@ expect:
   - prod.quorum and prod/V.health == offline
   - {within: 0s, after: second.start, holds: db.ledger.missing == 0}
   - {within: 30s, after: first.start, holds: prod/V.health == degraded}
+accept: [early-end]

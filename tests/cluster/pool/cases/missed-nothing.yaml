@@ -9,3 +9,4 @@ timeline:
   - {at: 20s, fault: {disk: hv1/disk1, dead: true}}
 end: {at: 50s}
 expect: [prod/V.health == $health and db.io.failed == 0]
+accept: [still-down/db]

@@ -6,3 +6,4 @@ timeline:
 end: {at: 50s}
 expect:
   - prod/A.health == healthy and prod/B.health == offline
+accept: [still-down/db2]

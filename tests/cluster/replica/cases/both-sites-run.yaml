@@ -9,3 +9,4 @@ expect:
   - rescue.outcome == succeeded and rescue.lost > 2min and rescue.downtime == 0s
   - db.node == office and db.state == running and db.ledger.missing == 0 and db.away < 5s
   - db.replica.state == replicating and db.replica.resyncs == 0 and db.replica.age < 35s
+vms: {db: {failover: {boot-time: 0s}}}

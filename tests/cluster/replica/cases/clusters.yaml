@@ -23,3 +23,4 @@ expect:
   - test.outcome == succeeded and out.outcome == succeeded and back.outcome == succeeded
   - db.state == running and db.replica.state == replicating and db.replica.age < 35s
   - db.ledger.missing == back.lost-records
+accept: [data-loss/db, split-brain/db]

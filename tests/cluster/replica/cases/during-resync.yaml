@@ -17,3 +17,4 @@ expect:
   - {within: 1ms, after: second.start, holds: db.replica.state == resync-required}
   - planned.outcome == refused and test.outcome == refused and unplanned.outcome == succeeded
   - unplanned.lost > 15min
+accept: [missing-input/db/used]

@@ -6,7 +6,7 @@ vary:
   - {fault: {machine: office, crash: true, for: 3min}}
 vms:
   db:
-    disks: [{size: 1GiB, used: 100MiB}, 64MiB]
+    disks: [{size: 1GiB, used: 100MiB}, {size: 64MiB, used: 0B}]
     replica: {first-copy: {at: 5min, rate: 2Mbit/s}}
 timeline:
   - {at: 4min, fail-over: {vm: db, how: unplanned}, as: early}
@@ -16,3 +16,4 @@ expect:
   - {within: 1ms, after: early.start, holds: db.replica.state == waiting and db.replica.health == warning}
   - {within: 1ms, after: break.start, holds: db.replica.state == copying}
   - early.outcome == refused and db.replica.state == replicating and db.replica.first-copy.sent < 112MiB
+accept: [still-down/db]

@@ -6,3 +6,4 @@ timeline:
   - {at: 80s, fault: {machine: office, crash: true, for: 10s}}
 end: {at: 3min}
 expect: [db.replica.resyncs == $resyncs, db.replica.state == replicating]
+accept: [still-down/db]

@@ -8,3 +8,4 @@ expect:
   - db.replica.log.max > 64MiB and db.replica.log.max < 65MiB and db.replica.resyncs == 1
   - db.replica.state == replicating and db.replica.resync.sent < 2MiB
   - db.replica.health == warning and db.io.longest-stall < 50ms
+accept: [missing-input/db/used]

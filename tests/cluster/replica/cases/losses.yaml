@@ -94,3 +94,4 @@ expect:
   - it.lost-records >= $least and it.lost-records <= $most
   - it.lost-bytes >= it.lost-records * 4KiB and it.lost >= it.lost-records * 900ms
   - db.ledger.missing == db.replica.lost-records
+accept: [split-brain/db]

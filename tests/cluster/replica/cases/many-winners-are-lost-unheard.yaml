@@ -19,3 +19,4 @@ end: {at: 5min}
 expect:
   - a.outcome == succeeded and b.outcome == succeeded and c.outcome == succeeded and d.outcome == succeeded
   - back.outcome == succeeded and db.node == office and db.state == running
+accept: [data-loss/db]

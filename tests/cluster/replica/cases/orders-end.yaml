@@ -12,3 +12,4 @@ timeline:
   - {at: 0s, fail-over: {vm: db, how: planned}, as: move}
 end: {after-last: 0s, at-most: 8min}
 expect: [move.duration < 7min]
+accept: [early-end/db, still-down/db] # If both sites are gone for good, nothing can start db.

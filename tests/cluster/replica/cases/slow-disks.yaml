@@ -3,6 +3,7 @@ name: failovers wait for the writes that are under way
 extends: ../base.yaml
 vms:
   db:
+    failover: {boot-time: 0s}
     guest:
       io:
         - {size: 128KiB, depth: 2, writes: 100%, rate: 1/s, span: 128KiB}
@@ -19,3 +20,4 @@ expect:
   - db.state == running and db.ledger.damaged == 0
   # After the cancellation the instance counts again that has run on at the branch.
   - db.away < 30s
+accept: [missing-input/db/used]

@@ -16,3 +16,4 @@ timeline:
   - {at: 150s, replicate: {vm: db, do: reverse}}
 end: {at: 3min}
 expect: [back.outcome == succeeded, db.node == office, db.replica.state == replicating]
+accept: [data-loss/db, split-brain/db]

@@ -13,3 +13,4 @@ timeline:
   - {at: 330s, fail-over: {vm: db, how: planned}, as: onward}
 end: {at: 7min}
 expect: [back.outcome == succeeded, undo.outcome == succeeded, rev.outcome == succeeded, onward.outcome == succeeded, db.state == running]
+accept: [data-loss/db]

@@ -7,3 +7,4 @@ timeline:
   - {at: 30s, fail-over: {vm: db, to: far, how: unplanned}, as: second}
 end: {at: 3min}
 expect: [db.node == far, first.lost > 1min and first.lost < 2min, second.lost > 170s]
+accept: [split-brain/db]

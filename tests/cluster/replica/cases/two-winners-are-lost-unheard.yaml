@@ -9,3 +9,4 @@ timeline:
   - {at: 80s, fail-over: {vm: db, to: office, how: unplanned}, as: back}
 end: {at: 5min}
 expect: [back.outcome == succeeded, db.node == office, db.state == running]
+accept: [data-loss/db]

@@ -8,7 +8,8 @@ timeline:
   - {at: 11s, fail-over: {vm: db, to: branch, how: unplanned}}
   - {at: 75s, replicate: {vm: db, do: reverse}}
   - $then
-  - {at: 140s, fail-over: {vm: db, to: office, how: unplanned}}
+  - {at: 140s, fail-over: {vm: db, to: office, how: unplanned}, outcome: any} # It is refused unless the branch has crashed.
   - {at: 160s, power: {machine: db, do: power-on}}
 end: {at: 164s}
-expect: [db.state == running, db.ledger.damaged == 0]
+expect: [db.state == running, db.ledger.damaged == 0, db.replica.split-for < 1min]
+accept: [data-loss/db]

@@ -15,3 +15,4 @@ expect:
   - back.outcome == succeeded and onward.outcome == succeeded and onward.lost-records == 0
   - {within: 1s, after: back.end, holds: db.node == office}
   - db.node == branch and db.ledger.missing == db.replica.lost-records
+accept: [data-loss/db, split-brain/db]

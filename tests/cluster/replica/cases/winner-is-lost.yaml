@@ -19,3 +19,4 @@ expect:
   - {within: 1s, after: back.end, holds: db.node == office}
   - away.lost-records == 0 and back.lost-records >= 10
   - db.node == branch and db.ledger.missing == db.replica.lost-records
+accept: [split-brain/db]

@@ -14,7 +14,7 @@ sweep: {fault: $fault, at: each record of replica.step}
 timeline:
   - {at: 40s, fail-over: {vm: db, how: planned}, as: move}
   - {at: 7min, power: {machine: db, do: power-on}}
-vms: {db: {replica: {every: 5min}}}
+vms: {db: {disks: [{size: 64MiB, used: 4MiB}, {size: 64MiB, used: 0B}], replica: {every: 5min}}}
 end: {at: 9min}
 expect:
   - db.state == running and db.ledger.missing == 0

@@ -12,3 +12,4 @@ timeline:
 expect:
   - night.outcome == succeeded and night.blocked-migrations >= 1
   - db.snapshots.count == 0
+accept: [failed-order/move]

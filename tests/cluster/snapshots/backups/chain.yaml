@@ -21,3 +21,4 @@ expect:
   - first.kind == full and second.kind == incremental and third.kind == incremental
   - back.outcome == succeeded and db.snapshots.count == 0
   - db.ledger.missing == 0 and db.ledger.damaged == 0
+accept: [failed-order/backup3]

@@ -8,6 +8,7 @@ vms:
     memory: 128MiB
     dynamic-memory: {minimum: 32MiB}
     guest: {demand: 32MiB, content: {zero: 99%}}
+    failover: {boot-time: 0s}
   db:
     node: node1
     memory: 64MiB

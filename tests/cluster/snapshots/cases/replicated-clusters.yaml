@@ -12,3 +12,4 @@ timeline:
 end: {at: 80s}
 expect:
   - each(step*.outcome == succeeded) and db.replica.resyncs == 2 and db.ledger.missing == 0
+accept: [missing-input/db/used]

@@ -24,7 +24,7 @@ timeline:
   - {at: 17s, export: db, as: copy}
   - {at: 24s, delete-snapshot: db, as: merge}
   - {when: sweep.start, drain: {node: node1, method: $method}}
-  - {at: 35s, delete-snapshot: {vm: db, all: true}}
+  - {at: 35s, delete-snapshot: {vm: db, all: true}, outcome: any} # It is refused if no snapshot is left.
 sweep: {fault: {link: node2/lan, delay: 1us, for: 1us}, at: each record of $record}
 end: {at: 45s}
 expect:

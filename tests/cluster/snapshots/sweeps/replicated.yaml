@@ -19,5 +19,5 @@ sweep: {fault: $fault, at: each record of $record}
 end: {at: 4min}
 expect:
   - db.replica.state == replicating
-  # After the last crashes nothing starts db again, so it cannot read.
   - db.state == lost or (db.ledger.missing == 0 and db.ledger.damaged == 0)
+accept: [still-down/db] # After the last crashes nothing starts db again, so it cannot read.

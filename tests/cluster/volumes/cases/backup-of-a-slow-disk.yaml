@@ -14,7 +14,7 @@ vms:
 timeline:
   - {at: 500ms, fault: {disk: array/disk1, latency: 30ms}}
   - {at: 900ms, every: 40ms, times: 2, put-file: {volume: office/Volume1, path: a.iso, size: 1MiB}}
-  - {at: 1s, backup: $order, as: nightly}
+  - {at: 1s, backup: $order, as: nightly, outcome: any}
   - {at: 1010ms, put-file: {volume: office/Volume1, path: b.iso, size: 1MiB}}
   - {at: 1500ms, put-file: {volume: office/Volume1, path: c.iso, size: 1MiB}}
 end: {at: 5s}

@@ -12,7 +12,7 @@ sans:
 nodes:
   node1..node3: {memory: 32MiB, nics: [lan, storage]}
 clusters:
-  office: {nodes: node*, volumes: {Volume1: array/vms, Volume2: shelf/old}}
+  office: {nodes: node*, volumes: {Volume1: array/vms, Volume2: shelf/old}, version: none}
 vms:
   db:
     cluster: office
@@ -20,6 +20,7 @@ vms:
     memory: 1MiB
     disks: [{size: 16MiB, place: office/Volume1}]
     guest: {ledgers: [{records: 64, batch: 1, every: 2s}]}
+    failover: {boot-time: 0s}
   archive:
     cluster: office
     node: node2

@@ -33,3 +33,4 @@ expect:
   - live.outcome == succeeded and quick.outcome == succeeded and cold.outcome == succeeded
   - db.state == running and db.io.failed == 0 and db.ledger.missing == 0
   - office/Volume1.problems == 0
+accept: [failed-order/delete-file1, failed-order/delete-file2, failed-order/put-file1, failed-order/rename-file1]

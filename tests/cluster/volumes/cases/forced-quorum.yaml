@@ -9,3 +9,4 @@ end: {at: 45s}
 expect:
   - force.outcome == succeeded and office/Volume1.coordinator == node3
   - node3.io.way == direct and node1.io.way != direct and node2.io.way == offline
+accept: [data-loss/db]

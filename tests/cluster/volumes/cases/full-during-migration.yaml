@@ -30,3 +30,4 @@ expect:
   - fill.outcome == succeeded and db.state == running and db.restarts == 0
   - db.io.failed == 0 and db.ledger.missing == 0
 report: [{show: move.outcome}, {show: db.io.pauses}, {show: office/Volume1.growth-waits}]
+accept: [failed-order/move]

@@ -25,3 +25,4 @@ end: {at: 30s}
 expect:
   - again.outcome == succeeded and db.node != node2 and node2.quorum
   - db.state == running and db.restarts == 1 and db.io.failed == 0
+accept: [failed-order/move-storage2]

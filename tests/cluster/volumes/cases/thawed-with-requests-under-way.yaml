@@ -23,3 +23,4 @@ timeline:
   - {at: 8.1s, fault: {machine: node1, freeze: true, for: 10s}}
 end: {at: 20s}
 expect: [node1.quorum, db2.state == running]
+accept: [failed-order/backup1]

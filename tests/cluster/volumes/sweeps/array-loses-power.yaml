@@ -38,3 +38,4 @@ sweep:
 end: {at: 20s}
 expect:
   - db.io.failed == 0 and db.ledger.missing == 0 and db.ledger.damaged == 0
+accept: [early-end/db] # The guest writes to the end, so the last point strikes just before it.

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# Tests that harm has its true cause, in random pairs of faults (docs/internals/causes.md), and that an order excuses an outage
+# only while it goes as planned. FIRST and RUNS set the first seed and the number of pairs.
+# shellcheck source=tests/lib/tools/script-test.sh
+. "${0%/*}/../lib/tools/script-test.sh"
+[[ -n $orrery ]] || skip 'there is no program'
+
+count=9
+is_full_size && count=1000
+"$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "${FIRST:-1}" "${RUNS:-$count}" >"$scratch/out" ||
+    fail "a cause is wrong or missing: $(cat "$scratch/out")"
+# These seeds have shown faults: a lost SMB handle, a new epoch of Ceph, and a cause that ends before a watchdog fires.
+for seed in 32 35 49; do
+    "$PYTHON" -B tests/lib/tools/true_causes.py "$orrery" "$scratch" "$seed" 1 >"$scratch/out" ||
+        fail "a cause is wrong or missing: $(cat "$scratch/out")"
+done
+
+cd "$scratch" || exit 1
+ask() { # FILE TIMELINE OPTION...
+    "$orrery" run "$1" --set "timeline=[$2]" "${@:3}" 2>&1 | tr -s ' \n' ' ' >out
+}
+says() { grep -qE -- "$1" out || fail "does not say '$1' but: $(head -c 700 out)"; }
+denies() { ! grep -qE -- "$1" out || fail "says '$1' in: $(head -c 700 out)"; }
+
+# ---- a slight fault takes no blame ----
+cat >paths.yaml <<'END'
+networks: {lan: 10Gbit/s, st1: 10Gbit/s, st2: 10Gbit/s}
+sans: {array: {portals: [st1, st2], controllers: 2, disks: [1TiB], luns: {vms: 500GiB}}}
+nodes: {hv1..hv3: {memory: 8GiB, nics: [lan, st1, st2]}}
+clusters:
+  prod: {nodes: hv*, version: 2019, networks: {st1: none, st2: none}, volumes: {V1: {lun: array/vms, coordinator: hv1}}}
+vms:
+  db: {cluster: prod, node: hv2, memory: 64MiB, disks: [{size: 2GiB, place: prod/V1}], guest: {ledgers: [{every: 1s}]}}
+end: {at: 90s}
+END
+ask paths.yaml '{at: 20s, fault: {machine: array, crash: true, for: 20s}}, {at: 20s, fault: {machine: hv2, slow: 1%}}'
+says 'db had no disk for [^;]* because array lost power'
+ask paths.yaml '{at: 20s, fault: {link: hv2/st1, down: true}}, {at: 15s, fault: {link: hv2/st2, delay: 10us}}'
+says 'db had no disk for [^;]* because hv2/st1 was down'
+
+# ---- a frozen array holds requests, also those that it answers before any path is given up ----
+ask paths.yaml '{at: 20s, fault: {machine: array, freeze: true, for: 3s}}' --set end.at=30s
+says 'db had no disk for [^;]* because array froze'
+
+# ---- the disk witness has the last vote ----
+cat >witness.yaml <<'END'
+networks: {lan: 1Gbit/s, st: 1Gbit/s}
+sans: {array: {portals: [st], disks: [1GiB], luns: {vote: 512MiB}}}
+nodes: {hv1..hv2: {memory: 1GiB, nics: [lan, st]}}
+clusters: {prod: {nodes: hv*, quorum: static, networks: {st: none}, witness: array/vote}}
+vms: {db: {cluster: prod, node: hv1, memory: 1MiB}}
+end: {at: 90s}
+END
+for fault in 'machine: array, crash: true' 'disk: array/disk1, stuck: true'; do
+    ask witness.yaml "{at: 10s, fault: {machine: hv2, crash: true}}, {at: 40s, fault: {$fault}, as: vote}" --json run.json
+    jq -e '[.lacks[] | select(.lack == "running") | .cause.item] == ["vote"]' run.json >/dev/null ||
+        fail "the witness is not the cause with '$fault': $(head -c 700 out)"
+done
+
+# ---- orders that go wrong ----
+cat >orders.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes:
+  hv1: {memory: 8GiB, nics: [lan], disks: [100GiB]}
+  vault: {memory: 1GiB, nics: [lan], disks: [1TiB]}
+vms:
+  db: {node: hv1, memory: 64MiB, starts-with-node: true, disks: [{size: 2GiB, used: 50MiB, as: vhdx}],
+       guest: {ledgers: [{every: 1s, start: 1GiB}]}}
+end: {at: 3min}
+END
+restore='{at: 20s, backup: {vms: [db], to: vault}, as: night}, {at: 60s, restore: {vm: db, from: night, rate: 100Mbit/s}, as: back}'
+ask orders.yaml "$restore, {at: 62s, fault: {machine: vault, crash: true}}" --set 'expect=[db.ledger.missing == 0]'
+says 'db (has been|was still) down [^;]*restore[^;]*failed' && denies '^PASS|were restored'
+ask orders.yaml "$restore" --set 'expect=[db.ledger.damaged == 0]'
+denies 'restore[^;]*failed'
+ask orders.yaml '{at: 10s, snapshot: db, as: snap}, {at: 40s, apply-snapshot: {vm: db, name: snap}},
+    {at: 40.01s, fault: {machine: hv1, crash: true, for: 1min}}'
+says 'db was down for [^;]*hv1 lost power'
+ask orders.yaml '{at: 10s, shut-down: {machine: hv1, for: 1min}}'
+says 'db was down [^;]* because hv1 was shut down' && denies 'lost power'
+
+# ---- a patch's wait has the reason that took the time ----
+cat >night.yaml <<'END'
+networks: {lan: 1Gbit/s, ceph: 10Gbit/s}
+nodes: {pve1..pve4: {memory: 8GiB, nics: [lan, ceph], disks: [{size: 1TiB, model: nvme}]}}
+clusters:
+  lab:
+    nodes: pve*
+    version: proxmox
+    networks: {ceph: none}
+    pool: {disks: pve*/disk*, ceph: {network: ceph, monitors: [pve1, pve2, pve3]}}
+    volumes: {rbd: {size: 500GiB, mirror: 3, min-size: 2}}
+vms:
+  db: {cluster: lab, node: pve2, memory: 16MiB, disks: [{size: 2GiB, place: lab/rbd}], guest: {ledgers: [{every: 1s}]}}
+end: {at: 8min}
+END
+ask night.yaml '{at: 30s, fault: {machine: pve1, crash: true, for: 2min}}, {at: 60s, patch: {cluster: lab, reboot: 20s}}'
+says 'waited [^;]* for pve1[^;]*(down|absent|away)'
