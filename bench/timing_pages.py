@@ -106,7 +106,7 @@ def setup_sentences(timings: Timings) -> str:
         f"{host['cores']} cores, {host['memory_gib']} GiB of memory and {host['system']}.\n"
         f"Each figure is the median of {RUNS} runs. Within one benchmark, Orrery's slowest run took up to "
         f"{max(max(row) / min(row) for row in times) - 1:.0%} longer than its fastest.\n"
-        "The [yardstick](#budgets), a fixed loop that shows how fast the machine was, "
+        "The [yardstick](../internals/benchmarks.md#budgets), a fixed loop that shows how fast the machine was, "
         f"took {span(yardsticks)} times its reference time."
     )
 

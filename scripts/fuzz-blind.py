@@ -3,7 +3,7 @@
 
 A bug is a folder with a `patch`. The lines that it changes choose its worlds and their shares of the time, as
 in scripts/fuzz-change.py. A finding counts only if its plan passes on the unchanged build. Run `make` first.
-See docs/concepts/what-searches-find.md.
+See docs/internals/known-bugs.md.
 """
 import argparse
 import json

@@ -26,6 +26,7 @@ REPORTS_SECTION = re.compile(r"^## Example reports$.*?(?=^## )", re.MULTILINE | 
 SUBINDEXES = {
     Path("docs/reference/scenario.md"): "docs/reference/scenario",
     Path("docs/reference/formats.md"): "docs/reference/formats",
+    Path("docs/internals/README.md"): "docs/internals",
 }
 # Browsers show these files. They would download all others.
 SHOWN_AS_THEY_ARE = {".json", ".png", ".svg", ".webp"}

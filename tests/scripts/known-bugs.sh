@@ -4,7 +4,8 @@
 . "${0%/*}/../lib/tools/script-test.sh"
 has_program jq || exit 0
 
-table=tests/data/known-bugs.tsv manual=docs/concepts/what-searches-find.md
+table=tests/data/known-bugs.tsv manual=$scratch/manual.md
+cat docs/concepts/what-searches-find.md docs/internals/known-bugs.md >"$manual"
 
 # ---- the table and the manual ----
 
@@ -35,16 +36,16 @@ compare() { # TABLE PAGE
     diff <(listed_in_table "$1") <(listed_in_manual "$2")
 }
 
-expect_exit 0 compare $table $manual
+expect_exit 0 compare $table "$manual"
 grep -v '^defect garage-key' $table >"$scratch/fewer.tsv"
-expect_exit 1 compare "$scratch/fewer.tsv" $manual
-grep -v '^| .nats. ' $manual >"$scratch/fewer.md"
+expect_exit 1 compare "$scratch/fewer.tsv" "$manual"
+grep -v '^| .nats. ' "$manual" >"$scratch/fewer.md"
 expect_exit 1 compare $table "$scratch/fewer.md"
-sed '/^| .nats. /s/| 1 |$/| **missed** |/' $manual >"$scratch/missed.md"
+sed '/^| .nats. /s/| 1 |$/| **missed** |/' "$manual" >"$scratch/missed.md"
 expect_exit 1 compare $table "$scratch/missed.md"
 
-defects=$(sed -n '/^| Defect |/,/^$/p' $manual | grep -c '^| \[')
-grep -q " $defects defects " $manual || fail "the manual does not count $defects defects"
+defects=$(sed -n '/^| Defect |/,/^$/p' "$manual" | grep -c '^| \[')
+grep -q " $defects defects " "$manual" || fail "the manual does not count $defects defects"
 
 # shellcheck disable=SC2016 # awk expands these
 expect_exit 0 awk -F '\t' '

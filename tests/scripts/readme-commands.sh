@@ -11,8 +11,11 @@ for file in "${files[@]}"; do
     [[ -e $file ]] || fail "$file is named in the manual, but does not exist"
 done
 
-for page in docs/*.md docs/{tutorials,guides/*,reference,concepts,internals}/*.md; do
+for page in docs/*.md docs/{tutorials,guides/*,reference,concepts}/*.md docs/internals/README.md; do
     [[ $page == docs/README.md ]] || grep -qF "(${page#docs/}" docs/README.md || fail "docs/README.md does not link to $page"
+done
+for page in docs/internals/*.md; do
+    [[ $page == */README.md ]] || grep -qF "(${page##*/}" docs/internals/README.md || fail "docs/internals/README.md does not link to $page"
 done
 for page in docs/reference/formats/*.md; do
     grep -qF "(${page#docs/reference/}" "${page%/*}.md" || fail "${page%/*}.md does not link to $page"

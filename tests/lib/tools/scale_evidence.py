@@ -5,7 +5,7 @@
             worlds, it adds or replaces their rows, and keeps the others.
   try       runs other worlds and prints their misses and largest errors, without writing anything.
             Use it while you change the model or an error bound, so that the evidence stays unseen.
-  check     fails if the program's table or the guide differs from the stored evidence.
+  check     fails if the program's table or the manual differs from the stored evidence.
   page      prints the stored evidence as the table of the manual.
   misses    prints the worlds that keep a kind from being trusted.
   world     prints the scenarios of the given worlds, each with its scale.
@@ -32,7 +32,7 @@ from scale_worlds import Tree, World
 ROOT = Path(__file__).resolve().parents[3]
 EVIDENCE = ROOT / "tests/data/scale/evidence.tsv"
 TABLE = ROOT / "language/scale/scale_evidence.c"
-GUIDE = ROOT / "docs/guides/runs/scale.md"
+PAGE = ROOT / "docs/internals/scale.md"
 WORLDS = {
     "draw": ["night-1000..1649", "busy-1000..1099", "pinned-1000..1059", "pool-1000..1459", "fine-2000..2239",
              "manual-3000..3099", "mixed-1000..2199", "copy-1000..1599"],
@@ -181,16 +181,16 @@ def print_page(rows: list[Row]) -> None:
         print(f"{kind:18}" + "".join(f"{evidence.cell(kind):>18}" for evidence in classes))
 
 
-def check_guide(rows: list[Row]) -> None:
-    """Exits if the guide names other trusted classes for a kind, or other actions for a class."""
+def check_page(rows: list[Row]) -> None:
+    """Exits if the manual names other trusted classes for a kind, or other actions for a class."""
     classes = by_class(rows)
     cells = {kind: ", ".join(name for name, evidence in classes.items() if not evidence.cell(kind).endswith(("-", "miss"))) or "-"
              for kind in kinds_of(rows)}
     for name, evidence in classes.items():
         cells[name] = ", ".join(f"`{word}`" for word in sorted(evidence.words))
     for first, last in cells.items():
-        if not re.search(rf"^\| `{first}` .*\| {re.escape(last)} \|$", GUIDE.read_text(), re.MULTILINE):
-            sys.exit(f"{GUIDE}: the row of {first} has to end with: {last}")
+        if not re.search(rf"^\| `{first}` .*\| {re.escape(last)} \|$", PAGE.read_text(), re.MULTILINE):
+            sys.exit(f"{PAGE}: the row of {first} has to end with: {last}")
 
 
 def print_misses(rows: list[Row]) -> None:
@@ -231,7 +231,7 @@ def main() -> None:
     options = parser.parse_args()
     names = expand(options.worlds or WORLDS.get(options.command, []))
     if options.command == "check":
-        check_guide(stored())
+        check_page(stored())
         sys.exit(TABLE.read_text() != table_source(stored()) and f"{TABLE} differs from {EVIDENCE}")
     elif options.command == "page":
         print_page(stored())
