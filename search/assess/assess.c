@@ -98,10 +98,32 @@ static void describe_findings(struct assessment *a)
     findings_rank(a);
 }
 
+/* Runs the events of some kinds, and shows what all events so far have found. Those findings are thrown
+ * away, because a weak point may yet claim their harms. */
+static void preview(struct assessment *a, const char *stage, uint32_t kinds)
+{
+    if (!trials_run_kinds(a, stage, kinds)) {
+        return;
+    }
+    struct assessment early = *a;
+    early.doubts = early.limits = (text_list){};
+    LIST_ADD(a->arena, early.doubts, "Not all events have been run yet.");
+    describe_findings(&early);
+    end_stage(&early, "events");
+    EACH_EVENT(event, a->base) {
+        EACH_HARM(harm, event) {
+            harm->finding = NULL;
+        }
+    }
+}
+
 static void find(struct assessment *a)
 {
     trials_ask_kinds(a->base, UINT32_MAX);
     weak_points_ask(a);
+    if (a->options->on_stage != NULL) {
+        preview(a, "losing each host", EVENTS_OF(EVENT_HOST));
+    }
     (void)trials_run(a, "running events");
     weak_points_add(a);
     (void)trials_run(a, "running pairs of events");

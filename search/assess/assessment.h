@@ -162,7 +162,7 @@ struct assess_event {
     struct scenario_part part; /* What fails, in its variant's scenario. */
     const char *title;         /* A clause such as "hv1 dies". */
     text_list sets;
-    sim_time at;         /* When the fault strikes. */
+    sim_time at;         /* When the fault strikes, or 0 if it has none. */
     uint32_t stands_for; /* The number of like failures, itself included. */
     bool is_asked;       /* It is to be run. */
     struct assess_outcome *outcome;

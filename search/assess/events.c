@@ -19,7 +19,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define FAULT_AT_NS    (30 * SIM_S)
 #define PATCH_AT_S     60
 #define MORNING_MINUTE (10 * 60)
 #define NIGHT_MINUTE   (20 * 60)
@@ -194,7 +193,7 @@ static struct assess_event loss_event(const struct assessment *a, const struct v
                                       struct family family, const char *title, const char *fault)
 {
     const struct scenario *scenario = variant->scenario;
-    sim_time at = FAULT_AT_NS;
+    sim_time at = FIRST_FAULT_NS;
     bool needs_order = false;
     for (uint32_t i = 0; i < scenario->vm_count && family.kind != EVENT_DRIVE; i++) {
         if (is_rescued(scenario, i, family.part, false)) {
@@ -312,7 +311,7 @@ static void add_cut_offs(const struct assessment *a, struct variant *variant)
                      fault_event(
                          a, scenario, (struct family){EVENT_CUT_OFF, {SCENARIO_CLUSTER, i}},
                          SAY(a, "%s is cut off for %d s", part_shown(scenario, busiest), CUT_OFF_S),
-                         FAULT_AT_NS,
+                         FIRST_FAULT_NS,
                          SAY(a, "link: [%s], down: true, for: %ds", links, CUT_OFF_S)));
         }
     }
@@ -327,7 +326,7 @@ static void add_arrays(const struct assessment *a, struct variant *variant)
         const struct family family = {EVENT_ARRAY, {SCENARIO_SAN, i}};
         LIST_ADD(a->arena, variant->events,
                  fault_event(a, scenario, family,
-                             SAY(a, "%s dies", part_shown(scenario, family.part)), FAULT_AT_NS,
+                             SAY(a, "%s dies", part_shown(scenario, family.part)), FIRST_FAULT_NS,
                              SAY(a, "machine: '%s', crash: true", scenario->sans[i].name)));
     }
 }
@@ -377,7 +376,7 @@ struct assess_event event_half_of_hosts(const struct assessment *a, uint32_t clu
     return fault_event(
         a, scenario, (struct family){EVENT_HALF_OF_HOSTS, {SCENARIO_CLUSTER, cluster}},
         half > 3 ? SAY(a, "%u hosts die together", half) : SAY(a, "%s die together", names),
-        FAULT_AT_NS, SAY(a, "machine: [%s], crash: true", machines));
+        FIRST_FAULT_NS, SAY(a, "machine: [%s], crash: true", machines));
 }
 
 struct assess_event event_narrow_drain(const struct assessment *a, uint32_t drained, uint32_t out)

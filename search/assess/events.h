@@ -13,7 +13,8 @@
 
 #include "search/assess/assessment.h"
 
-#define CUT_OFF_S 45 /* words.c names it too. */
+#define CUT_OFF_S      45           /* words.c names it too. */
+#define FIRST_FAULT_NS (30 * SIM_S) /* No fault strikes earlier. */
 
 /* Fills the variant's list, which ends with the assessment's pairs. */
 void events_list(const struct assessment *a, struct variant *variant);

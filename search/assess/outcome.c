@@ -289,18 +289,35 @@ static void read_run(struct reading_of_run *r, struct run *run)
     add_oracles(r, run);
 }
 
+struct checkpoint event_start_world(const struct assessment *a, const struct variant *variant,
+                                    const struct assess_event *event)
+{
+    const char *refusal = NULL; /* The event's own run says it again. */
+    text_list sets = variant_event_sets(a, variant, event);
+    LIST_ADD(a->arena, sets, "timeline=[]");
+    struct checkpoint start =
+        checkpoint_open(variant_load(a, sets, &refusal), (struct run_options){.until = SIM_NEVER});
+    if (start.run != NULL) {
+        run_await_items(start.run);
+        checkpoint_advance(&start, FIRST_FAULT_NS);
+    }
+    return start;
+}
+
 void event_outcome_write(const struct assessment *a, const struct variant *variant,
-                         const struct assess_event *event, FILE *out)
+                         const struct assess_event *event, const struct checkpoint *start,
+                         FILE *out)
 {
     struct reading_of_run r = {.arena = a->arena, .run.event = event};
     const char *refusal = NULL;
-    struct run *run = NULL;
-    r.run.scenario = variant_load(a, variant_event_sets(a, variant, event), &refusal);
-    if (r.run.scenario == NULL) {
+    struct scenario *scenario = variant_load(a, variant_event_sets(a, variant, event), &refusal);
+    struct run *run = scenario != NULL ? checkpoint_branch(start, scenario) : NULL;
+    r.run.scenario = run != NULL ? start->scenario : scenario;
+    if (scenario == NULL) {
         (void)snprintf(r.head.doubt, sizeof r.head.doubt, "%s", refusal);
-    } else {
-        run = run_new(&(struct run_options){.scenario = r.run.scenario, .until = SIM_NEVER},
-                      r.head.doubt, sizeof r.head.doubt);
+    } else if (run == NULL) {
+        run = run_new(&(struct run_options){.scenario = scenario, .until = SIM_NEVER}, r.head.doubt,
+                      sizeof r.head.doubt);
     }
 
     if (run != NULL) {

@@ -159,7 +159,9 @@ static struct event_answer answer_for(const struct assessment *a, family_list fa
         if (family_list_has(families, event->family) && trials_doubt(a, event) != NULL &&
             answer.grade < GRADE_UNKNOWN) {
             answer.grade = GRADE_UNKNOWN;
-            answer.answer = harms != NULL ? SAY(a, "not fully known; %s", harms) : "not known";
+            const bool is_to_come = event->outcome == NULL && a->signal == 0;
+            const char *nothing = is_to_come ? "not run yet" : "not known";
+            answer.answer = harms != NULL ? SAY(a, "not fully known; %s", harms) : nothing;
         }
     }
     return answer;

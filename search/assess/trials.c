@@ -2,6 +2,7 @@
 
 #include "base/json_output.h"
 #include "search/assess/outcome.h"
+#include "search/campaign/command_status.h"
 #include "search/campaign/jobs.h"
 #include "search/validate/validation.h"
 #include "sim/basics.h"
@@ -16,11 +17,25 @@ struct trial_of_variant {
     const char *check;
 };
 
+/* The trials of one job. If there are several, they are faults of one variant, and fork from one world
+ * that has been started. */
+typedef LIST_OF(struct trial_of_variant) trial_list;
+
+/* More would save little, and leave processors idle at the end. */
+#define FAULTS_OF_JOB_MAX 12U
+
 struct trial_batch {
     struct assessment *a;
     const char *stage;
-    LIST_OF(struct trial_of_variant) trials;
-    uint32_t done;
+    LIST_OF(trial_list) jobs;
+    uint32_t done, count; /* Of trials. */
+};
+
+struct fork_of_faults {
+    const struct assessment *a;
+    trial_list trials;
+    struct checkpoint start;
+    FILE *out;
 };
 
 void trials_ask(struct variant *variant, family_list families)
@@ -116,22 +131,44 @@ static void read_check(const struct assessment *a, const struct trial_of_variant
 
 /* ---- jobs ---- */
 
-static int run_trial(void *context, uint32_t index, FILE *out)
+static int run_fault(void *context, uint32_t index, FILE *out)
+{
+    const struct fork_of_faults *faults = context;
+    const struct trial_of_variant *trial = &faults->trials.items[index];
+    event_outcome_write(faults->a, trial->variant, trial->event, &faults->start, out);
+    return 0;
+}
+
+static bool forward_fault(void *context, uint32_t, const struct job_end *end)
+{
+    checkpoint_write_end(end, ((const struct fork_of_faults *)context)->out);
+    return true;
+}
+
+static int run_job(void *context, uint32_t index, FILE *out)
 {
     const struct trial_batch *batch = context;
-    const struct trial_of_variant *trial = &batch->trials.items[index];
-    if (trial->event == NULL) {
-        return write_check(batch->a, trial, out);
+    struct fork_of_faults faults = {.a = batch->a, .trials = batch->jobs.items[index], .out = out};
+    const struct trial_of_variant *first = &faults.trials.items[0];
+    if (faults.trials.count == 1) {
+        return first->event != NULL ? run_fault(&faults, 0, out)
+                                    : write_check(batch->a, first, out);
     }
-    event_outcome_write(batch->a, trial->variant, trial->event, out);
-    return 0;
+
+    faults.start = event_start_world(batch->a, first->variant, first->event);
+    const int signal = jobs_run(&(struct jobs_options){.count = faults.trials.count,
+                                                       .parallel = 1,
+                                                       .work = run_fault,
+                                                       .done = forward_fault,
+                                                       .context = &faults});
+    return signal != 0 ? COMMAND_SIGNAL_BASE + signal : 0;
 }
 
 static void show_batch(const struct trial_batch *batch)
 {
     const struct assess_options *options = batch->a->options;
     if (options->on_progress != NULL) {
-        options->on_progress(options->context, batch->stage, batch->done, batch->trials.count);
+        options->on_progress(options->context, batch->stage, batch->done, batch->count);
     }
 }
 
@@ -167,10 +204,9 @@ static void drop_harms_of(struct assess_outcome *outcome, const struct assess_ou
     outcome->head.harm_count = kept;
 }
 
-static bool take_trial(void *context, uint32_t index, const struct job_end *end)
+static void take_trial(const struct trial_batch *batch, const struct trial_of_variant *trial,
+                       const struct job_end *end)
 {
-    struct trial_batch *batch = context;
-    const struct trial_of_variant *trial = &batch->trials.items[index];
     struct arena *arena = batch->a->arena;
     if (trial->event == NULL) {
         read_check(batch->a, trial, end);
@@ -187,38 +223,115 @@ static bool take_trial(void *context, uint32_t index, const struct job_end *end)
         drop_harms_of(outcome, reference_of(batch->a, trial->event));
         trial->event->outcome = outcome;
     }
-    batch->done++;
+}
+
+static bool take_job(void *context, uint32_t index, const struct job_end *end)
+{
+    struct trial_batch *batch = context;
+    const trial_list trials = batch->jobs.items[index];
+    size_t taken = 0;
+    for (uint32_t i = 0; i < trials.count; i++) {
+        struct job_end own = *end;
+        if (trials.count > 1) {
+            own.length = 0; /* A fault without a result of its own has that of the job. */
+            taken += checkpoint_read_end(end->output + taken, end->length - taken, &own);
+        }
+        take_trial(batch, &trials.items[i], &own);
+    }
+    batch->done += trials.count;
     show_batch(batch);
     return true;
 }
 
-bool trials_run(struct assessment *a, const char *stage)
+static bool is_due(const struct assess_event *event, uint32_t kinds)
 {
-    struct trial_batch batch = {.a = a, .stage = stage};
-    for (uint32_t i = 0; i < a->variants.count; i++) {
-        struct variant *variant = a->variants.items[i];
-        for (uint32_t k = 0; k < variant->events.count; k++) {
-            struct assess_event *event = &variant->events.items[k];
-            if (event->is_asked && event->outcome == NULL) {
-                LIST_ADD(a->arena, batch.trials, (struct trial_of_variant){variant, event, NULL});
-            }
+    return event->is_asked && event->outcome == NULL &&
+           (kinds & EVENTS_OF(event->family.kind)) != 0;
+}
+
+static void add_job(struct trial_batch *batch, struct trial_of_variant trial)
+{
+    trial_list job = {};
+    LIST_ADD(batch->a->arena, job, trial);
+    LIST_ADD(batch->a->arena, batch->jobs, job);
+    batch->count++;
+}
+
+/* Deals the variant's faults out to as few jobs as keep all processors busy. */
+static void add_faults(struct trial_batch *batch, struct variant *variant, uint32_t kinds,
+                       uint32_t faults_of_job)
+{
+    trial_list faults = {};
+    EACH_EVENT(event, variant) {
+        if (is_due(event, kinds) && event->at > 0) {
+            LIST_ADD(batch->a->arena, faults, (struct trial_of_variant){variant, event, NULL});
         }
-        for (uint32_t k = 0; k < variant->asked_checks.count; k++) {
-            LIST_ADD(a->arena, batch.trials,
-                     (struct trial_of_variant){variant, NULL, variant->asked_checks.items[k]});
-        }
-        variant->asked_checks = (text_list){};
     }
 
-    if (a->signal == 0 && batch.trials.count > 0) {
+    const uint32_t first = batch->jobs.count;
+    const uint32_t jobs = (faults.count + faults_of_job - 1) / faults_of_job;
+    for (uint32_t i = 0; i < faults.count; i++) {
+        if (i < jobs) {
+            add_job(batch, faults.items[i]);
+        } else {
+            LIST_ADD(batch->a->arena, batch->jobs.items[first + (i % jobs)], faults.items[i]);
+            batch->count++;
+        }
+    }
+}
+
+static uint32_t faults_of_job(const struct assessment *a, uint32_t kinds)
+{
+    const uint32_t processors = a->options->jobs > 0 ? a->options->jobs : jobs_processors();
+    uint32_t faults = 0;
+    for (uint32_t i = 0; i < a->variants.count; i++) {
+        EACH_EVENT(event, a->variants.items[i]) {
+            faults += is_due(event, kinds) && event->at > 0;
+        }
+    }
+    return (uint32_t)min_i64(max_i64((faults + processors - 1) / processors, 1), FAULTS_OF_JOB_MAX);
+}
+
+static bool run_batch(struct assessment *a, const char *stage, uint32_t kinds, bool has_checks)
+{
+    struct trial_batch batch = {.a = a, .stage = stage};
+    const uint32_t most = faults_of_job(a, kinds);
+    for (uint32_t i = 0; i < a->variants.count; i++) {
+        struct variant *variant = a->variants.items[i];
+        EACH_EVENT(event, variant) {
+            if (is_due(event, kinds) && event->at == 0) {
+                add_job(&batch, (struct trial_of_variant){variant, event, NULL});
+            }
+        }
+        add_faults(&batch, variant, kinds, most);
+        for (uint32_t k = 0; has_checks && k < variant->asked_checks.count; k++) {
+            add_job(&batch,
+                    (struct trial_of_variant){variant, NULL, variant->asked_checks.items[k]});
+        }
+        if (has_checks) {
+            variant->asked_checks = (text_list){};
+        }
+    }
+
+    if (a->signal == 0 && batch.count > 0) {
         show_batch(&batch);
-        a->signal = jobs_run(&(struct jobs_options){.count = batch.trials.count,
+        a->signal = jobs_run(&(struct jobs_options){.count = batch.jobs.count,
                                                     .parallel = a->options->jobs,
-                                                    .work = run_trial,
-                                                    .done = take_trial,
+                                                    .work = run_job,
+                                                    .done = take_job,
                                                     .context = &batch});
     }
     return a->signal == 0;
+}
+
+bool trials_run(struct assessment *a, const char *stage)
+{
+    return run_batch(a, stage, UINT32_MAX, true);
+}
+
+bool trials_run_kinds(struct assessment *a, const char *stage, uint32_t kinds)
+{
+    return run_batch(a, stage, kinds | EVENTS_OF(EVENT_NOTHING), false);
 }
 
 const char *trials_doubt(const struct assessment *a, const struct assess_event *event)
@@ -226,6 +339,7 @@ const char *trials_doubt(const struct assessment *a, const struct assess_event *
     if (!event->is_asked || (event->outcome != NULL && event->outcome->head.doubt[0] == '\0')) {
         return NULL;
     }
+    const char *unrun = a->signal != 0 ? "the run was interrupted" : "it has not been run yet";
     return SAY(a, "It is not known what happens if %s: %s.", event->title,
-               event->outcome != NULL ? event->outcome->head.doubt : "the run was interrupted");
+               event->outcome != NULL ? event->outcome->head.doubt : unrun);
 }

@@ -535,6 +535,11 @@ bool run_branch(struct run *run, struct scenario *scenario, struct scenario *lon
     return true;
 }
 
+void run_await_items(struct run *run)
+{
+    timeline_await_items(run->timeline);
+}
+
 bool run_can_branch(const struct run *run)
 {
     return timeline_can_end_as(run->timeline, &run->world->scenario->end);

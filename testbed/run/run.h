@@ -106,6 +106,8 @@ SIM_CHECKED bool run_grow(struct run *run, struct scenario *scenario, struct sce
                           uint32_t first_new, char *why, size_t why_capacity);
 /* As run_grow after the first run_go, but no run_grow may follow, and to the end of `longer`, which differs only in its times. Its items may wait for conditions and calls. */
 SIM_CHECKED bool run_branch(struct run *run, struct scenario *scenario, struct scenario *longer);
+/* Before the first run_go: the end `after-last` waits for the items that run_branch will add. */
+void run_await_items(struct run *run);
 /* Returns false once run_branch would refuse any item, because the run has begun to end. */
 bool run_can_branch(const struct run *run);
 /* Counts the calls of node software from now on; run_branch needs them from time 0. Borrowed. */

@@ -33,11 +33,19 @@ expect_said 'UNKNOWN  Only the first of the 2 cells'
 
 # ---- jobs, proofs, and the scenarios of a finding ----
 
-for jobs in 1 2; do
+# With one job the faults fork from one started world, and with many each runs from time 0.
+for jobs in 1 64; do
     "$orrery" assess lab.yaml "${outside[@]}" --jobs $jobs --json $jobs.json >$jobs.txt 2>/dev/null
     [[ $? == 1 ]] || fail "the status with $jobs jobs is not 1"
 done
-cmp <(cat 1.json 1.txt) <(cat 2.json 2.txt) || fail 'the number of jobs changes the report'
+cmp <(cat 1.json 1.txt) <(cat 64.json 64.txt) || fail 'the number of jobs changes the report'
+expect_exit 0 "$orrery" assess lab.yaml --quick --stages
+grep '"stage": *"events"' out >early.json
+expect_json early.json 'r["verdict"] == "UNKNOWN" and "not run yet" in [each["answer"] for each in r["answers"]]'
+"$orrery" assess lab.yaml "${outside[@]}" --stages --json staged.json >out
+grep '"stage": *"events"' out >early.json
+expect_json early.json 'r["verdict"] == "FAIL" and "not-clustered/lab" in f'
+cmp 1.json staged.json || fail 'the provisional stage changes the report'
 grep -q 'Make it an HA resource. \[works' 1.txt || fail "the first report has no remedy: $(<1.txt)"
 ! grep -q 'cured' 1.txt 1.json || fail 'the first report claims a cure'
 expect_exit 1 "$orrery" assess lab.yaml "${outside[@]}" --quick --finding 1 --scenarios files

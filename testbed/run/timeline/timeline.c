@@ -162,7 +162,7 @@ static void look_for_end(void *context)
 {
     struct timeline *timeline = context;
     const struct scenario *scenario = timeline->world->scenario;
-    if (scenario->end.kind != SCENARIO_END_AFTER_LAST) {
+    if (scenario->end.kind != SCENARIO_END_AFTER_LAST || timeline->awaits_items) {
         return;
     }
     if (scenario_end_awaits_calm(&scenario->end)) {
@@ -663,8 +663,15 @@ bool timeline_can_add(const struct timeline *timeline, const struct scenario_ite
                : item->trigger != SCENARIO_AT || item->at_ns > sim_now(timeline->world->sim);
 }
 
+void timeline_await_items(struct timeline *timeline)
+{
+    SIM_ASSERT(!timeline->has_begun);
+    timeline->awaits_items = true;
+}
+
 void timeline_add_items(struct timeline *timeline, uint32_t first)
 {
+    timeline->awaits_items = false;
     arm_items(timeline, first);
     if (timeline->has_begun) {
         watch_conditions(timeline, first);

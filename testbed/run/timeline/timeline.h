@@ -21,6 +21,8 @@ struct timeline *timeline_new(struct world *world, struct judge *judge,
 bool timeline_can_end_as(const struct timeline *timeline, const struct scenario_end *end);
 /* Whether an item that the scenario has room for would not have started by now. */
 bool timeline_can_add(const struct timeline *timeline, const struct scenario_item *item);
+/* Keeps the end `after-last` from beginning until items are added. Call it before the first event. */
+void timeline_await_items(struct timeline *timeline);
 /* The scenario has grown by such items, from `first` on. */
 void timeline_add_items(struct timeline *timeline, uint32_t first);
 /* From now on no item fires by itself, and the run neither begins nor ends. */

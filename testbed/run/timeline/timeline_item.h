@@ -55,6 +55,7 @@ struct timeline {
     struct readings *readings; /* The record handlers of the items. */
     uint32_t start_event, end_event, look_event;
     bool has_begun, end_armed, is_disarmed;
+    bool awaits_items;     /* `after-last` does not begin before items have been added. */
     bool has_looked_ahead; /* an item has asked which others are yet to come */
     bool spares_first;     /* See that key of `reseed`. */
     enum truth end_was;
