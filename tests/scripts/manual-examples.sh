@@ -10,7 +10,7 @@
 # site.sh runs the section of example reports.
 left_out='^orrery (viz [^ ]*$|boot|serve|vhd|debug .*--vm db$)|shop\.yaml| patch-night\.yaml'
 
-pages=(docs/guides/runs/outputs.md docs/guides/testing/own-software.md docs/guides/cluster/disks-snapshots-backup.md)
+pages=(docs/guides/runs/outputs.md docs/reference/formats/replica.md docs/guides/testing/own-software.md docs/guides/cluster/disks-snapshots-backup.md)
 if is_full_size; then
     pages+=(docs/tutorials/lessons.md docs/guides/{testing/servers,runs/explain-and-debug,cluster/powershell,runs/sessions}.md)
 fi
