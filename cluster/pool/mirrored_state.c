@@ -408,19 +408,19 @@ struct mirrored *mirrored_begin(struct pool_volume *volume, uint64_t epoch)
         return NULL;
     }
 
-    *mirror =
-        (struct mirrored){.rt = service->rt,
-                          .service = service,
-                          .layout = layout,
-                          .shape = shape,
-                          .number = volume->number,
-                          .epoch = epoch,
-                          .began = rt_now(service->rt),
-                          .gathers_until = rt_now(service->rt) + GATHER_NS +
-                                           (pool_is_ceph(service) ? CEPH_SILENCE_NS : 0),
-                          .recorded = POOL_HEALTHS,
-                          .chunks = (struct mark_chunk **)(mirror->links + layout->drive_count),
-                          .chunk_count = chunks};
+    /* A compound literal of this size would not fit on a task's stack. */
+    mirror->rt = service->rt;
+    mirror->service = service;
+    mirror->layout = layout;
+    mirror->shape = shape;
+    mirror->number = volume->number;
+    mirror->epoch = epoch;
+    mirror->began = rt_now(service->rt);
+    mirror->gathers_until =
+        mirror->began + GATHER_NS + (pool_is_ceph(service) ? CEPH_SILENCE_NS : 0);
+    mirror->recorded = POOL_HEALTHS;
+    mirror->chunks = (struct mark_chunk **)(mirror->links + layout->drive_count);
+    mirror->chunk_count = chunks;
     add_links(mirror);
 
     bool has_started =
