@@ -362,6 +362,9 @@ void history_close(struct history *history)
     free(history->lacks);
     free(history->harms);
     free_parts(history);
+    for (uint32_t i = 0; i < history->fault_count; i++) {
+        free(history->faults[i].reached);
+    }
     void *const lists[] = {
         history->networks,    history->machines,  history->links,   history->vms,
         history->drain_waits, history->actions,   history->faults,  history->moves,
