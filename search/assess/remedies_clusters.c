@@ -131,6 +131,13 @@ void propose_memory(struct assessment *a, struct assess_finding *finding)
 
 /* ---- networks and storage ---- */
 
+static void set_second_controller(struct assessment *a, struct remedy *remedy, uint32_t san)
+{
+    const struct scenario *scenario = a->base->scenario;
+    REMEDY_SET(a, remedy, "%s.%s.controllers=2",
+               san < scenario->array_count ? "sans" : "file-servers", scenario->sans[san].name);
+}
+
 void propose_second_path(struct assessment *a, struct assess_finding *finding)
 {
     const struct scenario_network *network =
@@ -149,6 +156,18 @@ void propose_second_path(struct assessment *a, struct assess_finding *finding)
     if (!has_team) {
         REMEDY_SET(a, remedy, "networks.%s.team=2", network->name);
     }
+
+    /* A lone controller has one cable, and would keep the first switch indispensable. */
+    const struct scenario *scenario = a->base->scenario;
+    for (uint32_t i = 0; i < scenario->san_count; i++) {
+        const struct scenario_san *san = &scenario->sans[i];
+        if (san->controllers < 2 && san->portals.count == 1 &&
+            san->portals.items[0] == finding->blame.part.index) {
+            remedy->sentence = SAY(a, "%s Give %s a second controller on that switch.",
+                                   remedy->sentence, san->label.shown);
+            set_second_controller(a, remedy, i);
+        }
+    }
 }
 
 void propose_second_controller(struct assessment *a, struct assess_finding *finding)
@@ -159,8 +178,7 @@ void propose_second_controller(struct assessment *a, struct assess_finding *find
     if (san->controllers < 2) {
         struct remedy *remedy =
             remedy_add(a, finding, SAY(a, "Give %s a second controller.", san->label.shown));
-        REMEDY_SET(a, remedy, "%s.%s.controllers=2",
-                   index < scenario->array_count ? "sans" : "file-servers", san->name);
+        set_second_controller(a, remedy, index);
     }
 }
 

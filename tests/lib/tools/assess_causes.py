@@ -78,6 +78,8 @@ ROWS = [
     Row(CEPH, [*NO_DISK, "nodes.pve4={memory: 8GiB, nics: [lan]}"], "quorum/lab", "die together", "cures", "pvecm qdevice setup"),
     Row(CEPH, ["clusters.lab.volumes.rbd.mirror=2"], "too-few-copies/lab/rbd", "db st", "cures", "--size 3", others=("storage.pool",)),
     Row(HYPER_V, ["networks.san=1Gbit/s"], "one-path/san", "db and web stop", "cures"),
+    Row(HYPER_V, ["networks.san=1Gbit/s", "sans.array.controllers=1"], "one-path/san", "db and web stop", "cures",
+        others=("one-controller/array",)),
     Row(HYPER_V, ["sans.array.controllers=1"], "one-controller/array", "db and web stop", "cures"),
     Row(SITES, [SECOND_VM], "no-replica/town", "web stays down", "cures",
         "Enable-VMReplication -ComputerName 'main' -VMName 'web' -ReplicaServerName 'spare'",
