@@ -46,7 +46,7 @@ def enter_namespaces() -> None:
         return
     unshare = ["unshare", "--user", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc"]
     if subprocess.run([*unshare, "true"], check=False).returncode != 0:
-        raise Failed("user namespaces are forbidden here; docs/guides/runs/sessions.md says how to allow them")
+        raise Failed("user namespaces are forbidden here; `orrery run --real` says how to allow them")
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     os.execvp(unshare[0], [*unshare, sys.executable, *sys.argv])
 

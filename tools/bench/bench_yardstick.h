@@ -10,7 +10,7 @@
 #define ORRERY_TOOLS_BENCH_YARDSTICK_H
 
 /* The yardstick's time on the machine for which the budgets are set;
- * docs/concepts/performance.md describes the calibration. */
+ * docs/internals/benchmarks.md describes the calibration. */
 #define BENCH_YARDSTICK_REFERENCE_S 0.0163
 
 /* Does the work once, and returns its CPU seconds. */
