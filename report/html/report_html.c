@@ -740,7 +740,20 @@ static void print_since(const struct html_page *page)
     fputs(shown.begun ? "</section>\n" : "", page->out);
 }
 
-/* Prints the part for a change request, in clock times. Returns false if the run has no window. */
+/* With more steps, the picture of the hosts would take a sheet, and so goes into the appendix. */
+#define PICTURED_STEPS_MAX 16U
+
+static bool picture_fits_request(const struct maintenance_window *window)
+{
+    uint32_t steps = 0;
+    for (const struct window_period *step = window->steps; step != NULL; step = step->next) {
+        steps++;
+    }
+    return steps <= PICTURED_STEPS_MAX;
+}
+
+/* Prints the part for a change request, in clock times, and begins the appendix, which the caller
+ * ends. Returns false if the run has no window. */
 static bool print_request(const struct html_page *page)
 {
     struct maintenance_window window;
@@ -749,18 +762,30 @@ static bool print_request(const struct html_page *page)
                      WINDOW_PLAIN_WORDS)) {
         return false;
     }
+
+    const bool has_picture = picture_fits_request(&window);
     fputs("<div class=\"request\">\n", page->out);
     (void)print_verdict(page, &window);
     html_window(page, &window);
     print_since(page);
-    report_pictures_set_clock(page->pictures, window_clock_of_run(&window));
-    print_pictured(page, "The hosts in turn", report_picture_patch);
-    report_pictures_set_clock(page->pictures, 0);
+    if (has_picture) {
+        report_pictures_set_clock(page->pictures, window_clock_of_run(&window));
+        print_pictured(page, "The hosts in turn", report_picture_patch);
+        report_pictures_set_clock(page->pictures, 0);
+    }
     html_window_steps(page, &window);
-    fprintf(page->out,
-            "</div>\n<h2 class=\"appendix\">The run in detail</h2>\n<p>From here on, times count "
-            "from the start of the simulation. The window begins at %s.</p>\n",
-            report_when(page->result, window.from, begin));
+    html_window_premises(page);
+
+    fprintf(
+        page->out,
+        "<p class=\"caption\">The appendix of this page has the run in detail. It is printed "
+        "only while it is unfolded.</p>\n</div>\n<details class=\"appendix\"><summary>Appendix: "
+        "the run in detail</summary>\n<p>From here on, times count from the start of the "
+        "simulation. The window begins at %s.</p>\n",
+        report_when(page->result, window.from, begin));
+    if (!has_picture) {
+        print_pictured(page, "The hosts in turn", report_picture_patch);
+    }
     window_close(&window);
     return true;
 }
@@ -800,6 +825,7 @@ bool report_html(FILE *out, const struct run_result *result, struct recording *r
     print_repeat(&page);
     html_events(&page);
     html_scenario(&page);
+    fputs(has_request ? "</details>\n" : "", out);
     fputs("</main>\n<script>//<![CDATA[\n", out);
     fputs(report_html_js, out);
     fputs("//]]></script>\n</body>\n</html>\n", out);

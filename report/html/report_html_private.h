@@ -25,6 +25,8 @@ void html_window(const struct html_page *page, const struct maintenance_window *
 /* Prints the time at risk, and the caveats that the tables of the window do not show. */
 void html_window_summary(FILE *out, const struct maintenance_window *window);
 void html_window_steps(const struct html_page *page, const struct maintenance_window *window);
+/* Prints what the rehearsal takes for granted, and the backup jobs. */
+void html_window_premises(const struct html_page *page);
 
 /* How much went over the busiest links. Nothing where nothing did. */
 void html_links(const struct html_page *page);

@@ -358,20 +358,22 @@ static void print_placements(FILE *out, const struct maintenance_window *window)
     if (window->placements != NULL) {
         fputs("<section><h2>Why no other host may take a VM</h2>\n", out);
         print_remarks(out, window, window->placements);
-        fputs("<p>The time at risk counts these placement rules. The picture below does "
+        fputs("<p>The time at risk counts these placement rules. The picture of the hosts does "
               "not.</p></section>\n",
               out);
     }
 }
 
-/* Lists what an assumption leaves out, if its caveat names only one of several things. */
+/* Lists what an assumption leaves out, if its caveat names only one of several things. The list is
+ * folded, and so not printed, unless it bears on where VMs run or whether they can move. */
 static void print_omissions(FILE *out, const struct scenario_assumption *assumption)
 {
     if (assumption == NULL || assumption->left_out == NULL || assumption->case_count < 2) {
         return;
     }
 
-    fputs("<ul>", out);
+    fprintf(out, "<details%s><summary>What is left out</summary><ul>",
+            assumption->effect <= AFFECTS_MOVES ? " open=\"\"" : "");
     for (uint32_t i = 0; i < assumption->case_count && i < SINGLE_ROWS_MAX; i++) {
         const struct assumption_case *one = &assumption->cases[i];
         fputs("<li>", out);
@@ -384,9 +386,9 @@ static void print_omissions(FILE *out, const struct scenario_assumption *assumpt
         html_text(out, one->note != NULL ? one->note : assumption->left_out);
         fputs("</li>\n", out);
     }
-    fputs(assumption->case_count > SINGLE_ROWS_MAX ? "<li>The scenario has the others.</li></ul>"
-                                                   : "</ul>",
+    fputs(assumption->case_count > SINGLE_ROWS_MAX ? "<li>The scenario has the others.</li>" : "",
           out);
+    fputs("</ul></details>", out);
 }
 
 static void print_item(void *out, const char *text)
@@ -453,9 +455,10 @@ void html_window_summary(FILE *out, const struct maintenance_window *window)
         }
     }
     if (assumptions > 0) {
-        report_add(&text,
-                   "The rehearsal rests on %s that nobody has confirmed, listed below the risks.",
-                   report_plural(assumptions, "assumption", "assumptions", figure));
+        report_add(
+            &text,
+            "The rehearsal rests on %s that nobody has confirmed, listed below the schedule.",
+            report_plural(assumptions, "assumption", "assumptions", figure));
     }
     print_paragraph(out, &text);
 }
@@ -469,11 +472,6 @@ void html_window(const struct html_page *page, const struct maintenance_window *
     if (page->result->scenario->cluster_count > 0) {
         print_risks(page->out, window);
     }
-
-    print_caveats(page->out, page->result);
-    for (uint32_t i = 0; i < page->result->scenario->cluster_count; i++) {
-        print_backup_jobs(page->out, page->result->scenario, &page->result->scenario->clusters[i]);
-    }
     print_placements(page->out, window);
 }
 
@@ -482,4 +480,12 @@ void html_window_steps(const struct html_page *page, const struct maintenance_wi
     fputs("<section><h2>Schedule</h2>\n", page->out);
     print_periods(page->out, window, window->steps, (struct columns){"step", "result", JOIN_NONE});
     fputs("</section>\n", page->out);
+}
+
+void html_window_premises(const struct html_page *page)
+{
+    print_caveats(page->out, page->result);
+    for (uint32_t i = 0; i < page->result->scenario->cluster_count; i++) {
+        print_backup_jobs(page->out, page->result->scenario, &page->result->scenario->clusters[i]);
+    }
 }

@@ -48,3 +48,19 @@ browser --no-pdf-header-footer --print-to-pdf=page.pdf "file://$scratch/page.htm
 pages=$(grep -ac '/Type /Page$' page.pdf)
 [[ $pages -ge 2 && $pages -le 4 ]] || fail "$pages sheets"
 grep -aq '/MediaBox \[0 0 59[45][0-9.]* 84[12]' page.pdf || fail "not A4: $(grep -a MediaBox page.pdf | head -n 1)"
+
+# A change request has at most three sheets, also for many hosts. Its appendix is printed only while it is unfolded.
+cat >night.yaml <<'END'
+networks: {lan: 1Gbit/s}
+nodes: {n1..n20: {memory: 64MiB, nics: [lan]}}
+clusters: {c: {nodes: n*}}
+vms: {v1..v20: {cluster: c, node: n1..n20, memory: 1MiB}}
+timeline: [{at: 5s, patch: {cluster: c, reboot: 1s}}]
+END
+expect_exit 0 "$orrery" run night.yaml --html night.html
+sed 's/<details class="appendix"/& open=""/' night.html >whole.html
+for each in night whole; do
+    browser --no-pdf-header-footer --print-to-pdf=$each.pdf "file://$scratch/$each.html" || fail "printing exits with $?"
+done
+pages=$(grep -ac '/Type /Page$' night.pdf) all=$(grep -ac '/Type /Page$' whole.pdf)
+[[ $pages -ge 1 && $pages -le 3 && $all -gt 3 ]] || fail "a change request has $pages sheets, and $all with its appendix"
