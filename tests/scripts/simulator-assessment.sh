@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The simulator's page in Chromium, from a dropped export to next month's: findings, a proof, both runs, an answer, an acceptance, and the print.
+# The simulator's page in Chromium, from a dropped export to next month's: findings, a proof, both runs, an answer, an acceptance, the print, and axe-core.
 # shellcheck source=tests/lib/tools/script-test.sh
 . "${0%/*}/../lib/tools/script-test.sh"
 [[ -n $orrery && -s $B/simulator.html ]] || skip 'the simulator is not built; run make simulator'

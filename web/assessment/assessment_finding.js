@@ -1,7 +1,7 @@
 // web/assessment/assessment_finding.js - one finding with its cause, its remedy, and its events before and after.
 import {clusterDrawing} from "./assessment_drawing.js";
 import {badge, capital, cardHead, control, el, grid, gridRow, having, marks} from "./assessment_words.js";
-import {remedyTag, remedyTone, resultWords, vmChips} from "./assessment_words.js";
+import {isProvisional, remedyTag, remedyTone, resultWords, vmChips} from "./assessment_words.js";
 
 /** In these events, the part is what is worked on, and does not fail. */
 const KINDS_WITHOUT_FAULT = ["nothing", "patch", "busy-patch", "narrow-drain"];
@@ -26,11 +26,11 @@ export function beforeAndAfter({report, place}, finding, rows, choose) {
 }
 
 /**
- * Returns commands that wrap only at blanks, because a line that ends with the dash of an option misleads.
+ * Returns commands that wrap only at blanks, because a line that ends with the dash in a word misleads.
  * @param {string[]} commands
  */
 export function commandLines(commands) {
-    return el("pre", ...commands.join("\n").split(/(?<= )(-\S+)/).map((text, index) =>
+    return el("pre", ...commands.join("\n").split(/(\S*-\S+)/).map((text, index) =>
         index % 2 === 0 ? text : el("span", text)));
 }
 
@@ -86,9 +86,9 @@ function findingNotes({report, notes}, finding) {
  * @param {Scene} scene
  * @param {Finding} finding
  */
-function findingButtons({actions}, finding) {
+function findingButtons({actions, report}, finding) {
     const watched = finding.remedy?.repeat ? "Watch both runs" : "Watch the run";
-    return actions !== undefined && el("p.buttons",
+    return actions !== undefined && !isProvisional(report) && el("p.buttons",
         finding.repeat !== null && control("button", "watch", () => actions.watch(finding), watched),
         (finding.needs_person || finding.accepted) &&
             control("button", "accept", () => actions.accept(finding, !finding.accepted),

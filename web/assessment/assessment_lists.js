@@ -1,26 +1,27 @@
 // web/assessment/assessment_lists.js - the answers, findings, questions, plans, changes, events and limits.
 import {badge, capital, cardHead, control, el, findingTone, graded, grid, gridRow} from "./assessment_words.js";
-import {having, labelsOf, marks, pin, remedyTag, resultWords, TONE_WORDS} from "./assessment_words.js";
+import {having, isProvisional, labelsOf, marks, pin, remedyTag, resultWords} from "./assessment_words.js";
+import {TONE_WORDS, unbroken, UNIT_CHOICES} from "./assessment_words.js";
 
-/** The units among which an answer can choose. */
-const UNIT_CHOICES = [["s", "min", "h"], ["Mbit/s", "Gbit/s"]];
 const TILED_KINDS = ["patch", "host", "site"];
 const GRADE_ORDER = ["lasting-harm", "unknown", "passing-harm", "good"];
 
 /**
  * Returns a tile for each event that everybody asks about, or that does lasting harm. The others share a line.
+ * A provisional report leaves out the events that it has not judged.
  * @param {Scene} scene
  */
 export function answerTiles({report}) {
-    const tiled = report.answers.filter(({grade, kind}) =>
+    const answers = report.answers.filter(({grade}) => grade !== "unknown" || !isProvisional(report));
+    const tiled = answers.filter(({grade, kind}) =>
         TILED_KINDS.includes(kind) || grade === "lasting-harm" || grade === "unknown");
     const tiles = tiled.map(({question, answer, grade, rests_on}) => {
         const [first, ...rest] = answer.split("; ");
-        return el("li", el("small", capital(report, question)), graded(grade, capital(report, first)),
-                  el("small", [...rest, ...rests_on === null ? [] : [rests_on]].join("; ")));
+        return el("li", el("small", unbroken(capital(report, question))), graded(grade, capital(report, first)),
+                  el("small", unbroken([...rest, ...rests_on === null ? [] : [rests_on]].join("; "))));
     });
 
-    const others = report.answers.filter((each) => !tiled.includes(each));
+    const others = answers.filter((each) => !tiled.includes(each));
     const clauses = [...new Set(others.map(({answer}) => answer))].map((answer) => {
         const same = others.filter((each) => each.answer === answer);
         const events = same.map(({question, rests_on}) => rests_on === null ? question : `${question} (${rests_on})`);
@@ -51,8 +52,9 @@ export function findingList(scene) {
     const {findings} = scene.report;
     const tones = new Set(findings.map(findingTone));
     const key = Object.entries(TONE_WORDS).filter(([tone]) => tones.has(/** @type {"data"} */ (tone)));
+    const title = findings.length === 0 ? "No findings" : "Findings, the gravest first";
     return el("section.card",
-        cardHead(findings.length === 0 ? "No findings" : "Findings, the gravest first",
+        cardHead(isProvisional(scene.report) ? `Findings so far: ${findings.length}` : title,
                  el("span.key.last", ...key.map(([tone, words]) => el("span", el(`i.vm.round.${tone}`), words)))),
         ...findings.map((finding) => findingRow(scene, finding)));
 }
@@ -61,7 +63,7 @@ export function findingList(scene) {
 
 /** @param {Assessment} report */
 function areGuessesVaried({stage}) {
-    return stage !== "findings" && stage !== "remedies";
+    return !["events", "findings", "remedies"].includes(stage);
 }
 
 /**
@@ -162,7 +164,8 @@ export function planTable({layout}, plan) {
         element.style.width = `${100 * ns / span}%`;
         return element;
     };
-    return plan.steps.length > 0 && grid("plan", ["VM", "Starts on", "Writes lost", "Lost, and down", "Back after"],
+    const key = el("span", el("span.inked.data", "Lost writes"), " and ", el("span.inked.recovers", "downtime"));
+    return plan.steps.length > 0 && grid("plan", ["VM", "Starts on", "Writes lost", key, "Back after"],
         planGroups(plan).flatMap((steps, index) => [
             el("tr.step", having(el("td", `Step ${index + 1}, at ${steps[0].began}: fail over`), {colspan: 5})),
             ...steps.map(({vm, host, lost, lost_ns, back, back_ns}) => gridRow(
@@ -189,13 +192,14 @@ export function changeTable(scene) {
 export function eventTable(scene) {
     const {report} = scene;
     const rank = (/** @type {AssessedEvent} */ {result}) => GRADE_ORDER.indexOf(result?.grade ?? "unknown");
-    return grid("events", ["Event", "Result", "Findings", "Stands for"],
+    return grid("events", ["Event", "Result", "Findings", "Also stands for"],
         [...report.events].sort((one, other) => rank(one) - rank(other)).map((event, index) => {
             const keys = new Set(event.harms.map(({finding}) => finding));
             const pins = report.findings.filter(({key}) => keys.has(key))
                 .map((each) => pin(scene, each, `event${index}`));
             return gridRow(capital(report, event.title), resultWords(report, event.result),
-                           el("span.numbered", ...pins), String(event.stands_for));
+                           el("span.numbered", ...pins),
+                           event.stands_for > 1 && `${event.stands_for - 1} more like it`);
         }));
 }
 

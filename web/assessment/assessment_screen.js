@@ -6,16 +6,28 @@ import {findingView} from "./assessment_finding.js";
 import {answerTiles, askedQuestions, changeTable, doubtBox, eventTable, findingList} from "./assessment_lists.js";
 import {askedTitle, planTable, questionCard, sentenceList} from "./assessment_lists.js";
 import {fillPaper} from "./assessment_paper.js";
-import {capital, cardHead, control, el, having, shape, vmChips} from "./assessment_words.js";
+import {capital, cardHead, control, el, having, isProvisional, shape, vmChips} from "./assessment_words.js";
 
 const FIRST_QUESTIONS = 3;
+
+/**
+ * Returns the top of the first view. Provisional findings get no headline, which could reassure too early.
+ * @param {Assessment} report
+ */
+function headlines(report) {
+    if (isProvisional(report)) {
+        return [el("h1", "These results are provisional, because not all events have been run."),
+                el("p.basis", "Graver findings may follow, and these may still merge or change their numbers.")];
+    }
+    return [el("h1", capital(report, report.headline)), el("p.basis", report.basis), doubtBox(report, 1)];
+}
 
 /** @param {Scene} scene */
 function findingsView(scene) {
     const {report, place} = scene;
     const opened = report.findings.find(({key}) => key === place.key);
     const asked = askedQuestions(report);
-    const top = [el("h1", capital(report, report.headline)), el("p.basis", report.basis), doubtBox(report, 1)];
+    const top = headlines(report);
     if (opened !== undefined) {
         return [...top, findingView(scene, opened)];
     }
@@ -81,11 +93,12 @@ function limitsView({report}) {
 
 /**
  * @type {{view: string, label: string, draw: (scene: Scene) => import("./assessment_words.js").Child[],
- *     count?: (report: Assessment) => number}[]}
+ *     count?: (report: Assessment) => number, isEarly?: boolean}[]} Only the early ones show a provisional report.
  */
 const TABS = [
-    {view: "findings", label: "Findings", draw: findingsView, count: ({findings}) => findings.length},
-    {view: "questions", label: "Questions", draw: questionsView, count: (report) => askedQuestions(report).length},
+    {view: "findings", label: "Findings", draw: findingsView, count: ({findings}) => findings.length, isEarly: true},
+    {view: "questions", label: "Questions", draw: questionsView, count: (report) => askedQuestions(report).length,
+     isEarly: true},
     {view: "plan", label: "Recovery plan", draw: planView},
     {view: "changes", label: "Changes", draw: changesView,
      count: ({findings, gone}) => gone.length + findings.filter(({change}) => change !== null).length},
@@ -103,9 +116,10 @@ function brand() {
 export class AssessmentScreen {
     /**
      * @param {HTMLElement} root
-     * @param {{title: Element, buttons?: Element[], actions?: Actions}} options The elements go into the top bar.
+     * @param {{title: Element, buttons?: Element[], exporters?: HTMLElement[], actions?: Actions}} options
+     *     The elements go into the top bar. `exporters` hand the report on, and so wait for all its findings.
      */
-    constructor(root, {title, buttons = [], actions}) {
+    constructor(root, {title, buttons = [], exporters = [], actions}) {
         this.actions = actions;
         this.name = "";
         /** @type {Assessment | null} */
@@ -123,12 +137,15 @@ export class AssessmentScreen {
         this.tabs = having(el("nav"), {"aria-label": "Parts of the assessment"});
         this.banner = el("div.banner");
         this.main = el("main");
-        this.printer = control("button.main", "print", () => print(), "Print");
+        this.exporters = [...exporters, control("button.main", "print", () => print(), "Print")];
         const paper = el("div.paper");
-        root.replaceChildren(el("header", brand(), title, this.tabs, el("span.buttons.last", ...buttons, this.printer)),
+        root.replaceChildren(el("header", brand(), title, this.tabs,
+                                el("span.buttons.last", ...buttons, ...this.exporters)),
                              this.banner, this.main, paper);
         addEventListener("beforeprint", () => {
-            if (this.report !== null && !root.hidden) {
+            if (this.report === null || isProvisional(this.report)) {
+                paper.replaceChildren(el("p", "There is nothing to print before all events have been run."));
+            } else if (!root.hidden) {
                 fillPaper(paper, this.scene(this.report), this.report.organisation ?? this.name);
             }
         });
@@ -200,9 +217,11 @@ export class AssessmentScreen {
         const {report} = this;
         const active = document.activeElement;
         const id = focus ?? active?.getAttribute("data-id");
-        const shown = TABS.find(({view}) => view === this.place.view) ?? TABS[0];
-        this.printer.hidden = report === null;
-        this.tabs.replaceChildren(...report === null ? [] : TABS.map(({view, label, count}) => having(
+        const isWhole = report !== null && !isProvisional(report);
+        const tabs = TABS.filter(({isEarly}) => isWhole || isEarly);
+        const shown = tabs.find(({view}) => view === this.place.view) ?? tabs[0];
+        this.exporters.forEach((each) => (each.hidden = !isWhole));
+        this.tabs.replaceChildren(...report === null ? [] : tabs.map(({view, label, count}) => having(
             control("tab", `tab/${view}`, () => this.go({view}), label,
                     Boolean(count?.(report)) && el("i", ` ${count?.(report)}`)),
             {"aria-current": view === shown.view})));

@@ -5,6 +5,9 @@
 
 /** @typedef {Node | string | false | null | undefined} Child */
 
+/** The units among which the user can choose for a value. */
+export const UNIT_CHOICES = [["s", "min", "h"], ["Mbit/s", "Gbit/s"], ["kB/s", "MB/s", "GB/s"], ["MiB", "GiB", "TiB"]];
+
 /**
  * Makes an element from a tag and its classes, such as "p.dim".
  * @param {string} kind
@@ -64,7 +67,7 @@ export function cardHead(title, ...more) {
 
 /**
  * @param {string} classes
- * @param {string[]} headings
+ * @param {Child[]} headings
  * @param {Element[]} rows
  */
 export function grid(classes, headings, rows) {
@@ -106,6 +109,14 @@ export function vmChips(report, vms) {
     return el("ul.chips", ...vms.map((name) => el("li", labelOf(name))));
 }
 
+/**
+ * Returns whether events are still to be run, so that findings may appear, merge and change their numbers.
+ * @param {Assessment} report
+ */
+export function isProvisional({stage}) {
+    return stage === "events";
+}
+
 // ---- tones: a class that gives an element its colour ----
 
 export const TONE_WORDS = {person: "Needs a person", data: "Data at risk", recovers: "Recovers", latent: "Advice"};
@@ -115,6 +126,14 @@ const GRADE_MARKS = {"good": "M4 7.2l2 2 4-4.3", "passing-harm": "M7 3.5V7l2.3 1
 const FIGURE_GAP = /(\d) (?=(s|min|h)\b)/g;
 const RESULT_TONES = new Map([["cures", "good"], ["reduces", "recovers"], ["harms", "person"]]);
 const CHANGE_WORDS = {new: "new", worse: "worse", mended: "partly mended"};
+
+/**
+ * Keeps each figure on the line of its unit.
+ * @param {string} words
+ */
+export function unbroken(words) {
+    return words.replace(FIGURE_GAP, "$1\u00a0");
+}
 
 /** @param {string} effect */
 export function effectTone(effect) {
@@ -146,7 +165,7 @@ export function remedyTone({result}) {
 export function graded(grade, words, more) {
     const sign = shape("svg", {viewBox: "0 0 14 14", "aria-hidden": "true"}, shape("circle", {cx: 7, cy: 7, r: 7}),
                        shape("path", {d: GRADE_MARKS[grade]}));
-    return el(`span.graded.${GRADE_TONES[grade]}`, sign, el("span", words.replace(FIGURE_GAP, "$1\u00a0"), more));
+    return el(`span.graded.${GRADE_TONES[grade]}`, sign, el("span", unbroken(words), more));
 }
 
 /**
@@ -185,6 +204,9 @@ export function marks({change, accepted}) {
  * @param {Remedy | null} remedy
  */
 export function remedyTag({isWorking, report}, remedy) {
+    if (isProvisional(report)) {
+        return el("span.tag.data", "Provisional");
+    }
     if (remedy === null) {
         return el("span.tag.latent", "No remedy");
     }

@@ -199,5 +199,6 @@ int jobs_run(const struct jobs_options *options)
 
 uint32_t jobs_processors(void)
 {
-    return 1;
+    struct share share;
+    return read_share(&share) ? share.workers : 1;
 }

@@ -3,6 +3,7 @@
 // Some workers make the assessment, and others prove the remedy of the opened finding. Neither is a task of
 // tasks.js, so the rest of the page can be used meanwhile.
 import {AssessmentScreen} from "../assessment/assessment_screen.js";
+import {isProvisional} from "../assessment/assessment_words.js";
 import {ASSESSMENT, changeChoices, choicesOf, clusterStems, EARLIER, storedJson} from "./clusters.js";
 import {orrery, textOf, WRONG_INPUT} from "./commands.js";
 import {button, byId, make} from "./dom.js";
@@ -24,7 +25,8 @@ const menu = make("select", {id: "clusters", className: "firm", ariaLabel: "Clus
 const screen = new AssessmentScreen(byId("assessment"), {
     title: menu,
     buttons: [button("Open an export", () => byId("open-import").click(), "button"),
-              button("Scenarios", () => showScreen("workbench"), "button"), button("Save JSON", save, "button")],
+              button("Scenarios", () => showScreen("workbench"), "button")],
+    exporters: [button("Save JSON", save, "button")],
     actions: {answer, accept, open: prove, watch},
 });
 const state = make("span", {id: "assessing", role: "status"});
@@ -44,6 +46,10 @@ let found = {inputs: "", results: new Map()};
 let notices = [];
 
 // ---- running ----
+
+function hasWholeReport() {
+    return screen.report !== null && !isProvisional(screen.report);
+}
 
 /** Returns the options and the files of the command. */
 function inputs() {
@@ -79,6 +85,8 @@ function digest() {
 }
 
 /**
+ * Runs the command. The screen shows the layout and provisional findings, unless it has a whole report. Those are
+ * never stored, because next month's export would be compared with them.
  * @param {string[]} more
  * @param {AbortSignal} signal
  * @param {(report: Assessment) => void} onStage
@@ -97,16 +105,20 @@ function runAssess(more, signal, onStage, onProgress) {
     };
     return shared(["assess", asArgument(`${stem}.yaml`), "--stages", ...options, ...more], files, results, {
         signal,
-        onJob: (done, count, stage) => onProgress(`${stage}: ${done} of ${count}`, done, count),
+        onJob: (done, count, stage) => onProgress(`${stage}, ${Math.floor(100 * done / count)}%`, done, count),
         onValue(report, round) {
-            if (stages.has(report.stage)) {
+            const stage = `${report.stage} after ${round}`;
+            if (stages.has(stage)) {
                 return;
             }
-            stages.add(report.stage);
+            stages.add(stage);
             foundRounds = report.stage === "findings" ? round : foundRounds;
             keepFound();
-            if (report.stage !== "layout") {
+            if (report.stage !== "layout" && !isProvisional(report)) {
                 onStage(report);
+            } else if (isProvisional(report) && !hasWholeReport()) {
+                screen.report = report;
+                screen.draw();
             } else if (screen.report === null) {
                 screen.outline(report.layout);
             }
@@ -168,8 +180,7 @@ async function assess(isVerdictOnly = false) {
         proof.work.abort();
         proofs.clear();
     }
-    let doing = screen.report === null ? "Looking for what breaks" :
-        "Assessing again; the results below are the old ones";
+    let doing = hasWholeReport() ? "Assessing again; the results below are the old ones" : "Looking for what breaks";
     doing = isVerdictOnly ? "Renewing the verdict" : doing;
     showState(`${doing}…`, "working");
     screen.draw();
@@ -232,7 +243,7 @@ function accept(finding, isAccepted) {
  */
 async function prove({key, remedy}) {
     const isRunning = proof.key === key && !proof.work.signal.aborted;
-    if (remedy === null || remedy.sets.length === 0 || remedy.all_events || isRunning) {
+    if (!hasWholeReport() || remedy === null || remedy.sets.length === 0 || remedy.all_events || isRunning) {
         return;
     }
     proof.work.abort();
@@ -325,7 +336,7 @@ export function showAssessment(name, importNotices) {
     showScreen("assessment");
 
     const now = digest();
-    if (now !== begun && (now !== choicesOf(stem).judged || screen.report === null)) {
+    if (now !== begun && (now !== choicesOf(stem).judged || !hasWholeReport())) {
         assess();
     } else {
         screen.draw();

@@ -5,7 +5,7 @@
 import {runFile, validateFile} from "./actions.js";
 import {showAssessment} from "./assessing.js";
 import {INVENTORY} from "./clusters.js";
-import {assumptionList, field, fillFields} from "./corrections.js";
+import {correctionForm, fillFields, textField} from "./corrections.js";
 import {button, byId, make} from "./dom.js";
 import {onOpen, openFile, openPath} from "./editor.js";
 import {fillPane, selectPane} from "./panes.js";
@@ -23,6 +23,8 @@ const ASSUMPTION = /^warning: (guess|left out):/;
 
 const nightButtons = make("p", {className: "buttons"});
 const questionButtons = make("p", {className: "buttons"});
+/** @type {import("./schema.js").Schema} */
+let schema = {};
 let shownStem = "";
 /** The user's files at the time when the buttons were made. */
 let knownPaths = "";
@@ -102,8 +104,7 @@ function fillButtons() {
 /** @param {string} stem */
 function fill(stem) {
     const path = `${stem}.yaml`;
-    const labelled = (/** @type {string} */ label, /** @type {string} */ key, /** @type {string} */ type) =>
-        make("label", {}, `${label} `, field(path, [key], {type}, true));
+    const {list, reboot} = correctionForm(path, project.read(stem + INVENTORY) || "", schema);
 
     shownStem = stem;
     fillButtons();
@@ -112,14 +113,14 @@ function fill(stem) {
         make("h3", {}, "1. Correct what the import had to guess"),
         make("p", {}, "For a patch night, the rates of networks, the writes to memory and the boot times matter " +
             `most. Your values go into ${nameOf(path)}. The reports name the guesses that remain.`),
-        make("details", {id: "assumptions"}, make("summary", {}, "Show the guesses, and enter your values"),
-            ...assumptionList(path, project.read(stem + INVENTORY) || "")),
+        make("details", {id: "assumptions"}, make("summary", {}, "Show the guesses, and enter your values"), ...list),
         make("h3", {}, "2. Validate the cluster"),
         make("p", {}, taskButton("Validate the cluster", () => validateFile(path)),
             " Each host, switch and path to the storage fails in turn."),
         make("h3", {}, "3. Rehearse the patch night, and get the change request"),
-        make("p", {}, labelled("Organisation", "organisation", "text"), labelled("Date", "window-date", "date"),
-            labelled("Start", "window-start", "time")),
+        make("p", {}, textField(path, "Organisation", "organisation", "text"),
+            textField(path, "Date", "window-date", "date"), textField(path, "Start", "window-start", "time")),
+        make("div", {id: "reboots"}, ...reboot),
         nightButtons,
         make("h3", {}, "4. Ask other questions, and keep your work"),
         questionButtons);
@@ -160,7 +161,9 @@ export function showImported(stem, outcome, unread) {
     showAssessment(stem, notes.length > 0 ? [notice] : []);
 }
 
-export function setUpClusterPane() {
+/** @param {import("./schema.js").Schema} scenarioSchema */
+export function setUpClusterPane(scenarioSchema) {
+    schema = scenarioSchema;
     onOpen(followEditor);
     project.onChange((path) => {
         if (path === shownStem + INVENTORY) {

@@ -80,7 +80,7 @@ async function start() {
     setUpFileMenu(contents);
     setUpExamples(contents);
     setUpAssessing();
-    setUpClusterPane();
+    setUpClusterPane(contents.schema);
     setUpImport(contents.exportScript);
     setUpButtons();
     setUpFileInput();

@@ -47,6 +47,10 @@ export async function shared(args, files, results, {signal, onValue, onJob}) {
             const value = JSON.parse(line);
             if (value.round !== undefined) {
                 ({round, count} = value);
+                if (!doneOf.has(round)) {
+                    doneOf.set(round, 0);
+                    onJob(0, count, stage);
+                }
             } else if (value.job !== undefined) {
                 doneOf.set(round, (doneOf.get(round) ?? 0) + 1);
                 onJob(doneOf.get(round) ?? 0, count, stage);

@@ -17,7 +17,7 @@ from typing import Any, ClassVar
 NAMED_KEYS = {
     "Backspace": (8, "\ue003"), "Tab": (9, "\ue004"), "Enter": (13, "\ue006"), "Escape": (27, "\ue00c"),
     "PageUp": (33, "\ue00e"), "PageDown": (34, "\ue00f"), "End": (35, "\ue010"), "Home": (36, "\ue011"),
-    "ArrowLeft": (37, "\ue012"), "ArrowRight": (39, "\ue014"), "F1": (112, "\ue031"),
+    "ArrowLeft": (37, "\ue012"), "ArrowRight": (39, "\ue014"), "ArrowDown": (40, "\ue015"), "F1": (112, "\ue031"),
 }
 LEFT, RIGHT = 0, 2
 

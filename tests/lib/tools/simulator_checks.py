@@ -2,7 +2,7 @@
 
 usage: simulator_checks.py chromium|firefox BUILD SCRATCH [assessment]      in the root of the tree
 
-Assessments take a minute. In Chromium they are checked only with that word, and then alone.
+The slow checks, among them assessments and axe-core, take over a minute. In Chromium they run only with that word, and then alone.
 """
 import json
 import os
@@ -15,7 +15,7 @@ import zipfile
 from pathlib import Path
 from typing import Any, Callable
 
-from assessment_checks import HOSTILE, activate, check_views, sheets, shown_text, small_export
+from assessment_checks import HOSTILE, TABS, activate, check_views, sheets, shown_text, small_export
 from browsers import LEFT, RIGHT, Browser, Chromium, Firefox
 
 BUILD, SCRATCH = Path(sys.argv[2]).resolve(), Path(sys.argv[3])
@@ -54,6 +54,20 @@ COMMAND = """(async () => {
         worker.postMessage({program, args, files});
     });
 })()"""
+# Notes what the page offers when it first shows provisional findings, because the next stage may come at any moment.
+WATCH_PROVISIONAL = """new MutationObserver((_, observer) => {
+    const root = document.querySelector("#assessment");
+    if (root.querySelector(".row")) {
+        observer.disconnect();
+        const seen = {list: root.innerText, stored: Object.keys(localStorage).filter((key) => key.includes("january-assessment"))};
+        root.querySelector(".row").click();
+        document.body.dataset.first = JSON.stringify({...seen, finding: root.innerText});
+        root.querySelector("[data-id=back]").click();
+    }
+}).observe(document.querySelector("#assessment"), {childList: true, subtree: true})"""
+# A report's frame is closed to the page, so reports are audited as files.
+AUDIT = """window.axe.run({iframes: false, preload: false, resultTypes: ["violations"]}).then(({violations}) => violations
+    .filter(({impact}) => impact === "serious" || impact === "critical").map(({id, nodes}) => `${id} at ${nodes[0].target}`))"""
 RESOURCES = [
     *({"type": "node", "id": f"node/{name}", "node": name, "status": "online", "maxmem": 8 << 30, "maxcpu": 4} for name in ("pa", "pb", "pc")),
     *({"type": "storage", "id": f"storage/{name}/nas", "node": name, "storage": "nas", "plugintype": "nfs", "shared": 1, "content": "images",
@@ -197,6 +211,28 @@ class Page:
         self.await_drawing()
         return str(self.browser.evaluate("orrery.player ? orrery.player.displayList() : ''"))
 
+    def await_text(self, words: str) -> None:
+        wait_until(lambda: words in self.display_list(), f"the player says '{words}'")
+
+    def correct(self, selector: str, typed: str) -> str:
+        """Types a value over that of a guess, and returns the text of its row."""
+        self.click(f"{selector} input")
+        self.browser.evaluate("document.activeElement.select()")
+        self.type(typed)
+        self.browser.press("Enter")
+        wait_until(lambda: "Checking" not in self.text(f"{selector} tr"), "a correction is checked")
+        return self.text(f"{selector} tr")
+
+    def violations(self) -> list[str]:
+        if not self.browser.evaluate("'axe' in window"):
+            source = (BUILD / "npm/node_modules/axe-core/axe.min.js").read_text()
+            self.browser.evaluate(f"void (() => {{ {source}\n}})()")
+        return list(self.browser.evaluate(AUDIT))
+
+    def audit(self, screen: str) -> None:
+        violations = self.violations()
+        expect(not violations, f"axe-core finds on {screen}: {violations}")
+
     def place(self, pattern: str) -> tuple[int, int]:
         """Returns the middle of the first line of the player's display list that matches."""
         line = next(each for each in self.display_list().splitlines() if re.search(pattern, each))
@@ -215,6 +251,48 @@ def check_opening(page: Page) -> None:
     expect(page.browser.evaluate("getComputedStyle(document.activeElement).outlineStyle") == "solid", "the player's focus has no ring")
     page.browser.press("Tab")
     expect(page.browser.evaluate("document.activeElement.tagName") != "CANVAS", "Tab does not leave the player")
+
+
+def check_small_player(page: Page) -> None:
+    """A low or narrow browser hides nothing in the player."""
+    browser = page.browser
+    browser.resize(1366, 650)
+    wait_until(lambda: re.match(r"display 1366x4\d\d", page.display_list()), "the player follows the browser's size")
+    expect(re.search(r'(?ms)^zone hint [^\n]*"node1/lan: .*^zone node 1 ', page.display_list()), "a low browser has no host or no cable")
+
+    browser.resize(740, 600)
+    page.await_text("display 740x")
+    expect(re.search(r'(?m)^text .*"web moved .* …"', page.display_list()), "the long verdict is not cut between words")
+    page.ask("canvas", "focus()")
+    browser.press("f", control=True)
+    page.type("qzx")
+    expect(re.search(r"(?m)^text .*qzx", page.display_list()), "the filter of Ctrl+F is invisible")
+    for key in ("Escape", "F1"):
+        browser.press(key)
+    for words in ("mark this instant, and measure from it", "the same without a mouse", "quit"):
+        x, y = page.place(f'"{words}"')
+        expect(0 < x < 740 and 0 < y < page.ask("canvas", "getBoundingClientRect().bottom"), f"the help's '{words}' is outside the player")
+    browser.press("Escape")
+    browser.resize(1366, 768)
+    page.await_text("display 1366x")
+
+
+def check_first_orders(page: Page) -> None:
+    """The first screen refuses a second migration, and tells of the harm that keys alone have ordered."""
+    browser = page.browser
+    browser.evaluate("orrery.player.begin({at: '15s'})")
+    browser.drag([page.place(r"^zone vm 0 "), page.place(r"^zone node 1 ")])
+    expect("web is already migrating" in page.display_list() and "boots" not in page.display_list(), "a migrating VM can be dragged")
+
+    for key in ("End", "e", "ArrowRight", "ArrowDown", "Enter"):
+        page.await_drawing()  # The keys choose among what is drawn.
+        browser.press(key)
+    expect(page.finish().startswith("FAIL"), f"the loss of node2 gives '{page.text('#status')}'")
+    page.await_text("Before: PASS")
+    browser.press("End")
+    expect(re.search(r'(?m)^text text bold .*"web is down: ', page.display_list()), "the headline does not say that web is down")
+    browser.press("z", control=True)
+    wait_until(lambda: "what-if" not in page.text("#player-bar") and page.display_list(), "Ctrl+Z takes the order back")
 
 
 def check_engine(page: Page) -> None:
@@ -250,6 +328,18 @@ def check_examples(page: Page) -> None:
     expect(page.finish().startswith("PASS") and "hot-page" in page.text("#player-bar"), "a lesson does not run when it is picked")
 
 
+def check_votes(page: Page) -> None:
+    """A cluster that is cut in half has the votes of each side."""
+    if not page.ask("#source", "hidden"):
+        page.click("#toggle-editor")  # Without the editor, a picked example runs.
+    page.pick("scenarios/cluster/cut-in-half.yaml")
+    page.finish()
+    page.click("#pane-table tr:nth-child(3) button")
+    page.finish()
+    page.browser.evaluate("orrery.player.begin({at: '60s', view: 'overview'})")
+    expect("NO QUORUM" in page.display_list() and "sides with 1 and 1 " in page.display_list(), "the player lacks the votes of each side")
+
+
 def check_assessment(page: Page) -> None:
     """From a dropped export to next month's. The page has to say what the program says."""
     def natively(export: Path, *options: str) -> Any:
@@ -261,18 +351,27 @@ def check_assessment(page: Page) -> None:
 
     browser = page.browser
     january = write("january.json", small_export())
+    browser.evaluate(WATCH_PROVISIONAL)
     page.give(january)
     report = page.assessment("january")
+    early = json.loads(page.ask("body", "dataset.first"))
+    expect("Provisional" in early["list"] and not early["stored"], f"the first findings are not provisional: {early}")
+    expect(not re.search("Accept this|Watch|Print|Save JSON|running the remedy", early["finding"]), f"a provisional finding has {early['finding']}")
+    expect("rovisional" not in shown_text(browser), "the last findings are still provisional")
     expect(gist(report) == gist(natively(january)), "the assessment is not the native one")
     check_views(browser, report)
     if isinstance(browser, Chromium):
         expect(1 <= sheets(browser) <= 3, "the assessment has more than three sheets")
+    for tab in reversed(TABS):
+        activate(browser, f"tab/{tab}")
+        page.audit(f"the assessment's {tab}")
 
     first = report["findings"][0]
     activate(browser, f"finding/{first['key']}")
     wait_until(lambda: "run on all events" in shown_text(browser), "the opened finding's remedy is run on all events")
     proved = natively(january, "--quick", "--finding=1")["findings"][0]["remedy"]
     expect(page.assessment("january")["findings"][0]["remedy"] == proved, "the proof is not the native one")
+    page.audit("a finding")
     activate(browser, "watch")
     page.finish()
     expect(re.search(r"A · .*switches: 1", page.display_list()) and re.search(r"B · .*switches: 2", page.display_list()), "the player lacks one of the two runs")
@@ -299,11 +398,54 @@ def check_assessment(page: Page) -> None:
     later = page.assessment("january")
     expect([each["vms"] for each in later["findings"] if each["change"] == "new"] == [["dc"]], "the new finding is not marked")
     expect(later["changes"] in shown_text(browser), "the changes are not shown")
+    activate(browser, "tab/changes")
+    page.audit("the changes")
     expect(any(each["accepted"] for each in later["findings"]), "an acceptance is not carried over")
     expect([each["value"] for each in later["questions"] if each["answered"]] == ["9min"], "an answer is not carried over")
     expect(json.loads(page.saved("Save JSON", "january-assessment.json").read_text()) == later, "the saved JSON is another")
     page.click("button", "Scenarios")
     browser.resize(1366, 768)
+
+
+def check_guessed_parts(page: Page) -> None:
+    """The validation of the assessed cluster names no part as the user's that the import has made up."""
+    page.click("#tab-cluster")
+    page.press_button("Validate the cluster")
+    said = " ".join(page.text("#pane-output pre").split())
+    expect("Without the guessed storage array" in said and "array/disk" not in said, f"the validation says {said}")
+    expect("Give each host a second NIC" in said, "the validation has no remedy in the product's words")
+
+
+def check_audit(page: Page) -> None:
+    """Runs axe-core on each screen but those of the assessment, whose cluster it uses, and on the reports."""
+    for dialog in ("examples", "import", "about"):
+        page.click(f"#open-{dialog}")
+        page.audit(f"the dialog {dialog}")
+        page.click(f"#close-{dialog}")
+    page.click("#tab-cluster")
+    page.ask("#pane-cluster", "querySelectorAll('details').forEach((each) => (each.open = true))")
+    page.edit_end()
+    page.audit("the cluster's form and the editor")
+
+    page.click("#tab-validation")
+    reports = [page.saved("Save report", "january-validation.html")]
+    page.click("#tab-cluster")
+    page.press_button("Rehearse")
+    reports.append(page.saved("Save change request", "january-patch-night-change-request.html"))
+    page.give(write("cells.yaml", SMALL.replace("8MiB", "$size") + "vary: {size: [4MiB, 8MiB]}\n"))
+    for pane in ("report", "validation", "player", "table", "output"):
+        if pane == "table":
+            page.press_button("Run")
+        page.click(f"#tab-{pane}")
+        page.audit(f"the pane {pane}")
+
+    page.ask("footer", "append(document.createElement('button'))")
+    expect(any("button-name" in each for each in page.violations()), "axe-core overlooks a button without a name")
+    for report in reports:
+        page.browser.open(report.as_uri())
+        page.browser.evaluate("document.querySelector('.appendix')?.setAttribute('open', '')")
+        page.audit(report.name)
+    page.load()
 
 
 def check_refusals(page: Page) -> None:
@@ -435,8 +577,16 @@ def check_import(page: Page) -> None:
     page.click("summary", "Show the guesses")
     page.click("summary", "Guessed: how fast VMs write")
     wait_until(lambda: page.ask("#assumptions", "querySelector('input') !== null"), "a guess has a field")
-    page.click("#assumptions input")
-    page.type("3MB/s")
+    expect("Not taken" in page.correct("#assumptions", "fast") and "fast" not in page.text(".cm-content"), "a wrong correction is taken")
+    expect("✓ Your value" in page.correct("#assumptions", "3"), "a correction has no sign")
+    shown = [page.ask("#reboots input", "value"), page.ask("#reboots select", "value"), page.text("#reboots [role=status]")]
+    expect(shown == ["5", "min", "A guess"] and "How long" in page.text("#reboots caption"), f"the time of a reboot is shown as {shown}")
+    page.click("#reboots button", "Confirm")
+    wait_until(lambda: "✓" in page.text("#reboots"), "a guess is confirmed")
+    page.click("#reboots button", "Undo")
+    expect("reboot" not in page.text(".cm-content"), "a correction cannot be taken back")
+    page.correct("#reboots", "90 s")
+    expect([page.ask(f"#reboots {each}", "value") for each in ("input", "select")] == ["90", "s"], "a typed unit is not taken")
     page.click("#pane-cluster input[type=text]")
     page.type(MARKUP)
     page.browser.press("Tab")
@@ -452,6 +602,7 @@ def check_import(page: Page) -> None:
     expect(page.press_button("Rehearse").startswith("PASS"), "the patch night does not pass")
     request = page.saved("Save change request", "shop-patch-night-change-request.html").read_text()
     expect("lasts from 21:00" in request and "&lt;img" in request and MARKUP not in request, "the change request is wrong")
+    expect("away for 90" in request, "the change request lacks the corrected time of a reboot")
     page.click("#tab-cluster")
     archive = page.saved("Save all files", "shop.zip")
     shutil.unpack_archive(archive, SCRATCH / "shop")
@@ -595,7 +746,7 @@ def check_requests(page: Page) -> None:
     browser = page.browser
     if isinstance(browser, Chromium):
         urls = [event["request"]["url"] for event in browser.events_of("Network.requestWillBeSent")]
-        others = [url for url in urls if not url.startswith(("data:", "blob:", (BUILD / "simulator.html").as_uri()))]
+        others = [url for url in urls if not url.startswith(("data:", "blob:", (BUILD / "simulator.html").as_uri(), SCRATCH.as_uri()))]
         expect(urls and not others, f"requests: {others}")
         errors = [event["entry"]["text"] for event in browser.events_of("Log.entryAdded") if event["entry"]["level"] == "error"]
         errors += browser.events_of("Runtime.exceptionThrown")
@@ -616,13 +767,16 @@ def main() -> None:
     try:
         browser.resize(1366, 768)
         page = Page(browser)
-        checks = [check_opening, check_engine, check_menu, check_examples, check_refusals, check_editor, check_tables, check_cancel,
-                  check_orders, check_import, check_fields, check_import_again, check_failover, check_two_exports, check_cleared_storage,
-                  check_hidden_files, check_recordings, check_full_storage]
+        quick = [check_small_player, check_engine, check_menu, check_examples, check_refusals, check_editor, check_tables, check_cancel,
+                 check_orders, check_import, check_fields, check_import_again, check_failover, check_two_exports, check_cleared_storage,
+                 check_hidden_files, check_recordings]
+        slow = [check_votes, check_assessment, check_guessed_parts, check_audit]
         if sys.argv[4:] == ["assessment"]:
-            checks = [check_opening, check_assessment]
+            checks = [check_opening, check_first_orders, *slow]
         elif isinstance(browser, Firefox):
-            checks.insert(-1, check_assessment)
+            checks = [check_opening, check_first_orders, *quick, *slow, check_full_storage]
+        else:
+            checks = [check_opening, *quick, check_full_storage]
         for check in (*checks, check_requests):
             check(page)
     finally:
