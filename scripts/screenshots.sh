@@ -3,6 +3,7 @@
 #   `orrery viz SCENARIO OPTION...` <!-- FURTHER OPTION... -->
 # stands an image, which is what `orrery-viz` draws of a recording of that scenario with those options. With --mouse X,Y it comes from a window on a
 # display (Xvfb) in which the mouse rests there. SCENARIO may also be a recording.
+# Behind a line `orrery assess EXPORT... --html FILE` stands the first screen of that page (scripts/assessment-picture.py).
 #
 # usage: scripts/screenshots.sh write    paint those that are not current
 #        scripts/screenshots.sh check    say which are not; ends with "N passed, N failed"
@@ -68,8 +69,9 @@ paint() { # SCENARIO OPTION...
 
 passed=0 failed=0 skipped=0
 while IFS= read -r line; do
-    [[ $line =~ ^'`orrery viz '([^\`]*)'`'(' <!-- '(.*)' -->')?$ ]] || continue
-    read -ra arguments <<<"${BASH_REMATCH[1]} ${BASH_REMATCH[3]}"
+    [[ $line =~ ^'`orrery '(viz|assess)' '([^\`]*)'`'(' <!-- '(.*)' -->')?$ ]] || continue
+    command=${BASH_REMATCH[1]}
+    read -ra arguments <<<"${BASH_REMATCH[2]} ${BASH_REMATCH[4]}"
     IFS= read -r line && IFS= read -r line # an empty line, and the image
     if [[ ! $line =~ ^!\[.+\]\((.*)\)$ ]]; then
         echo "FAIL docs: no image with a description behind: ${arguments[*]}"
@@ -79,7 +81,11 @@ while IFS= read -r line; do
     picture=docs/pictures/${BASH_REMATCH[1]##*/}
     code=0 last_frame=()
     [[ $picture != *.webp ]] || last_frame=(--at end)
-    paint "${arguments[@]}" "${last_frame[@]}" </dev/null || code=$?
+    if [[ $command == assess ]]; then
+        scripts/assessment-picture.py "${1:-check}" "$scratch/new" "$orrery" "${arguments[@]}" </dev/null || code=1
+    else
+        paint "${arguments[@]}" "${last_frame[@]}" </dev/null || code=$?
+    fi
     cd "$root" || exit 2
     if [[ $code -eq 2 ]]; then
         echo "SKIP $picture: Xvfb and xdotool are needed"
