@@ -68,6 +68,12 @@ const char *part_shown(const struct scenario *scenario, struct scenario_part par
                                                  : scenario_part_name(scenario, part);
 }
 
+const char *part_real_name(const struct scenario *scenario, struct scenario_part part)
+{
+    const struct scenario_label *label = bearer_of(scenario, part).label;
+    return label != NULL && label->known_as != NULL ? label->known_as : part_shown(scenario, part);
+}
+
 /* Returns a copy of `text` in which each run of blanks and control characters is one space, with
  * no space at either end. */
 static const char *on_one_line(struct arena *arena, const char *text)

@@ -189,6 +189,23 @@ static bool case_names(const struct assumption_case *the_case, struct scenario_p
     return false;
 }
 
+bool assumption_holds_for(const struct scenario *scenario, const char *name,
+                          struct scenario_part part)
+{
+    for (uint32_t i = 0; i < scenario->assumption_count; i++) {
+        const struct scenario_assumption *own = &scenario->assumptions[i];
+        for (uint32_t k = 0; k < own->case_count && strcmp(own->name, name) == 0; k++) {
+            const struct scenario_parts parts = own->cases[k].parts;
+            for (uint32_t n = 0; n < parts.count; n++) {
+                if (scenario_same_part(parts.items[n], part)) {
+                    return true;
+                }
+            }
+        }
+    }
+    return false;
+}
+
 bool assumptions_name(const struct scenario *scenario, enum assumption_effect effect,
                       struct scenario_part part)
 {

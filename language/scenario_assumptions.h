@@ -59,6 +59,9 @@ const struct yaml_node *assumption_value(const struct scenario *scenario, struct
                                          const char *key);
 /* Checks the assumptions of a scenario whose names are known, and removes what has ended (A1, A2). */
 void assumptions_settle(struct scenario *scenario, struct diagnostics *diagnostics);
+/* Returns whether the assumption of this name still holds for the part. */
+bool assumption_holds_for(const struct scenario *scenario, const char *name,
+                          struct scenario_part part);
 /* Returns whether an assumption with this effect names the part. */
 bool assumptions_name(const struct scenario *scenario, enum assumption_effect effect,
                       struct scenario_part part);

@@ -39,6 +39,7 @@ struct scenario_label {
     const char *text; /* NULL if the part has no label. */
     /* Derived: the text on one line without control characters, or else the part's name. */
     const char *shown;
+    const char *known_as; /* May be NULL. Read it with label_real_name. */
 };
 
 struct scenario_indices {

@@ -51,6 +51,13 @@
         .meaning = "Any text of up to 255 bytes, which reports and the window show for its name."  \
     }
 
+#define KNOWN_AS(type_name) \
+    { \
+        .name = "known-as", AT(type_name, label.known_as), .type = SCHEMA_TEXT, .derived = "its label", \
+        .undrawn = UNDRAWN_NAME, \
+        .meaning = "Its name in the real system, which the commands in remedies use. Unlike labels, these names may repeat." \
+    }
+
 #define TAKEOVER_KEY                                                                               \
     {                                                                                              \
         .name = "takeover", AT(scenario_san, takeover_ns), .type = SCHEMA_QUANTITY,                \

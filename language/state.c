@@ -7,6 +7,8 @@
 #include "language/hosts/scenario_clusters.h"
 #include "language/hosts/scenario_networks.h"
 #include "language/part_labels.h"
+#include "language/product.h"
+#include "language/scenario_assumptions.h"
 #include "language/storage/scenario_places.h"
 #include "language/vms/scenario_vms.h"
 #include "sim/basics.h"
@@ -25,12 +27,16 @@
 #define OLD_CHECKPOINT_NS (3 * DAY_NS)
 #define VMS_NAMED         3U
 
+#define MOVE_QDEVICE "pvecm qdevice remove && pvecm qdevice setup 'ADDRESS'"
+#define MOVE_WITNESS "Set-ClusterQuorum %s -FileShareWitness '\\\\SERVER\\SHARE'"
+
 #define WORDS(...) arena_print(s->arena, __VA_ARGS__)
 
 struct survey {
     struct arena *arena;
     const struct scenario *scenario;
     struct blemishes found;
+    uint32_t *hosts; /* The host of each VM, after the migrations that remedies have advised. */
 };
 
 /* ---- words ---- */
@@ -38,9 +44,9 @@ struct survey {
 const char *state_kind_word(enum blemish_kind kind)
 {
     static const char *const words[BLEMISH_KINDS] = {
-        "down-host",      "paused-host", "failed-witness", "down-link",
-        "missing-switch", "failed-role", "lock",           "low-space",
-        "redirected",     "checkpoint",  "stale-replica",  "excluded-disk"};
+        "down-host",     "paused-host",   "failed-witness", "down-link",  "missing-switch",
+        "failed-role",   "lock",          "low-space",      "redirected", "checkpoint",
+        "stale-replica", "excluded-disk", "inner-witness",  "same-host"};
     return words[kind];
 }
 
@@ -70,11 +76,15 @@ static const char *shell_quoted(const struct survey *s, const char *name)
     return WORDS("%s", shell_word(name, word));
 }
 
-/* A host of Proxmox VE outside a cluster has no version, but only such hosts overcommit. */
-static bool runs_proxmox(const struct scenario_node *node)
+static bool runs_proxmox(const struct survey *s, const struct scenario_node *node)
 {
-    return node->version == SCENARIO_VERSION_PROXMOX ||
-           (node->cluster == SIM_NONE && node->overcommits);
+    return product_of_node(s->scenario, (uint32_t)(node - s->scenario->nodes)) == PRODUCT_PROXMOX;
+}
+
+/* Returns the real name of a part as a word of PowerShell. */
+static const char *named(const struct survey *s, const struct scenario_label *label)
+{
+    return quoted(s, label_real_name(label));
 }
 
 static const struct scenario_node *host_of(const struct survey *s, const struct scenario_vm *vm)
@@ -85,13 +95,44 @@ static const struct scenario_node *host_of(const struct survey *s, const struct 
 /* Returns the parameters that name a VM to a cmdlet of Hyper-V. */
 static const char *vm_parameters(const struct survey *s, const struct scenario_vm *vm)
 {
-    return WORDS("-ComputerName %s -VMName %s", quoted(s, host_of(s, vm)->label.shown),
-                 shell_word_powershell_exact(s->arena, vm->label.shown));
+    return WORDS("-ComputerName %s -VMName %s", named(s, &host_of(s, vm)->label),
+                 shell_word_powershell_exact(s->arena, label_real_name(&vm->label)));
 }
 
 static const char *cluster_parameter(const struct survey *s, uint32_t cluster)
 {
-    return WORDS("-Cluster %s", quoted(s, s->scenario->clusters[cluster].label.shown));
+    return WORDS("-Cluster %s", named(s, &s->scenario->clusters[cluster].label));
+}
+
+/* Returns the cluster in which a blemish lies, or SIM_NONE. */
+static uint32_t cluster_of(const struct scenario *scenario, struct scenario_part part)
+{
+    switch (part.kind) {
+    case SCENARIO_CLUSTER:
+        return part.index;
+    case SCENARIO_VOLUME:
+        return scenario->volumes[part.index]->cluster;
+    case SCENARIO_NODE:
+        return scenario->nodes[part.index].cluster;
+    case SCENARIO_VM:
+        return scenario->nodes[scenario->vms[part.index].node].cluster;
+    default:
+        return SIM_NONE;
+    }
+}
+
+/* Takes out of a blemish what only the simulated product has. */
+static void make_neutral(struct blemish *blemish)
+{
+    static const char *const remedies[BLEMISH_KINDS] = {
+        [BLEMISH_WITNESS] = "Bring the witness back, or replace it.",
+        [BLEMISH_REDIRECTED] = "Give each host its own way to the volume.",
+        [BLEMISH_CHECKPOINT] = "Make room on the volume, and remove what is no longer needed.",
+        [BLEMISH_REPLICA] = "Mend the replication, and set an alarm on its health."};
+    blemish->command = NULL;
+    if (remedies[blemish->kind] != NULL) {
+        blemish->remedy = remedies[blemish->kind];
+    }
 }
 
 /* Adds a blemish. `detail` tells it from others of its kind and part, and may be "". */
@@ -105,6 +146,9 @@ static void add(struct survey *s, const char *detail, struct blemish blemish)
             grown[i] = found->items[i];
         }
         found->items = grown;
+    }
+    if (product_is_stand_in(s->scenario, cluster_of(s->scenario, blemish.part))) {
+        make_neutral(&blemish);
     }
     blemish.part_name = WORDS("%s", scenario_part_name(s->scenario, blemish.part));
     blemish.key = WORDS("%s %s%s%s", state_kind_word(blemish.kind), blemish.part_name,
@@ -133,10 +177,10 @@ static void find_down_host(struct survey *s, uint32_t index)
                       : "Find out why the host is down, and bring it back."};
     found.sentence = WORDS("%s, so it takes no VMs%s", found.brief,
                            node->cluster != SIM_NONE ? " and casts no vote" : "");
-    if (node->cluster != SIM_NONE && !runs_proxmox(node)) {
+    if (node->cluster != SIM_NONE && !runs_proxmox(s, node)) {
         found.command =
             WORDS("Start-ClusterNode %s -Name %s%s", cluster_parameter(s, node->cluster),
-                  quoted(s, name), is_quarantined ? " -ClearQuarantine" : "");
+                  named(s, &node->label), is_quarantined ? " -ClearQuarantine" : "");
     }
     add(s, "", found);
 }
@@ -148,7 +192,7 @@ static void find_paused_host(struct survey *s, uint32_t index)
         return;
     }
     const char *name = node->label.shown;
-    const char *state = runs_proxmox(node) ? "in maintenance mode" : "paused";
+    const char *state = runs_proxmox(s, node) ? "in maintenance mode" : "paused";
     struct blemish found = {
         .kind = BLEMISH_PAUSED_HOST,
         .part = {SCENARIO_NODE, index},
@@ -156,14 +200,14 @@ static void find_paused_host(struct survey *s, uint32_t index)
         .brief = WORDS("%s is %s", name, state),
         .sentence = WORDS("%s is %s, so it takes no VMs when another host fails", name, state),
         .mended = WORDS("%s is no longer %s", name, state)};
-    if (runs_proxmox(node)) {
+    if (runs_proxmox(s, node)) {
         found.remedy = "End the maintenance mode, once the work on the host is done.";
-        found.command =
-            WORDS("ha-manager crm-command node-maintenance disable %s", shell_quoted(s, name));
+        found.command = WORDS("ha-manager crm-command node-maintenance disable %s",
+                              shell_quoted(s, label_real_name(&node->label)));
     } else {
         found.remedy = "Resume the host once the work on it is done, and move VMs back to it.";
         found.command = WORDS("Resume-ClusterNode %s -Name %s -Failback Immediate",
-                              cluster_parameter(s, node->cluster), quoted(s, name));
+                              cluster_parameter(s, node->cluster), named(s, &node->label));
     }
     add(s, "", found);
 }
@@ -188,7 +232,7 @@ static void find_witness(struct survey *s, uint32_t index)
     if (is_proxmox) {
         found.remedy = "Bring the QDevice's server and its corosync-qnetd back, or set the QDevice "
                        "up on another server.";
-        found.command = "pvecm qdevice remove && pvecm qdevice setup 'ADDRESS'";
+        found.command = MOVE_QDEVICE;
     } else if (scenario_find(s->scenario, cluster->witness_name).kind == SCENARIO_LUN) {
         found.remedy = "Bring the witness disk online, or replace it with another disk or a share.";
         found.command = WORDS("(Get-ClusterQuorum %s).QuorumResource | Start-ClusterResource",
@@ -196,9 +240,32 @@ static void find_witness(struct survey *s, uint32_t index)
     } else {
         found.remedy = "Bring the witness back, or replace it with a share on a living server "
                        "outside the cluster, a disk or a cloud witness.";
-        found.command = WORDS("Set-ClusterQuorum %s -FileShareWitness '\\\\SERVER\\SHARE'",
-                              cluster_parameter(s, index));
+        found.command = WORDS(MOVE_WITNESS, cluster_parameter(s, index));
     }
+    add(s, "", found);
+}
+
+static void find_inner_witness(struct survey *s, uint32_t index)
+{
+    const struct scenario_cluster *cluster = &s->scenario->clusters[index];
+    if (cluster_of(s->scenario, cluster->witness_on) != index) {
+        return;
+    }
+    const bool is_proxmox = cluster->version == SCENARIO_VERSION_PROXMOX;
+    const char *witness =
+        WORDS("the %s of %s", is_proxmox ? "QDevice" : "witness", cluster->label.shown);
+    struct blemish found = {
+        .kind = BLEMISH_INNER_WITNESS,
+        .part = {SCENARIO_CLUSTER, index},
+        .override = WORDS("clusters.%s.witness-on=null", cluster->name),
+        .brief = WORDS("%s is on its own %s %s", witness,
+                       cluster->witness_on.kind == SCENARIO_VM ? "VM" : "host",
+                       part_shown(s->scenario, cluster->witness_on)),
+        .mended = WORDS("%s is outside the cluster", witness),
+        .remedy = "Move it to a server outside the cluster.",
+        .command = is_proxmox ? MOVE_QDEVICE : WORDS(MOVE_WITNESS, cluster_parameter(s, index))};
+    found.sentence =
+        WORDS("%s, so the failure of one host takes two votes, and no run shows that", found.brief);
     add(s, "", found);
 }
 
@@ -320,10 +387,10 @@ static void add_switch(struct survey *s, uint32_t index, uint32_t network, const
 {
     const struct scenario *scenario = s->scenario;
     const struct scenario_node *node = &scenario->nodes[index];
-    const uint32_t stray = runs_proxmox(node) ? SIM_NONE : stray_network(scenario, index);
+    const uint32_t stray = runs_proxmox(s, node) ? SIM_NONE : stray_network(scenario, index);
     const char *host = node->label.shown;
     const char *name = scenario->networks[network].label.shown;
-    const char *noun = runs_proxmox(node) ? "bridge" : "virtual switch";
+    const char *noun = runs_proxmox(s, node) ? "bridge" : "virtual switch";
     const char *nics = "";
     for (uint32_t i = 0; i < node->nics.count; i++) {
         nics = WORDS("%s%s, ", nics, scenario->networks[node->nics.items[i]].name);
@@ -346,10 +413,11 @@ static void add_switch(struct survey *s, uint32_t index, uint32_t network, const
                              "same network. Otherwise create %s there.",
                              other, name);
         found.command = WORDS("Rename-VMSwitch -ComputerName %s -Name %s -NewName %s",
-                              quoted(s, host), quoted(s, other), quoted(s, name));
-    } else if (!runs_proxmox(node)) {
+                              named(s, &node->label), named(s, &scenario->networks[stray].label),
+                              named(s, &scenario->networks[network].label));
+    } else if (!runs_proxmox(s, node)) {
         found.command = WORDS("New-VMSwitch -ComputerName %s -Name %s -NetAdapterName 'ADAPTER'",
-                              quoted(s, host), quoted(s, name));
+                              named(s, &node->label), named(s, &scenario->networks[network].label));
     }
     add(s, scenario->networks[network].name, found);
 }
@@ -385,7 +453,12 @@ static void find_switches(struct survey *s, uint32_t index)
 
 static bool is_container(const struct scenario_vm *vm)
 {
-    return vm->sid != NULL && strncmp(vm->sid, "ct:", strlen("ct:")) == 0;
+    return vm->ha.sid != NULL && strncmp(vm->ha.sid, "ct:", strlen("ct:")) == 0;
+}
+
+static const char *resource_word(const struct survey *s, const struct scenario_vm *vm)
+{
+    return shell_quoted(s, vm->ha.sid != NULL ? vm->ha.sid : "vm:VMID");
 }
 
 static void find_failed_role(struct survey *s, uint32_t index)
@@ -402,15 +475,15 @@ static void find_failed_role(struct survey *s, uint32_t index)
                             .mended = WORDS("%s is no longer failed", name),
                             .remedy = "Find the cause in the cluster's events, mend it, and start "
                                       "the role. Remove the role if the VM is no longer needed."};
-    if (runs_proxmox(host_of(s, vm))) {
-        const char *sid = shell_quoted(s, vm->sid != NULL ? vm->sid : name);
+    if (runs_proxmox(s, host_of(s, vm))) {
+        const char *sid = resource_word(s, vm);
         found.brief = WORDS("the HA resource %s is in the state error", name);
         found.remedy = "Disable the resource, mend what kept it from starting, and start it again.";
         found.command = WORDS(
             "ha-manager set %s --state disabled && ha-manager set %s --state started", sid, sid);
     } else if (vm->cluster != SIM_NONE) {
         found.command = WORDS("Start-ClusterGroup %s -Name %s", cluster_parameter(s, vm->cluster),
-                              shell_word_powershell_exact(s->arena, name));
+                              shell_word_powershell_exact(s->arena, label_real_name(&vm->label)));
     }
     found.sentence = WORDS("%s, so the VM does not run", found.brief);
     add(s, "", found);
@@ -423,7 +496,7 @@ static void find_lock(struct survey *s, uint32_t index)
         return;
     }
     const char *name = vm->label.shown;
-    const char *colon = vm->sid != NULL ? strchr(vm->sid, ':') : NULL;
+    const char *colon = vm->ha.sid != NULL ? strchr(vm->ha.sid, ':') : NULL;
     add(s, "",
         (struct blemish){
             .kind = BLEMISH_LOCK,
@@ -436,6 +509,123 @@ static void find_lock(struct survey *s, uint32_t index)
                             host_of(s, vm)->label.shown),
             .command = WORDS("%s unlock %s", is_container(vm) ? "pct" : "qm",
                              shell_quoted(s, colon != NULL ? colon + 1 : "VMID"))});
+}
+
+/* ---- VMs that should run apart ---- */
+
+static bool share_negative_rule(const struct scenario *scenario, const struct scenario_vm *a,
+                                const struct scenario_vm *b)
+{
+    const struct scenario_ha_manager *ha = &scenario->clusters[a->cluster].ha;
+    for (uint32_t i = 0; i < ha->rule_count; i++) {
+        const struct scenario_parts *resources = &ha->rules[i].resources;
+        uint32_t count = 0;
+        for (uint32_t k = 0; k < resources->count; k++) {
+            const struct scenario_vm *listed = &scenario->vms[resources->items[k].index];
+            count += listed == a || listed == b;
+        }
+        if (ha->rules[i].affinity == SCENARIO_HA_NEGATIVE && count == 2) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether both VMs run, and a class or rule asks for different hosts, strictly or not. */
+static bool are_rivals(const struct scenario *scenario, const struct scenario_vm *a,
+                       const struct scenario_vm *b)
+{
+    if (a == b || !a->running || !b->running || a->cluster != b->cluster) {
+        return false;
+    }
+    return share_negative_rule(scenario, a, b) ||
+           (a->failover.anti_affinity != NULL && b->failover.anti_affinity != NULL &&
+            strcmp(a->failover.anti_affinity, b->failover.anti_affinity) == 0);
+}
+
+/* Returns the host with most free memory that may run the VM and has none of its rivals, or SIM_NONE. */
+static uint32_t host_apart(const struct survey *s, uint32_t index)
+{
+    const struct scenario *scenario = s->scenario;
+    const struct scenario_vm *vm = &scenario->vms[index];
+    const struct scenario_parts *nodes = &scenario->clusters[vm->cluster].nodes;
+    uint32_t best = SIM_NONE;
+    int64_t most_bytes = INT64_MIN;
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        const uint32_t node = nodes->items[i].index;
+        int64_t free_bytes = scenario->nodes[node].memory_bytes;
+        bool is_fit = scenario->nodes[node].state == SCENARIO_NODE_UP &&
+                      group_rules_obstacle(scenario, index, node) == OBSTACLE_NONE;
+        for (uint32_t k = 0; k < scenario->vm_count && is_fit; k++) {
+            const struct scenario_vm *other = &scenario->vms[k];
+            if (s->hosts[k] == node && other->running) {
+                free_bytes -= other->startup_bytes;
+                is_fit = !are_rivals(scenario, vm, other);
+            }
+        }
+        if (is_fit && free_bytes > most_bytes) {
+            most_bytes = free_bytes;
+            best = node;
+        }
+    }
+    return best;
+}
+
+static bool has_known_host(const struct scenario *scenario, uint32_t vm)
+{
+    return !assumption_holds_for(scenario, "vm-host", (struct scenario_part){SCENARIO_VM, vm});
+}
+
+/* Returns an earlier rival on the VM's host, or NULL. */
+static const struct scenario_vm *rival_beside(const struct survey *s, uint32_t index)
+{
+    const struct scenario *scenario = s->scenario;
+    const struct scenario_vm *vm = &scenario->vms[index];
+    if (vm->cluster == SIM_NONE || (!vm->ha.has_rival && vm->failover.anti_affinity == NULL)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < index; i++) {
+        if (s->hosts[i] == vm->node && are_rivals(scenario, vm, &scenario->vms[i]) &&
+            has_known_host(scenario, i) && has_known_host(scenario, index)) {
+            return &scenario->vms[i];
+        }
+    }
+    return NULL;
+}
+
+/* A class with more VMs than hosts has to share some, so a blemish needs a host to move to. */
+static void find_same_host(struct survey *s, uint32_t index)
+{
+    const struct scenario_vm *vm = &s->scenario->vms[index];
+    const struct scenario_vm *rival = rival_beside(s, index);
+    const uint32_t target = rival != NULL ? host_apart(s, index) : SIM_NONE;
+    if (target == SIM_NONE) {
+        return;
+    }
+    s->hosts[index] = target;
+
+    const struct scenario_node *there = &s->scenario->nodes[target];
+    const char *both = WORDS("%s and %s", rival->label.shown, vm->label.shown);
+    struct blemish found = {
+        .kind = BLEMISH_SAME_HOST,
+        .part = {SCENARIO_VM, index},
+        .is_setting = true,
+        .override = WORDS("vms.%s.node=%s", vm->name, there->name),
+        .brief = WORDS("%s run on the same host", both),
+        .sentence = WORDS("%s run on %s in spite of their anti-affinity, so they fail together",
+                          both, host_of(s, vm)->label.shown),
+        .mended = WORDS("%s run apart again", both),
+        .remedy = WORDS("Migrate %s to %s.", vm->label.shown, there->label.shown)};
+    if (runs_proxmox(s, there)) {
+        found.command =
+            WORDS("ha-manager %s %s %s", is_container(vm) ? "relocate" : "migrate",
+                  resource_word(s, vm), shell_quoted(s, label_real_name(&there->label)));
+    } else {
+        found.command =
+            WORDS("Move-ClusterVirtualMachineRole %s -Name %s -Node %s -MigrationType Live",
+                  cluster_parameter(s, vm->cluster), named(s, &vm->label), named(s, &there->label));
+    }
+    add(s, "", found);
 }
 
 /* ---- storage ---- */
@@ -546,7 +736,7 @@ static void find_stores(struct survey *s, uint32_t index)
         if (store->free_bytes < store->size_bytes / SHORT_SHARE) {
             struct blemish found =
                 short_space(s,
-                            WORDS("the %s %s of %s", runs_proxmox(node) ? "storage" : "drive",
+                            WORDS("the %s %s of %s", runs_proxmox(s, node) ? "storage" : "drive",
                                   store->name, node->label.shown),
                             WORDS("nodes.%s.stores.%u.free", node->name, i), store->free_bytes,
                             store->size_bytes);
@@ -582,6 +772,8 @@ static void find_redirection(struct survey *s, uint32_t index)
         return;
     }
     const char *name = volume->label.text != NULL ? volume->label.shown : volume->given;
+    const char *real_name =
+        quoted(s, volume->label.known_as != NULL ? volume->label.known_as : name);
     const char *cluster = cluster_parameter(s, volume->cluster);
     struct blemish found = {
         .kind = BLEMISH_REDIRECTED,
@@ -595,9 +787,9 @@ static void find_redirection(struct survey *s, uint32_t index)
     found.sentence = WORDS("%s, so all its I/O goes through its owner", found.brief);
     if (volume->redirected_by == SCENARIO_BY_REQUEST) {
         found.command = WORDS("Get-ClusterSharedVolume %s -Name %s | Resume-ClusterResource",
-                              cluster, quoted(s, name));
+                              cluster, real_name);
     } else if (volume->redirected_by == SCENARIO_BY_UNKNOWN) {
-        found.command = WORDS("Get-ClusterSharedVolumeState %s -Name %s", cluster, quoted(s, name));
+        found.command = WORDS("Get-ClusterSharedVolumeState %s -Name %s", cluster, real_name);
     }
     add(s, "", found);
 }
@@ -717,7 +909,7 @@ static void find_replica(struct survey *s, uint32_t index)
                   replica->pending_bytes > 0 ? WORDS(" (%s)", size_words(s, replica->pending_bytes))
                                              : "");
     }
-    if (runs_proxmox(host_of(s, vm))) {
+    if (runs_proxmox(s, host_of(s, vm))) {
         advise_on_job(s, vm, &found);
     } else {
         advise_on_replica(s, vm, &found);
@@ -774,8 +966,15 @@ struct blemishes state_blemishes(struct arena *arena, const struct scenario *sce
         {find_checkpoint, scenario->vm_count},
         {find_replica, scenario->vm_count},
         {find_excluded_disks, scenario->vm_count},
+        {find_inner_witness, scenario->cluster_count},
+        {find_same_host, scenario->vm_count},
     };
     struct survey survey = {.arena = arena, .scenario = scenario};
+    survey.hosts = arena_alloc(arena, (scenario->vm_count + 1) * sizeof *survey.hosts);
+    for (uint32_t i = 0; i < scenario->vm_count; i++) {
+        survey.hosts[i] = scenario->vms[i].node;
+    }
+
     for (size_t i = 0; i < ARRAY_LENGTH(finders); i++) {
         for (uint32_t index = 0; index < finders[i].count; index++) {
             finders[i].find(&survey, index);

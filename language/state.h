@@ -7,8 +7,9 @@
  *  B1. The list follows from the scenario's keys alone. It is in the order of the kinds, and within a
  *      kind in the order of the parts.
  *  B2. The scenario with a blemish's `override` lacks that blemish.
- *  B3. Sentences and commands have the real names of parts, which are their labels. Each name in a
- *      command is quoted for PowerShell, or under Proxmox VE for a POSIX shell.
+ *  B3. Sentences have the labels of parts, and commands their real names. Each name in a command is
+ *      quoted for PowerShell, or under Proxmox VE for a POSIX shell. A stand-in (product.h) gets no
+ *      command.
  *  B4. A blemish has the same `key` in each export of a cluster, wherever its VMs run. */
 #ifndef ORRERY_LANGUAGE_STATE_H
 #define ORRERY_LANGUAGE_STATE_H
@@ -29,6 +30,8 @@ enum blemish_kind {
     BLEMISH_CHECKPOINT,    /* The VM; the bytes of its old checkpoints. */
     BLEMISH_REPLICA,       /* The VM; the replica's age in nanoseconds, or 0 if that is unknown. */
     BLEMISH_EXCLUDED_DISK, /* The VM; the disk's number, from 1. */
+    BLEMISH_INNER_WITNESS, /* The cluster. */
+    BLEMISH_SAME_HOST,     /* The VM that runs beside an earlier one from which a rule keeps it. */
     BLEMISH_KINDS
 };
 

@@ -482,12 +482,24 @@ bool spare_outlasts_election(const struct scenario_cluster *cluster)
            cluster->heartbeat.threshold >= ELECTIONS_HEARTBEATS;
 }
 
+/* A node reaches a shared volume only as a member of the volume's cluster. */
+static bool uses_a_volume(const struct scenario *scenario, const struct scenario_vm *vm)
+{
+    const struct scenario_vm_disk *disk = NULL;
+    for (uint32_t at = 0; (disk = scenario_next_location(vm, &at, NULL)) != NULL;) {
+        if (scenario_place_of(scenario, disk).cluster != SIM_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint32_t spare_cluster_needed(const struct scenario *scenario, const struct scenario_vm *vm,
                               uint32_t node)
 {
     const uint32_t around = node != SIM_NONE ? scenario->nodes[node].cluster : SIM_NONE;
     const bool needs_quorum =
-        ha_rules_govern(scenario, node) ||
+        ha_rules_govern(scenario, node) || uses_a_volume(scenario, vm) ||
         (around != SIM_NONE && scenario->clusters[around].without_quorum == WITHOUT_QUORUM_RESET);
     return vm->cluster == SIM_NONE && needs_quorum ? around : vm->cluster;
 }

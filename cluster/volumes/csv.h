@@ -71,7 +71,6 @@ struct csv_volume_settings {
     uint32_t first_coordinator; /* MEMBER_NONE: the cluster chooses */
     bool needs_coordinator;     /* Even direct I/O is held while there is no coordinator. */
     bool writes_through;        /* all writes have FUA */
-    bool has_unmanaged_vms;     /* VMs that the cluster does not manage may use it, too. */
     rt_time pause_after_ns;     /* How long a request is held before its VM is paused (C6). */
     /* If not 0, no VM is paused for a volume that is out of reach, and its request fails after so long. */
     rt_time fail_after_ns;

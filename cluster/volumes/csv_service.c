@@ -86,9 +86,7 @@ static void on_database(void *context, const char *key)
 
 bool csv_is_unmanaged(const struct csv_volume *volume, const struct storage_volume *disk)
 {
-    const struct vms_vm *vm = volume != NULL && volume->settings->has_unmanaged_vms
-                                  ? vms_find(volume->service->vms, disk->vm)
-                                  : NULL;
+    const struct vms_vm *vm = volume != NULL ? vms_find(volume->service->vms, disk->vm) : NULL;
     return vm != NULL && !vms_settings_of(vm)->awaits_authority;
 }
 

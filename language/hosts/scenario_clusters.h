@@ -144,6 +144,8 @@ struct scenario_cluster {
     struct scenario_parts nodes; /* a member's number is its position here */
     const char *witness_name;
     enum scenario_health witness_state;
+    struct scenario_part witness_on; /* The VM or node that really serves the witness, if any. */
+    const char *stands_for;          /* May be NULL. Read it with language/product.h. */
     enum scenario_version version;
     enum scenario_quorum quorum;
     struct scenario_heartbeat heartbeat;

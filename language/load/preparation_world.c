@@ -23,7 +23,7 @@ static const struct key_path keys_of_runs[] = {
     {{"!(sites|networks|lines|nodes|clients|sans|file-servers|clusters|images|vms|prepare)"}},
     {{"@(nodes|sans|file-servers)", "*", "disks", "", "@(lazy-cache|keeps)"}},
     {{"images", "*", "@(digest|file-order|resume)"}},
-    {{"vms", "*", "@(starts-with-node|always-starts|label)"}},
+    {{"vms", "*", "@(starts-with-node|always-starts|label|known-as)"}},
     {{"vms", "*", "guest",
       "@(services|healthy|units-may-crash|console|reset|reboot-time|commit-interval)"}},
 };

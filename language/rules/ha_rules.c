@@ -2,6 +2,7 @@
 #include "language/rules/ha_rules.h"
 
 #include "language/loader.h"
+#include "language/product.h"
 #include "language/rules/storage_rules.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_replica.h"
@@ -513,13 +514,17 @@ void ha_rules_check(const struct scenario *scenario, struct diagnostics *diagnos
     for (uint32_t i = 0; i < scenario_site_vm_count(scenario); i++) {
         const struct scenario_vm *vm = scenario_site_vm(scenario, i);
         const bool is_governed = ha_rules_govern(scenario, vm->node);
+        const bool is_on_proxmox =
+            is_governed ||
+            (vm->node != SIM_NONE && product_of_node(scenario, vm->node) == PRODUCT_PROXMOX);
         if (vm->replica.site > 0) {
             refuse(&(struct refusal){is_governed && !scenario_has_job(scenario, i), vm->source,
                                      "to", "its nodes keep only replicas of its own VMs"},
                    1, diagnostics);
         } else if (vm->ha.rank > 0) {
             check_resource(vm, diagnostics);
-        } else if (vm->ha.source != NULL && (!is_governed || vm->ha.state != SCENARIO_HA_IGNORED)) {
+        } else if (vm->ha.source != NULL &&
+                   (!is_on_proxmox || vm->ha.state != SCENARIO_HA_IGNORED)) {
             diagnostics_error(diagnostics, loader_place(vm->source, "ha"),
                               "`ha` needs a `cluster` with `version: proxmox`");
         }

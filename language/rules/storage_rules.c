@@ -317,14 +317,12 @@ static enum scenario_disk_as usual_file(const struct scenario_vm_disk *disk)
     return disk->parent != NULL ? SCENARIO_AS_VHD : SCENARIO_AS_FIXED_VHD;
 }
 
-/* Returns whether the VM may use a place of a cluster. Ceph also serves the guests without HA. */
+/* Returns whether the VM may use a place of a cluster. It need not be a role of that cluster. */
 static bool may_use(const struct scenario *scenario, const struct scenario_vm *vm,
                     struct scenario_place place)
 {
     return vm->cluster == place.cluster ||
-           (scenario_place_is_mirror(place) &&
-            scenario_pool_is_ceph(&scenario->clusters[place.cluster].pool) &&
-            vm->node != SIM_NONE && scenario->nodes[vm->node].cluster == place.cluster);
+           (vm->node != SIM_NONE && scenario->nodes[vm->node].cluster == place.cluster);
 }
 
 /* A dynamic VHD takes its space as it grows, so its place can run full. */
@@ -335,8 +333,9 @@ static void take_file(struct scenario *scenario, const struct scenario_vm *vm,
     const struct scenario_place place = scenario_place(scenario, part);
     if (place.cluster != SIM_NONE && !may_use(scenario, vm, place)) {
         diagnostics_error(diagnostics, loader_place(disk->source, "place"),
-                          "'%s' is for the VMs of its cluster; give '%s' `cluster: %s`", place.name,
-                          vm->name, scenario->clusters[place.cluster].name);
+                          "'%s' is for the VMs on the nodes of its cluster; give '%s' such a "
+                          "`node`, or `cluster: %s`",
+                          place.name, vm->name, scenario->clusters[place.cluster].name);
         return;
     }
     if (disk->as == SCENARIO_AS_WHOLE || disk->size_bytes > VHDX_BYTES_MAX) {

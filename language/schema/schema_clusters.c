@@ -227,6 +227,7 @@ static const struct schema_key volume_keys[] = {
      .meaning = "Whether a `backup` saves and restores a VM that has no `backup-service`. If not, "
                 "the VM runs on."},
     LABEL(scenario_volume),
+    KNOWN_AS(scenario_volume),
 };
 
 static const struct schema_group volume_groups[] = {
@@ -613,6 +614,24 @@ static const struct schema_key cluster_keys[] = {
      .undrawn = UNDRAWN_STATE,
      .meaning = "The state of the witness. Windows counts its votes without one that has failed. "
                 "Under Proxmox VE the QDevice's machine is off, and its votes are missing."},
+    {.name = "witness-on",
+     AT(scenario_cluster, witness_on),
+     .type = SCHEMA_PART,
+     .parts = PART(SCENARIO_VM) | PART(SCENARIO_NODE),
+     .derived = "none",
+     .undrawn = UNDRAWN_STATE,
+     .meaning =
+         "The VM or node that serves the witness in the real system. `validate` and `assess` "
+         "report one that belongs to this cluster. In a run, the witness stays a machine of its "
+         "own."},
+    {.name = "stands-for",
+     AT(scenario_cluster, stands_for),
+     .type = SCHEMA_TEXT,
+     .derived = "none",
+     .undrawn = UNDRAWN_NAME,
+     .meaning =
+         "The real product, such as `vSphere`, if `version` is only a stand-in for it. "
+         "`validate` and `assess` then say so, and name no command or setting of the stand-in."},
     {.name = "version",
      AT(scenario_cluster, version),
      .type = SCHEMA_CHOICE,
@@ -821,6 +840,7 @@ static const struct schema_key cluster_keys[] = {
      .meaning = "The migration policy of its nodes. It builds on the top-level `policy`, or if "
                 "there is none and the `version` is `proxmox`, on `proxmox`."},
     LABEL(scenario_cluster),
+    KNOWN_AS(scenario_cluster),
 };
 
 const struct schema_map schema_cluster = {

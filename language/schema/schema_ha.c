@@ -159,8 +159,8 @@ static const struct schema_key resource_keys[] = {
      .type = SCHEMA_TEXT,
      .derived = "its name",
      .safe = SCHEMA_WRITTEN,
-     .meaning = "Its resource ID, such as `vm:100`. Resources are placed in the order of these "
-                "texts."},
+     .meaning = "Its ID, such as `vm:100` or `ct:101`, which the commands in remedies use. "
+                "Resources are placed in the order of these texts."},
     {.name = "failback",
      AT(scenario_ha_resource, fails_back),
      .type = SCHEMA_FLAG,

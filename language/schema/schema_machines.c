@@ -121,6 +121,7 @@ static const struct schema_key network_keys[] = {
      .meaning =
          "IPv4 addresses of the network; NICs get them in the order of nodes, clients and VMs."},
     LABEL(scenario_network),
+    KNOWN_AS(scenario_network),
 };
 
 const struct schema_map schema_network = {
@@ -699,6 +700,7 @@ static const struct schema_key node_keys[] = {
      .undrawn = UNDRAWN_STATE,
      .meaning = "How full the real host's own drives are."},
     LABEL(scenario_node),
+    KNOWN_AS(scenario_node),
 };
 
 const struct schema_map schema_node = {

@@ -210,13 +210,6 @@ static const struct schema_key vm_keys[] = {
      .undrawn = UNDRAWN_STATE,
      .meaning = "The lock that a task of Proxmox VE has left on it, such as `backup`. A locked "
                 "guest cannot migrate, whatever `migration` says."},
-    {.name = "known-as",
-     AT(scenario_vm, sid),
-     .type = SCHEMA_TEXT,
-     .derived = "none",
-     .undrawn = UNDRAWN_NAME,
-     .meaning = "Its ID under Proxmox VE, such as `'vm:100'` or `'ct:101'`, for the commands in "
-                "remedies."},
     {.name = "starts-with-node",
      AT(scenario_vm, starts_with_node),
      .type = SCHEMA_FLAG,
@@ -423,6 +416,7 @@ static const struct schema_key vm_keys[] = {
      .map = &schema_replica,
      .meaning = "A copy of its disks at another site."},
     LABEL(scenario_vm),
+    KNOWN_AS(scenario_vm),
 };
 
 static const struct schema_group vm_groups[] = {{.what = "where the VM runs", .required = true}};

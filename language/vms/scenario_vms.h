@@ -348,7 +348,6 @@ struct scenario_vm {
     bool running;     /* The VM runs at the start. */
     enum scenario_health state;
     const char *lock; /* Read it with scenario_vm_is_locked. */
-    const char *sid;  /* May be NULL. */
     bool starts_with_node;
     bool always_starts; /* It starts with its node even if it was off. */
     int stop_action;    /* enum vms_stop_action */

@@ -2,6 +2,7 @@
 #include "base/terminal.h"
 #include "language/hosts/scenario_clusters.h"
 #include "language/part_labels.h"
+#include "language/product.h"
 #include "language/scenario_assumptions.h"
 #include "search/assess/cures.h"
 #include "search/assess/findings.h"
@@ -51,6 +52,10 @@ static void note_assumption(struct assessment *a, const struct scenario_assumpti
 static void note_limits(struct assessment *a)
 {
     const struct scenario *scenario = a->base->scenario;
+    const char *stand_in = product_stand_in_words(a->arena, scenario);
+    if (stand_in != NULL) {
+        LIST_ADD(a->arena, a->limits, stand_in);
+    }
     LIST_ADD(a->arena, a->limits,
              "Most pairs of failures, parts that hang, restores from backups and the applications "
              "in the VMs were not tried.");

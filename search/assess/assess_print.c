@@ -3,6 +3,7 @@
 #include "base/report_text.h"
 #include "base/terminal.h"
 #include "language/hosts/scenario_machines.h"
+#include "language/product.h"
 #include "language/vms/scenario_vms.h"
 #include "search/assess/summary.h"
 #include "search/assess/words.h"
@@ -267,6 +268,10 @@ static void print_limits(const struct assessment *a, const struct extent *extent
     }
     for (uint32_t i = 0; i < a->limits.count && extent->is_verbose; i++) {
         print_item(out, "", 0, a->limits.items[i]);
+    }
+    const char *stand_in = product_stand_in_words(a->arena, a->base->scenario);
+    if (stand_in != NULL && !extent->is_verbose) {
+        print_item(out, "", 0, stand_in);
     }
     if (!extent->is_verbose) {
         (void)fprintf(out, "%s--verbose has all, and %u limits of this report.\n",

@@ -26,28 +26,10 @@
 #define OBSTACLE_SET(obstacle) (1U << (obstacle))
 #define LONG_OFFLINE_NS (60 * SIM_S)
 
-bool blame_is_guessed(const struct scenario *scenario, const char *assumption,
-                      struct scenario_part part)
-{
-    for (uint32_t i = 0; i < scenario->assumption_count; i++) {
-        const struct scenario_assumption *own = &scenario->assumptions[i];
-        for (uint32_t k = 0; k < own->case_count && strcmp(own->name, assumption) == 0; k++) {
-            const struct scenario_parts parts = own->cases[k].parts;
-            for (uint32_t n = 0; n < parts.count; n++) {
-                if (scenario_same_part(parts.items[n], part)) {
-                    return true;
-                }
-            }
-        }
-    }
-    return false;
-}
-
 bool blame_has_local_disk(const struct scenario *scenario, uint32_t vm)
 {
     const struct scenario_vm *own = &scenario->vms[vm];
-    if (scenario_has_job(scenario, vm) ||
-        blame_is_guessed(scenario, "disk-place", (struct scenario_part){SCENARIO_VM, vm})) {
+    if (scenario_has_job(scenario, vm)) {
         return false;
     }
     for (uint32_t i = 0; i < own->disk_count; i++) {

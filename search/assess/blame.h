@@ -31,11 +31,7 @@ struct blame blame_unexplained(const struct event_run *run);
  * cause. Where the cluster is full, a VM that was refused for memory too gets that cause. */
 void blame_revise(const struct event_run *run, struct assess_harm *harms, uint32_t count);
 
-/* Returns whether a disk of the VM lies on a drive of its host, as far as that is known. An import
- * has to put the disks of a VM outside the cluster there, and marks that as a guess. */
+/* Returns whether a disk of the VM lies on its host's own drive, and no job copies it to another. */
 bool blame_has_local_disk(const struct scenario *scenario, uint32_t vm);
-/* Returns whether an assumption of this name has a case that names the part. */
-bool blame_is_guessed(const struct scenario *scenario, const char *assumption,
-                      struct scenario_part part);
 
 #endif

@@ -8,17 +8,6 @@
 
 #include <string.h>
 
-enum product product_of_node(const struct scenario *scenario, uint32_t node)
-{
-    const struct scenario_node *own = &scenario->nodes[node];
-    const enum scenario_version version =
-        own->cluster != SIM_NONE ? scenario->clusters[own->cluster].version : own->version;
-    if (version == SCENARIO_VERSION_PROXMOX) {
-        return PRODUCT_PROXMOX;
-    }
-    return version == SCENARIO_VERSION_NONE ? PRODUCT_UNKNOWN : PRODUCT_HYPER_V;
-}
-
 enum product product_of(const struct assessment *a, const struct assess_finding *finding)
 {
     const struct scenario *scenario = a->base->scenario;
@@ -32,7 +21,7 @@ enum product product_of(const struct assessment *a, const struct assess_finding 
 
 const char *command_name(const struct assessment *a, struct scenario_part part)
 {
-    const char *name = part_shown(a->base->scenario, part);
+    const char *name = part_real_name(a->base->scenario, part);
     return part.kind == SCENARIO_VM ? shell_word_powershell_exact(a->arena, name)
                                     : shell_word_powershell(a->arena, name);
 }
@@ -54,7 +43,7 @@ struct proxmox_guest command_guest(const struct assessment *a, uint32_t vm)
 {
     const struct scenario_vm *own = &a->base->scenario->vms[vm];
     const bool is_container = own->migration == SCENARIO_MIGRATES_BY_RESTART;
-    const char *sid = own->sid != NULL ? own->sid : own->ha.sid;
+    const char *sid = own->ha.sid;
     const char *colon = sid != NULL ? strchr(sid, ':') : NULL;
     if (colon == NULL) {
         return (struct proxmox_guest){is_container, is_container ? "ct:VMID" : "vm:VMID", "VMID"};

@@ -5,11 +5,9 @@
 #ifndef ORRERY_SEARCH_ASSESS_COMMANDS_H
 #define ORRERY_SEARCH_ASSESS_COMMANDS_H
 
+#include "language/product.h"
 #include "search/assess/assessment.h"
 
-enum product { PRODUCT_UNKNOWN, PRODUCT_HYPER_V, PRODUCT_PROXMOX };
-
-enum product product_of_node(const struct scenario *scenario, uint32_t node);
 /* Returns the product of the finding's first VM, or else that of its part. */
 enum product product_of(const struct assessment *a, const struct assess_finding *finding);
 

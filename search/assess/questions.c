@@ -9,6 +9,7 @@
 #include "language/part_labels.h"
 #include "language/rules/cluster_networks.h"
 #include "language/rules/timeline_rules.h"
+#include "language/scenario_assumptions.h"
 #include "language/storage/scenario_storage.h"
 #include "language/vms/scenario_vms.h"
 #include "search/assess/blame.h"
@@ -52,7 +53,7 @@ struct question_row {
 static bool has_guessed_boot(const struct scenario *scenario, uint32_t vm)
 {
     return run_service_lacks_boot_time(&scenario->vms[vm]) ||
-           (blame_is_guessed(scenario, "boot-time", (struct scenario_part){SCENARIO_VM, vm}) &&
+           (assumption_holds_for(scenario, "boot-time", (struct scenario_part){SCENARIO_VM, vm}) &&
             scenario->vms[vm].migration != SCENARIO_MIGRATES_BY_RESTART);
 }
 
@@ -73,7 +74,8 @@ static void apply_boot(const struct assessment *a, struct draft *draft, int64_t 
 static bool has_guessed_reboot(const struct scenario *scenario, uint32_t cluster)
 {
     return scenario->clusters[cluster].reboot_ns == REBOOT_NS ||
-           blame_is_guessed(scenario, "reboot", (struct scenario_part){SCENARIO_CLUSTER, cluster});
+           assumption_holds_for(scenario, "reboot",
+                                (struct scenario_part){SCENARIO_CLUSTER, cluster});
 }
 
 static void apply_reboot(const struct assessment *a, struct draft *draft, int64_t value)
@@ -161,12 +163,12 @@ static bool has_guessed_switches(const struct scenario *scenario, uint32_t index
 {
     const struct scenario_part part = {SCENARIO_NETWORK, index};
     if (scenario_team_size(&scenario->networks[index].team) > 1) {
-        return blame_is_guessed(scenario, "teams", part) ||
-               blame_is_guessed(scenario, "network-layout", part);
+        return assumption_holds_for(scenario, "teams", part) ||
+               assumption_holds_for(scenario, "network-layout", part);
     }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         if (nics_include(&scenario->nodes[i].nics, index) &&
-            blame_is_guessed(scenario, "host-nics", (struct scenario_part){SCENARIO_NODE, i})) {
+            assumption_holds_for(scenario, "host-nics", (struct scenario_part){SCENARIO_NODE, i})) {
             return true;
         }
     }
@@ -186,7 +188,7 @@ static void list_structures(struct assessment *a, const struct scenario *scenari
     for (uint32_t i = 0; i < scenario->array_count; i++) {
         const struct scenario_part part = {SCENARIO_SAN, i};
         const int64_t controllers = scenario->sans[i].controllers;
-        if (blame_is_guessed(scenario, "storage-hardware", part)) {
+        if (assumption_holds_for(scenario, "storage-hardware", part)) {
             add_guess(a, scenario, ASK_CONTROLLERS, part, controllers, controllers > 1 ? 1 : 2);
         }
     }
@@ -220,7 +222,7 @@ static void list_rates(struct assessment *a, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->line_count; i++) {
         const struct scenario_part part = {SCENARIO_LINE, i};
-        if (blame_is_guessed(scenario, "lines", part)) {
+        if (assumption_holds_for(scenario, "lines", part)) {
             add_guess(a, scenario, ASK_LINE, part, scenario->lines[i].rate_bps, SLOW_LINE_BPS);
         }
     }
@@ -230,7 +232,7 @@ static void list_rates(struct assessment *a, const struct scenario *scenario)
         for (uint32_t k = 0; k < scenario->cluster_count; k++) {
             carries_migrations |= cluster_migration_rank(scenario, &scenario->clusters[k], i) == 1;
         }
-        if (carries_migrations && blame_is_guessed(scenario, "network-rate", part)) {
+        if (carries_migrations && assumption_holds_for(scenario, "network-rate", part)) {
             add_guess(a, scenario, ASK_RATE, part, scenario->networks[i].rate_bps,
                       SLOW_NETWORK_BPS);
         }

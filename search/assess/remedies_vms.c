@@ -4,6 +4,7 @@
 #include "language/hosts/scenario_machines.h"
 #include "language/part_labels.h"
 #include "language/rules/start_rules.h"
+#include "language/scenario_assumptions.h"
 #include "language/storage/replica_jobs.h"
 #include "language/storage/scenario_places.h"
 #include "language/storage/scenario_replica.h"
@@ -101,14 +102,14 @@ static void share_disks(struct assessment *a, struct remedy *remedy, enum produc
 {
     const struct scenario *scenario = a->base->scenario;
     const struct scenario_vm *own = &scenario->vms[vm];
-    for (uint32_t i = 0; i < own->disk_count && !scenario_has_job(scenario, vm); i++) {
+    if (!blame_has_local_disk(scenario, vm)) {
+        return;
+    }
+    for (uint32_t i = 0; i < own->disk_count; i++) {
         if (own->disks[i].on.kind == SCENARIO_DISK) {
             REMEDY_SET(a, remedy, "vms.%s.disks.%u.place='%s'", own->name, i,
                        scenario_part_name(scenario, place));
         }
-    }
-    if (!blame_has_local_disk(scenario, vm)) {
-        return;
     }
 
     const char *given = short_name(scenario, place);
@@ -126,7 +127,7 @@ static void share_disks(struct assessment *a, struct remedy *remedy, enum produc
 /* An import takes an HA resource out of HA if no other node has its disks. */
 static bool is_resource_already(const struct scenario *scenario, uint32_t vm)
 {
-    return blame_is_guessed(scenario, "local-ha", (struct scenario_part){SCENARIO_VM, vm});
+    return assumption_holds_for(scenario, "local-ha", (struct scenario_part){SCENARIO_VM, vm});
 }
 
 static void make_role(struct assessment *a, struct remedy *remedy, enum product product,
@@ -143,7 +144,7 @@ static void make_role(struct assessment *a, struct remedy *remedy, enum product 
     } else if (product == PRODUCT_HYPER_V) {
         REMEDY_COMMAND(a, remedy, "Add-ClusterVirtualMachineRole -Cluster %s -VMName %s",
                        command_name(a, cluster),
-                       shell_word_powershell(a->arena, scenario->vms[vm].label.shown));
+                       shell_word_powershell(a->arena, label_real_name(&scenario->vms[vm].label)));
     }
 }
 
@@ -290,7 +291,8 @@ static const char *copy_rule(struct assessment *a, struct remedy *remedy, uint32
                    "ha-manager rules add node-affinity copies-%s --resources %s --nodes %s "
                    "--strict 1",
                    guest.id, guest.sid,
-                   command_word(a, SAY(a, "%s,%s", here->label.shown, there->label.shown)));
+                   command_word(a, SAY(a, "%s,%s", label_real_name(&here->label),
+                                       label_real_name(&there->label))));
     return SAY(a, "{resources: ['%s'], nodes: {'%s': 0, '%s': 0}, strict: true}", vm->name,
                here->name, there->name);
 }

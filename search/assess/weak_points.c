@@ -44,6 +44,7 @@ void weak_points_ask(struct assessment *a)
         {"network.mtu", has_cluster},
         {"network.choice", has_cluster},
         {"system.clocks", has_cluster},
+        {"system.witness", has_cluster && state_is_imported(scenario)},
         {"system.processors", has_mixed_processors},
         {"storage.pool", has_pool},
         {"replica.space", scenario->standby_count > 0},

@@ -18,9 +18,15 @@
 static void check_sizes(struct validator *v, const struct pool_mirror *mirror, uint32_t hosts)
 {
     if (mirror->min_size == mirror->copies) {
-        add_finding(v, CHECK_FAIL, mirror->name,
-                    "would block whenever a host with OSDs is down: `min-size` demands all copies",
-                    "Keep one copy more than `min-size`.");
+        add_finding(
+            v, CHECK_FAIL, mirror->name,
+            ADVICE(v,
+                   "would block whenever a host with OSDs is down: `min-size` demands all copies",
+                   .steps = "would block whenever a host with OSDs is down: its min_size demands "
+                            "all copies"),
+            ADVICE(v, "Keep one copy more than `min-size`.",
+                   .steps = "Keep one copy more than the pool's min_size: pveceph pool set POOL "
+                            "--size 3 --min_size 2"));
     } else if (mirror->min_size + 1 == mirror->copies) {
         add_finding(v, CHECK_WARNING, mirror->name,
                     "would block if a host crashes while another reboots",
@@ -29,7 +35,9 @@ static void check_sizes(struct validator *v, const struct pool_mirror *mirror, u
     if (mirror->min_size == 1) {
         add_finding(v, CHECK_WARNING, mirror->name,
                     "may acknowledge a write that only one OSD has, and lose it with that OSD",
-                    "Use `mirror: 3` and `min-size: 2`.");
+                    ADVICE(v, "Use `mirror: 3` and `min-size: 2`.",
+                           .steps = "Keep three copies, and demand two: pveceph pool set POOL "
+                                    "--size 3 --min_size 2"));
     }
     if (hosts == mirror->copies) {
         add_finding(v, CHECK_WARNING, mirror->name,
@@ -42,9 +50,13 @@ static void check_monitors(struct validator *v, member_set monitors)
 {
     const member_set without_one = monitors & (monitors - 1);
     if (!ceph_is_quorum(monitors, without_one)) {
-        add_finding(v, CHECK_FAIL, member_names(v, monitors),
-                    "must not fail: Ceph's monitors would have no quorum",
-                    "Give Ceph at least three `monitors`.");
+        add_finding(
+            v, CHECK_FAIL, member_names(v, monitors),
+            "must not fail: Ceph's monitors would have no quorum",
+            ADVICE(
+                v, "Give Ceph at least three `monitors`.",
+                .steps =
+                    "Give Ceph at least three monitors: run pveceph mon create on further nodes."));
     }
 }
 
@@ -69,7 +81,9 @@ static void check_reporters(struct validator *v, const struct scenario_cluster *
         add_finding(
             v, CHECK_WARNING, member_names(v, hosts),
             "must not crash: too few hosts would report that, so the disks would wait for 15 min",
-            "Put OSDs into one more host, or lower `down-reporters`.");
+            ADVICE(v, "Put OSDs into one more host, or lower `down-reporters`.",
+                   .steps =
+                       "Put OSDs into one more host, or lower Ceph's mon_osd_min_down_reporters."));
     }
 }
 

@@ -64,7 +64,9 @@ static bool is_visible(const struct validator *v, uint32_t lun)
 static uint32_t check_access(struct validator *v, const struct lun_probe *probe, enum lun_use use)
 {
     const struct scenario_san *array = &v->scenario->sans[v->scenario->luns[probe->lun]->san];
-    const char *remedy = "Check the links to the array, and that `iscsi` is bound on them.";
+    const char *remedy =
+        ADVICE(v, "Check the links to the array, and that `iscsi` is bound on them.",
+               .steps = "Check the host's cables to the array, and its sessions on each of them.");
     uint32_t fewest = 0;
 
     for (uint32_t i = 0; i < v->nodes.count; i++) {
@@ -244,8 +246,13 @@ static sim_time test_writes_without(struct validator *v, uint32_t lun, struct sc
 void check_multipath(struct validator *v)
 {
     const char *timeout_remedy =
-        "Give each node a working path to every portal, and keep the array's "
-        "`path-timeout` well below the nodes' `disk-timeout`.";
+        ADVICE(v,
+               "Give each node a working path to every portal, and keep the array's "
+               "`path-timeout` well below the nodes' `disk-timeout`.",
+               .steps = "Give each host a working path to every port of the array, and let "
+                        "multipath give a path up well before the disk time-out.",
+               .hyper_v = "Give each host a working path to every port of the array, and keep "
+                          "MPIO's times well below the disk time-out; Get-MPIOSetting shows both.");
     sim_time longest_ns = 0;
 
     for (uint32_t i = 0; i < v->scenario->san_count; i++) {
@@ -256,14 +263,22 @@ void check_multipath(struct validator *v)
                 v, lun, (struct scenario_part){SCENARIO_NETWORK, san->portals.items[j]},
                 san->portals.count > 1
                     ? timeout_remedy
-                    : "Add a second network to the array's `portals` and to the nodes' `nics`.");
+                    : ADVICE(
+                          v,
+                          "Add a second network to the array's `portals` and to the nodes' `nics`.",
+                          .steps = "Connect the array and each host to a second storage network, "
+                                   "and use multipath.",
+                          .hyper_v = "Connect the array and each host to a second storage network, "
+                                     "and let MPIO use both."));
             longest_ns = max_i64(wait_ns, longest_ns);
         }
 
         for (uint32_t j = 0; lun != SIM_NONE && j < san->controllers; j++) {
             sim_time wait_ns = test_writes_without(
                 v, lun, (struct scenario_part){SCENARIO_CONTROLLER, san->first_controller + j},
-                san->controllers > 1 ? timeout_remedy : "Give the array `controllers: 2`.");
+                san->controllers > 1 ? timeout_remedy
+                                     : ADVICE(v, "Give the array `controllers: 2`.",
+                                              .steps = "Give the array a second controller."));
             longest_ns = max_i64(wait_ns, longest_ns);
         }
     }

@@ -258,10 +258,18 @@ static bool collect_result(void *context, uint32_t index, const struct job_end *
                           "Put that `fault` into the timeline with `checkup: {unharmed: true}` "
                           "behind it, and let `orrery explain` say why.");
     } else if (failure_case->result->has_short_timeout) {
-        add_finding(v, CHECK_WARNING, part,
-                    "should be redundant, but VMs gave up before another part had taken over",
-                    "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
-                    "share's `timeout`, lower `path-timeout`, or make the share `continuous`.");
+        add_finding(
+            v, CHECK_WARNING, part,
+            "should be redundant, but VMs gave up before another part had taken over",
+            ADVICE(v,
+                   "Raise `disk-timeout`, `heartbeat.threshold`, a volume's `pause-limit` or a "
+                   "share's `timeout`, lower `path-timeout`, or make the share `continuous`.",
+                   .steps = "Let hosts and VMs wait longer for their storage and for each other, "
+                            "or let a failed path be given up sooner.",
+                   .hyper_v =
+                       "Raise the disk time-out (Set-MPIOSetting), the cluster's "
+                       "SameSubnetThreshold or the VMs' AutomaticCriticalErrorActionTimeout, or "
+                       "make the share continuously available."));
     }
 
     if (failure_leaves_down(selection->failures, failure_case)) {

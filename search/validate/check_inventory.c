@@ -50,9 +50,12 @@ void check_unused_networks(struct validator *v)
         if (scenario->links[i].machine.kind == SCENARIO_NODE && scenario->links[i].member == 0 &&
             world_has_virtual_network(trial.world, i) &&
             !world_needs_virtual_network(trial.world, i)) {
-            add_finding(v, CHECK_WARNING, scenario->links[i].name,
-                        "had a virtual network that no VM uses or can fail over to",
-                        "Remove it with `remove-virtual-network`, unless a VM is to move there.");
+            add_finding(
+                v, CHECK_WARNING, scenario->links[i].name,
+                "had a virtual network that no VM uses or can fail over to",
+                ADVICE(v, "Remove it with `remove-virtual-network`, unless a VM is to move there.",
+                       .steps = "Remove the virtual switch, unless a VM is to move there.",
+                       .proxmox = "Remove the bridge, unless a guest is to move there."));
         }
     }
 
@@ -61,7 +64,10 @@ void check_unused_networks(struct validator *v)
         if (trial.world->networks[i].next_host < 2 && !trial.world->networks[i].has_vms &&
             scenario->networks[i].router == SIM_NONE) {
             add_finding(v, CHECK_WARNING, scenario->networks[i].name, "connected no two machines",
-                        "Add the network to the `nics` of those that need it, or remove it.");
+                        ADVICE(v,
+                               "Add the network to the `nics` of those that need it, or remove it.",
+                               .steps = "Connect the other hosts that need this network, under the "
+                                        "same name, or remove it."));
         }
     }
 
@@ -265,7 +271,8 @@ void check_nics(struct validator *v)
             if (!member_set_has(connected, i) && !is_remote_network(v, i, network)) {
                 add_finding(v, CHECK_WARNING, member_name(v, i),
                             WORDS(v, "had no NIC on %s, unlike other nodes", name),
-                            WORDS(v, "Add %s to the `nics` of every node.", name));
+                            ADVICE(v, WORDS(v, "Add %s to the `nics` of every node.", name),
+                                   .steps = WORDS(v, "Connect every host to %s.", name)));
             }
         }
     }

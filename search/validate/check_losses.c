@@ -63,32 +63,63 @@ void check_redundancy(struct validator *v)
                       survivors == 0 ? "all nodes" : member_names(v, all_members(v) & ~survivors)),
                 cluster->networks[i].role == SCENARIO_ROLE_NONE
                     ? "Give the nodes a second path to the witness."
-                    : "Connect all nodes to a second network whose role is not `none`.");
+                    : ADVICE(v, "Connect all nodes to a second network whose role is not `none`.",
+                             .steps = "Give the cluster's heartbeats a second network.",
+                             .hyper_v =
+                                 "Connect all hosts to a second network, and allow cluster "
+                                 "communication on it in Failover Cluster Manager, Networks.",
+                             .proxmox = "Connect all nodes to a second network, and add it to "
+                                        "corosync.conf as a further link."));
         }
     }
 }
 
 /* ---- quorum ---- */
 
-static const char *quorum_remedy(const struct scenario_cluster *cluster)
+static const char *quorum_remedy(const struct validator *v, const struct scenario_cluster *cluster)
 {
     bool has_witness = cluster->witness.kind != SCENARIO_NO_PART;
     if (cluster->nodes.count == 1) {
-        return has_witness ? "Add a second node." : "Add a second node and a `witness`.";
+        return has_witness ? "Add a second node."
+                           : ADVICE(v, "Add a second node and a `witness`.",
+                                    .steps = "Add a second host and a witness.",
+                                    .proxmox = "Add a second node and a QDevice.");
     }
     if (cluster->quorum == SCENARIO_QUORUM_DISK_ONLY) {
-        return "Replace `quorum: disk-only` with `static` or `dynamic`.";
+        return ADVICE(v, "Replace `quorum: disk-only` with `static` or `dynamic`.",
+                      .steps = "Let the hosts vote too.",
+                      .hyper_v = "Let the hosts vote too: Set-ClusterQuorum -DiskWitness 'DISK'");
     }
     if (cluster->no_vote.count > 0) {
-        return has_witness ? "The cluster needs three votes: take nodes out of `no-vote`."
-                           : "The cluster needs three votes: take nodes out of `no-vote`, or add a "
-                             "`witness`.";
+        return has_witness
+                   ? ADVICE(
+                         v, "The cluster needs three votes: take nodes out of `no-vote`.",
+                         .steps = "The cluster needs three votes: give each host a vote.",
+                         .hyper_v =
+                             "The cluster needs three votes: set each host's NodeWeight to 1.",
+                         .proxmox =
+                             "The cluster needs three votes: give each node one in corosync.conf.")
+                   : ADVICE(v,
+                            "The cluster needs three votes: take nodes out of `no-vote`, or add a "
+                            "`witness`.",
+                            .steps = "The cluster needs three votes: give each host a vote, or add "
+                                     "a witness.",
+                            .hyper_v = "The cluster needs three votes: set each host's NodeWeight "
+                                       "to 1, or add a witness with Set-ClusterQuorum.",
+                            .proxmox = "The cluster needs three votes: give each node one in "
+                                       "corosync.conf, and have a QDevice outside the cluster.");
     }
     if (has_witness) {
         return "Make sure that every node reaches the witness and all other nodes.";
     }
     return cluster->nodes.count == 2
-               ? "Give the cluster a `witness` (a LUN or a file server), or a third node."
+               ? ADVICE(v,
+                        "Give the cluster a `witness` (a LUN or a file server), or a third node.",
+                        .steps = "Give the cluster a witness, or a third host.",
+                        .hyper_v =
+                            "Give the cluster a witness with Set-ClusterQuorum, or a third host.",
+                        .proxmox =
+                            "Give the cluster a QDevice with pvecm qdevice setup, or a third node.")
                : "Make sure that every node reaches all other nodes.";
 }
 
@@ -118,7 +149,7 @@ void check_quorum(struct validator *v)
             /* A cluster that does not exist yet has had no chance to name a witness. */
             add_finding(v, v->is_proposed ? CHECK_WARNING : CHECK_FAIL, member_name(v, i),
                         "must not fail: after one such crash the cluster had no quorum",
-                        state_remedy_first(v, true, quorum_remedy(cluster)));
+                        state_remedy_first(v, true, quorum_remedy(v, cluster)));
         } else if (!scenario_pool_is_ceph(&cluster->pool) &&
                    has_most_drives(cluster, v->nodes.items[i].index)) {
             v->critical_members |= member_set_of(i);
@@ -136,7 +167,7 @@ void check_quorum(struct validator *v)
     if (quorate_members_after(v, crash_fault(v, server)) == 0) {
         add_finding(v, CHECK_WARNING, cluster->witness_name,
                     "is a single point of failure: without this witness the cluster had no quorum",
-                    state_remedy_first(v, true, quorum_remedy(cluster)));
+                    state_remedy_first(v, true, quorum_remedy(v, cluster)));
     }
 }
 
@@ -344,7 +375,9 @@ static void report_down_vms(struct validator *v, const struct down *down, bool i
         WORDS(v, "Make room for VMs of %s on nodes that may run them: add memory or a node, or %s.",
               report_size(down->bytes, figure),
               is_low_priority ? "accept that VMs of low priority stay down"
-                              : "give VMs that may stay down `priority: low`");
+                              : ADVICE(v, "give VMs that may stay down `priority: low`",
+                                       .steps = "give VMs that may stay down a low priority",
+                                       .proxmox = "take guests that may stay down out of HA"));
     for (uint32_t i = 0; i < v->scenario->vm_count; i++) {
         if (down->vms[i]) {
             add_finding(v, is_low_priority ? CHECK_WARNING : CHECK_FAIL, v->scenario->vms[i].name,

@@ -104,10 +104,14 @@ static void check_migration_result(struct validator *v, uint32_t from, uint32_t 
 {
     const char *name = member_name(v, from);
     if (!move->completed && move->incompatible_cpu == NULL) {
-        add_finding(v, CHECK_FAIL, name,
-                    WORDS(v, "could not migrate a VM to %s: %s", member_name(v, to), move->why),
-                    "Both nodes need a working network with `migration` bound, and the virtual "
-                    "networks of the VMs.");
+        add_finding(
+            v, CHECK_FAIL, name,
+            WORDS(v, "could not migrate a VM to %s: %s", member_name(v, to), move->why),
+            ADVICE(v,
+                   "Both nodes need a working network with `migration` bound, and the virtual "
+                   "networks of the VMs.",
+                   .steps = "Both hosts need a working network on which migrations are allowed, "
+                            "and the virtual networks of the VMs."));
     }
     if (move->network != NULL && move->bps < SLOW_MIGRATION_BPS) {
         add_finding(
@@ -119,10 +123,16 @@ static void check_migration_result(struct validator *v, uint32_t from, uint32_t 
                   "link and for lost frames.");
     }
     if (move->competing_traffic != NULL) {
-        add_finding(v, CHECK_WARNING, name,
-                    WORDS(v, "migrated over %s, in competition with %s", move->network,
-                          move->competing_traffic),
-                    "Name another network in the cluster's `migration-networks`.");
+        add_finding(
+            v, CHECK_WARNING, name,
+            WORDS(v, "migrated over %s, in competition with %s", move->network,
+                  move->competing_traffic),
+            ADVICE(v, "Name another network in the cluster's `migration-networks`.",
+                   .steps = "Give migrations another network.",
+                   .hyper_v = "Put another network first in Failover Cluster Manager, Networks, "
+                              "Live Migration Settings.",
+                   .proxmox =
+                       "Choose another network in Datacenter, Options, Migration Settings."));
     }
 }
 
@@ -171,6 +181,17 @@ void check_migration(struct validator *v)
     }
 }
 
+static const char *compatibility_remedy(const struct validator *v, const char *keys)
+{
+    return ADVICE(v, keys,
+                  .steps =
+                      "Boot the VMs on the oldest processor, or hide the newer features from them.",
+                  .hyper_v = "Shut the VMs down, and turn on processor compatibility mode with "
+                             "Set-VMProcessor -CompatibilityForMigrationEnabled $true.",
+                  .proxmox = "Give the guests a CPU type that all processors have, with qm set "
+                             "VMID --cpu TYPE, and restart them.");
+}
+
 /* Warns that VMs without `compatible` or a fitting `cpu-type` cannot migrate to an older processor, as `direction`
  * describes. Every VM of the cluster counts, because it may later boot on any node. A cluster
  * without VMs gets one general warning. */
@@ -189,18 +210,24 @@ static void report_older_cpu(struct validator *v, enum scenario_cpu older, const
         const char *words = WORDS(v, "cannot migrate, once %s", direction);
         if (has_type && !cpu_table_has_type(older, vm->guest.cpu_type)) {
             add_finding(v, CHECK_WARNING, vm->name, words,
-                        "Give these guests a `cpu-type` that all processors have.")
+                        ADVICE(v, "Give these guests a `cpu-type` that all processors have.",
+                               .steps = "Give these guests a CPU type that all processors have.",
+                               .proxmox = "Give these guests a CPU type that all processors have, "
+                                          "with qm set VMID --cpu TYPE, and restart them."))
                 ->kind = FINDING_OLDER_PROCESSOR;
         } else if (!has_type && !vm->guest.compatible) {
             add_finding(v, CHECK_WARNING, vm->name, words,
-                        "Boot these VMs on the oldest processor, or give their guests "
-                        "`compatible: true`.")
+                        compatibility_remedy(
+                            v, "Boot these VMs on the oldest processor, or give their guests "
+                               "`compatible: true`."))
                 ->kind = FINDING_OLDER_PROCESSOR;
         }
     }
     if (!has_vms) {
-        add_finding(v, CHECK_WARNING, NULL, WORDS(v, "A VM cannot migrate, once %s", direction),
-                    "Boot the VMs on the oldest processor, or give the guests `compatible: true`.");
+        add_finding(
+            v, CHECK_WARNING, NULL, WORDS(v, "A VM cannot migrate, once %s", direction),
+            compatibility_remedy(
+                v, "Boot the VMs on the oldest processor, or give the guests `compatible: true`."));
     }
 }
 
@@ -257,7 +284,8 @@ void check_processors(struct validator *v)
                                          member_set_first(members[b]))) {
                 add_finding(
                     v, CHECK_WARNING, NULL,
-                    WORDS(v, "A VM that was %s migrates to %s only by its `cpu-type`", from, to),
+                    WORDS(v, "A VM that was %s migrates to %s only by its %s", from, to,
+                          ADVICE(v, "`cpu-type`", .steps = "CPU type")),
                     "A real guest may fail after such a move. Prefer processors of one maker in a "
                     "cluster.");
             } else {

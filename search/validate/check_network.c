@@ -164,8 +164,14 @@ static sim_time check_reachability_on(struct trial *trial, uint32_t network)
                  "Check the power, the cable and the switch port.");
     report_pairs(v, lossy, CHECK_WARNING, "lost pings to", name,
                  "Replace the cable or the NIC. Lost heartbeats can get a healthy node removed.");
-    report_pairs(v, slow, CHECK_WARNING, "had round trips of more than 500 ms to", name,
-                 "Lower the network's `delay`, or raise the cluster's `heartbeat` interval.");
+    report_pairs(
+        v, slow, CHECK_WARNING, "had round trips of more than 500 ms to", name,
+        ADVICE(v, "Lower the network's `delay`, or raise the cluster's `heartbeat` interval.",
+               .steps =
+                   "Use a network with less delay, or let the cluster wait longer for heartbeats.",
+               .hyper_v = "Use a network with less delay, or raise the cluster's SameSubnetDelay "
+                          "and CrossSubnetDelay.",
+               .proxmox = "Give corosync a network with less delay."));
     return longest_ns;
 }
 
@@ -216,8 +222,8 @@ static const char *mtu_remedy(struct validator *v, uint32_t largest)
 {
     return WORDS(v,
                  "Packets of up to %u bytes get through. Set the same MTU on every NIC and "
-                 "switch port, or lower the network's `mtu`.",
-                 largest);
+                 "switch port, or lower %s.",
+                 largest, ADVICE(v, "the network's `mtu`", .steps = "it on all hosts"));
 }
 
 /* Checks that packets of the network's full MTU pass between the nodes, and from the nodes to

@@ -82,12 +82,18 @@ static void check_vm(struct validator *v, const struct scenario_vm *vm)
         const struct scenario_cluster *host_cluster = &v->written->clusters[i];
         if (scenario_lists_node(&host_cluster->nodes, vm->node) &&
             strcmp(host_cluster->name, PROPOSED_CLUSTER) != 0) {
-            add_finding(v, CHECK_WARNING, vm->name,
-                        WORDS(v,
-                              "will not fail over, having been created on a node of %s and not "
-                              "in the cluster",
-                              host_cluster->name),
-                        WORDS(v, "Give each such VM `cluster: %s`.", host_cluster->name));
+            add_finding(
+                v, CHECK_WARNING, vm->name,
+                WORDS(v,
+                      "will not fail over, having been created on a node of %s and not "
+                      "in the cluster",
+                      host_cluster->name),
+                ADVICE(v, WORDS(v, "Give each such VM `cluster: %s`.", host_cluster->name),
+                       .steps = "Let the cluster manage each such VM.",
+                       .hyper_v = "Make each such VM a role with Add-ClusterVirtualMachineRole, "
+                                  "once its disks are on shared storage.",
+                       .proxmox = "Make each such guest an HA resource with ha-manager add, once "
+                                  "other nodes have its disks."));
         }
     }
 }

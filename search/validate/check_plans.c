@@ -36,11 +36,13 @@ static void check_needs(struct validator *v, const struct recovery_plan *plan, u
                         WORDS(v, "would start without %s, which %s", name,
                               has_replica ? "is not in the plan" : "has no replica"),
                         has_replica ? WORDS(v, "Put %s into an earlier group.", name)
-                                    : WORDS(v, "Give %s a `replica`.", name));
+                                    : ADVICE(v, WORDS(v, "Give %s a `replica`.", name),
+                                             .steps = WORDS(v, "Replicate %s too.", name)));
         } else if (other >= group) {
             add_finding(v, CHECK_FAIL, own->name,
-                        WORDS(v, "would start %s %s, in spite of `start-after`",
-                              other == group ? "together with" : "before", name),
+                        WORDS(v, "would start %s %s, in spite of %s",
+                              other == group ? "together with" : "before", name,
+                              ADVICE(v, "`start-after`", .steps = "their start order")),
                         WORDS(v, "Put %s into an earlier group.", name));
         }
     }
@@ -84,7 +86,11 @@ static void place_vm(struct validator *v, uint32_t vm, uint32_t group, int64_t *
                 v, CHECK_WARNING, standby->name,
                 WORDS(v, "could not start on %s, which is not on %s", scenario->nodes[node].name,
                       scenario->networks[network].name),
-                "Give that node a NIC on the network, or map it with the replica's `nics`.");
+                ADVICE(v,
+                       "Give that node a NIC on the network, or map it with the replica's `nics`.",
+                       .steps = "Connect the replica to a network that its host has.",
+                       .hyper_v = "Connect the replica to a virtual switch of its host, with "
+                                  "Connect-VMNetworkAdapter."));
         } else if (best == SIM_NONE || free_bytes[node] > free_bytes[best]) {
             best = node;
         }

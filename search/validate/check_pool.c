@@ -119,7 +119,8 @@ static void check_domains(struct validator *v, const struct capacity *overall,
                 v, CHECK_WARNING, cluster->name,
                 WORDS(v, "has its pool in several %ss, and places copies without regard to them",
                       word),
-                WORDS(v, "Give the pool `fault-domain: %s`.", word));
+                ADVICE(v, WORDS(v, "Give the pool `fault-domain: %s`.", word),
+                       .steps = WORDS(v, "Let the pool put each copy into another %s.", word)));
         }
     }
 }

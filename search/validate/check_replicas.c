@@ -103,10 +103,12 @@ void check_replica_memory(struct validator *v)
         uint32_t node = node_with_most_memory(scenario, boot->site_vm, free_bytes);
         if (boot->bytes >
             total_bytes[node_with_most_memory(scenario, boot->site_vm, total_bytes)]) {
-            add_finding(v, CHECK_FAIL, vm->name,
-                        WORDS(v, "could never start at %s, where no node has the memory for %s",
-                              standby_site_name(scenario, vm), size_words(v, vm->startup_bytes)),
-                        "Give the replica's site more `memory` than the VM has.");
+            add_finding(
+                v, CHECK_FAIL, vm->name,
+                WORDS(v, "could never start at %s, where no node has the memory for %s",
+                      standby_site_name(scenario, vm), size_words(v, vm->startup_bytes)),
+                ADVICE(v, "Give the replica's site more `memory` than the VM has.",
+                       .steps = "Give a host at the replica's site more memory than the VM has."));
         } else if (boot->bytes > free_bytes[node]) {
             add_finding(
                 v, CHECK_WARNING, vm->name,
@@ -217,7 +219,9 @@ static void check_usage(struct validator *v, const struct usage *usage, const ch
                   part != NULL ? "would need" : "Replicas and other disks would need",
                   size_words(v, is_too_small ? usage->initial_bytes : usage->after_day_bytes), name,
                   is_too_small ? "" : " within a day", size_words(v, space)),
-            "Give the replica's `place` more space.");
+            ADVICE(v, "Give the replica's `place` more space.",
+                   .steps =
+                       "Free or add space where the replica lies, or move it to another volume."));
     }
 }
 
@@ -248,7 +252,12 @@ static void check_journal(struct validator *v, const struct scenario_vm *standby
                   standby_site_name(v->replicated, standby),
                   interval > size ? "the changes of one interval" : "all recovery points",
                   size_words(v, size)),
-            "Give the `journal` or the replica's `place` more space, or keep fewer `points`.");
+            ADVICE(
+                v,
+                "Give the `journal` or the replica's `place` more space, or keep fewer `points`.",
+                .steps = "Add space where the replica lies, or keep fewer recovery points.",
+                .hyper_v = "Add space where the replica lies, or keep fewer recovery points with "
+                           "Set-VMReplication -RecoveryHistory."));
     }
 }
 
@@ -383,7 +392,7 @@ static void add_traffic(struct channel *channel, const char *name, int64_t rate_
 static struct channel traffic_of(const struct scenario *scenario, const struct scenario_vm *standby)
 {
     const struct scenario_vm *vm = original_of(scenario, standby);
-    struct channel traffic = {.name = "its `rate`", .rate_bps = vm->replica.rate_bps};
+    struct channel traffic = {.name = "its rate limit", .rate_bps = vm->replica.rate_bps};
     if (scenario_state_is_stopped(vm->replica.state) || !vm->running) {
         traffic.changes_bps = 0;
     } else if (vm->replica.changes_bps != QUANTITY_ABSENT) {
@@ -410,15 +419,22 @@ static void check_channel(struct validator *v, const struct channel *channel, co
 {
     bool falls_behind = channel->changes_bps >= channel->rate_bps;
     if (falls_behind || channel->changes_bps > share_of(channel->rate_bps, BUSY_PERCENT, 100)) {
-        add_finding(v, falls_behind ? CHECK_FAIL : CHECK_WARNING, vm,
-                    WORDS(v, "%s changes of %s, and %s carries %s: %s",
-                          vm != NULL ? "would send" : "The replicas would send",
-                          rate_words(v, channel->changes_bps), channel->name,
-                          rate_words(v, channel->rate_bps),
-                          falls_behind ? "they fall ever further behind"
-                                       : "little is left to catch up after an outage"),
-                    "Raise the rate, or leave out disks with `replicate: false`. An `io` load "
-                    "without a `rate` counts with all that it covers.");
+        add_finding(
+            v, falls_behind ? CHECK_FAIL : CHECK_WARNING, vm,
+            WORDS(v, "%s changes of %s, and %s carries %s: %s",
+                  vm != NULL ? "would send" : "The replicas would send",
+                  rate_words(v, channel->changes_bps), channel->name,
+                  rate_words(v, channel->rate_bps),
+                  falls_behind ? "they fall ever further behind"
+                               : "little is left to catch up after an outage"),
+            ADVICE(v,
+                   "Raise the rate, or leave out disks with `replicate: false`. An `io` load "
+                   "without a `rate` counts with all that it covers.",
+                   .steps = "Get a faster line, or replicate fewer disks.",
+                   .hyper_v = "Get a faster line, or leave out disks that hold only page files or "
+                              "temporary data, with Set-VMReplication -ReplicatedDisks.",
+                   .proxmox = "Get a faster network, raise the job's rate limit, or set "
+                              "replicate=0 on disks whose data can be lost."));
     }
 }
 
@@ -618,7 +634,7 @@ void check_replica_line(struct validator *v)
         struct channel traffic = traffic_of(scenario, standby);
         if (traffic.rate_bps != QUANTITY_ABSENT) {
             check_channel(v, &traffic, standby->name);
-            traffic.name = WORDS(v, "the `rate` of %s", standby->name);
+            traffic.name = WORDS(v, "the rate limit of %s", standby->name);
             update_bottleneck(&worst, &traffic, 1, NULL);
         }
     }

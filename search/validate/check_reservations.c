@@ -115,7 +115,9 @@ static void test_power_cut(struct validator *v, uint32_t lun)
                         "lost a reservation in a power cut, after which a fenced node could write",
                         v->scenario->sans[array.index].keeps_reservations
                             ? "The array should have kept it. Check the array's disk and its paths."
-                            : "Give the array `keeps-reservations: true` (APTPL).");
+                            : ADVICE(v, "Give the array `keeps-reservations: true` (APTPL).",
+                                     .steps = "Let the array keep persistent reservations through "
+                                              "a power cut (APTPL)."));
         }
     }
     trial_end(&trial);

@@ -97,9 +97,11 @@ static void test_writes_during(struct share_test *test, struct loss loss)
     const char *members = member_names(v, test->members);
 
     if (disks->done == 0) {
-        add_finding(v, CHECK_FAIL, test->share->name,
-                    WORDS(v, "could not be written from %s", members),
-                    "Check the links to the file server, and that `iscsi` is bound on them.");
+        add_finding(
+            v, CHECK_FAIL, test->share->name, WORDS(v, "could not be written from %s", members),
+            ADVICE(v, "Check the links to the file server, and that `iscsi` is bound on them.",
+                   .steps = "Check the host's links to the file server, and its right to write to "
+                            "the share."));
     } else if (disks->failed > 0 || disks->last < trial.now - SILENCE_NS_MAX) {
         add_finding(v, CHECK_WARNING, test->share->name,
                     WORDS(v, "went out of reach of %s when %s failed", members, loss.description),
@@ -118,12 +120,23 @@ static void fail_each_part(struct share_test *test)
     struct validator *v = test->v;
     const struct scenario_san *server = &v->scenario->sans[test->share->server];
     const char *timeout_remedy =
-        "Give each node a working path to every portal, and the share a `timeout` "
-        "that outlasts a takeover.";
-    const char *network_remedy = "Add a second network to the file server's `portals`.";
+        ADVICE(v,
+               "Give each node a working path to every portal, and the share a `timeout` "
+               "that outlasts a takeover.",
+               .steps = "Give each host a working path to every address of the file server, and a "
+                        "time-out that outlasts a takeover.",
+               .hyper_v = "Give each host a working path to every address of the file server, and "
+                          "an SMB SessionTimeout that outlasts a takeover.");
+    const char *network_remedy =
+        ADVICE(v, "Add a second network to the file server's `portals`.",
+               .steps = "Connect the file server and each host to a second network.");
     if (test->share->protocol == SCENARIO_NFS) {
-        network_remedy =
-            "An NFS mount stays on one network. Give that network `switches: 2` and `team: 2`.";
+        network_remedy = ADVICE(
+            v, "An NFS mount stays on one network. Give that network `switches: 2` and `team: 2`.",
+            .steps = "An NFS mount stays on one network. Give the hosts and the server two NICs on "
+                     "it, in a team, on two switches.",
+            .proxmox = "An NFS mount stays on one network. Give the nodes and the server a bond on "
+                       "it, over two switches.");
     } else if (server->portals.count > 1) {
         network_remedy = timeout_remedy;
     }
@@ -138,8 +151,10 @@ static void fail_each_part(struct share_test *test)
         test_writes_during(
             test,
             (struct loss){WORDS(v, "fault: {machine: '%s', crash: true}", name), name,
-                          server->controllers > 1 ? timeout_remedy
-                                                  : "Give the file server `controllers: 2`."});
+                          server->controllers > 1
+                              ? timeout_remedy
+                              : ADVICE(v, "Give the file server `controllers: 2`.",
+                                       .steps = "Give the file server a second controller.")});
     }
 }
 

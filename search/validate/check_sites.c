@@ -83,15 +83,14 @@ static const struct scenario_cluster_network *find_much_better_network(
 
 static const char *migration_remedy(struct validator *v, const char *network)
 {
-    if (!v->is_imported) {
-        return WORDS(v, "Put %s first in `migration-networks`.", network);
-    }
-    return WORDS(v,
-                 "Allow live migrations on a network that runs over %s, and put it first: in %s.",
-                 network,
-                 v->scenario->nodes[v->nodes.items[0].index].version == SCENARIO_VERSION_PROXMOX
-                     ? "Datacenter, Options, Migration Settings"
-                     : "Failover Cluster Manager, Networks, Live Migration Settings");
+    const char *steps =
+        WORDS(v, "Allow live migrations on a network that runs over %s, and put it first", network);
+    return ADVICE(
+        v, WORDS(v, "Put %s first in `migration-networks`.", network),
+        .steps = WORDS(v, "%s.", steps),
+        .hyper_v =
+            WORDS(v, "%s: in Failover Cluster Manager, Networks, Live Migration Settings.", steps),
+        .proxmox = WORDS(v, "%s: in Datacenter, Options, Migration Settings.", steps));
 }
 
 void check_network_choice(struct validator *v)
@@ -117,11 +116,19 @@ void check_network_choice(struct validator *v)
     }
 
     if ((better = find_much_better_network(v, traffic)) != NULL) {
-        add_finding(v, CHECK_WARNING, NULL,
-                    WORDS(v,
-                          "The cluster database and redirected I/O take %s, although there is %s",
-                          speed_words(v, traffic), speed_words(v, better)),
-                    WORDS(v, "Give %s the lowest `metric`.", network_name(v, better)));
+        add_finding(
+            v, CHECK_WARNING, NULL,
+            WORDS(v, "The cluster database and redirected I/O take %s, although there is %s",
+                  speed_words(v, traffic), speed_words(v, better)),
+            ADVICE(v, WORDS(v, "Give %s the lowest `metric`.", network_name(v, better)),
+                   .steps = WORDS(v, "Let the cluster prefer %s.", network_name(v, better)),
+                   .hyper_v = WORDS(v,
+                                    "Give the cluster network that runs over %s the lowest Metric; "
+                                    "Get-ClusterNetwork shows them.",
+                                    network_name(v, better)),
+                   .proxmox = WORDS(
+                       v, "Give the link on %s the highest knet_link_priority in corosync.conf.",
+                       network_name(v, better))));
     }
 
     if ((better = find_much_better_network(v, migration)) != NULL) {
@@ -174,8 +181,10 @@ static const char *switch_remedy(struct validator *v, const struct scenario_netw
                      network->name);
     }
     if (network->switches == 1) {
-        return WORDS(v, "Give %s `switches: 2`%s.", network->name,
-                     has_teams ? "" : " and `team: 2`");
+        return ADVICE(
+            v,
+            WORDS(v, "Give %s `switches: 2`%s.", network->name, has_teams ? "" : " and `team: 2`"),
+            .steps = WORDS(v, "Put the NICs of each team on %s on two switches.", network->name));
     }
     return has_teams ? "Give the witness a NIC on a second network."
                      : WORDS(v, "Give %s `team: 2`.", network->name);
@@ -271,7 +280,10 @@ static void check_place_at(struct validator *v, struct scenario_part part, uint3
             v, CHECK_WARNING, place.name,
             WORDS(v, "would be lost with the site %s, and no other site could run the VMs there",
                   v->scenario->sites[site].name),
-            "Give those of them that have none a `replica` at another site.");
+            ADVICE(v, "Give those of them that have none a `replica` at another site.",
+                   .steps = "Replicate those of them that have no replica to another site.",
+                   .hyper_v = "Replicate those of them that have no replica to another site, with "
+                              "Enable-VMReplication."));
     }
 }
 
@@ -315,8 +327,14 @@ static const char *site_remedy(const struct validator *v)
     return has_independent_witness
                ? "Check that no site has more than half of the votes of nodes, and that each "
                  "reaches the witness by a line of its own."
-               : "Give two sites the same number of votes, and put a file-share `witness` at "
-                 "a third that both reach by lines of their own.";
+               : ADVICE(
+                     v,
+                     "Give two sites the same number of votes, and put a file-share `witness` at "
+                     "a third that both reach by lines of their own.",
+                     .steps = "Give two sites the same number of votes, and put a witness at a "
+                              "third that both reach by lines of their own.",
+                     .proxmox = "Give two sites the same number of votes, and put a QDevice at a "
+                                "third that both reach by lines of their own.");
 }
 
 /* Warns about storage that would be lost with the site, and about nodes elsewhere that lose

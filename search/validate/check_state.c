@@ -1,5 +1,6 @@
 /* search/validate/check_state.c - reports what is wrong with the cluster today (language/state.h). */
 #include "language/part_labels.h"
+#include "language/product.h"
 #include "language/scenario_assumptions.h"
 #include "language/storage/scenario_storage.h"
 #include "search/validate/checks.h"
@@ -16,6 +17,7 @@ void state_survey(struct validator *v)
     }
     validation->blemishes = state_blemishes(&validation->arena, scenario);
     validation->export_words = state_export_words(&validation->arena, scenario);
+    validation->stand_in_words = product_stand_in_words(&validation->arena, scenario);
     v->is_imported = state_is_imported(scenario);
 }
 

@@ -13,6 +13,7 @@
 #include "language/property_table.h"
 #include "language/rules/start_rules.h"
 #include "language/rules/storage_rules.h"
+#include "language/scenario_assumptions.h"
 #include "language/vms/scenario_vms.h"
 #include "testbed/world/bindings.h"
 
@@ -101,7 +102,10 @@ void check_clocks(struct validator *v)
                       "had a clock that runs %lld ppm %s; beyond %lld ppm a lease can "
                       "outlast a failover",
                       ppm, drift_ns > 0 ? "fast" : "slow", allowed_ppm),
-                WORDS(v, "Repair the clock, or give the cluster `clock-error: %lldppm`.", ppm));
+                ADVICE(
+                    v,
+                    WORDS(v, "Repair the clock, or give the cluster `clock-error: %lldppm`.", ppm),
+                    .steps = "Repair the host's clock."));
         }
         if (llabs(offset) > OFFSET_MAX_NS) {
             add_finding(v, CHECK_WARNING, member_name(v, i),
@@ -116,6 +120,42 @@ void check_clocks(struct validator *v)
 
 /* ---- the cluster and its volumes ---- */
 
+bool has_known_disk_witness(const struct validator *v)
+{
+    if (!v->is_imported || v->is_proposed || v->proposed_nodes != NULL) {
+        return false;
+    }
+    return v->whole->clusters[v->cluster].witness.kind == SCENARIO_LUN &&
+           !assumption_holds_for(v->whole, "witness",
+                                 (struct scenario_part){SCENARIO_CLUSTER, v->cluster});
+}
+
+/* A witness breaks ties, so it matters only beside an even number of voting hosts. */
+void check_witness(struct validator *v)
+{
+    if (!has_known_disk_witness(v)) {
+        check_skip(v, "no export has shown a disk witness");
+        return;
+    }
+    const struct scenario *scenario = v->whole;
+    const struct scenario_cluster *cluster = &scenario->clusters[v->cluster];
+    const uint32_t array = scenario->luns[cluster->witness.index]->san;
+    bool has_all = cluster->volume_count > 0;
+    for (uint32_t i = 0; i < cluster->volume_count; i++) {
+        has_all &=
+            scenario_place_array(scenario_volume_place(scenario, &cluster->volumes[i])) == array;
+    }
+    if (has_all && (cluster->nodes.count - cluster->no_vote.count) % 2 == 0) {
+        add_finding(v, CHECK_WARNING, NULL,
+                    WORDS(v,
+                          "The witness of %s is a disk, presumably of the array that has all its "
+                          "volumes, so its vote fails with them",
+                          cluster->label.shown),
+                    "This is usual, and costs a vote only while the VMs lack their disks anyway. "
+                    "To keep the vote, use a file share or a cloud witness.");
+    }
+}
+
 void check_formation(struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
@@ -129,10 +169,14 @@ void check_formation(struct validator *v)
     v->has_formed = members == all_members(v);
     for (uint32_t i = 0; i < v->nodes.count; i++) {
         if (!member_set_has(members, i)) {
-            add_finding(v, CHECK_FAIL, member_name(v, i),
-                        WORDS(v, "had no quorum %s after the start", time_words(v, trial.now)),
-                        "Each node needs a working network to the others, with a role other than "
-                        "`none` and with `cluster` bound.");
+            add_finding(
+                v, CHECK_FAIL, member_name(v, i),
+                WORDS(v, "had no quorum %s after the start", time_words(v, trial.now)),
+                ADVICE(v,
+                       "Each node needs a working network to the others, with a role other than "
+                       "`none` and with `cluster` bound.",
+                       .steps = "Each host needs a working network to the others, on which the "
+                                "cluster may communicate."));
         }
     }
     if (members != 0 && cluster->witness.kind != SCENARIO_NO_PART && !facts->witness_online) {
@@ -333,18 +377,36 @@ static enum obstacle obstacle_of(const struct trial *trial, uint32_t index, uint
 static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
                              const member_set *by_obstacle)
 {
-    static const struct {
+    const struct {
         enum obstacle obstacle;
         const char *reason, *remedy;
     } rows[] = {
-        {OBSTACLE_NOT_POSSIBLE, "by `possible-owners`", "List a second possible owner."},
+        {OBSTACLE_NOT_POSSIBLE,
+         ADVICE(v, "by `possible-owners`", .steps = "by its list of possible owners",
+                .proxmox = "by a strict HA rule"),
+         ADVICE(v, "List a second possible owner.", .steps = "Allow a second host.",
+                .hyper_v = "List a second possible owner with Set-ClusterOwnerNode.",
+                .proxmox = "Add a second node to the rule, or turn strict off.")},
         {OBSTACLE_NETWORK, "for lack of a network",
-         "Give the nodes a working NIC on each network of the VM, with `vms` bound."},
+         ADVICE(v, "Give the nodes a working NIC on each network of the VM, with `vms` bound.",
+                .steps = "Give each host the virtual switches of the VM, under the same names.",
+                .proxmox = "Give each node the bridges of the guest, under the same names.")},
         {OBSTACLE_STORAGE, "for lack of access to a disk",
-         "Give each disk a `place` on a LUN or shared volume that all nodes reach."},
+         ADVICE(v, "Give each disk a `place` on a LUN or shared volume that all nodes reach.",
+                .steps =
+                    "Move its disks to shared storage, and eject ISO images that lie on its host.",
+                .hyper_v = "Move its disks to a shared volume with Move-VMStorage, and eject ISO "
+                           "images that lie on its host.")},
         {OBSTACLE_PROCESSOR, "for lack of processor features",
-         "Give the guest `compatible: true`, or an older `cpu`."},
-        {OBSTACLE_MEMORY, "for lack of memory", "Give the nodes more `memory` than the VM has."},
+         ADVICE(
+             v, "Give the guest `compatible: true`, or an older `cpu`.",
+             .steps = "Hide the newer features of the processor from the VM.",
+             .hyper_v =
+                 "Shut the VM down, and turn on processor compatibility mode with Set-VMProcessor.",
+             .proxmox = "Give the guest a CPU type that all processors have.")},
+        {OBSTACLE_MEMORY, "for lack of memory",
+         ADVICE(v, "Give the nodes more `memory` than the VM has.",
+                .steps = "Give the hosts more memory than the VM has.")},
     };
     bool cannot_fail_over = member_set_size(by_obstacle[OBSTACLE_NONE]) < 2;
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
@@ -352,13 +414,14 @@ static void report_obstacles(struct validator *v, const struct scenario_vm *vm,
         const bool is_told = rows[i].obstacle == OBSTACLE_NETWORK && state_explains_networks(v);
         if (by_obstacle[rows[i].obstacle] != 0 &&
             (cannot_fail_over || (!is_intended && !is_told))) {
-            add_finding(v, cannot_fail_over && !is_intended ? CHECK_FAIL : CHECK_WARNING, vm->name,
-                        WORDS(v, "cannot run on %s %s%s",
-                              member_names(v, by_obstacle[rows[i].obstacle]), rows[i].reason,
-                              cannot_fail_over ? ", and so cannot fail over" : ""),
-                        rows[i].obstacle == OBSTACLE_PROCESSOR && vm->guest.compatible
-                            ? "Give the guest an older `cpu`, or use processors of one maker."
-                            : rows[i].remedy);
+            add_finding(
+                v, cannot_fail_over && !is_intended ? CHECK_FAIL : CHECK_WARNING, vm->name,
+                WORDS(v, "cannot run on %s %s%s", member_names(v, by_obstacle[rows[i].obstacle]),
+                      rows[i].reason, cannot_fail_over ? ", and so cannot fail over" : ""),
+                rows[i].obstacle == OBSTACLE_PROCESSOR && vm->guest.compatible
+                    ? ADVICE(v, "Give the guest an older `cpu`, or use processors of one maker.",
+                             .steps = "Use processors of one maker, and boot the VM on the oldest.")
+                    : rows[i].remedy);
         }
     }
 }
@@ -368,10 +431,15 @@ static void report_devices(struct validator *v, const struct scenario_vm *vm,
                            member_set without_devices, member_set usable)
 {
     if (without_devices != 0 && member_set_size(usable) < 2) {
-        add_finding(v, CHECK_WARNING, vm->name,
-                    WORDS(v, "cannot run on %s for lack of its devices, and so cannot fail over",
-                          member_names(v, without_devices)),
-                    "Give a second node the devices, and list that node in `devices-on`.");
+        add_finding(
+            v, CHECK_WARNING, vm->name,
+            WORDS(v, "cannot run on %s for lack of its devices, and so cannot fail over",
+                  member_names(v, without_devices)),
+            ADVICE(v, "Give a second node the devices, and list that node in `devices-on`.",
+                   .steps =
+                       "Give a second host such devices, or let the VM use them over the network.",
+                   .proxmox = "Give a second node such devices and add them to a resource mapping, "
+                              "or let the guest use them over the network."));
     }
 }
 

@@ -97,6 +97,18 @@ static inline member_set all_members(const struct validator *v)
     return member_set_below(v->nodes.count);
 }
 
+/* ---- words for whoever reads them (advice.c) ---- */
+
+/* One text in several wordings. The reader of an import has not written its keys, and changes the real
+ * system. */
+struct advice {
+    const char *keys;              /* For a scenario that was written by hand. */
+    const char *steps;             /* For an import of any product. */
+    const char *hyper_v, *proxmox; /* Each may be NULL; otherwise it replaces `steps`. */
+};
+const char *advice_choose(const struct validator *v, struct advice advice);
+#define ADVICE(v, ...) advice_choose(v, (struct advice){.keys = __VA_ARGS__})
+
 /* ---- single points of failure (critical_parts.c) ---- */
 
 void names_add(struct validation *validation, struct names *names, const char *name);
@@ -202,6 +214,8 @@ void check_arbitration(struct validator *v);
 void check_disk_failover(struct validator *v);
 /* check_system.c */
 void check_clocks(struct validator *v);
+bool has_known_disk_witness(const struct validator *v);
+void check_witness(struct validator *v);
 void check_formation(struct validator *v); /* sets `has_formed` */
 void check_volumes(struct validator *v);
 void check_placement(struct validator *v); /* sets `vm_members` */

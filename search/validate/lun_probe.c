@@ -238,12 +238,17 @@ const char *lun_access_remedy(struct validator *v, uint32_t lun, uint32_t node)
     const struct scenario_san *san = &scenario->sans[scenario->luns[lun]->san];
     for (uint32_t i = 0; i < san->portals.count; i++) {
         if (nics_include(&scenario->nodes[node].nics, san->portals.items[i])) {
-            return "Present the disk: add the node to the `nodes` of the LUN.";
+            return ADVICE(v, "Present the disk: add the node to the `nodes` of the LUN.",
+                          .steps = "On the array, present the LUN to this host too.");
         }
     }
     if (san->portals.count == 0) {
-        return WORDS(v, "Add a network to the `portals` of %s.", san->name);
+        return ADVICE(v, WORDS(v, "Add a network to the `portals` of %s.", san->name),
+                      .steps = WORDS(v, "Connect %s to a network of the hosts.", san->name));
     }
-    return WORDS(v, "Connect the initiator: add %s to the node's `nics`.",
-                 scenario->networks[san->portals.items[0]].name);
+    return ADVICE(v,
+                  WORDS(v, "Connect the initiator: add %s to the node's `nics`.",
+                        scenario->networks[san->portals.items[0]].name),
+                  .steps = WORDS(v, "Connect the host to %s, and log its initiator in.",
+                                 scenario->networks[san->portals.items[0]].name));
 }

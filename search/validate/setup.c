@@ -104,7 +104,8 @@ void setup_keep_steps(struct yaml_node *root, enum setup_step last)
     for (size_t i = 0; i < ARRAY_LENGTH(judge_keys); i++) {
         yaml_tree_remove(root, judge_keys[i]);
     }
-    setup_remove_key(root, "resources", "replica"); /* It names an item of the timeline. */
+    setup_remove_key(root, "resources", "replica");   /* It names an item of the timeline. */
+    setup_remove_key(root, "clusters", "witness-on"); /* It may name a VM, and no trial needs it. */
     for (uint32_t step = last + 1; step < STEP_TIMELINE; step++) {
         yaml_tree_remove(root, steps[step].key);
     }

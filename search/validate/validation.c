@@ -74,6 +74,7 @@ static const struct check_row checks[] = {
      "migrated between all kinds of processors"},
     {"system.clocks", check_clocks, NEEDS_HOSTS, "compared the clocks over 100 s"},
     {"system.quorum", check_quorum, NEEDS_A_QUORUM, "crashed each node, and the witness if any"},
+    {"system.witness", check_witness, NEEDS_CLUSTER, "looked at what the witness fails with"},
     {"system.sites", check_sites, NEEDS_A_QUORUM, "took each site and each line down in turn"},
     {"system.placement", check_placement, NEEDS_VMS, "matched each VM with each node"},
     {"system.spare-memory", check_spare_memory, NEEDS_VMS, "crashed each node that runs VMs"},
@@ -351,7 +352,7 @@ static void mark_interrupted(struct validation *validation, struct check *check)
                               : "interrupted";
 }
 
-/* Returns false for a check of state, replicas, shares or a pool if there are none to check. */
+/* Returns false for a check of state, replicas, a witness, shares or a pool if there are none to check. */
 static bool is_applicable(const struct validator *v, const struct check_row *row)
 {
     if (row->run == check_recovery_plans) {
@@ -362,6 +363,9 @@ static bool is_applicable(const struct validator *v, const struct check_row *row
     }
     if (row->run == check_state) {
         return state_is_checked(v);
+    }
+    if (row->run == check_witness) {
+        return has_known_disk_witness(v);
     }
     if (row->run == check_shares) {
         return uses_shares(v);

@@ -150,9 +150,10 @@ struct validation {
     /* The memory headroom of each cluster, followed by the other headroom by kind. */
     struct headroom *headrooms;
     struct blemishes blemishes;
-    const char *export_words; /* As state_export_words returns it. */
-    json_t *state;            /* What a later validation compares (since.h). */
-    struct names changes;     /* The lines about what has changed; empty without `since`. */
+    const char *export_words;   /* As state_export_words returns it. */
+    const char *stand_in_words; /* As product_stand_in_words returns it. */
+    json_t *state;              /* What a later validation compares (since.h). */
+    struct names changes;       /* The lines about what has changed; empty without `since`. */
 };
 
 struct validation_progress {

@@ -119,6 +119,9 @@ static void each_sentence(const struct validation *validation, FILE *out,
     if (validation->nothing_checked != NULL) {
         print(out, validation->nothing_checked);
     }
+    if (validation->stand_in_words != NULL) {
+        print(out, validation->stand_in_words);
+    }
     if (validation->export_words != NULL) {
         struct report_text text = {0};
         report_add(&text, "T%s.", validation->export_words + 1);

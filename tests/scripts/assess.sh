@@ -110,14 +110,16 @@ expect_json odd.json 'all(each.isprintable() for each in f["local-image/prod"]["
 for file in odd/finding-1{,-mended}.yaml; do
     expect_exit 0 "$orrery" check "$file"
 done
-expect_exit 1 "$orrery" assess lab.yaml "${outside[@]}" --quick --set "vms.db.known-as='vm:1; x''y'" --json odd.json
+expect_exit 1 "$orrery" assess lab.yaml "${outside[@]}" --quick --set "vms.db.ha.sid='vm:1; x''y'" --json odd.json
 expect_json odd.json $'__import__("shlex").split(f["not-clustered/lab"]["remedy"]["commands"][0])[2:] == ["vm:1; x\'y"]'
 
 # ---- exports ----
 
 expect_exit 1 "$orrery" assess "$root"/scenarios/import/rvtools/*.csv --cluster Lab --quick --json rvtools.json
 expect_json rvtools.json 'not r["doubts"] and all(each["cause"] != "unexplained" for each in f.values())'
-expect_json rvtools.json 'any("it follows Hyper-V" in each for each in r["limits"])'
+expect_json rvtools.json 'any("no model of vSphere" in each for each in r["limits"])'
+expect_said 'no model of vSphere'
+! grep -E 'Resiliency|[a-z]-(VM|Cluster)' out rvtools.json || fail 'vSphere gets the advice of Hyper-V'
 echo '{"format": "orrery-inventory", "version": 4, "hosts": [{"name": "hv1"}], "vms": [{"name": "web", "host": "hv1"}]}' >one.json
 expect_exit 1 "$orrery" assess one.json
 expect_said 'web stays down if hv1 dies. 2 of 2 findings need a person'

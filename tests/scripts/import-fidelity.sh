@@ -172,7 +172,7 @@ cmp -s ruled copied || fail "the export script and the rules differ: $(diff rule
 { echo VM,Memory,Host,Cluster; printf 'vm%s,1024,h1,C\n' {1..100}; } >many.csv
 import many.csv
 expect_exit 0 "$orrery" validate site.yaml --only inventory
-expect_said 'check 1 of 32: setup.steps'
+expect_said 'check 1 of 33: setup.steps'
 
 # ---- every generated scenario passes, whichever VMs are off; a remark becomes no part ----
 mkdir "$scratch/off" && cd "$scratch/off" || exit 1

@@ -13,6 +13,10 @@ hosts, vms = ({part['name']: part for part in e[key]} for key in ('hosts', 'vms'
 $2
 json.dump(e, open('$1', 'w'))"
 }
+blemishes() { # FILE FIELD
+    "$PYTHON" -c "import json
+for each in json.load(open('$1'))['state']['blemishes']: print(each['$2'])"
+}
 common='e["clusters"][0]["witness_state"] = "Failed"
 hosts["HV2"]["down_links"] = [{"network": "vSwitch", "member": 2, "adapter": "NIC2", "linked": False}]
 vms["files"]["checkpoints"] = [{"name": "old", "age_s": 47 * DAY, "size_bytes": GIB}]
@@ -33,8 +37,7 @@ for said in Resume-ClusterNode Resume-VMReplication Start-ClusterGroup NIC2 '19 
 done
 
 # The overrides of all blemishes together leave none.
-mapfile -t overrides < <("$PYTHON" -c "import json
-for each in json.load(open('march-checks.json'))['state']['blemishes']: print('--set', each['override'], sep='\n')")
+mapfile -t overrides < <(blemishes march-checks.json override | sed 's/^/--set\n/')
 ((${#overrides[@]} >= 14)) || fail 'blemishes are missing'
 expect_exit 0 "$orrery" validate firm.yaml --only state --json mended.json "${overrides[@]}"
 expect_exit 0 "$PYTHON" -c "import json, sys; sys.exit(json.load(open('mended.json'))['state']['blemishes'] or 0)"
@@ -61,3 +64,69 @@ echo '{extends: firm.yaml, scale: auto, end: {at: 5s}}' >quiet.yaml
 expect_exit 0 "$orrery" run quiet.yaml
 [[ $(grep -c '^ *At the start' out) == 1 ]] || fail 'the report does not give the state once'
 ! grep -E 'start-state|at 0 s' out || fail 'the report has a state as an event'
+
+# A VM that is no role keeps its disk on the volume, and so shares the fate of the array. It runs on
+# after its host has been cut off, and has joined the cluster again.
+export_of outside.json 'vms["files"]["clustered"] = False; vms["files"]["host"] = "HV4"'
+expect_exit 0 "$orrery" import outside.json -o outside.yaml
+! grep -q disk-place outside-imported.yaml || fail 'the place of a disk on a volume is a guess'
+while IFS='|' read -r fault expectation; do
+    echo "{extends: outside.yaml, scale: auto, timeline: [{at: 20s, fault: $fault}], end: {at: 7min}, expect: [$expectation]}" >outside-run.yaml
+    expect_exit 0 "$orrery" run outside-run.yaml
+done <<'END'
+{machine: array, crash: true, for: 50s}|files.io.longest-stall > 45s, files.state == running
+{link: 'HV4/*', down: true, for: 5min}|files.node == HV4, files.state == running, files.restarts == 0
+END
+
+# Such a VM needs its host to be a member, so no oracle demands that it runs without.
+cat >member.yaml <<'END'
+networks: {lan: 1Gbit/s, storage: 1Gbit/s}
+sans: {array: {portals: [storage], disks: [10GiB], luns: {vms: 1GiB}}}
+nodes: {node1..node3: {memory: 1GiB, nics: [lan, storage]}}
+clusters: {office: {nodes: node*, volumes: {Volume1: array/vms}}}
+vms: {lone: {node: node2, memory: 1MiB, disks: [{size: 16MiB, place: office/Volume1, as: vhd}], guest: {io: [{rate: 1/s, writes: 100%}]}}}
+timeline: [{at: 2s, fault: {link: node2/lan, down: true}}, {at: 60s, checkup: {new-order: false}, as: look}]
+end: {when: look.end}
+expect: [lone.state == paused, look.outcome == succeeded]
+END
+expect_exit 0 "$orrery" run member.yaml
+
+# Commands have the real names of parts that two sites name alike. Two more blemishes need rules and a share.
+export_of twins.json 'e["clusters"][0].update(witness="share", witness_server="FILES.example.com")
+for name in ("erp", "files"): vms[name].update(host="HV1", rules=[{"kind": "AntiAffinity", "name": "apart"}])
+vms["dc"]["checkpoints"] = [{"name": "old", "age_s": 47 * DAY, "size_bytes": GIB}]'
+sed 's/NORTH/WEST/g; s/"id": "/"id": "0/g' twins.json >west.json
+expect_exit 0 "$orrery" import twins.json west.json -o twins.yaml
+expect_exit 0 "$orrery" validate twins.yaml --only state --json twins-checks.json
+expect_said 'dc (WEST) has a checkpoint'
+[[ $(blemishes twins-checks.json kind | uniq -c | xargs) == '2 redirected 2 checkpoint 2 excluded-disk 2 inner-witness 2 same-host' ]] || fail 'the twins have other blemishes'
+! grep -E "'[^' ]+ \(WEST\)'|'WEST-" out || fail 'a command has a name that the import has made up'
+mapfile -t overrides < <(blemishes twins-checks.json override | sed 's/^/--set\n/')
+expect_exit 0 "$orrery" validate twins.yaml --only state --json mended.json "${overrides[@]}"
+[[ -z $(blemishes mended.json key) ]] || fail 'an override of the twins leaves its blemish'
+
+# The remedies of an import name the product's steps, and those of a stand-in name no other product's.
+expect_exit 0 "$orrery" validate outside.yaml --only setup
+expect_said Add-ClusterVirtualMachineRole
+expect_exit 0 "$orrery" validate outside.yaml --only system.witness
+expect_said 'is a disk'
+expect_exit 0 "$orrery" validate outside.yaml --only setup --set clusters.NORTH.stands-for=vSphere
+! grep -E 'Add-Cluster|`cluster' out || fail 'a stand-in has a command or a key in its remedy'
+expect_exit 0 "$orrery" validate firm.yaml --only state --set clusters.NORTH.stands-for=vSphere
+expect_said 'no model of vSphere'
+! grep -E '[a-z]-(VM|Cluster)' out || fail 'a stand-in has commands of Hyper-V'
+
+# Under Proxmox VE, commands take a guest's ID from `ha.sid`, also on a host without a cluster.
+cat >apart.yaml <<'END'
+exported: '2027-03-01 10:00'
+networks: {lan: 10Gbit/s}
+nodes: {pve1..pve3: {memory: 8GiB, nics: [lan]}, lone: {memory: 8GiB, nics: [lan], overcommit: true}}
+clusters: {lab: {nodes: pve*, version: proxmox, ha: {rules: [{resources: [a, b], affinity: negative}]}}}
+vms:
+  a: {cluster: lab, node: pve1, memory: 1GiB, ha: {sid: 'vm:100'}}
+  b: {cluster: lab, node: pve1, memory: 1GiB, ha: {sid: 'vm:101'}}
+  c: {node: lone, memory: 1GiB, lock: backup, ha: {sid: 'ct:102', state: ignored}}
+END
+expect_exit 0 "$orrery" validate apart.yaml --only state
+expect_said 'ha-manager migrate vm:101 pve2'
+expect_said 'pct unlock 102'

@@ -60,8 +60,8 @@ static const struct {
 
 /* The keys whose changes list_blemishes tells, or that only follow from a state. */
 #define STATE_KEYS \
-    "@(exported|nodes.*.@(state|down-links)|clusters.*.@(witness-state|loses-ties|redirected-by|direct-io)|" \
-    "vms.+([!.]).@(state|lock|known-as|snapshots?(.existing)|replica.@(state|age|pending|job)))"
+    "@(exported|*.known-as|nodes.*.@(state|down-links)|clusters.*.@(witness-state|witness-on|loses-ties|redirected-by|direct-io)|" \
+    "vms.+([!.]).@(state|lock|snapshots?(.existing)|replica.@(state|age|pending|job)))"
 
 struct names {
     const char *text;

@@ -22,7 +22,7 @@ struct coverage {
 #define ROW(section, keys, source, words) {section, keys, source, words, NOBODY, TOPICS}
 
 static const struct coverage rows[] = {
-    ROW("networks", "rate kind team.nics label", READ, "Get-NetAdapter, Get-VMSwitch and Get-Disk; before version 3 the size of a team is a guess"),
+    ROW("networks", "rate kind team.nics label known-as", READ, "Get-NetAdapter, Get-VMSwitch and Get-Disk; before version 3 the size of a team is a guess"),
     ROW("networks", "switches", GUESSED, "A team is on two switches"),
     {"networks", "qos.*", UNASKED, "the weights and VLANs of traffic", NETWORKS, TOPIC_UNASKED_SPEED},
     {"networks", "mtu rdma", UNASKED, "jumbo frames and RDMA", NETWORKS, TOPIC_UNASKED_SPEED},
@@ -30,7 +30,7 @@ static const struct coverage rows[] = {
     ROW("networks", "delay framing queue port-queue ageing subnet team.detect", NO_SETTING, "They describe cables, switches and addresses"),
     ROW("lines", "between rate delay queue transit detect label", GUESSED, "Windows knows nothing of the lines between sites"),
 
-    ROW("nodes", "memory cpu cores label migration.max-per-pair migration.max-storage-moves migration.compress migration.transport", READ, "Get-VMHost and Win32_Processor"),
+    ROW("nodes", "memory cpu cores label known-as migration.max-per-pair migration.max-storage-moves migration.compress migration.transport", READ, "Get-VMHost and Win32_Processor"),
     ROW("nodes", "migration.max-at-once", READ, "MaximumParallelMigrations of Get-Cluster; before version 3 it is a guess"),
     ROW("nodes", "nics", READ, "Get-VMSwitch of each host; before version 3 it is a guess"),
     ROW("nodes", "reserve.* rack", READ, "From version 4, the memory that Windows uses itself. RootMemoryReserved and FaultDomain are marked"),
@@ -45,10 +45,10 @@ static const struct coverage rows[] = {
     ROW("nodes", "paging dirty-log tcp.* clock.* copy-depth migration.when-busy migration.unfit-target migration.compress-rate migration.page-cost "
         "migration.spacing migration.setup migration.switch-over migration.clean-up", NO_SETTING, "They follow from `version` and `cpu`"),
 
-    ROW("clusters", "nodes witness version quorum no-vote isolation heartbeat.interval heartbeat.threshold networks.role migration-networks label", READ, "Get-Cluster, Get-ClusterNode, Get-ClusterQuorum and Get-ClusterNetwork"),
+    ROW("clusters", "nodes witness version quorum no-vote isolation heartbeat.interval heartbeat.threshold networks.role migration-networks label known-as", READ, "Get-Cluster, Get-ClusterNode, Get-ClusterQuorum and Get-ClusterNetwork"),
     {"clusters", "quarantine.threshold quarantine.duration loses-ties on-shutdown preferred-site spread-volumes balance.mode balance.above "
      "failover.preemption failover.strict-anti-affinity", READ_SINCE_2, "the settings of Get-Cluster, Get-ClusterGroup, Get-VMHost and Get-VM", CLUSTERS, TOPIC_UNASKED_FAILOVER},
-    {"clusters", "witness-state", READ_SINCE_4, "whether the witness works", CLUSTERS, TOPIC_UNASKED_FAILOVER},
+    {"clusters", "witness-state witness-on", READ_SINCE_4, "whether the witness works", CLUSTERS, TOPIC_UNASKED_FAILOVER},
     {"clusters", "failover.live-from", READ_SINCE_3, "which priorities a drain moves live", CLUSTERS, TOPIC_UNASKED_MOVES},
     {"clusters", "failover.start-wait", READ_SINCE_3, "how long a starting cluster waits for its hosts", CLUSTERS, TOPIC_UNASKED_FAILOVER},
     {"clusters", "failover.domain-controllers failover.start-delay", UNASKED, "the domain controllers, and the delays and global sets of the start order", CLUSTERS, TOPIC_UNASKED_FAILOVER},
@@ -56,20 +56,21 @@ static const struct coverage rows[] = {
     {"clusters", "networks.metric multichannel", UNASKED, "the metrics of networks, and SMB Multichannel", CLUSTERS, TOPIC_UNASKED_PATHS},
     ROW("clusters", "pool.* volumes.mirror volumes.size", GUESSED, "The export has only the size of each volume of a pool"),
     ROW("clusters", "bulk-migrate backup-jobs.* ha.* volumes.min-size volumes.disks", NO_SETTING, "They are for Proxmox VE"),
+    ROW("clusters", "stands-for", NO_SETTING, "It is for other products"),
     ROW("clusters", "procedure", NO_SETTING, "It follows from `version`, with the defaults of Cluster-Aware Updating"),
     ROW("clusters", "reboot", GUESSED, "The export has no history of the hosts' reboots"),
     ROW("clusters", "joins-later volumes.image volumes.blank", NO_SETTING, "They set up an experiment"),
     ROW("clusters", "when-isolated without-quorum clock-error heartbeat.reports-crash quarantine.keeps-vote policy.* failover.reboot-wait failover.starts-needed "
         "failover.place-by failover.starts-at-once failover.network-check failover.follow-volume balance.gain balance.every balance.window balance.rest "
         "balance.cool-down", NO_SETTING, "They follow from `version`"),
-    ROW("clusters", "volumes.lun volumes.coordinator volumes.label", READ, "Get-ClusterSharedVolume"),
+    ROW("clusters", "volumes.lun volumes.coordinator volumes.label volumes.known-as", READ, "Get-ClusterSharedVolume"),
     ROW("clusters", "volumes.pause-limit share-pause-limit", READ, "AutomaticCriticalErrorActionTimeout of Get-VM is marked"),
     {"clusters.volumes", "free.*", READ_SINCE_4, "how full volumes are", LUN_VOLUMES, TOPIC_UNASKED_STORAGE},
     {"clusters.volumes", "direct-io redirected-by", READ_SINCE_3, "whether a volume is redirected, as with ReFS", LUN_VOLUMES, TOPIC_UNASKED_STORAGE},
     ROW("clusters.volumes", "needs-coordinator unmount-time mount-time write-through pause-after after-limit retry-after pause-below after-full maintenance "
         "backup-redirects backup-saves", NO_SETTING, "They follow from `version` and the array"),
 
-    ROW("vms", "node cluster running memory dynamic-memory.* dirty-page-size vcpus nics label starts-with-node always-starts stop-action guest.compatible guest.load guest.demand.* "
+    ROW("vms", "node cluster running memory dynamic-memory.* dirty-page-size vcpus nics label known-as starts-with-node always-starts stop-action guest.compatible guest.load guest.demand.* "
         "disks.size disks.as disks.place disks.bus disks.used disks.parent", READ, "Get-VM, Get-VMProcessor, Get-VMMemory and Get-VHD"),
     ROW("vms", "failover.priority failover.preferred-owners failover.possible-owners failover.anti-affinity failover.affinity failover.threshold failover.period "
         "failover.isolation failover.failback failover.failback-from failover.failback-for failover.protected-networks", READ, "Get-ClusterGroup, Get-ClusterOwnerNode and Get-ClusterAffinityRule"),
@@ -86,7 +87,7 @@ static const struct coverage rows[] = {
     {"vms", "qos.*", UNASKED, "the bandwidth limits of VMs", ROLES, TOPIC_UNASKED_SPEED},
     {"vms", "backup-service snapshots.type", UNASKED, "the integration services and the type of checkpoints", ROLES, TOPIC_UNASKED_STORAGE},
     ROW("vms", "guest.* failover.boot-time disks.class", GUESSED, "No cmdlet tells what a guest does, but Measure-VM and Measure-VMReplication give its `io`"),
-    ROW("vms", "ha.* used-memory lock known-as replica.job", NO_SETTING, "They are for Proxmox VE"),
+    ROW("vms", "ha.* used-memory lock replica.job", NO_SETTING, "They are for Proxmox VE"),
     ROW("vms", "from.* disks.attached disks.file scsi-controllers", NO_SETTING, "They set up an experiment"),
     ROW("vms", "state-file starts-without-disk when-full online-resize announce.* snapshots.live-merge snapshots.live-export replica.journal.*", NO_SETTING, "They follow from `version`"),
 };

@@ -76,6 +76,7 @@ struct inventory_part {
     /* The part's key and label in the scenario. The label is NULL if it would add nothing to the
      * key. */
     const char *key, *label;
+    const char *known_as; /* The real name if the label, or else the key, is another. */
     struct inventory_list notes;
     struct inventory_list settings;
     struct inventory_site *site;
@@ -167,6 +168,8 @@ struct inventory_cluster {
     bool migrates_insecurely;         /* Its migrations bypass the SSH tunnel of Proxmox VE. */
     struct inventory_list cd_clients; /* The servers of CDs that are machines of their own. */
     enum inventory_witness witness;
+    const char *witness_server;        /* The server of a file-share witness, or NULL. */
+    struct inventory_part *witness_on; /* Its own VM or host that serves the witness, or NULL. */
     struct inventory_list witness_networks; /* Empty if they are unknown. */
     int64_t heartbeat_ms, heartbeat_threshold;
     int64_t isolation_s; /* Negative if unknown. */
@@ -347,7 +350,7 @@ struct inventory_vm {
     bool is_ignored;          /* The VM is no HA resource of its Proxmox VE cluster. */
     /* For an HA resource of the real cluster, why it cannot fail over; otherwise NULL. */
     const char *ha_obstacle;
-    bool is_container, has_gpu_partition;
+    bool is_container, has_gpu_partition, is_of_vsphere;
     bool needs_its_host;                 /* The VM starts only with a device or file of its host. */
     struct inventory_list storage_hosts; /* The hosts with its storages; empty if all have them. */
     struct inventory_list cd_servers;

@@ -127,6 +127,19 @@ static void gather_unnamed_cluster(struct inventory *inventory)
     }
 }
 
+/* Returns whether a table of RVTools lists a host or a VM of the cluster. */
+static bool runs_vsphere(const struct inventory *inventory, const struct inventory_cluster *cluster)
+{
+    bool is_listed = false;
+    INVENTORY_EACH(host, host, cluster->hosts) {
+        is_listed |= host->is_listed;
+    }
+    INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
+        is_listed |= vm->is_of_vsphere && vm->host->cluster == cluster;
+    }
+    return is_listed;
+}
+
 /* Guesses a cluster's missing version and witness, and clamps its heartbeat and isolation
  * settings. */
 static void complete_cluster(struct inventory *inventory, struct inventory_cluster *cluster)
@@ -140,7 +153,12 @@ static void complete_cluster(struct inventory *inventory, struct inventory_clust
     if (cluster->is_proxmox) {
         inventory_set(inventory, part, "bulk-migrate", "true");
     }
-    if (cluster->build == 0 && !cluster->is_proxmox) {
+    if (cluster->build == 0 && !cluster->is_proxmox && runs_vsphere(inventory, cluster)) {
+        inventory_set(inventory, part, "stands-for", "vSphere");
+        inventory_note(inventory, part, TOPIC_VERSION,
+                       "version; it follows Hyper-V as a stand-in, so the times are not vSphere's");
+        cluster->build = INVENTORY_BUILD_2022;
+    } else if (cluster->build == 0 && !cluster->is_proxmox) {
         inventory_note(inventory, part, TOPIC_VERSION,
                        "version, which decides how soon VMs fail over; it follows Hyper-V, "
                        "not Proxmox VE");

@@ -320,6 +320,7 @@ static void read_cluster(const struct entry *entry, void *context)
         inventory_find_or_add(entry->inventory, INVENTORY_CLUSTERS, name_of(entry));
     cluster->id = text_of(entry, "id");
     cluster->broker = text_of(entry, "broker");
+    cluster->witness_server = text_of(entry, "witness_server");
     cluster->build = number_of(entry, "build");
     cluster->witness = (enum inventory_witness)choice_of(
         entry, "witness", (const char *const[]){"none", "disk", "share", NULL});
@@ -339,7 +340,7 @@ static void read_cluster(const struct entry *entry, void *context)
     }
     read_rest(entry, &cluster->part,
               " witness_state id broker build witness quorum heartbeat_ms heartbeat_threshold "
-              "isolation_s "
+              "isolation_s witness_server "
               "migration_networks ");
 }
 

@@ -137,12 +137,21 @@ static void name_part(struct names *names, struct inventory_part *part, const ch
     }
 }
 
+/* Keeps the real name of a part that is shown under another, for the commands of remedies. */
+static void keep_real_name(struct inventory_part *part, const char *name)
+{
+    if (name[0] != '\0' && strcmp(name, part->label != NULL ? part->label : part->key) != 0) {
+        part->known_as = name;
+    }
+}
+
 /* Names a host, VM, cluster or network. If an earlier site has its name too, the name of its own site
  * goes into the key of a host or network, and into the label of a VM. */
 static void name_site_part(struct names *names, struct inventory_part *part,
                            enum inventory_kind kind, const char *word)
 {
     struct arena *arena = &names->inventory->arena;
+    const char *real_name = part->name;
     const char *title = part->name;
     if (is_repeated(part) && kind == INVENTORY_VMS) {
         title = arena_print(arena, "%s (%s)", part->name, site_name(names, part->site));
@@ -150,6 +159,7 @@ static void name_site_part(struct names *names, struct inventory_part *part,
         title = part->name = arena_print(arena, "%s-%s", site_name(names, part->site), part->name);
     }
     name_part(names, part, "", word, title);
+    keep_real_name(part, real_name);
 }
 
 static void name_sites(struct names *names)
@@ -214,8 +224,11 @@ void inventory_name_parts(struct inventory *inventory)
         }
 
         INVENTORY_EACH(volume, volume, cluster->volumes) {
-            name_part(&names, &volume->part, scope, "volume",
-                      volume->title != NULL ? volume->title : volume->part.name);
+            const char *title = volume->title != NULL ? volume->title : volume->part.name;
+            name_part(&names, &volume->part, scope, "volume", title);
+            if (volume->title != NULL) {
+                keep_real_name(&volume->part, title);
+            }
         }
         INVENTORY_EACH(volume, share, cluster->shares) {
             name_part(&names, &share->part, scope, "share", share->part.name);

@@ -51,6 +51,11 @@ static void print_head(FILE *out, const struct inventory_part *part)
         inventory_print_text(out, part->label);
         fputc('\n', out);
     }
+    if (part->known_as != NULL) {
+        fputs("    known-as: ", out);
+        inventory_print_text(out, part->known_as);
+        fputc('\n', out);
+    }
 }
 
 static void print_keys(FILE *out, const char *before, struct inventory_list parts)
@@ -317,6 +322,9 @@ static void print_quorum(FILE *out, const struct inventory_cluster *cluster)
     } else if (cluster->witness == INVENTORY_WITNESS_SHARE) {
         fprintf(out, "    witness: %s\n", cluster->share_key);
     }
+    if (cluster->witness_on != NULL) {
+        fprintf(out, "    witness-on: %s\n", cluster->witness_on->key);
+    }
     if (cluster->quorum != NULL) {
         fprintf(out, "    quorum: %s\n", cluster->quorum);
     }
@@ -383,6 +391,10 @@ static void print_volume(FILE *out, const struct inventory_cluster *cluster,
     if (volume->part.label != NULL) {
         fputs(", label: ", out);
         inventory_print_text(out, volume->part.label);
+    }
+    if (volume->part.known_as != NULL) {
+        fputs(", known-as: ", out);
+        inventory_print_text(out, volume->part.known_as);
     }
     fputs("}\n", out);
 }
@@ -680,7 +692,7 @@ static void print_vm(FILE *out, const struct inventory_vm *vm, int64_t dirty_max
     } else if (vm->host->cluster != NULL) { /* A patch restarts it with its host. */
         print_boot_time(out, vm);
     }
-    if (vm->is_ignored && inventory_has_setting(&vm->part, "ha.sid")) {
+    if ((vm->is_ignored || !vm->clustered) && inventory_has_setting(&vm->part, "ha.sid")) {
         fprintf(out, "    ha: {sid: %s, state: ignored}\n", inventory_setting(&vm->part, "ha.sid"));
     } else if (vm->is_ignored) {
         fputs("    ha: ignored\n", out);

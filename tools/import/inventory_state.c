@@ -303,8 +303,46 @@ static void complete_io(struct inventory *inventory, struct inventory_vm *vm)
     }
 }
 
+/* ---- the witness ---- */
+
+static bool is_same_machine(const char *name, const char *server)
+{
+    const size_t length = inventory_short_length(server);
+    return inventory_short_length(name) == length && strncasecmp(name, server, length) == 0;
+}
+
+/* Finds the cluster's own VM or host that has the name of its witness's file server. */
+static void place_witness(struct inventory *inventory, struct inventory_cluster *cluster)
+{
+    if (cluster->witness != INVENTORY_WITNESS_SHARE || cluster->witness_server == NULL) {
+        return;
+    }
+    INVENTORY_EACH(vm, vm, inventory->parts[INVENTORY_VMS]) {
+        if (vm->host->cluster == cluster &&
+            is_same_machine(vm->part.name, cluster->witness_server)) {
+            cluster->witness_on = &vm->part;
+        }
+    }
+    enum topic topic = TOPIC_SERVER_GUEST;
+    INVENTORY_EACH(part, host, cluster->hosts) {
+        if (is_same_machine(host->name, cluster->witness_server)) {
+            cluster->witness_on = host;
+            topic = TOPIC_SERVER_NODE;
+        }
+    }
+    if (cluster->witness_on != NULL) {
+        inventory_note_key(
+            inventory, &cluster->part, topic, "witness-on",
+            "that its witness is on %s, and stops with it; it is a machine of its own here",
+            cluster->witness_on->name);
+    }
+}
+
 void inventory_complete_state(struct inventory *inventory)
 {
+    INVENTORY_EACH(cluster, cluster, inventory->parts[INVENTORY_CLUSTERS]) {
+        place_witness(inventory, cluster);
+    }
     INVENTORY_EACH(host, host, inventory->parts[INVENTORY_HOSTS]) {
         complete_links(inventory, host);
         complete_stores(inventory, host);

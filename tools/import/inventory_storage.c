@@ -103,7 +103,9 @@ static const char *identity_of(struct inventory *inventory, const struct invento
     if (ending == NULL || (strcasecmp(ending, ".vmdk") != 0 && strcasestr(ending, "vhd") == NULL)) {
         return NULL;
     }
-    const struct inventory_part *home = vm->clustered ? &vm->host->cluster->part : &vm->host->part;
+    const bool is_shared = vm->clustered || (vm->host->cluster != NULL &&
+                                             inventory_volume_in(inventory, disk->path) != NULL);
+    const struct inventory_part *home = is_shared ? &vm->host->cluster->part : &vm->host->part;
     char *identity = arena_print(&inventory->arena, "%s/%s/%s/%" PRId64 "/%s",
                                  home->site->file != NULL ? home->site->file : "",
                                  vm->part.server != NULL ? vm->part.server : "", home->name,
@@ -250,33 +252,35 @@ static struct inventory_volume *volume_of(struct inventory *inventory,
     return volume;
 }
 
-/* Returns the name of the volume on which to place a disk. Adds a note if that differs from what
- * the disk's path says. */
+/* Returns the name of the volume or share on which to place a disk, or NULL for a disk of the VM's host.
+ * Adds a note if that differs from what the disk's path says. */
 static const char *place_of(struct inventory *inventory, struct inventory_vm *vm,
                             const struct inventory_disk *disk)
 {
-    const char *name = inventory_volume_in(inventory, disk->path),
-               *share = share_in(inventory, disk->path);
-    const char *instead = vm->clustered ? "a shared volume over iSCSI" : "a disk of its host";
+    const char *share = share_in(inventory, disk->path);
+    const char *name = share != NULL ? share : inventory_volume_in(inventory, disk->path);
     if (disk->is_raw) {
         inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
-                       "that a disk is a raw LUN; it is a file on %s here", instead);
-        return RAW_VOLUME;
+                       "that a disk is a raw LUN; it is a file on %s here",
+                       vm->clustered ? "a shared volume over iSCSI" : "a disk of its host");
+        return vm->clustered ? RAW_VOLUME : NULL;
     }
-    if (share != NULL && !vm->clustered) {
-        inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
-                       "the SMB file share %s; it is %s here", share, instead);
+    if (vm->host->cluster == NULL) {
+        if (share != NULL) {
+            inventory_note(inventory, &vm->part, TOPIC_STORAGE_SETTINGS,
+                           "the SMB file share %s; it is a disk of its host here", share);
+        } else if (name != NULL) {
+            inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "%s is a disk of its host",
+                           name);
+        }
+        return NULL;
     }
-    if (share != NULL) {
-        return share;
-    }
-    if (!vm->clustered && name != NULL) {
-        inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "%s is %s", name, instead);
-    } else if (vm->clustered && name == NULL) {
+    if (vm->clustered && name == NULL) {
         inventory_note(inventory, &vm->part, TOPIC_DISK_PLACE, "the volume of a disk%s%s",
                        disk->path != NULL ? ", for " : "", disk->path != NULL ? disk->path : "");
+        return "Volume1";
     }
-    return name != NULL ? name : "Volume1";
+    return name;
 }
 
 /* Returns the space that a disk needs. A dynamic disk also needs room for its tables, its log, and a
@@ -287,7 +291,7 @@ static int64_t space_of(const struct inventory_disk *disk)
            (64 * INVENTORY_MIB);
 }
 
-/* Assigns each disk of a clustered VM to a volume. Adds the space that each disk needs to that
+/* Assigns each disk of a VM to its volume, if it has one. Adds the space that each disk needs to that
  * volume or else to the VM's host, and to any replica host. */
 static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
 {
@@ -300,7 +304,7 @@ static void place_disks(struct inventory *inventory, struct inventory_vm *vm)
                 vm->replica_cluster == NULL ? 3 * disk->size_bytes : 0;
             stored_bytes += 64 * INVENTORY_MIB;
         }
-        if (!vm->clustered || name == NULL) {
+        if (name == NULL) {
             vm->host->stored_bytes += disk->size_bytes + disk->size_bytes / 8 + INVENTORY_GIB;
             continue;
         }

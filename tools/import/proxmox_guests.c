@@ -48,6 +48,9 @@ static struct inventory_guest *add_guest(struct proxmox *pve, int64_t id, bool i
                                   : arena_print(&inventory->arena, "%s%" PRId64, kind, id));
     guest->vm->host = host;
     guest->vm->clustered = true;
+    /* The commands of a remedy need the ID of a guest without HA too. */
+    inventory_set(inventory, &guest->vm->part, "ha.sid",
+                  arena_print(&inventory->arena, "'%s'", guest->sid));
     inventory_append(inventory, &pve->guests, guest);
     guest->vm->is_container = is_container;
     return guest;

@@ -132,9 +132,6 @@ static void settle_state(struct proxmox *pve, struct inventory_guest *guest)
         guest->ha_state = NULL;
     }
     guest->vm->is_ignored = guest->ha_state == NULL;
-    /* The commands of a remedy need the ID of a guest without HA too. */
-    inventory_set(inventory, &guest->vm->part, "ha.sid",
-                  arena_print(&inventory->arena, "'%s'", guest->sid));
 }
 
 /* ---- rules ---- */

@@ -94,6 +94,11 @@ static void place_qdevice(struct proxmox *pve, const struct inventory_address *a
     struct inventory_cluster *cluster = pve->cluster;
     if (address->host == NULL || pve->hosts.count > 2) {
         note_server(pve->inventory, &cluster->part, "its QDevice", address);
+        if (address->vm != NULL) {
+            cluster->witness_on = &address->vm->part;
+        } else if (address->host != NULL) {
+            cluster->witness_on = &address->host->part;
+        }
         return;
     }
 

@@ -65,23 +65,15 @@ static const char *lock_word(const char *lock)
     return "other";
 }
 
-static void name_guest(struct proxmox *pve, const struct inventory_guest *guest)
-{
-    inventory_set(pve->inventory, &guest->vm->part, "known-as",
-                  arena_print(&pve->inventory->arena, "'%s'", guest->sid));
-}
-
 static void read_guest(struct proxmox *pve, const struct inventory_guest *guest)
 {
     struct inventory_vm *vm = guest->vm;
     const char *lock = guest->lock != NULL ? guest->lock : proxmox_json_text(guest->listed, "lock");
     if (lock[0] != '\0') {
         inventory_set(pve->inventory, &vm->part, "lock", lock_word(lock));
-        name_guest(pve, guest);
     }
     if (vm->off && strcmp(proxmox_json_text(guest->listed, "hastate"), "error") == 0) {
         inventory_set(pve->inventory, &vm->part, "state", "failed");
-        name_guest(pve, guest);
     }
 
     const int64_t uptime_s = proxmox_json_number(pve, guest->listed, "uptime");

@@ -545,6 +545,7 @@ struct inventory_part *read_vinfo(struct inventory *inventory, struct row *row)
     if (vm == NULL) {
         return NULL;
     }
+    vm->is_of_vsphere = true;
     vm->clustered = vm->cluster != NULL || (vm->host != NULL && vm->host->cluster != NULL);
     if (!vm->clustered && !row_has(row, FIELD_CLUSTER) &&
         (vm->host == NULL || !vm->host->stands_alone)) {

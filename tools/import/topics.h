@@ -32,8 +32,8 @@
     GUESS(TOPIC_HOST_DISKS, "host-disks", AFFECTS_STORAGE, "disks", "the disks of hosts") \
     GUESS(TOPIC_HOST_NICS, "host-nics", AFFECTS_PATHS, "nics", "the NICs of hosts") \
     GUESS(TOPIC_MIGRATION_LIMIT, "migration-limit", AFFECTS_MOVES, "migration.max-at-once", "how many VMs migrate at once") \
-    LEFT_OUT(TOPIC_SERVER_GUEST, "server-in-guest", AFFECTS_PLACEMENT, NULL, "that a guest serves a storage or the QDevice") \
-    LEFT_OUT(TOPIC_SERVER_NODE, "server-on-node", AFFECTS_REDUNDANCY, NULL, "that a node serves a storage or the QDevice") \
+    LEFT_OUT(TOPIC_SERVER_GUEST, "server-in-guest", AFFECTS_PLACEMENT, NULL, "that a guest serves a storage or the witness") \
+    LEFT_OUT(TOPIC_SERVER_NODE, "server-on-node", AFFECTS_REDUNDANCY, NULL, "that a node serves a storage or the witness") \
     LEFT_OUT(TOPIC_FULL_STORE, "full-store", AFFECTS_STORAGE, NULL, "that drives of hosts are nearly full") \
     LEFT_OUT(TOPIC_PARTIAL_LINK, "partial-link", AFFECTS_PATHS, NULL, "that hosts have lost some sessions or a virtual adapter") \
     LEFT_OUT(TOPIC_HOST_STATE, "host-state", AFFECTS_PLACEMENT, NULL, "that hosts are out of service") \

@@ -160,6 +160,10 @@ function Read-Cluster($Found) {
         $entry.witness = 'share'
         $entry.witness_state = "$($quorum.QuorumResource.State)"
         if ($quorum.QuorumResource.ResourceType.Name -eq 'Physical Disk') { $entry.witness = 'disk' }
+        if ($quorum.QuorumResource.ResourceType.Name -eq 'File Share Witness') {
+            $path = $quorum.QuorumResource | Get-ClusterParameter | Where-Object Name -EQ 'SharePath'
+            if ($path -and "$($path.Value)" -match '^\\\\([^\\]+)') { $entry.witness_server = $Matches[1] }
+        }
     }
     if ($Found.DynamicQuorum) { $entry.quorum = 'dynamic' }
     if ("$($quorum.QuorumType)" -eq 'DiskOnly') { $entry.quorum = 'disk-only' }

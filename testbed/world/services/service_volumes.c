@@ -113,7 +113,6 @@ static const void *settings_of(struct world *world, struct scenario_part machine
             .medium = scenario_volume_place(scenario, volume).medium,
             .first_coordinator = scenario_member_of(cluster, volume->coordinator),
             .needs_coordinator = volume->needs_coordinator,
-            .has_unmanaged_vms = scenario_volume_is_on_ceph(volume),
             .writes_through = volume->writes_through || volume->copies != QUANTITY_ABSENT,
             .pause_after_ns = volume->pause_after_ns,
             .fail_after_ns = fails ? scenario->nodes[machine.index].disk_timeout_ns : 0,
