@@ -15,6 +15,9 @@
 
 #include <string.h>
 
+/* Up to so many voters, the check of quorum crashes each. A trial costs the square of their number. */
+#define FEW_VOTERS 16U
+
 /* Returns the YAML of a fault that crashes the machine. */
 static const char *crash_fault(struct validator *v, const char *machine)
 {
@@ -140,11 +143,43 @@ static bool has_most_drives(const struct scenario_cluster *cluster, uint32_t nod
     return 2 * count > total;
 }
 
+/* Returns whether the member is up, has a vote, and has all its links. */
+static bool casts_vote(const struct validator *v, uint32_t member)
+{
+    const uint32_t node = v->nodes.items[member].index;
+    return !scenario_state_is_down(v->whole->nodes[node].state) &&
+           v->whole->nodes[node].down_link_count == 0 &&
+           !scenario_lists_node(&v->scenario->clusters[v->cluster].no_vote, node);
+}
+
+/* Returns the members whose crash has to be tried. If the sound voters are many, and a majority even
+ * without two of them, quorum hangs on none in particular, and the first stands for all. */
+static member_set members_to_crash(const struct validator *v)
+{
+    member_set voters = 0;
+    for (uint32_t i = 0; i < v->nodes.count && v->whole != NULL; i++) {
+        if (casts_vote(v, i)) {
+            voters |= member_set_of(i);
+        }
+    }
+    const uint32_t count = member_set_size(voters);
+    if (count <= FEW_VOTERS || 2 * (count - 2) <= v->nodes.count + 1) {
+        return all_members(v);
+    }
+    return (all_members(v) & ~voters) | member_set_of(member_set_first(voters));
+}
+
 void check_quorum(struct validator *v)
 {
     const struct scenario_cluster *cluster = &v->scenario->clusters[v->cluster];
+    const member_set tried = members_to_crash(v);
+    if (tried != all_members(v)) {
+        v->check->summary =
+            "crashed one of the many voting nodes, each other node, and the witness if any";
+    }
     for (uint32_t i = 0; i < v->nodes.count; i++) {
-        if (quorate_members_after(v, crash_fault(v, member_name(v, i))) == 0) {
+        if (member_set_has(tried, i) &&
+            quorate_members_after(v, crash_fault(v, member_name(v, i))) == 0) {
             v->critical_members |= member_set_of(i);
             /* A cluster that does not exist yet has had no chance to name a witness. */
             add_finding(v, v->is_proposed ? CHECK_WARNING : CHECK_FAIL, member_name(v, i),

@@ -74,3 +74,15 @@ vms: {db: {node: hq, memory: 16MiB, disks: [8GiB], guest: {io: [{rate: 10000/s, 
 END
 expect_exit 1 "$orrery" validate "$scratch/rare.yaml" --only replica.line --jobs 1
 expect_said 'changes of 1.05 Mbit/s'
+
+# Of many voters, the check of quorum crashes one. If few of many hosts vote, it still finds each that matters.
+cat >"$scratch/many.yaml" <<'END'
+networks: {lan: 10Gbit/s}
+nodes: {n1..n18: {memory: 1GiB, nics: [lan]}}
+clusters: {big: {nodes: n*}}
+END
+expect_exit 0 "$orrery" validate "$scratch/many.yaml" --only system.quorum
+expect_said 'one of the many'
+expect_exit 1 "$orrery" validate "$scratch/many.yaml" --only system.quorum --set "clusters.big.no-vote=[$(seq -s, -f n%g 16)]" \
+    --set clusters.big.quorum=static
+expect_said n18
