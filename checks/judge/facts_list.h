@@ -15,6 +15,7 @@
     ROW(postcopy) \
     ROW(gaps) \
     ROW(groups) \
+    ROW(own_moves) \
     ROW(volumes) \
     ROW(mirrors) \
     ROW(shares) \

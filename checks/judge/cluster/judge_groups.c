@@ -1,4 +1,4 @@
-/* checks/judge/cluster/judge_groups.c - outages of VMs, and the moves that a cluster makes by itself. */
+/* checks/judge/cluster/judge_groups.c - the outages of VMs, and the state of their groups. */
 #include "checks/judge/cluster/judge_groups.h"
 
 #include "checks/judge/cluster/downtime_queries.h"
@@ -9,7 +9,6 @@
 #include "checks/judge/storage/judge_replica.h"
 #include "checks/judge/values.h"
 #include "cluster/members/members_records.h"
-#include "cluster/migration/migration_records.h"
 #include "cluster/snapshots/snapshots_records.h"
 #include "cluster/vms/vms_records.h"
 #include "language/expression/expectation_reads.h"
@@ -25,8 +24,6 @@
 #include "vm/pc/pc.h"
 #include "vm/pc_records.h"
 #include "vm/vm_records.h"
-
-#include <string.h>
 
 extern const struct facts facts_groups;
 
@@ -54,7 +51,6 @@ struct vm_facts {
     struct outage *outage;    /* The current outage, or NULL. */
     struct outage *ended;     /* The outage that ended last, or NULL. */
     struct handover handover; /* Of the current outage. */
-    struct own_move *move;    /* The latest move, or NULL. */
     uint64_t restarts, failovers, moves;
     uint32_t overfilled;        /* 1 + the node of judge_overfilled_node, or 0. */
     struct second_copy *second; /* The second copy that is running now, or NULL. */
@@ -69,12 +65,6 @@ struct state {
     struct host_pause *pauses;          /* by node */
     bool *service_is_dead, *is_evicted; /* by node */
     struct outage *outages, **outages_end;
-    struct own_move *moves, **moves_end;
-    /* A hash table of the moves by their request numbers. Each chain begins with the latest. */
-    struct requested_move {
-        struct requested_move *earlier;
-        struct own_move *move;
-    } **by_request;
     struct second_copy *seconds, **seconds_end;
 };
 
@@ -638,78 +628,6 @@ static void take_host_paused(void *context, const struct record *record)
     judge_changed(state->judge, (struct scenario_part){SCENARIO_NODE, node});
 }
 
-/* ---- moves ---- */
-
-static struct requested_move **chain_of(const struct state *state, int64_t request)
-{
-    return &state->by_request[(uint64_t)request % (state->scenario->vm_count + 1U)];
-}
-
-static void add_move(struct vm_facts *vm, const struct record *record, enum group_reason reason)
-{
-    const struct group_balance_fields *said = record_fields(record);
-    struct state *state = vm->state;
-    vm->move = arena_alloc(state->arena, sizeof *vm->move);
-    *vm->move = (struct own_move){.vm = vm->index,
-                                  .from = judge_part_of(state->judge, record->origin).index,
-                                  .to = node_of_member(state, record, said->to),
-                                  .reason = reason,
-                                  .began = record->time,
-                                  .ended = SIM_NEVER};
-    *state->moves_end = vm->move;
-    state->moves_end = &vm->move->next;
-}
-
-static void take_balance(void *context, const struct record *record)
-{
-    struct vm_facts *vm = context;
-    const struct group_balance_fields *said = record_fields(record);
-    add_move(vm, record, REASON_BALANCE);
-    memcpy(vm->move->before, &said->here, sizeof vm->move->before);
-    memcpy(vm->move->after, &said->here_after, sizeof vm->move->after);
-    vm->move->by_memory = said->memory != 0;
-}
-
-static void take_balanced(void *context, const struct record *record)
-{
-    struct vm_facts *vm = context;
-    const struct group_balanced_fields *said = record_fields(record);
-    if (vm->move != NULL && vm->move->reason == REASON_BALANCE && vm->move->completed) {
-        memcpy(vm->move->after, &said->here, sizeof vm->move->after);
-        vm->move->measured = true;
-    }
-}
-
-static void take_moves(void *context, const struct record *record)
-{
-    struct vm_facts *vm = context;
-    const struct group_moves_fields *said = record_fields(record);
-    if (said->reason != REASON_BALANCE || vm->move == NULL) {
-        add_move(vm, record, (enum group_reason)said->reason);
-    }
-    vm->move->request = said->request;
-
-    struct requested_move **chain = chain_of(vm->state, said->request);
-    struct requested_move *added = arena_alloc(vm->state->arena, sizeof *added);
-    *added = (struct requested_move){*chain, vm->move};
-    *chain = added;
-}
-
-/* Notes the outcome of a migration that the cluster began by itself. */
-static void take_ended(void *context, const struct record *record)
-{
-    struct state *state = context;
-    const struct migration_ended_fields *said = record_fields(record);
-    uint32_t node = judge_part_of(state->judge, record->origin).index;
-    struct own_move *move = judge_own_move(state->judge, said->request, node);
-    if (move != NULL && move->from == node && move->how == NULL) {
-        move->completed = said->completed != 0;
-        move->how = arena_print(state->arena, "%s", record->text);
-        move->ended = record->time;
-        downtime_move_ends(&move->stop);
-    }
-}
-
 /* ---- queries and properties ---- */
 
 static const struct state *state_of(const struct judge *judge)
@@ -728,18 +646,6 @@ const struct outage *judge_last_outage(const struct judge *judge, uint32_t vm)
 {
     const struct vm_facts *own = &state_of(judge)->vms[vm];
     return own->outage != NULL ? own->outage : own->ended;
-}
-
-struct own_move *judge_own_move(const struct judge *judge, int64_t request, uint32_t node)
-{
-    for (const struct requested_move *each = *chain_of(state_of(judge), request); each != NULL;
-         each = each->earlier) {
-        struct own_move *move = each->move;
-        if (move->request == request && (move->from == node || move->to == node)) {
-            return move;
-        }
-    }
-    return NULL;
 }
 
 const struct outage *judge_lasting_outage(const struct judge *judge, uint32_t vm)
@@ -782,11 +688,6 @@ bool judge_node_is_paused(const struct judge *judge, uint32_t node)
 {
     const struct state *state = judge_facts(judge, &facts_groups);
     return state->pauses[node].is_paused;
-}
-
-const struct own_move *judge_own_moves(const struct judge *judge)
-{
-    return state_of(judge)->moves;
 }
 
 sim_time outage_length(const struct judge *judge, const struct outage *outage)
@@ -953,10 +854,6 @@ static const struct reading readings[] = {
     READS_INTO(groups_record_kinds[GROUPS_OFFLINE], find_group, take_offline),
     READS(members_record_kinds[CLUSTER_APPLIED], take_applied),
     READS(groups_record_kinds[GROUPS_HOST_PAUSED], take_host_paused),
-    READS_INTO(groups_record_kinds[GROUPS_BALANCE], find_group, take_balance),
-    READS_INTO(groups_record_kinds[GROUPS_BALANCED], find_group, take_balanced),
-    READS_INTO(groups_record_kinds[GROUPS_MOVES], find_group, take_moves),
-    READS(migration_record_kinds[MIGRATION_ENDED], take_ended),
     {0},
 };
 
@@ -967,11 +864,8 @@ static void *open_state(struct judge *judge, const struct scenario *scenario, st
                             .scenario = scenario,
                             .arena = arena,
                             .outages_end = &state->outages,
-                            .moves_end = &state->moves,
                             .seconds_end = &state->seconds};
     state->vms = arena_alloc(arena, scenario->vm_count * sizeof *state->vms);
-    state->by_request =
-        arena_alloc(arena, (scenario->vm_count + 1U) * sizeof(struct requested_move *));
     state->service_is_dead = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->is_evicted = arena_alloc(arena, scenario->node_count * sizeof(bool));
     state->pauses = arena_alloc(arena, scenario->node_count * sizeof *state->pauses);
@@ -994,10 +888,6 @@ static void finish(void *context, sim_time now)
     for (uint32_t i = 0; i < state->scenario->vm_count; i++) {
         if (downtime_lease_changes(&state->vms[i].downtime, now, 0)) {
             lose_lease(&state->vms[i]);
-        }
-        const struct judge_pause *pause = judge_vm(state->judge, i)->move_pauses;
-        if (pause != NULL && pause->move != NULL && pause->until == SIM_NEVER) {
-            pause->move->downtime = max_i64(pause->move->downtime, now - pause->from);
         }
     }
 }
