@@ -29,6 +29,14 @@ enum rt_error lun_await_reachable(struct rt *rt, struct lun *lun, bool reachable
     return err != RT_OK ? err : iscsi_disk_await_reachable(rt, lun->disk, reachable, deadline);
 }
 
+void lun_miss_portals(struct rt *rt, const struct lun *lun)
+{
+    const struct iscsi_session_options *session = &lun->settings->target.session;
+    for (uint32_t i = 0; i < session->portal_count; i++) {
+        rt_misses(rt, rt_peer(session->portals[i].ip4), 0);
+    }
+}
+
 void lun_give_up(struct rt *rt, struct lun *lun)
 {
     lun->key = 0;

@@ -42,6 +42,8 @@ bool lun_has_path(struct rt *rt, const struct lun *lun);
  * CANCELLED. */
 RT_CHECKED RT_BLOCKS enum rt_error lun_await_reachable(struct rt *rt, struct lun *lun,
                                                        bool reachable, rt_time deadline);
+/* Calls rt_misses for each portal of the LUN (rt/rt.h, "causes"). */
+void lun_miss_portals(struct rt *rt, const struct lun *lun);
 /* Retires the key, and ends all commands that wait for a path. */
 void lun_give_up(struct rt *rt, struct lun *lun);
 /* Notes that another node has preempted the last retired key, which ended all requests sent

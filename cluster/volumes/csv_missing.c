@@ -34,6 +34,15 @@ void csv_miss_coordinator(const struct csv_volume *volume)
     members_miss_by_orders(rt);
 }
 
+/* The fault that took the path to the LUN may have ended, while another one keeps the portals away. */
+static void miss_path(const struct csv_volume *volume)
+{
+    rt_misses(volume->rt, csv_own_thing(volume, RT_ASPECT_PATH), 0);
+    if (volume->path == CSV_PATH_LOST && volume->lun != NULL) {
+        lun_miss_portals(volume->rt, volume->lun);
+    }
+}
+
 void csv_miss_volume(const struct csv_volume *volume)
 {
     struct rt *rt = volume->rt;
@@ -45,7 +54,7 @@ void csv_miss_volume(const struct csv_volume *volume)
         rt_misses(rt, rt_lease_of(rt_id(rt)), 0);
     }
     if (volume->access.way == CSV_PAUSED) {
-        rt_misses(rt, csv_own_thing(volume, RT_ASPECT_PATH), 0);
+        miss_path(volume);
     }
     /* Requests to Ceph need no coordinator. */
     if (!volume->link.up && volume->kind->direct == NULL) {

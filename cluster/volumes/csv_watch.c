@@ -131,7 +131,10 @@ RT_BLOCKS static void pause_vm(struct watched *watched, struct csv_volume *volum
     enum csv_reason lost = volume->service->is_isolated ? CSV_NO_QUORUM : volume->access.reason;
     enum csv_reason reason = volume == watched->lost ? lost : CSV_VOLUME_FULL;
     struct rt_vm *instance = vms_instance(watched->vm);
-    if (volume == watched->lost) {
+    if (reason == CSV_NO_QUORUM) {
+        /* The node pauses the VM whatever else the volume lacks. */
+        rt_misses(volume->rt, rt_lease_of(rt_id(volume->rt)), 0);
+    } else if (volume == watched->lost) {
         csv_miss_volume(volume);
     } else {
         rt_misses(volume->rt, rt_nothing(), 0);
