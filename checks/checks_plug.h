@@ -47,6 +47,8 @@ struct checks_plug {
                                  sim_time from);
     /* Returns whether a reset or a fence agent has left the VM off. */
     bool (*is_left_fenced)(const struct judge *judge, const struct outage *outage);
+    /* Returns whether a VM that a reset or a fence agent has stopped will boot by itself. */
+    bool (*is_rebooting)(const struct judge *judge, uint32_t vm);
 
     /* ---- results: servers/services/service_results.h ---- */
     void (*add_results)(struct verdict_list *list, const struct run_evidence *run);

@@ -77,6 +77,11 @@ static void add_caveats(struct verdict_list *list, const struct uncovered *uncov
     workload_add_unread_damage(list, uncovered);
 }
 
+static bool is_rebooting(const struct judge *judge, uint32_t vm)
+{
+    return judge_fencing(judge, vm)->is_rebooting;
+}
+
 const struct checks_plug *checks_plug(void)
 {
     static const struct checks_plug plug = {
@@ -89,6 +94,7 @@ const struct checks_plug *checks_plug(void)
         .find_causes = services_find_causes,
         .has_returned_quickly = services_have_returned_quickly,
         .is_left_fenced = judge_is_left_fenced,
+        .is_rebooting = is_rebooting,
         .add_results = service_results_gather,
         .add_health = service_results_add_health,
         .add_suite = service_results_add_suite,

@@ -38,8 +38,8 @@ struct lack_state services_state(const struct judge *judge, uint32_t vm)
     return (struct lack_state){.reason = BY_NOTHING};
 }
 
-/* Returns whether a service is down. A service that was ready before and is merely starting again,
- * without having exited, does not count. */
+/* Returns whether a service is down. One that is starting again after a fault counts, because nothing
+ * shows yet that it will work. The first boot of a guest is no lack. */
 static bool is_down(const struct judge *judge, uint32_t vm, uint32_t number)
 {
     const struct judge_inside *inside = judge_inside(judge, vm);
@@ -50,10 +50,8 @@ static bool is_down(const struct judge *judge, uint32_t vm, uint32_t number)
     if (service->ends > 0) {
         return true;
     }
-
-    const bool is_starting = service->state == AGENT_STATES || service->state == AGENT_SETS_UP ||
-                             (service->state == AGENT_STARTED && service->probe_status == 0);
-    return inside->is_booted && !(is_starting && service->was_ready);
+    return inside->is_booted ||
+           (service->was_ready && judge_vm(judge, vm)->state == JUDGE_VM_RUNNING);
 }
 
 static void add_vm(struct lack_record *record, const struct judge *judge, uint32_t vm)

@@ -120,6 +120,17 @@ end: {at: 11s}
 expect: [each(a*.fenced == 2), each(a*.fenced-mutually == 1)]
 END
 
+# A VM that is fenced off stays off. One that is rebooted is on its way until its service is ready again.
+while IFS='|' read -r action end status words; do
+    echo "{extends: world.yaml, timeline: [{at: 1s, exec: {vm: a1, run: fence_orrery -o $action -n a2}}], end: {at: $end}}" >late.yaml
+    expect_exit "$status" "$orrery" run late.yaml
+    tr -s ' \n' ' ' <out | grep -qF "$words" || fail "the report lacks '$words': $(<out)"
+done <<'END'
+off|2s|1|a2 was still down at the end, which no expectation allows
+reboot|2s|4|a2 was still down at the end, and may yet have recovered
+reboot|2.5s|4|the service idle of a2 was not ready at the end, and may yet have recovered
+END
+
 # The checkup waits for a rebooted server, and does not blame one that was switched off.
 while IFS='|' read -r action words expectation; do
     passes "$words" <<END

@@ -1,6 +1,7 @@
 /* checks/verdict/caveats/outlook.c - decides whether a lasting lack should end, and whether it may. */
 #include "checks/verdict/caveats/outlook.h"
 
+#include "checks/checks_plug.h"
 #include "checks/judge/cluster/judge_groups.h"
 #include "checks/judge/expectations/unrest.h"
 #include "checks/judge/facts.h"
@@ -213,8 +214,20 @@ static bool is_stranded(const struct judge *judge, const struct lack_interval *l
            (cluster == SIM_NONE || !has_running_node(judge, &scenario->clusters[cluster]));
 }
 
+/* Returns whether a reset or a fence agent has switched a VM off that no cluster will start. */
+static bool is_fenced_for_good(const struct judge *judge, const struct lack_interval *lack)
+{
+    const uint32_t vm = lack->subject.index;
+    return lack->cause.reason == BY_FENCING && !checks_plug()->is_rebooting(judge, vm) &&
+           !is_kept_by_cluster(&judge_scenario(judge)->vms[vm]);
+}
+
 static bool may_end_unforeseen(const struct judge *judge, const struct lack_interval *lack)
 {
+    if (is_fenced_for_good(judge, lack)) {
+        return false;
+    }
+
     sim_time since = lack->from;
     const uint32_t causes[] = {lack->cause.item, lack->prolonged.item};
     for (size_t i = 0; i < ARRAY_LENGTH(causes); i++) {

@@ -31,7 +31,6 @@ calls: sync, times: 2|2|try sync a - -5 12; try overwrite e 8 8 8; try sync e - 
 END
 cat >calls.yaml <<END
 extends: world.yaml
-accept: [early-end/db]  # the run ends while the service idle is not ready
 timeline: [$items
   {at: 12s, fault: {machine: db, reboot: true, for: 1ms}},
   {at: 14s, exec: {vm: db, run: cat e}, as: kept},
@@ -44,6 +43,7 @@ timeline: [$items
   {at: 19s, fault: {machine: db, disk-full: true, for: 1s}, as: full},
   {at: 19.5s, exec: {vm: db, run: "! head -c 999999 /dev/zero >>d"}},
   {at: 21s, fault: {machine: db, kill: true, for: 1ms}}]
+end: {after-last: 1s} # The service has to start again.
 expect: [$checks kept.value == 1234567, second.status == 0, retried.hits > 50 and retried.hits < 300]
 END
 

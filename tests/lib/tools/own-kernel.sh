@@ -29,6 +29,7 @@ timeline:
   - {at: 11s, exec: {vm: db, run: "echo 1 >synced; sync; echo 2 >>a; echo 3 >>/b"}}
   - {at: 11.5s, fault: {machine: node1, crash: true, for: 1ms}}
 end: {at: 12s}
+accept: [early-end/db] # The test needs only the files that the power cut has discarded, and no second boot.
 expect:
   - seen.status == 0 and write.status == 0 and writes.hits == 3 and create.status == 0 and creates.hits == 3
   - sync.status == 0 and syncs.hits == 1
